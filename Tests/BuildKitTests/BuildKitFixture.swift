@@ -118,7 +118,9 @@ final class BuildKitFixture: BuildEngine {
 
   func schedule(after duration: Duration, _ body: @escaping () -> Void) { timers.append(body) }
 
-  func sendRequest(_ request: EngineRequest, onChunk hear: @escaping ([UInt8]) -> Void, onEnd end: @escaping (String?) -> Void) -> ()
+  func sendRequest(
+    _ request: EngineRequest, onChunk hear: @escaping ([UInt8]) -> Void, onEnd end: @escaping (String?) -> Void
+  ) -> ()
     -> Void
   {
     requests.append(request)

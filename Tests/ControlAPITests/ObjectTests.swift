@@ -55,7 +55,8 @@ import Testing
     #expect(
       text { $0.driver = DriverSpec(name: "") }
         == rpc("InvalidArgument", "driver name: if driver is specified name is required"))
-    #expect(text { $0.driver = DriverSpec(name: "weave") } == rpc("InvalidArgument", "error during lookup of plugin weave"))
+    #expect(
+      text { $0.driver = DriverSpec(name: "weave") } == rpc("InvalidArgument", "error during lookup of plugin weave"))
   }
 
   @Test(
@@ -404,10 +405,13 @@ import Testing
   func order() {
     let leader = Leader()
     let store = leader.store
-    leader.api.submitRequest(callID: ControlCallID(1), request: creation("a"), raft: RaftMembershipView(), in: store, rng: &leader.rng)
-    leader.api.submitRequest(callID: ControlCallID(2), request: creation("b"), raft: RaftMembershipView(), in: store, rng: &leader.rng)
     leader.api.submitRequest(
-      callID: ControlCallID(3), request: .getService("a", insertDefaults: false), raft: RaftMembershipView(), in: store, rng: &leader.rng
+      callID: ControlCallID(1), request: creation("a"), raft: RaftMembershipView(), in: store, rng: &leader.rng)
+    leader.api.submitRequest(
+      callID: ControlCallID(2), request: creation("b"), raft: RaftMembershipView(), in: store, rng: &leader.rng)
+    leader.api.submitRequest(
+      callID: ControlCallID(3), request: .getService("a", insertDefaults: false), raft: RaftMembershipView(), in: store,
+      rng: &leader.rng
     )
     #expect(leader.api.takeResponses().map(\.id) == [ControlCallID(3)])
     var tx = Transaction(store, version: 1, at: .zero)
@@ -427,7 +431,8 @@ import Testing
     let leader = Leader()
     for id in 1...2 {
       leader.api.submitRequest(
-        callID: ControlCallID(UInt64(id)), request: creation("web"), raft: RaftMembershipView(), in: leader.store, rng: &leader.rng)
+        callID: ControlCallID(UInt64(id)), request: creation("web"), raft: RaftMembershipView(), in: leader.store,
+        rng: &leader.rng)
     }
     leader.settle()
     let answers = leader.api.takeResponses()

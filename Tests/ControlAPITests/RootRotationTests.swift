@@ -32,7 +32,8 @@ import Testing
     let key = P256.PrivateKey(rng: &rng)
     let der = DER.sequence(DER.integer([1]), DER.octetString(key.bytes))
     return (
-      AuthorityCertificate.makeRootPEM(key: key, serial: [7], at: .zero), PEM.encode(label: "EC PRIVATE KEY", bytes: der)
+      AuthorityCertificate.makeRootPEM(key: key, serial: [7], at: .zero),
+      PEM.encode(label: "EC PRIVATE KEY", bytes: der)
     )
   }
 

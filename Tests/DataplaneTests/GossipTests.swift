@@ -41,7 +41,9 @@ struct GossipTests {
 
   @Test("two nodes that fail together stay suspect for longer, because only one peer can confirm it") func two() throws
   {
-    func reach(_ a: HostID, _ b: HostID) -> GossipModel.GossipReachability { max(a, b) > HostID(1) ? .none : .udpAndTCP }
+    func reach(_ a: HostID, _ b: HostID) -> GossipModel.GossipReachability {
+      max(a, b) > HostID(1) ? .none : .udpAndTCP
+    }
     let time = try #require(forgets(0, 2, seed: 1, reach))
     #expect((12_300...14_000).contains(time))
   }

@@ -80,7 +80,8 @@ import Testing
         }
         return .networkListResponse(
           (networks.map { NetworkResponseModel($0.value) } + mine).filter { filter.matches($0) })
-      case .inspect(let term, let scope, _): return .networkResponse(try resolution.findNetworkToInspect(term, scope: scope))
+      case .inspect(let term, let scope, _):
+        return .networkResponse(try resolution.findNetworkToInspect(term, scope: scope))
       case .remove(let term):
         let network = try resolution.findUniqueNetwork(term)
         return SimulatedAPIResponse(ask(.removeNetwork(network.id)), as: .noContent)
@@ -110,7 +111,8 @@ import Testing
     let theirs = RecordedSwarm.answer("/info")
     #expect(keys(ours) == keys(theirs))
     // Versions before 1.50 get more, and all of it by name.
-    let older = try JSON.parse(SimulatedAPIResponse.infoResponse(info, for: APIVersion("1.44")).rendered(with: .fixed).body)
+    let older = try JSON.parse(
+      SimulatedAPIResponse.infoResponse(info, for: APIVersion("1.44")).rendered(with: .fixed).body)
     #expect(keys(older) == keys(older).sorted() && keys(older).contains("BridgeNfIptables"))
     #expect(older["FirewallBackend"].isNull && older["Containerd"].isNull)
     #expect(keys(older["RegistryConfig"]).contains("AllowNondistributableArtifactsCIDRs"))

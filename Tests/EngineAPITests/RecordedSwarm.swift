@@ -118,7 +118,8 @@ private func meta(_ json: JSON) -> ObjectMeta {
 }
 private func bytes(_ json: JSON) -> [UInt8] { Base64.decode(text(json)) ?? [] }
 private func driver(_ json: JSON) -> DriverSpec? {
-  json.isNull ? nil : DriverSpec(name: text(json["Name"]), options: json["Options"].isNull ? nil : labels(json["Options"]))
+  json.isNull
+    ? nil : DriverSpec(name: text(json["Name"]), options: json["Options"].isNull ? nil : labels(json["Options"]))
 }
 
 private func node(_ json: JSON) -> Node {

@@ -14,7 +14,8 @@ import Testing
     var archive = TarArchive()
     let long = "/" + String(repeating: "d/", count: 70) + "f"
     archive.addEntry(at: "/dir", entry: FileEntry(.directory, mode: 0o755, modified: .zero))
-    archive.addEntry(at: "/dir/a", entry: FileEntry(.file(Array("hello".utf8)), mode: 0o640, modified: .zero + .seconds(7)))
+    archive.addEntry(
+      at: "/dir/a", entry: FileEntry(.file(Array("hello".utf8)), mode: 0o640, modified: .zero + .seconds(7)))
     archive.addEntry(at: "/dir/l", entry: FileEntry(.link("a"), mode: 0o777, modified: .zero))
     archive.addEntry(at: long, entry: FileEntry(.file([]), mode: 0o644, modified: .zero))
     let bytes = archive.bytes

@@ -50,7 +50,8 @@ import Workloads
     var execs: [ExecID] = []
     for size in [2_500_000, 2_600_000] {
       let script = "x=$(head -c \(size) /dev/zero | tr '\\0' a); sleep 100"
-      execs.append(try rig.engine.createExec(in: "box", spec: ExecSpec(["sh", "-c", script]), at: rig.now, into: &rig.out))
+      execs.append(
+        try rig.engine.createExec(in: "box", spec: ExecSpec(["sh", "-c", script]), at: rig.now, into: &rig.out))
     }
     for exec in execs { try rig.engine.startExec(exec.description, at: rig.now, into: &rig.out) }
     rig.run(for: .seconds(2))

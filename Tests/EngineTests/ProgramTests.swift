@@ -214,7 +214,8 @@ import Workloads
     let name = try ImageReference("app:1")
     let base = try rig.engine.findImage("busybox")
     let layer = try rig.engine.makeLayer(of: .id(id), at: rig.now)
-    var image = base.makeChildImage(layer: layer, config: base.config, step: [], author: "", dockerVersion: "", at: rig.now)
+    var image = base.makeChildImage(
+      layer: layer, config: base.config, step: [], author: "", dockerVersion: "", at: rig.now)
     image.setConfigDocument(with: [1])
     rig.engine.storeImage(image)
     rig.engine.assignTag(to: image.id, reference: name, at: rig.now)

@@ -162,14 +162,18 @@ import Testing
     var task = Self.placed(Self.task(1, of: user), on: here, .running)
     _ = rig.commit([.putTask(Shared(task))])
     let node = here.id
-    #expect(!rig.record.hasEverNeededSecret(node: there.id, secret: secret) && rig.record.needsSecret(node: node, secret: secret))
+    #expect(
+      !rig.record.hasEverNeededSecret(node: there.id, secret: secret)
+        && rig.record.needsSecret(node: node, secret: secret))
     #expect(rig.record.overdueSecrets(of: node, holding: [secret], hasLeader: true, at: .zero) == [])
     task.status.state = .failed
     _ = rig.commit([.putTask(Shared(task))])
-    #expect(rig.record.hasEverNeededSecret(node: node, secret: secret) && !rig.record.needsSecret(node: node, secret: secret))
+    #expect(
+      rig.record.hasEverNeededSecret(node: node, secret: secret) && !rig.record.needsSecret(node: node, secret: secret))
     #expect(rig.record.overdueSecrets(of: node, holding: [secret], hasLeader: true, at: .zero + .seconds(10)) == [])
     #expect(rig.record.overdueSecrets(of: node, holding: [secret], hasLeader: true, at: .zero + .seconds(60)) == [])
-    #expect(rig.record.overdueSecrets(of: node, holding: [secret], hasLeader: true, at: .zero + .seconds(71)) == [secret])
+    #expect(
+      rig.record.overdueSecrets(of: node, holding: [secret], hasLeader: true, at: .zero + .seconds(71)) == [secret])
     // Given up in between, it is counted afresh.
     #expect(rig.record.overdueSecrets(of: node, holding: [], hasLeader: true, at: .zero + .seconds(72)) == [])
     #expect(rig.record.overdueSecrets(of: node, holding: [secret], hasLeader: true, at: .zero + .seconds(80)) == [])

@@ -30,10 +30,14 @@ final class ScriptedBackend: ClusterBackend {
   var date: Timestamp { Timestamp(unixNanoseconds: 1_767_225_600_000_000_000 + now.nanoseconds) }
   var nodes: [ClusterNode] { firstNodeNames.map { ClusterNode(name: $0, address: "") } }
 
-  func idle(untilAlarm alarm: Instant?, orTimeout timeout: Instant?) { now = [alarm, timeout].compactMap { $0 }.min() ?? now }
+  func idle(untilAlarm alarm: Instant?, orTimeout timeout: Instant?) {
+    now = [alarm, timeout].compactMap { $0 }.min() ?? now
+  }
   func isInClusterCommand(_ arguments: [String]) -> Bool { ["docker", "curl"].contains(arguments[0]) }
 
-  func startEngineRequest(_ request: EngineRequest, at location: CommandMachine) throws(EngineUnreachableError) -> any EngineHTTPExchange {
+  func startEngineRequest(_ request: EngineRequest, at location: CommandMachine) throws(EngineUnreachableError)
+    -> any EngineHTTPExchange
+  {
     throw EngineUnreachableError(reason: "no engine")
   }
 

@@ -12,7 +12,9 @@ import Testing
     var rig = Rig(LogBroker())
     rig.commit((1...3).map { .put(task($0, on: $0 == 3 ? nil : $0, state: $0 == 3 ? .pending : .running)) })
     rig.start()
-    for node in listening { rig.component.registerListener(for: nodeID(node), callID: ManagerCallID(100 + UInt64(node))) }
+    for node in listening {
+      rig.component.registerListener(for: nodeID(node), callID: ManagerCallID(100 + UInt64(node)))
+    }
     return rig
   }
 

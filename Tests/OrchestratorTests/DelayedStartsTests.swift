@@ -127,7 +127,9 @@ struct RestartHistoryTests {
   @Test("a restart window counts the restarts between its start and the task's exit")
   func window() {
     var history = RestartHistory()
-    for created in [10, 20, 30] as [Int64] { history.recordRestart(replacement: task(created: created, window: 15), at: .zero) }
+    for created in [10, 20, 30] as [Int64] {
+      history.recordRestart(replacement: task(created: created, window: 15), at: .zero)
+    }
     func allows(_ ended: Int64, _ limit: UInt64) -> Bool {
       history.allowsRestart(after: task(ended: ended, window: 15), limit: limit, window: .seconds(15))
     }

@@ -255,7 +255,9 @@ struct Rig {
   func task(_ id: TaskID) -> SwarmTask? { store.tasks[id]?.value }
   /// One line per task: `slot state/desired image`.
   func show(_ id: ServiceID) -> [String] {
-    tasks(id).map { "\($0.slot) \($0.status.state.apiName)/\($0.desiredState.apiName) \($0.spec.container?.image ?? "")" }
+    tasks(id).map {
+      "\($0.slot) \($0.status.state.apiName)/\($0.desiredState.apiName) \($0.spec.container?.image ?? "")"
+    }
   }
 }
 

@@ -48,7 +48,9 @@ struct StormTests {
         disturb(&rig, &nodes, &services, &rng)
         rig.run(for: .seconds(2))
       }
-      return rig.taskEvents.map { "\($0.at) \($0.new?.id.description ?? "-") \($0.new?.status.state.apiName ?? "gone")" }
+      return rig.taskEvents.map {
+        "\($0.at) \($0.new?.id.description ?? "-") \($0.new?.status.state.apiName ?? "gone")"
+      }
     }
     let first = history()
     #expect(first.count > 100)
@@ -119,7 +121,8 @@ struct StormTests {
     rig.update(id) { spec in
       switch rng.nextBelow(4) {
       case 0: if case .replicated = spec.mode { spec.mode = .replicated(replicas: rng.nextBelow(8)) }
-      case 1: if rng.isTrue(withOdds: 1, in: 2) { spec.constrain("node.labels.disk!=hdd") } else { spec.task.placement = nil }
+      case 1:
+        if rng.isTrue(withOdds: 1, in: 2) { spec.constrain("node.labels.disk!=hdd") } else { spec.task.placement = nil }
       default: spec.setImage(image)
       }
       if spec.mode.isJob { return }

@@ -90,7 +90,10 @@ struct PersonaFileTests {
 
   @Test("preloaded images are on every machine from the start, under each of their tags")
   func atHand() throws {
-    #expect(try entry("image: a/b:1\ntags: [\"2\"]\nat-hand: true\n").preloadedReferences.map(\.familiar) == ["a/b:1", "a/b:2"])
+    #expect(
+      try entry("image: a/b:1\ntags: [\"2\"]\nat-hand: true\n").preloadedReferences.map(\.familiar) == [
+        "a/b:1", "a/b:2",
+      ])
     #expect(try entry("image: a\nat-hand: true\n").preloadedReferences.map(\.familiar) == ["a:latest"])
     let catalog = try PersonaCatalog([PersonaFile(name: "x.yml", text: "image: a\nat-hand: true\n")], isStrict: true)
     #expect(catalog.engine.preinstalledImages.map(\.familiar) == ["a:latest"])

@@ -92,13 +92,19 @@ import Testing
     var bytes = RaftWAL.encodeFile(Self.records)
     bytes[4] = 2
     #expect(throws: RaftWAL.ReadError.notAWAL) { try RaftWAL.replay(bytes, payloadType: TextPayload.self) }
-    #expect(throws: RaftWAL.ReadError.notAWAL) { try RaftWAL.replay(Array("hello".utf8), payloadType: TextPayload.self) }
+    #expect(throws: RaftWAL.ReadError.notAWAL) {
+      try RaftWAL.replay(Array("hello".utf8), payloadType: TextPayload.self)
+    }
     let gap = RaftWAL.encodeFile([Record.owner(7), .entry(Entry(2, 1))])
     #expect(throws: RaftWAL.ReadError.outOfOrder(offset: 19)) { try RaftWAL.replay(gap, payloadType: TextPayload.self) }
     let stranger = RaftWAL.encodeFile([Record.owner(7), .owner(8)])
-    #expect(throws: RaftWAL.ReadError.outOfOrder(offset: 19)) { try RaftWAL.replay(stranger, payloadType: TextPayload.self) }
+    #expect(throws: RaftWAL.ReadError.outOfOrder(offset: 19)) {
+      try RaftWAL.replay(stranger, payloadType: TextPayload.self)
+    }
     let orphan = RaftWAL.encodeFile([Record.entry(Entry(1, 1))])
-    #expect(throws: RaftWAL.ReadError.outOfOrder(offset: 5)) { try RaftWAL.replay(orphan, payloadType: TextPayload.self) }
+    #expect(throws: RaftWAL.ReadError.outOfOrder(offset: 5)) {
+      try RaftWAL.replay(orphan, payloadType: TextPayload.self)
+    }
   }
 
   @Test("a snapshot keeps the entries after it if the log agrees, and drops them if not")

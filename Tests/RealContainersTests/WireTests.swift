@@ -10,7 +10,8 @@ import Workloads
 
 @Suite struct WireTests {
   private func opened(window: UInt16) -> TCPEndpoint {
-    var end = TCPEndpoint(.outgoing(1), replyingToSYN: TCPSegment(flags: .syn, number: .max - 1, acknowledged: 0, window: window))
+    var end = TCPEndpoint(
+      .outgoing(1), replyingToSYN: TCPSegment(flags: .syn, number: .max - 1, acknowledged: 0, window: window))
     end.handleNetworkEvent(.connected(.outgoing(1)))
     end.segments = []
     return end
@@ -56,7 +57,8 @@ import Workloads
     let image = Image(real: ImageID(hashOf: "two"), digest: "d", config: ImageConfig(), size: 3, created: .zero)
     let actions: [NetAction] = [
       .resolve(DNSLookup("db", .pointer)), .dial(.outgoing(2), to: SocketAddress(.loopback, 53), over: .udp),
-      .send(.accepted(0), [1]), .finish(.outgoing(0)), .close(.accepted(7)), .reset(.outgoing(7)), .echo(4, to: .loopback),
+      .send(.accepted(0), [1]), .finish(.outgoing(0)), .close(.accepted(7)), .reset(.outgoing(7)),
+      .echo(4, to: .loopback),
     ]
     let reports: [RealEngineReport] = [
       .image(image, name: "a"), .fetched(call: 1, image), .notFetched(call: 2, "no"), .started(id), .failed(id, "no"),

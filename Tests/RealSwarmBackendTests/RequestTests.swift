@@ -18,7 +18,9 @@ import Testing
       #"{"TaskTemplate":{"ContainerSpec":{"CapabilityAdd":["CAP_SYS_ADMIN"]}}}"#,
       #"{"DriverOpts":{"o":"bind","device":"/"}}"#,
     ])
-  func hostAccess(body: String) { #expect(ParsedEngineRequest(post("/v1.51/containers/create", body)).hostAccess != nil) }
+  func hostAccess(body: String) {
+    #expect(ParsedEngineRequest(post("/v1.51/containers/create", body)).hostAccess != nil)
+  }
 
   @Test("named volumes and labels do not count as access to the host")
   func harmless() {

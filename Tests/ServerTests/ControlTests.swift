@@ -134,7 +134,9 @@ import Testing
     let nodes = try lab.control("GET", "/status").document["nodes"]
     #expect(nodes[0]["up"] == true && nodes[1]["up"] == false)
     #expect(try lab.control("POST", "/chaos", ["words": ["restart", "node2"]]).status == 200)
-    for host in hosts { #expect(try BlockingEngineClient(host: host).send(EngineRequest("GET", "/_ping")).status == 200) }
+    for host in hosts {
+      #expect(try BlockingEngineClient(host: host).send(EngineRequest("GET", "/_ping")).status == 200)
+    }
   }
 
   @Test("the swarm has a manager and all nodes are Ready before the endpoints accept requests")

@@ -16,7 +16,8 @@ import Testing
   func twoEndpoints() throws {
     let lab = try TestLab(nodes: 2)
     for host in [
-      "unix://" + lab.folder.sockets.nodeSocketPath(forNode: "node2"), "tcp://" + lab.plan.loopbackAddress(of: 1) + ":2375",
+      "unix://" + lab.folder.sockets.nodeSocketPath(forNode: "node2"),
+      "tcp://" + lab.plan.loopbackAddress(of: 1) + ":2375",
     ] {
       let answer = try BlockingEngineClient(host: host).send(EngineRequest("GET", "/_ping"))
       #expect(answer.status == 200 && answer.text == "OK")

@@ -73,7 +73,8 @@ import Testing
     let hash = world.replayHash()
     let record = JournalRecord(
       instant: .zero, replayHash: hash, input: .request(RequestID(5), node: 0, EngineRequest("GET", "/events")))
-    let outcome = try JournalReplayer(world: world, build: "b", report: { _ in }).replay([record], to: .zero + .seconds(9))
+    let outcome = try JournalReplayer(world: world, build: "b", report: { _ in }).replay(
+      [record], to: .zero + .seconds(9))
     #expect(outcome == JournalReplayer.ReplaySummary(lastRequest: 5, open: [RequestID(5)], divergedAt: nil))
     #expect(world.now() == .zero + .seconds(9))
   }

@@ -43,7 +43,8 @@ import Testing
     let pieces = (0..<3).map { [UInt8](repeating: $0, count: 5_000) }
     let state = StateFile(path, bodies: blobs)
     try state.writeFullState(serverState: serverState, simulationState: pieces)
-    try state.writeFullState(serverState: serverState, simulationState: [pieces[2]], keepingBlobs: [SHA256.digest(pieces[0])])
+    try state.writeFullState(
+      serverState: serverState, simulationState: [pieces[2]], keepingBlobs: [SHA256.digest(pieces[0])])
     let left = Files.visibleEntryNames(in: folder + "/blobs")
     #expect(Set(left.map { String($0.prefix(64)) }) == Set([pieces[0], pieces[2]].map { hexText(SHA256.digest($0)) }))
   }
@@ -64,7 +65,7 @@ import Testing
   }
 
   @Test(
-    "a change that cannot be stored is rejected with the reason, reads still work, and changes resume once there is space"
+    "a change that cannot be stored is rejected with the reason, reads work, and changes resume once there is space"
   )
   func fullDisk() throws {
     let lab = try TestLab()

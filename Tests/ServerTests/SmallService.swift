@@ -27,10 +27,12 @@ final class SmallService: HTTPService {
         body: Array("OK".utf8))
     case "echo" where request.method == "POST": connection.sendResponse(EngineResponse(status: 200), body: request.body)
     case "json" where request.target.hasSuffix("/exec/echo/json"):
-      connection.sendResponse(EngineResponse(status: 200), body: Array(#"{"ID":"echo","Running":false,"ExitCode":0}"#.utf8))
+      connection.sendResponse(
+        EngineResponse(status: 200), body: Array(#"{"ID":"echo","Running":false,"ExitCode":0}"#.utf8))
     case "json" where request.target.hasSuffix("/containers/echo/json"):
       connection.sendResponse(
-        EngineResponse(status: 200), body: Array(#"{"Id":"echo","State":{"Running":true},"Config":{"Tty":false}}"#.utf8))
+        EngineResponse(status: 200), body: Array(#"{"Id":"echo","State":{"Running":true},"Config":{"Tty":false}}"#.utf8)
+      )
     case "json": connection.sendResponse(EngineResponse(status: 200), body: Array("[]".utf8))
     case "exec": connection.sendResponse(EngineResponse(status: 201), body: Array(#"{"Id":"echo"}"#.utf8))
     case "start", "attach": connection.beginStreaming(EngineResponse(status: 101))
@@ -51,7 +53,9 @@ final class SmallService: HTTPService {
   }
 
   func clientDidDisconnect(from connection: HTTPConnection) {}
-  func backpressureDidChange(on connection: HTTPConnection, isClientBehind isBehind: Bool) { behindCount += isBehind ? 1 : 0 }
+  func backpressureDidChange(on connection: HTTPConnection, isClientBehind isBehind: Bool) {
+    behindCount += isBehind ? 1 : 0
+  }
 }
 
 /// A TLS endpoint on the loopback interface that serves a `SmallService`.
@@ -85,7 +89,8 @@ final class SmallEndpoint {
   deinit { group.shutdownGracefully { _ in } }
 
   /// Returns a client of the endpoint, by default with credentials from the same CA.
-  func client(_ credentials: DockerCredentials? = authority.client, host: String = "127.0.0.1") throws -> BlockingEngineClient
+  func client(_ credentials: DockerCredentials? = authority.client, host: String = "127.0.0.1") throws
+    -> BlockingEngineClient
   {
     try BlockingEngineClient(host: "tcp://\(host):\(port)", credentials: credentials)
   }

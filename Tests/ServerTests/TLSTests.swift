@@ -94,7 +94,8 @@ private struct Pair {
     "a server without TLS is recognized by its first bytes",
     arguments: ["HTTP/1.1 400 Bad Request\r\n", "220 mail\r\n"])
   func plainServer(words: String) throws {
-    let client = try TLSSession(TLSContext(role: .client(verifies: true), credentials: TLSTests.authority.client), peer: "node1")
+    let client = try TLSSession(
+      TLSContext(role: .client(verifies: true), credentials: TLSTests.authority.client), peer: "node1")
     Array(words.utf8).withUnsafeBytes { client.receive($0) }
     #expect(
       client.failure?.reason

@@ -50,7 +50,8 @@ final class TestLab {
     let (plan, folder) = (plan, folder)
     server = try loop.submit {
       let journal = try Journal(
-        creating: folder.journalPath, bodies: BlobStore(folder.bodiesPath), header: JournalHeader(build: "test", seed: 7))
+        creating: folder.journalPath, bodies: BlobStore(folder.bodiesPath),
+        header: JournalHeader(build: "test", seed: 7))
       let world = isReal ? ServedSimulation(plan) : ServedEchoWorld()
       var endpoint = ServerState()
       endpoint.speed = plan.speed

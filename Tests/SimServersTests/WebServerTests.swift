@@ -177,7 +177,10 @@ import Testing
     var town = ServerNetworkRig()
     town.add(
       "web", 80,
-      .site(WebSite(.go, routes: [WebRoute("GET", "/", "{x}", calls: [.httpCall(named: "x", method: "GET", url: "http://deaf/")])])))
+      .site(
+        WebSite(
+          .go, routes: [WebRoute("GET", "/", "{x}", calls: [.httpCall(named: "x", method: "GET", url: "http://deaf/")])]
+        )))
     town.add("deaf", 80, .opaque)
     let connection = town.connect("web")
     town.say("GET / HTTP/1.1\r\n\r\n", on: connection)

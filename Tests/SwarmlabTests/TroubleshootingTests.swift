@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 @Suite struct TroubleshootingTests {
-  /// The parts of the quoted messages that are filled in at run time: the program's prefix, elisions and example values.
+  /// The parts of the quoted messages that vary: the program name, elisions and example values.
   private static let variableParts = [
     "swarmlab: ", "unix:///.../swarmlab/lab/manager1.sock.", "unix:///...", "...", " (process 8761).", "NAME: ",
     "8080/tcp", "127.0.0.1:43963: ", "5 nodes)", "s_web", "0 of 3", "(Couldn't connect to server)", "jump ahead",

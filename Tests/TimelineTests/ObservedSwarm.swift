@@ -94,7 +94,8 @@ struct ObservedSwarm {
 extension [TimelineFrame] {
   /// Returns the rows of a kind after applying all frames.
   func rows(_ kind: DashboardSnapshot.RowKind) -> SortedMap<String, JSON> {
-    SortedMap((mergingFrames(toAtMost: 1)[0].rows[kind] ?? SortedMap()).filter { !$0.value.isNull }.map { ($0.key, $0.value) })
+    SortedMap(
+      (mergingFrames(toAtMost: 1)[0].rows[kind] ?? SortedMap()).filter { !$0.value.isNull }.map { ($0.key, $0.value) })
   }
 
   /// Returns the number of requests with this outcome.

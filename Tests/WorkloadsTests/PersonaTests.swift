@@ -65,7 +65,8 @@ import Workloads
   @Test("a user's persona overrides a built-in one of the same name") func own() throws {
     var mine = Persona("nginx", layers: [])
     mine.config.command = ["mine"]
-    #expect(try PersonaLibrary(userPersonas: [mine]).persona(for: ImageReference("nginx:alpine")).config.command == ["mine"])
+    #expect(
+      try PersonaLibrary(userPersonas: [mine]).persona(for: ImageReference("nginx:alpine")).config.command == ["mine"])
   }
 
   @Test("commands are found by name and by path, and others are rejected with runc's error message") func launching()

@@ -8,14 +8,18 @@ extension Benchmarks {
       cases.flatMap { word, whose in
         [
           makeDashboardBenchmark(
-            scriptArguments: "\(nodes) \(word) time", summary: "a minute of class, \(nodes) nodes: processor time of \(whose)", unit: .seconds),
-          makeDashboardBenchmark(scriptArguments: "\(nodes) \(word) memory", summary: "its memory (PSS) after that", unit: .bytes),
+            scriptArguments: "\(nodes) \(word) time",
+            summary: "a minute of class, \(nodes) nodes: processor time of \(whose)", unit: .seconds),
+          makeDashboardBenchmark(
+            scriptArguments: "\(nodes) \(word) memory", summary: "its memory (PSS) after that", unit: .bytes),
         ]
       }
     }
   }
 
-  private static func makeDashboardBenchmark(scriptArguments: String, summary: String, unit: BenchmarkRunner.MeasurementUnit)
+  private static func makeDashboardBenchmark(
+    scriptArguments: String, summary: String, unit: BenchmarkRunner.MeasurementUnit
+  )
     -> BenchmarkRunner.Benchmark
   {
     .init(

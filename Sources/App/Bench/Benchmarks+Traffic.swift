@@ -9,12 +9,17 @@ import World
 extension Benchmarks {
   static var traffic: [BenchmarkRunner.Benchmark] {
     [
-      makePublishedPortBenchmark(scriptArguments: "lab rate", summary: "a published nginx of 4 replicas under `wrk -t1 -c50 -d10s`"),
       makePublishedPortBenchmark(
-        scriptArguments: "real rate", summary: "a real nginx behind haproxy as a TCP proxy, a thread each, under the same"),
-      makePublishedPortBenchmark(scriptArguments: "lab memory", summary: "memory (PSS) of the whole lab after that, its logs included"),
-      makePublishedPortBenchmark(scriptArguments: "real memory", summary: "memory (PSS) of the real nginx and haproxy after that"),
-      makeContainerStartBenchmark(variant: "lab", summary: "`docker run -d` of a real container through a lab, its plug included"),
+        scriptArguments: "lab rate", summary: "a published nginx of 4 replicas under `wrk -t1 -c50 -d10s`"),
+      makePublishedPortBenchmark(
+        scriptArguments: "real rate",
+        summary: "a real nginx behind haproxy as a TCP proxy, a thread each, under the same"),
+      makePublishedPortBenchmark(
+        scriptArguments: "lab memory", summary: "memory (PSS) of the whole lab after that, its logs included"),
+      makePublishedPortBenchmark(
+        scriptArguments: "real memory", summary: "memory (PSS) of the real nginx and haproxy after that"),
+      makeContainerStartBenchmark(
+        variant: "lab", summary: "`docker run -d` of a real container through a lab, its plug included"),
       makeContainerStartBenchmark(variant: "plain", summary: "the same on that engine itself, on its bridge"),
     ]
   }
@@ -25,7 +30,8 @@ extension Benchmarks {
     }
   }
 
-  private static func makePublishedPortBenchmark(scriptArguments: String, summary: String) -> BenchmarkRunner.Benchmark {
+  private static func makePublishedPortBenchmark(scriptArguments: String, summary: String) -> BenchmarkRunner.Benchmark
+  {
     .init(
       key: scriptArguments.replacing(" ", with: "-"), summary: summary,
       unit: scriptArguments.hasSuffix("rate") ? .perSecond : .bytes

@@ -32,7 +32,9 @@ enum Benchmarks {
         _ = try Simulation.makeSwarm(managers: managers, workers: workers, seed: 1, checker: nil)
       }.wall
     }
-    func makeCommandBenchmark(key: String, summary: String, arguments: String, per: Double = 1) -> BenchmarkRunner.Benchmark {
+    func makeCommandBenchmark(key: String, summary: String, arguments: String, per: Double = 1)
+      -> BenchmarkRunner.Benchmark
+    {
       BenchmarkRunner.Benchmark(key: key, summary: summary, unit: .seconds, counting: .command(arguments, per: per)) {
         try BenchmarkClock.time { try readMeasurement(printedBy: "\(swarmlab) \(arguments) >/dev/null && echo 0") }.wall
           / per
@@ -44,16 +46,27 @@ enum Benchmarks {
       makeCommandBenchmark(
         key: "experiment", summary: "`experiment`: a seed of a failover on 3 + 3 nodes, watched for two minutes",
         arguments: failing + " --for 2m", per: 10),
-      makeCommandBenchmark(key: "settling", summary: "the same, watched until it has settled", arguments: failing, per: 10),
+      makeCommandBenchmark(
+        key: "settling", summary: "the same, watched until it has settled", arguments: failing, per: 10),
       makeCommandBenchmark(
         key: "transcript", summary: "`lab run` of the transcript of a manager's failover",
         arguments: "lab run Tests/Transcripts/06-manager-failover.md"),
-      makeTimedBenchmark(key: "ready4", summary: "forming a swarm of 1 + 3 nodes") { try measureSwarmStartup(managers: 1, workers: 3) },
-      makeTimedBenchmark(key: "ready80", summary: "the same, 80 nodes") { try measureSwarmStartup(managers: 3, workers: 77) },
-      makeTimedBenchmark(key: "ready1000", summary: "the same, 1,000 nodes") { try measureSwarmStartup(managers: 3, workers: 997) },
+      makeTimedBenchmark(key: "ready4", summary: "forming a swarm of 1 + 3 nodes") {
+        try measureSwarmStartup(managers: 1, workers: 3)
+      },
+      makeTimedBenchmark(key: "ready80", summary: "the same, 80 nodes") {
+        try measureSwarmStartup(managers: 3, workers: 77)
+      },
+      makeTimedBenchmark(key: "ready1000", summary: "the same, 1,000 nodes") {
+        try measureSwarmStartup(managers: 3, workers: 997)
+      },
       makeTimedBenchmark(key: "replicas", summary: "200 replicas until Running, 1 + 3 nodes") { try replicas },
-      makeTimedBenchmark(key: "scheduler", summary: "the scheduler alone, 1,000 nodes and 10,000 tasks: decide and commit") { try scheduler },
-      makeTimedBenchmark(key: "idle", summary: "an hour of an idle 4-node swarm") { try measureIdleSwarm(.hours(1), managers: 1, workers: 3) },
+      makeTimedBenchmark(
+        key: "scheduler", summary: "the scheduler alone, 1,000 nodes and 10,000 tasks: decide and commit"
+      ) { try scheduler },
+      makeTimedBenchmark(key: "idle", summary: "an hour of an idle 4-node swarm") {
+        try measureIdleSwarm(.hours(1), managers: 1, workers: 3)
+      },
       makeTimedBenchmark(key: "idle1000", summary: "a minute of 1,000 idle nodes") {
         try measureIdleSwarm(.minutes(1), managers: 3, workers: 997)
       },
@@ -63,9 +76,13 @@ enum Benchmarks {
       makeTimedBenchmark(key: "mesh4", summary: "a request to nginx through the routing mesh, 4 nodes", per: 2_000) {
         try measureMeshRequests(workers: 3)
       },
-      makeTimedBenchmark(key: "mesh100", summary: "the same, 100 nodes with a task each", per: 2_000) { try measureMeshRequests(workers: 99) },
+      makeTimedBenchmark(key: "mesh100", summary: "the same, 100 nodes with a task each", per: 2_000) {
+        try measureMeshRequests(workers: 99)
+      },
       makeTimedBenchmark(key: "storm6", summary: "a storm over 3 + 3 nodes, all invariants on", per: 3) { try storms },
-      makeTimedBenchmark(key: "checkpoint", summary: "writing down a change, 1 + 3 nodes with 100 tasks") { try checkpoint },
+      makeTimedBenchmark(key: "checkpoint", summary: "writing down a change, 1 + 3 nodes with 100 tasks") {
+        try checkpoint
+      },
       .init(key: "snapshots", summary: "slow-down by a snapshot a virtual second, 1,000 nodes", unit: .times) {
         try snapshots
       },

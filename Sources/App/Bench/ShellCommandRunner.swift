@@ -12,7 +12,8 @@ enum ShellCommandRunner {
   static func firstOutputLine(of command: String) throws -> String? {
     let (reading, writing) = try ChildProcess.makePipe()
     defer { close(reading) }
-    let child = try ChildProcess.spawn("/bin/sh", commandLine: ["sh", "-c", command], fileDescriptors: [nil, writing, 2])
+    let child = try ChildProcess.spawn(
+      "/bin/sh", commandLine: ["sh", "-c", command], fileDescriptors: [nil, writing, 2])
     close(writing)
     var (output, byte, status): ([UInt8], UInt8, Int32) = ([], 0, 0)
     while read(reading, &byte, 1) == 1 { output.append(byte) }

@@ -59,7 +59,8 @@ extension ClassroomGateway {
       let path = isOwn ? location.urlParts.path : location
       // Anything else could lead the browser to the teacher's own machine.
       guard path.hasPrefix("/") || !path.contains(":") else {
-        return client.sendErrorAndClose(status: 502, message: "the service redirects to \(location), which is outside this port")
+        return client.sendErrorAndClose(
+          status: 502, message: "the service redirects to \(location), which is outside this port")
       }
       headers.append(HTTPHeader("Location", path.hasPrefix("/") ? root + path.dropFirst() : "./" + path))
     }

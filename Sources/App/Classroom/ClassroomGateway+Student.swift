@@ -37,7 +37,8 @@ extension ClassroomGateway {
       }
       let headers = isPage ? request.headers.filter { Self.socketHeaders.contains($0.name.lowercased()) } : []
       relayToLab(
-        EngineRequest(request.method, "/" + path, headers: headers, body: request.body), isTerminalConnection: isPage, to: lab, client: client)
+        EngineRequest(request.method, "/" + path, headers: headers, body: request.body), isTerminalConnection: isPage,
+        to: lab, client: client)
     default: throw .notFound
     }
   }
@@ -57,7 +58,9 @@ extension ClassroomGateway {
     return lesson
   }
 
-  private func relayToLab(_ request: EngineRequest, isTerminalConnection isPage: Bool, to lab: StudentLab, client: HTTPConnection) {
+  private func relayToLab(
+    _ request: EngineRequest, isTerminalConnection isPage: Bool, to lab: StudentLab, client: HTTPConnection
+  ) {
     func adjustRequestCounts(by step: Int) {
       lab.requestCount += step
       if isPage { lab.pageCount += step }
@@ -68,7 +71,8 @@ extension ClassroomGateway {
       switch result {
       case .success(let call) where startsProcess && !lab.helperLimit.tryConsume():
         call.cancel()
-        client.respondWithError(ClassroomRequestError(429, "this lab's page was opened too often. Try again in ten seconds"))
+        client.respondWithError(
+          ClassroomRequestError(429, "this lab's page was opened too often. Try again in ten seconds"))
       case .success(let call) where client.isWaiting:
         relays[ObjectIdentifier(client)] = (call, lab)
         return call.relay(request, to: client) { [self] in

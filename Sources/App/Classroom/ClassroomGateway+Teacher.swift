@@ -43,7 +43,9 @@ extension ClassroomGateway {
     return lab
   }
 
-  private func loadProgressReport(for client: HTTPConnection, completion use: @escaping (ClassroomProgressReport) -> Void) {
+  private func loadProgressReport(
+    for client: HTTPConnection, completion use: @escaping (ClassroomProgressReport) -> Void
+  ) {
     let record = classroom.record
     let folder = classroom.folder
     classroom.loop.offload { ClassroomProgressReport(record, in: folder) }.assumeIsolated().whenSuccess(use)
@@ -65,7 +67,9 @@ extension ClassroomGateway {
   }
 
   /// Assigns a lesson to every student. Students who already have it keep their labs.
-  private func assignToAllStudents(_ lesson: ClassroomLesson, respondingTo client: HTTPConnection) throws(ClassroomRequestError) {
+  private func assignToAllStudents(_ lesson: ClassroomLesson, respondingTo client: HTTPConnection)
+    throws(ClassroomRequestError)
+  {
     try classroom.updateRecord { $0.lesson = lesson.lesson.id }
     runOnAllLabs(respondingTo: client) { [classroom] lab in
       if StudentResults(of: lab.folder).lesson == lesson.lesson.name {
@@ -75,14 +79,18 @@ extension ClassroomGateway {
     }
   }
 
-  private func injectFaultInAllLabs(arguments: [String], respondingTo client: HTTPConnection) throws(ClassroomRequestError) {
+  private func injectFaultInAllLabs(arguments: [String], respondingTo client: HTTPConnection)
+    throws(ClassroomRequestError)
+  {
     if arguments.isEmpty { throw ClassroomRequestError(400, "name a fault, as after `swarmlab chaos`: kill leader") }
     let request = EngineRequest("POST", "/chaos", body: Array((["words": .stringArray(arguments)] as JSON).text.utf8))
     runOnAllLabs(respondingTo: client, failsIfNone: true) { lab in
       lab.openConnection(to: \.page).flatMap { $0.fetch(request) }.flatMapThrowing { answer in
         let body = try JSON.parse(answer.body)
         if answer.status >= 400 { throw ClassroomRequestError(answer.status, body["message"].string ?? "refused") }
-        if body["moot"] == true { throw ClassroomRequestError(409, body["reason"].string ?? "that is already the case") }
+        if body["moot"] == true {
+          throw ClassroomRequestError(409, body["reason"].string ?? "that is already the case")
+        }
       }.nonisolated()
     }
   }

@@ -52,7 +52,11 @@ final class ClassroomGateway: HTTPService {
     case ("lab", _) where isDocument && (isKeyless || lab != nil): servePage(DashboardPageBuilder.dashboard)
     case ("lab", let lab?): try handleStudentRequest(request, path: rest ?? "", lab: lab, client: client)
     case ("teacher", _) where isKeyless || key.matchesSecretKey(classroom.record.teacherKey):
-      if isDocument { servePage(DashboardPageBuilder.teacher) } else { try handleTeacherRequest(request, path: rest ?? "", client: client) }
+      if isDocument {
+        servePage(DashboardPageBuilder.teacher)
+      } else {
+        try handleTeacherRequest(request, path: rest ?? "", client: client)
+      }
     default:
       throw ClassroomRequestError(
         403, "This link is not valid for this class. Ask your teacher for the join link.")
@@ -83,7 +87,8 @@ final class ClassroomGateway: HTTPService {
       isAllowed = isSite || isLink || ["same-origin", "none"].contains(site ?? "none")
     }
     if isAllowed { return }
-    throw ClassroomRequestError(403, "Other pages may not reach the class. Behind a reverse proxy, `class up` needs --url.")
+    throw ClassroomRequestError(
+      403, "Other pages may not reach the class. Behind a reverse proxy, `class up` needs --url.")
   }
 
   private func handleJoinRequest(_ request: EngineRequest, from client: HTTPConnection) throws(ClassroomRequestError) {

@@ -26,8 +26,9 @@ final class ClassroomListener {
     gateway = ClassroomGateway(classroom)
     // Each client may need a second file descriptor, for the connection to its lab.
     limiter = ConnectionLimiter(fileLimit: CurrentProcess.descriptorLimit / 2, log: CurrentProcess.log)
-    do throws(TLSError) { tls = try credentials.map { own throws(TLSError) in try TLSContext(role: .webServer, credentials: own) } } catch
-    {
+    do throws(TLSError) {
+      tls = try credentials.map { own throws(TLSError) in try TLSContext(role: .webServer, credentials: own) }
+    } catch {
       throw .refused("--tls-cert and --tls-key must be PEM files of one pair, without a passphrase: \(error.reason)")
     }
   }

@@ -18,7 +18,8 @@ package struct ClassroomProgressReport: Sendable {
   /// One line for each lost or damaged file, for the teacher's terminal.
   package var problems: [String] {
     let ofStudents = rows.flatMap { student, results in results.problems.map { "\(student.name): \($0)".printable } }
-    let unknown = folder.storedNumbers.subtracting(record.students.map(\.number)).sorted().map(folder.labFolder(ofStudent:))
+    let unknown = folder.storedNumbers.subtracting(record.students.map(\.number)).sorted().map(
+      folder.labFolder(ofStudent:))
     let ownerless = unknown.filter(\.hasContent).map {
       "\($0.absolutePath) is the lab of a student whom class.json does not name. It and its results stay unassigned."
     }
@@ -29,7 +30,8 @@ package struct ClassroomProgressReport: Sendable {
 
   /// Encodes the report. `extra` adds fields for a student; `startFailure` says why a student's lab did not start.
   package func json(
-    extra: (ClassroomRecord.Student) -> JSON = { _ in [:] }, startFailure: (ClassroomRecord.Student) -> String? = { _ in nil }
+    extra: (ClassroomRecord.Student) -> JSON = { _ in [:] },
+    startFailure: (ClassroomRecord.Student) -> String? = { _ in nil }
   ) -> JSON {
     let students = rows.map { student, results in
       JSON.merging(

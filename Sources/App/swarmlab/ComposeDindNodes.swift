@@ -27,12 +27,16 @@ struct ComposeDindNodes {
     others = services.map(\.key).filter { name in !engines.contains { $0.key == name } }
     nodes = try engines.map { service in
       let name = service.value["container_name"].string ?? service.key
-      return (name, try Self.parseDaemonFlags(service.value["command"].array?.compactMap(\.string) ?? [], ofService: name))
+      return (
+        name, try Self.parseDaemonFlags(service.value["command"].array?.compactMap(\.string) ?? [], ofService: name)
+      )
     }
   }
 
   private static func parseDaemonFlags(_ arguments: [String], ofService name: String) throws -> DaemonFlags {
-    do { return try DaemonFlags(arguments: arguments) } catch { throw LabError.refused("service \(name): \(error.text)") }
+    do { return try DaemonFlags(arguments: arguments) } catch {
+      throw LabError.refused("service \(name): \(error.text)")
+    }
   }
 
   /// Whether an image is `docker:dind` or one of its versions, such as `docker:28-dind` or `docker:28.5.2-dind-rootless`.

@@ -6,7 +6,9 @@ import World
 /// Parses `up --dockerd 'NODES=FLAGS'`, which gives dockerd flags to some nodes. `NODES` is a name or a pattern (`worker*`).
 enum DockerdOptionParser {
   /// Returns a node's own flags, followed by those of each option that matches its name.
-  static func daemonFlags(ofNode node: String, dockerdOptions options: [String], baseFlags own: DaemonFlags) throws -> DaemonFlags {
+  static func daemonFlags(ofNode node: String, dockerdOptions options: [String], baseFlags own: DaemonFlags) throws
+    -> DaemonFlags
+  {
     var words = own.arguments
     for option in options {
       let (pattern, flags) = try splitPatternAndFlags(option)

@@ -31,7 +31,9 @@ struct ImageOptions: ParsableArguments {
   var areGiven: Bool { personas != nil || strictImages || !outsideServer.isEmpty }
 
   /// Loads the simulated image descriptions for a new lab, from `--personas` or `$SWARMLAB_PERSONAS`.
-  func loadPersonaCatalog() throws -> PersonaCatalog { try loadPersonaCatalog(strict: strictImages, additionalPath: nil) }
+  func loadPersonaCatalog() throws -> PersonaCatalog {
+    try loadPersonaCatalog(strict: strictImages, additionalPath: nil)
+  }
 
   /// Loads the personas (simulated image descriptions) that these options name, plus those at a path from a lab file.
   func loadPersonaCatalog(strict: Bool, additionalPath own: String?) throws -> PersonaCatalog {

@@ -18,7 +18,8 @@ struct LabNodeAdder {
 
   init(_ folder: LabFolder) throws {
     self.folder = folder
-    laptop = try BlockingEngineClient(host: folder.clientMachineDockerHost(), observer: PausedClockNotice.makeWaitObserver(of: folder))
+    laptop = try BlockingEngineClient(
+      host: folder.clientMachineDockerHost(), observer: PausedClockNotice.makeWaitObserver(of: folder))
     let control = try ControlClient(folder)
     status = try control.get("/status")
     let faults = try control.get("/chaos")["rows"].array ?? []
@@ -68,13 +69,16 @@ struct LabNodeAdder {
       ]
       do {
         if isNew { try startNodeContainer(name) }
-        _ = try sendRequest(using: makeEngineClient(forNode: name), method: "POST", path: "/v1.51/swarm/join", body: request)
+        _ = try sendRequest(
+          using: makeEngineClient(forNode: name), method: "POST", path: "/v1.51/swarm/join", body: request)
       } catch {
         // Ctrl+C only ends the wait for the response: the join itself continues.
         if InterruptHandler.isRaised {
           throw LabError.interrupted("interrupted at \(name); run the same command again to continue.")
         }
-        do { if isNew { _ = try sendRequest(using: laptop, method: "DELETE", path: "/v1.51/containers/\(name)?force=1") } } catch {
+        do {
+          if isNew { _ = try sendRequest(using: laptop, method: "DELETE", path: "/v1.51/containers/\(name)?force=1") }
+        } catch {
           Terminal.writeError("swarmlab: the machine \(name) could not be removed again: \(error)")
         }
         throw LabError.refused("\(name) could not join the swarm: \(error)")
@@ -97,7 +101,8 @@ struct LabNodeAdder {
   }
 
   private func makeEngineClient(forNode name: String) throws -> BlockingEngineClient {
-    try BlockingEngineClient(host: folder.sockets.dockerHost(forNode: name), observer: PausedClockNotice.makeWaitObserver(of: folder))
+    try BlockingEngineClient(
+      host: folder.sockets.dockerHost(forNode: name), observer: PausedClockNotice.makeWaitObserver(of: folder))
   }
 
   private func fetchSwarmInfo(ofNode name: String) throws -> JSON {

@@ -105,7 +105,8 @@ final class ProcessCLIHost: CLIHost {
   }
 
   func makeEngineClient(for host: String?) throws(EngineUnreachableError) -> any EngineClient {
-    try BlockingEngineClient(host: host ?? Self.defaultHost, observer: host.map(PausedClockNotice.makeWaitObserver(ofHost:)))
+    try BlockingEngineClient(
+      host: host ?? Self.defaultHost, observer: host.map(PausedClockNotice.makeWaitObserver(ofHost:)))
   }
 
   func makeEngineClient(

@@ -25,13 +25,16 @@ enum ProgramAlias: String, CaseIterable {
   /// Runs the program with these arguments, and returns its exit status.
   func run(_ arguments: [String], calledAs name: String) throws -> ExitCode {
     switch self {
-    case .docker: BuiltInDockerRunner.run(arguments, dockerHost: try BuiltInDockerCommand.resolveDockerHost(ofLab: nil, arguments: arguments))
+    case .docker:
+      BuiltInDockerRunner.run(
+        arguments, dockerHost: try BuiltInDockerCommand.resolveDockerHost(ofLab: nil, arguments: arguments))
     case .dockerd: ExitCode(DaemonProcess.run(arguments: arguments))
     case .dockerCompose:
       ExitCode(
         ComposeCommandLine.run(
           arguments, as: .standalone,
-          in: BuiltInDockerRunner.makeTerminalHost(dockerHost: try BuiltInDockerCommand.resolveDockerHost(ofLab: nil, arguments: arguments))))
+          in: BuiltInDockerRunner.makeTerminalHost(
+            dockerHost: try BuiltInDockerCommand.resolveDockerHost(ofLab: nil, arguments: arguments))))
     case .dockerMachine: try BuiltInDockerMachineRunner.run(arguments, calledAs: name)
     }
   }

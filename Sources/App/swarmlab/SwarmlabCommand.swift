@@ -22,7 +22,8 @@ struct SwarmlabCommand: ParsableCommand {
         eval "$(swarmlab env manager1)"
         docker node ls
       """,
-    version: BuildInfo.version + (DebugBuildWarning.isThisBuild ? "\nquick build; `make build` makes the optimised one" : ""),
+    version: BuildInfo.version
+      + (DebugBuildWarning.isThisBuild ? "\nquick build; `make build` makes the optimised one" : ""),
     subcommands: [
       ServeLabCommand.self, ServeTerminalsCommand.self, RecreateLabCommand.self, ExperimentShardCommand.self,
       ManPageCommand.self,
@@ -63,10 +64,13 @@ struct SwarmlabCommand: ParsableCommand {
       if CommandLine.arguments.first == SidecarProgram.path { SidecarProgram.run() }
       if CommandLine.arguments.first == DaemonSimulationServer.programName { try DaemonSimulationServer.run() }
       // dockerd parses its own arguments, including `--help` and `--version`.
-      if words.first == DockerdCommand._commandName { throw ExitCode(DaemonProcess.run(arguments: Array(words.dropFirst()))) }
+      if words.first == DockerdCommand._commandName {
+        throw ExitCode(DaemonProcess.run(arguments: Array(words.dropFirst())))
+      }
       if let docker = BuiltInDockerCommand.splitCommandLine(CommandLine.arguments) {
         throw BuiltInDockerRunner.run(
-          docker.arguments, dockerHost: try BuiltInDockerCommand.resolveDockerHost(ofLab: docker.lab, arguments: docker.arguments))
+          docker.arguments,
+          dockerHost: try BuiltInDockerCommand.resolveDockerHost(ofLab: docker.lab, arguments: docker.arguments))
       }
       var command = try parseCommandLine(words)
       if let verb = command as? any ClusterControlSubcommand { try runControlCommand(verb) } else { try command.run() }
@@ -93,7 +97,9 @@ struct SwarmlabCommand: ParsableCommand {
     if case .wait = subcommand.command {
       try PausedClockNotice.throwIfPaused(subcommand.lab.existingLabFolder(), consequence: "the wait would never end")
     }
-    if case .clock(.advance(let duration)) = subcommand.command, duration >= .hours(24) { DebugBuildWarning.suggestOptimisedBuild() }
+    if case .clock(.advance(let duration)) = subcommand.command, duration >= .hours(24) {
+      DebugBuildWarning.suggestOptimisedBuild()
+    }
     Terminal.writeWithReadableTimes(
       try subcommand.outputText(of: client.perform(subcommand.command, for: ProcessCLIHost(variables: [:]))))
   }
@@ -101,5 +107,7 @@ struct SwarmlabCommand: ParsableCommand {
 
 /// The `swarmlab chaos` command group, extended with the `storm` subcommand, which needs no running lab.
 private struct ChaosWithStormCommand: ParsableCommand {
-  static let configuration: CommandConfiguration = ChaosCommand.makeConfiguration(addingSubcommands: [ChaosStormCommand.self])
+  static let configuration: CommandConfiguration = ChaosCommand.makeConfiguration(addingSubcommands: [
+    ChaosStormCommand.self
+  ])
 }

@@ -41,7 +41,9 @@ struct UserFile {
     }
     // The bytes beyond the old end are written first, so that a full disk fails while the old text is still intact.
     let size = max(0, lseek(file, 0, SEEK_END))
-    if writeBytes(bytes.dropFirst(Int(size))), writeBytes(bytes.prefix(Int(size))), ftruncate(file, off_t(bytes.count)) == 0 {
+    if writeBytes(bytes.dropFirst(Int(size))), writeBytes(bytes.prefix(Int(size))),
+      ftruncate(file, off_t(bytes.count)) == 0
+    {
       return
     }
     let failure = errno

@@ -64,7 +64,8 @@ struct ComposeInvocation {
     notices = WarningPrinter(session, isLegacy: form == .standalone)
     let ansi = globals.valueIfGiven("ansi") ?? session.host.environmentVariable("COMPOSE_ANSI") ?? "auto"
     let progress = globals.valueIfGiven("progress") ?? session.host.environmentVariable("COMPOSE_PROGRESS") ?? ""
-    mode = try ComposeProgressDisplay.OutputMode(ansi: ansi, progress: progress, isTerminal: session.host.isTerminal(.error))
+    mode = try ComposeProgressDisplay.OutputMode(
+      ansi: ansi, progress: progress, isTerminal: session.host.isTerminal(.error))
     let isMute = session.host.environmentVariable("NO_COLOR")?.isEmpty == false
     hasColours = !isMute && (ansi == "always" || ansi == "auto" && session.host.isTerminal(.output))
     options = ProjectOptions()

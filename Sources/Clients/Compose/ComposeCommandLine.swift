@@ -67,7 +67,8 @@ public enum ComposeCommandLine {
   }
 
   private static func runSubcommand(
-    _ command: ComposeCommand, arguments commandLine: [String], globalFlags globals: ParsedFlags, style form: InvocationStyle, in session: CLISession
+    _ command: ComposeCommand, arguments commandLine: [String], globalFlags globals: ParsedFlags,
+    style form: InvocationStyle, in session: CLISession
   ) throws(CLIError) {
     let options = command.allOptions(for: session)
     let parser = CommandParser(options: options, endsAtArgument: command.endsFlagsAtArgument, host: session.host)
@@ -96,7 +97,8 @@ extension ComposeCommandLine {
     .Field]
   {
     let session = CLISession(host: host, globals: GlobalOptions())
-    let loader = try ProjectLoader(options: ProjectOptions(name: project, files: [file]), session: session, warningPrinter: WarningPrinter(session))
+    let loader = try ProjectLoader(
+      options: ProjectOptions(name: project, files: [file]), session: session, warningPrinter: WarningPrinter(session))
     let services = try loader.load().services
     return try (loader.loadMergedDocument()["services"].fields ?? []).compactMap { field in
       services[field.key].map { JSON.Field(field.key, $0.json) }

@@ -4,15 +4,18 @@ import SimBase
 /// The commands of `docker compose`.
 enum ComposeCommandTree {
   static let commands: [ComposeCommand] = [
-    ComposeCommandsDelegatedToDocker.attach, ComposeBuildCommand.command, ComposeCommandsDelegatedToDocker.commit, ComposeConfigCommand.command,
+    ComposeCommandsDelegatedToDocker.attach, ComposeBuildCommand.command, ComposeCommandsDelegatedToDocker.commit,
+    ComposeConfigCommand.command,
     ComposeCopyCommand.command, ComposeCreateCommand.command,
     ComposeDownCommand.command,
-    ComposeEventsCommand.command, ComposeExecCommand.command, ComposeCommandsDelegatedToDocker.export, ComposeImagesCommand.command,
+    ComposeEventsCommand.command, ComposeExecCommand.command, ComposeCommandsDelegatedToDocker.export,
+    ComposeImagesCommand.command,
     ComposeKillCommand.command, ComposeLogsCommand.command,
     ComposeListCommand.command,
     ComposePauseCommand.pause, ComposePortCommand.command, ComposePsCommand.command, ComposePullCommand.command,
     ComposePushCommand.command, ComposeRestartCommand.command, ComposeRemoveCommand.command, ComposeRunCommand.command,
-    ComposeScaleCommand.command, ComposeStartCommand.command, ComposeCommandsDelegatedToDocker.stats, ComposeStopCommand.command,
+    ComposeScaleCommand.command, ComposeStartCommand.command, ComposeCommandsDelegatedToDocker.stats,
+    ComposeStopCommand.command,
     ComposeTopCommand.command, ComposePauseCommand.unpause, ComposeUpCommand.command,
     ComposeVersionCommand.command, ComposeCommandsDelegatedToDocker.volumes, ComposeWaitCommand.command,
   ]

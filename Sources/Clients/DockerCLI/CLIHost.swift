@@ -67,7 +67,9 @@ extension CLIHost {
   ) throws(EngineUnreachableError) -> any EngineClient { try makeEngineClient(for: host) }
 
   /// Writes the file in place, for hosts whose writes cannot fail halfway.
-  public func replaceFile(_ path: String, contents bytes: [UInt8]) throws(HostFileError) { try writeFile(path, contents: bytes) }
+  public func replaceFile(_ path: String, contents bytes: [UInt8]) throws(HostFileError) {
+    try writeFile(path, contents: bytes)
+  }
 
   /// Returns `path` unchanged, for hosts whose writes follow symbolic links anyway.
   public func resolvingSymlinks(_ path: String) -> String { path }

@@ -90,7 +90,8 @@ public enum DockerCommandLine {
       return try runPlugin(plugin, arguments: words.dropFirst() + ["--help"], in: session)
     }
     if let first = words.first, let command = DockerCommandTree.root.subcommand(first) {
-      return try runSubcommand(command, path: "docker \(command.name)", arguments: words.dropFirst() + ["--help"], in: session)
+      return try runSubcommand(
+        command, path: "docker \(command.name)", arguments: words.dropFirst() + ["--help"], in: session)
     }
     session.write(DockerCommandTree.rootHelpText(in: session))
     if isShort { write("Flag shorthand -h has been deprecated, use --help\n", to: .error, host: host) }
@@ -104,7 +105,9 @@ public enum DockerCommandLine {
   private static func runSubcommand(
     _ command: CLICommand, path: String, arguments commandLine: [String], in session: CLISession
   ) throws(CLIError) {
-    if command.needsExperimentalEngine { return try rejectExperimentalCommand(command, path: path, arguments: commandLine, in: session) }
+    if command.needsExperimentalEngine {
+      return try rejectExperimentalCommand(command, path: path, arguments: commandLine, in: session)
+    }
     if let (child, rest) = command.selectSubcommand(from: commandLine) {
       return try runSubcommand(child, path: "\(path) \(child.name)", arguments: rest, in: session)
     }

@@ -19,10 +19,13 @@ enum DockerCommandTree {
     return globalOptions.map { option in
       var option = option
       if option.defaultValue.hasPrefix(settings) {
-        option.defaultValue = (option.name == "config" ? folder : certificates) + option.defaultValue.dropFirst(settings.count)
+        option.defaultValue =
+          (option.name == "config" ? folder : certificates) + option.defaultValue.dropFirst(settings.count)
       }
       let isOn = option.name == "tls" && nonEmptyVariable("DOCKER_TLS") != nil
-      if isOn || option.name == "tlsverify" && nonEmptyVariable("DOCKER_TLS_VERIFY") != nil { option.defaultValue = "true" }
+      if isOn || option.name == "tlsverify" && nonEmptyVariable("DOCKER_TLS_VERIFY") != nil {
+        option.defaultValue = "true"
+      }
       return option
     }
   }
@@ -91,7 +94,8 @@ enum DockerCommandTree {
     return "Usage:  docker [OPTIONS] COMMAND\n\n\(root.short)\n"
       + formatHelpSection(title: "Common Commands", commands: common)
       + formatHelpSection(title: "Management Commands", commands: (management + plugins).sorted { $0.name < $1.name })
-      + formatHelpSection(title: "Swarm Commands", commands: swarmGroups) + formatHelpSection(title: "Commands", commands: others)
+      + formatHelpSection(title: "Swarm Commands", commands: swarmGroups)
+      + formatHelpSection(title: "Commands", commands: others)
       + "\nGlobal Options:\n"
       + HelpTextFormatter.formatOptionList(globalOptions(in: session.host), width: session.helpWidth) + "\n"
       + "\nRun 'docker COMMAND --help' for more information on a command.\n\n"

@@ -34,7 +34,8 @@ public enum MachineCommandLine {
   }
 
   private static func parseAndRunCommand(
-    _ commandLine: [String], programName program: String, engineAddress engine: String?, endpoint: @escaping (String) -> String?,
+    _ commandLine: [String], programName program: String, engineAddress engine: String?,
+    endpoint: @escaping (String) -> String?,
     host: any CLIHost
   ) throws(CLIError) {
     let name = program.split(separator: "/").last.map(String.init) ?? program
@@ -71,7 +72,9 @@ public enum MachineCommandLine {
   }
 
   /// Parses a command's flags and runs the command.
-  static func runSubcommand(_ command: MachineCommand, arguments commandLine: [String], in session: MachineSession) throws(CLIError) {
+  static func runSubcommand(_ command: MachineCommand, arguments commandLine: [String], in session: MachineSession)
+    throws(CLIError)
+  {
     if command.skipsFlagParsing {
       return try command.run(
         MachineInvocation(session: session, command: command, flags: MachineFlags(), arguments: commandLine))
@@ -84,7 +87,8 @@ public enum MachineCommandLine {
       (flags, arguments) = try reader.parseInterspersed(commandLine)
     } catch {
       session.write(
-        (error.isDuplicateFlag ? error.reason : "Incorrect Usage.") + "\n\n" + MachineHelpFormatter.commandHelpText(of: command))
+        (error.isDuplicateFlag ? error.reason : "Incorrect Usage.") + "\n\n"
+          + MachineHelpFormatter.commandHelpText(of: command))
       // The real docker-machine exits with status 0 after a flag error.
       throw CLIError(error.reason, status: 0)
     }

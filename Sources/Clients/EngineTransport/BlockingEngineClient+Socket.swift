@@ -10,7 +10,9 @@ extension BlockingEngineClient {
   ) throws(EngineUnreachableError) {
     let endpoint = try EngineSocketConnector(EngineAddress(host), credentials: credentials, verifying: verifying)
     let waiter = WallClockWaiter(observer: observer)
-    self.init(waiter) { request throws(EngineUnreachableError) in try endpoint.startExchange(request, signalling: waiter.wakeup) }
+    self.init(waiter) { request throws(EngineUnreachableError) in
+      try endpoint.startExchange(request, signalling: waiter.wakeup)
+    }
   }
 }
 

@@ -24,7 +24,9 @@ package final class BlockingEngineClient: EngineClient {
   package func send(concurrently requests: [EngineRequest]) -> [Result<EngineResponse, EngineUnreachableError>] {
     let exchanges = requests.map { request in Result { () throws(EngineUnreachableError) in try begin(request) } }
     return exchanges.map { exchange in
-      Result { () throws(EngineUnreachableError) in try BlockingEngineStream(exchange: exchange.get(), waiter: waiter).readWholeResponse() }
+      Result { () throws(EngineUnreachableError) in
+        try BlockingEngineStream(exchange: exchange.get(), waiter: waiter).readWholeResponse()
+      }
     }
   }
 

@@ -24,7 +24,8 @@ package struct DockerContext {
   package static var currentName: String? { readConfigFile("config.json")["currentContext"].string }
 
   private static var folder: String {
-    CurrentProcess.environmentVariable(named: "DOCKER_CONFIG") ?? (CurrentProcess.environmentVariable(named: "HOME") ?? "") + "/.docker"
+    CurrentProcess.environmentVariable(named: "DOCKER_CONFIG")
+      ?? (CurrentProcess.environmentVariable(named: "HOME") ?? "") + "/.docker"
   }
 
   private static func readConfigFile(_ name: String) -> JSON {

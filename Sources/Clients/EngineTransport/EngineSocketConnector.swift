@@ -47,7 +47,8 @@ package final class EngineSocketConnector: @unchecked Sendable {
   deinit { idle?.channel.close(promise: nil) }
 
   /// Sends a request. `wakeup` is signalled whenever the exchange has changed.
-  package func startExchange(_ request: EngineRequest, signalling wakeup: BinarySemaphore) throws(EngineUnreachableError)
+  package func startExchange(_ request: EngineRequest, signalling wakeup: BinarySemaphore)
+    throws(EngineUnreachableError)
     -> any EngineHTTPExchange
   {
     let texts = [request.method, request.target] + request.headers.flatMap { [$0.name, $0.value] }

@@ -125,7 +125,11 @@ final class ReplayingCLIHost: CLIHost {
   func listDirectory(_ folder: String) -> [String] { directoryEntries(in: folder) ?? [] }
 
   private func directoryEntries(in folder: String) -> [String]? {
-    if case .names(let names)? = recordedLookup({ .names(programEnvironment.list(absolute(folder))) }) { names } else { nil }
+    if case .names(let names)? = recordedLookup({ .names(programEnvironment.list(absolute(folder))) }) {
+      names
+    } else {
+      nil
+    }
   }
 
   private func absolute(_ path: String) -> String { FileTree.absolutePath(path, from: command.directory) }

@@ -52,7 +52,8 @@ public struct BuildArguments: Sendable {
     given.keys.filter { !used.contains($0) && !BuildArguments.predeclared.contains($0) }
   }
 
-  private func resolveValues(ofDeclarations table: SortedMap<String, String?>) -> [DockerfileInstruction.NameValuePair] {
+  private func resolveValues(ofDeclarations table: SortedMap<String, String?>) -> [DockerfileInstruction.NameValuePair]
+  {
     table.compactMap { name, value in
       guard let value = given[name] ?? value else { return nil }
       return DockerfileInstruction.NameValuePair(name: name, value: value)

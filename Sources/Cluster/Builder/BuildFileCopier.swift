@@ -43,7 +43,8 @@ public struct BuildFileCopier: Sendable {
   /// Copies the files that match `patterns` to `target`, which may be relative to the working directory. Returns a
   /// digest of the copied content for the build cache, such as `file:…` or `dir:…`.
   public func copyMatchingFiles(
-    _ patterns: [String], to target: String, workingDirectory directory: String, into tree: inout FileTree, at now: Instant
+    _ patterns: [String], to target: String, workingDirectory directory: String, into tree: inout FileTree,
+    at now: Instant
   ) throws(CopyError) -> String {
     let paths = try resolveSourcePaths(matching: patterns)
     if paths.isEmpty { throw CopyError("\(name) failed: no source files were specified") }
@@ -62,7 +63,8 @@ public struct BuildFileCopier: Sendable {
       }
       do throws(FileError) {
         try copyEntry(
-          path, unpacking: archive, to: place, isDirectory: saysDirectory || tree.isDirectory(place), into: &tree, at: now)
+          path, unpacking: archive, to: place, isDirectory: saysDirectory || tree.isDirectory(place), into: &tree,
+          at: now)
       } catch {
         throw CopyError("\(name) failed: \(error.message.lowercased())")
       }
@@ -128,7 +130,8 @@ public struct BuildFileCopier: Sendable {
   }
 
   private func copyEntry(
-    _ path: String, unpacking archive: TarArchive?, to destination: String, isDirectory: Bool, into tree: inout FileTree,
+    _ path: String, unpacking archive: TarArchive?, to destination: String, isDirectory: Bool,
+    into tree: inout FileTree,
     at now: Instant
   ) throws(FileError) {
     let real = source.realPath(path) ?? path
@@ -140,7 +143,8 @@ public struct BuildFileCopier: Sendable {
       for below in source.allPaths where below.hasPrefix(real == "/" ? "/" : real + "/") {
         let rest = real == "/" ? below : String(below.dropFirst(real.count))
         if excluded.excludes(rest) { continue }
-        try writeEntry(source.entryWithoutFollowingLink(below), to: FileTree.normalizedPath(destination + rest), in: &tree, at: now)
+        try writeEntry(
+          source.entryWithoutFollowingLink(below), to: FileTree.normalizedPath(destination + rest), in: &tree, at: now)
       }
     case .file:
       if let archive {
@@ -149,7 +153,9 @@ public struct BuildFileCopier: Sendable {
         unpacking.keepsOwners = true
         for item in archive.items {
           let target = FileTree.normalizedPath(destination + item.path)
-          if target != "/" { try unpacking.writeEntry(FileEntry(item, under: destination, in: tree), to: target, in: &tree, at: now) }
+          if target != "/" {
+            try unpacking.writeEntry(FileEntry(item, under: destination, in: tree), to: target, in: &tree, at: now)
+          }
         }
         return
       }

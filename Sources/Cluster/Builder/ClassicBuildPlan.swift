@@ -60,7 +60,10 @@ public struct ClassicBuildPlan: Sendable {
     }
     for (key, value) in labels.sorted(by: { $0.key < $1.key }) {
       let text = "LABEL \(key)=\(value)"
-      steps.append(Step(instruction: DockerfileInstruction(label: key, value: value, instructionText: text), text: text, isLiteral: true))
+      steps.append(
+        Step(
+          instruction: DockerfileInstruction(label: key, value: value, instructionText: text), text: text,
+          isLiteral: true))
     }
     self.steps = steps
   }

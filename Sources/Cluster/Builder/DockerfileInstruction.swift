@@ -107,7 +107,8 @@ public struct DockerfileInstruction: Sendable, Hashable {
     kind = try DockerfileInstruction.parseInstruction(words, flags: flags)
   }
 
-  private static func parseInstruction(_ line: TokenizedInstruction, flags: InstructionFlags) throws(DockerfileError) -> Kind
+  private static func parseInstruction(_ line: TokenizedInstruction, flags: InstructionFlags) throws(DockerfileError)
+    -> Kind
   {
     let name = line.name
     let words = line.arguments
@@ -165,7 +166,9 @@ public struct DockerfileInstruction: Sendable, Hashable {
     if arguments.isEmpty { throw DockerfileError("\(name) requires at least one argument") }
   }
 
-  private static func requireSingleArgument(_ arguments: [String], instructionName name: String) throws(DockerfileError) -> String {
+  private static func requireSingleArgument(_ arguments: [String], instructionName name: String) throws(DockerfileError)
+    -> String
+  {
     guard arguments.count == 1, let word = arguments.first else {
       throw DockerfileError("\(name) requires exactly one argument")
     }
@@ -179,7 +182,8 @@ public struct DockerfileInstruction: Sendable, Hashable {
       places.map { NameValuePair(name: line.arguments[$0], value: line.arguments[$0 + 1]) }, instructionName: line.name)
   }
 
-  private static func requireNonEmptyNames(_ pairs: [NameValuePair], instructionName name: String) throws(DockerfileError)
+  private static func requireNonEmptyNames(_ pairs: [NameValuePair], instructionName name: String)
+    throws(DockerfileError)
     -> [NameValuePair]
   {
     if pairs.contains(where: \.name.isEmpty) { throw DockerfileError("\(name) names can not be blank") }

@@ -100,7 +100,8 @@ struct DockerfileWordExpander {
       }
       switch next {
       case "'" where !behavior.ignoresQuotes: reading.appendText(try readSingleQuoted(), isLiteral: true)
-      case "\"" where !behavior.ignoresQuotes: reading.appendText(try readDoubleQuoted(keepsEscapes: keepsEscapes), isLiteral: true)
+      case "\"" where !behavior.ignoresQuotes:
+        reading.appendText(try readDoubleQuoted(keepsEscapes: keepsEscapes), isLiteral: true)
       case "$": reading.appendText(try readVariable(), isLiteral: false)
       case "<" where rest.first == "<":
         // Whitespace may separate `<<` from the here-document's delimiter.
@@ -215,7 +216,8 @@ struct DockerfileWordExpander {
   }
 
   /// Expands the `#` and `%` modifiers, which remove a prefix or suffix. A doubled modifier removes the longest match.
-  private mutating func expandTrimModifier(variable name: String, modifier: Unicode.Scalar) throws(ExpansionError) -> String
+  private mutating func expandTrimModifier(variable name: String, modifier: Unicode.Scalar) throws(ExpansionError)
+    -> String
   {
     var pattern = try readUntilDelimiter("}", keepsEscapes: true)
     if variables[name] == nil, behavior.keepsUnset { return "${\(name)\(modifier)\(pattern)}" }

@@ -24,7 +24,8 @@ public struct HereDocument: Sendable, Hashable {
     if isIndented { rest = rest.dropFirst() }
     let name = rest.trimmed()
     guard !name.isEmpty, !name.contains("<"),
-      let words = try? DockerfileWordExpander.expandToWords(name, variables: [:], escape: "\\", options: .init(keepsUnset: true)),
+      let words = try? DockerfileWordExpander.expandToWords(
+        name, variables: [:], escape: "\\", options: .init(keepsUnset: true)),
       words.count == 1
     else { return nil }
     self.name = words[0]

@@ -117,7 +117,8 @@ public struct ImageConfigEditor: Sendable {
   }
 
   /// Expands the variables in one argument of a Dockerfile instruction.
-  public func expandVariables(in argument: String, of instruction: DockerfileInstruction) throws(InstructionError) -> String
+  public func expandVariables(in argument: String, of instruction: DockerfileInstruction) throws(InstructionError)
+    -> String
   {
     do throws(DockerfileWordExpander.ExpansionError) { return try expandArgument(argument, of: instruction) } catch {
       throw InstructionError(message: error.message)
@@ -125,7 +126,8 @@ public struct ImageConfigEditor: Sendable {
   }
 
   /// Expands the variables in one argument of an instruction. Throws the expander's own `ExpansionError` on failure.
-  func expandArgument(_ argument: String, of instruction: DockerfileInstruction) throws(DockerfileWordExpander.ExpansionError)
+  func expandArgument(_ argument: String, of instruction: DockerfileInstruction) throws(DockerfileWordExpander
+    .ExpansionError)
     -> String
   {
     try DockerfileWordExpander.expandToString(argument, variables: variables, escape: instruction.escape)
@@ -150,7 +152,8 @@ public struct ImageConfigEditor: Sendable {
     var set: [String] = []
     // All values of one instruction see the variables as they were before it.
     for pair in pairs {
-      set.append("\(try expandArgument(pair.name, of: instruction))=\(try expandArgument(pair.value ?? "", of: instruction))")
+      set.append(
+        "\(try expandArgument(pair.name, of: instruction))=\(try expandArgument(pair.value ?? "", of: instruction))")
     }
     for entry in set {
       let name = entry.prefix { $0 != "=" }
@@ -168,7 +171,9 @@ public struct ImageConfigEditor: Sendable {
   ) throws(DockerfileWordExpander.ExpansionError) -> [String] {
     var set: [String] = []
     for pair in pairs {
-      set.append(setLabel(try expandArgument(pair.name, of: instruction), to: try expandArgument(pair.value ?? "", of: instruction)))
+      set.append(
+        setLabel(
+          try expandArgument(pair.name, of: instruction), to: try expandArgument(pair.value ?? "", of: instruction)))
     }
     return set
   }
@@ -185,7 +190,9 @@ public struct ImageConfigEditor: Sendable {
     _ portSpecs: [String], from instruction: DockerfileInstruction
   ) throws(DockerfileWordExpander.ExpansionError) -> String {
     var named: [String] = []
-    for word in portSpecs { named += try DockerfileWordExpander.expandToWords(word, variables: variables, escape: instruction.escape) }
+    for word in portSpecs {
+      named += try DockerfileWordExpander.expandToWords(word, variables: variables, escape: instruction.escape)
+    }
     var exposed = Set(config.exposedPorts)
     for text in Set(named).sorted() {
       let numbers = text.prefix { $0 != "/" }.split(separator: "-", omittingEmptySubsequences: false)

@@ -36,7 +36,9 @@ public enum DeterminismScenario {
   private static func scaleWebService(to replicas: Int64, in lab: inout Simulation) {
     let found = sendRequestIgnoringErrors(method: "GET", path: "/services/web", body: nil, in: &lab)
     let version = found["Version"]["Index"].int ?? 0
-    sendRequestIgnoringErrors(method: "POST", path: "/services/web/update?version=\(version)", body: webServiceSpec(replicas: replicas), in: &lab)
+    sendRequestIgnoringErrors(
+      method: "POST", path: "/services/web/update?version=\(version)", body: webServiceSpec(replicas: replicas),
+      in: &lab)
   }
 
   /// Sends an API request to the leader. Errors are ignored, because a failed request must be deterministic too.

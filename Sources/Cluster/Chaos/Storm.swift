@@ -123,7 +123,9 @@ public struct Storm: Sendable {
       for fact in ConvergenceChecker.unmetConditions(in: lab.world) where !unmet.contains(fact) { unmet.append(fact) }
     }
     lab.checkAllInvariants()
-    report.recordFinalResults(from: lab, unmetConditions: unmet, acknowledgedRequests: users.acknowledged, recoveryDuration: lab.now - start, stepLog: log)
+    report.recordFinalResults(
+      from: lab, unmetConditions: unmet, acknowledgedRequests: users.acknowledged, recoveryDuration: lab.now - start,
+      stepLog: log)
   }
 
   private mutating func recordManualInterventions() {
@@ -142,7 +144,8 @@ public struct Storm: Sendable {
     case 0, 1:
       guard let host = rng.pick(up) else { return }
       let losesPower = rng.isTrue(withOdds: 1, in: 2)
-      killNode(host, with: losesPower ? .powerCut(host) : .kill(host), logVerb: (losesPower ? FaultVerb.powerCut : .kill).word)
+      killNode(
+        host, with: losesPower ? .powerCut(host) : .kill(host), logVerb: (losesPower ? FaultVerb.powerCut : .kill).word)
     case 2:
       guard let leader = lab.leader else { return }
       killNode(leader, with: .kill(leader), logVerb: "kill leader")
@@ -235,9 +238,13 @@ public struct Storm: Sendable {
     appendToLog("partition \(firstGroup.map(hostname)) | \(secondGroup.map(hostname))")
   }
 
-  private func partitionsOverlap(_ firstSideA: [HostID], _ firstSideB: [HostID], _ secondSideA: [HostID], _ secondSideB: [HostID]) -> Bool {
+  private func partitionsOverlap(
+    _ firstSideA: [HostID], _ firstSideB: [HostID], _ secondSideA: [HostID], _ secondSideB: [HostID]
+  ) -> Bool {
     secondSideA.contains { one in
-      secondSideB.contains { other in firstSideA.contains(one) && firstSideB.contains(other) || firstSideA.contains(other) && firstSideB.contains(one) }
+      secondSideB.contains { other in
+        firstSideA.contains(one) && firstSideB.contains(other) || firstSideA.contains(other) && firstSideB.contains(one)
+      }
     }
   }
 

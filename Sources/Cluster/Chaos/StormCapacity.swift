@@ -44,7 +44,9 @@ struct StormCapacity {
       // A start-first update needs room for one more task.
       service.startsFirst = false
     }
-    if !hasCapacity(forNanoCPUs: (replicas + 1) * service.nanoCPUs, excludingService: service.name) { service.nanoCPUs = 0 }
+    if !hasCapacity(forNanoCPUs: (replicas + 1) * service.nanoCPUs, excludingService: service.name) {
+      service.nanoCPUs = 0
+    }
     return service
   }
 
@@ -56,7 +58,8 @@ struct StormCapacity {
     }
     let each = spec.task.resources?.reservations?.nanoCPUs ?? 0
     let needed = (reservedNanoCPUs[spec.name] ?? 0) + each
-    return each == 0 || hasCapacity(forNanoCPUs: needed, excludingService: spec.name) ? nil : "the nodes lack the CPUs that it reserves"
+    return each == 0 || hasCapacity(forNanoCPUs: needed, excludingService: spec.name)
+      ? nil : "the nodes lack the CPUs that it reserves"
   }
 
   private func hasCapacity(forNanoCPUs needed: Int64, excludingService name: String) -> Bool {

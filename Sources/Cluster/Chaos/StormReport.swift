@@ -78,7 +78,10 @@ public struct StormReport: Sendable, CustomStringConvertible {
       + "recovered in \(recovery), trace \(traceHex) seed \(plan.seed)"
   }
 
-  mutating func recordFinalResults(from lab: Simulation, unmetConditions unmet: [String], acknowledgedRequests acknowledged: Int, recoveryDuration recovery: Duration, stepLog: [String]) {
+  mutating func recordFinalResults(
+    from lab: Simulation, unmetConditions unmet: [String], acknowledgedRequests acknowledged: Int,
+    recoveryDuration recovery: Duration, stepLog: [String]
+  ) {
     violations = lab.checker?.violations ?? []
     checkCounts = lab.checker?.counts ?? InvariantCheckCounts()
     // A violation ends the storm early, so unmet conditions are meaningless then.

@@ -25,14 +25,18 @@ extension StormUsers {
 
   // MARK: Services
 
-  private mutating func forceUpdateRandomService(at host: HostID, in lab: inout Simulation, rng: inout SeededRNG) -> String? {
+  private mutating func forceUpdateRandomService(at host: HostID, in lab: inout Simulation, rng: inout SeededRNG)
+    -> String?
+  {
     guard var service = rng.pick(services.values) else { return nil }
     service.forced += 1
     return requestServiceUpdate(service, at: host, in: &lab).map { "force an update of \($0.name)" }
   }
 
   /// Replaces or removes a secret, config, network or constraint of a random service.
-  private mutating func replaceServiceDependency(at host: HostID, in lab: inout Simulation, rng: inout SeededRNG) -> String? {
+  private mutating func replaceServiceDependency(at host: HostID, in lab: inout Simulation, rng: inout SeededRNG)
+    -> String?
+  {
     guard var service = rng.pick(services.values.filter { !$0.isJob }) else { return nil }
     let what: String
     switch rng.nextBelow(4) {
@@ -97,7 +101,8 @@ extension StormUsers {
       "Name": "default", "Orchestration": ["TaskHistoryRetentionLimit": .int(limit)],
       "EncryptionConfig": ["AutoLockManagers": .bool(isLocking)], "CAConfig": authority,
     ]
-    sendRequest(method: "POST", path: "/swarm/update?version=\(cluster.meta.version)\(rotation)", body: spec, at: host, in: &lab)
+    sendRequest(
+      method: "POST", path: "/swarm/update?version=\(cluster.meta.version)\(rotation)", body: spec, at: host, in: &lab)
     return what
   }
 
@@ -114,7 +119,8 @@ extension StormUsers {
   }
 
   /// Unlocks locked managers, and rejoins the nodes that are no longer in the swarm.
-  private mutating func unlockManagersAndRejoinNodes(store: Store, at host: HostID, in lab: inout Simulation) -> String? {
+  private mutating func unlockManagersAndRejoinNodes(store: Store, at host: HostID, in lab: inout Simulation) -> String?
+  {
     let isLocked = unlockManagers(in: &lab)
     rejoinUnlistedNodes(store: store, leader: host, in: &lab)
     return isLocked ? "unlock locked managers, rejoin nodes that left" : "rejoin nodes that left"

@@ -123,7 +123,9 @@ extension StormUsers {
       since["service \(service.name) is short"] = nil
     }
     if !isDoubled && convergenceProblem(of: service, in: lab) == nil { return }
-    guard var wanted = services[service.name] else { return requestServiceRemoval(named: service.name, at: leader, in: &lab) }
+    guard var wanted = services[service.name] else {
+      return requestServiceRemoval(named: service.name, at: leader, in: &lab)
+    }
     wanted = runnableVersion(of: wanted, store: store)
     if case .replicated(let replicas) = service.spec.value.mode { wanted.mode = .replicated(Int64(replicas)) }
     requestServiceUpdate(wanted, at: leader, in: &lab)

@@ -16,7 +16,9 @@ extension StormUsers {
     let managers = lab.world.hosts.filter { lab.world[$0].isUp && lab.world[$0].raftStatus != nil }
     guard let host = rng.pick(managers), let store = committedStore(in: lab) else { return nil }
     if isWide && rng.isTrue(withOdds: 1, in: 3) {
-      return sendRandomExtendedRequest(store: store, at: host, in: &lab, rng: &rng).map { "\($0) at \(lab.world[host].hostname)" }
+      return sendRandomExtendedRequest(store: store, at: host, in: &lab, rng: &rng).map {
+        "\($0) at \(lab.world[host].hostname)"
+      }
     }
     let action: String?
     switch rng.nextBelow(24) {
@@ -65,7 +67,8 @@ extension StormUsers {
     return "scale \(service.name) to \(asked)"
   }
 
-  private mutating func updateRandomService(at host: HostID, in lab: inout Simulation, rng: inout SeededRNG) -> String? {
+  private mutating func updateRandomService(at host: HostID, in lab: inout Simulation, rng: inout SeededRNG) -> String?
+  {
     let updatable = services.values.filter { !$0.isJob }
     guard var service = rng.pick(updatable) else { return nil }
     lastNumber += 1
@@ -88,12 +91,14 @@ extension StormUsers {
     let known = store.services.values.filter { $0.value.previousSpec != nil && services.contains($0.value.name) }
     guard let service = rng.pick(known)?.value, let body = services[service.name]?.json else { return nil }
     sendRequest(
-      method: "POST", path: "/services/\(service.name)/update?version=\(service.meta.version)&rollback=previous", body: body, at: host, in: &lab
+      method: "POST", path: "/services/\(service.name)/update?version=\(service.meta.version)&rollback=previous",
+      body: body, at: host, in: &lab
     )
     return "roll \(service.name) back"
   }
 
-  private mutating func createRandomService(at host: HostID, in lab: inout Simulation, rng: inout SeededRNG) -> String? {
+  private mutating func createRandomService(at host: HostID, in lab: inout Simulation, rng: inout SeededRNG) -> String?
+  {
     lastNumber += 1
     var service = StormService("extra\(lastNumber)", .replicated(Int64(rng.nextBelow(5))))
     service.startsFirst = startsFirst
@@ -122,7 +127,8 @@ extension StormUsers {
     return "create job\(lastNumber)"
   }
 
-  private mutating func removeRandomService(at host: HostID, in lab: inout Simulation, rng: inout SeededRNG) -> String? {
+  private mutating func removeRandomService(at host: HostID, in lab: inout Simulation, rng: inout SeededRNG) -> String?
+  {
     guard let name = rng.pick(services.keys.filter { $0 != "agent" }) else { return nil }
     requestServiceRemoval(named: name, at: host, in: &lab)
     return "remove \(name)"
@@ -139,7 +145,9 @@ extension StormUsers {
     return "\(wanted.apiName) \(node.hostname)"
   }
 
-  private mutating func setRandomNodeLabel(store: Store, at host: HostID, in lab: inout Simulation, rng: inout SeededRNG)
+  private mutating func setRandomNodeLabel(
+    store: Store, at host: HostID, in lab: inout Simulation, rng: inout SeededRNG
+  )
     -> String?
   {
     guard let node = rng.pick(store.nodes.values)?.value else { return nil }
@@ -168,25 +176,32 @@ extension StormUsers {
 
   // MARK: Objects
 
-  private mutating func createNetworkSecretOrConfig(at host: HostID, in lab: inout Simulation, rng: inout SeededRNG) -> String? {
+  private mutating func createNetworkSecretOrConfig(at host: HostID, in lab: inout Simulation, rng: inout SeededRNG)
+    -> String?
+  {
     lastNumber += 1
     let name = "object\(lastNumber)"
     switch rng.nextBelow(3) {
     case 0:
       sendRequest(
-        method: "POST", path: "/networks/create", body: ["Name": .string(name), "Driver": "overlay"], purpose: .createNetwork(name), at: host, in: &lab)
+        method: "POST", path: "/networks/create", body: ["Name": .string(name), "Driver": "overlay"],
+        purpose: .createNetwork(name), at: host, in: &lab)
     case 1:
       sendRequest(
-        method: "POST", path: "/secrets/create", body: ["Name": .string(name), "Data": "YQ=="], purpose: .createSecret(name), at: host, in: &lab)
+        method: "POST", path: "/secrets/create", body: ["Name": .string(name), "Data": "YQ=="],
+        purpose: .createSecret(name), at: host, in: &lab)
     default:
       sendRequest(
-        method: "POST", path: "/configs/create", body: ["Name": .string(name), "Data": "Yg=="], purpose: .createConfig(name), at: host, in: &lab)
+        method: "POST", path: "/configs/create", body: ["Name": .string(name), "Data": "Yg=="],
+        purpose: .createConfig(name), at: host, in: &lab)
     }
     return "create \(name)"
   }
 
   /// Requests the removal of a random network, secret or config, even if it is in use and will be refused.
-  private mutating func removeNetworkSecretOrConfig(at host: HostID, in lab: inout Simulation, rng: inout SeededRNG) -> String? {
+  private mutating func removeNetworkSecretOrConfig(at host: HostID, in lab: inout Simulation, rng: inout SeededRNG)
+    -> String?
+  {
     switch rng.nextBelow(3) {
     case 0:
       guard let network = rng.pick(networks) else { return nil }

@@ -49,7 +49,9 @@ extension StormUsers {
   mutating func unlockManagers(in lab: inout Simulation) -> Bool {
     let locked = lab.world.hosts.filter { lab.world[$0].isUp && lab.world[$0].localState == .locked }
     for host in locked {
-      for key in unlockKeys { sendRequest(method: "POST", path: "/swarm/unlock", body: ["UnlockKey": .string(key)], at: host, in: &lab) }
+      for key in unlockKeys {
+        sendRequest(method: "POST", path: "/swarm/unlock", body: ["UnlockKey": .string(key)], at: host, in: &lab)
+      }
     }
     return !locked.isEmpty
   }
@@ -59,7 +61,9 @@ extension StormUsers {
     let managers = lab.world.hosts.filter { lab.world[$0].isUp && lab.world[$0].raftStatus != nil }
     let best = managers.max { a, b in lastLogPosition(of: a, in: lab.world) < lastLogPosition(of: b, in: lab.world) }
     guard let best else { return }
-    guard exceedsRescueDelay(trackCondition(named: "the quorum is lost", isTrue: isQuorumLost(at: best, in: lab.world), at: lab.now))
+    guard
+      exceedsRescueDelay(
+        trackCondition(named: "the quorum is lost", isTrue: isQuorumLost(at: best, in: lab.world), at: lab.now))
     else { return }
     // The other managers must leave first, or they would rejoin and might be demoted a moment later.
     let others = lab.world.hosts.filter {

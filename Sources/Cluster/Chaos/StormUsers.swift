@@ -68,10 +68,14 @@ struct StormUsers: Sendable {
   mutating func createInitialObjects(in lab: inout Simulation) {
     let first = HostID(0)
     sendRequest(
-      method: "POST", path: "/networks/create", body: ["Name": "net", "Driver": "overlay"], purpose: .createNetwork("net"), at: first, in: &lab)
-    sendRequest(method: "POST", path: "/secrets/create", body: ["Name": "key", "Data": "c2VjcmV0"], purpose: .createSecret("key"), at: first, in: &lab)
+      method: "POST", path: "/networks/create", body: ["Name": "net", "Driver": "overlay"],
+      purpose: .createNetwork("net"), at: first, in: &lab)
     sendRequest(
-      method: "POST", path: "/configs/create", body: ["Name": "conf", "Data": "Y29uZg=="], purpose: .createConfig("conf"), at: first, in: &lab)
+      method: "POST", path: "/secrets/create", body: ["Name": "key", "Data": "c2VjcmV0"], purpose: .createSecret("key"),
+      at: first, in: &lab)
+    sendRequest(
+      method: "POST", path: "/configs/create", body: ["Name": "conf", "Data": "Y29uZg=="],
+      purpose: .createConfig("conf"), at: first, in: &lab)
     lab.advance(by: .seconds(1))
     collectResponses(in: &lab)
     var web = StormService("web", .replicated(3))
@@ -125,7 +129,8 @@ struct StormUsers: Sendable {
 
   /// Sends an API request and tracks it until its response arrives.
   mutating func sendRequest(
-    method: String, path: String, body: JSON?, purpose intent: RequestPurpose = .other, at host: HostID, in lab: inout Simulation
+    method: String, path: String, body: JSON?, purpose intent: RequestPurpose = .other, at host: HostID,
+    in lab: inout Simulation
   ) {
     let request = lab.openRequest(Simulation.makeRequest(method, path, body), at: host)
     pending.append(PendingRequest(request: request, methodAndPath: "\(method) \(path)", intent: intent))
@@ -133,29 +138,36 @@ struct StormUsers: Sendable {
 
   /// Requests a new service and returns it. Replicas and constraints that the cluster cannot satisfy are dropped first.
   @discardableResult
-  mutating func requestServiceCreation(_ requestedService: StormService, at host: HostID, in lab: inout Simulation) -> StormService
+  mutating func requestServiceCreation(_ requestedService: StormService, at host: HostID, in lab: inout Simulation)
+    -> StormService
   {
     let service = clusterCapacity(in: lab).reducedToFit(requestedService)
-    sendRequest(method: "POST", path: "/services/create", body: service.json, purpose: .createService(service), at: host, in: &lab)
+    sendRequest(
+      method: "POST", path: "/services/create", body: service.json, purpose: .createService(service), at: host, in: &lab
+    )
     return service
   }
 
   /// Requests a service update, after reducing the spec to fit the cluster's capacity. Returns the spec that was sent,
   /// or nil if the service no longer exists.
   @discardableResult
-  mutating func requestServiceUpdate(_ requestedService: StormService, at host: HostID, in lab: inout Simulation) -> StormService?
+  mutating func requestServiceUpdate(_ requestedService: StormService, at host: HostID, in lab: inout Simulation)
+    -> StormService?
   {
     guard let known = committedStore(in: lab)?.service(named: requestedService.name)?.value else { return nil }
     let service = clusterCapacity(in: lab).reducedToFit(requestedService)
     services[service.name] = service
-    sendRequest(method: "POST", path: "/services/\(service.name)/update?version=\(known.meta.version)", body: service.json, at: host, in: &lab)
+    sendRequest(
+      method: "POST", path: "/services/\(service.name)/update?version=\(known.meta.version)", body: service.json,
+      at: host, in: &lab)
     return service
   }
 
   /// Requests the removal of a service.
   mutating func requestServiceRemoval(named name: String, at host: HostID, in lab: inout Simulation) {
     acknowledgedServices[name] = nil
-    sendRequest(method: "DELETE", path: "/services/\(name)", body: nil, purpose: .removeService(name), at: host, in: &lab)
+    sendRequest(
+      method: "DELETE", path: "/services/\(name)", body: nil, purpose: .removeService(name), at: host, in: &lab)
   }
 
   /// Forgets which services were created successfully, so that the final check no longer requires them to exist.
@@ -172,7 +184,8 @@ struct StormUsers: Sendable {
       "Role": .string(spec.desiredRole == .manager ? "manager" : "worker"),
       "Availability": .string(spec.availability.apiName), "Labels": .object(labels),
     ]
-    sendRequest(method: "POST", path: "/nodes/\(node.id)/update?version=\(node.meta.version)", body: body, at: host, in: &lab)
+    sendRequest(
+      method: "POST", path: "/nodes/\(node.id)/update?version=\(node.meta.version)", body: body, at: host, in: &lab)
   }
 
   private mutating func recordSuccess(of intent: RequestPurpose, responseBody json: JSON) {

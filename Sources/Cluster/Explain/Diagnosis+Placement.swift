@@ -41,7 +41,8 @@ extension Diagnosis {
         }
       case .resource: suggestSmallerReservation(for: service, tasks: tally, in: swarm)
       case .maxReplicas:
-        suggestUpdate(of: service, flags: "--replicas-max-per-node", String((tally.desired + nodes.count - 1) / nodes.count))
+        suggestUpdate(
+          of: service, flags: "--replicas-max-per-node", String((tally.desired + nodes.count - 1) / nodes.count))
       case .plugin:
         if stuck.spec.logDriver != nil { suggestUpdate(of: service, flags: "--log-driver", "json-file") }
         for mount in stuck.spec.container?.mounts ?? [] where mount.volumeOptions?.driver != nil {
@@ -53,11 +54,15 @@ extension Diagnosis {
   }
 
   /// Suggests a smaller resource reservation for the service, found by halving the reservation until all tasks fit.
-  private mutating func suggestSmallerReservation(for service: Service, tasks tally: ServiceTaskSummary, in swarm: SwarmRowBuilder) {
+  private mutating func suggestSmallerReservation(
+    for service: Service, tasks tally: ServiceTaskSummary, in swarm: SwarmRowBuilder
+  ) {
     let task = service.spec.value.task
     guard let reserved = task.resources?.reservations else { return }
     let free = swarm.store.nodes.values.map(\.value)
-      .filter { !$0.isDownOrDrained && $0.spec.availability == .active && Constraint.parseAll(task.placement).allow($0) }
+      .filter {
+        !$0.isDownOrDrained && $0.spec.availability == .active && Constraint.parseAll(task.placement).allow($0)
+      }
       .map { swarm.unreservedResources(on: $0, excludingService: service.id) }
     func largestFittingReservation(of field: KeyPath<Resources, Int64>, minimum least: Int64) -> Int64? {
       var amount = reserved[keyPath: field]

@@ -69,7 +69,9 @@ extension Diagnosis {
 
   /// Diagnoses the tasks of the service's current spec that failed or exited. If the service has its desired number of
   /// tasks, only failures from the last minute are considered.
-  private mutating func diagnoseFailedTasks(of service: Service, tasks tally: ServiceTaskSummary, in swarm: SwarmRowBuilder) {
+  private mutating func diagnoseFailedTasks(
+    of service: Service, tasks tally: ServiceTaskSummary, in swarm: SwarmRowBuilder
+  ) {
     let spec = service.spec.value
     let ended = tally.all.filter { task in
       let state = task.status.state
@@ -155,7 +157,9 @@ extension Diagnosis {
       addCause("Its restart delay is \(service.spec.value.task.restartDelay).")
       suggestUpdate(of: service, flags: "--restart-delay", "5s")
     }
-    if tally.wanted.contains(where: { $0.status.state == .starting }) { suggestUpdate(of: service, flags: "--no-healthcheck") }
+    if tally.wanted.contains(where: { $0.status.state == .starting }) {
+      suggestUpdate(of: service, flags: "--no-healthcheck")
+    }
     let hasNoRoom = tally.wanted.contains { $0.isStuck || $0.status.state == .new }
     if !hasNoRoom || service.spec.value.mode.isGlobal { return }
     // Tasks may hold the addresses that their nodes need, so that none of them runs.

@@ -25,7 +25,9 @@ enum ExplanationSubject {
     let services = swarms.flatMap { $0.store.services.values.map(\.value) }
     // Within a slot, prefer the task that is desired to run, and then the newest.
     let tasks = swarms.flatMap { swarm in
-      swarm.store.tasks.values.map { (task: $0.value, label: $0.value.shortName(onNode: $0.value.nodeID.map(swarm.nodeName))) }
+      swarm.store.tasks.values.map {
+        (task: $0.value, label: $0.value.shortName(onNode: $0.value.nodeID.map(swarm.nodeName)))
+      }
     }.sorted { ($0.task.isWanted ? 1 : 0, $0.task.meta.createdAt) > ($1.task.isWanted ? 1 : 0, $1.task.meta.createdAt) }
     func makeSubject(for task: SwarmTask) -> ExplanationSubject? { task.serviceID.map { .service($0, task: task.id) } }
     let named =
@@ -67,7 +69,8 @@ enum ExplanationSubject {
       else { return nil }
       let alive = Set(world.machines.filter { world[$0].isUp }.compactMap { world[$0].nodeID })
       let tally = ServiceTaskSummary(of: service, in: store)
-      let areAlive = service.spec.value.mode.isJob || tally.successful.allSatisfy { $0.nodeID.map(alive.contains) ?? false }
+      let areAlive =
+        service.spec.value.mode.isJob || tally.successful.allSatisfy { $0.nodeID.map(alive.contains) ?? false }
       return tally.isFull && areAlive ? tally.successful.map(\.id) : nil
     }
   }

@@ -43,7 +43,10 @@ extension SwarmCheckerState {
   ///
   /// That is all that the updater's order allows: a restart shuts down the task that it replaces, a stop-first update
   /// too, and an update that finds a task of its own spec makes none.
-  mutating func checkSlotOccupancy(_ serviceSlot: ServiceSlot, previousTaskCount before: Int, createdTasks made: [TaskID], into findings: inout CheckResults) {
+  mutating func checkSlotOccupancy(
+    _ serviceSlot: ServiceSlot, previousTaskCount before: Int, createdTasks made: [TaskID],
+    into findings: inout CheckResults
+  ) {
     guard var occupancy = slotOccupancies[serviceSlot] else { return }
     defer { slotOccupancies[serviceSlot] = occupancy.count == 0 ? nil : occupancy }
     let count = occupancy.tasks.count
@@ -167,7 +170,8 @@ private struct NodeUsage {
   private func hasEnoughGenericResource(offered: [GenericResource], for given: GenericResource) -> Bool {
     switch given {
     case .named: return offered.contains(given) && generic.count { $0 == given } == 1
-    case .discrete(let kind, _): return totalDiscreteAmount(in: generic, ofKind: kind) <= totalDiscreteAmount(in: offered, ofKind: kind)
+    case .discrete(let kind, _):
+      return totalDiscreteAmount(in: generic, ofKind: kind) <= totalDiscreteAmount(in: offered, ofKind: kind)
     }
   }
 

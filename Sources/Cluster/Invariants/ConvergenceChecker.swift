@@ -137,7 +137,9 @@ public enum ConvergenceChecker {
   }
 
   /// Describes the tasks that are running according to the store but have no running container.
-  private static func describeTasksWithoutContainers(store: Store, hostsByNode hosts: SortedMap<NodeID, HostID>, in world: World)
+  private static func describeTasksWithoutContainers(
+    store: Store, hostsByNode hosts: SortedMap<NodeID, HostID>, in world: World
+  )
     -> [String]
   {
     store.tasks.values.compactMap { box in

@@ -38,7 +38,9 @@ extension InvariantChecker {
     }
   }
 
-  private func isVersionUnchanged(_ version: UInt64?, since known: UInt64) -> Bool { version.map { $0 <= known } ?? false }
+  private func isVersionUnchanged(_ version: UInt64?, since known: UInt64) -> Bool {
+    version.map { $0 <= known } ?? false
+  }
 }
 
 extension Store {

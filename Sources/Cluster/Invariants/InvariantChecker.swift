@@ -64,7 +64,8 @@ public struct InvariantChecker: Sendable {
   /// Creates a checker. With `sweepsAlways` it sweeps after every event, which should find no additional violations.
   /// Automatic sweeps are skipped while there are more nodes and slots than `sweepLimit`.
   public init(
-    _ mode: ViolationPolicy = .collects, sweepsAlways: Bool = false, sweepLimit: Int = .max, sweepInterval: Duration = .seconds(1)
+    _ mode: ViolationPolicy = .collects, sweepsAlways: Bool = false, sweepLimit: Int = .max,
+    sweepInterval: Duration = .seconds(1)
   ) {
     self.sweepLimit = sweepLimit
     self.sweepInterval = sweepInterval
@@ -101,7 +102,9 @@ public struct InvariantChecker: Sendable {
     if !world.trafficObservations.isEmpty { checkTraffic(in: world) }
     if sweepsAlways || world.now >= nextSweep {
       nextSweep = world.now + sweepInterval
-      if swarms.reduce(world.hosts.count, { $0 + $1.value.slotOccupancies.count }) <= sweepLimit { checkAllNodes(in: world) }
+      if swarms.reduce(world.hosts.count, { $0 + $1.value.slotOccupancies.count }) <= sweepLimit {
+        checkAllNodes(in: world)
+      }
     }
   }
 
@@ -132,7 +135,8 @@ public struct InvariantChecker: Sendable {
       switch sighting {
       case .loadBalanced(let node, let container, let owner):
         if !world.shouldHaveLearnedOfRemoval(node: node, container: container, containerHost: owner) { continue }
-        reportViolation(of: .rotation, at: node, in: world, details: "container \(container.short) on \(world[owner].hostname)")
+        reportViolation(
+          of: .rotation, at: node, in: world, details: "container \(container.short) on \(world[owner].hostname)")
       case .requestEnded: break
       case .nameResolved(let name, let addresses, let node):
         for address in addresses where !world.hasAddressEverHadName(address, name: name, askedBy: node) {
@@ -153,7 +157,8 @@ public struct InvariantChecker: Sendable {
     // Only a leader can tell a node to drop a secret, so the grace period does not run without a working leader.
     let isLed = world.hosts.contains { world[$0].isLeading && !world.isFrozen($0) }
     for secret in swarms[existing: cluster].overdueSecrets(of: node, holding: held, hasLeader: isLed, at: world.now) {
-      reportViolation(of: .secrets, at: host, in: world, details: "no task of the node has used secret \(secret) for a minute")
+      reportViolation(
+        of: .secrets, at: host, in: world, details: "no task of the node has used secret \(secret) for a minute")
     }
   }
 
@@ -186,7 +191,9 @@ public struct InvariantChecker: Sendable {
     }
     // A restarted manager has a lower commit index than before, so all its entries are compared again.
     let known = last.map { $0.committed <= status.committed ? $0.committed : 0 } ?? 0
-    if status.committed > known { checkNewCommits(at: host, afterIndex: known, status: status, cluster: cluster, in: world) }
+    if status.committed > known {
+      checkNewCommits(at: host, afterIndex: known, status: status, cluster: cluster, in: world)
+    }
     if splits[cluster] == true { return swarms[cluster] = nil }
     if let last, status.applied > last.applied {
       checkAppliedEntries(at: host, afterIndex: last.applied, status: status, cluster: cluster, in: world)
@@ -203,7 +210,8 @@ public struct InvariantChecker: Sendable {
       guard case .changes(let changes)? = record.log[index]?.payload?.value.body else { continue }
       for change in changes where !store.agrees(with: record.store, on: change) {
         reportViolation(
-          of: .storesAgree, at: host, in: world, details: "entry \(index) was applied differently than on other managers")
+          of: .storesAgree, at: host, in: world,
+          details: "entry \(index) was applied differently than on other managers")
         return
       }
     }
@@ -214,7 +222,8 @@ public struct InvariantChecker: Sendable {
     counts.elections += 1
     let record = swarms[existing: cluster]
     if let other = record.leaders[status.term], other != id {
-      reportViolation(of: .oneLeaderPerTerm, at: host, in: world, details: "\(id) leads in term \(status.term), and so did \(other)")
+      reportViolation(
+        of: .oneLeaderPerTerm, at: host, in: world, details: "\(id) leads in term \(status.term), and so did \(other)")
     }
     swarms[existing: cluster].recordLeader(id, term: status.term, at: world.now)
     // A candidate may learn that it won only after a later election; it need not have the entries of later terms.
@@ -242,7 +251,8 @@ public struct InvariantChecker: Sendable {
           if splits.contains(cluster) { return splits[cluster] = true }
           reportViolation(
             of: .committedForGood, at: host, in: world,
-            details: "entry \(index) is of term \(entry.term) here; of term \(other.term), or of other content, elsewhere")
+            details:
+              "entry \(index) is of term \(entry.term) here; of term \(other.term), or of other content, elsewhere")
         }
         continue
       }
@@ -254,7 +264,9 @@ public struct InvariantChecker: Sendable {
       counts.entries += 1
       let found = swarms[existing: cluster].applyCommittedEntry(entry, at: world.now)
       counts.placements += found.placements
-      for (invariant, facts) in found.broken { reportViolation(of: invariant, at: world.now, details: "\(facts) (entry \(index))") }
+      for (invariant, facts) in found.broken {
+        reportViolation(of: invariant, at: world.now, details: "\(facts) (entry \(index))")
+      }
     }
   }
 
@@ -269,7 +281,9 @@ public struct InvariantChecker: Sendable {
     }
   }
 
-  private mutating func reportViolation(of invariant: Invariant, at host: HostID, in world: World, details facts: String) {
+  private mutating func reportViolation(
+    of invariant: Invariant, at host: HostID, in world: World, details facts: String
+  ) {
     reportViolation(of: invariant, at: world.now, details: facts, node: world[host].hostname)
   }
 

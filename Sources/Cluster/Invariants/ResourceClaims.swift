@@ -36,18 +36,24 @@ struct ResourceClaims: Sendable {
   private var owners = SortedMap<ExclusiveResource, [Owner]>()
   private var conflicts: [(Invariant, String)] = []
 
-  mutating func claimResources(of task: SwarmTask) { for good in exclusiveResources(of: task) { claimResource(good, for: .task(task.id)) } }
+  mutating func claimResources(of task: SwarmTask) {
+    for good in exclusiveResources(of: task) { claimResource(good, for: .task(task.id)) }
+  }
   mutating func claimResources(of service: Service) {
     for good in exclusiveResources(of: service) { claimResource(good, for: .service(service.id)) }
   }
-  mutating func claimResources(of node: Node) { for good in exclusiveResources(of: node) { claimResource(good, for: .node(node.id)) } }
+  mutating func claimResources(of node: Node) {
+    for good in exclusiveResources(of: node) { claimResource(good, for: .node(node.id)) }
+  }
   mutating func releaseResources(of task: SwarmTask) {
     for good in exclusiveResources(of: task) { releaseResource(good, from: .task(task.id)) }
   }
   mutating func releaseResources(of service: Service) {
     for good in exclusiveResources(of: service) { releaseResource(good, from: .service(service.id)) }
   }
-  mutating func releaseResources(of node: Node) { for good in exclusiveResources(of: node) { releaseResource(good, from: .node(node.id)) } }
+  mutating func releaseResources(of node: Node) {
+    for good in exclusiveResources(of: node) { releaseResource(good, from: .node(node.id)) }
+  }
 
   /// Returns whether a task holds the same resources before and after a change, as it does for most changes.
   static func holdSameResources(_ old: SwarmTask, _ new: SwarmTask) -> Bool {
@@ -103,7 +109,9 @@ struct ResourceClaims: Sendable {
 
   private func addressResources(_ attachments: [NetworkAttachment]) -> [ExclusiveResource] {
     attachments.flatMap { attachment in
-      attachment.addresses.filter { !$0.isEmpty }.map { .address(attachment.network.value.id, removingPrefixLength(from: $0)) }
+      attachment.addresses.filter { !$0.isEmpty }.map {
+        .address(attachment.network.value.id, removingPrefixLength(from: $0))
+      }
     }
   }
 

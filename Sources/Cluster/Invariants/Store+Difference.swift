@@ -7,9 +7,12 @@ extension Store {
   /// stores share by reference are not compared.
   func difference(from other: Store) -> String? {
     if cluster != other.cluster { return "the cluster object differs" }
-    return firstDifference(between: nodes, and: other.nodes, objectType: "node") ?? firstDifference(between: services, and: other.services, objectType: "service")
-      ?? firstDifference(between: tasks, and: other.tasks, objectType: "task") ?? firstDifference(between: networks, and: other.networks, objectType: "network")
-      ?? firstDifference(between: secrets, and: other.secrets, objectType: "secret") ?? firstDifference(between: configs, and: other.configs, objectType: "config")
+    return firstDifference(between: nodes, and: other.nodes, objectType: "node") ?? firstDifference(
+      between: services, and: other.services, objectType: "service")
+      ?? firstDifference(between: tasks, and: other.tasks, objectType: "task") ?? firstDifference(
+        between: networks, and: other.networks, objectType: "network")
+      ?? firstDifference(between: secrets, and: other.secrets, objectType: "secret") ?? firstDifference(
+        between: configs, and: other.configs, objectType: "config")
       ?? firstDifference(between: volumes, and: other.volumes, objectType: "volume")
   }
 

@@ -32,7 +32,9 @@ extension SwarmCheckerState {
   /// Clears the record of when a slot exceeded the task history limit, if the slot is now within the limit. A slot that
   /// is trimmed and then grows again between two periodic checks is therefore not reported.
   mutating func resetHistoryOverflowIfTrimmed(_ serviceSlot: ServiceSlot) {
-    if overlong.contains(serviceSlot), let limit = taskHistoryLimit(of: serviceSlot), (slotOccupancies[serviceSlot]?.count ?? 0) <= limit {
+    if overlong.contains(serviceSlot), let limit = taskHistoryLimit(of: serviceSlot),
+      (slotOccupancies[serviceSlot]?.count ?? 0) <= limit
+    {
       overlong[serviceSlot] = nil
     }
   }
@@ -72,7 +74,9 @@ extension SwarmCheckerState {
       if now - since > SwarmCheckerState.secretGracePeriod { overdue.append(secret) }
     }
     for use in needlessSince.keys where use.node == node {
-      if !isReady || needsSecret(node: node, secret: use.secret) || !held.contains(use.secret) { needlessSince[use] = nil }
+      if !isReady || needsSecret(node: node, secret: use.secret) || !held.contains(use.secret) {
+        needlessSince[use] = nil
+      }
     }
     return overdue
   }
@@ -94,5 +98,7 @@ struct NodeSecretKey: Comparable, Sendable {
     self.secret = secret
   }
 
-  static func < (a: NodeSecretKey, b: NodeSecretKey) -> Bool { a.node != b.node ? a.node < b.node : a.secret < b.secret }
+  static func < (a: NodeSecretKey, b: NodeSecretKey) -> Bool {
+    a.node != b.node ? a.node < b.node : a.secret < b.secret
+  }
 }

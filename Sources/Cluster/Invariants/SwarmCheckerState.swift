@@ -89,7 +89,9 @@ struct SwarmCheckerState: Sendable {
     var ignored = SortedMap<ServiceSlot, Int>()
     for change in store.contents {
       guard let event = fresh.apply(change) else { continue }
-      if case .task(let old, let new) = event { trackNewTask(TaskChange(old: old, new: new), previousSlotCounts: &ignored) }
+      if case .task(let old, let new) = event {
+        trackNewTask(TaskChange(old: old, new: new), previousSlotCounts: &ignored)
+      }
       trackNewObject(event, at: .zero)
     }
   }
@@ -167,7 +169,9 @@ struct SwarmCheckerState: Sendable {
     return changes
   }
 
-  private mutating func untrackOldTask(_ change: TaskChange, previousSlotCounts before: inout SortedMap<ServiceSlot, Int>) {
+  private mutating func untrackOldTask(
+    _ change: TaskChange, previousSlotCounts before: inout SortedMap<ServiceSlot, Int>
+  ) {
     guard let old = change.old?.value else { return }
     if !change.keepsExclusiveResources { claims.releaseResources(of: old) }
     adjustSecretUses(old, by: -1)
@@ -177,7 +181,8 @@ struct SwarmCheckerState: Sendable {
     if old.isWanted { slotOccupancies[existing: place].tasks.removeAll { $0 == old.id } }
   }
 
-  private mutating func trackNewTask(_ change: TaskChange, previousSlotCounts before: inout SortedMap<ServiceSlot, Int>) {
+  private mutating func trackNewTask(_ change: TaskChange, previousSlotCounts before: inout SortedMap<ServiceSlot, Int>)
+  {
     guard let new = change.new?.value else { return }
     if !change.keepsExclusiveResources { claims.claimResources(of: new) }
     adjustSecretUses(new, by: 1)

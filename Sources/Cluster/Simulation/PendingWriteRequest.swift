@@ -36,7 +36,9 @@ struct PendingWriteRequest: Sendable {
         return nil
       }
     case ("DELETE", 2):
-      guard let object = Self.resolveObjectID(collection: segments[0], nameOrID: segments[1], in: store) else { return nil }
+      guard let object = Self.resolveObjectID(collection: segments[0], nameOrID: segments[1], in: store) else {
+        return nil
+      }
       kind = .given(.removed(object))
     default: return nil
     }
@@ -66,11 +68,15 @@ struct PendingWriteRequest: Sendable {
   private static func resolveObjectID(collection: String, nameOrID text: String, in store: Store) -> SwarmObjectID? {
     switch collection {
     case "services":
-      (store.service(named: text)?.value.id).map(SwarmObjectID.service) ?? parseObjectID(collection: collection, id: text)
+      (store.service(named: text)?.value.id).map(SwarmObjectID.service)
+        ?? parseObjectID(collection: collection, id: text)
     case "networks":
-      (store.network(named: text)?.value.id).map(SwarmObjectID.network) ?? parseObjectID(collection: collection, id: text)
-    case "secrets": (store.secret(named: text)?.value.id).map(SwarmObjectID.secret) ?? parseObjectID(collection: collection, id: text)
-    case "configs": (store.config(named: text)?.value.id).map(SwarmObjectID.config) ?? parseObjectID(collection: collection, id: text)
+      (store.network(named: text)?.value.id).map(SwarmObjectID.network)
+        ?? parseObjectID(collection: collection, id: text)
+    case "secrets":
+      (store.secret(named: text)?.value.id).map(SwarmObjectID.secret) ?? parseObjectID(collection: collection, id: text)
+    case "configs":
+      (store.config(named: text)?.value.id).map(SwarmObjectID.config) ?? parseObjectID(collection: collection, id: text)
     default: nil
     }
   }

@@ -116,7 +116,9 @@ public struct Simulation: Sendable {
   public mutating func acceptInput(_ input: SimulationInput) {
     if world.nextEventAt == now { run(until: now) }
     recorder?.recordInput(input, into: world)
-    if checker != nil, case .request(let id, let host, let request) = input { trackWrite(id, at: host, request: request) }
+    if checker != nil, case .request(let id, let host, let request) = input {
+      trackWrite(id, at: host, request: request)
+    }
     if case .hangUp(let id) = input { pendingWrites[id] = nil }
     timeline?.acceptInput(input, into: &world) ?? world.acceptInput(input)
     checker?.checkAfterEvent(in: world)

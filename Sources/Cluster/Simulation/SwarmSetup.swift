@@ -38,23 +38,29 @@ public struct SwarmSetup {
       "ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": .string(nodes[0].address), "SubnetSize": 24, "Spec": [:],
     ]
     try requireSuccess(
-      client.sendAndWait(toNode: 0, request: Simulation.makeRequest("POST", "/swarm/init", creation)), operation: "swarm init on \(nodes[0].name)")
-    let swarm = try requireSuccess(client.sendAndWait(toNode: 0, request: Simulation.makeRequest("GET", "/swarm")), operation: "the join tokens")
+      client.sendAndWait(toNode: 0, request: Simulation.makeRequest("POST", "/swarm/init", creation)),
+      operation: "swarm init on \(nodes[0].name)")
+    let swarm = try requireSuccess(
+      client.sendAndWait(toNode: 0, request: Simulation.makeRequest("GET", "/swarm")), operation: "the join tokens")
     let tokens = ((try? JSON.parse(swarm.body)) ?? .null)["JoinTokens"]
     for node in 1..<managers {
       try requireSuccess(
-        client.sendAndWait(toNode: node, request: makeJoinRequest(forNode: node, token: tokens["Manager"])), operation: "swarm join of \(nodes[node].name)")
+        client.sendAndWait(toNode: node, request: makeJoinRequest(forNode: node, token: tokens["Manager"])),
+        operation: "swarm join of \(nodes[node].name)")
     }
     let workers = Array(managers..<nodes.count)
     let answers = client.sendAllAndWait(workers.map { ($0, makeJoinRequest(forNode: $0, token: tokens["Worker"])) })
-    for (node, answer) in zip(workers, answers) { try requireSuccess(answer, operation: "swarm join of \(nodes[node].name)") }
+    for (node, answer) in zip(workers, answers) {
+      try requireSuccess(answer, operation: "swarm join of \(nodes[node].name)")
+    }
     try awaitReady(through: &client)
   }
 
   private func awaitReady(through client: inout some SwarmSetupClient) throws(SwarmSetupError) {
     var ready = 0
     for _ in 0..<1200 {
-      if let answer = client.sendAndWait(toNode: 0, request: Simulation.makeRequest("GET", "/nodes")), answer.status == 200,
+      if let answer = client.sendAndWait(toNode: 0, request: Simulation.makeRequest("GET", "/nodes")),
+        answer.status == 200,
         let seen = (try? JSON.parse(answer.body))?.array
       {
         ready = seen.count { $0["Status"]["State"].string == "ready" }
@@ -76,7 +82,8 @@ public struct SwarmSetup {
   }
 
   @discardableResult
-  private func requireSuccess(_ response: EngineResponse?, operation: String) throws(SwarmSetupError) -> EngineResponse {
+  private func requireSuccess(_ response: EngineResponse?, operation: String) throws(SwarmSetupError) -> EngineResponse
+  {
     guard let response else { throw SwarmSetupError(reason: "\(operation): no answer") }
     if response.status < 300 { return response }
     let message = (try? JSON.parse(response.body))?["message"].string

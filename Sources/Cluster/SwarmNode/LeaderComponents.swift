@@ -101,7 +101,9 @@ struct ComponentStartVisitor: LeaderComponentVisitor {
   let store: Store
   let now: Instant
   var rng: SeededRNG
-  mutating func visit(_ component: inout some LeaderComponent, at index: Int) { component.start(with: store, at: now, rng: &rng) }
+  mutating func visit(_ component: inout some LeaderComponent, at index: Int) {
+    component.start(with: store, at: now, rng: &rng)
+  }
 }
 
 /// Notifies each leader component of a commit. The component that proposed the commit first gets a confirmation. Every

@@ -158,10 +158,12 @@ extension Manager {
         call, from: node, address: pending.caller.ip, callID: callID, in: store, at: now, rng: &rng)
     case .ca(let call): components?.value.ca.handleRequest(call, callID: callID, in: store)
     case .logs(let selector): components?.value.logs.subscribe(to: selector, callID: callID, in: store)
-    case .join(let node, let addr): handleRaftJoinRequest(callID, node: node, addr: addr, at: now, rng: &rng, into: &out)
+    case .join(let node, let addr):
+      handleRaftJoinRequest(callID, node: node, addr: addr, at: now, rng: &rng, into: &out)
     case .control(let request):
       let view = view
-      components?.value.control.submitRequest(callID: ControlCallID(callID.number), request: request, raft: view, in: store, rng: &rng)
+      components?.value.control.submitRequest(
+        callID: ControlCallID(callID.number), request: request, raft: view, in: store, rng: &rng)
     }
     flushComponentOutput(at: now, rng: &rng, into: &out)
   }
@@ -232,8 +234,9 @@ extension Manager {
     }
   }
 
-  private mutating func relayLeaderReply(_ reply: ManagerReply, callNumber number: UInt64, into out: inout Outbox<ManagerAction>)
-  {
+  private mutating func relayLeaderReply(
+    _ reply: ManagerReply, callNumber number: UInt64, into out: inout Outbox<ManagerAction>
+  ) {
     if let ref = forwards[number] { sendReply(to: ref, reply: reply, into: &out) }
   }
 
@@ -258,7 +261,8 @@ extension Manager {
   mutating func failForwardedCalls(over connection: ConnectionID, into out: inout Outbox<ManagerAction>) {
     for (ref, call) in calls where call.forwardedAs?.connection == connection {
       sendReply(
-        to: ref, reply: .refused(ControlError(.unavailable, "connection error: desc = \"transport is closing\"")), into: &out)
+        to: ref, reply: .refused(ControlError(.unavailable, "connection error: desc = \"transport is closing\"")),
+        into: &out)
     }
   }
 }

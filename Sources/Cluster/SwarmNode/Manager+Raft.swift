@@ -315,14 +315,17 @@ extension Manager {
     if let known = raftID(of: node) {
       if let progress = raft.progress(of: known), progress.match > 0 {
         _ = raft.step(.proposeChange(RaftMembershipChange(.remove, known), nil, size: 16), at: now, rng: &rng)
-        sendReply(to: callID, reply: .refused(.plain("raft: the member that this node was has yet to be removed")), into: &out)
+        sendReply(
+          to: callID, reply: .refused(.plain("raft: the member that this node was has yet to be removed")), into: &out)
         runReadyLoop(at: now, rng: &rng, into: &out)
         return
       }
       if raft.members[known]?.payload?.value.member?.addr == addr {
         sendReply(to: callID, reply: .joined(known, members: raft.members.members), into: &out)
       } else {
-        proposeMembershipChange(for: callID, change: RaftMembershipChange(.update, known), node: node, address: addr, at: now, rng: &rng, into: &out)
+        proposeMembershipChange(
+          for: callID, change: RaftMembershipChange(.update, known), node: node, address: addr, at: now, rng: &rng,
+          into: &out)
       }
       return
     }
@@ -344,7 +347,8 @@ extension Manager {
     }
     var id = RaftID(drawnFrom: &rng)
     while raft.members[id] != nil || raft.members.isRemoved(id) { id = RaftID(drawnFrom: &rng) }
-    proposeMembershipChange(for: callID, change: RaftMembershipChange(.add, id), node: node, address: addr, at: now, rng: &rng, into: &out)
+    proposeMembershipChange(
+      for: callID, change: RaftMembershipChange(.add, id), node: node, address: addr, at: now, rng: &rng, into: &out)
     runReadyLoop(at: now, rng: &rng, into: &out)
   }
 
@@ -360,7 +364,8 @@ extension Manager {
       // Another change is not applied yet; the joiner tries again.
       sendReply(to: callID, reply: .refused(.plain("raft: propose configuration change refused")), into: &out)
     case .dropped, .accepted:
-      sendReply(to: callID, reply: .refused(.plain("raft: failed to process the request: node lost leader status")), into: &out)
+      sendReply(
+        to: callID, reply: .refused(.plain("raft: failed to process the request: node lost leader status")), into: &out)
     }
   }
 

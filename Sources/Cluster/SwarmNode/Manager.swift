@@ -298,7 +298,9 @@ public struct Manager: Sendable {
     for (ref, reply) in components?.value.logs.drainAgentReplies() ?? [] {
       sendReply(to: ref, reply: .dispatcher(reply), into: &out)
     }
-    for (ref, reply) in components?.value.logs.drainClientReplies() ?? [] { sendReply(to: ref, reply: .logs(reply), into: &out) }
+    for (ref, reply) in components?.value.logs.drainClientReplies() ?? [] {
+      sendReply(to: ref, reply: .logs(reply), into: &out)
+    }
     for reply in components?.value.control.takeResponses() ?? [] {
       sendReply(to: ManagerCallID(reply.id.raw), reply: .control(reply.result), into: &out)
     }

@@ -18,7 +18,8 @@ public struct PersistedNode: Sendable {
   /// Returns the names of the stored objects that contain these bytes, to identify the damaged data in a corruption
   /// report.
   public func namesOfObjects(containing bytes: [UInt8]) -> [String] {
-    engine.describeFilesAndImages(withContent: bytes) + (files.hasRecord(bytes) ? ["the swarm's state (its Raft log)"] : [])
+    engine.describeFilesAndImages(withContent: bytes)
+      + (files.hasRecord(bytes) ? ["the swarm's state (its Raft log)"] : [])
   }
 
   /// Returns whether nothing has been written since the copy `old` was made.

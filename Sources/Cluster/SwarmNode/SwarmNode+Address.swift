@@ -43,7 +43,9 @@ extension SwarmNode {
 
 extension PersistedNode {
   /// The machine's stored address, if it may differ from the one in the lab's plan.
-  public var address: String? { files.records(inFile: SwarmNode.addressFile).first.map { String(decoding: $0, as: UTF8.self) } }
+  public var address: String? {
+    files.records(inFile: SwarmNode.addressFile).first.map { String(decoding: $0, as: UTF8.self) }
+  }
 
   /// Returns whether a shell on the machine would see the same files on this disk as on the earlier copy `old`.
   public func showsSameFiles(as old: PersistedNode) -> Bool {

@@ -70,7 +70,8 @@ extension SwarmNode {
       var out = Outbox<ManagerAction>()
       swarm?.manager?.value.handlePeerDisconnected(connection, at: now, rng: &rng, into: &out)
       performManagerActions(&out, at: now)
-    case .probe(let ref, let addr): reportProbeResult(for: ref, refusal: makeDialError(address: addr, failure: failure), at: now)
+    case .probe(let ref, let addr):
+      reportProbeResult(for: ref, refusal: makeDialError(address: addr, failure: failure), at: now)
     case .agent(let peer):
       let refusal = makeDialError(address: peer.addr, failure: failure)
       swarm?.sessionError = refusal.message

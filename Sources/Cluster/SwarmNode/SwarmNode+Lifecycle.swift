@@ -112,7 +112,8 @@ extension SwarmNode {
       completions.append((id, .swarm(.failure(.malformedUnlockKey))))
       return
     }
-    guard case .sealed(let sealed)? = disk.records(inFile: SwarmNode.secretsFile).first.flatMap(NodePrivateKeys.parseFile),
+    guard
+      case .sealed(let sealed)? = disk.records(inFile: SwarmNode.secretsFile).first.flatMap(NodePrivateKeys.parseFile),
       let secrets = NodePrivateKeys(sealed, unlockedBy: key)
     else {
       completions.append((id, .swarm(.failure(.wrongUnlockKey))))

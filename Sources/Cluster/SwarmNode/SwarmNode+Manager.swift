@@ -95,7 +95,8 @@ extension SwarmNode {
       if raftReserve < 0 { return stopRaft(because: Self.fullDiskError, at: now) }
       for piece in pieces { disk.append(encryptRecord(piece), to: SwarmNode.walFile) }
       swarm?.wantsSync = true
-    case .appendWithoutSync(let pieces): for piece in pieces { disk.append(encryptRecord(piece), to: SwarmNode.walFile) }
+    case .appendWithoutSync(let pieces):
+      for piece in pieces { disk.append(encryptRecord(piece), to: SwarmNode.walFile) }
     case .rewriteLog(let bytes): writeWAL(bytes)
     case .answer(let local, let reply): deliverLocalReply(to: local, reply: reply, at: now)
     case .changed(let event):

@@ -100,7 +100,8 @@ public struct SwarmNode: Sendable {
 
   /// Creates a new, running machine. Given persisted state, the machine is instead down until it boots.
   public init(
-    host: HostID, hostname: String, ip: String, persistedState: PersistedNode? = nil, syncTime: Duration, rng: SeededRNG,
+    host: HostID, hostname: String, ip: String, persistedState: PersistedNode? = nil, syncTime: Duration,
+    rng: SeededRNG,
     engine: EngineConfig
   ) {
     self.host = host
@@ -108,7 +109,8 @@ public struct SwarmNode: Sendable {
     self.ip = ip
     self.rng = rng.forked("node")
     docker = CopyOnWriteBox(
-      Engine(hostname: hostname, rng: rng.forked("engine"), config: engine, disk: persistedState?.engine ?? EngineDisk()))
+      Engine(
+        hostname: hostname, rng: rng.forked("engine"), config: engine, disk: persistedState?.engine ?? EngineDisk()))
     disk = persistedState?.files ?? Disk(syncTime: syncTime)
     disk.syncTime = syncTime
     isUp = persistedState == nil

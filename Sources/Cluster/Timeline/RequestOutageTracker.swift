@@ -124,7 +124,9 @@ extension RequestRoute: Hashable {
       }
     }
     toNode = exchange.answerer.map { world.name(of: $0.host) } ?? ""
-    to = exchange.answerer.flatMap { containerName(of: $0.container, on: $0.host) } ?? asked ?? "\(target.ip):\(target.port)"
+    to =
+      exchange.answerer.flatMap { containerName(of: $0.container, on: $0.host) } ?? asked
+      ?? "\(target.ip):\(target.port)"
   }
 }
 

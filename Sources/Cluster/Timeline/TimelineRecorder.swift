@@ -151,12 +151,14 @@ public struct TimelineRecorder: Sendable {
   }
 
   private mutating func updateCommittedState(of host: HostID, in world: World) {
-    guard let cluster = world[host].clusterID, let new = CommittedSwarmState(at: host, in: world, ifNewerThan: swarms[cluster])
+    guard let cluster = world[host].clusterID,
+      let new = CommittedSwarmState(at: host, in: world, ifNewerThan: swarms[cluster])
     else {
       return
     }
     if let old = swarms[cluster] {
-      recordTimelineEvents(StoreEventBuilder(old: old.store, new: new.store, world: world, roster: roster).makeEvents(), at: world.now)
+      recordTimelineEvents(
+        StoreEventBuilder(old: old.store, new: new.store, world: world, roster: roster).makeEvents(), at: world.now)
     }
     swarms[cluster] = new
   }

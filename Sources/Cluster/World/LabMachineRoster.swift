@@ -35,7 +35,9 @@ extension LabMachineRoster: Archivable {
       if !a.isReading { return }
       do { node.daemon = try DaemonFlags(arguments: words, isLenient: true) } catch { a.markCorrupt() }
     }
-    a.table(&machines, blankKey: ContainerID(), blankValue: HostID(0), key: { $0.field(&$1) }, value: { $0.field(&$1.number) })
+    a.table(
+      &machines, blankKey: ContainerID(), blankValue: HostID(0), key: { $0.field(&$1) }, value: { $0.field(&$1.number) }
+    )
     a.list(&off, blank: HostID(0)) { $0.field(&$1.number) }
     a.list(&gone, blank: HostID(0)) { $0.field(&$1.number) }
   }

@@ -38,14 +38,17 @@ public struct PersistedWorld: Sendable {
   public mutating func encodeChanges(in world: inout World) -> [[UInt8]] {
     while nodes.count < world.plan.nodes.count { nodes.append(PersistedNode()) }
     let touched = world.drainModifiedHosts().map { ($0, world[$0].persistedState) }
-    return updateAndEncodeDelta(time: world.now, faults: world.faults, externalRegistries: world.outside, inventory: world.fleet, externalFiles: world.outsideFiles, disks: touched)
+    return updateAndEncodeDelta(
+      time: world.now, faults: world.faults, externalRegistries: world.outside, inventory: world.fleet,
+      externalFiles: world.outsideFiles, disks: touched)
   }
 
   /// The full state, encoded for `applyChanges`.
   public var fullEncoding: [[UInt8]] {
     var blank = PersistedWorld(nodeCount: nodes.count)
     return blank.updateAndEncodeDelta(
-      time: now, faults: faults, externalRegistries: outside, inventory: fleet, externalFiles: outsideFiles, disks: nodes.enumerated().map { (HostID($0), $1) })
+      time: now, faults: faults, externalRegistries: outside, inventory: fleet, externalFiles: outsideFiles,
+      disks: nodes.enumerated().map { (HostID($0), $1) })
   }
 
   /// Returns the names of the stored items whose content is these bytes, to identify the damaged data in a corruption
@@ -57,7 +60,8 @@ public struct PersistedWorld: Sendable {
   }
 
   private mutating func updateAndEncodeDelta(
-    time: Instant, faults newFaults: FaultTable, externalRegistries newOutside: RegistryCatalog, inventory newFleet: LabMachineRoster, externalFiles newFiles: FileTree,
+    time: Instant, faults newFaults: FaultTable, externalRegistries newOutside: RegistryCatalog,
+    inventory newFleet: LabMachineRoster, externalFiles newFiles: FileTree,
     disks: [(host: HostID, disk: PersistedNode)]
   ) -> [[UInt8]] {
     var a = Archive()

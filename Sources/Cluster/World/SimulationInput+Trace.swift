@@ -134,7 +134,8 @@ extension NetAction {
     case .finish: hasher.mixEnumCase("finish")
     case .close: hasher.mixEnumCase("close")
     case .reset: hasher.mixEnumCase("reset")
-    case .echo(let number, let address, let hops, _): hasher.mixEnumCase("echo \(number) \(hops)", values: UInt64(address.raw))
+    case .echo(let number, let address, let hops, _):
+      hasher.mixEnumCase("echo \(number) \(hops)", values: UInt64(address.raw))
     case .ask, .readInput, .write, .save, .exit: break
     }
   }

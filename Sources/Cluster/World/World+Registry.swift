@@ -48,7 +48,9 @@ extension World {
     if !isSelf, !isTrusted, self[listener.host].engine.hasRegistry(container, port: listener.port) { return .plainText }
     let now = now
     return withUplink(listener.host) { slot in
-      slot.node.changeEngine(at: now) { engine, _ in engine.serveRegistryCall(in: container, port: listener.port, call: call) }
+      slot.node.changeEngine(at: now) { engine, _ in
+        engine.serveRegistryCall(in: container, port: listener.port, call: call)
+      }
     } ?? .refused
   }
 

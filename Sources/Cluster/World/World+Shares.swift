@@ -27,7 +27,8 @@ extension World {
     if shareMounts.contains(where: { $0.host == host && $0.volume == volume }) { return }
     let path = try exportedPath(of: share, at: server)
     let files = serverFiles(at: server).subtree(at: path)
-    shareMounts.append(NetworkShareMount(host: host, volume: volume, share: share, server: server, path: path, synced: files))
+    shareMounts.append(
+      NetworkShareMount(host: host, volume: volume, share: share, server: server, path: path, synced: files))
     nodeSlots[host].node.changeFiles { $0[mountedShare: volume] = files }
   }
 

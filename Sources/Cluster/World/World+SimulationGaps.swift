@@ -11,7 +11,8 @@ extension World {
     var gaps = hosts.flatMap { self[$0].engine.gaps }
     for (server, instant) in missingServers where now - instant < .minutes(5) {
       gaps.append(
-        UnsimulatedFeature(server, "no server answers there; one outside the lab needs `up --outside-server HOST[:PORT]`"))
+        UnsimulatedFeature(
+          server, "no server answers there; one outside the lab needs `up --outside-server HOST[:PORT]`"))
     }
     for mount in shareMounts where !canReachServer(of: mount) {
       gaps.append(
@@ -20,9 +21,12 @@ extension World {
     if let cluster = leaders.first.flatMap({ self[$0].store?.cluster }) {
       if ![0, UInt32(Self.overlayPort)].contains(UInt32(cluster.value.dataPathPort)) {
         gaps.append(
-          UnsimulatedFeature("the swarm", "overlay traffic uses port \(Self.overlayPort), whatever --data-path-port says"))
+          UnsimulatedFeature(
+            "the swarm", "overlay traffic uses port \(Self.overlayPort), whatever --data-path-port says"))
       }
-      if !cluster.value.spec.externalCAs.isEmpty { gaps.append(UnsimulatedFeature("the swarm", "no external CA is asked")) }
+      if !cluster.value.spec.externalCAs.isEmpty {
+        gaps.append(UnsimulatedFeature("the swarm", "no external CA is asked"))
+      }
     }
     var subjects: SortedMap<String, SortedMap<String, Bool>> = [:]
     for gap in gaps { subjects[gap.text, default: [:]][gap.subject] = true }

@@ -205,7 +205,9 @@ public struct World: Sendable {
   }
 
   /// Creates the node that a plan describes, with an RNG stream derived from the given label.
-  func makeNode(of node: WorldPlan.NodePlan, as host: HostID, persistedState: PersistedNode?, rngLabel label: String) -> SwarmNode {
+  func makeNode(of node: WorldPlan.NodePlan, as host: HostID, persistedState: PersistedNode?, rngLabel label: String)
+    -> SwarmNode
+  {
     var engine = plan.engine
     engine.daemon = node.daemon
     (engine.cpus, engine.memory) = (node.daemon.cpus ?? engine.cpus, node.daemon.memoryBytes ?? engine.memory)
@@ -220,7 +222,8 @@ public struct World: Sendable {
     }
     return SwarmNode(
       host: host, hostname: node.hostname ?? node.name, ip: node.daemon.hosted == nil ? node.ip : NetAddress.loopbackIP,
-      persistedState: persistedState, syncTime: plan.diskSync, rng: SeededRNG(seed: plan.seed, label: "world").forked(label), engine: engine
+      persistedState: persistedState, syncTime: plan.diskSync,
+      rng: SeededRNG(seed: plan.seed, label: "world").forked(label), engine: engine
     )
   }
 

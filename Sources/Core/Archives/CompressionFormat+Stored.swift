@@ -9,7 +9,9 @@ extension CompressionFormat {
     repeat {
       let block = rest.prefix(0xFFFF)
       rest = rest.dropFirst(block.count)
-      file += [rest.isEmpty ? 1 : 0] + littleEndianBytes(of: block.count, count: 2) + littleEndianBytes(of: ~block.count, count: 2)
+      file +=
+        [rest.isEmpty ? 1 : 0] + littleEndianBytes(of: block.count, count: 2)
+        + littleEndianBytes(of: ~block.count, count: 2)
       file += block
     } while !rest.isEmpty
     let checksum = ~bytes.reduce(UInt32.max) { crcTable[Int(UInt8(truncatingIfNeeded: $0) ^ $1)] ^ ($0 >> 8) }

@@ -70,7 +70,9 @@ public enum CompressionFormat: String, CaseIterable, Sendable {
     var buffer = [UInt8](repeating: 0, count: 1 << 18)
     var decoder = try SystemDecompressor(self)
     while true {
-      let step = rest.withUnsafeBytes { input in buffer.withUnsafeMutableBytes { decoder.decompressChunk(input, into: $0) } }
+      let step = rest.withUnsafeBytes { input in
+        buffer.withUnsafeMutableBytes { decoder.decompressChunk(input, into: $0) }
+      }
       rest = rest.dropFirst(step.read)
       if !consume(buffer[..<step.written]) { return }
       switch step.status {

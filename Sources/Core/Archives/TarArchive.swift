@@ -64,9 +64,13 @@ public struct TarArchive: Sendable {
       switch item.kind {
       case .directory: bytes += encodeHeader(name: name, typeFlag: "5", item: item, size: 0)
       case .link(let target):
-        bytes += encodeLongNameEntry(target, typeFlag: "K") + encodeHeader(name: name, typeFlag: "2", item: item, size: 0, target: target)
+        bytes +=
+          encodeLongNameEntry(target, typeFlag: "K")
+          + encodeHeader(name: name, typeFlag: "2", item: item, size: 0, target: target)
       case .hardLink(let target):
-        bytes += encodeLongNameEntry(target, typeFlag: "K") + encodeHeader(name: name, typeFlag: "1", item: item, size: 0, target: target)
+        bytes +=
+          encodeLongNameEntry(target, typeFlag: "K")
+          + encodeHeader(name: name, typeFlag: "1", item: item, size: 0, target: target)
       case .file(let content):
         bytes += encodeHeader(name: name, typeFlag: "0", item: item, size: content.count)
         bytes += content
@@ -82,7 +86,8 @@ public struct TarArchive: Sendable {
     if name.utf8.count <= 100 { return [] }
     let item = Item(path: "", kind: .directory, mode: 0)
     let content = Array(name.utf8) + [0]
-    return encodeHeader(name: "././@LongLink", typeFlag: kind, item: item, size: content.count) + content + padding(after: content)
+    return encodeHeader(name: "././@LongLink", typeFlag: kind, item: item, size: content.count) + content
+      + padding(after: content)
   }
 
   /// Returns the zeros that pad the content to a whole 512-byte block.
@@ -169,7 +174,9 @@ public struct TarArchive: Sendable {
       case "x": records.parsePaxRecords(content)
       case "g": break
       default:
-        if let item = TarArchive.parseEntry(overrides: records, typeFlag: kind, header: block, content: content) { add(item) }
+        if let item = TarArchive.parseEntry(overrides: records, typeFlag: kind, header: block, content: content) {
+          add(item)
+        }
         records = EntryOverrides()
       }
     }

@@ -119,7 +119,8 @@ public struct DERValue {
       Int(String(decoding: digits[from..<from + count], as: UTF8.self)) ?? 0
     }
     return Timestamp(
-      year: parseDigits(at: 0, count: 4), month: parseDigits(at: 4, count: 2), day: parseDigits(at: 6, count: 2), hour: parseDigits(at: 8, count: 2), minute: parseDigits(at: 10, count: 2),
+      year: parseDigits(at: 0, count: 4), month: parseDigits(at: 4, count: 2), day: parseDigits(at: 6, count: 2),
+      hour: parseDigits(at: 8, count: 2), minute: parseDigits(at: 10, count: 2),
       second: parseDigits(at: 12, count: 2))
   }
 }

@@ -130,7 +130,9 @@ struct Modulus256: Sendable {
 
   /// Performs one Montgomery multiplication step: `t = (t + a · digit + q · m) / 2^64`, with `q` making it exact.
   @inline(__always)
-  private func accumulateProduct(into t: inout (UInt64, UInt64, UInt64, UInt64, UInt64), multiplicand a: UInt256, digit: UInt64) {
+  private func accumulateProduct(
+    into t: inout (UInt64, UInt64, UInt64, UInt64, UInt64), multiplicand a: UInt256, digit: UInt64
+  ) {
     var carry: UInt64 = 0
     let t0 = multiplyAdd(a.limbs.0, digit, addend: t.0, carry: &carry)
     let t1 = multiplyAdd(a.limbs.1, digit, addend: t.1, carry: &carry)

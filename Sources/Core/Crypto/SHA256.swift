@@ -140,7 +140,8 @@ public struct SHA256: Sendable {
     _ a: UInt32, _ b: UInt32, _ c: UInt32, _ d: inout UInt32, _ e: UInt32, _ f: UInt32, _ g: UInt32,
     _ h: inout UInt32, scheduleWord word: UInt32
   ) {
-    let t1 = h &+ (rotateRight(e, by: 6) ^ rotateRight(e, by: 11) ^ rotateRight(e, by: 25)) &+ (g ^ (e & (f ^ g))) &+ word
+    let t1 =
+      h &+ (rotateRight(e, by: 6) ^ rotateRight(e, by: 11) ^ rotateRight(e, by: 25)) &+ (g ^ (e & (f ^ g))) &+ word
     d = d &+ t1
     h = t1 &+ (rotateRight(a, by: 2) ^ rotateRight(a, by: 13) ^ rotateRight(a, by: 22)) &+ ((a & b) | (c & (a | b)))
   }

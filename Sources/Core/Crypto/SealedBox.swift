@@ -28,8 +28,7 @@ public enum SealedBox {
     return SHA256.hmac(bytes, key: key + [2])[...] == sealed[..<sealSize] ? bytes : nil
   }
 
-  private static func xorWithKeystream(_ bytes: ArraySlice<UInt8>, key: [UInt8], nonce: ArraySlice<UInt8>) -> [UInt8]
-  {
+  private static func xorWithKeystream(_ bytes: ArraySlice<UInt8>, key: [UInt8], nonce: ArraySlice<UInt8>) -> [UInt8] {
     var result: [UInt8] = []
     result.reserveCapacity(bytes.count)
     // Hash the prefix that all blocks share only once.

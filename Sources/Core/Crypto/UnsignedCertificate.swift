@@ -36,7 +36,8 @@ public struct UnsignedCertificate {
   public func signed(by key: P256.PrivateKey) -> String {
     let body = DER.sequence(
       DER.tagged(0xA0, DER.integer([2])), DER.integer(serial), DER.sequence(DER.ecdsaWithSHA256), issuer,
-      DER.sequence(DER.time(notBefore), DER.time(notAfter)), subject, UnsignedCertificate.encodePublicKeyInfo(publicKey),
+      DER.sequence(DER.time(notBefore), DER.time(notAfter)), subject,
+      UnsignedCertificate.encodePublicKeyInfo(publicKey),
       DER.tagged(0xA3, DER.sequence(extensions.flatMap { $0 })))
     return UnsignedCertificate.signedPEM(label: "CERTIFICATE", body: body, by: key)
   }
@@ -45,7 +46,8 @@ public struct UnsignedCertificate {
   public static func signedPEM(label: String, body: [UInt8], by key: P256.PrivateKey) -> String {
     let (r, s) = key.signature(ofDigest: SHA256.digest(body))
     let signature = DER.sequence(DER.integer(r), DER.integer(s))
-    return PEM.encode(label: label, bytes: DER.sequence(body, DER.sequence(DER.ecdsaWithSHA256), DER.bitString(signature)))
+    return PEM.encode(
+      label: label, bytes: DER.sequence(body, DER.sequence(DER.ecdsaWithSHA256), DER.bitString(signature)))
   }
 
   /// Encodes a distinguished name that has only a common name.

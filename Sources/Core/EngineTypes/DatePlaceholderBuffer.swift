@@ -74,7 +74,8 @@ public struct DatePlaceholderBuffer: Sendable, Equatable {
       case .unixSeconds: result.append(contentsOf: String(date.unixNanoseconds / 1_000_000_000).utf8)
       case .unixNanoseconds: result.append(contentsOf: String(date.unixNanoseconds).utf8)
       case .quotedSeconds: result.append(contentsOf: "\"\(date.dateAndTime(separator: "T"))Z\"".utf8)
-      case .quotedClock: result.append(contentsOf: "\"\(date.dateAndTime(separator: "T").dropFirst(11).prefix(5))\"".utf8)
+      case .quotedClock:
+        result.append(contentsOf: "\"\(date.dateAndTime(separator: "T").dropFirst(11).prefix(5))\"".utf8)
       case .quotedGo: result.append(contentsOf: "\"\(date.goText)\"".utf8)
       }
     }

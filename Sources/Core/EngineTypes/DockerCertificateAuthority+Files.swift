@@ -31,7 +31,8 @@ extension DockerCertificateAuthority {
     [
       // The client key is world-readable so that users can copy it.
       File("\(role)/key.pem", credentials.privateKey, mode: role == "client" ? 0o644 : 0o600),
-      File("\(role)/csr.pem", signingRequest(forRole: role)), File("\(role)/openssl.cnf", "[ x509_exts ]\n\(purpose)\n"),
+      File("\(role)/csr.pem", signingRequest(forRole: role)),
+      File("\(role)/openssl.cnf", "[ x509_exts ]\n\(purpose)\n"),
       File("\(role)/cert.pem", credentials.certificate), File("\(role)/ca.pem", credentials.authority),
     ]
   }

@@ -41,13 +41,16 @@ public struct DockerCertificateAuthority: Sendable, Equatable {
   /// Issues server credentials for `localhost`, `docker`, 127.0.0.1 and the given names and addresses.
   /// `docker --tlsverify` rejects any other address.
   public func serverCredentials(names: [String], addresses: [IPv4Address]) -> DockerCredentials {
-    issueCredentials(role: "server", extensionDER: DockerCertificateAuthority.encodeServerExtension(names: names, addresses: addresses))
+    issueCredentials(
+      role: "server", extensionDER: DockerCertificateAuthority.encodeServerExtension(names: names, addresses: addresses)
+    )
   }
 
   /// Client credentials, accepted by every server of this authority.
   public var client: DockerCredentials {
     issueCredentials(
-      role: "client", extensionDER: DER.sequence(DER.extendedKeyUsage, DER.octetString(DER.sequence(DER.clientAuthentication))))
+      role: "client",
+      extensionDER: DER.sequence(DER.extendedKeyUsage, DER.octetString(DER.sequence(DER.clientAuthentication))))
   }
 
   private func issueCredentials(role: String, extensionDER purpose: [UInt8]) -> DockerCredentials {
@@ -88,7 +91,9 @@ public struct DockerCertificateAuthority: Sendable, Equatable {
   private static let end = Timestamp(year: 2120, month: 1, day: 1)
 
   /// The private key of the `server` or the `client`.
-  func derivedKey(forRole role: String) -> P256.PrivateKey { DockerCertificateAuthority.derivePrivateKey(forRole: role, from: source) }
+  func derivedKey(forRole role: String) -> P256.PrivateKey {
+    DockerCertificateAuthority.derivePrivateKey(forRole: role, from: source)
+  }
 
   private static func derivePrivateKey(forRole role: String, from source: KeySource) -> P256.PrivateKey {
     switch source {
@@ -97,7 +102,8 @@ public struct DockerCertificateAuthority: Sendable, Equatable {
       return P256.PrivateKey(rng: &rng)
     case .secret(let secret):
       // One digest in four billion is no valid key.
-      return P256.PrivateKey(SHA256.digest("\(role)/\(secret)".utf8)) ?? derivePrivateKey(forRole: role + "+", from: source)
+      return P256.PrivateKey(SHA256.digest("\(role)/\(secret)".utf8))
+        ?? derivePrivateKey(forRole: role + "+", from: source)
     }
   }
 

@@ -128,7 +128,9 @@ public struct ImageReference: Hashable, Sendable {
 
   private static func isValidPathComponent(_ bytes: [UInt8]) -> Bool {
     func isLowercaseOrDigit(_ byte: UInt8) -> Bool { 48...57 ~= byte || 97...122 ~= byte }
-    guard let first = bytes.first, let last = bytes.last, isLowercaseOrDigit(first), isLowercaseOrDigit(last) else { return false }
+    guard let first = bytes.first, let last = bytes.last, isLowercaseOrDigit(first), isLowercaseOrDigit(last) else {
+      return false
+    }
     var separators: [UInt8] = []
     for byte in bytes {
       if !isLowercaseOrDigit(byte) {

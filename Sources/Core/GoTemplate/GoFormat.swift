@@ -56,7 +56,9 @@ private struct FormatSpec {
   }
 
   func formatPadded(verb: Character, value: GoValue) -> String {
-    guard let text = formatUnpadded(verb: verb, value: value) else { return "%!\(verb)(\(value.typeName)=\(value.printed))" }
+    guard let text = formatUnpadded(verb: verb, value: value) else {
+      return "%!\(verb)(\(value.typeName)=\(value.printed))"
+    }
     let missing = max(0, width - text.count)
     if flags.contains("-") { return text + String(repeating: " ", count: missing) }
     let isNumber = value.integer != nil || verb == "f"
@@ -112,7 +114,12 @@ private struct FormatSpec {
     case "b": return value.integer.map { String($0, radix: 2) }
     case "t": if case .bool(let truth) = value { return String(truth) } else { return nil }
     case "c": return value.integer.flatMap { Unicode.Scalar(UInt32(clamping: $0)) }.map { String($0) }
-    case "f": if case .float(let number) = value { return formatFixedPoint(number, decimals: precision ?? 6) } else { return nil }
+    case "f":
+      if case .float(let number) = value {
+        return formatFixedPoint(number, decimals: precision ?? 6)
+      } else {
+        return nil
+      }
     case "g": if case .float(let number) = value { return formatGoFloat(number) } else { return nil }
     case "T": return type
     default: return nil

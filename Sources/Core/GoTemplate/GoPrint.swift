@@ -34,9 +34,12 @@ extension GoValue {
     case .time(let date): formatGoTime(date)
     case .duration(let duration): duration.description
     case .fileMode(let bits): formatGoFileMode(bits)
-    case .slice(_, let elements): "[" + (elements ?? []).map { $0.formatted(withFieldNames: named) }.joined(separator: " ") + "]"
+    case .slice(_, let elements):
+      "[" + (elements ?? []).map { $0.formatted(withFieldNames: named) }.joined(separator: " ") + "]"
     case .map(_, let entries):
-      "map[" + (entries.map { $0.map { "\($0.key):\($0.value.formatted(withFieldNames: named))" } } ?? []).joined(separator: " ")
+      "map["
+        + (entries.map { $0.map { "\($0.key):\($0.value.formatted(withFieldNames: named))" } } ?? []).joined(
+          separator: " ")
         + "]"
     // The only struct here that has its own `String` method.
     case .record(let type, let values) where type.name == "swarm.Version": values.first?.nestedText ?? ""

@@ -36,7 +36,8 @@ extension String {
         guard let value = consumeNumber(digits: 2, radix: 16) else { return nil }
         bytes.append(UInt8(truncatingIfNeeded: value))
       case "u", "U":
-        guard let value = consumeNumber(digits: kind == "u" ? 4 : 8, radix: 16), let scalar = Unicode.Scalar(value) else {
+        guard let value = consumeNumber(digits: kind == "u" ? 4 : 8, radix: 16), let scalar = Unicode.Scalar(value)
+        else {
           return nil
         }
         append(scalar)

@@ -88,7 +88,8 @@ private struct TemplateExecutor {
           try run.executeRange(pipeline, body: body, elseBody: otherwise, dot: dot)
         }
         if flow != .on { return flow }
-      case .call(let name, let pipeline, let offset): try invokeTemplate(named: name, pipeline: pipeline, offset: offset, dot: dot)
+      case .call(let name, let pipeline, let offset):
+        try invokeTemplate(named: name, pipeline: pipeline, offset: offset, dot: dot)
       case .breakLoop: return .breakLoop
       case .continueLoop: return .continueLoop
       }
@@ -194,7 +195,8 @@ private struct TemplateExecutor {
     case .function(let name, _):
       errorLocation = (first.text, first.offset)
       if name == "and" || name == "or" {
-        return try evaluateAndOr(functionName: name, operands: command.words.dropFirst(), dot: dot, pipedValue: pipedValue)
+        return try evaluateAndOr(
+          functionName: name, operands: command.words.dropFirst(), dot: dot, pipedValue: pipedValue)
       }
       return try callFunction(named: name, command: command, dot: dot, pipedValue: pipedValue)
     case .field(let names, _):
@@ -207,7 +209,8 @@ private struct TemplateExecutor {
         if hasArguments { throw executionError("can't give argument to non-function \(first.text)") }
         return value
       }
-      return try evaluateFieldChain(Array(names.dropFirst()), from: value, command: command, dot: dot, pipedValue: pipedValue)
+      return try evaluateFieldChain(
+        Array(names.dropFirst()), from: value, command: command, dot: dot, pipedValue: pipedValue)
     case .nested(let pipeline, let fields, _):
       if fields.isEmpty {
         if hasArguments { throw executionError("can't give argument to non-function \(first.text)") }
@@ -254,7 +257,9 @@ private struct TemplateExecutor {
   private mutating func evaluateAndOr(
     functionName name: String, operands: ArraySlice<TemplateNode.Operand>, dot: GoValue, pipedValue: GoValue?
   ) throws(TemplateError) -> GoValue {
-    if operands.isEmpty, pipedValue == nil { throw executionError("wrong number of args for \(name): want at least 1 got 0") }
+    if operands.isEmpty, pipedValue == nil {
+      throw executionError("wrong number of args for \(name): want at least 1 got 0")
+    }
     var result = GoValue.none
     for word in operands {
       result = try evaluate(word, dot: dot)
@@ -339,6 +344,7 @@ private struct TemplateExecutor {
     let column = before.lastIndex(of: UInt8(ascii: "\n")).map { before.distance(from: $0, to: before.endIndex) - 1 }
     return TemplateError(
       message:
-        "template: \(title):\(line):\(column ?? errorLocation.offset): executing \"\(name)\" at <\(errorLocation.text)>: \(message)")
+        "template: \(title):\(line):\(column ?? errorLocation.offset): executing \"\(name)\" at <\(errorLocation.text)>: \(message)"
+    )
   }
 }

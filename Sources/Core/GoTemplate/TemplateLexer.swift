@@ -58,7 +58,9 @@ struct TemplateLexer: Sendable {
   }
 
   /// Returns the 1-based line number of a byte offset.
-  func lineNumber(at byteOffset: Int) -> Int { 1 + bytes[..<min(byteOffset, bytes.count)].count { $0 == UInt8(ascii: "\n") } }
+  func lineNumber(at byteOffset: Int) -> Int {
+    1 + bytes[..<min(byteOffset, bytes.count)].count { $0 == UInt8(ascii: "\n") }
+  }
 
   // MARK: Text
 
@@ -138,8 +140,10 @@ struct TemplateLexer: Sendable {
       offset += 1
       return makeToken(.declare)
     case UInt8(ascii: "|"): return makeToken(.pipe)
-    case UInt8(ascii: "\""): return scanQuoted(quote: byte, kind: .string, unterminatedMessage: "unterminated quoted string")
-    case UInt8(ascii: "'"): return scanQuoted(quote: byte, kind: .characterConstant, unterminatedMessage: "unterminated character constant")
+    case UInt8(ascii: "\""):
+      return scanQuoted(quote: byte, kind: .string, unterminatedMessage: "unterminated quoted string")
+    case UInt8(ascii: "'"):
+      return scanQuoted(quote: byte, kind: .characterConstant, unterminatedMessage: "unterminated character constant")
     case UInt8(ascii: "`"):
       while offset < bytes.count, bytes[offset] != byte { offset += 1 }
       guard offset < bytes.count else { return errorToken("unterminated raw quoted string") }
@@ -148,7 +152,9 @@ struct TemplateLexer: Sendable {
     case UInt8(ascii: "$"): return scanFieldOrVariable(.variable, kindIfUnnamed: .variable)
     case UInt8(ascii: "."):
       // A dot that is not followed by a digit is a field or a lone dot, except at the end of the text.
-      if offset < bytes.count, !(48...57).contains(bytes[offset]) { return scanFieldOrVariable(.field, kindIfUnnamed: .dot) }
+      if offset < bytes.count, !(48...57).contains(bytes[offset]) {
+        return scanFieldOrVariable(.field, kindIfUnnamed: .dot)
+      }
       offset -= 1
       return scanNumber()
     case UInt8(ascii: "("):
@@ -184,7 +190,9 @@ struct TemplateLexer: Sendable {
   }
 
   // Scans the name after a dot or a dollar sign.
-  private mutating func scanFieldOrVariable(_ kind: TemplateToken.Kind, kindIfUnnamed alone: TemplateToken.Kind) -> TemplateToken {
+  private mutating func scanFieldOrVariable(_ kind: TemplateToken.Kind, kindIfUnnamed alone: TemplateToken.Kind)
+    -> TemplateToken
+  {
     if isAtTerminator { return makeToken(alone) }
     skipName()
     guard isAtTerminator else { return errorToken("bad character \(describeCodePoint(at: offset))") }
@@ -217,7 +225,9 @@ struct TemplateLexer: Sendable {
     return makeToken(.number)
   }
 
-  private mutating func scanQuoted(quote: UInt8, kind: TemplateToken.Kind, unterminatedMessage message: String) -> TemplateToken {
+  private mutating func scanQuoted(quote: UInt8, kind: TemplateToken.Kind, unterminatedMessage message: String)
+    -> TemplateToken
+  {
     while offset < bytes.count, bytes[offset] != quote, bytes[offset] != UInt8(ascii: "\n") {
       if bytes[offset] == UInt8(ascii: "\\"), offset + 1 < bytes.count, bytes[offset + 1] != UInt8(ascii: "\n") {
         offset += 1

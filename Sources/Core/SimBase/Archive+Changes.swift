@@ -35,7 +35,8 @@ extension Archive {
     of table: inout SortedMap<K, V>, since old: SortedMap<K, V>, blankKey: K, blankValue blank: V,
     key: (inout Archive, inout K) -> Void, value: (inout Archive, inout V) -> Void
   ) {
-    mapChanges(of: &table, since: old, blankKey: blankKey, blankValue: blank, isSame: ==, key: key) { archive, entry, _ in
+    mapChanges(of: &table, since: old, blankKey: blankKey, blankValue: blank, isSame: ==, key: key) {
+      archive, entry, _ in
       value(&archive, &entry)
     }
   }

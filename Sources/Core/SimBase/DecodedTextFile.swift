@@ -59,7 +59,9 @@ public struct DecodedTextFile: Sendable, Equatable {
   }
 
   /// Splits lines by bytes, because Swift treats `\r\n` as one `Character` that differs from `\n`.
-  private static func splitLines(_ bytes: ArraySlice<UInt8>, encoding form: TextEncoding) -> [(bytes: [UInt8], end: String)] {
+  private static func splitLines(_ bytes: ArraySlice<UInt8>, encoding form: TextEncoding) -> [(
+    bytes: [UInt8], end: String
+  )] {
     let feed = form.encodeText(of: "\n") ?? []
     let back = form.encodeText(of: "\r") ?? []
     let width = feed.count

@@ -101,8 +101,10 @@ public struct Timestamp: Hashable, Comparable, Sendable {
     func parseDigits(at from: Int, count: Int) -> Int? {
       from + count <= bytes.count ? Int(String(decoding: bytes[from..<from + count], as: UTF8.self)) : nil
     }
-    guard bytes.count >= 20, let year = parseDigits(at: 0, count: 4), let month = parseDigits(at: 5, count: 2), let day = parseDigits(at: 8, count: 2),
-      let hour = parseDigits(at: 11, count: 2), let minute = parseDigits(at: 14, count: 2), let second = parseDigits(at: 17, count: 2),
+    guard bytes.count >= 20, let year = parseDigits(at: 0, count: 4), let month = parseDigits(at: 5, count: 2),
+      let day = parseDigits(at: 8, count: 2),
+      let hour = parseDigits(at: 11, count: 2), let minute = parseDigits(at: 14, count: 2),
+      let second = parseDigits(at: 17, count: 2),
       (1...12).contains(month), Timestamp(year: year, month: month, day: day).calendar.day == day
     else { return nil }
     var place = 19
@@ -119,7 +121,9 @@ public struct Timestamp: Hashable, Comparable, Sendable {
     guard place < bytes.count else { return nil }
     var offsetMinutes = 0
     if bytes[place] != UInt8(ascii: "Z") {
-      guard let hours = parseDigits(at: place + 1, count: 2), let minutes = parseDigits(at: place + 4, count: 2) else { return nil }
+      guard let hours = parseDigits(at: place + 1, count: 2), let minutes = parseDigits(at: place + 4, count: 2) else {
+        return nil
+      }
       offsetMinutes = (hours * 60 + minutes) * (bytes[place] == UInt8(ascii: "-") ? -1 : 1)
     }
     self.init(year: year, month: month, day: day, hour: hour, minute: minute, second: second, nanosecond: nanosecond)

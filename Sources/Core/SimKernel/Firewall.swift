@@ -46,7 +46,9 @@ public struct Firewall: Sendable, Equatable {
 }
 
 extension SimNetwork.Connectivity {
-  func firewallAction(onPort port: UInt16, at host: HostID, isUDP datagrams: Bool, from source: IPv4Address?) -> Firewall.Action {
+  func firewallAction(onPort port: UInt16, at host: HostID, isUDP datagrams: Bool, from source: IPv4Address?)
+    -> Firewall.Action
+  {
     firewalls[host]?.map { $0.action(onPort: port, isUDP: datagrams, from: source) }.first { $0 != .allow } ?? .allow
   }
 

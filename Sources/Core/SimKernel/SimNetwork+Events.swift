@@ -15,7 +15,8 @@ extension SimNetwork {
       guard let dialler = connections[id]?.dialler, !dialler.isClosed else { return nil }
       connections[existing: id].isEstablished = true
       connections[existing: id].generation += 1
-      transport.sendQueuedMessages(on: id, connection: &connections[existing: id], fromDialler: true, through: connectivity, at: now)
+      transport.sendQueuedMessages(
+        on: id, connection: &connections[existing: id], fromDialler: true, through: connectivity, at: now)
       return (dialler.host, .connected(id))
     case .refused(let id):
       guard let connection = removeConnection(id), !connection.dialler.isClosed else { return nil }
@@ -24,7 +25,8 @@ extension SimNetwork {
       let message = transport.messages.remove(at: place)
       guard connections.contains(id) else { return nil }
       let host = SimNetwork.deliverMessage(
-        message, on: id, connection: &connections[existing: id], toDialler: toDialler, connectivity: &connectivity, transport: &transport, poweredOffHosts: poweredOffHosts,
+        message, on: id, connection: &connections[existing: id], toDialler: toDialler, connectivity: &connectivity,
+        transport: &transport, poweredOffHosts: poweredOffHosts,
         at: now)
       return host.map { ($0, .received(id, message)) }
     case .reset(let id, let toDialler):
@@ -61,7 +63,8 @@ extension SimNetwork {
   /// The method is static so that the connection is looked up once and passed `inout` with the network's other parts.
   private static func deliverMessage(
     _ message: Message, on id: ConnectionID, connection: inout Connection, toDialler: Bool,
-    connectivity: inout Connectivity, transport: inout Transport, poweredOffHosts: SortedMap<HostID, Bool>, at now: Instant
+    connectivity: inout Connectivity, transport: inout Transport, poweredOffHosts: SortedMap<HostID, Bool>,
+    at now: Instant
   ) -> HostID? {
     connection[!toDialler].inFlight -= 1
     // A link cut while the message was in flight loses it; TCP retransmits after the link heals.
@@ -80,7 +83,8 @@ extension SimNetwork {
       return nil
     }
     connection.generation += 1
-    transport.sendQueuedMessages(on: id, connection: &connection, fromDialler: !toDialler, through: connectivity, at: now)
+    transport.sendQueuedMessages(
+      on: id, connection: &connection, fromDialler: !toDialler, through: connectivity, at: now)
     return host
   }
 
@@ -126,7 +130,8 @@ extension SimNetwork {
       return
     }
     for fromDialler in [true, false] {
-      transport.sendQueuedMessages(on: id, connection: &connections[existing: id], fromDialler: fromDialler, through: connectivity, at: now)
+      transport.sendQueuedMessages(
+        on: id, connection: &connections[existing: id], fromDialler: fromDialler, through: connectivity, at: now)
     }
   }
 

@@ -36,9 +36,14 @@ extension SimNetwork {
       let from = connection.dialler.host
       let to = connection.acceptor.host
       let port = connection.address.port
-      if !canInitiateConnection(from: from, to: to) || firewallAction(onPort: port, from: from, to: to, isUDP: false) != .allow { return false }
+      if !canInitiateConnection(from: from, to: to)
+        || firewallAction(onPort: port, from: from, to: to, isUDP: false) != .allow
+      {
+        return false
+      }
       return blockedPorts.isEmpty
-        || !(blockedPorts.contains(portKey(host: to, port: port)) || blockedPorts.contains(portKey(host: from, port: port)))
+        || !(blockedPorts.contains(portKey(host: to, port: port))
+          || blockedPorts.contains(portKey(host: from, port: port)))
     }
 
     mutating func recordBlockedTraffic(between a: HostID, and b: HostID) { stopped[pairKey(a, b), default: 0] += 1 }
@@ -91,7 +96,9 @@ extension SimNetwork {
   }
 
   /// Blocks traffic between two hosts in both directions.
-  public mutating func blockTraffic(between a: HostID, and b: HostID) { connectivity.blocked[connectivity.pairKey(a, b)] = true }
+  public mutating func blockTraffic(between a: HostID, and b: HostID) {
+    connectivity.blocked[connectivity.pairKey(a, b)] = true
+  }
 
   /// Unblocks traffic between two hosts.
   public mutating func unblockTraffic(between a: HostID, and b: HostID, at now: Instant) {

@@ -11,7 +11,8 @@ extension SimNetwork {
 
   /// Returns whether a host's port is blocked.
   public func isPortBlocked(_ port: UInt16, at host: HostID, isUDP datagrams: Bool) -> Bool {
-    (datagrams ? connectivity.blockedDatagrams : connectivity.blockedPorts).contains(connectivity.portKey(host: host, port: port))
+    (datagrams ? connectivity.blockedDatagrams : connectivity.blockedPorts).contains(
+      connectivity.portKey(host: host, port: port))
   }
 
   /// Returns whether a connection attempt reaches a firewall that rejects it. `a` is nil for an external client.
@@ -52,5 +53,7 @@ extension SimNetwork {
   }
 
   /// Counts blocked traffic between two hosts, so that a fault's effect can be reported.
-  public mutating func recordBlockedTraffic(between a: HostID, and b: HostID) { connectivity.recordBlockedTraffic(between: a, and: b) }
+  public mutating func recordBlockedTraffic(between a: HostID, and b: HostID) {
+    connectivity.recordBlockedTraffic(between: a, and: b)
+  }
 }

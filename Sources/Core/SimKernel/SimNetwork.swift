@@ -129,7 +129,9 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   /// Sends a message from one side of a connection; it is dropped if the connection is gone.
   public mutating func send(_ message: Message, on id: ConnectionID, from host: HostID, at now: Instant) {
     guard connections.contains(id) else { return }
-    SimNetwork.sendOrQueue(message, on: id, connection: &connections[existing: id], from: host, connectivity: &connectivity, transport: &transport, at: now)
+    SimNetwork.sendOrQueue(
+      message, on: id, connection: &connections[existing: id], from: host, connectivity: &connectivity,
+      transport: &transport, at: now)
   }
 
   private static func sendOrQueue(

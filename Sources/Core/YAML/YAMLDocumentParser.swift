@@ -93,7 +93,9 @@ public struct YAMLDocumentParser {
   // MARK: Values
 
   /// Parses a node with its anchor and tag. A sequence that is a mapping value may be at its key's indentation.
-  private mutating func parseNode(inFlow: Bool = false, allowsIndentlessSequence: Bool = false) throws(YAMLError) -> YAMLNode {
+  private mutating func parseNode(inFlow: Bool = false, allowsIndentlessSequence: Bool = false) throws(YAMLError)
+    -> YAMLNode
+  {
     depth += 1
     defer { depth -= 1 }
     var token = try scanner.peek()
@@ -123,7 +125,8 @@ public struct YAMLDocumentParser {
     let number = anchorCount
     if let anchor { anchors[anchor] = (number, nil) }
     let content = try parseContent(
-      token, start: start, inFlow: inFlow, allowsIndentlessSequence: allowsIndentlessSequence, mayBeEmpty: anchor != nil || tag != nil)
+      token, start: start, inFlow: inFlow, allowsIndentlessSequence: allowsIndentlessSequence,
+      mayBeEmpty: anchor != nil || tag != nil)
     let node = YAMLNode(content, tag: tag, at: start)
     weight += 1
     if let anchor, anchors[anchor]?.number == number { anchors[anchor] = (number, node) }

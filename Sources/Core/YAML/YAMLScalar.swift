@@ -129,6 +129,8 @@ public enum YAMLScalar: Sendable, Equatable {
     guard clock.count == 3 else { return nil }
     let second = clock[2].dropFirst().first?.isNumber == true ? String(clock[2]) : "0" + clock[2]
     return Timestamp(
-      rfc3339: "\(numbers[0])-\(twoDigitText(numbers[1]))-\(twoDigitText(numbers[2]))T\(twoDigitText(clock[0])):\(twoDigitText(clock[1])):\(second)")
+      rfc3339:
+        "\(numbers[0])-\(twoDigitText(numbers[1]))-\(twoDigitText(numbers[2]))T\(twoDigitText(clock[0])):\(twoDigitText(clock[1])):\(second)"
+    )
   }
 }

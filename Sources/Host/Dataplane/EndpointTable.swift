@@ -74,7 +74,9 @@ public struct EndpointTable: Sendable {
         updateEntries(on: network, container: container, of: owner) { if $0.disabled == nil { $0.disabled = now } }
       }
     case .left(let container, let network):
-      for network in network.map({ [$0] }) ?? entries.keys { markEndpointLeft(on: network, container: container, of: owner, at: now) }
+      for network in network.map({ [$0] }) ?? entries.keys {
+        markEndpointLeft(on: network, container: container, of: owner, at: now)
+      }
     }
   }
 

@@ -84,7 +84,8 @@ public struct GossipModel: Sendable {
           if !hears {
             unreachableState(
               of: pair, memberCount: hosts.count, reachablePeerCount: peers.count, detectionOrder: place, at: now,
-              declaredDeadAt: &verdicts[NodePair(observer: HostID(any[observer.index]), owner: owner), default: .distantFuture]
+              declaredDeadAt: &verdicts[
+                NodePair(observer: HostID(any[observer.index]), owner: owner), default: .distantFuture]
             )
           } else if whole[owner.index] != whole[observer.index] {
             bulkOnlyState(pair, at: now)
@@ -177,7 +178,8 @@ public struct GossipModel: Sendable {
   // MARK: Failure detection
 
   private mutating func unreachableState(
-    of pair: NodePair, memberCount known: Int, reachablePeerCount peers: Int, detectionOrder: Int, at now: Instant, declaredDeadAt verdict: inout Instant
+    of pair: NodePair, memberCount known: Int, reachablePeerCount peers: Int, detectionOrder: Int, at now: Instant,
+    declaredDeadAt verdict: inout Instant
   ) -> PeerState {
     if let hearing = peerStates[pair] {
       if case .silent = hearing { return hearing }

@@ -40,9 +40,14 @@ public struct NetworkView: Sendable {
         return gossip.knowledgeCutoff(of: observer, on: entry.owner, salt: salt &+ number, at: now).map { change <= $0 }
           ?? false
       }
-      if !hasReceivedChange(madeAt: entry.joined, saltOffset: 0) || hasReceivedChange(madeAt: entry.left, saltOffset: 1) { continue }
+      if !hasReceivedChange(madeAt: entry.joined, saltOffset: 0) || hasReceivedChange(madeAt: entry.left, saltOffset: 1)
+      {
+        continue
+      }
       endpoints.append(
-        KnownEndpoint(owner: entry.owner, record: entry.record, isDisabled: hasReceivedChange(madeAt: entry.disabled, saltOffset: 2)))
+        KnownEndpoint(
+          owner: entry.owner, record: entry.record, isDisabled: hasReceivedChange(madeAt: entry.disabled, saltOffset: 2)
+        ))
     }
     // A real node orders endpoints as it learns of them, its own first, and sends the first connection to the last.
     // Gossip order is unpredictable, so this approximates it by the distance between node indexes.
@@ -99,7 +104,8 @@ public struct NetworkView: Sendable {
     func matchingMeshPort(of endpoint: KnownEndpoint) -> MeshPort? {
       endpoint.record.service?.ports.first { $0.published == port && $0.transport == transport }
     }
-    guard let first = endpoints.first(where: { matchingMeshPort(of: $0) != nil }), let service = first.record.service else {
+    guard let first = endpoints.first(where: { matchingMeshPort(of: $0) != nil }), let service = first.record.service
+    else {
       return nil
     }
     let tasks = endpoints.filter { $0.record.service?.id == service.id && matchingMeshPort(of: $0) != nil }

@@ -99,10 +99,14 @@ extension Engine {
 
   /// Announces a standalone container's endpoint, which needs no readiness check. Does nothing for a task.
   mutating func announceIfStandalone(_ endpoint: Endpoint, of containerNumber: ContainerNumber) {
-    if disk.containers[existing: containerNumber].task == nil { announceEndpoint(endpoint, of: containerNumber, service: nil) }
+    if disk.containers[existing: containerNumber].task == nil {
+      announceEndpoint(endpoint, of: containerNumber, service: nil)
+    }
   }
 
-  private mutating func announceEndpoint(_ endpoint: Endpoint, of containerNumber: ContainerNumber, service: ServiceRecord?) {
+  private mutating func announceEndpoint(
+    _ endpoint: Endpoint, of containerNumber: ContainerNumber, service: ServiceRecord?
+  ) {
     guard endpoint.isUp, let address = endpoint.address, let record = disk.networks[endpoint.network],
       record.hasSwarmAddresses
     else { return }

@@ -106,7 +106,8 @@ extension Engine {
     case "uptime":
       let minutes = now.nanoseconds / 60_000_000_000
       return BuiltinCommandResult(output: " up \(minutes) min,  load average: 0.00, 0.00, 0.00\n")
-    case "df": return BuiltinCommandResult(output: MountTable(kernelInfo(of: containerNumber, at: now)).formatDfOutput(command))
+    case "df":
+      return BuiltinCommandResult(output: MountTable(kernelInfo(of: containerNumber, at: now)).formatDfOutput(command))
     case "free": return BuiltinCommandResult(output: formatFreeOutput())
     case "mount" where words.contains(where: { $0.contains("/") && $0 != words[0] }):
       let reason =
@@ -115,7 +116,9 @@ extension Engine {
     case "mount": return BuiltinCommandResult(output: MountTable(kernelInfo(of: containerNumber, at: now)).text)
     case "ping":
       // Busybox's ping needs a raw socket.
-      guard lookUpPersona(of: containerNumber).name == "busybox", !container.host.value.capabilities.contains(.rawSockets) else {
+      guard lookUpPersona(of: containerNumber).name == "busybox",
+        !container.host.value.capabilities.contains(.rawSockets)
+      else {
         return nil
       }
       return BuiltinCommandResult(code: 1, error: "ping: permission denied (are you root?)\n")
@@ -131,7 +134,8 @@ extension Engine {
         return BuiltinCommandResult(code: 1, error: "\(name): \(PackageManager.listPath): \(error.message)\n")
       }
     case "ip", "ifconfig", "route", "arp", "netstat", "ss":
-      if let refusal = networkCommandError(words, of: containerNumber) ?? missingDeviceError(words, of: containerNumber) {
+      if let refusal = networkCommandError(words, of: containerNumber) ?? missingDeviceError(words, of: containerNumber)
+      {
         return BuiltinCommandResult(code: 1, error: refusal)
       }
       return BuiltinCommandResult(output: networkCommandOutput(words, of: containerNumber) ?? "")
@@ -143,7 +147,8 @@ extension Engine {
   private func visibleProcesses(in container: Container) -> [ProcessRow] {
     let first = namespaceOwner(forMode: container.host.value.pidMode) ?? container
     var rows = (try? processes(of: .id(first.id))) ?? []
-    for other in containers where other.id != first.id && namespaceOwner(forMode: other.host.value.pidMode)?.id == first.id {
+    for other in containers
+    where other.id != first.id && namespaceOwner(forMode: other.host.value.pidMode)?.id == first.id {
       for var row in (try? processes(of: .id(other.id))) ?? [] {
         row.containerPID = max(6, rows.map(\.containerPID).max() ?? 0) + 1
         rows.append(row)

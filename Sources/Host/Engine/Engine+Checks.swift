@@ -11,7 +11,9 @@ extension Engine {
   func runHealthCheckCommand(_ commandLine: [String], of containerNumber: ContainerNumber) -> BuiltinCommandResult? {
     let isUp = isServingRequests(containerNumber)
     let name = commandLine.first?.split(separator: "/").last.map(String.init) ?? ""
-    func resultIfServing(output text: String, otherwiseError refusal: String, failureCode code: Int32 = 1) -> BuiltinCommandResult {
+    func resultIfServing(output text: String, otherwiseError refusal: String, failureCode code: Int32 = 1)
+      -> BuiltinCommandResult
+    {
       isUp ? BuiltinCommandResult(output: text + "\n") : BuiltinCommandResult(code: code, error: refusal + "\n")
     }
     switch name {
@@ -40,16 +42,20 @@ extension Engine {
       guard let query = commandLine.last?.lowercased(), query.hasPrefix("select 1") else { return nil }
       return resultIfServing(
         output: " ?column? \n----------\n        1\n(1 row)\n",
-        otherwiseError: "psql: error: connection to server on socket \"/var/run/postgresql/.s.PGSQL.5432\" failed", failureCode: 2)
+        otherwiseError: "psql: error: connection to server on socket \"/var/run/postgresql/.s.PGSQL.5432\" failed",
+        failureCode: 2)
     case "mariadb", "mysql":
       guard let query = commandLine.last?.lowercased(), query.includes("select 1") else { return nil }
-      return resultIfServing(output: "1\n1", otherwiseError: "ERROR 2002 (HY000): Can't connect to local server through socket")
+      return resultIfServing(
+        output: "1\n1", otherwiseError: "ERROR 2002 (HY000): Can't connect to local server through socket")
     default: return nil
     }
   }
 
   /// Returns the exit code of a health check command that is not simulated: 0 if the server is up, otherwise 1.
-  func fallbackHealthExitCode(of containerNumber: ContainerNumber) -> Int32 { isServingRequests(containerNumber) ? 0 : 1 }
+  func fallbackHealthExitCode(of containerNumber: ContainerNumber) -> Int32 {
+    isServingRequests(containerNumber) ? 0 : 1
+  }
 
   /// Returns whether a health check command targets the local host.
   private static func targetsLocalhost(_ commandLine: [String]) -> Bool {

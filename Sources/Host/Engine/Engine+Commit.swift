@@ -21,7 +21,8 @@ extension Engine {
   public func withLayerContents(_ image: Image) -> Image {
     if image.layers.allSatisfy({ $0.content != nil }) { return image }
     var base = image
-    base.layers = config.library.value.persona(named: image.persona, tag: image.personaTag).addingContent(to: image.layers)
+    base.layers = config.library.value.persona(named: image.persona, tag: image.personaTag).addingContent(
+      to: image.layers)
     return base
   }
 

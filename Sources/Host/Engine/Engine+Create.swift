@@ -61,7 +61,8 @@ extension Engine {
     try checkDiskSpace(forSystemCall: "mkdir /var/lib/docker/overlay2/\(id)-init")
     let name = try reserveName(spec.name, for: id)
     let endpoints = try requestedEndpoints(spec)
-    let mounts = try resolveMounts(config: filled.value, hostConfig: spec.host.value, isReal: skipsImageDefaults || image.isReal, at: now)
+    let mounts = try resolveMounts(
+      config: filled.value, hostConfig: spec.host.value, isReal: skipsImageDefaults || image.isReal, at: now)
     var container = Container(
       id: id, name: name, created: now, config: filled, host: internHostConfig(spec.host),
       task: spec.task.map { Shared($0) },

@@ -12,13 +12,17 @@ extension Engine {
     if files.readText("/etc/hostname") == "" {
       try? files.write("/etc/hostname", contents: Array((hostname + "\n").utf8), at: .zero)
     }
-    for volume in shownVolumes { files.replaceSubtree(with: volume.files, atPath: volume.mountpoint, at: volume.created) }
+    for volume in shownVolumes {
+      files.replaceSubtree(with: volume.files, atPath: volume.mountpoint, at: volume.created)
+    }
     return files
   }
 
   /// Applies writes to the machine's files; those below a volume's mount point go to the volume.
   public mutating func applyFileChanges(_ changes: FileChanges) {
-    func isAffectedByChanges(_ volume: Volume) -> Bool { changes.overlaps(FileTree.parentDirectory(of: volume.mountpoint)) }
+    func isAffectedByChanges(_ volume: Volume) -> Bool {
+      changes.overlaps(FileTree.parentDirectory(of: volume.mountpoint))
+    }
     let volumes = changes.overlaps(Engine.dataRoot) ? shownVolumes.filter(isAffectedByChanges) : []
     var files = disk.machineFiles
     for volume in volumes { files.replaceSubtree(with: volume.files, atPath: volume.mountpoint, at: volume.created) }

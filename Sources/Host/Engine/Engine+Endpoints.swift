@@ -65,12 +65,15 @@ extension Engine {
   }
 
   /// Releases an exited container's addresses and ports, and emits `disconnect` events.
-  mutating func leaveNetworks(of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  mutating func leaveNetworks(
+    of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+  ) {
     let container = disk.containers[existing: containerNumber]
     tearDownEndpoints(of: containerNumber)
     for endpoint in container.endpoints where endpoint.isUp {
       if let record = disk.networks[endpoint.network] {
-        recordEvent(makeNetworkEvent(action: "disconnect", network: record, container: container.id, at: now), into: &out)
+        recordEvent(
+          makeNetworkEvent(action: "disconnect", network: record, container: container.id, at: now), into: &out)
       }
     }
   }
@@ -106,7 +109,8 @@ extension Engine {
     }
   }
 
-  private mutating func allocateEndpointAddress(on record: NetworkRecord, requested requestedAddress: IPv4Address?) throws(EngineError)
+  private mutating func allocateEndpointAddress(on record: NetworkRecord, requested requestedAddress: IPv4Address?)
+    throws(EngineError)
     -> IPv4Address?
   {
     if ["host", "null"].contains(record.driver) { return nil }
@@ -124,7 +128,9 @@ extension Engine {
 
   /// Returns the lowest free address offset in a network's IPv6 subnet. Returns 0 if the network has no IPv6 subnet, or
   /// if a specific address was requested and is free.
-  private func lowestFreeIPv6Offset(on record: NetworkRecord, requested requestedAddress: String) throws(EngineError) -> UInt16 {
+  private func lowestFreeIPv6Offset(on record: NetworkRecord, requested requestedAddress: String) throws(EngineError)
+    -> UInt16
+  {
     guard let (subnet, gateway) = record.ipv6Config else { return 0 }
     let taken = [gateway.ipv6Text] + networkMembers(of: record.id).compactMap(\.address6)
     func isFree(_ address: DualStackIPAddress) -> Bool { subnet.contains(address) && !taken.contains(address.ipv6Text) }

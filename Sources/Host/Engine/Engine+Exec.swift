@@ -96,7 +96,9 @@ extension Engine {
   }
 
   /// Returns the exec instance with this ID.
-  public func findExec(_ idText: String) throws(EngineError) -> Exec { memory.execs[existing: try findExecNumber(idText)] }
+  public func findExec(_ idText: String) throws(EngineError) -> Exec {
+    memory.execs[existing: try findExecNumber(idText)]
+  }
 
   /// Accepts a terminal resize for a running exec. The size is ignored.
   public func resizeExec(_ idText: String) throws(EngineError) {
@@ -199,7 +201,9 @@ extension Engine {
     }
   }
 
-  mutating func endExec(execNumber number: Int, exitCode code: Int32, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  mutating func endExec(
+    execNumber number: Int, exitCode code: Int32, at now: Instant, into out: inout Outbox<EngineNotice>
+  ) {
     endChildCommands(of: .exec(number))
     memory.execs.update(number) { exec in
       exec.isRunning = false

@@ -47,7 +47,8 @@ extension Engine {
 
   /// Performs the removal or restart that was waiting for the container to exit.
   private mutating func performPostExitAction(
-    for containerNumber: ContainerNumber, after run: RunningContainer, at now: Instant, into out: inout Outbox<EngineNotice>
+    for containerNumber: ContainerNumber, after run: RunningContainer, at now: Instant,
+    into out: inout Outbox<EngineNotice>
   ) {
     let container = disk.containers[existing: containerNumber]
     if let removal = run.removal {
@@ -75,11 +76,14 @@ extension Engine {
     if memory.isShuttingDown || run.removal != nil || run.restartsAfter || container.state.isStoppedByUser {
       return false
     }
-    return container.host.value.restartPolicy.shouldRestart(afterExitCode: code, restartCount: container.state.restartCount)
+    return container.host.value.restartPolicy.shouldRestart(
+      afterExitCode: code, restartCount: container.state.restartCount)
   }
 
   /// Restarts a container after its restart policy's delay.
-  mutating func restartByPolicy(_ containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  mutating func restartByPolicy(
+    _ containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+  ) {
     do { try beginContainerStart(containerNumber, at: now, into: &out) } catch {
       memory.restarts[containerNumber] = nil
       disk.containers[existing: containerNumber].state.status = .exited

@@ -137,7 +137,8 @@ extension Engine {
   func listDirectory(in path: String, of containerNumber: ContainerNumber) -> [String]? {
     let path = FileTree.normalizedPath(path)
     let container = disk.containers[existing: containerNumber]
-    var names = try? (writableLayerFiles(of: containerNumber) ?? memory.freshFiles[container.image])?.listDirectory(path)
+    var names = try? (writableLayerFiles(of: containerNumber) ?? memory.freshFiles[container.image])?.listDirectory(
+      path)
     if let mount = container.innermostMount(containing: path) {
       let source = mountSourceFiles(of: mount)
       if source.exists(FileTree.singleFilePath) { return nil }
@@ -147,7 +148,8 @@ extension Engine {
     }
     let prefix = path == "/" ? path : path + "/"
     let added =
-      (container.mounts.map(\.target) + (memory.injectedFiles[containerNumber] ?? []).map { FileTree.normalizedPath($0.path) })
+      (container.mounts.map(\.target)
+      + (memory.injectedFiles[containerNumber] ?? []).map { FileTree.normalizedPath($0.path) })
       .filter { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count).prefix { $0 != "/" }) }
     return added.isEmpty ? names : SortedMap(((names ?? []) + added).map { ($0, true) }).keys
   }
@@ -193,7 +195,9 @@ extension Engine {
       if index < seen.count { seen[index] = source } else { seen.append(source) }
     }
     if !mounts.isEmpty { memory.seenMounts[containerNumber] = seen }
-    if nodeView == nil, memory.running[containerNumber]?.hasStaleFiles ?? true { writeSystemFiles(of: containerNumber, into: &files, at: now) }
+    if nodeView == nil, memory.running[containerNumber]?.hasStaleFiles ?? true {
+      writeSystemFiles(of: containerNumber, into: &files, at: now)
+    }
     for file in memory.injectedFiles[containerNumber] ?? [] {
       let parent = FileTree.parentDirectory(of: file.path)
       try? files.makeDirectory(parent, parents: true, at: now)
@@ -220,7 +224,8 @@ extension Engine {
     files.freeSpace = nil
     files.readOnly = []
     files.kernel = nil
-    for (index, mount) in activeMounts(of: containerNumber).enumerated() where !mount.isReadOnly && mount.kind != .tmpfs {
+    for (index, mount) in activeMounts(of: containerNumber).enumerated() where !mount.isReadOnly && mount.kind != .tmpfs
+    {
       let tree = files.subtree(at: mount.target)
       if tree == memory.seenMounts[containerNumber]?[index] { continue }
       memory.seenMounts.update(containerNumber) { $0[index] = tree }

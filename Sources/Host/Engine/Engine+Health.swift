@@ -43,19 +43,27 @@ extension Engine {
   }
 
   /// Begins, continues or ends a container's health probe, whichever is due.
-  mutating func advanceHealthCheck(of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  mutating func advanceHealthCheck(
+    of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+  ) {
     guard let run = memory.running[containerNumber], case .running = run.phase else { return }
     if let due = run.nextProbe, due <= now { createHealthProbe(for: containerNumber, at: now, into: &out) }
-    guard let probe = memory.running[existing: containerNumber].probe, let due = probe.nextDeadline, due <= now else { return }
+    guard let probe = memory.running[existing: containerNumber].probe, let due = probe.nextDeadline, due <= now else {
+      return
+    }
     if probe.process == nil { runHealthProbeCommand(in: containerNumber, probe: probe, at: now, into: &out) }
     stepProcess(.probe(containerNumber), input: .wake, at: now, into: &out)
     if let probe = memory.running[existing: containerNumber].probe, probe.timeoutAt <= now {
       let limit = probe.timeoutAt - probe.runsAt
-      endHealthProbe(of: containerNumber, exitCode: -1, outputPrefix: "Health check exceeded timeout (\(limit))", at: now, into: &out)
+      endHealthProbe(
+        of: containerNumber, exitCode: -1, outputPrefix: "Health check exceeded timeout (\(limit))", at: now, into: &out
+      )
     }
   }
 
-  private mutating func createHealthProbe(for containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  private mutating func createHealthProbe(
+    for containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+  ) {
     memory.running[existing: containerNumber].nextProbe = nil
     let container = disk.containers[existing: containerNumber]
     guard let check = container.config.value.healthCheck, let command = check.command else { return }
@@ -75,7 +83,8 @@ extension Engine {
     in containerNumber: ContainerNumber, probe: HealthProbe, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     do {
-      var setting = processStartOptions(for: disk.containers[existing: containerNumber], containerNumber: containerNumber, tty: false, at: now)
+      var setting = processStartOptions(
+        for: disk.containers[existing: containerNumber], containerNumber: containerNumber, tty: false, at: now)
       var launch = try resolveCommandLine(probe.command, in: containerNumber, directory: setting.directory, at: now)
       if !config.behavesAsInFormat1, !isReal(containerNumber) {
         // A server binary used as a health check, such as `traefik healthcheck`, must report and exit rather than
@@ -99,7 +108,8 @@ extension Engine {
   }
 
   mutating func endHealthProbe(
-    of containerNumber: ContainerNumber, exitCode code: Int32, outputPrefix note: String?, at now: Instant, into out: inout Outbox<EngineNotice>
+    of containerNumber: ContainerNumber, exitCode code: Int32, outputPrefix note: String?, at now: Instant,
+    into out: inout Outbox<EngineNotice>
   ) {
     guard let probe = memory.running[existing: containerNumber].probe else { return }
     // The check may have failed on a 501 from the simulated proxy where the real proxy would have succeeded.

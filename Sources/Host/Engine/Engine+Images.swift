@@ -19,7 +19,8 @@ extension Engine {
     let reference: ImageReference
     do { reference = try ImageReference(nameOrID) } catch { throw .invalidReference(error) }
     if let image = localImage(of: reference) { return image }
-    if let lowest = ImageID(lowestWithPrefix: bare), let found = disk.images.entries(from: lowest).first(where: { _ in true }),
+    if let lowest = ImageID(lowestWithPrefix: bare),
+      let found = disk.images.entries(from: lowest).first(where: { _ in true }),
       found.key.description.hasPrefix(bare)
     {
       return found.value

@@ -46,7 +46,9 @@ extension Engine {
   }
 
   /// Delivers the input that a client sent before the main process started. Clients attach before starting a container.
-  mutating func deliverBufferedStdin(to containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  mutating func deliverBufferedStdin(
+    to containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+  ) {
     guard let early = memory.earlyInput.removeValue(containerNumber) else { return }
     let id = disk.containers[existing: containerNumber].id
     if !early.bytes.isEmpty { try? sendInput(to: .id(id), bytes: early.bytes, at: now, into: &out) }

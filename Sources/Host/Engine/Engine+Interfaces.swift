@@ -47,7 +47,8 @@ extension Engine {
     case "arp": return ""
     case "netstat", "ss":
       return ListeningSocketInfo.formatListing(
-        of: openPorts(of: containerNumber).map { ListeningSocketInfo($0.number, $0.transport) }, commandLine: commandLine)
+        of: openPorts(of: containerNumber).map { ListeningSocketInfo($0.number, $0.transport) },
+        commandLine: commandLine)
     default: return nil
     }
   }
@@ -70,7 +71,9 @@ extension Engine {
       }
       return "ip: '\(object)' is not modelled; there are address, link and route\n"
     }
-    if !disk.containers[existing: containerNumber].host.value.capabilities.contains(Capabilities(named: "NET_ADMIN") ?? []) {
+    if !disk.containers[existing: containerNumber].host.value.capabilities.contains(
+      Capabilities(named: "NET_ADMIN") ?? [])
+    {
       let otherCall = plain.contains("set") ? "SIOCSIFFLAGS" : "RTNETLINK answers"
       let call = commandLine.contains("mtu") ? "SIOCSIFMTU" : otherCall
       return "\(name): \(call): Operation not permitted\n"
@@ -88,7 +91,9 @@ extension Engine {
     else { return nil }
     let container = disk.containers[existing: containerNumber]
     let name = plain[2]
-    if (networkInterfaces(of: container, containerNumber: containerNumber).map(\.name) + ["lo", "up"]).contains(name) { return nil }
+    if (networkInterfaces(of: container, containerNumber: containerNumber).map(\.name) + ["lo", "up"]).contains(name) {
+      return nil
+    }
     return hasBusybox(container) ? "ip: can't find device '\(name)'\n" : "Device \"\(name)\" does not exist.\n"
   }
 
@@ -128,7 +133,8 @@ extension Engine {
       // Interface indexes come in veth pairs: one end is in the container, the other on the host.
       found.append(
         Interface(
-          name: endpoint.interfaceName ?? free.next() ?? "", number: 7 + 4 * containerNumber.raw + 2 * position, mac: mac,
+          name: endpoint.interfaceName ?? free.next() ?? "", number: 7 + 4 * containerNumber.raw + 2 * position,
+          mac: mac,
           address: address, record: record))
     }
     for endpoint in container.endpoints {
@@ -178,17 +184,22 @@ extension Engine {
   }
 
   private func formatRoutingTable(_ interfaces: [Interface]) -> String {
-    func formatRow(destination target: String, gateway: String, mask: String, flags: String, interface name: String) -> String {
+    func formatRow(destination target: String, gateway: String, mask: String, flags: String, interface name: String)
+      -> String
+    {
       target.padded(to: 16) + gateway.padded(to: 16) + mask.padded(to: 16) + flags.padded(to: 6)
         + "0      0        0 \(name)\n"
     }
     var text = "Kernel IP routing table\n"
     text += "Destination     Gateway         Genmask         Flags Metric Ref    Use Iface\n"
     if let way = defaultGateway(interfaces) {
-      text += formatRow(destination: "default", gateway: way.address.description, mask: "0.0.0.0", flags: "UG", interface: way.name)
+      text += formatRow(
+        destination: "default", gateway: way.address.description, mask: "0.0.0.0", flags: "UG", interface: way.name)
     }
     for one in interfaces.sorted(by: { $0.subnet < $1.subnet }) {
-      text += formatRow(destination: one.subnet.base.description, gateway: "*", mask: one.mask.description, flags: "U", interface: one.name)
+      text += formatRow(
+        destination: one.subnet.base.description, gateway: "*", mask: one.mask.description, flags: "U",
+        interface: one.name)
     }
     return text
   }

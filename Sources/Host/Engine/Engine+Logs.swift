@@ -172,7 +172,8 @@ extension Engine {
   }
 
   /// Logs the output that an exited process left without a final newline.
-  mutating func flushOutput(of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  mutating func flushOutput(of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>)
+  {
     guard let run = memory.running[containerNumber] else { return }
     var lines: [LogLine] = []
     for (rest, stream) in [(run.unfinishedOutput, OutputStream.output), (run.unfinishedError, .error)]
@@ -196,7 +197,9 @@ extension Engine {
     }
     // Check the total size of all logs only when this one crosses a mebibyte boundary.
     if disk.containers[existing: containerNumber].log.size >> 20 != before >> 20 { shrinkLogs() }
-    if memory.watches[containerNumber]?.logs ?? 0 > 0 { out.post(.logged(disk.containers[existing: containerNumber].id)) }
+    if memory.watches[containerNumber]?.logs ?? 0 > 0 {
+      out.post(.logged(disk.containers[existing: containerNumber].id))
+    }
   }
 
   /// Trims the largest logs until all logs together fit in `config.logSpace`.

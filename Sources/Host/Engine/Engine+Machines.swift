@@ -40,7 +40,8 @@ extension Engine {
   public func nodeDaemonFlags(of id: ContainerID) -> [String]? { disk.numbers[id].flatMap { nodeDaemonFlags(of: $0) } }
 
   func nodeDaemonFlags(of containerNumber: ContainerNumber) -> [String]? {
-    guard config.hostsMachines, let container = disk.containers[containerNumber], container.host.value.isPrivileged else {
+    guard config.hostsMachines, let container = disk.containers[containerNumber], container.host.value.isPrivileged
+    else {
       return nil
     }
     return lookUpPersona(of: containerNumber).dockerdFlags(of: container.config.value.commandLine)
@@ -145,7 +146,8 @@ extension Engine {
   /// Creates node containers for existing machines on a new network, as if they had run since the lab began. Call this
   /// only on a newly created engine, because it advances the engine's clock from zero.
   public mutating func createNodeContainers(
-    for machines: [ExistingMachine], networkName name: String, subnet: IPv4Subnet, gateway: IPv4Address, until now: Instant,
+    for machines: [ExistingMachine], networkName name: String, subnet: IPv4Subnet, gateway: IPv4Address,
+    until now: Instant,
     into out: inout Outbox<EngineNotice>
   ) -> [ContainerID] {
     var network = NetworkSpec(name)

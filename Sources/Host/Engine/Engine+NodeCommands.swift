@@ -25,9 +25,12 @@ struct NodeCommandCaller: Sendable, Equatable {
 extension Engine {
   /// Forwards a node administration command, such as `systemctl`, to `World`. Returns false for any other command.
   mutating func startNodeCommand(
-    _ command: ExternalCommand, processID external: ExternalProcessID, for owner: ProcessOwner, in containerNumber: ContainerNumber
+    _ command: ExternalCommand, processID external: ExternalProcessID, for owner: ProcessOwner,
+    in containerNumber: ContainerNumber
   ) -> Bool {
-    guard nodeDaemonFlags(of: containerNumber) != nil, let words = NodeAdminCommands.parseAdminCommand(command.arguments) else {
+    guard nodeDaemonFlags(of: containerNumber) != nil,
+      let words = NodeAdminCommands.parseAdminCommand(command.arguments)
+    else {
       return false
     }
     memory.nextProgram += 1

@@ -102,7 +102,8 @@ extension Engine {
     guard let own = container.files, var files = memory.nodeViews[container.id]?.source else { return }
     disk.containers[existing: containerNumber].files = nil
     files.recordWrites()
-    files.mergeChangedEntries(from: own, changedSince: initialFiles(of: containerNumber), pristine: EngineDisk.freshMachine)
+    files.mergeChangedEntries(
+      from: own, changedSince: initialFiles(of: containerNumber), pristine: EngineDisk.freshMachine)
     memory.nodeWrites.append((container.id, files.takeWrites()))
     memory.nodeViews[container.id] = NodeFileView(files)
   }

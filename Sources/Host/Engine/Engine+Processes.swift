@@ -44,7 +44,8 @@ extension Engine {
   private mutating func enforceMemoryLimit(_ owner: ProcessOwner, at now: Instant, into out: inout Outbox<EngineNotice>)
   {
     // Skip the check for processes that use at most 1 MiB, which is most of them.
-    guard simulatedProcess(owner)?.lastMeasuredMemory ?? 0 > 1 << 20, let (number, _) = containerAndFileUse(of: owner) else {
+    guard simulatedProcess(owner)?.lastMeasuredMemory ?? 0 > 1 << 20, let (number, _) = containerAndFileUse(of: owner)
+    else {
       return
     }
     var owners = [ProcessOwner.main(number), .probe(number)]
@@ -113,7 +114,8 @@ extension Engine {
     _ containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
     disk.containers[existing: containerNumber].state.isOOMKilled = true
-    recordEvent(EngineEvent("oom", container: disk.containers[existing: containerNumber], attributes: [], at: now), into: &out)
+    recordEvent(
+      EngineEvent("oom", container: disk.containers[existing: containerNumber], attributes: [], at: now), into: &out)
   }
 
   /// Performs a process's action and returns the inputs to deliver to the process immediately.
@@ -132,9 +134,12 @@ extension Engine {
       case .probe(let number): endHealthProbe(of: number, exitCode: code, outputPrefix: nil, at: now, into: &out)
       case .exec(let exec): endExec(execNumber: exec, exitCode: code, at: now, into: &out)
       }
-    case .run(let external, let command): return runExternalCommand(command, processID: external, for: owner, at: now, into: &out)
-    case .feed(let external, let bytes): return sendToNetworkCommand(external, of: owner, event: .input(bytes), at: now, into: &out)
-    case .endFeed(let external): return sendToNetworkCommand(external, of: owner, event: .inputEnded, at: now, into: &out)
+    case .run(let external, let command):
+      return runExternalCommand(command, processID: external, for: owner, at: now, into: &out)
+    case .feed(let external, let bytes):
+      return sendToNetworkCommand(external, of: owner, event: .input(bytes), at: now, into: &out)
+    case .endFeed(let external):
+      return sendToNetworkCommand(external, of: owner, event: .inputEnded, at: now, into: &out)
     case .signal(let external, let signal):
       if cancelNodeCommand(external, of: owner) { return [.ended(external, signal.exitCode)] }
       return sendToNetworkCommand(external, of: owner, event: .signal(Int(signal.number)), at: now, into: &out)
@@ -199,7 +204,8 @@ extension Engine {
   // MARK: Process environment
 
   mutating func processStartOptions(
-    for container: Container, containerNumber: ContainerNumber, tty: Bool, user: String = "", extraEnvironment extra: [String] = [],
+    for container: Container, containerNumber: ContainerNumber, tty: Bool, user: String = "",
+    extraEnvironment extra: [String] = [],
     at now: Instant
   ) -> ProcessStartOptions {
     var setting = ProcessStartOptions(in: persona(of: containerNumber))
@@ -228,7 +234,8 @@ extension Engine {
   mutating func processStartOptions(for exec: Exec, execNumber number: Int, at now: Instant) -> ProcessStartOptions {
     let container = disk.containers[existing: exec.host]
     var setting = processStartOptions(
-      for: container, containerNumber: exec.host, tty: exec.spec.tty, user: exec.spec.user, extraEnvironment: exec.spec.env, at: now)
+      for: container, containerNumber: exec.host, tty: exec.spec.tty, user: exec.spec.user,
+      extraEnvironment: exec.spec.env, at: now)
     if !exec.spec.workingDirectory.isEmpty { setting.directory = exec.spec.workingDirectory }
     if exec.spec.isPrivileged, setting.user.userID == 0 { setting.user.capabilities = .all }
     setting.processID = 7 + number % 30_000
@@ -241,7 +248,9 @@ extension Engine {
   /// Returns the environment variables of a process in a container, as `NAME=value`.
   ///
   /// Source: moby/moby `daemon/container/container_unix.go` (`CreateDaemonEnvironment`).
-  private func environment(of container: Container, tty: Bool, extraVariables extra: [String], homeDirectory home: String) -> [String] {
+  private func environment(
+    of container: Container, tty: Bool, extraVariables extra: [String], homeDirectory home: String
+  ) -> [String] {
     var variables = [
       "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOSTNAME=\(container.hostname)",
     ]

@@ -83,7 +83,8 @@ extension Engine {
     guard let number = disk.numbers[id] else { return nil }
     guard let index = serviceIndex(behind: port, of: number) else { return listeningCommand(on: port, of: number) }
     // A single program serves all ports of a reverse proxy.
-    return ensureServerProgram(serviceIndex: runningProxyConfig(of: number) == nil ? index : 0, of: number, at: now, into: &out)
+    return ensureServerProgram(
+      serviceIndex: runningProxyConfig(of: number) == nil ? index : 0, of: number, at: now, into: &out)
   }
 
   /// Returns the index, among the container's services, of the service that listens on a port.
@@ -118,12 +119,17 @@ extension Engine {
 
   /// Starts a container's background workers (services without a port) once its main process is serving.
   mutating func startWorkers(
-    of containerNumber: ContainerNumber, isReloading: Bool = false, at now: Instant, into out: inout Outbox<EngineNotice>
+    of containerNumber: ContainerNumber, isReloading: Bool = false, at now: Instant,
+    into out: inout Outbox<EngineNotice>
   ) {
-    guard let run = memory.running[containerNumber], !run.hasStartedWorkers, run.process?.isServing ?? false else { return }
+    guard let run = memory.running[containerNumber], !run.hasStartedWorkers, run.process?.isServing ?? false else {
+      return
+    }
     memory.running[existing: containerNumber].hasStartedWorkers = true
     // A start script may have written a proxy's configuration.
-    if run.process?.usesFiles == true, run.servers.isEmpty, !isReloading, persona(of: containerNumber).value.proxyKind != nil {
+    if run.process?.usesFiles == true, run.servers.isEmpty, !isReloading,
+      persona(of: containerNumber).value.proxyKind != nil
+    {
       configureServices(of: containerNumber, at: now)
     }
     for (index, service) in services(of: containerNumber).enumerated() where service.port == nil {
@@ -145,7 +151,8 @@ extension Engine {
   /// Starts a network command, such as `curl`, for a process. Returns the inputs to deliver to the process immediately,
   /// or nil if the command is not a network command.
   mutating func startNetworkCommand(
-    _ command: ExternalCommand, processID external: ExternalProcessID, for owner: ProcessOwner, in containerNumber: ContainerNumber,
+    _ command: ExternalCommand, processID external: ExternalProcessID, for owner: ProcessOwner,
+    in containerNumber: ContainerNumber,
     at now: Instant, into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput]? {
     let persona = persona(of: containerNumber).value
@@ -159,18 +166,21 @@ extension Engine {
     let curl = persona.name == "curlimages/curl" ? persona.release ?? "8.21.0" : NetTool.defaultCurlVersion
     let tool = NetTool.makeProgram(for: command.arguments, flavor: flavor, isTerminal: hasTerminal, curlVersion: curl)
     guard let machine = server ?? tool ?? config.commands.program(command, hasTerminal) else { return nil }
-    if let port = machine.openPort, openPorts(of: containerNumber).contains(ContainerPort(port.number, port.transport)) {
+    if let port = machine.openPort, openPorts(of: containerNumber).contains(ContainerPort(port.number, port.transport))
+    {
       let text = "\(name): bind: Address already in use\n"
       return [.wrote(external, .error, Array(text.utf8)), .ended(external, 1)]
     }
     if server?.isDaemon ?? false {
       _ = stepProgram(
-        registerProgram(RunningNetworkProgram(container: containerNumber, role: .daemon, machine: machine)), event: .started, at: now,
+        registerProgram(RunningNetworkProgram(container: containerNumber, role: .daemon, machine: machine)),
+        event: .started, at: now,
         into: &out)
       return [.ended(external, 0)]
     }
     let id = registerProgram(
-      RunningNetworkProgram(container: containerNumber, role: .command(owner, external), machine: machine, directory: command.directory)
+      RunningNetworkProgram(
+        container: containerNumber, role: .command(owner, external), machine: machine, directory: command.directory)
     )
     let inputs = stepProgram(id, event: .started, at: now, into: &out)
     return Engine.stdinCommands.contains(name) ? inputs + [.wantsInput(external)] : inputs
@@ -268,7 +278,8 @@ extension Engine {
   }
 
   private mutating func performNetworkAction(
-    _ action: NetAction, of id: NetworkProgramID, role: RunningNetworkProgram.Role, in containerNumber: ContainerNumber, at now: Instant,
+    _ action: NetAction, of id: NetworkProgramID, role: RunningNetworkProgram.Role, in containerNumber: ContainerNumber,
+    at now: Instant,
     into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput] {
     switch (action, role) {
@@ -310,7 +321,9 @@ extension Engine {
 
   /// Calls `body` with the environment of a container's simulated clients and servers, which must not escape. This
   /// avoids copying the engine, which would take longer than serving a request.
-  private mutating func withProgramEnvironment(of containerNumber: ContainerNumber, _ body: (ProgramEnvironment) -> Void) {
+  private mutating func withProgramEnvironment(
+    of containerNumber: ContainerNumber, _ body: (ProgramEnvironment) -> Void
+  ) {
     withoutActuallyEscaping({ (path: String) in readFileForProgram(path, in: containerNumber) }) { read in
       withoutActuallyEscaping({ (path: String) in listDirectory(in: path, of: containerNumber) }) { list in
         body(programEnvironment(of: containerNumber, readFile: read, listDirectory: list))
@@ -319,7 +332,8 @@ extension Engine {
   }
 
   private func programEnvironment(
-    of containerNumber: ContainerNumber, readFile read: @escaping (String) -> [UInt8]?, listDirectory list: @escaping (String) -> [String]?
+    of containerNumber: ContainerNumber, readFile read: @escaping (String) -> [UInt8]?,
+    listDirectory list: @escaping (String) -> [String]?
   ) -> ProgramEnvironment {
     let container = disk.containers[existing: containerNumber]
     let isNamed = container.endpoints.contains { disk.networks.read($0.network) { !$0.isPredefined } ?? false }
@@ -331,7 +345,8 @@ extension Engine {
 
   private func readFileForProgram(_ path: String, in containerNumber: ContainerNumber) -> [UInt8]? {
     // A registry's catalog is a virtual file, generated from the images pushed to it.
-    if path == "/var/lib/registry/catalog", let catalog = disk.registries[disk.containers[existing: containerNumber].id] {
+    if path == "/var/lib/registry/catalog", let catalog = disk.registries[disk.containers[existing: containerNumber].id]
+    {
       return Array(catalog.catalog.utf8)
     }
     return readFile(of: path, in: containerNumber)

@@ -93,7 +93,9 @@ public struct RegistryCatalog: Equatable, Sendable {
 extension RegistryCatalog {
   /// Archives the images added, changed or removed since `old`. When reading, applies those changes.
   public mutating func archiveChanges(_ a: inout Archive, since old: RegistryCatalog) {
-    a.mapChanges(of: &images, since: old.images, blankKey: "", blankValue: Image(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
+    a.mapChanges(
+      of: &images, since: old.images, blankKey: "", blankValue: Image(), key: { $0.field(&$1) },
+      value: { $0.field(&$1) })
   }
 }
 
@@ -174,7 +176,8 @@ extension Engine {
   }
 
   /// Handles a call to the registry in a container. Returns nil if no registry listens on the port.
-  public mutating func serveRegistryCall(in id: ContainerID, port: ContainerPort, call: RegistryCall) -> RegistryReply? {
+  public mutating func serveRegistryCall(in id: ContainerID, port: ContainerPort, call: RegistryCall) -> RegistryReply?
+  {
     if !hasRegistry(id, port: port) { return nil }
     if let number = disk.numbers[id], !isAuthorized(RegistryLogin(header: call.login), to: number) {
       return .unauthorized

@@ -74,7 +74,9 @@ extension Engine {
   }
 
   /// Resolves a container's command line to the program to run. Throws if the image has no such executable.
-  mutating func resolveCommand(of containerNumber: ContainerNumber, at now: Instant) throws(EngineError) -> ResolvedCommand {
+  mutating func resolveCommand(of containerNumber: ContainerNumber, at now: Instant) throws(EngineError)
+    -> ResolvedCommand
+  {
     let config = disk.containers[existing: containerNumber].config.value
     do throws(LaunchError) {
       return try resolveCommandLine(
@@ -86,7 +88,8 @@ extension Engine {
 
   /// Resolves a command line in a container, first through the image's persona and then through the container's files.
   mutating func resolveCommandLine(
-    _ commandLine: [String], in containerNumber: ContainerNumber, directory: String, isMain: Bool = false, at now: Instant
+    _ commandLine: [String], in containerNumber: ContainerNumber, directory: String, isMain: Bool = false,
+    at now: Instant
   ) throws(LaunchError) -> ResolvedCommand {
     if isReal(containerNumber) { return Engine.standIn }
     let own = disk.containers[existing: containerNumber].config.value.workingDirectory
@@ -100,7 +103,9 @@ extension Engine {
     let script = isMain ? persona.scriptArgument(in: commandLine) : nil
     var refusal = LaunchError.notOnPath("")
     if script == nil {
-      do throws(LaunchError) { return try persona.resolveCommand(commandLine, isMain: isMain) } catch { refusal = error }
+      do throws(LaunchError) { return try persona.resolveCommand(commandLine, isMain: isMain) } catch {
+        refusal = error
+      }
     }
     let files = checkOutFiles(of: containerNumber, at: now)
     checkInFiles(files, of: containerNumber, at: now)
@@ -112,7 +117,9 @@ extension Engine {
     var commandLine = commandLine
     // Follow `#!` lines; the interpreter may itself be a script.
     for _ in 0..<4 {
-      guard let first = commandLine.first, let path = files.findExecutable(named: first, environment: environment, in: directory) else { break }
+      guard let first = commandLine.first,
+        let path = files.findExecutable(named: first, environment: environment, in: directory)
+      else { break }
       if files.isDirectory(path) { throw .directory(first) }
       guard let entry = files.entry(path), case .file(let bytes) = entry.content else { break }
       if entry.mode & 0o111 == 0 { throw .notExecutable(first) }

@@ -14,7 +14,9 @@ extension Engine {
   static let anyPort: ContainerPort = ContainerPort(0)
 
   /// Returns the servers that a running container provides while its main process is up.
-  func services(of containerNumber: ContainerNumber) -> [PersonaService] { memory.running.read(containerNumber) { $0.services } ?? [] }
+  func services(of containerNumber: ContainerNumber) -> [PersonaService] {
+    memory.running.read(containerNumber) { $0.services } ?? []
+  }
 
   /// Determines and records the servers that a container provides, when its process starts or reloads.
   mutating func configureServices(of containerNumber: ContainerNumber, isReloading: Bool = false, at now: Instant) {
@@ -59,7 +61,8 @@ extension Engine {
     let container = disk.containers[existing: containerNumber]
     let host = container.host.value
     let user = container.config.value.user
-    guard host.isReadOnly || !host.capabilities.contains(.changeOwner), lookUpPersona(of: containerNumber).name == "nginx",
+    guard host.isReadOnly || !host.capabilities.contains(.changeOwner),
+      lookUpPersona(of: containerNumber).name == "nginx",
       ["", "0", "root"].contains(user),
       readFile(of: "/etc/nginx/nginx.conf", in: containerNumber)?.includes("_temp_path") != true
     else { return nil }
@@ -82,7 +85,8 @@ extension Engine {
   }
 
   /// Reloads a container's reverse proxy: rereads its configuration, resolves names again and closes its connections.
-  mutating func reloadProxy(of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  mutating func reloadProxy(of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>)
+  {
     guard memory.running.contains(containerNumber), persona(of: containerNumber).value.proxyKind != nil,
       parseProxyConfig(of: containerNumber)?.error == nil
     else { return }
@@ -125,7 +129,8 @@ extension Engine {
     let isServing = memory.running[containerNumber]?.process?.isServing ?? false
     let own = isServing ? services(of: containerNumber).compactMap(\.port).filter { $0 != Self.anyPort } : []
     let others = memory.programs.compactMap { _, program in
-      program.container == containerNumber ? program.machine.openPort.map { ContainerPort($0.number, $0.transport) } : nil
+      program.container == containerNumber
+        ? program.machine.openPort.map { ContainerPort($0.number, $0.transport) } : nil
     }
     return (own + others).sorted()
   }

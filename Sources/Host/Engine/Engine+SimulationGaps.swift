@@ -27,7 +27,8 @@ extension Engine {
       guard container.state.isRunning, !seen.contains(name) else { continue }
       seen[name] = true
       let texts =
-        nodeDaemonFlags(of: number) == nil ? unsimulatedProgramFeatures(of: number) + container.settingGaps : container.nodeGaps
+        nodeDaemonFlags(of: number) == nil
+        ? unsimulatedProgramFeatures(of: number) + container.settingGaps : container.nodeGaps
       all += texts.map { UnsimulatedFeature(name, $0) }
     }
     for record in disk.networks.values where !record.isPredefined && record.name != Self.gatewayBridge {
@@ -35,7 +36,8 @@ extension Engine {
     }
     for volume in volumes where volume.options?["type"] != nil && storage(ofVolume: volume.name) == .own {
       all.append(
-        UnsimulatedFeature("volume " + volume.name, "its options have no effect, as it holds files from an earlier build"))
+        UnsimulatedFeature(
+          "volume " + volume.name, "its options have no effect, as it holds files from an earlier build"))
     }
     return all
   }
@@ -71,7 +73,9 @@ extension Engine {
     if lookUpPersona(of: containerNumber).usesGenericServer, !services.isEmpty { return [UnsimulatedFeature.standIn] }
     let place = programEnvironment(of: containerNumber)
     return services.indices.flatMap { index in
-      let running = memory.running[containerNumber]?.servers[index].flatMap { memory.programs[$0]?.machine as? SimulatedServer }
+      let running = memory.running[containerNumber]?.servers[index].flatMap {
+        memory.programs[$0]?.machine as? SimulatedServer
+      }
       return (running ?? SimulatedServer(services[index].server)).unmodelledFeatures(in: place)
     }
   }

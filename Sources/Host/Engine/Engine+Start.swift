@@ -67,11 +67,14 @@ extension Engine {
       try checkLinks(of: containerNumber)
       if !isReal(containerNumber) {
         try mountVolumes(of: containerNumber)
-        if let reason = disk.containers[existing: containerNumber].host.value.logStartError { throw .logDriverFailure(reason: reason) }
+        if let reason = disk.containers[existing: containerNumber].host.value.logStartError {
+          throw .logDriverFailure(reason: reason)
+        }
       }
       try checkRuntimeSettings(of: containerNumber, at: now)
       launch =
-        try isReal(containerNumber) ? Engine.standIn : commandAfterPrivilegeCheck(resolveCommand(of: containerNumber, at: now), in: containerNumber)
+        try isReal(containerNumber)
+        ? Engine.standIn : commandAfterPrivilegeCheck(resolveCommand(of: containerNumber, at: now), in: containerNumber)
     } catch {
       leaveNetworks(of: containerNumber, at: now, into: &out)
       var code: Int32 = 128
@@ -114,7 +117,8 @@ extension Engine {
 
   /// Aborts the start of a container and posts `.startFailed`.
   mutating func abortContainerStart(
-    _ containerNumber: ContainerNumber, error: EngineError, exitCode code: Int32, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ containerNumber: ContainerNumber, error: EngineError, exitCode code: Int32, at now: Instant,
+    into out: inout Outbox<EngineNotice>
   ) {
     disk.containers[existing: containerNumber].state.error = error.message
     out.post(.startFailed(disk.containers[existing: containerNumber].id, error))
@@ -137,11 +141,14 @@ extension Engine {
   }
 
   /// Starts the main process of a container whose setup has finished.
-  mutating func startMainProcess(of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  mutating func startMainProcess(
+    of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+  ) {
     memory.nextPID += 37
     let pid = memory.sparePID.take() ?? memory.nextPID + pidOffset
     let container = disk.containers[existing: containerNumber]
-    let setting = processStartOptions(for: container, containerNumber: containerNumber, tty: container.config.value.tty, at: now)
+    let setting = processStartOptions(
+      for: container, containerNumber: containerNumber, tty: container.config.value.tty, at: now)
     disk.containers.update(containerNumber) { container in
       container.state.status = .running
       container.state.pid = pid
@@ -197,7 +204,8 @@ extension Engine {
         return startMainProcess(of: containerNumber, at: now, into: &out)
       }
       abortContainerStart(containerNumber, error: .system(failure), exitCode: 128, at: now, into: &out)
-    case .ending(let code, let instant): if instant <= now { handleContainerExit(containerNumber, exitCode: code, at: now, into: &out) }
+    case .ending(let code, let instant):
+      if instant <= now { handleContainerExit(containerNumber, exitCode: code, at: now, into: &out) }
     case .running:
       if let killAt = memory.running[existing: containerNumber].killAt, killAt <= now {
         memory.running[existing: containerNumber].killAt = nil
@@ -205,7 +213,9 @@ extension Engine {
         deliverSignal(.kill, to: containerNumber, at: now, into: &out)
       }
       if memory.running[existing: containerNumber].pausedAt == nil {
-        if memory.running[existing: containerNumber].hungAt == nil { stepProcess(.main(containerNumber), input: .wake, at: now, into: &out) }
+        if memory.running[existing: containerNumber].hungAt == nil {
+          stepProcess(.main(containerNumber), input: .wake, at: now, into: &out)
+        }
         startWorkers(of: containerNumber, at: now, into: &out)
         advanceHealthCheck(of: containerNumber, at: now, into: &out)
       }

@@ -167,7 +167,8 @@ extension Engine {
 
   /// Updates a container's host config, such as its limits or restart policy.
   public mutating func updateHostConfig(
-    _ key: ContainerReference, at now: Instant, into out: inout Outbox<EngineNotice>, _ change: (inout HostConfig) -> Void
+    _ key: ContainerReference, at now: Instant, into out: inout Outbox<EngineNotice>,
+    _ change: (inout HostConfig) -> Void
   ) throws(EngineError) {
     let number = try findContainerNumber(key)
     var host = disk.containers[existing: number].host.value

@@ -42,7 +42,9 @@ extension Engine {
     memory.running[existing: containerNumber].isStopRequested = true
     emitKillEvent(asked, for: containerNumber, at: now, into: &out)
     deliverSignal(asked, to: containerNumber, at: now, into: &out)
-    if timeout >= .zero && !isEnding(containerNumber) { memory.running[existing: containerNumber].killAt = now + timeout }
+    if timeout >= .zero && !isEnding(containerNumber) {
+      memory.running[existing: containerNumber].killAt = now + timeout
+    }
     updateContainerDeadline(containerNumber)
   }
 
@@ -147,7 +149,9 @@ extension Engine {
   /// Cancels a container's pending restart. A container that was `restarting` becomes `exited`.
   mutating func cancelRestart(of containerNumber: ContainerNumber, at now: Instant) {
     memory.restarts[containerNumber] = nil
-    if disk.containers[existing: containerNumber].state.status == .restarting && !memory.running.contains(containerNumber) {
+    if disk.containers[existing: containerNumber].state.status == .restarting
+      && !memory.running.contains(containerNumber)
+    {
       disk.containers[existing: containerNumber].state.status = .exited
     }
     updateContainerDeadline(containerNumber)
@@ -162,7 +166,8 @@ extension Engine {
   ) {
     let attributes = [("signal", String(signal.number))]
     recordEvent(
-      EngineEvent("kill", container: disk.containers[existing: containerNumber], attributes: attributes, at: now), into: &out)
+      EngineEvent("kill", container: disk.containers[existing: containerNumber], attributes: attributes, at: now),
+      into: &out)
   }
 
   /// Delivers a signal to a container's main process, or queues it while the container starts. Unpauses the container.

@@ -32,10 +32,15 @@ extension EngineDisk: Archivable {
 
   /// Archives the changes since `old`. When reading, applies them to this disk.
   public mutating func archiveChanges(_ a: inout Archive, since old: EngineDisk) {
-    a.mapChanges(of: &images, since: old.images, blankKey: ImageID(), blankValue: Image(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
     a.mapChanges(
-      of: &imageNames, since: old.imageNames, blankKey: "", blankValue: ImageID(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
-    a.mapChanges(of: &tagged, since: old.tagged, blankKey: ImageID(), blankValue: .zero, key: { $0.field(&$1) }, value: { $0.field(&$1) })
+      of: &images, since: old.images, blankKey: ImageID(), blankValue: Image(), key: { $0.field(&$1) },
+      value: { $0.field(&$1) })
+    a.mapChanges(
+      of: &imageNames, since: old.imageNames, blankKey: "", blankValue: ImageID(), key: { $0.field(&$1) },
+      value: { $0.field(&$1) })
+    a.mapChanges(
+      of: &tagged, since: old.tagged, blankKey: ImageID(), blankValue: .zero, key: { $0.field(&$1) },
+      value: { $0.field(&$1) })
     a.field(&nextContainer)
     let containersBefore = containers
     a.mapChanges(
@@ -43,17 +48,22 @@ extension EngineDisk: Archivable {
       isSame: { $0.isUnchanged(since: $1) }, key: { $0.field(&$1.raw) },
       value: { $1.archiveChanges(&$0, since: $2) })
     a.mapChanges(
-      of: &volumes, since: old.volumes, blankKey: "", blankValue: Volume("", created: .zero), isSame: ==, key: { $0.field(&$1) },
+      of: &volumes, since: old.volumes, blankKey: "", blankValue: Volume("", created: .zero), isSame: ==,
+      key: { $0.field(&$1) },
       value: { $1.archiveChanges(&$0, since: $2) })
     a.mapChanges(
-      of: &networks, since: old.networks, blankKey: EngineNetworkID(), blankValue: NetworkRecord(), key: { $0.field(&$1) },
+      of: &networks, since: old.networks, blankKey: EngineNetworkID(), blankValue: NetworkRecord(),
+      key: { $0.field(&$1) },
       value: { $0.field(&$1) })
     machineFiles.archiveChanges(&a, since: old.machineFiles)
     a.field(&boots)
     a.field(&nextHostPort)
-    a.mapChanges(of: &links, since: old.links, blankKey: "", blankValue: ContainerID(), key: { $0.field(&$1) }, value: { $0.field(&$1) })
     a.mapChanges(
-      of: &registries, since: old.registries, blankKey: ContainerID(), blankValue: RegistryCatalog(), isSame: ==, key: { $0.field(&$1) },
+      of: &links, since: old.links, blankKey: "", blankValue: ContainerID(), key: { $0.field(&$1) },
+      value: { $0.field(&$1) })
+    a.mapChanges(
+      of: &registries, since: old.registries, blankKey: ContainerID(), blankValue: RegistryCatalog(), isSame: ==,
+      key: { $0.field(&$1) },
       value: { $1.archiveChanges(&$0, since: $2) })
     if !a.isReading { return }
     let containers = containers

@@ -24,7 +24,9 @@ public struct ExternalServerAddress: Sendable, Hashable, CustomStringConvertible
   /// Returns the collector that a log driver connects to at startup; nil if it has none or connects lazily.
   public init?(logDriver: String, options: SortedMap<String, String>) {
     let address = options[logDriver + "-address"] ?? ""
-    func booleanOption(named name: String) -> Bool? { options[name].map { ["1", "t", "true"].contains($0.lowercased()) } }
+    func booleanOption(named name: String) -> Bool? {
+      options[name].map { ["1", "t", "true"].contains($0.lowercased()) }
+    }
     switch logDriver {
     case "fluentd" where booleanOption(named: "fluentd-async") != true && !address.hasPrefix("unix"):
       self.init(address, defaultPort: 24_224)

@@ -95,7 +95,9 @@ public struct Image: Sendable, Equatable {
       let comment = command.hasPrefix("/bin/sh") ? "" : self.comment
       entries.append(HistoryEntry(created: created, createdBy: command, comment: comment, isEmpty: isEmpty))
     }
-    func formatQuotedList(_ strings: [String]) -> String { "[" + strings.map { "\"\($0)\"" }.joined(separator: " ") + "]" }
+    func formatQuotedList(_ strings: [String]) -> String {
+      "[" + strings.map { "\"\($0)\"" }.joined(separator: " ") + "]"
+    }
     for (index, layer) in layers.enumerated() {
       let isFirst = index == 0
       addEntry(

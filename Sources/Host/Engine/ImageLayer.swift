@@ -137,7 +137,9 @@ extension TarArchive {
       switch change.kind {
       case .added, .changed:
         // A mount point may be missing from the tree if it was never accessed; add it as a directory.
-        addEntry(at: path, entry: tree.entryWithoutFollowingLink(change.path) ?? FileEntry(.directory, mode: 0o755, modified: .zero))
+        addEntry(
+          at: path,
+          entry: tree.entryWithoutFollowingLink(change.path) ?? FileEntry(.directory, mode: 0o755, modified: .zero))
       case .deleted:
         // The whiteout of a directory covers everything in it.
         if !gone.isEmpty && change.path.hasPrefix(gone + "/") { continue }
@@ -156,7 +158,9 @@ extension Persona {
     var archive = TarArchive()
     let tree = initialFiles()
     for path in tree.paths {
-      if let entry = tree.entryWithoutFollowingLink(path) { archive.addEntry(at: String(path.dropFirst()), entry: entry) }
+      if let entry = tree.entryWithoutFollowingLink(path) {
+        archive.addEntry(at: String(path.dropFirst()), entry: entry)
+      }
     }
     var layers = layers
     for index in layers.indices {

@@ -87,7 +87,8 @@ extension Mount {
     var tree = FileTree()
     let mode = tmpfsOption("mode").flatMap { UInt16($0, radix: 8) } ?? UInt16(memoryMode & 0o7777)
     try? tree.setMode(of: "/", to: mode == 0 ? 0o1777 : mode)
-    try? tree.setOwner(of: "/", user: UInt32(tmpfsOption("uid") ?? "") ?? 0, group: UInt32(tmpfsOption("gid") ?? "") ?? 0)
+    try? tree.setOwner(
+      of: "/", user: UInt32(tmpfsOption("uid") ?? "") ?? 0, group: UInt32(tmpfsOption("gid") ?? "") ?? 0)
     return tree
   }
 }

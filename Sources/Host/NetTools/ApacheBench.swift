@@ -43,12 +43,16 @@ struct ApacheBench: NetProgram {
     switch event {
     case .started: prepareBenchmark(in: context, at: now, into: &out)
     case .resolved(_, let answer):
-      if case .addresses(let all) = answer, let first = all.first { return startBenchmark(against: first, at: now, into: &out) }
+      if case .addresses(let all) = answer, let first = all.first {
+        return startBenchmark(against: first, at: now, into: &out)
+      }
       out.writeError(
         "apr_sockaddr_info_get() for \(options.url.host): \(ToolErrorMessages.lookupFailureMessage(answer)) (670002)")
       out.post(.exit(50))
     case .due:
-      if let duration = options.duration, start + duration <= now { return printReportAndExit(at: now, code: 0, into: &out) }
+      if let duration = options.duration, start + duration <= now {
+        return printReportAndExit(at: now, code: 0, into: &out)
+      }
       if lastActivity + options.timeout <= now {
         exitWithError("apr_pollset_poll: The timeout specified has expired (70007)", code: 119, into: &out)
       }
@@ -64,7 +68,8 @@ struct ApacheBench: NetProgram {
         case .timedOut: 110
         }
       exitWithError(
-        "apr_socket_recv: \(ToolErrorMessages.connectFailureMessage(failure, flavor: .debian)) (\(code))", code: code, into: &out)
+        "apr_socket_recv: \(ToolErrorMessages.connectFailureMessage(failure, flavor: .debian)) (\(code))", code: code,
+        into: &out)
     case .received(.outgoing(let number), let bytes):
       lastActivity = now
       handleResponseBytes(bytes, from: number, at: now, into: &out)
@@ -77,13 +82,18 @@ struct ApacheBench: NetProgram {
       report.resets += 1
       finishRequest(on: number, keepsConnection: false, at: now, into: &out)
     case .signal(let signal):
-      if signal == 2, address != nil { printReportAndExit(at: now, code: 1, into: &out) } else { out.exitFromSignal(signal) }
+      if signal == 2, address != nil {
+        printReportAndExit(at: now, code: 1, into: &out)
+      } else {
+        out.exitFromSignal(signal)
+      }
     case .input, .inputEnded, .accepted, .connected, .received, .finished, .reset, .echoed, .answered: break
     }
   }
 
-  private mutating func prepareBenchmark(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>)
-  {
+  private mutating func prepareBenchmark(
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     var body: [UInt8]?
     if let file = options.postFile {
       body = context.read(file)
@@ -111,7 +121,8 @@ struct ApacheBench: NetProgram {
   /// The number of requests between progress messages; nil if none are printed.
   private var progressInterval: Int? { options.isQuiet || options.count <= 150 ? nil : max(100, options.count / 10) }
 
-  private mutating func startBenchmark(against address: IPv4Address, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func startBenchmark(against address: IPv4Address, at now: Instant, into out: inout Outbox<NetAction>)
+  {
     self.address = address
     start = now
     lastActivity = now
@@ -156,7 +167,9 @@ struct ApacheBench: NetProgram {
   }
 
   /// Records a response and starts the next request, on the same connection or a new one.
-  private mutating func finishRequest(on socketNumber: Int, keepsConnection: Bool, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func finishRequest(
+    on socketNumber: Int, keepsConnection: Bool, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     guard let exchange = exchanges.removeValue(socketNumber), !isOver else { return }
     recordStatistics(for: exchange, at: now)
     if keepsConnection { report.keepAliveCount += 1 }
@@ -195,7 +208,11 @@ struct ApacheBench: NetProgram {
 
   private mutating func printReportAndExit(at now: Instant, code: Int32, into out: inout Outbox<NetAction>) {
     isOver = true
-    if progressInterval == nil { out.print("..done") } else { out.writeError("Finished \(report.completedCount) requests") }
+    if progressInterval == nil {
+      out.print("..done")
+    } else {
+      out.writeError("Finished \(report.completedCount) requests")
+    }
     out.write(report.formatReport(options, after: now - start))
     out.post(.exit(code))
   }

@@ -41,7 +41,8 @@ struct ApacheBenchOptions {
     }
     let seconds = options["t"].flatMap { Int64($0) }
     duration = seconds.map { .seconds(max(1, min($0, 1_000_000))) }
-    count = try parseIntegerOption("n", defaultValue: seconds == nil ? 1 : 50_000, errorText: "Invalid number of requests")
+    count = try parseIntegerOption(
+      "n", defaultValue: seconds == nil ? 1 : 50_000, errorText: "Invalid number of requests")
     concurrency = try parseIntegerOption("c", defaultValue: 1, errorText: "Invalid Concurrency [Range 0..20000]")
     if concurrency > 20_000 { throw ApacheBenchOptions.usageError("Invalid Concurrency [Range 0..20000]") }
     if concurrency > count {

@@ -45,7 +45,8 @@ struct BusyboxWget: NetProgram {
       resetTimeout(from: now)
     case .failed(.outgoing(connection), let failure):
       exitWithError(
-        "can't connect to remote host (\(address)): \(ToolErrorMessages.connectFailureMessage(failure, flavor: .busybox))", into: &out
+        "can't connect to remote host (\(address)): \(ToolErrorMessages.connectFailureMessage(failure, flavor: .busybox))",
+        into: &out
       )
     case .received(.outgoing(connection), let bytes):
       resetTimeout(from: now)
@@ -69,7 +70,8 @@ struct BusyboxWget: NetProgram {
     out.post(.exit(1))
   }
 
-  private mutating func startNextURL(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func startNextURL(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>)
+  {
     guard let text = urls.popFirst() else { return out.post(.exit(0)) }
     redirections = 0
     startFetching(WebURL(text), at: now, into: &out)
@@ -95,7 +97,9 @@ struct BusyboxWget: NetProgram {
     }
   }
 
-  private mutating func connect(to address: IPv4Address, isNew: Bool, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func connect(
+    to address: IPv4Address, isNew: Bool, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     self.address = address
     let end = SocketAddress(address, url.portText == nil && url.scheme == "https" ? 443 : url.port ?? 80)
     if isNew && !options.isQuiet { out.writeError("Connecting to \(url.authority) (\(end))") }
@@ -109,7 +113,8 @@ struct BusyboxWget: NetProgram {
 
   /// Processes a response's headers, body bytes or end. Returns false if the rest of the response should not be read.
   private mutating func handleResponsePart(
-    _ part: WebMessageReader.MessagePart, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ part: WebMessageReader.MessagePart, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetAction>
   ) -> Bool {
     switch part {
     case .head(let head): return handleResponseHead(head, in: context, at: now, into: &out)
@@ -182,7 +187,9 @@ struct BusyboxWget: NetProgram {
     }
   }
 
-  private mutating func finishDownload(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func finishDownload(
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     out.post(.close(.outgoing(connection)))
     // With -O all the URLs go into one file.
     if fileName != "-", options.output == nil || urls.isEmpty {

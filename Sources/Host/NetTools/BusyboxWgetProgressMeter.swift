@@ -40,15 +40,21 @@ struct BusyboxWgetProgressMeter {
   }
 
   /// Returns the final progress line, which always shows 100%, or nil for an empty body.
-  func finalProgressLine(at now: Instant) -> String? { receivedBytes == 0 ? nil : formatProgressLine(totalBytes: receivedBytes, at: now) }
+  func finalProgressLine(at now: Instant) -> String? {
+    receivedBytes == 0 ? nil : formatProgressLine(totalBytes: receivedBytes, at: now)
+  }
 
   private func formatProgressLine(totalBytes size: Int?, at now: Instant) -> String {
     let name = String(file.prefix(20)).padded(to: 20)
-    guard let size, size > 0 else { return "\(name) \(BusyboxWgetProgressMeter.formatSize(receivedBytes)) --:--:-- ETA" }
+    guard let size, size > 0 else {
+      return "\(name) \(BusyboxWgetProgressMeter.formatSize(receivedBytes)) --:--:-- ETA"
+    }
     let elapsed = (now - start).seconds
     let stars = String(repeating: "*", count: 32 * receivedBytes / size).padded(to: 32)
     let bar = "\(String(100 * receivedBytes / size).leftPadded(to: 3))% |\(stars)| "
-    guard receivedBytes > 0 else { return "\(name) \(bar)\(BusyboxWgetProgressMeter.formatSize(receivedBytes)) --:--:-- ETA" }
+    guard receivedBytes > 0 else {
+      return "\(name) \(bar)\(BusyboxWgetProgressMeter.formatSize(receivedBytes)) --:--:-- ETA"
+    }
     let left = Int64(size) * elapsed / Int64(receivedBytes) - elapsed
     let clock = [left % 3_600 / 60, left % 60].map { ($0 < 10 ? "0" : "") + "\($0)" }.joined(separator: ":")
     return

@@ -60,7 +60,8 @@ extension Curl {
         if options.isVerbose, !(isTerminal && sink.isStandard) { out.writeError("{ [\(bytes.count) bytes data]") }
         writeToDestination(bytes, into: &out)
       case .end: return finishResponse(in: context, at: now, into: &out)
-      case .failure(let failure): return failTransfer(with: failure == .notHTTP ? .notHTTP : .malformed, at: now, into: &out)
+      case .failure(let failure):
+        return failTransfer(with: failure == .notHTTP ? .notHTTP : .malformed, at: now, into: &out)
       }
     }
   }
@@ -117,7 +118,9 @@ extension Curl {
   }
 
   /// Keeps or closes the connection after a complete response, and follows a redirect if there is one.
-  private mutating func finishResponse(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func finishResponse(
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     let host = "\(peer.host):\(peer.port ?? 80)"
     if isKept {
       idle.append(IdleConnection(number: connection, hostAndPort: host, remote: facts.remote))
@@ -161,14 +164,17 @@ extension Curl {
     facts.end = now
     if showsMeter { out.writeError(CurlProgressMeter.formatStatusLine(facts, at: now)) }
     if let error, options.showsErrors { out.writeError("curl: (\(error.code)) \(error.text)") }
-    if retriesLeft > 0, let reason = retryReason(for: error) { return scheduleRetry(reason: reason, at: now, into: &out) }
+    if retriesLeft > 0, let reason = retryReason(for: error) {
+      return scheduleRetry(reason: reason, at: now, into: &out)
+    }
     if let path = sink.path, path != "/dev/null", error == nil || !sink.content.isEmpty {
       out.post(.save(path: path, sink.content))
     }
     sink.removeAll()
     code = error?.code ?? 0
     if let format = options.writeOut {
-      for part in facts.expandWriteOut(format, exitCode: code, errorMessage: error?.text ?? "") where !part.text.isEmpty {
+      for part in facts.expandWriteOut(format, exitCode: code, errorMessage: error?.text ?? "") where !part.text.isEmpty
+      {
         out.post(.write(part.output, Array(part.text.utf8)))
       }
     }

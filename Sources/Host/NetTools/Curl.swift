@@ -98,13 +98,15 @@ struct Curl: NetProgram {
         out.writeError("* connect to \(remote.ip) port \(remote.port) from \(source) failed: \(reason)")
       }
       failTransfer(
-        with: .connectionFailed(failure, to: "\(peer.host):\(peer.port ?? 80)", after: now - facts.start), isConnectionClosed: true, at: now,
+        with: .connectionFailed(failure, to: "\(peer.host):\(peer.port ?? 80)", after: now - facts.start),
+        isConnectionClosed: true, at: now,
         into: &out)
     case .received(.outgoing(connection), let bytes):
       if stage == .answering { handleResponseBytes(bytes, in: context, at: now, into: &out) }
     case .finished(.outgoing(connection)):
       if stage == .answering { handleConnectionClosed(isReset: false, in: context, at: now, into: &out) }
-    case .reset(.outgoing(connection)): if stage == .answering { handleConnectionClosed(isReset: true, in: context, at: now, into: &out) }
+    case .reset(.outgoing(connection)):
+      if stage == .answering { handleConnectionClosed(isReset: true, in: context, at: now, into: &out) }
     case .finished(.outgoing(let number)), .reset(.outgoing(let number)): idle.removeAll { $0.number == number }
     case .signal(let signal):
       stage = .over
@@ -116,7 +118,8 @@ struct Curl: NetProgram {
     if stage == .between { wakeTime = now + .milliseconds(1) }
   }
 
-  private mutating func handleTimer(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func handleTimer(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>)
+  {
     if let wake = wakeTime, wake <= now {
       self.wakeTime = nil
       if stage == .pausing { startTransfer(in: context, at: now, into: &out) }
@@ -125,7 +128,10 @@ struct Curl: NetProgram {
       switch stage {
       case .resolving: failTransfer(with: .connectTimeout(during: "Resolving", after: time), at: now, into: &out)
       case .connecting: failTransfer(with: .connectTimeout(during: "Connection", after: time), at: now, into: &out)
-      default: failTransfer(with: .transferTimeout(after: time, receivedBytes: facts.downloaded, expectedBytes: facts.expected), at: now, into: &out)
+      default:
+        failTransfer(
+          with: .transferTimeout(after: time, receivedBytes: facts.downloaded, expectedBytes: facts.expected), at: now,
+          into: &out)
       }
     }
   }
@@ -133,8 +139,9 @@ struct Curl: NetProgram {
   // MARK: Transfers
 
   /// Starts the transfer of the next URL, or exits if none is left.
-  private mutating func startNextTransfer(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>)
-  {
+  private mutating func startNextTransfer(
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     if globIndex == glob?.count ?? 0 {
       if urlIndex == options.urls.count, code == 0 || !options.endsEarly, let next = remainingOperations.popFirst() {
         options = next
@@ -172,7 +179,9 @@ struct Curl: NetProgram {
   }
 
   /// Starts or retries a transfer.
-  private mutating func startTransfer(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func startTransfer(
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     var fresh = CurlTransferInfo()
     fresh.url = facts.url
     fresh.number = facts.number
@@ -202,14 +211,17 @@ struct Curl: NetProgram {
     facts.effectiveURL = url.text
     location = nil
     statusError = nil
-    if !["", "http"].contains(url.scheme) { return failTransfer(with: .unsupportedScheme(url.scheme), at: now, into: &out) }
+    if !["", "http"].contains(url.scheme) {
+      return failTransfer(with: .unsupportedScheme(url.scheme), at: now, into: &out)
+    }
     if facts.url.isEmpty || facts.url.contains(" ") {
       return failTransfer(with: .urlRejected("Malformed input to a URL function"), at: now, into: &out)
     }
     if url.host.isEmpty { return failTransfer(with: .urlRejected("No host part in the URL"), at: now, into: &out) }
     peer = options.proxy(for: url) ?? url
     guard url.port != nil, let port = peer.port else {
-      return failTransfer(with: .urlRejected("Port number was not a decimal number between 0 and 65535"), at: now, into: &out)
+      return failTransfer(
+        with: .urlRejected("Port number was not a decimal number between 0 and 65535"), at: now, into: &out)
     }
     if let index = idle.firstIndex(where: { $0.hostAndPort == "\(peer.host):\(port)" }) {
       let kept = idle.remove(at: index)

@@ -17,7 +17,8 @@ struct CurlError: Error, Equatable {
   static func unknownHost(_ host: String) -> CurlError {
     CurlError(code: 6, text: "Could not resolve host: \(host)", reason: ": timeout")
   }
-  static func connectionFailed(_ failure: ConnectFailure, to hostAndPort: String, after duration: Duration) -> CurlError {
+  static func connectionFailed(_ failure: ConnectFailure, to hostAndPort: String, after duration: Duration) -> CurlError
+  {
     let reason: String? =
       switch failure {
       case .refused: ": connection refused"
@@ -32,10 +33,12 @@ struct CurlError: Error, Equatable {
   static func connectTimeout(during phase: String, after duration: Duration) -> CurlError {
     CurlError(code: 28, text: "\(phase) timed out after \(duration.milliseconds) milliseconds", reason: ": timeout")
   }
-  static func transferTimeout(after duration: Duration, receivedBytes count: Int, expectedBytes size: Int?) -> CurlError {
+  static func transferTimeout(after duration: Duration, receivedBytes count: Int, expectedBytes size: Int?) -> CurlError
+  {
     let size = size.map { " out of \($0)" } ?? ""
     return CurlError(
-      code: 28, text: "Operation timed out after \(duration.milliseconds) milliseconds with \(count)\(size) bytes received",
+      code: 28,
+      text: "Operation timed out after \(duration.milliseconds) milliseconds with \(count)\(size) bytes received",
       reason: ": timeout")
   }
   static func httpError(_ status: Int) -> CurlError {

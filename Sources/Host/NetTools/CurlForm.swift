@@ -30,7 +30,8 @@ struct CurlForm {
         let words = value.dropFirst().split(separator: ";").map { $0.trimmed() }
         guard let path = words.first, let bytes = readFile(path) else { return nil }
         let name =
-          CurlForm.attributeValue(named: "filename", in: words) ?? path.split(separator: "/").last.map(String.init) ?? path
+          CurlForm.attributeValue(named: "filename", in: words) ?? path.split(separator: "/").last.map(String.init)
+          ?? path
         let type = CurlForm.attributeValue(named: "type", in: words) ?? CurlForm.mimeType(forFile: name)
         if mark == "@" {
           lines[1] += "; filename=\"\(name)\""

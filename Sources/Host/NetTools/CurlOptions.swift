@@ -20,9 +20,12 @@ struct CurlOptions {
   private static let help = "curl: try 'curl --help' or 'curl --manual' for more information"
 
   /// Parses the arguments into operations, which are separated by `--next`.
-  static func parseOperations(_ arguments: ArraySlice<String>, version: String) throws(ToolUsageError) -> [CurlOptions] {
+  static func parseOperations(_ arguments: ArraySlice<String>, version: String) throws(ToolUsageError) -> [CurlOptions]
+  {
     if arguments.isEmpty { throw ToolUsageError(help, code: 2) }
-    if arguments.contains("-V") || arguments.contains("--version") { throw ToolUsageError(versionText(version), code: 0) }
+    if arguments.contains("-V") || arguments.contains("--version") {
+      throw ToolUsageError(versionText(version), code: 0)
+    }
     var all: [CurlOptions] = []
     for part in arguments.split(omittingEmptySubsequences: false, whereSeparator: { $0 == "--next" || $0 == "-:" }) {
       var next = try CurlOptions(part, version: version)

@@ -14,7 +14,10 @@ enum CurlProgressMeter {
   static func formatStatusLine(_ transfer: CurlTransferInfo, at now: Instant) -> String {
     var transfer = transfer
     transfer.end = now
-    let speed = (down: transfer.bytesPerSecond(forByteCount: transfer.downloaded), up: transfer.bytesPerSecond(forByteCount: transfer.uploaded))
+    let speed = (
+      down: transfer.bytesPerSecond(forByteCount: transfer.downloaded),
+      up: transfer.bytesPerSecond(forByteCount: transfer.uploaded)
+    )
     // Cap the size, because a server may announce an absurd `Content-Length`.
     let size = min(transfer.expected ?? transfer.downloaded, 1 << 50)
     let total = size + transfer.uploaded

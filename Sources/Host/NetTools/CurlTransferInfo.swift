@@ -37,10 +37,14 @@ struct CurlTransferInfo {
   var redirected: Instant?
 
   /// Returns the average rate over the whole transfer, in bytes a second.
-  func bytesPerSecond(forByteCount count: Int) -> Int { count * 1_000_000 / max(1, Int((end - start).nanoseconds / 1_000)) }
+  func bytesPerSecond(forByteCount count: Int) -> Int {
+    count * 1_000_000 / max(1, Int((end - start).nanoseconds / 1_000))
+  }
 
   /// Expands a `-w` format. Returns the text in parts, each with its output stream.
-  func expandWriteOut(_ format: String, exitCode: Int32, errorMessage: String) -> [(output: NetAction.Output, text: String)] {
+  func expandWriteOut(_ format: String, exitCode: Int32, errorMessage: String) -> [(
+    output: NetAction.Output, text: String
+  )] {
     var parts: [(output: NetAction.Output, text: String)] = [(.output, "")]
     func appendText(_ text: String) { parts[parts.count - 1].text += text }
     var rest = format[...]

@@ -123,7 +123,9 @@ struct Dig: NetProgram {
     out.post(.exit(0))
   }
 
-  private func formatQueryStatistics(_ name: String, recordValues values: [String], server: String, at now: Instant) -> String {
+  private func formatQueryStatistics(_ name: String, recordValues values: [String], server: String, at now: Instant)
+    -> String
+  {
     let words = Epoch.fixed.date(now).rfc1123Text(zone: "UTC").split { $0 == " " || $0 == "," }
     let date = "\(words[0]) \(words[2]) \(words[1]) \(words[4]) UTC \(words[3])"
     // The header, the question, and for each record a name pointer, ten fixed bytes and the value.

@@ -61,7 +61,8 @@ struct GNUWget: NetProgram {
         self.deadline = nil
         out.post(.close(.outgoing(connection)))
         if !isUp { logProgress("failed: Connection timed out.\n", into: &out) }
-        retryOrGiveUp(reason: isUp ? "Read error (Connection timed out) in headers." : nil, in: place, at: now, into: &out)
+        retryOrGiveUp(
+          reason: isUp ? "Read error (Connection timed out) in headers." : nil, in: place, at: now, into: &out)
       }
     case .resolved(_, let answer): handleDNSAnswer(answer, in: place, at: now, into: &out)
     case .connected(.outgoing(connection)):
@@ -74,9 +75,11 @@ struct GNUWget: NetProgram {
       if failure == .timedOut { return retryOrGiveUp(reason: nil, in: place, at: now, into: &out) }
       finishCurrentURL(exitCode: 4, in: place, at: now, into: &out)
     case .received(.outgoing(connection), let bytes): handleResponseBytes(bytes, in: place, at: now, into: &out)
-    case .finished(.outgoing(connection)): handleConnectionClosed(reason: "No data received.", in: place, at: now, into: &out)
+    case .finished(.outgoing(connection)):
+      handleConnectionClosed(reason: "No data received.", in: place, at: now, into: &out)
     case .reset(.outgoing(connection)):
-      handleConnectionClosed(reason: "Read error (Connection reset by peer) in headers.", in: place, at: now, into: &out)
+      handleConnectionClosed(
+        reason: "Read error (Connection reset by peer) in headers.", in: place, at: now, into: &out)
     case .signal(let signal): out.exitFromSignal(signal)
     case .input, .inputEnded, .accepted, .connected, .failed, .received, .finished, .reset, .echoed, .answered: break
     }
@@ -86,11 +89,14 @@ struct GNUWget: NetProgram {
     if !options.isQuiet, !options.isBrief { out.post(.write(.error, Array(text.utf8))) }
   }
 
-  private func formatTimestamp(at now: Instant) -> String { String(Epoch.fixed.date(now).dateAndTime(separator: " ").prefix(19)) }
+  private func formatTimestamp(at now: Instant) -> String {
+    String(Epoch.fixed.date(now).dateAndTime(separator: " ").prefix(19))
+  }
 
   // MARK: Connecting
 
-  private mutating func startNextURL(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func startNextURL(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>)
+  {
     guard let text = urls.popFirst() else {
       if options.urls.count > 1, files > 0 {
         let speed = GNUWgetProgressMeter.formatSpeed(byteCount: total, in: totalTime)
@@ -98,7 +104,8 @@ struct GNUWget: NetProgram {
           "FINISHED --\(formatTimestamp(at: now))--\nTotal wall clock time: \(GNUWgetProgressMeter.formatSeconds(now - start))s\n",
           into: &out)
         logProgress(
-          "Downloaded: \(files) files, \(total) in \(GNUWgetProgressMeter.formatSeconds(totalTime))s (\(speed))\n", into: &out
+          "Downloaded: \(files) files, \(total) in \(GNUWgetProgressMeter.formatSeconds(totalTime))s (\(speed))\n",
+          into: &out
         )
       }
       return out.post(.exit(code))
@@ -120,7 +127,8 @@ struct GNUWget: NetProgram {
   private mutating func requestCurrentURL(at now: Instant, into out: inout Outbox<NetAction>) {
     tries += 1
     logProgress(
-      "--\(formatTimestamp(at: now))--  \(tries > 1 ? "(try:\(String(tries).leftPadded(to: 2)))  " : "")\(url.text)\n", into: &out
+      "--\(formatTimestamp(at: now))--  \(tries > 1 ? "(try:\(String(tries).leftPadded(to: 2)))  " : "")\(url.text)\n",
+      into: &out
     )
     head = nil
     content = []
@@ -215,10 +223,18 @@ struct GNUWget: NetProgram {
     return true
   }
 
-  private mutating func finishResponse(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>) {
-    guard let head, let status = head.status else { return finishCurrentURL(exitCode: 4, in: context, at: now, into: &out) }
+  private mutating func finishResponse(
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
+    guard let head, let status = head.status else {
+      return finishCurrentURL(exitCode: 4, in: context, at: now, into: &out)
+    }
     deadline = nil
-    if head.keepsAlive { idleEndpoint = "\(url.host):\(url.port ?? 80)" } else { out.post(.close(.outgoing(connection))) }
+    if head.keepsAlive {
+      idleEndpoint = "\(url.host):\(url.port ?? 80)"
+    } else {
+      out.post(.close(.outgoing(connection)))
+    }
     if status / 100 == 3, let location = head.header("Location") {
       logProgress("Location: \(location) [following]\n", into: &out)
       redirections += 1
@@ -247,7 +263,8 @@ struct GNUWget: NetProgram {
     logProgress("\n" + GNUWgetProgressMeter.formatDotRows(receivedBytes: count, totalBytes: size, in: time), into: &out)
     let target = fileName == "-" ? "written to stdout" : "‘\(fileName)’ saved"
     logProgress(
-      "\n\(formatTimestamp(at: now)) (\(GNUWgetProgressMeter.formatSpeed(byteCount: count, in: time))) - \(target) \(sizes)\n\n", into: &out)
+      "\n\(formatTimestamp(at: now)) (\(GNUWgetProgressMeter.formatSpeed(byteCount: count, in: time))) - \(target) \(sizes)\n\n",
+      into: &out)
     if options.isBrief {
       out.writeError("\(formatTimestamp(at: now)) URL:\(url.text) \(sizes) -> \"\(fileName)\" [\(tries)]")
     }
@@ -272,8 +289,12 @@ struct GNUWget: NetProgram {
     } else if count > 0 {
       let size = head?.header("Content-Length").flatMap { Int($0) }
       let speed = GNUWgetProgressMeter.formatSpeed(byteCount: count, in: now - bodyStart)
-      logProgress("\n" + GNUWgetProgressMeter.formatDotRows(receivedBytes: count, totalBytes: size, in: now - bodyStart), into: &out)
-      retryOrGiveUp(reason: "\n\(formatTimestamp(at: now)) (\(speed)) - Connection closed at byte \(count).", in: context, at: now, into: &out)
+      logProgress(
+        "\n" + GNUWgetProgressMeter.formatDotRows(receivedBytes: count, totalBytes: size, in: now - bodyStart),
+        into: &out)
+      retryOrGiveUp(
+        reason: "\n\(formatTimestamp(at: now)) (\(speed)) - Connection closed at byte \(count).", in: context, at: now,
+        into: &out)
     } else {
       retryOrGiveUp(reason: reason, in: context, at: now, into: &out)
     }

@@ -75,7 +75,9 @@ struct GetEnt: NetProgram {
       printHost(address: query.name, name: first, into: &out)
     } else if database == "hosts" {
       // Alpine's getent prints only the first address.
-      for address in flavor == .busybox ? [first] : answer.values { printHost(address: address, name: query.name, into: &out) }
+      for address in flavor == .busybox ? [first] : answer.values {
+        printHost(address: address, name: query.name, into: &out)
+      }
     } else {
       for (index, address) in answer.values.enumerated() {
         for type in flavor == .busybox ? ["STREAM", "DGRAM"] : ["STREAM", "DGRAM", "RAW"] {

@@ -60,8 +60,9 @@ struct NSLookup: NetProgram {
     }
   }
 
-  private func printAnswers(_ answers: [DNSLookupResult], in context: ProgramEnvironment, into out: inout Outbox<NetAction>)
-  {
+  private func printAnswers(
+    _ answers: [DNSLookupResult], in context: ProgramEnvironment, into out: inout Outbox<NetAction>
+  ) {
     let server = self.server ?? "\(context.nameserver)"
     if flavor == .debian { return printAnswersLikeBind(answers, server: server, into: &out) }
     if answers.allSatisfy({ $0 == .timedOut }) {
@@ -73,7 +74,9 @@ struct NSLookup: NetProgram {
       if let rcode = answer.rcode {
         out.print("** server can't find \(question.wireName): \(rcode)\n")
       } else {
-        out.print("Non-authoritative answer:\n" + answer.formatRecords(for: question, nameSuffix: "").map { $0 + "\n" }.joined())
+        out.print(
+          "Non-authoritative answer:\n" + answer.formatRecords(for: question, nameSuffix: "").map { $0 + "\n" }.joined()
+        )
       }
     }
     out.post(.exit(answers.contains { $0.rcode != nil } ? 1 : 0))

@@ -32,7 +32,8 @@ struct Netcat: NetProgram {
   private var isPeerOver = false
 
   /// Creates the `nc` program for these arguments: a client, or with `-l` a listener.
-  static func makeProgram(_ arguments: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) -> any NetProgram
+  static func makeProgram(_ arguments: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError)
+    -> any NetProgram
   {
     let options: ToolOptions
     do throws(ToolOptions.ParseError) {
@@ -102,7 +103,9 @@ struct Netcat: NetProgram {
         let reason =
           "getaddrinfo for host \"\(host)\" port \(ports[0]): \(ToolErrorMessages.lookupFailureMessage(answer))"
         out.writeError(
-          "nc: " + (flavor == .busybox ? ToolErrorMessages.unresolvedHostMessage(host, lookupResult: answer, flavor: flavor) : reason))
+          "nc: "
+            + (flavor == .busybox
+              ? ToolErrorMessages.unresolvedHostMessage(host, lookupResult: answer, flavor: flavor) : reason))
         out.post(.exit(1))
       }
     case .due: if let deadline, deadline <= now { handleTimeout(in: context, at: now, into: &out) }
@@ -114,7 +117,10 @@ struct Netcat: NetProgram {
       resetIdleTimer(from: now)
     case .finished(.outgoing(index)), .reset(.outgoing(index)):
       // In a UDP scan, this means that the port is unreachable.
-      if isScan { return handleConnectFailure(ToolErrorMessages.connectFailureMessage(.refused, flavor: flavor), at: now, into: &out) }
+      if isScan {
+        return handleConnectFailure(
+          ToolErrorMessages.connectFailureMessage(.refused, flavor: flavor), at: now, into: &out)
+      }
       isPeerOver = true
       exitIfFinished(into: &out)
     case .input(let bytes): handleInput(bytes, at: now, into: &out)
@@ -132,7 +138,9 @@ struct Netcat: NetProgram {
     out.post(.dial(.outgoing(index), to: SocketAddress(address, ports[index]), over: transport))
   }
 
-  private mutating func handleConnected(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func handleConnected(
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     if isScan, transport == .udp {
       // A UDP port can only be tested by sending to it.
       out.post(.send(.outgoing(index), Array("X".utf8)))
@@ -142,7 +150,9 @@ struct Netcat: NetProgram {
     handlePortOpen(in: context, at: now, into: &out)
   }
 
-  private mutating func handlePortOpen(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func handlePortOpen(
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     hasSucceeded = true
     if verbosity > 0, let address {
       switch flavor {
@@ -185,7 +195,9 @@ struct Netcat: NetProgram {
     out.post(.exit(hasSucceeded ? 0 : 1))
   }
 
-  private mutating func handleTimeout(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func handleTimeout(
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     deadline = nil
     if isUp {
       idleTimeouts += 1
@@ -195,7 +207,8 @@ struct Netcat: NetProgram {
     if transport == .udp { return handlePortOpen(in: context, at: now, into: &out) }
     out.post(.close(.outgoing(index)))
     guard flavor == .debian else {
-      return handleConnectFailure(ToolErrorMessages.connectFailureMessage(.timedOut, flavor: flavor), at: now, into: &out)
+      return handleConnectFailure(
+        ToolErrorMessages.connectFailureMessage(.timedOut, flavor: flavor), at: now, into: &out)
     }
     if verbosity > 0 {
       out.writeError(

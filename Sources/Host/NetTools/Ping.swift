@@ -83,7 +83,8 @@ struct Ping: NetProgram {
         out.post(.exit(flavor == .busybox ? 1 : 2))
       }
     case .due: sendNextPingOrExit(at: now, into: &out)
-    case .echoed(let number, let from, let trip, let isExpired): handleReply(sequenceNumber: number, from: from, roundTripTime: trip, isTTLExpired: isExpired, at: now, into: &out)
+    case .echoed(let number, let from, let trip, let isExpired):
+      handleReply(sequenceNumber: number, from: from, roundTripTime: trip, isTTLExpired: isExpired, at: now, into: &out)
     case .signal(let signal):
       if signal == 2, address != nil { printStatisticsAndExit(into: &out) } else { out.exitFromSignal(signal) }
     case .input, .inputEnded, .connected, .failed, .accepted, .received, .finished, .reset, .answered: break
@@ -127,7 +128,8 @@ struct Ping: NetProgram {
   }
 
   private mutating func handleReply(
-    sequenceNumber number: Int, from: IPv4Address, roundTripTime: Duration, isTTLExpired isExpired: Bool, at now: Instant,
+    sequenceNumber number: Int, from: IPv4Address, roundTripTime: Duration, isTTLExpired isExpired: Bool,
+    at now: Instant,
     into out: inout Outbox<NetAction>
   ) {
     if isExpired {
@@ -142,8 +144,9 @@ struct Ping: NetProgram {
     if let count, account.received + account.errors >= count, heldLines.isEmpty { printStatisticsAndExit(into: &out) }
   }
 
-  private mutating func printReply(sequenceNumber number: Int, from: IPv4Address, roundTripTime: Duration, into out: inout Outbox<NetAction>)
-  {
+  private mutating func printReply(
+    sequenceNumber number: Int, from: IPv4Address, roundTripTime: Duration, into out: inout Outbox<NetAction>
+  ) {
     // The timestamp is in the payload, so a time is printed only if the payload is large enough.
     if flavor == .busybox {
       let time = size >= 4 ? " time=\(roundTripTime.millisecondsText) ms" : ""
@@ -160,7 +163,9 @@ struct Ping: NetProgram {
   }
 
   /// Stores the responder's host name from the reverse lookup and prints the buffered reply lines.
-  private mutating func handleReverseLookup(_ answer: DNSLookupResult, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func handleReverseLookup(
+    _ answer: DNSLookupResult, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     if case .names(let names) = answer, let first = names.first { peer = first }
     printBufferedLines(into: &out)
     if let count, account.received + account.errors >= count { printStatisticsAndExit(into: &out) }
@@ -176,7 +181,8 @@ struct Ping: NetProgram {
 
   private mutating func printStatisticsAndExit(into out: inout Outbox<NetAction>) {
     if !heldLines.isEmpty { printBufferedLines(into: &out) }
-    out.write(account.formatSummary(of: host, flavor: flavor, includesRoundTripTimes: size >= (flavor == .busybox ? 4 : 16)))
+    out.write(
+      account.formatSummary(of: host, flavor: flavor, includesRoundTripTimes: size >= (flavor == .busybox ? 4 : 16)))
     let isShort = deadline != nil && account.received < count ?? 0
     out.post(.exit(account.received == 0 || isShort ? 1 : 0))
   }

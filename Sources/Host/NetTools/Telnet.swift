@@ -56,7 +56,8 @@ struct Telnet: NetProgram {
       if case .addresses(let all) = answer, let first = all.first { return openConnection(to: first, into: &out) }
       let reason = "Server lookup failure:  \(host):\(port), \(ToolErrorMessages.lookupFailureMessage(answer))"
       out.writeError(
-        flavor == .busybox ? "telnet: " + ToolErrorMessages.unresolvedHostMessage(host, lookupResult: answer, flavor: flavor) : reason)
+        flavor == .busybox
+          ? "telnet: " + ToolErrorMessages.unresolvedHostMessage(host, lookupResult: answer, flavor: flavor) : reason)
       out.post(.exit(1))
     case .connected:
       isUp = true

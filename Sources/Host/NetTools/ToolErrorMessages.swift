@@ -4,7 +4,9 @@ import SimSockets
 /// The error messages of busybox and the C library for failed lookups and connections.
 enum ToolErrorMessages {
   /// Returns the message for an unresolvable host: `bad address 'db'` or `db: Name or service not known`.
-  static func unresolvedHostMessage(_ host: String, lookupResult answer: DNSLookupResult, flavor: NetTool.Flavor) -> String {
+  static func unresolvedHostMessage(_ host: String, lookupResult answer: DNSLookupResult, flavor: NetTool.Flavor)
+    -> String
+  {
     flavor == .busybox ? "bad address '\(host)'" : "\(host): \(lookupFailureMessage(answer))"
   }
 

@@ -31,7 +31,8 @@ struct ToolOptions {
   /// Parses arguments. `short` is a getopt string, with a colon after each letter that takes a value. `long` maps each
   /// long option to its getopt letter and colon. With `stopsAtFirstOperand`, the first operand ends option parsing.
   init(
-    _ arguments: ArraySlice<String>, short: String, long: SortedMap<String, String> = [:], stopsAtFirstOperand: Bool = false
+    _ arguments: ArraySlice<String>, short: String, long: SortedMap<String, String> = [:],
+    stopsAtFirstOperand: Bool = false
   ) throws(ParseError) {
     var reader = OptionReader(Array(arguments), permutes: !stopsAtFirstOperand)
     while let option = reader.nextOption() {

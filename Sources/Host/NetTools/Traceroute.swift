@@ -36,7 +36,8 @@ struct Traceroute: NetProgram {
       options = try ToolOptions(words, short: "46FIlnrvdTUf:m:q:p:t:w:s:i:z:N:")
     } catch {
       throw flavor == .busybox
-        ? BusyboxUsage.usageError(for: "traceroute", optionError: error) : ToolUsageError("traceroute: \(error.text)", code: 2)
+        ? BusyboxUsage.usageError(for: "traceroute", optionError: error)
+        : ToolUsageError("traceroute: \(error.text)", code: 2)
     }
     guard let host = options.operands.first else {
       throw flavor == .busybox
@@ -84,7 +85,8 @@ struct Traceroute: NetProgram {
         let hint = "\nCannot handle \"host\" cmdline arg `\(host)' on position 1 (argc 1)"
         out.writeError(
           flavor == .busybox
-            ? "traceroute: bad address '\(host)'" : ToolErrorMessages.unresolvedHostMessage(host, lookupResult: answer, flavor: flavor) + hint
+            ? "traceroute: bad address '\(host)'"
+            : ToolErrorMessages.unresolvedHostMessage(host, lookupResult: answer, flavor: flavor) + hint
         )
         return out.post(.exit(flavor == .busybox ? 1 : 2))
       }

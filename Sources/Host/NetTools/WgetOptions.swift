@@ -66,7 +66,8 @@ struct WgetOptions {
         : try ToolOptions(arguments, short: "46cqvSO:o:P:U:T:t:n:e:a:i:w:Nbdkrpxl:HLmKEA:R:D:I:X:B:Q:", long: gnuNames)
     } catch {
       throw flavor == .busybox
-        ? BusyboxUsage.usageError(for: "wget", optionError: error) : ToolUsageError("wget: \(error.text)\(usage)", code: 2)
+        ? BusyboxUsage.usageError(for: "wget", optionError: error)
+        : ToolUsageError("wget: \(error.text)\(usage)", code: 2)
     }
     if options.operands.isEmpty {
       throw flavor == .busybox ? BusyboxUsage.usageError(for: "wget") : ToolUsageError("wget: missing URL\(usage)")

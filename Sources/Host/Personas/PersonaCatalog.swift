@@ -41,7 +41,8 @@ public struct PersonaCatalog: Sendable, Equatable {
     var library = PersonaLibrary(userPersonas: entries.map(\.persona), isStrict: isStrict)
     library.startups = startups
     engine.library = Shared(library)
-    engine.preinstalledImages = entries.flatMap(\.preloadedReferences) + preloaded.compactMap { try? ImageReference($0) }
+    engine.preinstalledImages =
+      entries.flatMap(\.preloadedReferences) + preloaded.compactMap { try? ImageReference($0) }
     engine.outsideServers = outsideServers
     return engine
   }

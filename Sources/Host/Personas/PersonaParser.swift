@@ -136,7 +136,9 @@ struct PersonaParser {
       case "start-interval": check.startInterval = try value.durationValue()
       case "retries": check.retries = try value.intValue(in: 1...1_000)
       default:
-        throw value.unknownKeyError(validKeys: ["test", "interval", "timeout", "start-period", "start-interval", "retries"])
+        throw value.unknownKeyError(validKeys: [
+          "test", "interval", "timeout", "start-period", "start-interval", "retries",
+        ])
       }
     }
     if check.test.isEmpty {

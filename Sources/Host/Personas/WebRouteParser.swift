@@ -63,7 +63,8 @@ struct WebRouteParser {
   private static let methods = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"]
 
   /// Returns the parameter name in a path segment such as `{id}`, or nil for a literal segment or a final `*`.
-  private func parseParameterName(of part: Substring, isLast: Bool, field value: YAMLField) throws(YAMLFileError) -> String?
+  private func parseParameterName(of part: Substring, isLast: Bool, field value: YAMLField) throws(YAMLFileError)
+    -> String?
   {
     if part == "*", isLast { return nil }
     if part.contains("*") { throw value.validationError("'*' stands for all that follows: alone, after the last '/'.") }
@@ -79,7 +80,8 @@ struct WebRouteParser {
 
   // MARK: Responses
 
-  private func parseRoute(_ field: YAMLField, path: URLPathPattern, parameterNames: [String]) throws(YAMLFileError) -> WebRoute
+  private func parseRoute(_ field: YAMLField, path: URLPathPattern, parameterNames: [String]) throws(YAMLFileError)
+    -> WebRoute
   {
     if field.isText {
       if try field.stringValue() == "echo-socket" {
@@ -114,7 +116,9 @@ struct WebRouteParser {
   }
 
   /// Parses an HTTP response. A plain string is the response's body.
-  private func parseReply(_ field: YAMLField, status: Int, scope: Template.Scope, otherAllowedKeys others: [String] = [])
+  private func parseReply(
+    _ field: YAMLField, status: Int, scope: Template.Scope, otherAllowedKeys others: [String] = []
+  )
     throws(YAMLFileError)
     -> WebReply
   {

@@ -34,7 +34,9 @@ public struct UserIdentity: Sendable, Equatable {
     if parts.count > 1, !parts[1].isEmpty {
       groupID = try UserIdentity.resolveGroupID(parts[1], in: files)
     } else if let known = AccountFile.readPasswdFile(in: files).findEntry(nameOrID: name)?.name {
-      groups = AccountFile.readGroupFile(in: files).entries.filter { $0.members.contains(known) }.map { $0.integerField(at: 2) }
+      groups = AccountFile.readGroupFile(in: files).entries.filter { $0.members.contains(known) }.map {
+        $0.integerField(at: 2)
+      }
     }
   }
 
@@ -92,7 +94,8 @@ struct AccountFile {
 
   /// Resolves a name or numeric string to an ID. Returns nil for an unknown name.
   func numericID(of text: String) -> UInt32? {
-    UInt32(text) ?? findEntry(nameOrID: text).map { UInt32(clamping: $0.integerField(at: 2)) } ?? (text == "root" ? 0 : nil)
+    UInt32(text) ?? findEntry(nameOrID: text).map { UInt32(clamping: $0.integerField(at: 2)) }
+      ?? (text == "root" ? 0 : nil)
   }
 
   /// Returns the entry for an ID. Root exists even without account files.

@@ -35,13 +35,15 @@ extension KnownServers {
   ///
   /// Source: callistaenterprise/goblog.
   static let accounts: WebSite = {
-    var quote = ServiceCall.httpCall(named: "quote", method: "GET", url: "http://quotes-service:8080/api/quote?strength=4", fallback: "")
+    var quote = ServiceCall.httpCall(
+      named: "quote", method: "GET", url: "http://quotes-service:8080/api/quote?strength=4", fallback: "")
     quote.resultTemplate = ",\"servedBy\":\"{address}\",\"quote\":{quote}"
     let health = WebRoute("GET", "/health", WebReply(type: "application/json", "{\"result\":\"OK\"}"))
     let routes = (0..<100).map { number in
       let account = "\"id\":\"\(10_000 + number)\",\"name\":\"Person_\(number)\""
       let notifyVIP = ServiceCall.httpCall(
-        named: "vip", method: "POST", url: "http://vipservice:6868/messages", body: Template("{\(account)}"), fallback: "")
+        named: "vip", method: "POST", url: "http://vipservice:6868/messages", body: Template("{\(account)}"),
+        fallback: "")
       return WebRoute(
         "GET", URLPathPattern("/accounts/\(10_000 + number)"), .json(Template("{\(account){quote}}")),
         calls: number == 0 ? [quote, notifyVIP] : [quote])

@@ -116,7 +116,9 @@ struct QueueWorkerProgram: Sendable {
       }
       number += 1
       results = [NamedBytes(name: worker.job.name, bytes: result)]
-      if let line = worker.line { out.post(.write(.output, makeTemplateContext(in: context, at: now).render(line) + [10])) }
+      if let line = worker.line {
+        out.post(.write(.output, makeTemplateContext(in: context, at: now).render(line) + [10]))
+      }
       if !worker.jobCalls.isEmpty { stage = .work(0) }
     case .work(let index):
       guard let result else { return }

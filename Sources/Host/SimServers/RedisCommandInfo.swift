@@ -126,7 +126,8 @@ struct RedisRequest {
     guard position < pattern.count else { return nil }
     switch pattern[position] {
     case UInt8(ascii: "?"): return position + 1
-    case UInt8(ascii: "\\") where position + 1 < pattern.count: return pattern[position + 1] == byte ? position + 2 : nil
+    case UInt8(ascii: "\\") where position + 1 < pattern.count:
+      return pattern[position + 1] == byte ? position + 2 : nil
     case UInt8(ascii: "["):
       var index = position + 1
       let isNegated = index < pattern.count && pattern[index] == UInt8(ascii: "^")

@@ -48,14 +48,17 @@ extension RedisServer {
         clients[socket] = nil
         return
       }
-      for reply in executeCommand(name, arguments: words, from: socket, in: context, at: now, into: &out) { reply.write(to: &answers) }
+      for reply in executeCommand(name, arguments: words, from: socket, in: context, at: now, into: &out) {
+        reply.write(to: &answers)
+      }
     }
     if !answers.isEmpty { out.post(.send(socket, answers)) }
     serveBlockedClients(in: context, at: now, into: &out)
   }
 
   private mutating func executeCommand(
-    _ name: String, arguments commandArguments: [[UInt8]], from socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
+    _ name: String, arguments commandArguments: [[UInt8]], from socket: SocketNumber, in context: ProgramEnvironment,
+    at now: Instant,
     into out: inout Outbox<NetAction>
   ) -> [RedisReply] {
     do throws(RedisError) {
@@ -70,7 +73,11 @@ extension RedisServer {
         clients[existing: socket].transaction?.append(commandArguments)
         return [.status("QUEUED")]
       }
-      if let replies = try runServerCommand(name, arguments: commandArguments, on: socket, in: context, at: now, into: &out) { return replies }
+      if let replies = try runServerCommand(
+        name, arguments: commandArguments, on: socket, in: context, at: now, into: &out)
+      {
+        return replies
+      }
       return [try runDataCommand(name, arguments: commandArguments, from: socket, at: now)]
     } catch {
       if clients[existing: socket].transaction != nil { clients[existing: socket].isTransactionAborted = true }
@@ -136,7 +143,8 @@ extension RedisServer {
     while index < waiters.count {
       let waiter = waiters[index]
       let full = waiter.keys.first { key in store.entries[key].map { $0.value.kind == "list" } ?? false }
-      guard let key = full, let value = (try? store.popListEntry(at: key, fromLeft: waiter.isLeft, at: now)) ?? nil else {
+      guard let key = full, let value = (try? store.popListEntry(at: key, fromLeft: waiter.isLeft, at: now)) ?? nil
+      else {
         index += 1
         continue
       }

@@ -87,7 +87,8 @@ extension RedisServer {
       return .bulk(Array(lines.joined().utf8))
     case ("object", "ENCODING"):
       if request.words.count < 3 || store.entries[request.keyArgument(at: 2)] == nil { return .null }
-      return .bulk(Array((store.entries[request.keyArgument(at: 2)]?.value.kind == "string" ? "embstr" : "listpack").utf8))
+      return .bulk(
+        Array((store.entries[request.keyArgument(at: 2)]?.value.kind == "string" ? "embstr" : "listpack").utf8))
     case ("memory", "USAGE"):
       guard request.words.count > 2, let entry = store.entries[request.keyArgument(at: 2)] else { return .null }
       return .integer(entry.value.size + 64)

@@ -50,7 +50,9 @@ extension RedisServer {
       shutDown(isFromSignal: false, savesData: saves, at: now, into: &out)
       return []
     case "hello":
-      if arguments.count > 1, arguments[1] != [UInt8(ascii: "2")] { throw RedisError("NOPROTO unsupported protocol version") }
+      if arguments.count > 1, arguments[1] != [UInt8(ascii: "2")] {
+        throw RedisError("NOPROTO unsupported protocol version")
+      }
       let facts = [
         "server", "redis", "version", RedisServer.version, "proto", "2", "mode", "standalone", "role", "master",
       ]
@@ -59,7 +61,10 @@ extension RedisServer {
       let microseconds = Epoch.fixed.date(now).unixNanoseconds / 1_000
       return [.bulkArray([microseconds / 1_000_000, microseconds % 1_000_000].map { Array(String($0).utf8) })]
     case "info":
-      return [.bulk(Array(formatInfoOutput(section: arguments.count > 1 ? request.uppercasedArgument(at: 1) : "", at: now).utf8))]
+      return [
+        .bulk(
+          Array(formatInfoOutput(section: arguments.count > 1 ? request.uppercasedArgument(at: 1) : "", at: now).utf8))
+      ]
     case "config", "command", "client", "object", "debug", "memory":
       return [try runAdminCommand(request, on: socket, in: context)]
     default: return nil

@@ -125,14 +125,16 @@ struct RedisServer: Sendable {
   }
 
   /// Saves the data if required, logs Redis's shutdown messages and exits.
-  mutating func shutDown(isFromSignal isSignal: Bool, savesData: Bool? = nil, at now: Instant, into out: inout Outbox<NetAction>)
-  {
+  mutating func shutDown(
+    isFromSignal isSignal: Bool, savesData: Bool? = nil, at now: Instant, into out: inout Outbox<NetAction>
+  ) {
     let date = Epoch.fixed.date(now)
     let c = date.calendar
     let months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]
     let milliseconds = String(1_000 + c.nanosecond / 1_000_000).dropFirst()
     let day = c.day < 10 ? "0\(c.day)" : "\(c.day)"
-    let stamp = "1:M \(day) \(months[c.month - 1]) \(c.year) \(date.dateAndTime(separator: " ").suffix(8)).\(milliseconds)"
+    let stamp =
+      "1:M \(day) \(months[c.month - 1]) \(c.year) \(date.dateAndTime(separator: " ").suffix(8)).\(milliseconds)"
     var lines = "\(stamp) * User requested shutdown...\n"
     if isSignal {
       let seconds = date.unixNanoseconds / 1_000_000_000

@@ -8,7 +8,9 @@ extension RedisStore {
     let now = request.now
     switch request.name {
     case "lpush", "rpush", "lpushx", "rpushx":
-      if request.name.hasSuffix("x"), unexpiredEntry(forKey: request.keyArgument(), at: now) == nil { return .integer(0) }
+      if request.name.hasSuffix("x"), unexpiredEntry(forKey: request.keyArgument(), at: now) == nil {
+        return .integer(0)
+      }
       return .integer(
         try updateCollection(ofType: .list, forKey: request.keyArgument(), at: now) { list throws(RedisError) in
           for word in words.dropFirst(2) { list.push(word, atLeft: request.name.hasPrefix("l")) }
@@ -50,7 +52,8 @@ extension RedisStore {
       return .bulkArray(
         list.slice(
           RedisRequest.resolveIndexRange(
-            start: try request.parseIntegerArgument(at: 2), stop: try request.parseIntegerArgument(at: 3), elementCount: list.count)))
+            start: try request.parseIntegerArgument(at: 2), stop: try request.parseIntegerArgument(at: 3),
+            elementCount: list.count)))
     case "ltrim":
       let first = try request.parseIntegerArgument(at: 2)
       let last = try request.parseIntegerArgument(at: 3)
@@ -83,7 +86,9 @@ extension RedisStore {
   /// Removes and returns an entry from one end of a list, or returns nil if the list does not exist.
   mutating func popListEntry(at key: RedisKey, fromLeft: Bool, at now: Instant) throws(RedisError) -> [UInt8]? {
     if unexpiredEntry(forKey: key, at: now) == nil { return nil }
-    return try updateCollection(ofType: .list, forKey: key, at: now) { list throws(RedisError) in list.pop(fromLeft: fromLeft) }
+    return try updateCollection(ofType: .list, forKey: key, at: now) { list throws(RedisError) in
+      list.pop(fromLeft: fromLeft)
+    }
   }
 
   /// Runs a hash command, or returns nil for any other command.
@@ -93,7 +98,8 @@ extension RedisStore {
     switch request.name {
     case "hset", "hmset":
       if words.count % 2 == 1 { throw RedisError("ERR wrong number of arguments for '\(request.name)' command") }
-      let added = try updateCollection(ofType: .hash, forKey: request.keyArgument(), at: now) { fields throws(RedisError) in
+      let added = try updateCollection(ofType: .hash, forKey: request.keyArgument(), at: now) {
+        fields throws(RedisError) in
         let old = fields.count
         for place in stride(from: 2, to: words.count, by: 2) { fields[RedisKey(words[place])] = words[place + 1] }
         return fields.count - old
@@ -123,21 +129,28 @@ extension RedisStore {
         try updateCollection(ofType: .hash, forKey: request.keyArgument(), at: now) { fields throws(RedisError) in
           words.dropFirst(2).count { fields.removeValue(RedisKey($0)) != nil }
         })
-    case "hget": return .bulkOrNull(try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now)[RedisKey(words[2])])
+    case "hget":
+      return .bulkOrNull(try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now)[RedisKey(words[2])])
     case "hmget":
       let fields = try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now)
       return .array(words.dropFirst(2).map { .bulkOrNull(fields[RedisKey($0)]) })
     case "hexists":
-      return .integer(try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now).contains(RedisKey(words[2])) ? 1 : 0)
+      return .integer(
+        try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now).contains(RedisKey(words[2])) ? 1 : 0)
     case "hlen": return .integer(try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now).count)
-    case "hkeys": return .bulkArray(try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now).keys.map(\.bytes))
+    case "hkeys":
+      return .bulkArray(try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now).keys.map(\.bytes))
     case "hvals": return .bulkArray(try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now).values)
     case "hgetall":
-      return .bulkArray(try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now).flatMap { [$0.key.bytes, $0.value] })
+      return .bulkArray(
+        try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now).flatMap { [$0.key.bytes, $0.value] })
     case "hscan":
       return .array([
         .bulk([48]),
-        .bulkArray(try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now).flatMap { [$0.key.bytes, $0.value] }),
+        .bulkArray(
+          try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now).flatMap {
+            [$0.key.bytes, $0.value]
+          }),
       ])
     default: return nil
     }
@@ -169,14 +182,17 @@ extension RedisStore {
           if let first { members[first] = nil }
           return first?.bytes
         })
-    case "smembers": return .bulkArray(try readCollection(ofType: .set, forKey: request.keyArgument(), at: now).keys.map(\.bytes))
+    case "smembers":
+      return .bulkArray(try readCollection(ofType: .set, forKey: request.keyArgument(), at: now).keys.map(\.bytes))
     case "sscan":
       return .array([
-        .bulk([48]), .bulkArray(try readCollection(ofType: .set, forKey: request.keyArgument(), at: now).keys.map(\.bytes)),
+        .bulk([48]),
+        .bulkArray(try readCollection(ofType: .set, forKey: request.keyArgument(), at: now).keys.map(\.bytes)),
       ])
     case "scard": return .integer(try readCollection(ofType: .set, forKey: request.keyArgument(), at: now).count)
     case "sismember":
-      return .integer(try readCollection(ofType: .set, forKey: request.keyArgument(), at: now).contains(RedisKey(words[2])) ? 1 : 0)
+      return .integer(
+        try readCollection(ofType: .set, forKey: request.keyArgument(), at: now).contains(RedisKey(words[2])) ? 1 : 0)
     case "smismember":
       let members = try readCollection(ofType: .set, forKey: request.keyArgument(), at: now)
       return .array(words.dropFirst(2).map { .integer(members.contains(RedisKey($0)) ? 1 : 0) })

@@ -26,7 +26,8 @@ extension RedisStore {
     case "zcard": return .integer(try readCollection(ofType: .scores, forKey: request.keyArgument(), at: now).count)
     case "zscore":
       return .bulkOrNull(
-        try readCollection(ofType: .scores, forKey: request.keyArgument(), at: now)[RedisKey(words[2])].map(RedisRequest.formatNumber))
+        try readCollection(ofType: .scores, forKey: request.keyArgument(), at: now)[RedisKey(words[2])].map(
+          RedisRequest.formatNumber))
     case "zrank", "zrevrank":
       let order = try membersByScore(of: request.keyArgument(), at: now, descending: request.name == "zrevrank")
       return order.firstIndex { $0.member == words[2] }.map { .integer($0) } ?? .null
@@ -49,7 +50,8 @@ extension RedisStore {
 
   /// Returns the members sorted by score and then by name. Sorting on demand is enough, because simulated sets are
   /// small.
-  private mutating func membersByScore(of key: RedisKey, at now: Instant, descending: Bool) throws(RedisError) -> [ScoredMember]
+  private mutating func membersByScore(of key: RedisKey, at now: Instant, descending: Bool) throws(RedisError)
+    -> [ScoredMember]
   {
     let members = try readCollection(ofType: .scores, forKey: key, at: now).map { (key: $0.key, score: $0.value) }
     let sorted = members.sorted { $0.score == $1.score ? $0.key < $1.key : $0.score < $1.score }
@@ -69,7 +71,8 @@ extension RedisStore {
     }
     let order = try membersByScore(of: request.keyArgument(), at: request.now, descending: backwards)
     let range = RedisRequest.resolveIndexRange(
-      start: try request.parseIntegerArgument(at: 2), stop: try request.parseIntegerArgument(at: 3), elementCount: order.count)
+      start: try request.parseIntegerArgument(at: 2), stop: try request.parseIntegerArgument(at: 3),
+      elementCount: order.count)
     return RedisStore.makeRangeReply(order[range], withScores: withScores)
   }
 
@@ -102,7 +105,8 @@ extension RedisStore {
       scores.append((RedisKey(request.words[index + 1]), try RedisRequest.parseFloat(request.words[index])))
     }
     return .integer(
-      try updateCollection(ofType: .scores, forKey: request.keyArgument(), at: request.now) { members throws(RedisError) in
+      try updateCollection(ofType: .scores, forKey: request.keyArgument(), at: request.now) {
+        members throws(RedisError) in
         var added = 0
         var changed = 0
         for (member, score) in scores {

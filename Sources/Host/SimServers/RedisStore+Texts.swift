@@ -51,7 +51,9 @@ extension RedisStore {
     case "mset", "msetnx":
       if words.count % 2 == 0 { throw RedisError("ERR wrong number of arguments for '\(request.name)' command") }
       let places = Array(stride(from: 1, to: words.count, by: 2))
-      if request.name == "msetnx", places.contains(where: { unexpiredEntry(forKey: request.keyArgument(at: $0), at: now) != nil }) {
+      if request.name == "msetnx",
+        places.contains(where: { unexpiredEntry(forKey: request.keyArgument(at: $0), at: now) != nil })
+      {
         return .integer(0)
       }
       for place in places { set(request.keyArgument(at: place), to: .text(words[place + 1])) }
@@ -97,7 +99,8 @@ extension RedisStore {
     }
     if mustBe && mustNotBe || keepsTime && expiry != nil { throw .syntax }
     let old = unexpiredEntry(forKey: request.keyArgument(), at: request.now)
-    let answer: RedisReply = givesOld ? .bulkOrNull(try stringValue(forKey: request.keyArgument(), at: request.now)) : .ok
+    let answer: RedisReply =
+      givesOld ? .bulkOrNull(try stringValue(forKey: request.keyArgument(), at: request.now)) : .ok
     if old == nil ? mustBe : mustNotBe { return givesOld ? answer : .null }
     set(request.keyArgument(), to: .text(request.words[2]), expiry: keepsTime ? old?.expiry : expiry)
     return answer
@@ -111,7 +114,8 @@ extension RedisStore {
     case "del", "unlink":
       return .integer(words.indices.dropFirst().count { remove(request.keyArgument(at: $0), at: now) })
     case "exists", "touch":
-      return .integer(words.indices.dropFirst().count { unexpiredEntry(forKey: request.keyArgument(at: $0), at: now) != nil })
+      return .integer(
+        words.indices.dropFirst().count { unexpiredEntry(forKey: request.keyArgument(at: $0), at: now) != nil })
     case "type": return .status(unexpiredEntry(forKey: request.keyArgument(), at: now)?.value.kind ?? "none")
     case "expire", "pexpire", "expireat", "pexpireat":
       let unit = request.name.hasPrefix("p") ? Duration.milliseconds(1) : .seconds(1)
@@ -133,8 +137,12 @@ extension RedisStore {
       setExpiry(of: request.keyArgument(), to: nil)
       return .integer(1)
     case "rename", "renamenx":
-      guard let old = unexpiredEntry(forKey: request.keyArgument(), at: now) else { throw RedisError("ERR no such key") }
-      if request.name == "renamenx", unexpiredEntry(forKey: request.keyArgument(at: 2), at: now) != nil { return .integer(0) }
+      guard let old = unexpiredEntry(forKey: request.keyArgument(), at: now) else {
+        throw RedisError("ERR no such key")
+      }
+      if request.name == "renamenx", unexpiredEntry(forKey: request.keyArgument(at: 2), at: now) != nil {
+        return .integer(0)
+      }
       _ = remove(request.keyArgument(), at: now)
       set(request.keyArgument(at: 2), to: old.value, expiry: old.expiry)
       return request.name == "rename" ? .ok : .integer(1)

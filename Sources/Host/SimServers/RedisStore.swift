@@ -93,7 +93,8 @@ struct RedisStore: Sendable {
   }
 
   /// Returns the collection at a key, or an empty one if the key does not exist.
-  mutating func readCollection<C>(ofType kind: RedisCollectionType<C>, forKey key: RedisKey, at now: Instant) throws(RedisError)
+  mutating func readCollection<C>(ofType kind: RedisCollectionType<C>, forKey key: RedisKey, at now: Instant)
+    throws(RedisError)
     -> C
   {
     guard var value = unexpiredEntry(forKey: key, at: now)?.value else { return kind.empty }
@@ -103,7 +104,8 @@ struct RedisStore: Sendable {
 
   /// Mutates the collection at a key in place, creating it if needed and removing it if it ends up empty.
   mutating func updateCollection<C, Result>(
-    ofType kind: RedisCollectionType<C>, forKey key: RedisKey, at now: Instant, _ body: (inout C) throws(RedisError) -> Result
+    ofType kind: RedisCollectionType<C>, forKey key: RedisKey, at now: Instant,
+    _ body: (inout C) throws(RedisError) -> Result
   ) throws(RedisError) -> Result {
     if unexpiredEntry(forKey: key, at: now) == nil { entries[key] = StoredValue(value: kind.value(kind.empty)) }
     guard var collection = kind.take(&entries[existing: key].value) else { throw .wrongType }

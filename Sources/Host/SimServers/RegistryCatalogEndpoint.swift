@@ -29,9 +29,11 @@ enum RegistryCatalogEndpoint {
     let repository = String(name.dropLast(10))
     guard let tags = images[repository] else {
       return makeErrorReply(
-        status: 404, code: "NAME_UNKNOWN", message: "repository name not known to registry", detail: "{\"name\":\(jsonQuoted(repository))}")
+        status: 404, code: "NAME_UNKNOWN", message: "repository name not known to registry",
+        detail: "{\"name\":\(jsonQuoted(repository))}")
     }
-    return makeJSONReply(status: 200, body: "{\"name\":\(jsonQuoted(repository)),\"tags\":[\(formatQuotedList(tags.keys))]}\n")
+    return makeJSONReply(
+      status: 200, body: "{\"name\":\(jsonQuoted(repository)),\"tags\":[\(formatQuotedList(tags.keys))]}\n")
   }
 
   private static func jsonQuoted(_ text: String) -> String {
@@ -42,7 +44,8 @@ enum RegistryCatalogEndpoint {
 
   private static func makeErrorReply(status: Int, code: String, message: String, detail: String?) -> WebReply {
     let more = detail.map { ",\"detail\":\($0)" } ?? ""
-    return makeJSONReply(status: status, body: "{\"errors\":[{\"code\":\"\(code)\",\"message\":\"\(message)\"\(more)}]}\n")
+    return makeJSONReply(
+      status: status, body: "{\"errors\":[{\"code\":\"\(code)\",\"message\":\"\(message)\"\(more)}]}\n")
   }
 
   private static func makeJSONReply(status: Int, body: String) -> WebReply {

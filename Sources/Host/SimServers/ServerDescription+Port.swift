@@ -16,7 +16,8 @@ extension ServerDescription {
       // PostgreSQL accepts both `-c port=5433` and `-p 5433`.
       let setting = context.commandWords.first { $0.hasPrefix("port=") }?.dropFirst(5)
       configured =
-        setting.map(String.init) ?? context.optionValue(forAnyOf: ["p", "port"]) ?? context.environmentVariable("PGPORT")
+        setting.map(String.init) ?? context.optionValue(forAnyOf: ["p", "port"])
+        ?? context.environmentVariable("PGPORT")
     case (.opaque, 3_306): configured = context.optionValue(forAnyOf: ["port", "P"])
     case (.opaque, 27_017): configured = context.optionValue(forAnyOf: ["port"])
     case (.opaque, 11_211): configured = context.optionValue(forAnyOf: ["p", "port"])

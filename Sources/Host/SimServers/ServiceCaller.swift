@@ -37,7 +37,9 @@ struct ServiceCaller: Sendable {
   var nextDeadline: Instant? { calls.isEmpty ? nil : calls.reduce(.distantFuture) { min($0, $1.value.deadline) } }
 
   /// Starts a call and returns its ID, or nil if its URL or address is invalid.
-  mutating func startCall(_ call: ServiceCall, templateContext context: TemplateContext, into out: inout Outbox<NetAction>) -> Int? {
+  mutating func startCall(
+    _ call: ServiceCall, templateContext context: TemplateContext, into out: inout Outbox<NetAction>
+  ) -> Int? {
     let host: String
     let question: [UInt8]
     let reader: ResponseParser
@@ -49,7 +51,8 @@ struct ServiceCaller: Sendable {
       let rest = text.dropFirst(7)
       host = String(rest.prefix { $0 != "/" && $0 != "?" })
       let path = String(rest.dropFirst(host.count))
-      question = ServiceCaller.encodeHTTPRequest(method: method, path: path, host: host, body: body.map { context.render($0) })
+      question = ServiceCaller.encodeHTTPRequest(
+        method: method, path: path, host: host, body: body.map { context.render($0) })
       reader = .web(WebMessageReader(isAnswer: true, answersHead: method == "HEAD"))
     case .redis(let address, let words):
       host = context.renderString(address)
@@ -100,7 +103,9 @@ struct ServiceCaller: Sendable {
     case .connected(.outgoing(let number)):
       if let call = calls[number] { out.post(.send(.outgoing(number), call.question)) }
     case .failed(.outgoing(let number), _):
-      if calls.contains(number), !connectToNextAddress(callID: number, into: &out) { return [finishCall(callID: number, result: nil)] }
+      if calls.contains(number), !connectToNextAddress(callID: number, into: &out) {
+        return [finishCall(callID: number, result: nil)]
+      }
     case .received(.outgoing(let number), let bytes):
       guard calls.contains(number) else { break }
       if let answer = ServiceCaller.parseResponse(bytes, with: &calls[existing: number].reader) {

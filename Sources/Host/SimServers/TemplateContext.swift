@@ -66,7 +66,8 @@ struct TemplateContext {
     case .time: bytes.append(logTime: Epoch.fixed.date(now), separator: UInt8(ascii: ":"), zone: " +0000")
     case .plainTime: bytes.append(logTime: Epoch.fixed.date(now), separator: UInt8(ascii: " "), zone: "")
     case .isoTime: bytes.append(contentsOf: Epoch.fixed.date(now).rfc3339.utf8)
-    case .goTime: bytes.append(contentsOf: Epoch.fixed.date(now).dateAndTime(separator: " ").replacing("-", with: "/").utf8)
+    case .goTime:
+      bytes.append(contentsOf: Epoch.fixed.date(now).dateAndTime(separator: " ").replacing("-", with: "/").utf8)
     case .requestBack: writeWhoami(to: &bytes)
     case .requestBackJSON: writeWhoamiJSON(to: &bytes)
     case .filler: writeFiller(to: &bytes)

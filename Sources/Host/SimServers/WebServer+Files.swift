@@ -14,7 +14,8 @@ struct CachedStaticFile: Sendable {
 extension WebServer {
   /// Responds with the current contents of a file in the document root.
   mutating func serveFile(
-    _ path: [UInt8], from folder: StaticFileDirectory, templateContext context: TemplateContext, on socket: SocketNumber,
+    _ path: [UInt8], from folder: StaticFileDirectory, templateContext context: TemplateContext,
+    on socket: SocketNumber,
     into out: inout Outbox<NetAction>
   ) {
     let method = context.request?.method ?? ""
@@ -47,13 +48,15 @@ extension WebServer {
       page.headers.append(.init("Location", Template("http://{header:Host|localhost}\(name)/")))
       sendReply(page, templateContext: context, on: socket, into: &out)
     } else {
-      sendErrorPage(status: name == "/" && site.style == .nginx ? 403 : 404, templateContext: context, on: socket, into: &out)
+      sendErrorPage(
+        status: name == "/" && site.style == .nginx ? 403 : 404, templateContext: context, on: socket, into: &out)
     }
   }
 
   /// Sends a file, a byte range of it, or `304 Not Modified`.
   private mutating func sendFile(
-    _ file: CachedStaticFile, templateContext context: TemplateContext, on socket: SocketNumber, into out: inout Outbox<NetAction>
+    _ file: CachedStaticFile, templateContext context: TemplateContext, on socket: SocketNumber,
+    into out: inout Outbox<NetAction>
   ) {
     var head = file.head
     if let known = context.request?.header("If-None-Match"), known == "*" || known.utf8.elementsEqual(head.tag ?? []) {

@@ -35,7 +35,8 @@ extension WebServer {
     var head = WebResponseHead(status: reply.status, type: reply.type)
     for header in reply.headers { head.routeHeaders.append((header.name, templateContext.render(header.value))) }
     if let line = reply.line { out.post(.write(.output, templateContext.render(line) + [10])) }
-    sendResponse(head, body: templateContext.render(reply.body), templateContext: templateContext, on: socket, into: &out)
+    sendResponse(
+      head, body: templateContext.render(reply.body), templateContext: templateContext, on: socket, into: &out)
   }
 
   /// Sends the server's default error page for a status.
@@ -73,7 +74,8 @@ extension WebServer {
     // A large body is sent separately, to avoid copying it after the headers.
     let isLarge = body.count > 16 << 10
     bytes.reserveCapacity(384 + (isLarge ? 0 : body.count))
-    writeResponseHead(head, contentLength: body.count, request: request, keepsAlive: keepsAlive, now: templateContext.now, to: &bytes)
+    writeResponseHead(
+      head, contentLength: body.count, request: request, keepsAlive: keepsAlive, now: templateContext.now, to: &bytes)
     let hasBody = !isHead && !body.isEmpty && head.status != 204 && head.status != 304
     if hasBody, !isLarge { bytes.append(contentsOf: body) }
     out.post(.send(socket, bytes))
@@ -89,7 +91,8 @@ extension WebServer {
   }
 
   private mutating func writeResponseHead(
-    _ head: WebResponseHead, contentLength: Int, request: WebMessage, keepsAlive: Bool, now: Instant, to bytes: inout [UInt8]
+    _ head: WebResponseHead, contentLength: Int, request: WebMessage, keepsAlive: Bool, now: Instant,
+    to bytes: inout [UInt8]
   ) {
     let style = site.style
     bytes.append(static: style.version)
@@ -112,7 +115,8 @@ extension WebServer {
       case .date: if !isScript { bytes.append(header: "Date", value: clock.headerValue(at: now)) }
       case .type:
         if !head.type.isEmpty, !isBare, !isSet {
-          bytes.append(header: style == .python || style == .busybox ? "Content-type" : "Content-Type", value: head.type.utf8)
+          bytes.append(
+            header: style == .python || style == .busybox ? "Content-type" : "Content-Type", value: head.type.utf8)
         }
       case .length:
         if !isBare {

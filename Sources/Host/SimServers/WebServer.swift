@@ -138,7 +138,9 @@ struct WebServer: Sendable {
     }
     // Reset a client that keeps pipelining behind a slow request, so that it cannot exhaust memory.
     let limit = site.bodyLimit
-    if connections.update(socket, { $0.exceedsBacklog(bodyByteLimit: limit) }) == true, removeConnection(socket, into: &out) {
+    if connections.update(socket, { $0.exceedsBacklog(bodyByteLimit: limit) }) == true,
+      removeConnection(socket, into: &out)
+    {
       out.post(.reset(socket))
     }
   }
@@ -167,7 +169,8 @@ struct WebServer: Sendable {
         return
       }
       exchanges[socket] = PendingHTTPExchange(
-        request: request, route: route, results: parts, number: requestCount, delayEndTime: pause > .zero ? now + pause : nil)
+        request: request, route: route, results: parts, number: requestCount,
+        delayEndTime: pause > .zero ? now + pause : nil)
       if pause > .zero {
         scheduleTimer(for: socket, at: now + pause)
       } else {
@@ -176,11 +179,14 @@ struct WebServer: Sendable {
       return
     }
     if site.isRegistry {
-      sendReply(RegistryCatalogEndpoint.response(method: method, path: path, in: context), templateContext: filling, on: socket, into: &out)
+      sendReply(
+        RegistryCatalogEndpoint.response(method: method, path: path, in: context), templateContext: filling, on: socket,
+        into: &out)
     } else if let folder = site.folder, allowed.isEmpty {
       serveFile(path, from: folder, templateContext: filling, on: socket, into: &out)
     } else {
-      sendErrorPage(status: allowed.isEmpty ? 404 : 405, allowing: allowed, templateContext: filling, on: socket, into: &out)
+      sendErrorPage(
+        status: allowed.isEmpty ? 404 : 405, allowing: allowed, templateContext: filling, on: socket, into: &out)
     }
   }
 
@@ -236,7 +242,8 @@ struct WebServer: Sendable {
 
   /// Records the result of an exchange's service call. If the call failed without a fallback, sends an error response.
   private mutating func recordCallResult(
-    _ result: [UInt8]?, on socket: SocketNumber, templateContext context: TemplateContext, into out: inout Outbox<NetAction>
+    _ result: [UInt8]?, on socket: SocketNumber, templateContext context: TemplateContext,
+    into out: inout Outbox<NetAction>
   ) {
     guard let exchange = exchanges[socket] else { return }
     let call = exchange.route.calls[exchange.nextCall]

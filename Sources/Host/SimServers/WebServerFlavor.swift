@@ -47,7 +47,9 @@ public enum WebServerFlavor: UInt8, Hashable, Sendable {
   private static let apacheFields: [HeaderField] = [
     .date, .server, .modified, .tag, .ranges, .routeHeaders, .length, .connection, .type,
   ]
-  private static let pythonFields: [HeaderField] = [.server, .date, .routeHeaders, .connection, .type, .length, .modified]
+  private static let pythonFields: [HeaderField] = [
+    .server, .date, .routeHeaders, .connection, .type, .length, .modified,
+  ]
   private static let flaskFields: [HeaderField] = [.type, .routeHeaders, .length, .server, .date]
   private static let goFields: [HeaderField] = [.routeHeaders, .date, .length, .type, .connection]
   private static let springFields: [HeaderField] = [.routeHeaders, .type, .length, .date, .connection]

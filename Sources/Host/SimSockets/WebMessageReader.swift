@@ -257,7 +257,9 @@ public struct WebMessageReader: Sendable {
     let lengths = head.headers.filter { $0.name.utf8.count == 14 && $0.name.lowercased() == "content-length" }
     if head.header("Transfer-Encoding") != nil {
       // Reject ambiguous framing, which enables request smuggling: RFC 9112, 6.3.
-      if !isResponse && (!lengths.isEmpty || !head.hasToken("chunked", inHeader: "Transfer-Encoding")) { throw .malformed }
+      if !isResponse && (!lengths.isEmpty || !head.hasToken("chunked", inHeader: "Transfer-Encoding")) {
+        throw .malformed
+      }
       return head.hasToken("chunked", inHeader: "Transfer-Encoding") ? .chunkSize : .untilEnd
     }
     guard let first = lengths.first else { return isResponse ? .untilEnd : .body(missing: 0) }

@@ -15,7 +15,8 @@ struct InformationalCommand {
 
   /// Returns the program that prints the output for this command line; nil if it is not an informational command.
   static func makeProgram(_ commandLine: [String], in persona: Persona) -> SimulatedProgram? {
-    guard commandLine.count > 1, let name = commandLine.first.map(LocalImage.baseName), let page = knownPrograms[name] else {
+    guard commandLine.count > 1, let name = commandLine.first.map(LocalImage.baseName), let page = knownPrograms[name]
+    else {
       return nil
     }
     guard let asked = page.inquiries.first(where: { $0.triggerArguments.contains(commandLine[1]) }) else { return nil }
@@ -26,7 +27,8 @@ struct InformationalCommand {
       name == "nginx" && ["-t", "-s"].contains(commandLine[1])
       ? [ProgramStep.checkProxy(reloads: commandLine.last == "reload")] : []
     return SimulatedProgram(
-      prologue: check + [asked.writesToStandardError ? .writeError(text) : .print(text)], ending: .exit(0), onStop: .none)
+      prologue: check + [asked.writesToStandardError ? .writeError(text) : .print(text)], ending: .exit(0),
+      onStop: .none)
   }
 
   /// The version and informational commands of one program.
@@ -51,17 +53,21 @@ struct InformationalCommand {
   private static let knownPrograms: SortedMap<String, KnownProgram> = {
     let nginx = KnownProgram(
       "nginx", "1.29.3",
-      InformationalCommand(triggerArguments: ["-v", "-V"], outputText: "nginx version: nginx/{version}", writesToStandardError: true),
+      InformationalCommand(
+        triggerArguments: ["-v", "-V"], outputText: "nginx version: nginx/{version}", writesToStandardError: true),
       InformationalCommand(
         triggerArguments: ["-t"],
         outputText: "nginx: the configuration file /etc/nginx/nginx.conf syntax is ok\n"
           + "nginx: configuration file /etc/nginx/nginx.conf test is successful", writesToStandardError: true),
-      InformationalCommand(triggerArguments: ["-s"], outputText: "[notice] 30#30: signal process started", writesToStandardError: true))
+      InformationalCommand(
+        triggerArguments: ["-s"], outputText: "[notice] 30#30: signal process started", writesToStandardError: true))
     let httpd = KnownProgram(
       "httpd", "2.4.65",
       InformationalCommand(
-        triggerArguments: ["-v"], outputText: "Server version: Apache/{version} (Unix)\nServer built:   Jul 23 2025 23:21:04"),
-      InformationalCommand(triggerArguments: ["-t", "configtest"], outputText: "Syntax OK", writesToStandardError: true))
+        triggerArguments: ["-v"],
+        outputText: "Server version: Apache/{version} (Unix)\nServer built:   Jul 23 2025 23:21:04"),
+      InformationalCommand(
+        triggerArguments: ["-t", "configtest"], outputText: "Syntax OK", writesToStandardError: true))
     let python = KnownProgram("python", "3.13.7", makeVersionCommand(output: "Python {version}", triggers: "-V"))
     let postgres = "(PostgreSQL) {version}"
     var manual: SortedMap<String, KnownProgram> = [
@@ -70,18 +76,23 @@ struct InformationalCommand {
       "npm": KnownProgram("", "10.9.3", makeVersionCommand(output: "{version}", triggers: "-v")),
       "redis-server": KnownProgram(
         "redis", "8.2.1",
-        makeVersionCommand(output: "Redis server v={version} sha=00000000:1 malloc=jemalloc-5.3.0 bits=64", triggers: "-v")),
+        makeVersionCommand(
+          output: "Redis server v={version} sha=00000000:1 malloc=jemalloc-5.3.0 bits=64", triggers: "-v")),
       "mysqld": KnownProgram(
         "mysql", "9.4.0",
-        makeVersionCommand(output: "/usr/sbin/mysqld  Ver {version} for Linux on x86_64 (MySQL Community Server - GPL)", triggers: "-V")),
+        makeVersionCommand(
+          output: "/usr/sbin/mysqld  Ver {version} for Linux on x86_64 (MySQL Community Server - GPL)", triggers: "-V")),
       "mariadbd": KnownProgram(
         "mariadb", "12.0.2",
         makeVersionCommand(
-          output: "mariadbd  Ver {version}-MariaDB-ubu2404 for debian-linux-gnu on x86_64 (mariadb.org binary)", triggers: "-V")),
+          output: "mariadbd  Ver {version}-MariaDB-ubu2404 for debian-linux-gnu on x86_64 (mariadb.org binary)",
+          triggers: "-V")),
       "mongod": KnownProgram("mongo", "8.2.1", makeVersionCommand(output: "db version v{version}")),
-      "memcached": KnownProgram("memcached", "1.6.39", makeVersionCommand(output: "memcached {version}", triggers: "-V")),
+      "memcached": KnownProgram(
+        "memcached", "1.6.39", makeVersionCommand(output: "memcached {version}", triggers: "-V")),
       "traefik": KnownProgram(
-        "traefik", "3.5.3", makeVersionCommand(output: "Version:      {version}\nCodename:     chabichou", triggers: "version")),
+        "traefik", "3.5.3",
+        makeVersionCommand(output: "Version:      {version}\nCodename:     chabichou", triggers: "version")),
       "registry": KnownProgram(
         "registry", "3.0.0",
         makeVersionCommand(output: "/bin/registry github.com/distribution/distribution/v3 v{version}", triggers: "-v")),

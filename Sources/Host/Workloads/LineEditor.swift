@@ -107,7 +107,8 @@ struct LineEditor: Sendable {
     line.replaceSubrange(range, with: new)
     cursor += new.count
     let blanks = [UInt8](repeating: 32, count: max(0, range.count - new.count))
-    return movement + line[range.lowerBound...].joined() + blanks + backspaces(count: blanks.count + line.count - cursor)
+    return movement + line[range.lowerBound...].joined() + blanks
+      + backspaces(count: blanks.count + line.count - cursor)
   }
 
   private func backspaces(count: Int) -> [UInt8] { Array(repeating: 8, count: count) }

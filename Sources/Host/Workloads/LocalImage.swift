@@ -45,7 +45,8 @@ public struct LocalImage: Sendable {
       let name = baseName(first)
       if ["exec", "tini", "dumb-init", "busybox"].contains(name), commandLine.count > 1 {
         commandLine = commandLine.dropFirst().drop { $0.hasPrefix("-") }
-      } else if ["sh", "ash", "bash", "dash"].contains(name), commandLine.count == 3, commandLine[commandLine.startIndex + 1] == "-c",
+      } else if ["sh", "ash", "bash", "dash"].contains(name), commandLine.count == 3,
+        commandLine[commandLine.startIndex + 1] == "-c",
         !commandLine[commandLine.startIndex + 2].contains(where: { "|&;<>()$`\n".contains($0) })
       {
         let line = commandLine[commandLine.startIndex + 2]
@@ -87,12 +88,16 @@ extension Persona {
     let name = LocalImage.baseName(first)
     // Apache's `httpd` is not busybox's `httpd`.
     let isThere = (has(tool: name) || runsAnything) && !(name == "httpd" && program(for: plain) != nil)
-    if isThere, let server = RecognizedServerCommand.recognizeServer(plain, in: image.absolutePath(".")), !server.isDaemon {
+    if isThere, let server = RecognizedServerCommand.recognizeServer(plain, in: image.absolutePath(".")),
+      !server.isDaemon
+    {
       registerProgram(SimulatedProgram(onStop: .none), for: words)
       addServices([server.service])
       return .command(server.name)
     }
-    if let (program, services) = RecognizedServerCommand.installedPackageServer(named: name, in: image, basePersona: self) {
+    if let (program, services) = RecognizedServerCommand.installedPackageServer(
+      named: name, in: image, basePersona: self)
+    {
       registerProgram(program, for: words)
       addServices(services)
       return .command(name)
@@ -122,7 +127,8 @@ extension Persona {
     }
     switch try? resolveCommand(commandLine) {
     // A shell would discover a missing program only at run time, so check for it here.
-    case .command: return has(tool: name) || program(for: plain) != nil || commandLine.count == 3 && plain == commandLine
+    case .command:
+      return has(tool: name) || program(for: plain) != nil || commandLine.count == 3 && plain == commandLine
     case .program: return !runsAnything
     case nil: return false
     }
@@ -131,7 +137,8 @@ extension Persona {
   /// Registers `program` as the simulation of exactly this command line.
   private mutating func registerProgram(_ program: SimulatedProgram, for commandLine: [String]) {
     guard let first = commandLine.first else { return }
-    binaries.insert(Binary(LocalImage.baseName(first), arguments: Array(commandLine.dropFirst()), program: program), at: 0)
+    binaries.insert(
+      Binary(LocalImage.baseName(first), arguments: Array(commandLine.dropFirst()), program: program), at: 0)
   }
 
   /// Adds these services, skipping any whose port is already served.

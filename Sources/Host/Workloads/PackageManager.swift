@@ -24,7 +24,8 @@ public enum PackageManager {
   }
 
   /// Runs a package manager command and returns its output.
-  public static func run(_ commandLine: [String], on files: inout FileTree, at now: Instant) throws(FileError) -> String {
+  public static func run(_ commandLine: [String], on files: inout FileTree, at now: Instant) throws(FileError) -> String
+  {
     let before = installedPackages(in: files)
     let isAlpines = commandLine.first.map(LocalImage.baseName) == "apk"
     let new = parsePackageNames(in: commandLine).filter { !before.contains($0) }

@@ -30,14 +30,18 @@ extension Persona {
       if entryPoint == nil, next.hasPrefix("-"), next != "--" { break }
       rest.removeFirst()
     }
-    guard let entryPoint, rest.count < commandLine.count, let first = rest.first, isArgument(first, for: entryPoint) else {
+    guard let entryPoint, rest.count < commandLine.count, let first = rest.first, isArgument(first, for: entryPoint)
+    else {
       return Array(rest)
     }
     return [entryPoint.program] + rest
   }
 
   private func isArgument(_ argument: String, for entryPoint: EntryPoint) -> Bool {
-    if argument.hasPrefix("-") || entryPoint.triggerArguments.contains(where: { $0 == argument || ($0.hasPrefix(".") && argument.hasSuffix($0)) }) {
+    if argument.hasPrefix("-")
+      || entryPoint.triggerArguments.contains(where: { $0 == argument || ($0.hasPrefix(".") && argument.hasSuffix($0)) }
+      )
+    {
       return true
     }
     let name = LocalImage.baseName(argument)

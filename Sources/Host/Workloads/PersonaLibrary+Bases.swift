@@ -6,23 +6,30 @@ extension PersonaLibrary {
   static let bases: [Persona] = [
     makeBaseImagePersona(named: "alpine", layers: [.alpine], toolbox: .busybox, shell: ["/bin/sh"]),
     makeBaseImagePersona(named: "busybox", layers: [.busybox], toolbox: .busybox, shell: ["sh"]),
-    makeBaseImagePersona(named: "debian", layers: [.debian, .init("debian extras", size: 38_400_000)], toolbox: .debian, shell: ["bash"]),
-    makeBaseImagePersona(named: "ubuntu", layers: [.init("ubuntu 24.04", size: 78_100_000)], toolbox: .debian, shell: ["/bin/bash"]),
-    makeBaseImagePersona(named: "centos", layers: [.init("centos 7", size: 204_000_000)], toolbox: .debian, shell: ["/bin/bash"]),
     makeBaseImagePersona(
-      named: "bash", layers: [.alpine, .init("bash 5.3", size: 6_200_000)], toolbox: .busybox, shell: ["bash"], extraTools: ["bash"]),
+      named: "debian", layers: [.debian, .init("debian extras", size: 38_400_000)], toolbox: .debian, shell: ["bash"]),
     makeBaseImagePersona(
-      named: "nicolaka/netshoot", layers: [.alpine, .init("netshoot", size: 480_000_000)], toolbox: .busybox, shell: ["zsh"],
+      named: "ubuntu", layers: [.init("ubuntu 24.04", size: 78_100_000)], toolbox: .debian, shell: ["/bin/bash"]),
+    makeBaseImagePersona(
+      named: "centos", layers: [.init("centos 7", size: 204_000_000)], toolbox: .debian, shell: ["/bin/bash"]),
+    makeBaseImagePersona(
+      named: "bash", layers: [.alpine, .init("bash 5.3", size: 6_200_000)], toolbox: .busybox, shell: ["bash"],
+      extraTools: ["bash"]),
+    makeBaseImagePersona(
+      named: "nicolaka/netshoot", layers: [.alpine, .init("netshoot", size: 480_000_000)], toolbox: .busybox,
+      shell: ["zsh"],
       extraTools: ["zsh", "bash", "curl", "dig"]),
     makeBaseImagePersona(
-      named: "curlimages/curl", layers: [.alpine, .init("curl 8", size: 13_700_000)], toolbox: .busybox, shell: ["curl"],
+      named: "curlimages/curl", layers: [.alpine, .init("curl 8", size: 13_700_000)], toolbox: .busybox,
+      shell: ["curl"],
       entrypoint: ["/entrypoint.sh"],
       extraTools: ["curl"]),
     makeBaseImagePersona(
       named: "python", layers: [.debian, .init("python 3.13", size: 46_100_000)], toolbox: .debian, shell: ["python3"],
       extraTools: ["python3", "python"]),
     makeBaseImagePersona(
-      named: "node", layers: [.debian, .init("node 22", size: 147_000_000)], toolbox: .debian, shell: ["node"], entrypoint: ["docker-entrypoint.sh"],
+      named: "node", layers: [.debian, .init("node 22", size: 147_000_000)], toolbox: .debian, shell: ["node"],
+      entrypoint: ["docker-entrypoint.sh"],
       extraTools: ["node", "npm"]),
     helloWorld,
   ]

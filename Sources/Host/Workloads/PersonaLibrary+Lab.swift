@@ -8,14 +8,19 @@ extension PersonaLibrary {
     makeLabScriptPersona(
       named: "lab/crash", tag: "latest", script: "sleep 2; echo giving up; exit 3",
       program: SimulatedProgram(prologue: [.pause(.seconds(2)), .print("giving up")], ending: .exit(3), onStop: .none)),
-    makeLabScriptPersona(named: "lab/crash", tag: "fast", script: "exit 1", program: SimulatedProgram(ending: .exit(1), onStop: .none)),
+    makeLabScriptPersona(
+      named: "lab/crash", tag: "fast", script: "exit 1", program: SimulatedProgram(ending: .exit(1), onStop: .none)),
     makeLabServerPersona(
-      named: "lab/chatty", command: ["polite", "sh", "-c", "i=0; while true; do i=$((i+1)); echo line $i; sleep 1; done"],
+      named: "lab/chatty",
+      command: ["polite", "sh", "-c", "i=0; while true; do i=$((i+1)); echo line $i; sleep 1; done"],
       program: SimulatedProgram(rounds: [.print("line {n}"), .pause(.seconds(1))])),
     makeLabServerPersona(
-      named: "lab/whoami", command: ["polite", "httpd", "-f", "-p", "80", "-h", "/var/www"], program: SimulatedProgram(), port: 80),
-    makeLabServerPersona(named: "lab/sick", command: ["polite", "sleep", "1000000"], program: SimulatedProgram(), healthCommand: "false"),
-    makeLabServerPersona(named: "lab/well", command: ["polite", "sleep", "1000000"], program: SimulatedProgram(), healthCommand: "true"),
+      named: "lab/whoami", command: ["polite", "httpd", "-f", "-p", "80", "-h", "/var/www"],
+      program: SimulatedProgram(), port: 80),
+    makeLabServerPersona(
+      named: "lab/sick", command: ["polite", "sleep", "1000000"], program: SimulatedProgram(), healthCommand: "false"),
+    makeLabServerPersona(
+      named: "lab/well", command: ["polite", "sleep", "1000000"], program: SimulatedProgram(), healthCommand: "true"),
     makeLabScriptPersona(
       named: "lab/job", tag: "latest", script: "sleep 1; echo done",
       program: SimulatedProgram(prologue: [.pause(.seconds(1)), .print("done")], ending: .exit(0), onStop: .none)),

@@ -21,35 +21,49 @@ extension PersonaLibrary {
     makeServerPersona(
       named: "registry", layers: [.alpine, .init("registry", size: 17_100_000)], port: 5000,
       entrypoint: ["/entrypoint.sh"],
-      command: ["/etc/docker/registry/config.yml"], startupSteps: [.writeError("level=info msg=\"listening on [::]:5000\"")],
-      stopReaction: .exits(2, after: .milliseconds(5)), binary: "config.yml", volumes: ["/var/lib/registry"], tools: .busybox),
+      command: ["/etc/docker/registry/config.yml"],
+      startupSteps: [.writeError("level=info msg=\"listening on [::]:5000\"")],
+      stopReaction: .exits(2, after: .milliseconds(5)), binary: "config.yml", volumes: ["/var/lib/registry"],
+      tools: .busybox),
     makeServerPersona(
       named: "traefik/whoami", layers: [.init("whoami", size: 6_380_000)], port: 80, entrypoint: ["/whoami"],
       command: nil,
-      startupSteps: [.writeError("Starting up on port 80")], stopReaction: .exits(2, after: .zero), tools: Persona.Toolbox.none),
+      startupSteps: [.writeError("Starting up on port 80")], stopReaction: .exits(2, after: .zero),
+      tools: Persona.Toolbox.none),
     makeServerPersona(
-      named: "portainer/portainer-ce", layers: [.init("portainer", size: 268_000_000)], port: 9000, entrypoint: ["/portainer"],
+      named: "portainer/portainer-ce", layers: [.init("portainer", size: 268_000_000)], port: 9000,
+      entrypoint: ["/portainer"],
       command: nil,
       startupSteps: [.pause(.milliseconds(600)), .writeError("starting HTTP server | bind_address=:9000")],
       extraPorts: [8000, 9443],
       volumes: ["/data"], tools: Persona.Toolbox.none),
     makeServerPersona(
       named: "dockersamples/visualizer", layers: [.alpine, .init("visualizer", size: 180_000_000)], port: 8080,
-      entrypoint: ["/sbin/tini", "--"], command: ["node", "server.js"], startupSteps: [.pause(.milliseconds(700))], binary: "node",
+      entrypoint: ["/sbin/tini", "--"], command: ["node", "server.js"], startupSteps: [.pause(.milliseconds(700))],
+      binary: "node",
       tools: .busybox),
-    makeDatabasePersona(named: "postgres", layers: [.debian, .init("postgres 18", size: 360_000_000)], port: 5432, binary: "postgres", stopSignal: "SIGINT"),
     makeDatabasePersona(
-      named: "mysql", layers: [.init("oracle linux 9", size: 118_000_000), .init("mysql 9", size: 680_000_000)], port: 3306, binary: "mysqld", stopSignal: nil),
+      named: "postgres", layers: [.debian, .init("postgres 18", size: 360_000_000)], port: 5432, binary: "postgres",
+      stopSignal: "SIGINT"),
     makeDatabasePersona(
-      named: "mariadb", layers: [.init("ubuntu 24.04", size: 78_100_000), .init("mariadb", size: 252_000_000)], port: 3306, binary: "mariadbd", stopSignal: nil),
+      named: "mysql", layers: [.init("oracle linux 9", size: 118_000_000), .init("mysql 9", size: 680_000_000)],
+      port: 3306, binary: "mysqld", stopSignal: nil),
     makeDatabasePersona(
-      named: "mongo", layers: [.init("ubuntu 24.04", size: 78_100_000), .init("mongo 8", size: 790_000_000)], port: 27017, binary: "mongod", stopSignal: nil),
+      named: "mariadb", layers: [.init("ubuntu 24.04", size: 78_100_000), .init("mariadb", size: 252_000_000)],
+      port: 3306, binary: "mariadbd", stopSignal: nil),
     makeDatabasePersona(
-      named: "rabbitmq", layers: [.init("ubuntu 24.04", size: 78_100_000), .init("rabbitmq", size: 150_000_000)], port: 5672,
+      named: "mongo", layers: [.init("ubuntu 24.04", size: 78_100_000), .init("mongo 8", size: 790_000_000)],
+      port: 27017, binary: "mongod", stopSignal: nil),
+    makeDatabasePersona(
+      named: "rabbitmq", layers: [.init("ubuntu 24.04", size: 78_100_000), .init("rabbitmq", size: 150_000_000)],
+      port: 5672,
       binary: "rabbitmq-server", stopSignal: nil),
-    makeDatabasePersona(named: "memcached", layers: [.debian, .init("memcached", size: 6_300_000)], port: 11211, binary: "memcached", stopSignal: nil),
+    makeDatabasePersona(
+      named: "memcached", layers: [.debian, .init("memcached", size: 6_300_000)], port: 11211, binary: "memcached",
+      stopSignal: nil),
     makeServerPersona(
-      named: "traefik", layers: [.alpine, .init("traefik 3", size: 215_000_000)], port: 80, entrypoint: ["/entrypoint.sh"],
+      named: "traefik", layers: [.alpine, .init("traefik 3", size: 215_000_000)], port: 80,
+      entrypoint: ["/entrypoint.sh"],
       command: ["traefik"], startupSteps: [], binary: "traefik", tools: .busybox),
   ]
 
@@ -112,7 +126,8 @@ extension PersonaLibrary {
 
   static func makeServerPersona(
     named name: String, layers: [Persona.Layer], port: UInt16, entrypoint: [String]?,
-    command: [String]?, startupSteps: [ProgramStep], stopReaction: SimulatedProgram.StopReaction = .exits(0, after: .milliseconds(5)),
+    command: [String]?, startupSteps: [ProgramStep],
+    stopReaction: SimulatedProgram.StopReaction = .exits(0, after: .milliseconds(5)),
     binary: String? = nil, extraPorts: [UInt16] = [], volumes: [String] = [], tools: Persona.Toolbox
   ) -> Persona {
     var persona = Persona(name, layers: layers)

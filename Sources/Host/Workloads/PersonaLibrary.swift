@@ -86,7 +86,9 @@ public struct PersonaLibrary: Sendable {
   /// Returns the persona that matches a bare name, including tutorial names such as `friendlyhello` or
   /// `voting-app-vote`.
   func matchingPersona(named name: String) -> Persona? {
-    let alike = (userPersonas + PersonaLibrary.builtIn).filter { $0.name.split(separator: "/").last.map(String.init) == name }
+    let alike = (userPersonas + PersonaLibrary.builtIn).filter {
+      $0.name.split(separator: "/").last.map(String.init) == name
+    }
     if let known = alike.first(where: { $0.tags.isEmpty }) ?? alike.first { return known }
     let words = name.split { "-_".contains($0) }.map(String.init)
     if let part = words.last, ["vote", "result", "worker"].contains(part), words.count == 1 || name.includes("voting") {

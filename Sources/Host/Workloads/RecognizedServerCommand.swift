@@ -23,30 +23,42 @@ public struct RecognizedServerCommand: Sendable {
     switch name {
     case "httpd":
       let port = optionValue(of: ["-p"], in: rest).flatMap(parsePort) ?? 80
-      var server = makeFileServer(named: name, flavor: .busybox, documentRoot: absolutePath(of: optionValue(of: ["-h"], in: rest)), port: port)
+      var server = makeFileServer(
+        named: name, flavor: .busybox, documentRoot: absolutePath(of: optionValue(of: ["-h"], in: rest)), port: port)
       server.isDaemon = !rest.contains { $0.hasPrefix("-") && !$0.hasPrefix("--") && $0.includes("f") }
       return server
     case "caddy" where rest.first == "file-server":
       return makeFileServer(
-        named: "caddy file-server", flavor: .go, documentRoot: absolutePath(of: optionValue(of: ["--root", "-r"], in: rest)),
+        named: "caddy file-server", flavor: .go,
+        documentRoot: absolutePath(of: optionValue(of: ["--root", "-r"], in: rest)),
         port: parsePortOption(rest, optionNames: ["--listen", "-l"], defaultPort: 80))
     case "php":
       guard let address = optionValue(of: ["-S"], in: rest) else { return nil }
-      return makeFileServer(named: "php -S", flavor: .go, documentRoot: absolutePath(of: optionValue(of: ["-t"], in: rest)), port: parsePort(address) ?? 80)
+      return makeFileServer(
+        named: "php -S", flavor: .go, documentRoot: absolutePath(of: optionValue(of: ["-t"], in: rest)),
+        port: parsePort(address) ?? 80)
     case "ruby" where rest.starts(with: ["-run", "-e", "httpd"]):
       return makeFileServer(
         named: "ruby -run -e httpd", flavor: .go, documentRoot: absolutePath(of: rest.dropFirst(3).first),
         port: parsePortOption(rest, optionNames: ["-p", "--port"], defaultPort: 8_080))
     case "http-server":
-      return makeFileServer(named: name, flavor: .express, documentRoot: absolutePath(of: nil), port: parsePortOption(rest, optionNames: ["-p", "--port"], defaultPort: 8_080))
+      return makeFileServer(
+        named: name, flavor: .express, documentRoot: absolutePath(of: nil),
+        port: parsePortOption(rest, optionNames: ["-p", "--port"], defaultPort: 8_080))
     case "npx" where rest.contains("http-server"):
-      return makeFileServer(named: "http-server", flavor: .express, documentRoot: absolutePath(of: nil), port: parsePortOption(rest, optionNames: ["-p", "--port"], defaultPort: 8_080))
-    default: return name.hasPrefix("python") ? recognizePythonServer(named: name, commandLine: rest, resolvePath: absolutePath) : nil
+      return makeFileServer(
+        named: "http-server", flavor: .express, documentRoot: absolutePath(of: nil),
+        port: parsePortOption(rest, optionNames: ["-p", "--port"], defaultPort: 8_080))
+    default:
+      return name.hasPrefix("python")
+        ? recognizePythonServer(named: name, commandLine: rest, resolvePath: absolutePath) : nil
     }
   }
 
   /// Recognizes `python -m http.server`. That server has no signal handlers, so as PID 1 only SIGKILL stops it.
-  private static func recognizePythonServer(named name: String, commandLine: [String], resolvePath path: (String?) -> String)
+  private static func recognizePythonServer(
+    named name: String, commandLine: [String], resolvePath path: (String?) -> String
+  )
     -> RecognizedServerCommand?
   {
     guard let flag = commandLine.firstIndex(of: "-m"), flag + 1 < commandLine.count,
@@ -62,7 +74,9 @@ public struct RecognizedServerCommand: Sendable {
     return server
   }
 
-  private static func makeFileServer(named name: String, flavor: WebServerFlavor, documentRoot path: String, port: UInt16)
+  private static func makeFileServer(
+    named name: String, flavor: WebServerFlavor, documentRoot path: String, port: UInt16
+  )
     -> RecognizedServerCommand
   {
     RecognizedServerCommand(
@@ -71,7 +85,9 @@ public struct RecognizedServerCommand: Sendable {
 
   // MARK: Argument parsing
 
-  private static func parsePortOption(_ commandLine: [String], optionNames names: [String], defaultPort: UInt16) -> UInt16 {
+  private static func parsePortOption(_ commandLine: [String], optionNames names: [String], defaultPort: UInt16)
+    -> UInt16
+  {
     optionValue(of: names, in: commandLine).flatMap(parsePort) ?? defaultPort
   }
 

@@ -275,7 +275,8 @@ public struct SimulatedProcess: Sendable {
       let program = persona.program(for: words)
         ?? (persona.canStartCommand(words)
           ? persona.program(ofScriptIn: command, files: files, isMain: isMain)
-          : persona.program(forBinaryInvokedBy: command, files: files) ?? persona.programForUnknownImage(words, isMain: isMain))
+          : persona.program(forBinaryInvokedBy: command, files: files)
+            ?? persona.programForUnknownImage(words, isMain: isMain))
     else { return false }
     commands[0].programs[id] = ProgramExecution(program, at: now)
     return true

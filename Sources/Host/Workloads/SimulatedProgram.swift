@@ -82,7 +82,8 @@ extension SimulatedProgram {
       guard let count = Int64(number), count >= 0, count < 100_000_000 else { return nil }
       let duration = Duration.seconds(count * [1, 60, 3_600, 86_400][unit ?? 0])
       self.init(prologue: [.pause(duration)], ending: .exit(0), onStop: .none)
-    case ("tail", 3) where ["-f", "-F"].contains(commandLine[1]) && commandLine[2] == "/dev/null": self.init(onStop: .none)
+    case ("tail", 3) where ["-f", "-F"].contains(commandLine[1]) && commandLine[2] == "/dev/null":
+      self.init(onStop: .none)
     default: return nil
     }
   }
@@ -170,7 +171,8 @@ public struct ProgramExecution: Sendable {
   ) {
     switch step {
     case .print(let text): out.post(.write(.output, Array((expandPlaceholders(text, hostname: hostname) + "\n").utf8)))
-    case .writeError(let text): out.post(.write(.error, Array((expandPlaceholders(text, hostname: hostname) + "\n").utf8)))
+    case .writeError(let text):
+      out.post(.write(.error, Array((expandPlaceholders(text, hostname: hostname) + "\n").utf8)))
     case .pause(let duration): nextDeadline = now + duration
     case .checkProxy(let reloads): out.post(.checkProxy(reloads: reloads))
     }

@@ -20,7 +20,8 @@ enum TutorialProgramMatcher {
 
   /// Matches an image to a persona: first a user-defined persona by name, then by the program that the command runs,
   /// then a built-in persona by name. Returns nil if nothing matches.
-  static func matchPersona(for commandLine: [String], of image: LocalImage, in library: PersonaLibrary) -> PersonaMatch? {
+  static func matchPersona(for commandLine: [String], of image: LocalImage, in library: PersonaLibrary) -> PersonaMatch?
+  {
     for name in image.names {
       if let own = library.userPersonas.first(where: { LocalImage.baseName($0.name) == name.lastComponent }) {
         return PersonaMatch(persona: own, behaviour: .name(like: own.name))
@@ -37,7 +38,8 @@ enum TutorialProgramMatcher {
         let persona = library.matchingPersona(named: known)
       {
         return PersonaMatch(
-          persona: adaptPersona(persona, toSource: text, commandLine: commandLine, image: image), behaviour: .program(name, like: known))
+          persona: adaptPersona(persona, toSource: text, commandLine: commandLine, image: image),
+          behaviour: .program(name, like: known))
       }
       // Scripts are recognized by their content only; binaries also by their file name.
       let isScript = ["py", "js", "rb", "php", "sh"].contains { name.hasSuffix(".\($0)") } || text.hasPrefix("#!")
@@ -53,7 +55,8 @@ enum TutorialProgramMatcher {
         continue
       }
       return PersonaMatch(
-        persona: adaptPersona(persona, toSource: "", commandLine: commandLine, image: image), behaviour: .name(like: LocalImage.baseName(persona.name)))
+        persona: adaptPersona(persona, toSource: "", commandLine: commandLine, image: image),
+        behaviour: .name(like: LocalImage.baseName(persona.name)))
     }
     return nil
   }

@@ -127,7 +127,9 @@ package final class HTTPConnection: ChannelInboundHandler {
     body = []
     state = .receiving
     if !isAdmitted {
-      sendErrorAndClose(status: 403, message: PeerUserLookup.isSupported ? ListenerPolicy.otherUserRefusal : ListenerPolicy.unknownUserRefusal)
+      sendErrorAndClose(
+        status: 403,
+        message: PeerUserLookup.isSupported ? ListenerPolicy.otherUserRefusal : ListenerPolicy.unknownUserRefusal)
     } else if head.version == .http1_1 && !head.headers.contains(name: "Host") {
       sendErrorAndClose(status: 400, message: "missing required Host header")
     } else if let reason = endpoint.originGuard?.rejectionReason(for: head.headers) {
@@ -312,7 +314,8 @@ package final class HTTPConnection: ChannelInboundHandler {
     state = .waiting
     head.headers.replaceOrAdd(name: "Connection", value: "close")
     sendResponse(
-      EngineResponse(status: status, headers: [HTTPHeader("Content-Type", "application/json")]), body: writer.bytes + [0x0A])
+      EngineResponse(status: status, headers: [HTTPHeader("Content-Type", "application/json")]),
+      body: writer.bytes + [0x0A])
   }
 
   /// Closes the connection immediately, because the simulated node that serves it has gone down.

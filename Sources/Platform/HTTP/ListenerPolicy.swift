@@ -45,7 +45,9 @@ package struct ListenerPolicies: Sendable {
   /// The policy of the control socket, which `swarmlab` commands use.
   package var control: ListenerPolicy { ListenerPolicy(node: nil, pages: originGuard, folder: folder) }
   /// Returns the policy of a node's Unix socket.
-  package func unixSocketPolicy(forNode node: Int) -> ListenerPolicy { ListenerPolicy(node: node, pages: nil, folder: folder) }
+  package func unixSocketPolicy(forNode node: Int) -> ListenerPolicy {
+    ListenerPolicy(node: node, pages: nil, folder: folder)
+  }
   /// Returns the policy of a node's TCP port.
   package func tcpPortPolicy(forNode node: Int) -> ListenerPolicy {
     ListenerPolicy(node: node, pages: originGuard, folder: folder, isOwnerOnly: !allowsOtherUsers)

@@ -28,7 +28,9 @@ package enum LoopbackAddresses {
   }
 
   /// Returns the address of the HTTP proxy of the lab that listens in 127.`block`.0.0/16.
-  package static func proxyAddress(inAddressBlock block: Int) -> String { isSingleAddress ? localhost : "127.\(block).255.1" }
+  package static func proxyAddress(inAddressBlock block: Int) -> String {
+    isSingleAddress ? localhost : "127.\(block).255.1"
+  }
 
   private static func errnoFromTrialBind(to address: String, port: UInt16) -> Int32? {
     do {

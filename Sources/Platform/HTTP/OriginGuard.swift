@@ -45,7 +45,8 @@ package struct OriginGuard: Sendable {
   /// Returns whether a host or origin names this machine or one of the lab's nodes.
   private func isLocalName(_ authority: String) -> Bool {
     let name = OriginGuard.hostname(in: authority)
-    return name.hasPrefix("127.") && OriginGuard.isIPAddressOrEmpty(authority: name) || name == "[::1]" || name.hasSuffix(".localhost")
+    return name.hasPrefix("127.") && OriginGuard.isIPAddressOrEmpty(authority: name) || name == "[::1]"
+      || name.hasSuffix(".localhost")
       || OriginGuard.names.contains(name) || nodes.contains(name)
   }
 

@@ -56,7 +56,8 @@ package final class TLSHandler: ChannelDuplexHandler {
         return sendPlainHTTPError(status: "501 Not Implemented", message: failure.reason, context: context)
       }
       if TLSHandler.httpBeginnings.contains(String(buffer: start.getSlice(at: start.readerIndex, length: 5) ?? start)) {
-        return sendPlainHTTPError(status: "400 Bad Request", message: "Client sent an HTTP request to an HTTPS server.", context: context)
+        return sendPlainHTTPError(
+          status: "400 Bad Request", message: "Client sent an HTTP request to an HTTPS server.", context: context)
       }
     }
     guard case .success(let session) = session else { return }

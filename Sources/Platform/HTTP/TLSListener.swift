@@ -32,7 +32,8 @@ package struct TLSListener: Sendable {
 
   /// Creates the TLS handler for the front of a new connection's pipeline.
   private func makeTLSHandler(log: (String) -> Void) -> TLSHandler {
-    let shared = context.value ?? Result { () throws(TLSError) in try TLSContext(role: .server, credentials: credentials()) }
+    let shared =
+      context.value ?? Result { () throws(TLSError) in try TLSContext(role: .server, credentials: credentials()) }
     if context.value == nil, case .failure(let failure) = shared {
       log("port 2376 is not available: \(failure.reason)")
     }

@@ -16,7 +16,9 @@ public enum ChildProcess {
   ///
   /// The child inherits only the environment and the given file descriptors, renumbered from 0; nil means `/dev/null`.
   /// `commandLine` is its `argv`, including `argv[0]`.
-  public static func spawn(_ program: String, commandLine: [String], fileDescriptors given: [Int32?]) throws(LabError) -> pid_t {
+  public static func spawn(_ program: String, commandLine: [String], fileDescriptors given: [Int32?]) throws(LabError)
+    -> pid_t
+  {
     #if canImport(Darwin)
       var files: posix_spawn_file_actions_t?
       var attributes: posix_spawnattr_t?
@@ -74,7 +76,9 @@ public enum ChildProcess {
     _ = fcntl(errors.reading, F_SETFL, O_NONBLOCK)
     do {
       return (
-        ends[0], errors.reading, try spawn("/usr/bin/env", commandLine: ["env"] + commandLine, fileDescriptors: [ends[1], ends[1], errors.writing])
+        ends[0], errors.reading,
+        try spawn(
+          "/usr/bin/env", commandLine: ["env"] + commandLine, fileDescriptors: [ends[1], ends[1], errors.writing])
       )
     } catch {
       for file in [ends[0], errors.reading] { close(file) }
@@ -85,7 +89,9 @@ public enum ChildProcess {
   /// Runs a `sh` command in a folder, with this process's standard error. Returns whether it exited with 0 in time.
   package static func runShellCommand(_ command: String, in folder: String, timeout limit: Duration) -> Bool {
     let words = ["sh", "-c", #"cd -- "$1" && eval "$2""#, "sh", folder, command]
-    guard let child = try? spawn("/bin/sh", commandLine: words, fileDescriptors: [nil, nil, STDERR_FILENO]) else { return false }
+    guard let child = try? spawn("/bin/sh", commandLine: words, fileDescriptors: [nil, nil, STDERR_FILENO]) else {
+      return false
+    }
     var status = Int32(-1)
     var waited = Duration.zero
     while waitpid(child, &status, WNOHANG) == 0 {

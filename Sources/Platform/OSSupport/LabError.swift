@@ -83,7 +83,8 @@ extension LabError: CustomStringConvertible {
       return "lab \(name) is running already\(process). `swarmlab status\(nameFlagSuffix(forLab: name))` shows it, "
         + "`swarmlab down\(nameFlagSuffix(forLab: name))` ends it, `swarmlab up --name OTHER` makes another."
     case .madeDifferently(let name, let what):
-      return "lab \(name) was made with \(what). `swarmlab up\(nameFlagSuffix(forLab: name))` without options resumes it, "
+      return
+        "lab \(name) was made with \(what). `swarmlab up\(nameFlagSuffix(forLab: name))` without options resumes it, "
         + "`swarmlab down\(nameFlagSuffix(forLab: name))` clears it away."
     case .pathTooLong(let path):
       return "the socket path \(path) is \(path.utf8.count) bytes long, and clients take 100 at most. "
@@ -106,7 +107,8 @@ extension LabError: CustomStringConvertible {
       return words.isEmpty
         ? "the server of lab \(lab) ended before it was ready; `swarmlab up --foreground` shows why." : words
     case .endedWhileStarting(let name):
-      return "lab \(name) was ended from outside while it was starting. `swarmlab up\(nameFlagSuffix(forLab: name))` starts it."
+      return
+        "lab \(name) was ended from outside while it was starting. `swarmlab up\(nameFlagSuffix(forLab: name))` starts it."
     case .refused(let words), .malformed(let words), .undecided(let words), .interrupted(let words):
       return words
     }

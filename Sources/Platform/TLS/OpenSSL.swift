@@ -152,7 +152,8 @@ struct OpenSSL: Sendable {
     startEncryption = try loadSymbol(namedAnyOf: "EVP_EncryptInit_ex")
     encrypt = try loadSymbol(namedAnyOf: "EVP_EncryptUpdate")
     finishEncryption = try loadSymbol(namedAnyOf: "EVP_EncryptFinal_ex")
-    let begin: @Sendable @convention(c) (UInt64, UnsafeMutableRawPointer?) -> Int32 = try loadSymbol(namedAnyOf: "OPENSSL_init_ssl")
+    let begin: @Sendable @convention(c) (UInt64, UnsafeMutableRawPointer?) -> Int32 = try loadSymbol(
+      namedAnyOf: "OPENSSL_init_ssl")
     // OPENSSL_INIT_NO_LOAD_CONFIG: ignore openssl.cnf, so that listeners behave the same on every machine.
     _ = begin(0x80, nil)
   }

@@ -75,7 +75,9 @@ package final class TLSContext {
     }
   }
 
-  private func parseCertificates(fromPEM text: String) -> [OpenSSL.Handle] { readPEMObjects(from: text, using: library.readCertificate) }
+  private func parseCertificates(fromPEM text: String) -> [OpenSSL.Handle] {
+    readPEMObjects(from: text, using: library.readCertificate)
+  }
 
   /// Reads all objects of one type from a PEM text.
   private func readPEMObjects(from text: String, using reader: OpenSSL.PEMReader) -> [OpenSSL.Handle] {

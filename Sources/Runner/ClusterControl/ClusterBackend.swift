@@ -22,7 +22,8 @@ package protocol ClusterBackend: SchedulerClock {
   var failure: LabError? { get }
 
   /// Starts an Engine API request to the Docker engine of a node or of the simulated client machine.
-  func startEngineRequest(_ request: EngineRequest, at location: CommandMachine) throws(EngineUnreachableError) -> any EngineHTTPExchange
+  func startEngineRequest(_ request: EngineRequest, at location: CommandMachine) throws(EngineUnreachableError)
+    -> any EngineHTTPExchange
   /// Performs a control command, and returns its result.
   func perform(_ command: ControlCommand, for program: any CLIHost & BlockingWaiter) throws(LabError) -> ControlReply
   /// Returns whether a command line is a network tool, such as `ping`, that runs inside the simulated network.

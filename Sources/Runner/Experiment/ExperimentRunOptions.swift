@@ -44,8 +44,8 @@ package struct ExperimentRunOptions: ParsableArguments {
     let files = [(junit, \ExperimentReport.junit), (csv, \.csv), (html, \.html)].compactMap { path, text in
       path.map { ($0, text) }
     }
-    for (path, _) in files where host.isFolder(host.absolutePath(path)) || !host.isFolder(parentFolder(host.absolutePath(path)))
-    {
+    for (path, _) in files
+    where host.isFolder(host.absolutePath(path)) || !host.isFolder(parentFolder(host.absolutePath(path))) {
       throw ExperimentError.badInput("\(path) cannot be written: name a file in a folder that exists.")
     }
     let plans = try options.makePlans(reading: input, usesRealEngines: isReal)

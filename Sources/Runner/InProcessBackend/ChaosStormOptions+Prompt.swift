@@ -10,7 +10,8 @@ extension ChaosStormOptions {
       if command.count > 10 {
         throw ValidationError("at a lab's prompt, 10 storms at most; type it in your own terminal.")
       }
-      return Int(try command.runStorms(printLine: { host.write(Array(($0 + "\n").utf8), to: .output) }, saveReport: { _ in }))
+      return Int(
+        try command.runStorms(printLine: { host.write(Array(($0 + "\n").utf8), to: .output) }, saveReport: { _ in }))
     } catch { throw .malformed(message(for: error)) }
   }
 }

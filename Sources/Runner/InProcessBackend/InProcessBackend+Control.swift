@@ -60,7 +60,9 @@ extension InProcessBackend {
     return duration
   }
 
-  private func runNetworkTool(_ arguments: [String], at location: CommandMachine, for program: any CLIHost & BlockingWaiter)
+  private func runNetworkTool(
+    _ arguments: [String], at location: CommandMachine, for program: any CLIHost & BlockingWaiter
+  )
     -> Int32
   {
     let host = location == .laptop ? nil : simulation.world.host(named: location.name)

@@ -123,7 +123,9 @@ private final class SimulatedExchange: EngineHTTPExchange {
   var isCongested: Bool { false }
 
   var end: Result<Void, EngineUnreachableError>? {
-    if !response.isEnded { return finalResponse == nil ? nil : .failure(EngineUnreachableError(reason: "context canceled")) }
+    if !response.isEnded {
+      return finalResponse == nil ? nil : .failure(EngineUnreachableError(reason: "context canceled"))
+    }
     return response.wasCut ? .failure(EngineUnreachableError(reason: "connection reset by peer")) : .success(())
   }
 

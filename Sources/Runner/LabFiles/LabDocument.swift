@@ -65,7 +65,8 @@ public enum LabNodes: Sendable, Equatable {
   /// The names and addresses of all nodes, with default addresses where the file gives none.
   public var all: [(name: String, address: String)] {
     switch self {
-    case .bare(let nodes): return nodes.enumerated().map { ($1.name, $1.address ?? LabNode.defaultAddress(forNodeAt: $0)) }
+    case .bare(let nodes):
+      return nodes.enumerated().map { ($1.name, $1.address ?? LabNode.defaultAddress(forNodeAt: $0)) }
     case .formed(let managers, let workers):
       let names = (0..<managers).map { "manager\($0 + 1)" } + (0..<workers).map { "worker\($0 + 1)" }
       return names.enumerated().map {

@@ -69,7 +69,8 @@ public struct LabReport: Sendable, Equatable {
   public var text: String {
     let lines =
       steps.filter { $0.verdict != .passed }.map(\.text) + summary.violations.map { "invariant broken: \($0)" }
-    return (lines + [Self.formatTotals(passed: passed, failed: failed, skipped: skips.count)] + traceLine).joined(separator: "\n") + "\n"
+    return (lines + [Self.formatTotals(passed: passed, failed: failed, skipped: skips.count)] + traceLine).joined(
+      separator: "\n") + "\n"
   }
 
   var traceLine: [String] { summary.traceHash.map { ["trace \($0) seed \(summary.seed)"] } ?? [] }

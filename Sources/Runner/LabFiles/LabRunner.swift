@@ -113,9 +113,12 @@ package final class LabRunner {
   }
 
   /// Runs a command with the given time limit. `typed` is the command's text as the user typed it, if the user did.
-  package func runCommand(_ command: LabCommand, typedAs typed: String? = nil, timeout limit: Duration?) -> LabCommandResult {
+  package func runCommand(_ command: LabCommand, typedAs typed: String? = nil, timeout limit: Duration?)
+    -> LabCommandResult
+  {
     var bound = currentMatcher(for: command.script)
-    let step = runCommand(command, typedAs: typed, in: prompts.session(at: command.machine), timeout: limit, matcher: &bound)
+    let step = runCommand(
+      command, typedAs: typed, in: prompts.session(at: command.machine), timeout: limit, matcher: &bound)
     unifier = bound
     progress?.recordItemRun(.command(command), result: step)
     return step

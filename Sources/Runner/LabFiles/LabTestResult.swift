@@ -85,13 +85,17 @@ public struct LabTestResult: Sendable, Equatable {
     var skipped = [String]()
     var warnings: [String] = []
     for seed in seeds {
-      func makeFreshRunner() throws -> LabRunner { LabRunner(document, file: file, on: try makeBackend(seed), options: options) }
+      func makeFreshRunner() throws -> LabRunner {
+        LabRunner(document, file: file, on: try makeBackend(seed), options: options)
+      }
       let asksIndependence = document.hasIndependentExercises && transcript == nil
       let runner = try makeFreshRunner()
       problems += verifyChecks(on: runner, file: "\(file):", seedDescription: "seed \(seed)")
       let report = runner.report
       if asksIndependence {
-        for check in document.checks { problems += unmetGoalMessages(for: check, on: runner, phaseDescription: "at the end of the lab") }
+        for check in document.checks {
+          problems += unmetGoalMessages(for: check, on: runner, phaseDescription: "at the end of the lab")
+        }
       }
       runner.close()
       skipped += runner.skippedChecks
@@ -182,7 +186,8 @@ public struct LabTestResult: Sendable, Equatable {
       $0.verdict == .passed && $1.command.isRequired && !$1.differing.isEmpty
     }
     let counts = LabReport.formatTotals(
-      passed: transcript.passed - unsteady, failed: transcript.failed + unsteady, skipped: transcript.skips.count + skippedChecks.count)
+      passed: transcript.passed - unsteady, failed: transcript.failed + unsteady,
+      skipped: transcript.skips.count + skippedChecks.count)
     lines += ["\(counts); \(problems.count) faults in checks"] + transcript.traceLine
     return lines.joined(separator: "\n") + "\n"
   }

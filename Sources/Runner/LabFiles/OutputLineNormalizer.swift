@@ -44,7 +44,8 @@ enum GeneratedIDScanner {
     func isWordBoundary(at end: Int, extraWordCharacters others: [UnicodeScalar]) -> Bool {
       end >= scalars.count || !(isWordCharacter(scalars[end]) || others.contains(scalars[end]))
     }
-    if hasCharacterRun(in: scalars, at: at, count: 25, matching: isLowerOrDigit), isWordBoundary(at: at + 25, extraWordCharacters: ["-"]),
+    if hasCharacterRun(in: scalars, at: at, count: 25, matching: isLowerOrDigit),
+      isWordBoundary(at: at + 25, extraWordCharacters: ["-"]),
       before.map({ $0 == "." || !(isWordCharacter($0) || $0 == "-") }) ?? true
     {
       return 25
@@ -64,7 +65,8 @@ enum GeneratedIDScanner {
   }
 
   private static func tokenLength(in scalars: [UnicodeScalar], at: Int) -> Int? {
-    if matchesText(in: scalars, at: at, text: "SWMTKN-1-"), hasCharacterRun(in: scalars, at: at + 9, count: 50, matching: isLowerOrDigit),
+    if matchesText(in: scalars, at: at, text: "SWMTKN-1-"),
+      hasCharacterRun(in: scalars, at: at + 9, count: 50, matching: isLowerOrDigit),
       at + 59 < scalars.count,
       scalars[at + 59] == "-", hasCharacterRun(in: scalars, at: at + 60, count: 25, matching: isLowerOrDigit)
     {
@@ -73,7 +75,8 @@ enum GeneratedIDScanner {
     let isKeyScalar: (UnicodeScalar) -> Bool = {
       isLowerOrDigit($0) || ("A"..."Z").contains($0) || $0 == "+" || $0 == "/"
     }
-    return matchesText(in: scalars, at: at, text: "SWMKEY-1-") && hasCharacterRun(in: scalars, at: at + 9, count: 43, matching: isKeyScalar) ? 52 : nil
+    return matchesText(in: scalars, at: at, text: "SWMKEY-1-")
+      && hasCharacterRun(in: scalars, at: at + 9, count: 43, matching: isKeyScalar) ? 52 : nil
   }
 
   static func matchesText(in scalars: [UnicodeScalar], at: Int, text: String) -> Bool {
@@ -225,7 +228,8 @@ enum OutputLineNormalizer {
     if end < scalars.count, scalars[end] == "Z" { return end + 1 - at }
     for zone in ["±00:00", "±0000", " ±00:00", " ±0000"] {
       guard let stop = endIndex(ofPattern: zone, startingAt: end) else { continue }
-      return (GeneratedIDScanner.matchesText(in: scalars, at: min(stop, scalars.count), text: " UTC") ? stop + 4 : stop) - at
+      return (GeneratedIDScanner.matchesText(in: scalars, at: min(stop, scalars.count), text: " UTC") ? stop + 4 : stop)
+        - at
     }
     return end - at
   }

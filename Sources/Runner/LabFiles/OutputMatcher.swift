@@ -31,7 +31,9 @@ public struct OutputMatcher: Sendable {
   public mutating func matches(expected: [String], actual: [String], isUnordered: Bool = false) -> Bool {
     let wanted = OutputMatcher.normalize(expected)
     let found = OutputMatcher.normalize(actual)
-    return isUnordered ? matchLinesInAnyOrder(expected: wanted, actual: found) : matchLinesInOrder(expected: wanted[...], actual: found[...])
+    return isUnordered
+      ? matchLinesInAnyOrder(expected: wanted, actual: found)
+      : matchLinesInOrder(expected: wanted[...], actual: found[...])
   }
 
   private mutating func matchLinesInOrder(expected: ArraySlice<String>, actual: ArraySlice<String>) -> Bool {
@@ -64,7 +66,8 @@ public struct OutputMatcher: Sendable {
   private mutating func matchLine(expected: String, actual: String) -> Bool {
     let saved = self
     if matchSegments(
-      expected: GeneratedIDScanner.splitIntoPieces(of: expected)[...], actual: GeneratedIDScanner.splitIntoPieces(of: actual)[...])
+      expected: GeneratedIDScanner.splitIntoPieces(of: expected)[...],
+      actual: GeneratedIDScanner.splitIntoPieces(of: actual)[...])
     {
       return true
     }
@@ -72,7 +75,9 @@ public struct OutputMatcher: Sendable {
     return false
   }
 
-  private mutating func matchSegments(expected wanted: ArraySlice<OutputLineSegment>, actual found: ArraySlice<OutputLineSegment>) -> Bool {
+  private mutating func matchSegments(
+    expected wanted: ArraySlice<OutputLineSegment>, actual found: ArraySlice<OutputLineSegment>
+  ) -> Bool {
     guard let first = wanted.first else { return found.isEmpty }
     switch first {
     case .variable(let name):
@@ -84,7 +89,8 @@ public struct OutputMatcher: Sendable {
         let rest = other.dropFirst(text.count)
         // The rest of the actual text must match the rest of the expected line.
         return matchSegments(
-          expected: wanted.dropFirst(), actual: rest.isEmpty ? found.dropFirst() : [.text(String(rest))] + found.dropFirst())
+          expected: wanted.dropFirst(),
+          actual: rest.isEmpty ? found.dropFirst() : [.text(String(rest))] + found.dropFirst())
       }
       let before = String(text[..<dots.lowerBound])
       let after = String(text[dots.upperBound...])
@@ -99,7 +105,9 @@ public struct OutputMatcher: Sendable {
   }
 
   /// Returns whether the segments after a `...` wildcard match from some position in the rest of the actual line.
-  private mutating func matchAfterWildcard(expected wanted: ArraySlice<OutputLineSegment>, actual found: ArraySlice<OutputLineSegment>) -> Bool {
+  private mutating func matchAfterWildcard(
+    expected wanted: ArraySlice<OutputLineSegment>, actual found: ArraySlice<OutputLineSegment>
+  ) -> Bool {
     var rest = found
     while true {
       let saved = self

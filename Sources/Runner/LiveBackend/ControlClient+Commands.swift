@@ -45,7 +45,9 @@ extension ControlClient {
     try post("/clock/advance", ["for": .string("\(duration.nanoseconds)ns")])
   }
 
-  private func runNetworkTool(_ arguments: [String], at location: CommandMachine, for host: any CLIHost) throws(LabError) -> Int {
+  private func runNetworkTool(_ arguments: [String], at location: CommandMachine, for host: any CLIHost)
+    throws(LabError) -> Int
+  {
     var code = Int64?.none
     var isSaved = true
     let node: JSON = location == .laptop ? .null : .string(location.name)

@@ -63,7 +63,9 @@ package final class RunningLabBackend: ClusterBackend {
     return try startEngineRequest(request.markedAsUntrusted(), socket: folder.sockets.nodeSocketPath(forNode: name))
   }
 
-  private func startEngineRequest(_ request: EngineRequest, socket: String) throws(EngineUnreachableError) -> any EngineHTTPExchange {
+  private func startEngineRequest(_ request: EngineRequest, socket: String) throws(EngineUnreachableError)
+    -> any EngineHTTPExchange
+  {
     if plan.isConfined, !folder.sockets.belong(to: folder) {
       throw EngineUnreachableError(reason: "the lab does not run")
     }

@@ -67,8 +67,10 @@ package struct BackendFile {
       switch key {
       case "tls":
         guard case .tcp = node.engine else { throw value.validationError("only a tcp:// host speaks TLS.") }
-        let named = try value.stringValue().replacing(/^~(?=\/)/, with: CurrentProcess.environmentVariable(named: "HOME") ?? "~")
-        node.credentials = try Self.loadTLSCredentials(in: named.hasPrefix("/") ? named : folder + "/" + named, from: value)
+        let named = try value.stringValue().replacing(
+          /^~(?=\/)/, with: CurrentProcess.environmentVariable(named: "HOME") ?? "~")
+        node.credentials = try Self.loadTLSCredentials(
+          in: named.hasPrefix("/") ? named : folder + "/" + named, from: value)
       case "address":
         node.address = IPv4Address(try value.stringValue())?.description
         if node.address == nil { throw value.validationError("write an IPv4 address, such as 192.168.1.10.") }
@@ -79,7 +81,8 @@ package struct BackendFile {
     return node
   }
 
-  private static func parseNode(named name: String, connectionKey key: String, from field: YAMLField) throws(YAMLFileError) -> Node
+  private static func parseNode(named name: String, connectionKey key: String, from field: YAMLField)
+    throws(YAMLFileError) -> Node
   {
     if key == "command" {
       let words = try field.commandArguments()
@@ -119,7 +122,8 @@ package struct BackendFile {
     var faults: [FaultVerb: FaultCommands] = [:]
     for (word, value) in try field.pairs() {
       guard let verb = FaultVerb(rawValue: word), let placeholders = verb.backendPlaceholders else {
-        throw value.unknownKeyError(validKeys: FaultVerb.allCases.filter { $0.backendPlaceholders != nil }.map(\.word).sorted())
+        throw value.unknownKeyError(
+          validKeys: FaultVerb.allCases.filter { $0.backendPlaceholders != nil }.map(\.word).sorted())
       }
       let known = ["node", "address"] + placeholders
       var lines: [String: String] = [:]

@@ -47,12 +47,16 @@ final class EngineObjectTracker {
   }
 
   /// Finds a pre-existing object by name or ID, on the engine itself or in a swarm that it may have joined since.
-  private func findPreexistingObject(ofType kind: EngineObjectInventory.ObjectType, nameOrID reference: String, at engine: RemoteEngine)
+  private func findPreexistingObject(
+    ofType kind: EngineObjectInventory.ObjectType, nameOrID reference: String, at engine: RemoteEngine
+  )
     -> EngineObjectInventory.ObjectRecord?
   {
     let others = [.containers, .volumes, .images].contains(kind) ? [] : engines.filter(\.wasManager)
     return before[engine.name]?.findObject(ofType: kind, nameOrID: reference)
-      ?? others.compactMap { before[$0.name]?.findObject(ofType: kind, nameOrID: reference) }.first { $0.json["Scope"] != "local" }
+      ?? others.compactMap { before[$0.name]?.findObject(ofType: kind, nameOrID: reference) }.first {
+        $0.json["Scope"] != "local"
+      }
   }
 
   // MARK: Before a request
@@ -68,7 +72,8 @@ final class EngineObjectTracker {
     if parsedRequest.path.first == "swarm" {
       // A plain init or join is refused by the engine itself.
       let isHarmless =
-        parsedRequest.action == "join" || parsedRequest.action == "init" && !parsedRequest.bodyValues(of: "forcenewcluster").contains(true)
+        parsedRequest.action == "join"
+        || parsedRequest.action == "init" && !parsedRequest.bodyValues(of: "forcenewcluster").contains(true)
       let isTheirs = engine.wasInSwarm || parsedRequest.action != "leave" && engines.contains(where: \.wasInSwarm)
       return isTheirs && !isHarmless ? "the swarm was there before the run" : nil
     }
@@ -83,8 +88,10 @@ final class EngineObjectTracker {
       let isEmpty = before[engine.name]?[kind].allSatisfy { kind == .networks && $0.names.allSatisfy(own.contains) }
       return isEmpty == true ? nil : "\(engine.name) has \(kind) from before the run"
     }
-    let isOnlyUse = kind == .images && parsedRequest.method != "DELETE" || kind == .networks && parsedRequest.action == "connect"
-    guard !isOnlyUse, let entry = findPreexistingObject(ofType: kind, nameOrID: parsedRequest.reference, at: engine) else { return nil }
+    let isOnlyUse =
+      kind == .images && parsedRequest.method != "DELETE" || kind == .networks && parsedRequest.action == "connect"
+    guard !isOnlyUse, let entry = findPreexistingObject(ofType: kind, nameOrID: parsedRequest.reference, at: engine)
+    else { return nil }
     if kind == .nodes, parsedRequest.action == "update" {
       return isListedInBackendFile(entry) ? nil : "the backend file does not name this node"
     }
@@ -94,7 +101,8 @@ final class EngineObjectTracker {
   /// Returns whether cleanup needs the request's outcome, because it creates an object or changes swarm membership.
   static func needsResponseForCleanup(_ request: ParsedEngineRequest) -> Bool {
     request.method == "POST"
-      && (request.action == "create" && request.kind != .images || request.path.first == "swarm" && request.action != "leave")
+      && (request.action == "create" && request.kind != .images
+        || request.path.first == "swarm" && request.action != "leave")
   }
 
   func recordRequest(_ request: ParsedEngineRequest, at engine: RemoteEngine, exchange: NameTranslatingExchange) {
@@ -106,11 +114,14 @@ final class EngineObjectTracker {
         creations.append(CreatedObject(engine: holder, kind: .volumes, name: name))
       }
     }
-    if request.kind == .nodes, let node = findPreexistingObject(ofType: .nodes, nameOrID: request.reference, at: engine) {
+    if request.kind == .nodes, let node = findPreexistingObject(ofType: .nodes, nameOrID: request.reference, at: engine)
+    {
       updatedNodes.insert(node.id)
     }
     guard Self.needsResponseForCleanup(request) else { return }
-    if let kind = request.kind { return creations.append(CreatedObject(engine: engine, kind: kind, exchange: exchange)) }
+    if let kind = request.kind {
+      return creations.append(CreatedObject(engine: engine, kind: kind, exchange: exchange))
+    }
     joined.insert(engine.name)
     joins.append(exchange)
   }
@@ -128,7 +139,8 @@ final class EngineObjectTracker {
     for node in preexistingSwarmObjects(.nodes) where updatedNodes.contains(node.id) {
       let what = "the changes to node \(node.names.last ?? node.id)"
       steps.append(
-        (what, { () throws(EngineUnreachableError) in try self.updateNodeSpec(id: node.id) { _ in node.json["Spec"] } }))
+        (what, { () throws(EngineUnreachableError) in try self.updateNodeSpec(id: node.id) { _ in node.json["Spec"] } })
+      )
     }
     for engine in engines.reversed() where !engine.wasInSwarm && joined.contains(engine.name) {
       steps.append(
@@ -193,13 +205,17 @@ final class EngineObjectTracker {
     }
   }
 
-  private func removeObject(ofType kind: EngineObjectInventory.ObjectType, named name: String, from engine: RemoteEngine)
+  private func removeObject(
+    ofType kind: EngineObjectInventory.ObjectType, named name: String, from engine: RemoteEngine
+  )
     throws(EngineUnreachableError)
   {
     let path = "/\(kind)/" + PercentEncoding.encode(name) + (kind == .containers ? "?force=1&v=1" : "")
     // The objects of a swarm that the run created disappear with that swarm.
     let isOfSwarm = [.services, .secrets, .configs].contains(kind) || kind == .networks && name.count == 25
-    for holder in isOfSwarm ? engines.filter(\.wasManager) : [engine] { try holder.sendJSONRequest(method: "DELETE", path: path) }
+    for holder in isOfSwarm ? engines.filter(\.wasManager) : [engine] {
+      try holder.sendJSONRequest(method: "DELETE", path: path)
+    }
   }
 
   private func removeFromSwarm(_ engine: RemoteEngine) throws(EngineUnreachableError) {
@@ -230,9 +246,12 @@ final class EngineObjectTracker {
   }
 
   private func updateNodeSpec(id: String, transform spec: (JSON) -> JSON) throws(EngineUnreachableError) {
-    guard let manager = findManager(ofSwarmContaining: id) else { throw EngineUnreachableError(reason: "no manager answers") }
+    guard let manager = findManager(ofSwarmContaining: id) else {
+      throw EngineUnreachableError(reason: "no manager answers")
+    }
     let node = try manager.sendJSONRequest(method: "GET", path: "/nodes/\(id)")
     try manager.sendJSONRequest(
-      method: "POST", path: "/nodes/\(id)/update?version=\(node["Version"]["Index"].int ?? 0)", body: spec(node["Spec"]))
+      method: "POST", path: "/nodes/\(id)/update?version=\(node["Version"]["Index"].int ?? 0)", body: spec(node["Spec"])
+    )
   }
 }

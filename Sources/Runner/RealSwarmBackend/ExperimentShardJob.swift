@@ -55,7 +55,8 @@ package final class ExperimentShardJob {
     let name = "swarmlab-experiment-" + String(UInt32.random(in: 0...UInt32.max), radix: 16)
     do throws(EngineUnreachableError) {
       let secret = try engine.sendJSONRequest(
-        method: "POST", path: "/secrets/create", body: ["Name": .string(name), "Data": .string(Base64.encode(input))])["ID"]
+        method: "POST", path: "/secrets/create", body: ["Name": .string(name), "Data": .string(Base64.encode(input))])[
+          "ID"]
       defer { deleteObject(atPath: "/secrets/" + name) }
       let file: JSON = ["Name": "experiment", "UID": "0", "GID": "0", "Mode": 0o444]
       let container: JSON = [
@@ -83,7 +84,9 @@ package final class ExperimentShardJob {
     while read.count < shards, backend.now - lastActivity < .seconds(20) {
       backend.scheduler.wait(atMost: .milliseconds(500))
       if backend.failure != nil { throw EngineUnreachableError(reason: "interrupted") }
-      for task in try engine.sendJSONRequest(method: "GET", path: "/tasks?filters=%7B%22service%22:%5B%22\(name)%22%5D%7D").array
+      for task in try engine.sendJSONRequest(
+        method: "GET", path: "/tasks?filters=%7B%22service%22:%5B%22\(name)%22%5D%7D"
+      ).array
         ?? []
       {
         let id = task["ID"].string ?? ""

@@ -56,7 +56,9 @@ final class FaultInjector {
     }
     for (action, commands) in plan where !isClosed {
       if case .task(.kill, let host, let container, let name) = action.fault {
-        do { try backend.members[host.index].engine.sendJSONRequest(method: "POST", path: "/containers/\(container)/kill") } catch {
+        do {
+          try backend.members[host.index].engine.sendJSONRequest(method: "POST", path: "/containers/\(container)/kill")
+        } catch {
           throw .refused("\(name) could not be killed: \(error.reason)")
         }
       } else if action.fault.isRemedy {
@@ -65,7 +67,9 @@ final class FaultInjector {
         try injectFault(action, using: commands)
       }
       // There is no command to start an engine that something else has stopped.
-      if case .restart(let host) = action.fault, !stoppedHosts.contains(host) { try awaitEngine(of: host, timeout: .zero) }
+      if case .restart(let host) = action.fault, !stoppedHosts.contains(host) {
+        try awaitEngine(of: host, timeout: .zero)
+      }
     }
   }
 
@@ -93,7 +97,10 @@ final class FaultInjector {
       func fillingPlaceholders(in line: String) -> String {
         line.replacing(/([${]?)\{([a-z-]+)\}/) { ($0.1.isEmpty ? values[String($0.2)] : nil) ?? String($0.0) }
       }
-      return [BackendFile.FaultCommands(inject: fillingPlaceholders(in: commands.inject), undo: fillingPlaceholders(in: commands.undo))]
+      return [
+        BackendFile.FaultCommands(
+          inject: fillingPlaceholders(in: commands.inject), undo: fillingPlaceholders(in: commands.undo))
+      ]
     }
     var all: [BackendFile.FaultCommands] = []
     switch fault {
@@ -125,7 +132,9 @@ final class FaultInjector {
     return all
   }
 
-  private func injectFault(_ timedFault: FaultParser.TimedFault, using commands: [BackendFile.FaultCommands]) throws(LabError) {
+  private func injectFault(_ timedFault: FaultParser.TimedFault, using commands: [BackendFile.FaultCommands])
+    throws(LabError)
+  {
     running += 1
     defer { running -= 1 }
     for (index, command) in commands.enumerated() where !runShellCommand(command.inject) {
@@ -135,7 +144,8 @@ final class FaultInjector {
     count += 1
     let id = FaultID(number: count)
     let until = timedFault.duration.map { backend.now + $0 }
-    active.append(ActiveFault(id: id, fault: timedFault.fault, since: backend.now, until: until, selectors: timedFault.selectors))
+    active.append(
+      ActiveFault(id: id, fault: timedFault.fault, since: backend.now, until: until, selectors: timedFault.selectors))
     undoCommands[id] = commands.reversed().map(\.undo)
     guard let until else { return }
     backend.scheduler.startTask { [self, backend] in

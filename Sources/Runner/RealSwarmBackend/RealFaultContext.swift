@@ -25,7 +25,9 @@ final class RealFaultContext: FaultTargetCluster {
   private lazy var view: (manager: RemoteEngine, nodes: [JSON])? = machines.lazy.compactMap { [self] host in
     let engine = members[host.index].engine
     guard swarms[host.index]["ControlAvailable"].bool == true else { return nil }
-    return (try? engine.sendJSONRequest(method: "GET", path: "/nodes", timeout: .seconds(5)))?.array.map { (engine, $0) }
+    return (try? engine.sendJSONRequest(method: "GET", path: "/nodes", timeout: .seconds(5)))?.array.map {
+      (engine, $0)
+    }
   }.first
 
   var machines: [HostID] { members.indices.map { HostID($0) } }

@@ -53,7 +53,9 @@ extension RealSwarmBackend {
     let strangers =
       ledger?.preexistingSwarmObjects(.nodes).filter { ledger?.isListedInBackendFile($0) == false }.compactMap(
         \.names.last) ?? []
-    func formatNameList(_ names: [String]) -> String { names.prefix(5).joined(separator: ", ") + (names.count > 5 ? ", …" : "") }
+    func formatNameList(_ names: [String]) -> String {
+      names.prefix(5).joined(separator: ", ") + (names.count > 5 ? ", …" : "")
+    }
     if !services.isEmpty { return "the swarm of \(file.path) already has services: \(formatNameList(services))" }
     if !strangers.isEmpty {
       return "the swarm has nodes that are not the lab's, where its tasks may run: \(formatNameList(strangers))"

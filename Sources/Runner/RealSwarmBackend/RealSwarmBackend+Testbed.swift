@@ -13,7 +13,9 @@ extension RealSwarmBackend: ExperimentBackend {
 
   package func missingReplicaCauses(of service: String) -> [String] { [] }
 
-  package func injectFault(_ timedFault: FaultParser.TimedFault) throws(LabError) { try faults.applyFaults([timedFault]) }
+  package func injectFault(_ timedFault: FaultParser.TimedFault) throws(LabError) {
+    try faults.applyFaults([timedFault])
+  }
 
   package func makeRestorePoint() -> (() -> Void)? { nil }
 
@@ -32,7 +34,8 @@ extension RealSwarmBackend: ExperimentBackend {
           || !faults.active.contains { $0.fault == .cut(host) || $0.fault.blocksTraffic(between: host, and: observer) })
     }
     var census = ReplicaCounts(services: services.count)
-    for container in reachable.flatMap({ fetchList(from: $0, path: "/containers/json") ?? [] }) where container["State"] == "running" {
+    for container in reachable.flatMap({ fetchList(from: $0, path: "/containers/json") ?? [] })
+    where container["State"] == "running" {
       guard let index = services.firstIndex(of: container["Labels"]["com.docker.swarm.service.name"].string ?? "")
       else { continue }
       let status = container["Status"].string ?? ""
@@ -44,7 +47,9 @@ extension RealSwarmBackend: ExperimentBackend {
     }
     let leader = fetchList(from: observer, path: "/nodes")?.first { $0["ManagerStatus"]["Leader"] == true }
     census.leader = reachable.first { members[$0.index].engine.firstInfo["Name"] == leader?["Description"]["Hostname"] }
-    guard census.leader != nil, let objects = fetchList(from: observer, path: "/services?status=true") else { return census }
+    guard census.leader != nil, let objects = fetchList(from: observer, path: "/services?status=true") else {
+      return census
+    }
     for (index, name) in services.enumerated() {
       let service = objects.first { $0["Spec"]["Name"].string == name } ?? .null
       let wanted =

@@ -74,9 +74,11 @@ package final class RealSwarmBackend: ClusterBackend {
     func makeRefusalError(reason: String) -> EngineUnreachableError {
       EngineUnreachableError(reason: "\(recordSkippedCommand(reason, changesCluster: true))")
     }
-    guard let ledger, location != .laptop, let engine = members.first(where: { $0.name == location.name })?.engine else {
+    guard let ledger, location != .laptop, let engine = members.first(where: { $0.name == location.name })?.engine
+    else {
       throw makeRefusalError(
-        reason: "a backend has only its nodes' Docker API: no Docker on the laptop, no machines to make or to log in to")
+        reason: "a backend has only its nodes' Docker API: no Docker on the laptop, no machines to make or to log in to"
+      )
     }
     var request = names.translate(request)
     let call = ParsedEngineRequest(request)
@@ -93,7 +95,8 @@ package final class RealSwarmBackend: ClusterBackend {
       request.body = Array(JSON.object(fields + [JSON.Field("RemoteAddrs", .array(peers))]).text.utf8)
     }
     let exchange = NameTranslatingExchange(
-      try engine.startRequest(request), by: names.inverse, outlivesClient: EngineObjectTracker.needsResponseForCleanup(call))
+      try engine.startRequest(request), by: names.inverse,
+      outlivesClient: EngineObjectTracker.needsResponseForCleanup(call))
     ledger.recordRequest(call, at: engine, exchange: exchange)
     return exchange
   }

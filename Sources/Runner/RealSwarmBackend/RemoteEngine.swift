@@ -17,7 +17,8 @@ final class RemoteEngine {
   init(_ settings: BackendFile.Node, _ scheduler: CooperativeScheduler) throws(EngineUnreachableError) {
     self.settings = settings
     self.scheduler = scheduler
-    endpoint = try EngineSocketConnector(settings.engine, credentials: settings.credentials, verifying: settings.verifiesTLS)
+    endpoint = try EngineSocketConnector(
+      settings.engine, credentials: settings.credentials, verifying: settings.verifiesTLS)
   }
 
   var name: String { settings.name }
@@ -89,7 +90,8 @@ final class RemoteEngine {
   /// Leaves the swarm, after waiting for the ingress network: an engine that leaves earlier keeps it until a restart.
   func leaveSwarm() throws(EngineUnreachableError) {
     for _ in 0..<30 {
-      let isSetUp = try !sendJSONRequest(method: "GET", path: "/networks/docker_gwbridge")["Containers"]["ingress-sbox"].isNull
+      let isSetUp = try !sendJSONRequest(method: "GET", path: "/networks/docker_gwbridge")["Containers"]["ingress-sbox"]
+        .isNull
       scheduler.wait(atMost: .milliseconds(200))
       if isSetUp { break }
     }

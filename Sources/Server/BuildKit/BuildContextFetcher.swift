@@ -41,7 +41,9 @@ final class BuildContextFetcher {
     }
   }
 
-  private func fetchInputsNamedInDockerfile(_ dockerfile: [UInt8]?, then completion: @escaping (BuildKitRequest) -> Void) {
+  private func fetchInputsNamedInDockerfile(
+    _ dockerfile: [UInt8]?, then completion: @escaping (BuildKitRequest) -> Void
+  ) {
     progress.report(.done())
     guard let dockerfile else {
       return session.fail(
@@ -60,10 +62,13 @@ final class BuildContextFetcher {
   }
 
   private func fetchRemainingInputs(
-    paths: SortedMap<String, [String]>, secrets: ArraySlice<String>, then completion: @escaping (BuildKitRequest) -> Void
+    paths: SortedMap<String, [String]>, secrets: ArraySlice<String>,
+    then completion: @escaping (BuildKitRequest) -> Void
   ) {
     if let (name, wanted) = paths.first(where: { !order.folders.contains($0.key) }) {
-      return fetchPaths(wanted, of: name) { [self] in fetchRemainingInputs(paths: paths, secrets: secrets, then: completion) }
+      return fetchPaths(wanted, of: name) { [self] in
+        fetchRemainingInputs(paths: paths, secrets: secrets, then: completion)
+      }
     }
     guard let id = secrets.first else {
       completion(order)
@@ -113,7 +118,8 @@ extension TarArchive {
   fileprivate func fileContent(at path: String, maxSymlinkHops hops: Int = 8) -> [UInt8]? {
     switch items.last(where: { normalizeRelativePath($0.path) == normalizeRelativePath(path) })?.kind {
     case .file(let bytes): bytes
-    case .link(let goal) where hops > 0: fileContent(at: goal.hasPrefix("/") ? goal : path + "/../" + goal, maxSymlinkHops: hops - 1)
+    case .link(let goal) where hops > 0:
+      fileContent(at: goal.hasPrefix("/") ? goal : path + "/../" + goal, maxSymlinkHops: hops - 1)
     default: nil
     }
   }

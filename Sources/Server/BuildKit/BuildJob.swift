@@ -38,7 +38,9 @@ final class BuildJob {
     control = (request, call)
     if outcome != nil { return finishControlCall() }
     call.ended = { [self] in endBuild(error: $0) }
-    if request.hasDefinition || !request.frontend.isEmpty { return startBuild(frontend: request.frontend, options: request.options) }
+    if request.hasDefinition || !request.frontend.isEmpty {
+      return startBuild(frontend: request.frontend, options: request.options)
+    }
     if let gateway { handleGatewaySolve(gateway.request, call: gateway.call) }
   }
 
@@ -81,7 +83,8 @@ final class BuildJob {
   private func startBuild(frontend: String, options: [String: String]) {
     guard let control else { return }
     do throws(GRPCError) {
-      fetchContext(for: try BuildRequest(control.request, frontend: frontend, options: options), includesAllFiles: false)
+      fetchContext(
+        for: try BuildRequest(control.request, frontend: frontend, options: options), includesAllFiles: false)
     } catch {
       reportResult(.failure(error))
     }
@@ -135,7 +138,8 @@ final class BuildJob {
     let call = gateway?.call
     gateway = nil
     switch result {
-    case .success(let id): if let call { call.finish(with: BuildRequest.gatewayResponse(imageID: id)) } else { endBuild(error: nil) }
+    case .success(let id):
+      if let call { call.finish(with: BuildRequest.gatewayResponse(imageID: id)) } else { endBuild(error: nil) }
     case .failure(let failure): if let call { call.finish(failure) } else { endBuild(error: failure) }
     }
   }

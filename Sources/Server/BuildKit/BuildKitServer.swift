@@ -8,7 +8,8 @@ public protocol BuildEngine {
   /// Sends a request and returns a function that cancels it. `onChunk` receives the chunks of a successful response,
   /// and `onEnd` receives the error message, or nil on success.
   func sendRequest(
-    _ request: EngineRequest, onChunk hear: @escaping ([UInt8]) -> Void, onEnd end: @escaping (_ refusal: String?) -> Void
+    _ request: EngineRequest, onChunk hear: @escaping ([UInt8]) -> Void,
+    onEnd end: @escaping (_ refusal: String?) -> Void
   ) -> () -> Void
   /// Calls `body` after a wall-clock delay.
   func schedule(after duration: Duration, _ body: @escaping () -> Void)

@@ -34,7 +34,8 @@ final class BuildKitSession {
 
   /// Fetches these paths of a folder, following symbolic links. If `paths` is empty, fetches the whole folder.
   func fetchFolder(
-    named name: String, including paths: [String], excluding patterns: [String] = [], then completion: @escaping (TarArchive) -> Void
+    named name: String, including paths: [String], excluding patterns: [String] = [],
+    then completion: @escaping (TarArchive) -> Void
   ) {
     let metadata = [("dir-name", [name]), ("followpaths", paths), ("exclude-patterns", patterns)].flatMap {
       key, values in
@@ -60,7 +61,9 @@ final class BuildKitSession {
   func fetchUpload(_ path: String, then resume: @escaping (TarArchive) -> Void) {
     var bytes: [UInt8] = []
     let metadata = [HTTPHeader("urlpath", path), HTTPHeader("urlhost", "buildkit-session")]
-    let call = startTransferCall(method: "/moby.upload.v1.Upload/Pull", metadata: metadata, for: BuildKitRequest.context) { [self] in
+    let call = startTransferCall(
+      method: "/moby.upload.v1.Upload/Pull", metadata: metadata, for: BuildKitRequest.context
+    ) { [self] in
       let (archive, plain): (TarArchive, [UInt8])
       do throws(TarArchive.ReadError) {
         (archive, plain) = try TarArchive.unpack(bytes, limit: InputLimits.buildContextBytes)

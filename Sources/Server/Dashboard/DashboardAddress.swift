@@ -16,7 +16,8 @@ package struct DashboardAddress {
   init(of folder: LabFolder) throws(LabError) {
     let kept = String(decoding: (try? Files.read(folder.dashboardPath)) ?? [], as: UTF8.self).split { $0.isWhitespace }
     let isKept = kept.count == 2 && kept[1].count == 24 && kept[1].allSatisfy(\.isHexDigit)
-    if isKept, let port = UInt16(kept[0]), let socket = try? ListeningSocket(on: "127.0.0.1", port: port, isUDP: false) {
+    if isKept, let port = UInt16(kept[0]), let socket = try? ListeningSocket(on: "127.0.0.1", port: port, isUDP: false)
+    {
       self.socket = socket
       key = String(kept[1])
       return

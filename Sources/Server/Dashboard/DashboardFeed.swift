@@ -44,7 +44,8 @@ final class DashboardFeed {
   func resendSnapshot() {
     if viewers.isEmpty { return }
     let news =
-      encodeServerSentEvent(named: "scene", data: server.world.fullTimelineFrame().json) + encodeServerSentEvent(named: "clock", data: clock)
+      encodeServerSentEvent(named: "scene", data: server.world.fullTimelineFrame().json)
+      + encodeServerSentEvent(named: "clock", data: clock)
     for viewer in viewers { viewer.sendChunk(news) }
   }
 

@@ -44,7 +44,8 @@ package final class DashboardServer: HTTPService {
     let bootstrap = ServerBootstrap(group: server.loop)
       .serverChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
-          try channel.pipeline.syncOperations.addHandler(AcceptedConnectionCounter(service.value.server.limiter, staysOpen: false))
+          try channel.pipeline.syncOperations.addHandler(
+            AcceptedConnectionCounter(service.value.server.limiter, staysOpen: false))
         }
       }
       .childChannelInitializer { channel in
@@ -100,7 +101,8 @@ package final class DashboardServer: HTTPService {
         handler: relay, rejectionMessage: "this path takes only WebSocket connections, for the dashboard's terminals")
     case ("GET", "/next"):
       connection.respond(json: ["events": .int(Int64(server.world.eventsUntilTimelineChange ?? 0))])
-    case ("GET", "/unmodelled"), ("GET", "/links"): server.handleControlRequest(EngineRequest("GET", path), from: connection)
+    case ("GET", "/unmodelled"), ("GET", "/links"):
+      server.handleControlRequest(EngineRequest("GET", path), from: connection)
     case ("POST", _) where DashboardServer.commands.contains(path):
       server.handleControlRequest(EngineRequest("POST", path, body: request.body), from: connection)
     default: connection.sendErrorAndClose(status: 404, message: "page not found")
@@ -160,7 +162,9 @@ extension HTTPConnection {
     sendResponse(EngineResponse(status: 307, headers: [HTTPHeader("Location", location)]), body: [])
   }
 
-  package func respond(html: [UInt8]) { sendResponse(.secureResponseHead(contentType: "text/html; charset=utf-8"), body: html) }
+  package func respond(html: [UInt8]) {
+    sendResponse(.secureResponseHead(contentType: "text/html; charset=utf-8"), body: html)
+  }
   package func respond(json: JSON) {
     sendResponse(.secureResponseHead(contentType: "application/json"), body: Array((json.text + "\n").utf8))
   }

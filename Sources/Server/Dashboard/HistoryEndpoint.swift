@@ -55,7 +55,11 @@ final class HistoryEndpoint {
     defer { close(writing) }
     let words = ["swarmlab", "report", "--json", "--from", folder, "--reach", String(until.nanoseconds)]
     do throws(LabError) {
-      running = (client, try ChildProcess.spawn(CurrentProcess.executable, commandLine: words, fileDescriptors: [nil, writing, STDERR_FILENO]))
+      running = (
+        client,
+        try ChildProcess.spawn(
+          CurrentProcess.executable, commandLine: words, fileDescriptors: [nil, writing, STDERR_FILENO])
+      )
     } catch {
       close(reading)
       throw error

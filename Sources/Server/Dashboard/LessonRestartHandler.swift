@@ -47,7 +47,8 @@ final class LessonRestartHandler {
     let child: pid_t
     do {
       defer { close(writing) }
-      child = try ChildProcess.spawn(CurrentProcess.executable, commandLine: arguments, fileDescriptors: [nil, nil, writing])
+      child = try ChildProcess.spawn(
+        CurrentProcess.executable, commandLine: arguments, fileDescriptors: [nil, nil, writing])
     }
     defer { ChildProcess.killAndReap(child) }
     var text: [UInt8] = []

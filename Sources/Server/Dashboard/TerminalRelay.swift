@@ -88,7 +88,8 @@ final class TerminalRelay: ChannelInboundHandler {
       let output = try ChildProcess.makePipe()
       unclaimed += [output.reading, output.writing]
       let id = try ChildProcess.spawn(
-        CurrentProcess.executable, commandLine: ["swarmlab", "desk"], fileDescriptors: [input.reading, output.writing, STDERR_FILENO])
+        CurrentProcess.executable, commandLine: ["swarmlab", "desk"],
+        fileDescriptors: [input.reading, output.writing, STDERR_FILENO])
       unclaimed = [input.reading, output.writing]
       let relay = NIOLoopBound(self, eventLoop: loop)
       let pipes = NIOPipeBootstrap(group: loop)
@@ -115,7 +116,9 @@ private final class TerminalOutputHandler: ChannelInboundHandler {
 
   init(to relay: TerminalRelay) { self.relay = relay }
 
-  func channelRead(context: ChannelHandlerContext, data: NIOAny) { relay.sendFrame(opcode: .binary, data: unwrapInboundIn(data)) }
+  func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+    relay.sendFrame(opcode: .binary, data: unwrapInboundIn(data))
+  }
 }
 
 private func closeFile(_ file: Int32) { close(file) }

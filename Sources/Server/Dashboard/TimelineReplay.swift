@@ -25,7 +25,8 @@ public struct TimelineReplay {
       for frame in past.world.takeCompletedFrames() { film.append(frame) }
     }
     let outcome = try replay.replay(
-      past.journal.records, to: past.journal.isDamaged || past.journal.isFull ? .zero : reached, onDivergence: .accepted)
+      past.journal.records, to: past.journal.isDamaged || past.journal.isFull ? .zero : reached, onDivergence: .accepted
+    )
     for frame in past.world.takeAllFrames() { film.append(frame) }
 
     let shortfalls: [(holds: Bool, words: String)] = [
@@ -51,6 +52,7 @@ public struct TimelineReplay {
   /// Returns the instant in the stored state, or zero if that is unreadable. The replay then ends at the last input.
   private static func storedInstant(in folder: String, plan: LabPlan) -> Instant {
     let path = folder + "/disks"
-    return (try? StateFile.read(path, bodies: BlobStore(folder + "/blobs")).decodeWorld(plan: plan, path: path).now) ?? .zero
+    return (try? StateFile.read(path, bodies: BlobStore(folder + "/blobs")).decodeWorld(plan: plan, path: path).now)
+      ?? .zero
   }
 }

@@ -51,7 +51,9 @@ extension DaemonSettings {
 
   /// Returns the addresses on which to serve the Engine API.
   func listenAddresses() throws(LabError) -> [DaemonAddress] {
-    try allValues(ofOption: "host").map { host throws(LabError) in try DaemonAddress(host, isSecure: isEnabled("tlsverify")) }
+    try allValues(ofOption: "host").map { host throws(LabError) in
+      try DaemonAddress(host, isSecure: isEnabled("tlsverify"))
+    }
   }
 
   /// Converts the settings to the simulated engine's flags.

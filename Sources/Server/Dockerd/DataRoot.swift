@@ -85,7 +85,9 @@ final class DataRoot {
     return String(decoding: try Files.read(path), as: UTF8.self).trimmed()
   }
 
-  private func folder(of part: PersistedNode.DiskSection) -> String { path + (part == .engine ? "/swarmlab" : "/swarm/raft") }
+  private func folder(of part: PersistedNode.DiskSection) -> String {
+    path + (part == .engine ? "/swarmlab" : "/swarm/raft")
+  }
 
   private func readStateFile(_ part: PersistedNode.DiskSection) throws(LabError) {
     let file = folder(of: part) + "/disk"
@@ -107,12 +109,14 @@ final class DataRoot {
 
   private func writeStateFile(_ part: PersistedNode.DiskSection, of persistedNode: PersistedNode) throws(LabError) {
     if let file = files[part], !file.needsCompaction {
-      return try file.appendChanges(serverState: ServerState(), changes: persistedNode.encodeChanges(in: part, since: disk))
+      return try file.appendChanges(
+        serverState: ServerState(), changes: persistedNode.encodeChanges(in: part, since: disk))
     }
     let folder = folder(of: part)
     try Files.makeFolder(folder)
     let file = files[part] ?? StateFile(folder + "/disk", bodies: BlobStore(folder + "/blobs", retainsWhileInUse: true))
-    try file.writeFullState(serverState: ServerState(), simulationState: persistedNode.encodeChanges(in: part, since: PersistedNode()))
+    try file.writeFullState(
+      serverState: ServerState(), simulationState: persistedNode.encodeChanges(in: part, since: PersistedNode()))
     files[part] = file
   }
 }

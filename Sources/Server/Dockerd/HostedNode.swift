@@ -68,7 +68,9 @@ final class HostedNode {
   private func applyDaemonEvent(_ event: DaemonEvent) { served.simulation.acceptInput(.daemon(host, event)) }
 
   /// Writes a line to the daemon's log.
-  func log(_ level: DaemonLogLevel, _ message: String) { daemon?.sendChunk(Array((level.formatLine(message) + "\n").utf8)) }
+  func log(_ level: DaemonLogLevel, _ message: String) {
+    daemon?.sendChunk(Array((level.formatLine(message) + "\n").utf8))
+  }
 
   // MARK: The daemon
 
@@ -165,7 +167,11 @@ final class HostedNode {
   /// Forwards a signal that a stand-in process received, if that process belongs to this node.
   func forwardSignal(_ name: String, process pid: Int) {
     if !processes.contains(pid) { return }
-    if node.engine.sparePID == pid { addSpareProcess() } else { applyDaemonEvent(.hostEvent(.signal(name, process: pid))) }
+    if node.engine.sparePID == pid {
+      addSpareProcess()
+    } else {
+      applyDaemonEvent(.hostEvent(.signal(name, process: pid)))
+    }
   }
 
   /// Writes the node's changed state to its data root, and logs any new write error.

@@ -58,7 +58,9 @@ final class LegacyPluginClient {
     activatePlugin(driver) { [self] hasVolumes in
       let claim = PluginVolumeUse(driver: driver, volume: body["Name"].string ?? "")
       guard isVolume, hasVolumes, !claim.volume.isEmpty, !claims.contains(claim) else { return resume(nil) }
-      callPlugin(named: driver, method: "VolumeDriver.Create", body: ["Name": body["Name"], "Opts": body["DriverOpts"]]) {
+      callPlugin(
+        named: driver, method: "VolumeDriver.Create", body: ["Name": body["Name"], "Opts": body["DriverOpts"]]
+      ) {
         [self] _, refusal in
         if refusal == nil { claims.insert(claim) }
         resume(refusal.map { "create \(claim.volume): \($0)" })
@@ -113,15 +115,18 @@ final class LegacyPluginClient {
     guard let host = findPluginAddress(of: name) else { return completion(.null, "plugin \(name.goQuoted) not found") }
     let accept = HTTPHeader("Accept", "application/vnd.docker.plugins.v1.2+json")
     let request = EngineRequest("POST", "/" + method, headers: [accept], body: Array(body.text.utf8))
-    thread.runIfActive(eventLoop: loop) { try BlockingEngineClient(host: host).send(request) }.assumeIsolated().whenComplete {
-      result in
-      guard case .success(let response) = result else { return completion(.null, "\(method): no answer from \(host)") }
-      let answer = (try? JSON.parse(response.body)) ?? .null
-      let refusal = answer["Err"].string ?? ""
-      if response.status == 200 { return completion(answer, refusal.isEmpty ? nil : refusal) }
-      completion(
-        answer, "\(method): \(refusal.isEmpty ? String(decoding: response.body, as: UTF8.self).trimmed() : refusal)")
-    }
+    thread.runIfActive(eventLoop: loop) { try BlockingEngineClient(host: host).send(request) }.assumeIsolated()
+      .whenComplete {
+        result in
+        guard case .success(let response) = result else {
+          return completion(.null, "\(method): no answer from \(host)")
+        }
+        let answer = (try? JSON.parse(response.body)) ?? .null
+        let refusal = answer["Err"].string ?? ""
+        if response.status == 200 { return completion(answer, refusal.isEmpty ? nil : refusal) }
+        completion(
+          answer, "\(method): \(refusal.isEmpty ? String(decoding: response.body, as: UTF8.self).trimmed() : refusal)")
+      }
   }
 
   /// Returns a plugin's address in `DOCKER_HOST` form, or nil if the plugin is not found.

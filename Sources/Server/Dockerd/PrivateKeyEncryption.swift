@@ -30,6 +30,7 @@ enum PrivateKeyEncryption {
     } catch {
       throw .refused("the node's key cannot be encrypted: \(error.reason)")
     }
-    return PEM.encode(label: "ENCRYPTED PRIVATE KEY", bytes: DER.sequence(DER.sequence(pbes2, method), DER.octetString(ciphertext)))
+    return PEM.encode(
+      label: "ENCRYPTED PRIVATE KEY", bytes: DER.sequence(DER.sequence(pbes2, method), DER.octetString(ciphertext)))
   }
 }

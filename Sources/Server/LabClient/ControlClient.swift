@@ -25,15 +25,20 @@ public struct ControlClient {
   }
 
   /// Sends a GET request and returns the JSON response.
-  public func get(_ path: String) throws(LabError) -> JSON { try sendJSONRequest(method: "GET", path: path, body: .null) }
+  public func get(_ path: String) throws(LabError) -> JSON {
+    try sendJSONRequest(method: "GET", path: path, body: .null)
+  }
 
   /// Sends a POST request and waits for the JSON response.
-  public func post(_ path: String, _ body: JSON = [:]) throws(LabError) -> JSON { try sendJSONRequest(method: "POST", path: path, body: body) }
+  public func post(_ path: String, _ body: JSON = [:]) throws(LabError) -> JSON {
+    try sendJSONRequest(method: "POST", path: path, body: body)
+  }
 
   /// Returns the lab as a saved-lab file, as of `instant` or now, and the instant that was saved.
   package func exportSavedLab(at instant: Instant?) throws(LabError) -> (file: [UInt8], instant: String) {
     let answer = try send(
-      Self.makeRequest(method: "POST", path: "/save", body: ["at": instant.map { .string("\($0.nanoseconds)ns") } ?? .null]))
+      Self.makeRequest(
+        method: "POST", path: "/save", body: ["at": instant.map { .string("\($0.nanoseconds)ns") } ?? .null]))
     return (answer.body, answer.header("Swarmlab-At") ?? "?")
   }
 

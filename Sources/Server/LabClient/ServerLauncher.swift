@@ -22,7 +22,8 @@ public struct ServerLauncher {
   public static let reportDescriptor: Int32 = 3
 
   public init(_ folder: LabFolder, allowingOtherUsers: Bool = false) {
-    self.init(folder, arguments: ["serve", "--name", folder.name] + (allowingOtherUsers ? ["--allow-other-users"] : []))
+    self.init(
+      folder, arguments: ["serve", "--name", folder.name] + (allowingOtherUsers ? ["--allow-other-users"] : []))
   }
 
   /// Creates a launcher for another kind of server that, like a lab, has a folder, a log and a lock.
@@ -34,7 +35,9 @@ public struct ServerLauncher {
   /// Starts the server and waits until clients can connect. After ^C the server continues to start in the background.
   ///
   /// `onProgress` receives progress messages, and `onNotice` receives notices about how the lab was restored.
-  public func launch(holding labLock: LabLock, onProgress: (String) -> Void, onNotice: (String) -> Void) throws(LabError) {
+  public func launch(holding labLock: LabLock, onProgress: (String) -> Void, onNotice: (String) -> Void)
+    throws(LabError)
+  {
     func launchAndProbe() throws(LabError) {
       try launchOnce(holding: labLock, onProgress: onProgress, onNotice: onNotice)
       _ = try ControlClient(folder).get("/clock")
@@ -50,7 +53,9 @@ public struct ServerLauncher {
   }
 
   /// Starts the server once, and waits until it says that it is ready.
-  package func launchOnce(holding labLock: LabLock, onProgress: (String) -> Void, onNotice: (String) -> Void) throws(LabError) {
+  package func launchOnce(holding labLock: LabLock, onProgress: (String) -> Void, onNotice: (String) -> Void)
+    throws(LabError)
+  {
     let (reading, writing) = try ChildProcess.makePipe()
     defer { close(reading) }
     let child = try spawnServer(reportPipe: writing, holding: labLock)
@@ -104,7 +109,9 @@ public struct ServerLauncher {
     #else
       let folder = "/proc/self/fd"
     #endif
-    for file in Files.visibleEntryNames(in: folder).compactMap({ Int32($0) }) where file > LabLock.descriptor { close(file) }
+    for file in Files.visibleEntryNames(in: folder).compactMap({ Int32($0) }) where file > LabLock.descriptor {
+      close(file)
+    }
     _ = fcntl(reportDescriptor, F_SETFD, FD_CLOEXEC)
   }
 

@@ -18,7 +18,9 @@ struct SpecDifference: Equatable {
     }
     let lists = present.compactMap(\.array)
     if lists.count == present.count, lists.joined().contains(where: { $0.fields != nil }) {
-      return (0..<(lists.map(\.count).max() ?? 0)).flatMap { differences(between: a[$0], and: b[$0], at: "\(path)[\($0)]") }
+      return (0..<(lists.map(\.count).max() ?? 0)).flatMap {
+        differences(between: a[$0], and: b[$0], at: "\(path)[\($0)]")
+      }
     }
     return [SpecDifference(path: path, values: [a, b].map { $0.isNull ? nil : $0.string ?? $0.text })]
   }

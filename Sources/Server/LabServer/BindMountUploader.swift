@@ -152,7 +152,9 @@ private struct FolderReader {
     found.append(ScannedEntry(path: path, name: name, facts: facts))
     if bytes > mostBytes || found.count > mostFiles { return isFull = true }
     if kind != S_IFDIR { return }
-    for child in Files.allEntryNames(in: path).sorted() { scanEntry(at: path + "/" + child, archivePath: name + "/" + child) }
+    for child in Files.allEntryNames(in: path).sorted() {
+      scanEntry(at: path + "/" + child, archivePath: name + "/" + child)
+    }
   }
 
   func makeTarArchive() -> TarArchive {

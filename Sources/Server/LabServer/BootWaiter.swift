@@ -67,7 +67,9 @@ struct BootWaiter {
   private func pollEndpoint(on manager: Int, path: String, until isDone: ([JSON]) -> Bool) {
     let limit = server.world.now() + BootWaiter.timeout
     while server.world.now() < limit, !isLate {
-      guard let answer = server.sendRequest(toNode: manager, EngineRequest("GET", path)), answer.status == 200 else { return }
+      guard let answer = server.sendRequest(toNode: manager, EngineRequest("GET", path)), answer.status == 200 else {
+        return
+      }
       if isDone((try? JSON.parse(answer.body))?.array ?? []) { return }
       advanceVirtualTime(BootWaiter.pollInterval)
     }

@@ -40,11 +40,14 @@ extension LabServer {
   package func handleRunRequest(body: JSON, from connection: HTTPConnection) {
     let words = body["words"].array?.compactMap(\.string) ?? []
     if words.isEmpty {
-      return sendErrorResponse(to: connection, status: 400, message: "which command? {\"words\":[\"curl\",\"web\"],\"node\":\"node1\"}")
+      return sendErrorResponse(
+        to: connection, status: 400, message: "which command? {\"words\":[\"curl\",\"web\"],\"node\":\"node1\"}")
     }
     let name = body["node"].string
     let node = name.flatMap(machineIndex(named:))
-    if let name, node == nil { return sendErrorResponse(to: connection, status: 404, message: "the lab has no node \(name)") }
+    if let name, node == nil {
+      return sendErrorResponse(to: connection, status: 404, message: "the lab has no node \(name)")
+    }
     let run = CommandOutputCollector { [self] run in
       connection.request = nil
       let last = encodeJSONObject {

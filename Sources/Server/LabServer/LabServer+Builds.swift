@@ -60,7 +60,8 @@ private struct NodeBuildEngine: BuildEngine {
     server.storeLargeBody(request.body) { failure in
       if isOver { return }
       if let failure {
-        return LabServer.ReplyTarget.local(answer).respondWithError(status: 500, message: "the build could not be kept: \(failure)")
+        return LabServer.ReplyTarget.local(answer).respondWithError(
+          status: 500, message: "the build could not be kept: \(failure)")
       }
       let number = server.registerRequest(replyingTo: .local(answer), engineRequest: request)
       id = number

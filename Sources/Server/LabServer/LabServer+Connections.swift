@@ -27,7 +27,8 @@ extension LabServer: HTTPService {
       // A rewind may have taken the machine away under an open connection.
       if node >= machines.count { return connection.closeImmediately() }
       if let failure {
-        return connection.sendErrorAndClose(status: 500, message: "nothing was changed, because it could not be stored: \(failure)")
+        return connection.sendErrorAndClose(
+          status: 500, message: "nothing was changed, because it could not be stored: \(failure)")
       }
       let change = rewinder?.record(request)
       if connection.endpoint.originGuard == nil, !plan.isConfined { syncBindMountedFiles(before: request, on: node) }
@@ -49,7 +50,9 @@ extension LabServer: HTTPService {
     if isForNode, !(request.target.prefix { $0 != "?" }).hasSuffix("/create") { return }
     let looking = isForNode ? EngineRequest("POST", "/start", headers: request.headers) : request
     for showing in laptopFiles.uploadRequests(before: looking, binds: world.mountedPaths) {
-      submitInput(.request(registerRequest(replyingTo: .local(LocalResponseCollector()), engineRequest: showing), node: laptop, showing))
+      submitInput(
+        .request(
+          registerRequest(replyingTo: .local(LocalResponseCollector()), engineRequest: showing), node: laptop, showing))
     }
   }
 

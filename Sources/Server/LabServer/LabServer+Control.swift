@@ -56,7 +56,8 @@ extension LabServer: DashboardHost {
     case ("POST", "/explain"): handleExplainRequest(subject: body["name"].string ?? "", from: connection)
     case ("POST", "/wait"): handleWaitRequest(duration: body["for"].string, from: connection)
     case ("GET", "/chaos"): sendJSONResponse(to: connection, body: faultsJSON)
-    case ("POST", "/chaos"): handleChaosRequest(arguments: body["words"].array?.compactMap(\.string) ?? [], from: connection)
+    case ("POST", "/chaos"):
+      handleChaosRequest(arguments: body["words"].array?.compactMap(\.string) ?? [], from: connection)
     case ("POST", "/run"): handleRunRequest(body: body, from: connection)
     case ("GET", "/files"), ("POST", "/files"): handleFilesRequest(request, from: connection)
     case ("POST", "/tls"): openTLSPort(ofNodeNamed: body["node"].string ?? "", replyingTo: connection)
@@ -200,9 +201,12 @@ extension LabServer: DashboardHost {
       return sendErrorResponse(to: connection, status: 404, message: "the lab has no node \(name)")
     }
     let answer = { [self] in
-      self.sendJSONResponse(to: connection, body: encodeJSONObject { $0.field("tls", endpoints.nodeEndpoints[node].tls) })
+      self.sendJSONResponse(
+        to: connection, body: encodeJSONObject { $0.field("tls", endpoints.nodeEndpoints[node].tls) })
     }
-    guard let binding = endpoints.openTLSPort(ofNode: node, machine: machines[node], plan: plan) else { return afterListenersOpen(answer) }
+    guard let binding = endpoints.openTLSPort(ofNode: node, machine: machines[node], plan: plan) else {
+      return afterListenersOpen(answer)
+    }
     binding.assumeIsolated().whenComplete { _ in answer() }
   }
 

@@ -13,7 +13,9 @@ extension LabServer {
     guard let node = machineIndex(named: name), !machines[node].isLaptop else {
       return sendErrorResponse(to: connection, status: 404, message: "the lab has no node \(name)")
     }
-    if request.method == "POST" { return applyFileChanges(toNode: node, encodedChanges: request.body, replyingTo: connection) }
+    if request.method == "POST" {
+      return applyFileChanges(toNode: node, encodedChanges: request.body, replyingTo: connection)
+    }
     let shown = world.nodeFiles(node)
     let known = sentFiles[node].flatMap { $0.files.isCopy(of: shown) ? $0.mark : nil }
     if known != nil, known == request.header("If-None-Match") {

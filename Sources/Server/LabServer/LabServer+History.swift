@@ -75,7 +75,8 @@ extension LabServer {
   func handleSpecsRequest(from connection: HTTPConnection) {
     let world = world.simulation.world
     sendJSONResponse(
-      to: connection, body: Array(JSON.array(TimelineRecorder(world).stores.flatMap(SwarmSpecExporter.exportObjects)).text.utf8))
+      to: connection,
+      body: Array(JSON.array(TimelineRecorder(world).stores.flatMap(SwarmSpecExporter.exportObjects)).text.utf8))
   }
 
   func handleExplainRequest(subject name: String, from connection: HTTPConnection) {
@@ -93,7 +94,9 @@ extension LabServer {
       return nil
     }
     if jump != nil {
-      sendErrorResponse(to: connection, status: 409, message: "the clock is advancing: wait for that, or end it with `swarmlab clock pause`")
+      sendErrorResponse(
+        to: connection, status: 409,
+        message: "the clock is advancing: wait for that, or end it with `swarmlab clock pause`")
       return nil
     }
     applyPendingInputs()

@@ -36,14 +36,16 @@ extension LabServer {
 
   /// Lets the real engine handle or prepare a request. `resume` passes the request on to the simulated node.
   func consultRealEngine(
-    about request: EngineRequest, from connection: HTTPConnection, on node: Int, forwardToSimulation resume: @escaping () -> Void
+    about request: EngineRequest, from connection: HTTPConnection, on node: Int,
+    forwardToSimulation resume: @escaping () -> Void
   ) {
     guard let real, world.realEngineRouting(for: request, toNode: node) != nil else { return resume() }
     let decide = NIOLoopBound(
       { [self] in
         processPendingWork()  // Accepts the images that were just reported.
         applyRequestRouting(
-          world.realEngineRouting(for: request, toNode: node) ?? .simulate, using: real, for: connection, on: node, forwardToSimulation: resume)
+          world.realEngineRouting(for: request, toNode: node) ?? .simulate, using: real, for: connection, on: node,
+          forwardToSimulation: resume)
       }, eventLoop: loop)
     real.syncImages(dated: epoch) { [loop] in loop.execute { decide.value() } }
   }
@@ -75,7 +77,8 @@ extension LabServer {
     if real == nil { return false }
     sendErrorResponse(
       to: connection, status: 409,
-      message: "real containers live in real time, so this lab cannot \(request): use `swarmlab wait` or `swarmlab clock pause`, or a "
+      message:
+        "real containers live in real time, so this lab cannot \(request): use `swarmlab wait` or `swarmlab clock pause`, or a "
         + "lab without --containers")
     return true
   }

@@ -70,7 +70,8 @@ extension LabServer {
     /// Ends the request with an error, whether or not the response has begun.
     func abort(_ reason: String) {
       switch self {
-      case .connection(let connection) where connection.isWaiting: connection.sendErrorAndClose(status: 503, message: reason)
+      case .connection(let connection) where connection.isWaiting:
+        connection.sendErrorAndClose(status: 503, message: reason)
       case .connection, .local: fail(reason)
       case .caller: dropConnection()
       case .command(let run):

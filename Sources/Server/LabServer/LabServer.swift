@@ -492,7 +492,9 @@ extension LabServer {
 extension LabServer {
   /// Sends a request and simulates at full speed until the response arrives. Returns nil after `timeout`
   /// of virtual time.
-  package func sendRequest(toNode node: Int, _ request: EngineRequest, timeout: Duration = .seconds(60)) -> EngineResponse? {
+  package func sendRequest(toNode node: Int, _ request: EngineRequest, timeout: Duration = .seconds(60))
+    -> EngineResponse?
+  {
     sendRequests([(node, request)], timeout: timeout).first ?? nil
   }
 

@@ -60,12 +60,16 @@ package struct ListenerFactory: Sendable {
       for (index, machine) in machines.enumerated() {
         // The laptop's Docker gets no TCP port: it can read the user's files, and any local user can reach a port.
         let hasPort = !machine.isLaptop && !plan.isConfined
-        let endpoint = hasPort ? try bindTCP(address: plan.loopbackAddress(of: index), policy: policies.tcpPortPolicy(forNode: index)) : nil
+        let endpoint =
+          hasPort
+          ? try bindTCP(address: plan.loopbackAddress(of: index), policy: policies.tcpPortPolicy(forNode: index)) : nil
         bound.channels.append(endpoint.map { [$0.0] } ?? [])
-        bound.endpoints.append(NodeEndpoints(socket: sockets.nodeSocketPath(forNode: machine.name), tcp: endpoint?.1 ?? ""))
+        bound.endpoints.append(
+          NodeEndpoints(socket: sockets.nodeSocketPath(forNode: machine.name), tcp: endpoint?.1 ?? ""))
       }
       for index in machines.indices {
-        bound.channels[index].append(try bindUnixSocket(at: bound.endpoints[index].socket, policy: policies.unixSocketPolicy(forNode: index)))
+        bound.channels[index].append(
+          try bindUnixSocket(at: bound.endpoints[index].socket, policy: policies.unixSocketPolicy(forNode: index)))
       }
       return bound
     } catch {
@@ -155,7 +159,8 @@ package final class NodeListeners {
   /// Registers the listeners of a newly added machine. They open at the next `setListeners`.
   package func addMachine(named name: String, number: Int, plan: LabPlan) {
     try? sockets.registerMachineSocket(name, for: folder)
-    let tcp = plan.isConfined ? "" : "\(plan.loopbackAddress(of: number)):\(LoopbackAddresses.portToBind(wellKnownPort: 2_375))"
+    let tcp =
+      plan.isConfined ? "" : "\(plan.loopbackAddress(of: number)):\(LoopbackAddresses.portToBind(wellKnownPort: 2_375))"
     let place = NodeEndpoints(socket: sockets.nodeSocketPath(forNode: name), tcp: tcp)
     tlsListeners[number] = nil
     // A rewind can cause a node index to be reused.
@@ -185,7 +190,9 @@ package final class NodeListeners {
     endpoint.isOwnerOnly = hasGuessableKeys && !policies.allowsOtherUsers
     return tlsListeners[node].map {
       bindPort(
-        using: $0.addingTLS(to: listeners.makeServerBootstrap(policy: endpoint), policy: endpoint, service: listeners.server), addressField: \.tls,
+        using: $0.addingTLS(
+          to: listeners.makeServerBootstrap(policy: endpoint), policy: endpoint, service: listeners.server),
+        addressField: \.tls,
         ofNode: node)
     }
   }
@@ -221,7 +228,10 @@ package final class NodeListeners {
       .bind(unixDomainSocketPath: nodeEndpoints[node].socket, cleanupExistingSocketFile: true)
     let port =
       nodeEndpoints[node].tcp.isEmpty
-      ? nil : bindPort(using: listeners.makeServerBootstrap(policy: policies.tcpPortPolicy(forNode: node)), addressField: \.tcp, ofNode: node)
+      ? nil
+      : bindPort(
+        using: listeners.makeServerBootstrap(policy: policies.tcpPortPolicy(forNode: node)), addressField: \.tcp,
+        ofNode: node)
     return [trackChannel(socket, of: node), port, bindTLS(ofNode: node)].compactMap { $0 }
   }
 }

@@ -112,7 +112,9 @@ public struct ServerProcess: Sendable {
     return server
   }
 
-  private func startServing(_ server: LabServer, plan: LabPlan, listeners endpoints: NodeListeners, isWaking: Bool) throws {
+  private func startServing(_ server: LabServer, plan: LabPlan, listeners endpoints: NodeListeners, isWaking: Bool)
+    throws
+  {
     server.plan.block = try folder.readPlan().block  // Binding may have moved the lab.
     server.endpoints = endpoints
     server.ports = PublishedPorts(server, beside: endpoints.nodeEndpoints.map(\.tcp), folder: folder.path)

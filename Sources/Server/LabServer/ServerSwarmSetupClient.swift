@@ -8,7 +8,9 @@ import Simulation
 struct ServerSwarmSetupClient: SwarmSetupClient {
   let server: LabServer
 
-  func sendAndWait(toNode node: Int, request: EngineRequest) -> EngineResponse? { server.sendRequest(toNode: node, request) }
+  func sendAndWait(toNode node: Int, request: EngineRequest) -> EngineResponse? {
+    server.sendRequest(toNode: node, request)
+  }
 
   func sendAllAndWait(_ requests: [(node: Int, request: EngineRequest)]) -> [EngineResponse?] {
     server.sendRequests(requests, timeout: .seconds(120))

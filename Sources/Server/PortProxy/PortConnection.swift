@@ -43,14 +43,17 @@ final class PortConnection: ChannelInboundHandler, PortClient {
 
   /// Adds a `PortConnection` to a new channel's pipeline.
   static func install(
-    on channel: any Channel, host lab: any PortForwardingHost, bufferFolder folder: String, to destination: @escaping () -> LabPort?
+    on channel: any Channel, host lab: any PortForwardingHost, bufferFolder folder: String,
+    to destination: @escaping () -> LabPort?
   ) throws {
     let connection = PortConnection(channel, lab, folder: folder, to: destination)
     try channel.pipeline.syncOperations.addHandler(connection)
   }
 
   /// Adds a `PortConnection` behind a `ProxyHandler`, which reads the destination from the client's request.
-  static func installProxy(on channel: any Channel, host lab: any PortForwardingHost, bufferFolder folder: String) throws {
+  static func installProxy(on channel: any Channel, host lab: any PortForwardingHost, bufferFolder folder: String)
+    throws
+  {
     let connection = PortConnection(channel, lab, folder: folder, to: nil)
     try channel.pipeline.syncOperations.addHandlers(ProxyHandler(connection, lab).handlers + [connection])
   }

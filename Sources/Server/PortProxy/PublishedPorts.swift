@@ -120,7 +120,9 @@ package final class PublishedPorts {
     if newPorts == old { return }
     ports[node] = newPorts
     for port in old { portsByKey[ListenerKey(node: node, number: port.number, isUDP: port.isUDP)] = nil }
-    for port in newPorts.reversed() { portsByKey[ListenerKey(node: node, number: port.number, isUDP: port.isUDP)] = port }
+    for port in newPorts.reversed() {
+      portsByKey[ListenerKey(node: node, number: port.number, isUDP: port.isUDP)] = port
+    }
     let before = Set(old)
     let after = Set(newPorts)
     for port in old where !after.contains(port) {
@@ -144,9 +146,11 @@ package final class PublishedPorts {
   private func destination(of listenerKey: ListenerKey) -> LabPort? {
     // Ports of the laptop's own Docker come first, because real Docker would publish them on 127.0.0.1.
     let laptop = lab.plan.nodes.count
-    for node in listenerKey.node.map({ [$0] }) ?? [laptop] + ports.indices.filter({ $0 != laptop }) where lab.world.isUp(node)
-    {
-      if let port = portsByKey[ListenerKey(node: node, number: listenerKey.number, isUDP: listenerKey.isUDP)] { return port }
+    for node in listenerKey.node.map({ [$0] }) ?? [laptop] + ports.indices.filter({ $0 != laptop })
+    where lab.world.isUp(node) {
+      if let port = portsByKey[ListenerKey(node: node, number: listenerKey.number, isUDP: listenerKey.isUDP)] {
+        return port
+      }
     }
     return nil
   }
@@ -157,14 +161,18 @@ package final class PublishedPorts {
     if listeners[listenerKey] != nil || lab.plan.isConfined { return }
     // Leave half of the file descriptors for client connections.
     if listeners.count >= lab.limiter.fileLimit / 2 {
-      return logOnce(for: listenerKey, message: "is not open on \(address): this process may have \(lab.limiter.fileLimit) files open")
+      return logOnce(
+        for: listenerKey,
+        message: "is not open on \(address): this process may have \(lab.limiter.fileLimit) files open")
     }
     do throws(IOError) {
       let (socket, failure) = try bindWithFallback(for: listenerKey, on: address)
       let listener = Listener("\(address):\(socket.number)")
       listeners[listenerKey] = listener
       if let failure {
-        logOnce(for: listenerKey, message: "answers on \(listener.place): \(address):\(listenerKey.number) is not available (\(failure))")
+        logOnce(
+          for: listenerKey,
+          message: "answers on \(listener.place): \(address):\(listenerKey.number) is not available (\(failure))")
       }
       startForwarding(from: socket, key: listenerKey, listener: listener)
     } catch {
@@ -183,7 +191,10 @@ package final class PublishedPorts {
     var failure: IOError?
     for number in numbers {
       do throws(IOError) {
-        return (try ListeningSocket(on: address, port: number, isUDP: listenerKey.isUDP), failure.map { errnoMessage($0.errnoCode) })
+        return (
+          try ListeningSocket(on: address, port: number, isUDP: listenerKey.isUDP),
+          failure.map { errnoMessage($0.errnoCode) }
+        )
       } catch {
         if ![EADDRINUSE, EACCES, EPERM].contains(error.errnoCode) { throw error }
         failure = failure ?? error
@@ -209,7 +220,9 @@ package final class PublishedPorts {
     } else {
       serving = makeServerBootstrap { channel in
         let (ports, lab) = bound.value
-        try PortConnection.install(on: channel, host: lab, bufferFolder: folder) { [weak ports] in ports?.destination(of: listenerKey) }
+        try PortConnection.install(on: channel, host: lab, bufferFolder: folder) { [weak ports] in
+          ports?.destination(of: listenerKey)
+        }
       }.withBoundSocket(socket.file)
     }
     serving.assumeIsolated().whenSuccess { channel in
@@ -220,7 +233,9 @@ package final class PublishedPorts {
     }
   }
 
-  private func makeServerBootstrap(installHandlers install: @escaping @Sendable (any Channel) throws -> Void) -> ServerBootstrap {
+  private func makeServerBootstrap(installHandlers install: @escaping @Sendable (any Channel) throws -> Void)
+    -> ServerBootstrap
+  {
     let lab = NIOLoopBound(lab, eventLoop: lab.loop)
     return ServerBootstrap(group: lab.value.loop)
       .serverChannelOption(.maxMessagesPerRead, value: 16)
@@ -244,7 +259,9 @@ package final class PublishedPorts {
   /// Logs a notice about a port once, rather than once per node.
   private func logOnce(for listenerKey: ListenerKey, message: String) {
     if !loggedPorts.insert(ListenerKey(number: listenerKey.number, isUDP: listenerKey.isUDP)).inserted { return }
-    lab.log("port \(listenerKey.number)/\(listenerKey.isUDP ? "udp" : "tcp") of the lab \(message). `swarmlab ports` shows all.")
+    lab.log(
+      "port \(listenerKey.number)/\(listenerKey.isUDP ? "udp" : "tcp") of the lab \(message). `swarmlab ports` shows all."
+    )
   }
 
   /// Opens the lab's proxy on an address in the lab's loopback block, or on a free port if only 127.0.0.1 exists.
@@ -256,8 +273,10 @@ package final class PublishedPorts {
     for number in numbers {
       guard let socket = try? ListeningSocket(on: address, port: number, isUDP: false) else { continue }
       proxy = "\(address):\(socket.number)"
-      _ = makeServerBootstrap { channel in try PortConnection.installProxy(on: channel, host: lab.value, bufferFolder: folder) }
-        .withBoundSocket(socket.file)
+      _ = makeServerBootstrap { channel in
+        try PortConnection.installProxy(on: channel, host: lab.value, bufferFolder: folder)
+      }
+      .withBoundSocket(socket.file)
       return
     }
     lab.value.log("the lab has no proxy: no port is free on its loopback addresses")
@@ -267,8 +286,9 @@ package final class PublishedPorts {
   package func openProxy(at path: String) {
     let folder = folder
     let lab = NIOLoopBound(lab, eventLoop: lab.loop)
-    makeServerBootstrap { channel in try PortConnection.installProxy(on: channel, host: lab.value, bufferFolder: folder) }
-      .bind(unixDomainSocketPath: path).whenFailure { lab.value.log("the lab has no proxy: \($0)") }
+    makeServerBootstrap { channel in try PortConnection.installProxy(on: channel, host: lab.value, bufferFolder: folder)
+    }
+    .bind(unixDomainSocketPath: path).whenFailure { lab.value.log("the lab has no proxy: \($0)") }
   }
 
   // MARK: Queries

@@ -139,7 +139,9 @@ import SimBase
     return made
   }
 
-  private func findOrCreateContainer(named name: String, makeCreateRequest request: @RealContainerActor () async throws -> JSON) async throws
+  private func findOrCreateContainer(
+    named name: String, makeCreateRequest request: @RealContainerActor () async throws -> JSON
+  ) async throws
     -> String
   {
     // If another owner's container has this name, the engine rejects the create request below.

@@ -70,7 +70,9 @@ public struct RealNodeSnapshot: Sendable {
   nonisolated func enqueueWork(_ work: @escaping @RealContainerActor () -> Void) { inbox.continuation.yield(work) }
 
   /// Replaces the snapshot of the nodes, which are ordered by index.
-  public nonisolated func updateNodes(_ nodes: [RealNodeSnapshot]) { enqueueWork { self.reconcileContainers(with: nodes) } }
+  public nonisolated func updateNodes(_ nodes: [RealNodeSnapshot]) {
+    enqueueWork { self.reconcileContainers(with: nodes) }
+  }
 
   /// Enqueues a node's action.
   public nonisolated func submit(_ action: RealEngineAction, of node: Int) {
@@ -82,7 +84,8 @@ public struct RealNodeSnapshot: Sendable {
     try runBlocking { [self] in
       isClosed = true
       for _ in 0..<40 where starting > 0 { await sleepFor(milliseconds: 50) }
-      try await engine.sendRequestForEachContainer(in: engine.listLabContainers(), method: "POST", pathSuffix: "/stop?t=10")
+      try await engine.sendRequestForEachContainer(
+        in: engine.listLabContainers(), method: "POST", pathSuffix: "/stop?t=10")
     }
   }
 
@@ -107,7 +110,8 @@ public struct RealNodeSnapshot: Sendable {
 
   private func perform(_ action: RealEngineAction, of node: Int) {
     switch action {
-    case .fetch(let call, let reference, let login): pullImage(reference, registryAuth: login, callID: call, forNode: node)
+    case .fetch(let call, let reference, let login):
+      pullImage(reference, registryAuth: login, callID: call, forNode: node)
     case .start(let id, let container): startProcess(id, in: container, execSpec: nil)
     case .exec(let id, let container, let spec): startProcess(id, in: container, execSpec: spec)
     case .sendInput(let id, let input): processes[id]?.send(input)

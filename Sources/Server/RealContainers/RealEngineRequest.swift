@@ -56,7 +56,8 @@ public struct RealEngineRequest: Sendable {
     let key = parts.dropFirst().dropLast().joined(separator: "/")
     let verb = parts.last ?? ""
     func forwardToRealEngine(
-      resource subject: TargetResource, path: String, usedImageNames names: [String] = [], createdImageNames made: [String]? = nil
+      resource subject: TargetResource, path: String, usedImageNames names: [String] = [],
+      createdImageNames made: [String]? = nil
     ) -> RequestRouting {
       let passed = EngineRequest(
         request.method, "/" + path + tail, headers: request.headers.endToEnd, body: request.body)
@@ -201,7 +202,9 @@ extension RealContainerRuntime {
     var renamed: [(real: String, own: String)] = []
     switch forwardedRequest.subject {
     case .engine:
-      if let kind = forwardedRequest.upgrade { return try await relayUpgradedConnection(request, upgradeProtocol: kind, ofNode: node, input: input, to: client) }
+      if let kind = forwardedRequest.upgrade {
+        return try await relayUpgradedConnection(request, upgradeProtocol: kind, ofNode: node, input: input, to: client)
+      }
     case .container(let id):
       guard let container = containers[id] else { throw RealEngineError("No such container: \(id)") }
       let real = try await container.line.perform { try await container.createIfNeeded() }
@@ -234,7 +237,8 @@ extension RealContainerRuntime {
   }
 
   private func relayUpgradedConnection(
-    _ request: EngineRequest, upgradeProtocol kind: String, ofNode node: Int, input: AsyncStream<[UInt8]>, to client: @escaping Client
+    _ request: EngineRequest, upgradeProtocol kind: String, ofNode node: Int, input: AsyncStream<[UInt8]>,
+    to client: @escaping Client
   )
     async throws
   {

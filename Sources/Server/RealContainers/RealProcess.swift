@@ -41,8 +41,11 @@ import Workloads
       "WorkingDir": .string(exec.workingDirectory), "Tty": .bool(exec.tty), "AttachStdin": .bool(exec.attachStdin),
       "AttachStdout": true, "AttachStderr": true,
     ]
-    if exec.isPrivileged { throw RealEngineError(RealContainerDesiredState.unsupportedOptionMessage(of: "--privileged")) }
-    let made = try await engine.requestJSON(method: "POST", target: "/containers/\(container.createIfNeeded())/exec", body: request)
+    if exec.isPrivileged {
+      throw RealEngineError(RealContainerDesiredState.unsupportedOptionMessage(of: "--privileged"))
+    }
+    let made = try await engine.requestJSON(
+      method: "POST", target: "/containers/\(container.createIfNeeded())/exec", body: request)
     let path = "/exec/\(made["Id"].string ?? "")"
     let start = EngineRequest("POST", path + "/start", json: ["Tty": .bool(exec.tty)])
     connection = try await engine.openUpgradedConnection(start, on: container.runtime.loop)
@@ -60,7 +63,9 @@ import Workloads
         }
       case .signal(let signal):
         // Ignore errors: the process may have just exited.
-        if let path { _ = try? await engine.requestJSON(method: "POST", target: "\(path)/kill?signal=\(signal.number)") }
+        if let path {
+          _ = try? await engine.requestJSON(method: "POST", target: "\(path)/kill?signal=\(signal.number)")
+        }
       case .wake, .wrote, .wantsInput, .ended, .notFound, .outOfMemory: break
       }
     }

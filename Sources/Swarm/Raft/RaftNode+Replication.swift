@@ -27,7 +27,9 @@ extension RaftNode {
     return .appended(index: index, term: term)
   }
 
-  mutating func proposeMembershipChange(_ change: RaftMembershipChange, payload: Shared<Payload>?, size: Int) -> RaftStepResult {
+  mutating func proposeMembershipChange(_ change: RaftMembershipChange, payload: Shared<Payload>?, size: Int)
+    -> RaftStepResult
+  {
     if !mayPropose { return .dropped }
     // Two majorities that are one member apart overlap; two changes at once could make them disjoint.
     if pendingChangeIndex > log.applied {
@@ -75,7 +77,8 @@ extension RaftNode {
     send(
       .append(previousIndex: previous, previousTerm: previousTerm, entries: entries, commit: commit),
       to: peers[peerPosition].id)
-    peers[peerPosition].progress.recordSentEntries(count: entries.count, maxInflightMessages: config.maxInflightMessages)
+    peers[peerPosition].progress.recordSentEntries(
+      count: entries.count, maxInflightMessages: config.maxInflightMessages)
     peers[peerPosition].progress.sentCommit = commit
     return true
   }
@@ -97,7 +100,9 @@ extension RaftNode {
   /// term (Raft §5.4.2). Returns whether the commit index advanced.
   @discardableResult
   mutating func advanceCommitIndex() -> Bool {
-    guard let agreed = RaftQuorum.committedIndex(matchIndexes: peers.lazy.map { $0.progress.match }), agreed > log.committed else {
+    guard let agreed = RaftQuorum.committedIndex(matchIndexes: peers.lazy.map { $0.progress.match }),
+      agreed > log.committed
+    else {
       return false
     }
     if log.term(at: agreed) != term { return false }
@@ -134,7 +139,9 @@ extension RaftNode {
     if follower == transferee && peers[place].progress.match == log.lastIndex { send(.timeoutNow, to: follower) }
   }
 
-  mutating func handleAppendRejection(rejectedIndex index: UInt64, hintIndex: UInt64, hintTerm: UInt64, from follower: RaftID) {
+  mutating func handleAppendRejection(
+    rejectedIndex index: UInt64, hintIndex: UInt64, hintTerm: UInt64, from follower: RaftID
+  ) {
     guard role == .leader, let place = peerIndex(of: follower) else { return }
     peers[place].progress.isRecentlyActive = true
     // Where this log's term is above the hint's, the logs cannot agree: one probe per term, not one per entry.
@@ -148,7 +155,9 @@ extension RaftNode {
     guard role == .leader, let place = peerIndex(of: follower) else { return }
     peers[place].progress.isRecentlyActive = true
     peers[place].progress.isFlowPaused = false
-    if peers[place].progress.match < log.lastIndex || peers[place].progress.state == .probe { sendAppend(toPeerAt: place) }
+    if peers[place].progress.match < log.lastIndex || peers[place].progress.state == .probe {
+      sendAppend(toPeerAt: place)
+    }
   }
 
   mutating func handleUnreachableFollower(_ follower: RaftID) {
@@ -176,7 +185,8 @@ extension RaftNode {
     leader = message.from
     switch message.kind {
     case .append(let previousIndex, let previousTerm, let entries, let commit):
-      handleAppendEntries(entries, previousIndex: previousIndex, previousTerm: previousTerm, leaderCommit: commit, from: message.from)
+      handleAppendEntries(
+        entries, previousIndex: previousIndex, previousTerm: previousTerm, leaderCommit: commit, from: message.from)
     case .heartbeat(let commit):
       // The leader may have confused this member with another and overestimated its log; that must not trap.
       log.raiseCommitIndex(to: min(commit, log.lastIndex))
@@ -196,7 +206,9 @@ extension RaftNode {
     if previousIndex < log.committed {
       // An old append. What is committed is known to agree.
       send(.appendReply(index: log.committed), to: leader)
-    } else if let agreed = log.appendIfMatching(previousIndex: previousIndex, previousTerm: previousTerm, entries: entries, leaderCommit: commit) {
+    } else if let agreed = log.appendIfMatching(
+      previousIndex: previousIndex, previousTerm: previousTerm, entries: entries, leaderCommit: commit)
+    {
       send(.appendReply(index: agreed), to: leader)
     } else {
       // All of the leader's log before its append is of that term or earlier: later terms here cannot match.

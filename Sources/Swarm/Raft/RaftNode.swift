@@ -168,7 +168,8 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     case .wake: tickIfDue(at: now, rng: &rng)
     case .message(let message): handleMessage(message, rng: &rng)
     case .propose(let payload, let size): return proposeEntry(kind: .normal, payload: payload, size: size)
-    case .proposeChange(let change, let payload, let size): return proposeMembershipChange(change, payload: payload, size: size)
+    case .proposeChange(let change, let payload, let size):
+      return proposeMembershipChange(change, payload: payload, size: size)
     case .transferLeadership(let member): transferLeadership(to: member)
     case .campaign: campaignIfAllowed(isLeadershipTransfer: false, rng: &rng)
     case .unreachable(let member): handleUnreachableFollower(member)

@@ -78,7 +78,9 @@ public enum RaftWAL {
       if bytes.count - start < Int(length) { break }
       let end = start + Int(length)
       let body = Array(bytes[start..<end])
-      guard readUInt32(from: bytes, at: offset + 8) == checksum(ofChunks: [body]), let record = RaftWALRecord<Payload>(archived: body) else {
+      guard readUInt32(from: bytes, at: offset + 8) == checksum(ofChunks: [body]),
+        let record = RaftWALRecord<Payload>(archived: body)
+      else {
         // The last record's bytes may have reached the disk in part and out of order.
         if end == bytes.count { break }
         throw .corrupt(offset: offset)

@@ -126,7 +126,9 @@ public struct TaskPermissions: Sendable {
   }
 
   /// Returns why this writer may not delete the task, or nil if it may.
-  public func denialReason(forDeleting task: SwarmTask, serviceExists hasService: Bool, nodeExists hasNode: Bool) -> String? {
+  public func denialReason(forDeleting task: SwarmTask, serviceExists hasService: Bool, nodeExists hasNode: Bool)
+    -> String?
+  {
     switch deletes {
     case .none: "it may not delete tasks"
     case .any: nil

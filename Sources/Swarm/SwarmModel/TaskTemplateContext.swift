@@ -66,7 +66,8 @@ public struct TaskTemplateContext: Sendable {
       let entry = result.env[index]
       guard let equals = entry.firstIndex(of: "=") else { continue }
       let value = try expand(
-        String(entry[entry.index(after: equals)...]), errorPrefix: { "expanding env failed: expanding env \(entry.goQuoted)" })
+        String(entry[entry.index(after: equals)...]),
+        errorPrefix: { "expanding env failed: expanding env \(entry.goQuoted)" })
       result.env[index] = entry[...equals] + value
     }
     for index in result.mounts.indices { try expandMount(&result.mounts[index]) }
@@ -77,8 +78,10 @@ public struct TaskTemplateContext: Sendable {
   private func expandMount(_ mount: inout Mount) throws(TemplateError) {
     let source = mount.source
     let target = mount.target
-    mount.source = try expand(source, errorPrefix: { "expanding mounts failed: expanding mount source \(source.goQuoted)" })
-    mount.target = try expand(target, errorPrefix: { "expanding mounts failed: expanding mount target \(target.goQuoted)" })
+    mount.source = try expand(
+      source, errorPrefix: { "expanding mounts failed: expanding mount source \(source.goQuoted)" })
+    mount.target = try expand(
+      target, errorPrefix: { "expanding mounts failed: expanding mount target \(target.goQuoted)" })
     guard var options = mount.volumeOptions else { return }
     options.labels = try expandLabels(options.labels, errorPrefix: "expanding mounts failed: expanding volume labels")
     if let driver = options.driver, let settings = driver.options {
@@ -91,7 +94,8 @@ public struct TaskTemplateContext: Sendable {
   private func expandLabels(_ map: Labels, errorPrefix: String) throws(TemplateError) -> Labels {
     var result = map
     for (key, value) in map {
-      result[key] = try expand(value, errorPrefix: { "\(errorPrefix): expanding map entry \(key.goQuoted)=\(value.goQuoted)" })
+      result[key] = try expand(
+        value, errorPrefix: { "\(errorPrefix): expanding map entry \(key.goQuoted)=\(value.goQuoted)" })
     }
     return result
   }
@@ -109,7 +113,8 @@ public struct TaskTemplateContext: Sendable {
   /// Expands the templates in a string.
   func expand(_ text: String) throws(TemplateError) -> String {
     return try Template(text, name: "expansion", functions: TaskTemplateFunctions())
-      .execute(on: .pointer(.structure(Self.context), makeTemplateRootValue(ofType: Self.context)), missingKeyIsError: true)
+      .execute(
+        on: .pointer(.structure(Self.context), makeTemplateRootValue(ofType: Self.context)), missingKeyIsError: true)
   }
 
   /// Expands the templates in a secret's or config's data, which may also read the task's secrets, configs and

@@ -168,13 +168,15 @@ extension Agent {
     }
     var files: [InjectedFile] = []
     for (target, secret) in secrets {
-      let bytes = try expandIfTemplated(secret.data, templateDriver: secret.templating, objectKind: "secret", id: secret.id.description)
+      let bytes = try expandIfTemplated(
+        secret.data, templateDriver: secret.templating, objectKind: "secret", id: secret.id.description)
       // A secret is one file however often it is mounted, so the last reference sets its owner and mode.
       let last = secrets.last { $0.object.id == secret.id }?.target ?? target
       files.append(try InjectedFile(target: target, in: "/run/secrets/", contents: bytes, ownerAndModeFrom: last))
     }
     for (target, config) in configs {
-      let bytes = try expandIfTemplated(config.data, templateDriver: config.templating, objectKind: "config", id: config.id.description)
+      let bytes = try expandIfTemplated(
+        config.data, templateDriver: config.templating, objectKind: "config", id: config.id.description)
       let last = configs.last { $0.object.id == config.id }?.target ?? target
       files.append(try InjectedFile(target: target, in: "/", contents: bytes, ownerAndModeFrom: last))
     }
@@ -223,7 +225,8 @@ extension InjectedFile {
   /// Creates the file that holds a secret or config in a container. A relative target path is resolved below `folder`,
   /// and the file's owner and mode are taken from `permissionsTarget`.
   init(
-    target: SecretOrConfigFileTarget, in folder: String, contents bytes: [UInt8], ownerAndModeFrom permissionsTarget: SecretOrConfigFileTarget
+    target: SecretOrConfigFileTarget, in folder: String, contents bytes: [UInt8],
+    ownerAndModeFrom permissionsTarget: SecretOrConfigFileTarget
   ) throws(TemplateError) {
     func parseOwnerID(_ text: String) throws(TemplateError) -> UInt32 {
       guard let number = UInt32(text) else {

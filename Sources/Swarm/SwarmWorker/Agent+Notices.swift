@@ -41,7 +41,9 @@ extension Agent {
       handleContainerExit(of: id, exitCode: code, at: now, engine: &engine, into: &out)
     case .removed(let container):
       guard let id = byContainer[container] else { return }
-      if tasks[id]?.work == .running { handleContainerExit(of: id, exitCode: 137, at: now, engine: &engine, into: &out) }
+      if tasks[id]?.work == .running {
+        handleContainerExit(of: id, exitCode: 137, at: now, engine: &engine, into: &out)
+      }
     case .logged(let container): publishNewLogLines(of: container, engine: engine, into: &out)
     case .pullProgressed, .pushed, .registryReplied, .stopped, .restarted, .output, .execStarted, .execOutput,
       .execEnded, .eventsAdded, .shutDown:

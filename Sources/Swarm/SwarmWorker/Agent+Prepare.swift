@@ -30,7 +30,9 @@ extension Agent {
       }
       return
     }
-    if !nodeHasRequiredAddresses(for: runner.task.value) { return waitForNodeAddresses(for: id, at: now, engine: engine, into: &out) }
+    if !nodeHasRequiredAddresses(for: runner.task.value) {
+      return waitForNodeAddresses(for: id, at: now, engine: engine, into: &out)
+    }
     networkWaits[id] = nil
     guard let reference = try? ImageReference(spec.image) else {
       failTask(id, error: "invalid reference format", at: now, engine: engine, into: &out)
@@ -78,7 +80,8 @@ extension Agent {
       for attachment in task.networks where !attachment.network.value.isPredefined {
         try engine.addSwarmNetwork(NetworkRecord(attachment.network.value), at: now, into: &notices)
       }
-      let container = try engine.createContainer(makeEngineContainerSpec(for: task, expandedSpec: spec), at: now, into: &notices)
+      let container = try engine.createContainer(
+        makeEngineContainerSpec(for: task, expandedSpec: spec), at: now, into: &notices)
       tasks.update(id) { $0.container = container }
       byContainer[container] = id
       followLogs(of: id, engine: &engine, into: &out)

@@ -22,7 +22,8 @@ extension Agent {
           releaseNetworks(of: runner.task.value, at: now, engine: &engine, into: &out)
         }
         return
-      case .move(let state, let message): transitionTask(id, to: state, message: message, at: now, engine: engine, into: &out)
+      case .move(let state, let message):
+        transitionTask(id, to: state, message: message, at: now, engine: engine, into: &out)
       case .prepare: prepareTask(id, at: now, engine: &engine, into: &out)
       case .start: startContainer(of: id, at: now, engine: &engine, into: &out)
       case .wait: waitForContainerExit(of: id, at: now, engine: &engine, into: &out)
@@ -147,7 +148,8 @@ extension Agent {
   }
 
   mutating func reportContainerExit(
-    of id: TaskID, exitCode code: Int32, cause: String, at now: Instant, engine: Engine, into out: inout Outbox<AgentAction>
+    of id: TaskID, exitCode code: Int32, cause: String, at now: Instant, engine: Engine,
+    into out: inout Outbox<AgentAction>
   ) {
     tasks.update(id) { $0.work = .idle }
     if code == 0 && cause.isEmpty {
@@ -220,7 +222,8 @@ extension Agent {
         transitionTask(id, to: .running, message: "started", at: now, engine: engine, into: &out)
         reportContainerExit(of: id, exitCode: 0, cause: "", at: now, engine: engine, into: &out)
       } else {
-        reportContainerExit(of: id, exitCode: code, cause: "dockerexec: unhealthy container", at: now, engine: engine, into: &out)
+        reportContainerExit(
+          of: id, exitCode: code, cause: "dockerexec: unhealthy container", at: now, engine: engine, into: &out)
       }
       return
     }

@@ -69,7 +69,9 @@ public struct Agent: Sendable {
 
   /// Returns a description of a task's state and current work for reports, or nil for an unknown task.
   public func summary(of task: TaskID) -> String? {
-    tasks[task].map { "\($0.status.state.apiName), desired \($0.desired.apiName), \($0.work), session \(session.isActive)" }
+    tasks[task].map {
+      "\($0.status.state.apiName), desired \($0.desired.apiName), \($0.work), session \(session.isActive)"
+    }
   }
 
   /// The IDs of the secrets that the agent holds. Invariant checks verify that each is needed by one of the agent's
@@ -86,7 +88,9 @@ public struct Agent: Sendable {
     at now: Instant, engine: inout Engine, rng: inout SeededRNG, into out: inout Outbox<AgentAction>
   ) {
     compactTaskRecords(into: &out)
-    for (id, runner) in tasks { withSession(into: &out) { $0.enqueueStatus(of: id, status: runner.status, at: now, into: &$1) } }
+    for (id, runner) in tasks {
+      withSession(into: &out) { $0.enqueueStatus(of: id, status: runner.status, at: now, into: &$1) }
+    }
     for id in tasks.keys { advanceTask(id, at: now, engine: &engine, into: &out) }
     withSession(into: &out) { $0.start(at: now, into: &$1) }
   }

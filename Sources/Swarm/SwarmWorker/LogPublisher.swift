@@ -24,7 +24,8 @@ struct LogPublisher: Sendable {
     if subscription.selector.follow { subscriptions[subscription.id] = subscription.selector }
     var lines: [TaskLogLine] = []
     for (_, runner) in tasks where subscription.selector.matches(runner.task.value) {
-      lines += readTaskLog(subscriptionID: subscription.id, selector: subscription.selector, runner: runner, node: node, engine: &engine)
+      lines += readTaskLog(
+        subscriptionID: subscription.id, selector: subscription.selector, runner: runner, node: node, engine: &engine)
     }
     return lines
   }
@@ -36,7 +37,8 @@ struct LogPublisher: Sendable {
   ) -> [(subscription: UInt64, lines: [TaskLogLine])] {
     var published: [(subscription: UInt64, lines: [TaskLogLine])] = []
     for (id, selector) in subscriptions where selector.matches(runner.task.value) {
-      published.append((id, readTaskLog(subscriptionID: id, selector: selector, runner: runner, node: node, engine: &engine)))
+      published.append(
+        (id, readTaskLog(subscriptionID: id, selector: selector, runner: runner, node: node, engine: &engine)))
     }
     return published
   }
@@ -54,7 +56,12 @@ struct LogPublisher: Sendable {
       let fresh = engine.logLines(of: container, from: list[index].next)
       list[index].next = engine.nextLogLineNumber(of: container)
       published.append(
-        (list[index].subscription, makeTaskLogLines(from: fresh, selector: selector, runner: runner, node: node, attributes: engine.logAttributes(of: container)))
+        (
+          list[index].subscription,
+          makeTaskLogLines(
+            from: fresh, selector: selector, runner: runner, node: node, attributes: engine.logAttributes(of: container)
+          )
+        )
       )
     }
     followers[container] = list
@@ -91,7 +98,8 @@ struct LogPublisher: Sendable {
       let follower = ContainerLogFollower(subscription: id, task: runner.task.value.id, next: log.next)
       followers[container, default: []].append(follower)
     }
-    return makeTaskLogLines(from: log.lines, selector: selector, runner: runner, node: node, attributes: engine.logAttributes(of: container))
+    return makeTaskLogLines(
+      from: log.lines, selector: selector, runner: runner, node: node, attributes: engine.logAttributes(of: container))
   }
 
   private func makeTaskLogLines(

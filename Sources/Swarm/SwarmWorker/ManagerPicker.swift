@@ -27,11 +27,15 @@ public struct ManagerPicker: Sendable, Equatable, Archivable {
   public var peers: [ManagerPeer] { entries.map(\.peer) }
 
   /// Raises the weight of a manager that the dispatcher listed, adding the manager if it is new.
-  public mutating func recordListedManager(_ peer: ManagerPeer) { updateWeight(of: peer, towards: ManagerPicker.observation) }
+  public mutating func recordListedManager(_ peer: ManagerPeer) {
+    updateWeight(of: peer, towards: ManagerPicker.observation)
+  }
 
   /// Lowers a manager's weight after a failed connection or session.
   public mutating func recordFailure(_ peer: ManagerPeer) {
-    if entries.contains(where: { $0.peer.addr == peer.addr }) { updateWeight(of: peer, towards: -ManagerPicker.observation) }
+    if entries.contains(where: { $0.peer.addr == peer.addr }) {
+      updateWeight(of: peer, towards: -ManagerPicker.observation)
+    }
   }
 
   /// Removes the managers that are not among `peers`.

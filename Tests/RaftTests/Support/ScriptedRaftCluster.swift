@@ -132,7 +132,9 @@ struct ScriptedRaftCluster {
 
   /// Gives the member a log after the first snapshot whose entries have these terms, and restarts it in the last one.
   private mutating func rewriteLog(_ id: RaftID, _ terms: [UInt64]) {
-    guard let durable = try? RaftWAL.replay(members[existing: id].file, payloadType: TextPayload.self).durable else { return }
+    guard let durable = try? RaftWAL.replay(members[existing: id].file, payloadType: TextPayload.self).durable else {
+      return
+    }
     var records: [RaftWALRecord<TextPayload>] = durable.snapshot.map { [.owner(id), .snapshot($0)] } ?? []
     records.append(.hardState(RaftHardState(term: terms.last ?? 1, vote: nil, commit: 1)))
     for (place, term) in terms.enumerated() { records.append(.entry(Entry(UInt64(place) + 2, term))) }
@@ -152,7 +154,9 @@ struct ScriptedRaftCluster {
   }
 
   private mutating func forceNewCluster(_ id: RaftID) {
-    guard var durable = try? RaftWAL.replay(members[existing: id].file, payloadType: TextPayload.self).durable else { return }
+    guard var durable = try? RaftWAL.replay(members[existing: id].file, payloadType: TextPayload.self).durable else {
+      return
+    }
     let records = durable.forceNewCluster(payload: Shared(TextPayload(name(id))), size: 10)
     for record in records {
       switch record {

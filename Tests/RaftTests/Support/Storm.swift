@@ -360,7 +360,9 @@ struct Storm {
     seats[place].snapshot = nil
     if seats[place].node?.compact(to: snapshot) == true { counts.compactions += 1 }
     // Half of the disks are tidied up: a new file that says the same.
-    if rng.isTrue(withOdds: 1, in: 2), let durable = try? RaftWAL.replay(seats[place].file, payloadType: Op.self).durable {
+    if rng.isTrue(withOdds: 1, in: 2),
+      let durable = try? RaftWAL.replay(seats[place].file, payloadType: Op.self).durable
+    {
       seats[place].file = RaftWAL.encodeFile(durable.records)
     }
   }

@@ -15,7 +15,8 @@ struct LabObserver {
   private let control: ControlClient
 
   init(lab: String, home: String) throws {
-    folder = try LabFolders { ["SWARMLAB_HOME": home + "/labs", "XDG_RUNTIME_DIR": home + "/run"][$0] }.existingLab(named: lab)
+    folder = try LabFolders { ["SWARMLAB_HOME": home + "/labs", "XDG_RUNTIME_DIR": home + "/run"][$0] }.existingLab(
+      named: lab)
     control = try ControlClient(folder)
   }
 

@@ -54,7 +54,8 @@ struct Fuzzer {
       let words = input.split(separator: " ", maxSplits: 2).map(String.init)
       switch words.first {
       case "GET", "POST":
-        refusal = try sendAPIRequest(method: words[0], target: words.dropFirst().first ?? "", body: words.dropFirst(2).joined())
+        refusal = try sendAPIRequest(
+          method: words[0], target: words.dropFirst().first ?? "", body: words.dropFirst(2).joined())
       case "image:": refusal = try runPersona(yaml: input)
       default: refusal = try runScript(input, on: cluster)
       }
@@ -79,7 +80,8 @@ struct Fuzzer {
     request.body = Array(body.utf8)
     let answer = try cluster.simulation.send(RequestDateRewriter.rewrite(request, with: .fixed), to: HostID(0))
     if answer.status >= 400 { return String(decoding: answer.body, as: UTF8.self) }
-    return target.hasPrefix("/containers/create") ? try sendAPIRequest(method: "POST", target: "/containers/new/start") : nil
+    return target.hasPrefix("/containers/create")
+      ? try sendAPIRequest(method: "POST", target: "/containers/new/start") : nil
   }
 
   private func runScript(_ script: String, on host: InProcessBackend) throws -> String? {

@@ -54,7 +54,8 @@ struct ClassroomCommand: ParsableCommand {
 
     func run() throws {
       try group.existingClassFolder().stop()
-      Terminal.printLine("\(group.title) is stopped. `\(group.suggestedCommandLine(subcommand: "up"))` starts it again.")
+      Terminal.printLine(
+        "\(group.title) is stopped. `\(group.suggestedCommandLine(subcommand: "up"))` starts it again.")
     }
   }
 
@@ -92,7 +93,8 @@ struct ClassroomNameOption: ParsableArguments {
     let folder = try classFolder()
     if folder.exists || folder.server.exists { return folder }
     let others = folder.knownNames.isEmpty ? "" : "; --name picks one of \(folder.knownNames.joined(separator: ", "))"
-    throw LabError.refused("there is no class called \(name). `\(suggestedCommandLine(subcommand: "up"))` makes it\(others).")
+    throw LabError.refused(
+      "there is no class called \(name). `\(suggestedCommandLine(subcommand: "up"))` makes it\(others).")
   }
 
   /// Prints the class's state and links, and reports damaged or lost files on standard error.

@@ -37,7 +37,8 @@ struct BuiltInDockerCommand: ParsableCommand {
 
   /// Runs the built-in docker CLI. This is reached only if `splitCommandLine` did not recognise the command line.
   func run() throws {
-    throw BuiltInDockerRunner.run(arguments, dockerHost: try BuiltInDockerCommand.resolveDockerHost(ofLab: lab.name, arguments: arguments))
+    throw BuiltInDockerRunner.run(
+      arguments, dockerHost: try BuiltInDockerCommand.resolveDockerHost(ofLab: lab.name, arguments: arguments))
   }
 
   /// Returns the address of the engine for the built-in docker. If no lab is named and `$DOCKER_HOST` points into a
@@ -50,7 +51,9 @@ struct BuiltInDockerCommand: ParsableCommand {
       return try resolveDockerHost(ofLab: name)
     } catch let error as LabError {
       let about = ["help", "--version", "-v", "-h"]
-      if dockerArguments.isEmpty || dockerArguments.contains("--help") || about.contains(dockerArguments[0]) { return "unix:///var/run/docker.sock" }
+      if dockerArguments.isEmpty || dockerArguments.contains("--help") || about.contains(dockerArguments[0]) {
+        return "unix:///var/run/docker.sock"
+      }
       throw error
     }
   }

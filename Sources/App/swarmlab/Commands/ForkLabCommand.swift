@@ -16,7 +16,8 @@ struct ForkLabCommand: ParsableCommand {
 
   @OptionGroup var lab: LabNameOption
   @Argument(help: "The new lab's name.") var new: String
-  @Option(help: Instant.argumentHelp(purpose: "Copy the lab as it was at this instant"), transform: Instant.init(argument:))
+  @Option(
+    help: Instant.argumentHelp(purpose: "Copy the lab as it was at this instant"), transform: Instant.init(argument:))
   var at: Instant?
 
   func run() throws {

@@ -140,7 +140,8 @@ struct RunningLabOption: ParsableArguments {
 
   /// Reads the named lab file or, if `file` is nil, the lesson that is stored in the lab's folder.
   static func loadLesson(_ file: String?, of folder: LabFolder) throws -> Lesson {
-    if let lesson = try file.map(LabFileLoader.readLesson) ?? Lesson(of: folder.folders.existingLab(named: folder.name)) {
+    if let lesson = try file.map(LabFileLoader.readLesson) ?? Lesson(of: folder.folders.existingLab(named: folder.name))
+    {
       return lesson
     }
     throw LabError.malformed("lab \(folder.name) has no lab file yet: name one. `swarmlab lab ls` lists some.")

@@ -147,7 +147,9 @@ struct LabUpCommand: ParsableCommand {
         let process = ServerProcess(
           try folder.enterAsWorkingDirectory(), report: { Terminal.writeError($0) }, remark: { Terminal.writeError($0) }
         )
-        try process.run(holding: hold, allowingOtherUsers: allowOtherUsers, isForeground: true) { migrateFilesAndReportReady(plan, isNew: isNew) }
+        try process.run(holding: hold, allowingOtherUsers: allowOtherUsers, isForeground: true) {
+          migrateFilesAndReportReady(plan, isNew: isNew)
+        }
       } else {
         try ServerLauncher(folder, allowingOtherUsers: allowOtherUsers).launch(
           holding: hold, onProgress: { Terminal.showProgress($0) }, onNotice: { Terminal.writeError($0) })
@@ -252,12 +254,15 @@ struct LabUpCommand: ParsableCommand {
   }
 
   private func plansAreEquivalent(_ existing: LabPlan, _ requested: LabPlan) -> Bool {
-    existing.nodes == requested.nodes && existing.managers == requested.managers && existing.catalog == requested.catalog
+    existing.nodes == requested.nodes && existing.managers == requested.managers
+      && existing.catalog == requested.catalog
       && existing.real == requested.real
   }
 
   /// Builds the plan of a new lab from the options, a Compose file or a lesson.
-  func makeLabPlan(_ folder: LabFolder, for lessonFile: Lesson?, addressBlock block: Int, seed: UInt64) throws -> LabPlan {
+  func makeLabPlan(_ folder: LabFolder, for lessonFile: Lesson?, addressBlock block: Int, seed: UInt64) throws
+    -> LabPlan
+  {
     let nodes: [LabPlan.Node]
     var managerCount = 0
     if let lessonFile {
@@ -295,7 +300,8 @@ struct LabUpCommand: ParsableCommand {
   private func makeNodePlans(
     _ named: [(name: String, address: String?)], daemonFlags daemons: [DaemonFlags] = []
   ) throws -> [LabPlan.Node] {
-    let addresses = try NodeAddressAllocator(subnet: subnet ?? "192.168.99.0/24".subnetLargeEnough(forNodeCount: named.count))
+    let addresses = try NodeAddressAllocator(
+      subnet: subnet ?? "192.168.99.0/24".subnetLargeEnough(forNodeCount: named.count))
     var nodes: [LabPlan.Node] = []
     var seen: Set<String> = []
     for (index, entry) in named.enumerated() {
@@ -306,7 +312,8 @@ struct LabUpCommand: ParsableCommand {
       let own = index < daemons.count ? daemons[index] : DaemonFlags()
       let daemon = try DockerdOptionParser.daemonFlags(ofNode: entry.name, dockerdOptions: dockerd, baseFlags: own)
       nodes.append(
-        LabPlan.Node(name: entry.name, address: try entry.address ?? addresses.address(forNodeAt: index), daemon: daemon))
+        LabPlan.Node(
+          name: entry.name, address: try entry.address ?? addresses.address(forNodeAt: index), daemon: daemon))
     }
     try DockerdOptionParser.validateNodePatterns(dockerd, nodeNames: nodes.map(\.name))
     return nodes

@@ -30,7 +30,9 @@ struct NodeExecCommand: ParsableCommand {
       throw ExitCode(64)
     }
     // docker runs in this process, so that `docker stack deploy -c` reads the user's files and not the node's.
-    if program == "docker" { throw BuiltInDockerRunner.run(Array(words.dropFirst()), dockerHost: folder.sockets.dockerHost(forNode: node)) }
+    if program == "docker" {
+      throw BuiltInDockerRunner.run(Array(words.dropFirst()), dockerHost: folder.sockets.dockerHost(forNode: node))
+    }
     let flags = Terminal.isInteractive ? ["-i", "-t"] : ["-i"]
     throw BuiltInDockerRunner.run(["exec"] + flags + [node] + words, dockerHost: try folder.clientMachineDockerHost())
   }
@@ -40,7 +42,8 @@ struct NodeExecCommand: ParsableCommand {
 enum BuiltInDockerRunner {
   /// Runs a docker command line against an engine, and returns its exit status.
   static func run(_ arguments: [String], dockerHost host: String) -> ExitCode {
-    ExitCode(DockerCommandLine.run(arguments, in: makeTerminalHost(dockerHost: host), plugins: [ComposeCommandLine.plugin]))
+    ExitCode(
+      DockerCommandLine.run(arguments, in: makeTerminalHost(dockerHost: host), plugins: [ComposeCommandLine.plugin]))
   }
 
   /// Returns a `CLIHost` for this process's terminal, with `DOCKER_HOST` set to the given engine address.

@@ -10,7 +10,9 @@ struct ServeTerminalsCommand: ParsableCommand {
     shouldDisplay: false)
 
   func run() throws {
-    try DashboardTerminalServer(.ofWorkingDirectory()) { Terminal.write($0, toDescriptor: 1) }.serveRequests { readLine() }
+    try DashboardTerminalServer(.ofWorkingDirectory()) { Terminal.write($0, toDescriptor: 1) }.serveRequests {
+      readLine()
+    }
   }
 }
 

@@ -57,7 +57,8 @@ struct ShellEnvCommand: ParsableCommand {
       saved.append(JSON.Field(name, Terminal.environmentVariable(name).map(JSON.string) ?? .null))
     }
     var lines = [
-      dialect.exportStatement("DOCKER_HOST", to: try node.map(folder.sockets.dockerHost) ?? folder.clientMachineDockerHost()),
+      dialect.exportStatement(
+        "DOCKER_HOST", to: try node.map(folder.sockets.dockerHost) ?? folder.clientMachineDockerHost()),
       dialect.unsetStatement(ShellLaunchSettings.conflictingVariables),
       dialect.exportStatement(ShellEnvCommand.savedVariable, to: Base64.encode(Array(JSON.object(saved).text.utf8))),
     ]

@@ -93,7 +93,8 @@ struct RunExperimentCommand: ParsableCommand {
       var result = SeedResult()
       for plan in plans {
         let nodes = LabNodes.formed(managers: plan.design.managers, workers: plan.design.workers)
-        result.runs += try plan.runAllScenarios(seed: seed, makeBackend: { try real.prepareBackend(nodes, seed: seed) }) {
+        result.runs += try plan.runAllScenarios(seed: seed, makeBackend: { try real.prepareBackend(nodes, seed: seed) })
+        {
           bar.advance(by: 1)
         }
         try real.cleanUpLastRun()

@@ -46,7 +46,8 @@ enum ComposeBuildCommand {
       _ = try makeImageBuilder(call, project: project).buildImages(ofServices: names, progress: progress)
     }
     if call.flags.isOn("push") {
-      try ComposePushCommand.pushServiceImages(of: try project.selectingServices(names, including: .none), invocation: call)
+      try ComposePushCommand.pushServiceImages(
+        of: try project.selectingServices(names, including: .none), invocation: call)
     }
   }
 }

@@ -21,7 +21,9 @@ enum ComposeCommandsDelegatedToDocker {
     delegatingTo: ContainerExportCommand.command, usage: "export [OPTIONS] SERVICE",
     summary: "Export a service container's filesystem as a tar archive")
 
-  private static func makeServiceCommand(delegatingTo command: CLICommand, usage use: String, summary short: String) -> ComposeCommand {
+  private static func makeServiceCommand(delegatingTo command: CLICommand, usage use: String, summary short: String)
+    -> ComposeCommand
+  {
     ComposeCommand(use: use, short: short, minimumArgumentCount: 1, options: command.options + [indexOption]) {
       (call: ComposeInvocation) throws(CLIError) in
       let replica = try call.engine.findRunningContainer(

@@ -45,7 +45,8 @@ enum ComposeConfigCommand {
     options.resolvesEnvironment = !flags.isOn("no-env-resolution") && !flags.isSet("hash")
     if !options.interpolates {
       return try printDocument(
-        try ProjectLoader(options: options, session: call.session, warningPrinter: call.notices).loadMergedDocument().withSortedKeys, for: call)
+        try ProjectLoader(options: options, session: call.session, warningPrinter: call.notices).loadMergedDocument()
+          .withSortedKeys, for: call)
     }
     let project = try call.loadProject(services: hasListingFlag(flags) ? [] : call.arguments, options: options)
     if let lines = try listingLines(of: project, for: call) {
@@ -63,7 +64,8 @@ enum ComposeConfigCommand {
   }
 
   /// Returns the lines that a flag such as `--services` lists, or nil if the whole file is to be printed.
-  private static func listingLines(of project: ComposeProject, for invocation: ComposeInvocation) throws(CLIError) -> [String]?
+  private static func listingLines(of project: ComposeProject, for invocation: ComposeInvocation) throws(CLIError)
+    -> [String]?
   {
     let flags = invocation.flags
     if flags.isOn("services") { return try project.serviceNames(from: []) }
@@ -118,7 +120,9 @@ struct ProjectDocumentWriter {
     let writer = CanonicalComposeEncoder(isJSON: isJSON)
     func encodeSection(_ entries: SortedMap<String, JSON>, schemaName structure: String) throws(CLIError) -> JSON {
       var fields: [JSON.Field] = []
-      for (key, value) in entries { fields.append(.init(key, try writer.encodeStructure(named: structure, value: value))) }
+      for (key, value) in entries {
+        fields.append(.init(key, try writer.encodeStructure(named: structure, value: value)))
+      }
       return .object(fields)
     }
     var services: [JSON.Field] = []

@@ -44,7 +44,9 @@ enum ComposeCopyCommand {
         let whole = "\(replica.name):\(place.after)"
         return from == nil ? "copy \(source) to \(whole)" : "copy \(whole) to \(target)"
       }
-      for replica in chosen { progress.reportProgress(of: replica.name, status: "Copying", text: progressText(for: replica)) }
+      for replica in chosen {
+        progress.reportProgress(of: replica.name, status: "Copying", text: progressText(for: replica))
+      }
       for replica in chosen {
         let whole = "\(replica.id):\(place.after)"
         let ends = from == nil ? [source, whole] : [whole, target]

@@ -80,16 +80,20 @@ enum ComposeCreateFlags {
 /// `docker compose create`: creates containers without starting them.
 enum ComposeCreateCommand {
   static let command = ComposeCommand(
-    use: "create [OPTIONS] [SERVICE...]", short: "Creates containers for a service", options: ComposeCreateFlags.options,
+    use: "create [OPTIONS] [SERVICE...]", short: "Creates containers for a service",
+    options: ComposeCreateFlags.options,
     run: { (call: ComposeInvocation) throws(CLIError) in
       var project = try call.loadProject(services: call.arguments)
       try ComposeCreateFlags.applyFlags(of: call, to: &project)
       try createContainers(of: project, invocation: call, progressTitle: "Creating")
     })
 
-  static func createContainers(of project: ComposeProject, invocation: ComposeInvocation, progressTitle title: String) throws(CLIError) {
+  static func createContainers(of project: ComposeProject, invocation: ComposeInvocation, progressTitle title: String)
+    throws(CLIError)
+  {
     try invocation.withProgress(title) { (progress) throws(CLIError) in
-      try ProjectReconciler(invocation, project, ComposeCreateFlags.makeCreateOptions(from: invocation), progress).createMissingResources()
+      try ProjectReconciler(invocation, project, ComposeCreateFlags.makeCreateOptions(from: invocation), progress)
+        .createMissingResources()
     }
   }
 }

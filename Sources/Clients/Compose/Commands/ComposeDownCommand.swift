@@ -25,7 +25,8 @@ enum ComposeDownCommand {
     if !["", "all", "local"].contains(images) { throw CLIError("invalid value for --rmi: \(images.goQuoted)") }
     let (project, name) = try call.loadProjectOrName(services: call.arguments)
     try call.withProgress { (progress) throws(CLIError) in
-      try ProjectTeardown(call: call, progress: progress, file: project, name: name.lowercased()).removeProjectResources()
+      try ProjectTeardown(call: call, progress: progress, file: project, name: name.lowercased())
+        .removeProjectResources()
     }
   }
 }
@@ -66,7 +67,9 @@ private struct ProjectTeardown {
     if replicas.isEmpty, networks.isEmpty, volumes.isEmpty, call.flags.stringValue("rmi").isEmpty {
       call.notices.warn("Warning: No resource found to remove for project \(name.goQuoted).")
     }
-    for network in networks { try removeNetwork(key: network.key, fullName: network.value["name"].string ?? network.key) }
+    for network in networks {
+      try removeNetwork(key: network.key, fullName: network.value["name"].string ?? network.key)
+    }
     try removeImages(of: project)
     for volume in volumes { try removeVolume(fullName: volume.value["name"].string ?? volume.key) }
   }
@@ -110,7 +113,8 @@ private struct ProjectTeardown {
       if error.isNotFound { return }
       throw error
     }
-    try deleteResource(progressTitle: "Volume \(fullName)", path: "/volumes/\(pathEscaped(fullName))", query: ["force": "1"])
+    try deleteResource(
+      progressTitle: "Volume \(fullName)", path: "/volumes/\(pathEscaped(fullName))", query: ["force": "1"])
   }
 
   /// Removes images as `--rmi` asks: `local` means those that the project built, `all` every image that it uses.
@@ -130,7 +134,9 @@ private struct ProjectTeardown {
       let found = try engine.get("/images/json", query: filters.query).array ?? []
       names = Set(found.flatMap { $0["RepoTags"].stringElements })
     }
-    for image in names.sorted() { try deleteResource(progressTitle: "Image \(image)", path: "/images/\(pathEscaped(image))", query: [:]) }
+    for image in names.sorted() {
+      try deleteResource(progressTitle: "Image \(image)", path: "/images/\(pathEscaped(image))", query: [:])
+    }
   }
 
   private func deleteResource(progressTitle title: String, path: String, query: URLQueryParameters) throws(CLIError) {

@@ -7,7 +7,8 @@ import SimBase
 /// Source: docker/compose `cmd/compose/exec.go`, `pkg/compose/exec.go`.
 enum ComposeExecCommand {
   static let command = ComposeCommand(
-    use: "exec [OPTIONS] SERVICE COMMAND [ARGS...]", short: "Execute a command in a running container", minimumArgumentCount: 2,
+    use: "exec [OPTIONS] SERVICE COMMAND [ARGS...]", short: "Execute a command in a running container",
+    minimumArgumentCount: 2,
     options: [
       Option("detach", "d", .bool, "Detached mode: Run command in the background"),
       Option("env", "e", .texts, "Set environment variables"),

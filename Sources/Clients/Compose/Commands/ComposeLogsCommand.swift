@@ -37,7 +37,9 @@ enum ComposeLogsCommand {
     if flags.isOn("timestamps") { query["timestamps"] = "1" }
     if flags.isOn("follow") { query["follow"] = "1" }
     for key in ["since", "until"] {
-      if let text = flags.valueIfGiven(key) { query[key] = try parseTimeFlag(text, now: call.session.now, flagName: key) }
+      if let text = flags.valueIfGiven(key) {
+        query[key] = try parseTimeFlag(text, now: call.session.now, flagName: key)
+      }
     }
     let replicas = try call.engine.listComposeContainers(
       ComposeContainerQuery(project: name.lowercased(), services: services, number: number))

@@ -68,7 +68,8 @@ enum ComposePsCommand {
     call.session.write(try listing.formatRows(rows, format: format, quiet: false))
   }
 
-  private static func makeTableRow(for replica: ComposeContainer, invocation: ComposeInvocation) throws(CLIError) -> TableRow
+  private static func makeTableRow(for replica: ComposeContainer, invocation: ComposeInvocation) throws(CLIError)
+    -> TableRow
   {
     let isShort = !invocation.flags.isOn("no-trunc")
     let state = try invocation.engine.get("/containers/\(replica.id)/json")["State"]

@@ -48,7 +48,8 @@ enum ComposePushCommand {
     var query = URLQueryParameters()
     if let tag = reference.tag { query["tag"] = tag }
     let stream = try invocation.engine.openStream(
-      method: "POST", path: "/images/\(pathEscaped(reference.familiarName))/push", query: query, body: .object([]), headers: [login])
+      method: "POST", path: "/images/\(pathEscaped(reference.familiarName))/push", query: query, body: .object([]),
+      headers: [login])
     try JSONMessageStream(stream).forEach { message throws(CLIError) in
       guard let progress, let id = message["id"].string, !id.isEmpty else { return }
       let status = message["status"].string ?? ""
@@ -56,7 +57,8 @@ enum ComposePushCommand {
       let isDone = ["pushed", "layer already exists"].contains(status.lowercased())
       let bar = ProgressPrinter(session: invocation.session, stream: .error)
         .formatProgressBar(.init(current: detail["current"].int ?? 0, total: detail["total"].int ?? 0))
-      progress.reportProgress(of: "Pushing \(image): \(id)", status: bar, state: isDone ? .done : .working, text: status)
+      progress.reportProgress(
+        of: "Pushing \(image): \(id)", status: bar, state: isDone ? .done : .working, text: status)
     }
   }
 }
@@ -88,7 +90,8 @@ enum ComposePullCommand {
       var toBuild: [String] = []
       for (name, service) in project.services {
         func reportSkipped(reason: String) {
-          progress.reportProgress(of: name, status: "", state: .done, text: "Skipped" + (reason.isEmpty ? "" : " - \(reason)"))
+          progress.reportProgress(
+            of: name, status: "", state: .done, text: "Skipped" + (reason.isEmpty ? "" : " - \(reason)"))
         }
         let policy = flags.valueIfGiven("policy") ?? service["pull_policy"].string ?? ""
         guard let image = service.image else {

@@ -8,7 +8,8 @@ import SimBase
 /// Source: docker/compose `cmd/compose/run.go`, `pkg/compose/run.go`.
 enum ComposeRunCommand {
   static let command = ComposeCommand(
-    use: "run [OPTIONS] SERVICE [COMMAND] [ARGS...]", short: "Run a one-off command on a service", minimumArgumentCount: 1,
+    use: "run [OPTIONS] SERVICE [COMMAND] [ARGS...]", short: "Run a one-off command on a service",
+    minimumArgumentCount: 1,
     options: [
       Option("build", nil, .bool, "Build image before starting container"),
       Option("cap-add", nil, .list, "Add Linux capabilities"),
@@ -47,7 +48,8 @@ enum ComposeRunCommand {
     _ = try project.service(name)
     let others = project.disablingServices([name])
     if !others.services.isEmpty { try startDependencies(in: others.withoutUnusedResources, invocation: call) }
-    let id = try createContainer(for: try applyingOverrides(to: try project.service(name), from: call), in: project, invocation: call)
+    let id = try createContainer(
+      for: try applyingOverrides(to: try project.service(name), from: call), in: project, invocation: call)
     let engine = call.engine
     if flags.isOn("detach") {
       try engine.post("/containers/\(id)/start")
@@ -85,7 +87,8 @@ enum ComposeRunCommand {
   }
 
   /// Returns the service with the overrides from the `run` flags applied.
-  private static func applyingOverrides(to original: ComposeProjectService, from invocation: ComposeInvocation) throws(CLIError)
+  private static func applyingOverrides(to original: ComposeProjectService, from invocation: ComposeInvocation)
+    throws(CLIError)
     -> ComposeProjectService
   {
     let flags = invocation.flags
@@ -103,7 +106,8 @@ enum ComposeRunCommand {
       let mount = try ShortSyntaxExpander.parseMount(.string(text))
       volumes.append(
         try ComposePathResolver(
-          folder: invocation.session.host.workingDirectory, home: invocation.session.host.environmentVariable("HOME") ?? ""
+          folder: invocation.session.host.workingDirectory,
+          home: invocation.session.host.environmentVariable("HOME") ?? ""
         )
         .resolvingPaths(["services": ["x": ["volumes": [mount]]]])["services"]["x"]["volumes"][0])
     }
@@ -154,7 +158,9 @@ enum ComposeRunCommand {
     var alone = try project.selectingServices([service.name], including: .none).withoutUnusedResources
     alone.services[service.name] = service
     if flags.isOn("build") { alone.services[service.name]?.setField("pull_policy", to: "build") }
-    if flags.isSet("pull") { alone.services[service.name]?.setField("pull_policy", to: .string(flags.stringValue("pull"))) }
+    if flags.isSet("pull") {
+      alone.services[service.name]?.setField("pull_policy", to: .string(flags.stringValue("pull")))
+    }
     let images = try invocation.withProgress { (progress) throws(CLIError) in
       var supply = ProjectImageProvider(call: invocation, project: alone)
       supply.isQuiet = flags.isOn("quiet-pull")
@@ -165,12 +171,14 @@ enum ComposeRunCommand {
     }
     if !flags.isOn("no-deps") {
       let quiet = ComposeProgressDisplay(session: invocation.session, mode: .quiet, title: "")
-      let replicas = try invocation.engine.listComposeContainers(ComposeContainerQuery(project: project.name, oneOffs: .with))
+      let replicas = try invocation.engine.listComposeContainers(
+        ComposeContainerQuery(project: project.name, oneOffs: .with))
       try DependencyWaiter(call: invocation, project: project, progress: quiet)
         .wait(for: service.dependencies, by: service.name, among: replicas)
     }
     // The slug must be unique. A hash of the time and the arguments replaces Compose's random value.
-    let slug = SHA256.hexDigest("\(project.name) \(service.name) \(invocation.session.now.rfc3339Nano) \(invocation.arguments)")
+    let slug = SHA256.hexDigest(
+      "\(project.name) \(service.name) \(invocation.session.now.rfc3339Nano) \(invocation.arguments)")
     let given = flags.stringValue("name")
     let separator = project.separator
     let name =
@@ -183,7 +191,8 @@ enum ComposeRunCommand {
     request.takesInput = flags.isOn("interactive") && !flags.isOn("detach")
     request.removesItself = flags.isOn("rm")
     let replica = try invocation.engine.createComposeContainer(request, named: name) { invocation.notices.warn($0) }
-    try InlineSecretWriter(call: invocation, project: project, service: service).copySecretsAndConfigs(intoContainer: replica.id)
+    try InlineSecretWriter(call: invocation, project: project, service: service).copySecretsAndConfigs(
+      intoContainer: replica.id)
     return replica.id
   }
 }

@@ -17,7 +17,8 @@ enum ComposeStopCommand {
 
   /// Stops the services in reverse dependency order.
   static func stopServices(
-    of project: ComposeProject, named services: [String], invocation: ComposeInvocation, progress: ComposeProgressDisplay
+    of project: ComposeProject, named services: [String], invocation: ComposeInvocation,
+    progress: ComposeProgressDisplay
   ) throws(CLIError) {
     let replicas = try invocation.engine.listComposeContainers(ComposeContainerQuery(project: project.name))
     let timeout = ["up", "stop"].contains(invocation.command) ? invocation.timeout : nil
@@ -79,7 +80,8 @@ enum ComposeRestartCommand {
         progress.reportInitialStatus(ofContainers: own.map(\.name), status: "Restarting")
         let query: URLQueryParameters = call.timeout.map { ["t": $0] } ?? [:]
         try containers.sendRequestToEach(
-          own, method: "POST", action: "/restart", query: query, doneStatus: "Started", failedStatus: "Error while Restarting")
+          own, method: "POST", action: "/restart", query: query, doneStatus: "Started",
+          failedStatus: "Error while Restarting")
       }
     }
   }
@@ -103,7 +105,8 @@ enum ComposeKillCommand {
       try call.withProgress("Killing") { (progress) throws(CLIError) in
         progress.reportInitialStatus(ofContainers: replicas.map(\.name), status: "Killing")
         try ContainerStopper(engine: call.engine, progress: progress).sendRequestToEach(
-          replicas, method: "POST", action: "/kill", query: ["signal": call.flags.stringValue("signal")], doneStatus: "Killed",
+          replicas, method: "POST", action: "/kill", query: ["signal": call.flags.stringValue("signal")],
+          doneStatus: "Killed",
           failedStatus: "Error while Killing")
       }
     })
@@ -111,8 +114,10 @@ enum ComposeKillCommand {
 
 /// `docker compose pause` and `unpause`.
 enum ComposePauseCommand {
-  static let pause = makeCommand(name: "pause", summary: "Pause services", progressTitle: "Pausing", doneStatus: "Paused")
-  static let unpause = makeCommand(name: "unpause", summary: "Unpause services", progressTitle: "Running", doneStatus: "Unpaused")
+  static let pause = makeCommand(
+    name: "pause", summary: "Pause services", progressTitle: "Pausing", doneStatus: "Paused")
+  static let unpause = makeCommand(
+    name: "unpause", summary: "Unpause services", progressTitle: "Running", doneStatus: "Unpaused")
 
   private static func makeCommand(
     name: String, summary short: String, progressTitle title: String, doneStatus done: String

@@ -57,7 +57,9 @@ enum ComposeUpCommand {
     if call.flags.isOn("no-deps") { project = try project.selectingServices(call.arguments, including: .none) }
     let code = call.flags.stringValue("exit-code-from")
     if !code.isEmpty { _ = try project.service(code) }
-    if call.flags.isOn("no-start") { return try ComposeCreateCommand.createContainers(of: project, invocation: call, progressTitle: "Creating") }
+    if call.flags.isOn("no-start") {
+      return try ComposeCreateCommand.createContainers(of: project, invocation: call, progressTitle: "Creating")
+    }
     if call.flags.isOn("detach") || call.flags.isOn("wait") { return try startDetached(project, invocation: call) }
     try startAttached(project, invocation: call)
   }
@@ -89,11 +91,14 @@ enum ComposeUpCommand {
 
   private static func startDetached(_ project: ComposeProject, invocation: ComposeInvocation) throws(CLIError) {
     try invocation.withProgress { (progress) throws(CLIError) in
-      let convergence = ProjectReconciler(invocation, project, ComposeCreateFlags.makeCreateOptions(from: invocation), progress)
+      let convergence = ProjectReconciler(
+        invocation, project, ComposeCreateFlags.makeCreateOptions(from: invocation), progress)
       try convergence.createMissingResources()
       var starting = ServiceStarter(call: invocation, project: convergence.project, progress: progress)
       starting.waitsForAll = invocation.flags.isOn("wait")
-      if invocation.flags.intValue("wait-timeout") > 0 { starting.timeout = .seconds(invocation.flags.intValue("wait-timeout")) }
+      if invocation.flags.intValue("wait-timeout") > 0 {
+        starting.timeout = .seconds(invocation.flags.intValue("wait-timeout"))
+      }
       try starting.startAllServices()
     }
   }
@@ -103,7 +108,8 @@ enum ComposeUpCommand {
   private static func startAttached(_ project: ComposeProject, invocation: ComposeInvocation) throws(CLIError) {
     try ComposeCreateCommand.createContainers(of: project, invocation: invocation, progressTitle: "Running")
     let followed = try servicesWithShownOutput(in: project, invocation: invocation)
-    let follower = LogFollower(invocation, project: project.name, services: invocation.arguments.isEmpty ? [] : followed)
+    let follower = LogFollower(
+      invocation, project: project.name, services: invocation.arguments.isEmpty ? [] : followed)
     follower.separatesErrors = true
     defer { follower.close() }
     try attachToContainers(ofServices: followed, in: project, follower: follower, invocation: invocation)
@@ -133,7 +139,8 @@ enum ComposeUpCommand {
           invocation.session.warn("Aborting on container exit...")
         }
         let progress = ComposeProgressDisplay(session: invocation.session, mode: .plain, title: "")
-        try ComposeStopCommand.stopServices(of: project, named: invocation.arguments, invocation: invocation, progress: progress)
+        try ComposeStopCommand.stopServices(
+          of: project, named: invocation.arguments, invocation: invocation, progress: progress)
       } else {
         invocation.engine.sleep(.milliseconds(50))
       }
@@ -143,7 +150,8 @@ enum ComposeUpCommand {
   }
 
   /// Returns the services whose output is shown. By default, those started only as dependencies are left out.
-  private static func servicesWithShownOutput(in project: ComposeProject, invocation: ComposeInvocation) throws(CLIError)
+  private static func servicesWithShownOutput(in project: ComposeProject, invocation: ComposeInvocation)
+    throws(CLIError)
     -> [String]
   {
     let flags = invocation.flags

@@ -38,7 +38,8 @@ enum ComposeTopCommand {
 /// `docker compose port`: prints the host address on which a container port is published.
 enum ComposePortCommand {
   static let command = ComposeCommand(
-    use: "port [OPTIONS] SERVICE PRIVATE_PORT", short: "Print the public port for a port binding", minimumArgumentCount: 2,
+    use: "port [OPTIONS] SERVICE PRIVATE_PORT", short: "Print the public port for a port binding",
+    minimumArgumentCount: 2,
     options: [
       Option("index", nil, .int, "Index of the container if service has multiple replicas"),
       Option("protocol", nil, default: "tcp", "tcp or udp"),
@@ -72,7 +73,8 @@ enum ComposeImagesCommand {
     ], run: run)
 
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
-    let query = ComposeContainerQuery(project: try call.projectName().lowercased(), oneOffs: .with, requiresConfigHash: false)
+    let query = ComposeContainerQuery(
+      project: try call.projectName().lowercased(), oneOffs: .with, requiresConfigHash: false)
     let replicas = try call.engine.listComposeContainers(query)
       .filter { call.arguments.isEmpty || call.arguments.contains($0.service) }.sorted { $0.name < $1.name }
     var rows: [[String]] = []

@@ -134,7 +134,8 @@ struct ComposeContainerCreateRequest {
       return ["Name": .string(names[condition] ?? condition), "MaximumRetryCount": .int(attempts)]
     }
     if let deployed = service["deploy"][field: "restart_policy"] {
-      return encodeRestartPolicy(condition: deployed["condition"].string ?? "", maxAttempts: deployed["max_attempts"].int ?? 0)
+      return encodeRestartPolicy(
+        condition: deployed["condition"].string ?? "", maxAttempts: deployed["max_attempts"].int ?? 0)
     }
     let text = service["restart"].string ?? ""
     let (condition, attempts) = text.splitOnce(":") ?? (text, "0")

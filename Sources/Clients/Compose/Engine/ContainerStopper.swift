@@ -16,13 +16,16 @@ struct ContainerStopper {
     if replicas.isEmpty { return }
     progress.reportInitialStatus(ofContainers: replicas.map(\.name), status: "Stopping")
     let query: URLQueryParameters = timeout.map { ["t": $0] } ?? [:]
-    try sendRequestToEach(replicas, method: "POST", action: "/stop", query: query, doneStatus: "Stopped", failedStatus: "Error while Stopping")
+    try sendRequestToEach(
+      replicas, method: "POST", action: "/stop", query: query, doneStatus: "Stopped",
+      failedStatus: "Error while Stopping")
   }
 
   func remove(_ replicas: [ComposeContainer], query: URLQueryParameters) throws(CLIError) {
     if replicas.isEmpty { return }
     progress.reportInitialStatus(ofContainers: replicas.map(\.name), status: "Removing")
-    try sendRequestToEach(replicas, method: "DELETE", action: "", query: query, doneStatus: "Removed", failedStatus: "Error while Removing")
+    try sendRequestToEach(
+      replicas, method: "DELETE", action: "", query: query, doneStatus: "Removed", failedStatus: "Error while Removing")
   }
 
   /// Sends the same request for each container and shows the result. A missing container is not an error.

@@ -68,14 +68,17 @@ final class LogFollower {
     let isTerminal = try engine.get("/containers/\(replica.id)/json")["Config"]["Tty"].bool == true
     let attachment = ContainerAttachment(
       id: replica.id, hasInput: true, hasOutput: true, hasErrors: true, isTerminal: isTerminal)
-    addStream(named: replica.shortName, stream: try attachment.openAttachStream(in: call.session), isTerminal: isTerminal)
+    addStream(
+      named: replica.shortName, stream: try attachment.openAttachStream(in: call.session), isTerminal: isTerminal)
     attached.insert(replica.id)
   }
 
   /// Reads a container's logs.
   func openLogStream(containerID id: String, named name: String, query: URLQueryParameters) throws(CLIError) {
     let isTerminal = try engine.get("/containers/\(id)/json")["Config"]["Tty"].bool == true
-    addStream(named: name, stream: try engine.openStream(method: "GET", path: "/containers/\(id)/logs", query: query), isTerminal: isTerminal)
+    addStream(
+      named: name, stream: try engine.openStream(method: "GET", path: "/containers/\(id)/logs", query: query),
+      isTerminal: isTerminal)
   }
 
   private func addStream(named name: String, stream: any EngineStream, isTerminal: Bool) {
@@ -169,7 +172,9 @@ final class LogFollower {
       alive.insert(id)
       if attached.contains(id), !restarting.contains(id) { return }
       let state = try engine.get("/containers/\(id)/json")["State"]
-      let since = state["StartedAt"].string.map { (try? parseTimeFlag($0, now: call.session.now, flagName: "since")) ?? $0 }
+      let since = state["StartedAt"].string.map {
+        (try? parseTimeFlag($0, now: call.session.now, flagName: "since")) ?? $0
+      }
       var query: URLQueryParameters = ["follow": "1", "stdout": "1", "stderr": "1"]
       if let since { query["since"] = since }
       try openLogStream(containerID: id, named: name, query: query)

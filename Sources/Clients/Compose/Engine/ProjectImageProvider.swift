@@ -26,10 +26,12 @@ struct ProjectImageProvider {
     if !missing.isEmpty { try pullImages(missing) }
     if builds {
       let wanted = project.services.map { $0.value }.filter { service in
-        service.hasBuild && (localImageIDs[project.imageName(of: service)] == nil || service["pull_policy"].string == "build")
+        service.hasBuild
+          && (localImageIDs[project.imageName(of: service)] == nil || service["pull_policy"].string == "build")
       }
       if !wanted.isEmpty {
-        let built = try ServiceImageBuilder(call: call, project: project).buildImages(ofServices: wanted.map(\.name), progress: progress)
+        let built = try ServiceImageBuilder(call: call, project: project).buildImages(
+          ofServices: wanted.map(\.name), progress: progress)
         for (name, id) in built { localImageIDs[name] = id }
       }
     }
@@ -98,7 +100,8 @@ struct ProjectImageProvider {
       let reason =
         error.message.hasPrefix("Error response from daemon: ") ? String(error.message.dropFirst(28)) : error.message
       let isBuilt = service.hasBuild
-      progress.reportProgress(of: service.name, status: reason, state: isBuilt ? .warning : .failed, text: isBuilt ? "Warning" : "Error")
+      progress.reportProgress(
+        of: service.name, status: reason, state: isBuilt ? .warning : .failed, text: isBuilt ? "Warning" : "Error")
       throw error
     }
     progress.reportProgress(of: service.name, status: "", state: .done, text: "Pulled")

@@ -141,9 +141,12 @@ final class ProjectReconciler {
     return result
   }
 
-  private func makeCreateRequest(for service: ComposeProjectService, containerNumber number: Int?) -> ComposeContainerCreateRequest {
+  private func makeCreateRequest(for service: ComposeProjectService, containerNumber number: Int?)
+    -> ComposeContainerCreateRequest
+  {
     var request = ComposeContainerCreateRequest(
-      project: project, service: service, number: number, name: project.containerName(of: service, containerNumber: number ?? 1))
+      project: project, service: service, number: number,
+      name: project.containerName(of: service, containerNumber: number ?? 1))
     request.imageID = images[project.imageName(of: service)] ?? ""
     return request
   }
@@ -246,7 +249,9 @@ final class ProjectReconciler {
     }
     for (key, what) in [("network_mode", "network namespace"), ("ipc", "IPC namespace"), ("pid", "PID namespace")] {
       guard let text = service[key].string, text.hasPrefix("service:") else { continue }
-      service.setField(key, to: .string("container:" + (try firstContainerID(ofService: String(text.dropFirst(8)), sharedResource: what))))
+      service.setField(
+        key,
+        to: .string("container:" + (try firstContainerID(ofService: String(text.dropFirst(8)), sharedResource: what))))
     }
     if !service["volumes_from"].isNull {
       service.setField(
@@ -254,7 +259,8 @@ final class ProjectReconciler {
         to: try service["volumes_from"].mapElements { (entry) throws(CLIError) in
           let parts = (entry.string ?? "").splitKeepingEmpty(separatedBy: ":")
           return .string(
-            parts[0] == "container" && parts.count > 1 ? parts[1] : try firstContainerID(ofService: parts[0], sharedResource: "volume"))
+            parts[0] == "container" && parts.count > 1
+              ? parts[1] : try firstContainerID(ofService: parts[0], sharedResource: "volume"))
         })
     }
   }

@@ -15,7 +15,8 @@ struct ProjectResourceProvisioner {
 
   private var engine: DaemonClient { call.engine }
 
-  private func makeResourceLabels(_ json: JSON, resourceKind kind: String, key: String, configHash hash: String) -> JSON {
+  private func makeResourceLabels(_ json: JSON, resourceKind kind: String, key: String, configHash hash: String) -> JSON
+  {
     var all = json["labels"].stringMap
     all[kind] = key
     all[ComposeLabel.project] = project.name
@@ -33,7 +34,8 @@ struct ProjectResourceProvisioner {
     for (key, network) in project.networks {
       let name = network["name"].string ?? key
       result[key] =
-        try network["external"].bool == true ? findExternalNetwork(name) : ensureProjectNetwork(key: key, name: name, definition: network)
+        try network["external"].bool == true
+        ? findExternalNetwork(name) : ensureProjectNetwork(key: key, name: name, definition: network)
     }
     return result
   }
@@ -78,7 +80,9 @@ struct ProjectResourceProvisioner {
     do throws(CLIError) {
       answer = try engine.post(
         "/networks/create",
-        body: makeNetworkCreateBody(name: name, definition: network, labels: makeResourceLabels(network, resourceKind: ComposeLabel.network, key: key, configHash: hash)))
+        body: makeNetworkCreateBody(
+          name: name, definition: network,
+          labels: makeResourceLabels(network, resourceKind: ComposeLabel.network, key: key, configHash: hash)))
     } catch {
       progress.reportProgress(of: "Network \(name)", status: "Error", state: .failed)
       throw CLIError("failed to create network \(name): \(error.message)")
@@ -156,7 +160,8 @@ struct ProjectResourceProvisioner {
 
   private func createVolume(key: String, name: String, definition volume: JSON) throws(CLIError) {
     progress.reportProgress(of: "Volume \(name)", status: "Creating")
-    let labels = makeResourceLabels(volume, resourceKind: ComposeLabel.volume, key: key, configHash: Self.volumeHash(volume))
+    let labels = makeResourceLabels(
+      volume, resourceKind: ComposeLabel.volume, key: key, configHash: Self.volumeHash(volume))
     do throws(CLIError) {
       try engine.post(
         "/volumes/create",
@@ -171,7 +176,9 @@ struct ProjectResourceProvisioner {
     progress.reportProgress(of: "Volume \(name)", status: "Created", state: .done)
   }
 
-  private func reconcileExistingVolume(_ found: JSON, key: String, name: String, definition volume: JSON) throws(CLIError) {
+  private func reconcileExistingVolume(_ found: JSON, key: String, name: String, definition volume: JSON)
+    throws(CLIError)
+  {
     let owner = found["Labels"][ComposeLabel.project].string
     if owner == nil {
       call.notices.warn(

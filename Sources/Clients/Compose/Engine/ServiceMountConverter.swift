@@ -60,8 +60,12 @@ struct ServiceMountConverter {
       for (own, theirs) in names { if let value = given[field: own] { result[field: theirs] = value } }
       mount[field: title] = result
     }
-    copyMountOptions(composeKey: "bind", apiKey: "BindOptions", fieldNames: [("propagation", "Propagation"), ("create_host_path", "CreateMountpoint")])
-    copyMountOptions(composeKey: "volume", apiKey: "VolumeOptions", fieldNames: [("nocopy", "NoCopy"), ("labels", "Labels"), ("subpath", "Subpath")])
+    copyMountOptions(
+      composeKey: "bind", apiKey: "BindOptions",
+      fieldNames: [("propagation", "Propagation"), ("create_host_path", "CreateMountpoint")])
+    copyMountOptions(
+      composeKey: "volume", apiKey: "VolumeOptions",
+      fieldNames: [("nocopy", "NoCopy"), ("labels", "Labels"), ("subpath", "Subpath")])
     copyMountOptions(composeKey: "image", apiKey: "ImageOptions", fieldNames: [("subpath", "Subpath")])
     if let tmpfs = volume[field: "tmpfs"] {
       mount[field: "TmpfsOptions"] = [
@@ -72,7 +76,8 @@ struct ServiceMountConverter {
   }
 
   /// Returns bind mounts for file-based secrets or configs. Others are copied into the container before it starts.
-  private func fileMounts(section key: String, definitions known: SortedMap<String, JSON>, defaultFolder folder: String) throws(CLIError) -> [JSON]
+  private func fileMounts(section key: String, definitions known: SortedMap<String, JSON>, defaultFolder folder: String)
+    throws(CLIError) -> [JSON]
   {
     var result: [JSON] = []
     for reference in service[key].array ?? [] {

@@ -26,7 +26,8 @@ struct ServiceStarter {
   private var engine: DaemonClient { call.engine }
 
   func startAllServices() throws(CLIError) {
-    let replicas = try engine.listComposeContainers(ComposeContainerQuery(project: project.name, requiresConfigHash: false))
+    let replicas = try engine.listComposeContainers(
+      ComposeContainerQuery(project: project.name, requiresConfigHash: false))
     for wave in project.dependencyLevels {
       // Services in one group are independent, so a failure is thrown only after the others have started.
       var failure: CLIError?
@@ -59,7 +60,8 @@ struct ServiceStarter {
       throw CLIError("service \(service.name.goQuoted) has no container to start")
     }
     for replica in own.sorted(by: { $0.number < $1.number }) where replica.state != "running" {
-      try InlineSecretWriter(call: call, project: project, service: service).copySecretsAndConfigs(intoContainer: replica.id)
+      try InlineSecretWriter(call: call, project: project, service: service).copySecretsAndConfigs(
+        intoContainer: replica.id)
       progress.reportContainer(named: replica.name, status: "Starting")
       try engine.post("/containers/\(replica.id)/start")
       progress.reportContainer(named: replica.name, status: "Started", state: .done)
@@ -75,17 +77,22 @@ struct InlineSecretWriter {
   let service: ComposeProjectService
 
   func copySecretsAndConfigs(intoContainer id: String) throws(CLIError) {
-    try copyInlineFiles(section: "secrets", kind: "secret", definitions: project.secrets, defaultFolder: "/run/secrets/", containerID: id)
-    try copyInlineFiles(section: "configs", kind: "config", definitions: project.configs, defaultFolder: "/", containerID: id)
+    try copyInlineFiles(
+      section: "secrets", kind: "secret", definitions: project.secrets, defaultFolder: "/run/secrets/", containerID: id)
+    try copyInlineFiles(
+      section: "configs", kind: "config", definitions: project.configs, defaultFolder: "/", containerID: id)
   }
 
   private func copyInlineFiles(
-    section key: String, kind: String, definitions known: SortedMap<String, JSON>, defaultFolder folder: String, containerID id: String
+    section key: String, kind: String, definitions known: SortedMap<String, JSON>, defaultFolder folder: String,
+    containerID id: String
   ) throws(CLIError) {
     for reference in service[key].array ?? [] {
       let source = reference["source"].string ?? ""
       let object = known[source] ?? .null
-      guard let content = try inlineContent(of: object, kind: kind, sourceName: source), !content.isEmpty else { continue }
+      guard let content = try inlineContent(of: object, kind: kind, sourceName: source), !content.isEmpty else {
+        continue
+      }
       if service["read_only"].bool == true {
         throw CLIError(
           "cannot create \(kind) \((object["name"].string ?? source).goQuoted) in read-only service \(service.name):"
@@ -100,7 +107,8 @@ struct InlineSecretWriter {
       var archive = TarArchive()
       archive.add(item)
       try call.engine.send(
-        method: "PUT", path: "/containers/\(id)/archive", query: ["noOverwriteDirNonDir": "true", "path": "/"], bytes: archive.bytes,
+        method: "PUT", path: "/containers/\(id)/archive", query: ["noOverwriteDirNonDir": "true", "path": "/"],
+        bytes: archive.bytes,
         headers: [HTTPHeader("Content-Type", "application/x-tar")])
     }
   }

@@ -32,7 +32,8 @@ enum LegacyComposePushCommand {
       let login = HTTPHeader(
         "X-Registry-Auth", RegistryCredentialLookup(session: call.session).authHeader(for: reference.name))
       let answer = try call.engine.openStream(
-        method: "POST", path: "/images/\(pathEscaped(reference.familiarName))/push", query: ["tag": reference.tag ?? "latest"],
+        method: "POST", path: "/images/\(pathEscaped(reference.familiarName))/push",
+        query: ["tag": reference.tag ?? "latest"],
         headers: [login])
       var printer = ProgressPrinter(session: call.session)
       try printer.printMessageStream(answer)
@@ -47,7 +48,9 @@ enum LegacyComposeBuildCommand {
     for (name, service) in project.services {
       if !call.arguments.isEmpty, !call.arguments.contains(name) { continue }
       call.session.warn(service.hasBuild ? "Building \(name)" : "\(name) uses an image, skipping")
-      if service.hasBuild { try ComposeBuildCommand.makeImageBuilder(call, project: project).buildImage(of: service, addingLabels: false) }
+      if service.hasBuild {
+        try ComposeBuildCommand.makeImageBuilder(call, project: project).buildImage(of: service, addingLabels: false)
+      }
     }
   }
 }

@@ -81,7 +81,9 @@ final class LegacyComposeProgressDisplay: ComposeProgressDisplay {
 
   /// Marks all unfinished lines as done, such as those of containers that were created but not started.
   override func finish() {
-    for line in lines where !line.isDone { finishLine(named: line.title.splitOnce(" ")?.after ?? "", result: "done", colour: "32") }
+    for line in lines where !line.isDone {
+      finishLine(named: line.title.splitOnce(" ")?.after ?? "", result: "done", colour: "32")
+    }
     super.finish()
   }
 }

@@ -36,7 +36,8 @@ enum ComposeFileDefaults {
       json[field: "secrets"] = .array(
         secrets.map { secret in
           var secret = secret
-          setIfMissing(in: &secret, key: "target", defaultValue: .string("/run/secrets/\(secret["source"].string ?? "")"))
+          setIfMissing(
+            in: &secret, key: "target", defaultValue: .string("/run/secrets/\(secret["source"].string ?? "")"))
           return secret
         })
     }
@@ -112,7 +113,8 @@ struct ComposePathResolver {
         return try value.mapValues { (_, watches) throws(CLIError) in
           try watches.mapElements { (watch) throws(CLIError) in resolvingPath(in: watch, atKey: "path") }
         }
-      case "env_file": return try value.mapElements { (file) throws(CLIError) in resolvingPath(in: file, atKey: "path") }
+      case "env_file":
+        return try value.mapElements { (file) throws(CLIError) in resolvingPath(in: file, atKey: "path") }
       case "label_file": return .array(ComposeValueNormalizer.toStringList(value).map { .string(absolutePath($0)) })
       case "volumes":
         return try value.mapElements { (mount) throws(CLIError) in

@@ -38,7 +38,9 @@ struct ComposeFileMerger {
     if including.count > InputLimits.nesting {
       throw CLIError("\(path): extends and include are \(InputLimits.tooDeep)")
     }
-    for (raw, resets) in try parseYAMLDocuments(bytes, filePath: path) { try mergeDocument(raw, resetTags: resets, from: path) }
+    for (raw, resets) in try parseYAMLDocuments(bytes, filePath: path) {
+      try mergeDocument(raw, resetTags: resets, from: path)
+    }
   }
 
   private func parseYAMLDocuments(_ bytes: [UInt8], filePath path: String) throws(CLIError) -> [(
@@ -103,7 +105,9 @@ struct ComposeFileMerger {
       file = try resolvingExtends(in: file, filePath: path)
       if !isExtendedFile { file = try resolvingIncludes(in: file, filePath: path) }
     }
-    for reset in resets.paths { document = ComposeResetTagCollector.removingValue(atPath: reset.parts[...], from: document) }
+    for reset in resets.paths {
+      document = ComposeResetTagCollector.removingValue(atPath: reset.parts[...], from: document)
+    }
     document = try ListDeduplicator.deduplicated(try ComposeOverrideRules.merged(base: document, override: file))
     if !isExtendedFile {
       if let complaint = ComposeSchemaValidator.validationError(about: document) {
@@ -155,7 +159,8 @@ struct ComposeFileMerger {
       throw CLIError(
         "cannot extend service \(name.goQuoted) in \(path): service \(reference.goQuoted) not found\(place)")
     }
-    var whole = try resolvingExtends(of: base, named: reference, among: others, filePath: otherPath, visited: seen + [mark])
+    var whole = try resolvingExtends(
+      of: base, named: reference, among: others, filePath: otherPath, visited: seen + [mark])
     for reset in resets where reset.parts.count > 2 && reset.parts[1] == name {
       whole = ComposeResetTagCollector.removingValue(atPath: reset.parts[2...], from: whole)
     }

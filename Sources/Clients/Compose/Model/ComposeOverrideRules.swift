@@ -7,7 +7,9 @@ import SimBase
 /// Source: compose-spec/compose-go `override/merge.go`, `override/uncity.go`.
 enum ComposeOverrideRules {
   /// Returns the value `override` from a later file merged over the value `base` from the earlier files.
-  static func merged(base old: JSON, override new: JSON, at path: ComposeKeyPath = ComposeKeyPath()) throws(CLIError) -> JSON {
+  static func merged(base old: JSON, override new: JSON, at path: ComposeKeyPath = ComposeKeyPath()) throws(CLIError)
+    -> JSON
+  {
     if let special = try mergedBySpecialRule(base: old, override: new, at: path) { return special }
     if new.isNull { return old }
     switch old {
@@ -33,7 +35,9 @@ enum ComposeOverrideRules {
   private static let hosts = ["services.*.extra_hosts", "services.*.build.extra_hosts"]
 
   /// Merges a field that has its own merge rule. Returns nil for all other fields.
-  private static func mergedBySpecialRule(base old: JSON, override new: JSON, at path: ComposeKeyPath) throws(CLIError) -> JSON? {
+  private static func mergedBySpecialRule(base old: JSON, override new: JSON, at path: ComposeKeyPath) throws(CLIError)
+    -> JSON?
+  {
     if path.parts.count < 3 { return nil }
     if replaced.contains(where: path.matches) { return new }
     if sequences.contains(where: path.matches) { return .array(keyValueList(old) + keyValueList(new)) }
@@ -52,17 +56,22 @@ enum ComposeOverrideRules {
       // Logging options are merged only if the drivers do not differ.
       let driver = old[field: "driver"]
       let other = new[field: "driver"]
-      return driver == other || driver == nil || other == nil ? try mergedMappings(base: old, override: new, at: path) : new
+      return driver == other || driver == nil || other == nil
+        ? try mergedMappings(base: old, override: new, at: path) : new
     }
     return nil
   }
 
-  private static func mergedMappings(base old: JSON, override new: JSON, at path: ComposeKeyPath) throws(CLIError) -> JSON {
+  private static func mergedMappings(base old: JSON, override new: JSON, at path: ComposeKeyPath) throws(CLIError)
+    -> JSON
+  {
     var result = old.fields == nil ? JSON.object([]) : old
     for field in new.fields ?? [] {
       let known = result[field: field.key]
       result[field: field.key] =
-        try known.map { (value) throws(CLIError) in try merged(base: value, override: field.value, at: path.appending(field.key)) }
+        try known.map { (value) throws(CLIError) in
+          try merged(base: value, override: field.value, at: path.appending(field.key))
+        }
         ?? field.value
     }
     return result
@@ -120,7 +129,9 @@ enum ListDeduplicator {
     if value.fields != nil {
       return try value.mapValues { (key, held) throws(CLIError) in try deduplicated(held, at: path.appending(key)) }
     }
-    guard let elements = value.array, path.parts.count > 2, let name = keyExtractor(forListAt: path) else { return value }
+    guard let elements = value.array, path.parts.count > 2, let name = keyExtractor(forListAt: path) else {
+      return value
+    }
     var result: [JSON] = []
     var places: [String: Int] = [:]
     let isPlain = pairs.contains(where: path.matches) && path.parts.last != "expose"

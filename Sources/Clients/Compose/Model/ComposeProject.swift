@@ -68,7 +68,8 @@ struct ComposeProject: Sendable {
   enum SelectionScope { case dependencies, dependents, none }
 
   /// Returns the names of `roots` and their related services, related ones first. Empty `roots` means all services.
-  func serviceNames(from roots: [String], including reach: SelectionScope = .dependencies) throws(CLIError) -> [String] {
+  func serviceNames(from roots: [String], including reach: SelectionScope = .dependencies) throws(CLIError) -> [String]
+  {
     var seen: Set<String> = []
     var order: [String] = []
     func visitService(named name: String, isRequired: Bool) throws(CLIError) {
@@ -79,9 +80,13 @@ struct ComposeProject: Sendable {
       if !seen.insert(name).inserted { return }
       switch reach {
       case .dependencies:
-        for (other, dependency) in service.dependencies { try visitService(named: other, isRequired: dependency.isRequired) }
+        for (other, dependency) in service.dependencies {
+          try visitService(named: other, isRequired: dependency.isRequired)
+        }
       case .dependents:
-        for (other, value) in services where value.dependencies.contains(name) { try visitService(named: other, isRequired: true) }
+        for (other, value) in services where value.dependencies.contains(name) {
+          try visitService(named: other, isRequired: true)
+        }
       case .none: break
       }
       order.append(name)
@@ -120,9 +125,11 @@ struct ComposeProject: Sendable {
   /// The project without the networks, volumes, secrets and configs that no service uses.
   var withoutUnusedResources: ComposeProject {
     var result = self
-    func filterUsedResources(_ table: SortedMap<String, JSON>, referencedKeys used: (ComposeProjectService) -> [String]) -> SortedMap<
-      String, JSON
-    > {
+    func filterUsedResources(_ table: SortedMap<String, JSON>, referencedKeys used: (ComposeProjectService) -> [String])
+      -> SortedMap<
+        String, JSON
+      >
+    {
       let names = Set(services.flatMap { used($0.value) })
       return SortedMap(table.filter { names.contains($0.key) }.map { ($0.key, $0.value) })
     }

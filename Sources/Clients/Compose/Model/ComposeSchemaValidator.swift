@@ -109,21 +109,29 @@ struct ComposeSchemaValidator {
         recordError(at: path, message: "'\(text)' does not match pattern '[a-zA-Z0-9][a-zA-Z0-9_.-]+'")
       }
     case "truth": if !isText, value.bool == nil { recordError(at: path, message: "must be a boolean or string") }
-    case "whole", "count", "textOrNumber": if !isText, !isWhole { recordError(at: path, message: "must be a integer or string") }
-    case "number", "bytes", "mode": if !isText, !isNumber { recordError(at: path, message: "must be a number or string") }
+    case "whole", "count", "textOrNumber":
+      if !isText, !isWhole { recordError(at: path, message: "must be a integer or string") }
+    case "number", "bytes", "mode":
+      if !isText, !isNumber { recordError(at: path, message: "must be a number or string") }
     case "texts", "textsOrNumbers":
       guard let elements = value.array else { return recordError(at: path, message: "must be a array") }
       for (place, element) in elements.enumerated() where element.string == nil {
         if kind == "textsOrNumbers", element.double != nil { continue }
-        recordError(at: path.appending(String(place)), message: kind == "texts" ? "must be a string" : "must be a number or string")
+        recordError(
+          at: path.appending(String(place)),
+          message: kind == "texts" ? "must be a string" : "must be a number or string")
       }
     case "textOrTexts", "test", "command":
       if isText || value.isNull && kind == "command" { return }
-      if value.array == nil { return recordError(at: path, message: kind == "command" ? "must be a null" : "must be a string") }
+      if value.array == nil {
+        return recordError(at: path, message: kind == "command" ? "must be a null" : "must be a string")
+      }
       checkBasicType("texts", value: value, at: path)
     case "map", "environment", "options", "hosts": checkKeyValuePairs(ofType: kind, value: value, at: path)
     case "external":
-      if value.bool == nil, value.fields == nil, !isText { recordError(at: path, message: "must be a boolean, mapping or string") }
+      if value.bool == nil, value.fields == nil, !isText {
+        recordError(at: path, message: "must be a boolean, mapping or string")
+      }
     case "ulimits":
       guard let fields = value.fields else { return recordError(at: path, message: "must be a mapping") }
       for field in fields where field.value.int == nil && field.value.string == nil {
@@ -141,7 +149,8 @@ struct ComposeSchemaValidator {
       let isHosts = kind == "hosts" && field.value.array != nil
       if field.value.fields == nil && field.value.array == nil || isHosts { continue }
       recordError(
-        at: path.appending(field.key), message: kind == "hosts" ? "must be a string" : "must be a boolean, null, number or string")
+        at: path.appending(field.key),
+        message: kind == "hosts" ? "must be a string" : "must be a boolean, null, number or string")
     }
   }
 

@@ -20,7 +20,9 @@ struct CanonicalComposeEncoder {
       if let settled, survivesOmitEmpty(settled, field: field) {
         result.append(.init(field.name, settled))
       } else if field.isAlwaysInJSON, isJSON {
-        result.append(.init(field.name, field.kind == "command" ? .null : try encodeStructure(named: field.kind, value: .object([]))))
+        result.append(
+          .init(
+            field.name, field.kind == "command" ? .null : try encodeStructure(named: field.kind, value: .object([]))))
       }
     }
     if !isJSON { result += (value.withSortedKeys.fields ?? []).filter { $0.key.hasPrefix("x-") } }

@@ -13,7 +13,9 @@ struct ProjectEnvironment {
   subscript(name: String) -> String? { fixed[name] ?? host.environmentVariable(name) ?? fromFiles[name] }
 
   /// Returns whether a boolean variable is true (`1`, `true`, `yes` and so on).
-  func isVariableTrue(_ name: String) -> Bool { ["1", "true", "yes", "y", "on", "t"].contains((self[name] ?? "").lowercased()) }
+  func isVariableTrue(_ name: String) -> Bool {
+    ["1", "true", "yes", "y", "on", "t"].contains((self[name] ?? "").lowercased())
+  }
 
   /// Loads env files and adds their variables to `fromFiles`.
   mutating func loadEnvFiles(_ paths: [String]) throws(CLIError) {

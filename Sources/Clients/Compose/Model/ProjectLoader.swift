@@ -25,7 +25,9 @@ struct ProjectLoader {
     var contents: [String: [UInt8]] = [:]
     for path in place.files { contents[path] = try Self.readComposeFile(at: path, in: session) }
     self.contents = contents
-    name = try Self.resolveProjectName(options: options, location: place, fileContents: contents, environment: environment, warningPrinter: warningPrinter)
+    name = try Self.resolveProjectName(
+      options: options, location: place, fileContents: contents, environment: environment,
+      warningPrinter: warningPrinter)
     environment.fixed["COMPOSE_PROJECT_NAME"] = name
   }
 
@@ -63,11 +65,13 @@ struct ProjectLoader {
       }
     }
     if !named.isEmpty, options.interpolates {
-      let value = try ComposeVariableInterpolator(environment: environment, notices: warningPrinter).interpolate(.string(named))
+      let value = try ComposeVariableInterpolator(environment: environment, notices: warningPrinter).interpolate(
+        .string(named))
       named = value.string ?? ""
     }
     let own = normalizeProjectName(named)
-    return own.isEmpty ? normalizeProjectName(projectLocation.folder.split(separator: "/").last.map(String.init) ?? "") : own
+    return own.isEmpty
+      ? normalizeProjectName(projectLocation.folder.split(separator: "/").last.map(String.init) ?? "") : own
   }
 
   /// Loads, normalizes and validates the project.
@@ -110,7 +114,9 @@ struct ProjectLoader {
     project.folder = place.folder
     project.files = place.files
     project.environmentFiles = options.environmentFiles
-    if options.isLegacy || options.isCompatible || environment.isVariableTrue("COMPOSE_COMPATIBILITY") { project.separator = "_" }
+    if options.isLegacy || options.isCompatible || environment.isVariableTrue("COMPOSE_COMPATIBILITY") {
+      project.separator = "_"
+    }
     let writer = CanonicalComposeEncoder(isJSON: true)
     func decodeSection(_ section: String, schemaName structure: String) throws(CLIError) -> SortedMap<String, JSON> {
       var result = SortedMap<String, JSON>()
@@ -146,7 +152,9 @@ struct ProjectLoader {
         if !session.host.fileExists(path) {
           throw CLIError("label file \(path) not found: stat \(path): no such file or directory")
         }
-        do throws(CLIError) { try DotEnvParser.parseFile(at: path, into: &labels, host: session.host) { _ in nil } } catch {
+        do throws(CLIError) {
+          try DotEnvParser.parseFile(at: path, into: &labels, host: session.host) { _ in nil }
+        } catch {
           throw CLIError("failed to read \(path): \(error.message)")
         }
       }

@@ -87,7 +87,8 @@ struct ProjectValidator {
       mounts[target] = keyPath
     }
     for (place, text) in service["tmpfs"].stringElements.enumerated() {
-      try recordMount(target: text.splitOnce(":")?.before ?? text, declaredAt: "services.\(service.name).tmpfs[\(place)]")
+      try recordMount(
+        target: text.splitOnce(":")?.before ?? text, declaredAt: "services.\(service.name).tmpfs[\(place)]")
     }
     for (place, volume) in (service["volumes"].array ?? []).enumerated() {
       try recordMount(target: volume["target"].string ?? "", declaredAt: "services.\(service.name).volumes[\(place)]")

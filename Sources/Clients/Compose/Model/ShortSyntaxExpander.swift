@@ -125,9 +125,13 @@ enum ShortSyntaxExpander {
       if let published { fields.append(.init("published", .string(published))) }
       return .object(fields + [.init("protocol", .string(mapping.transport))])
     }
-    guard let published = mapping.published else { return mapping.targets.map { makePortEntry(target: $0, published: nil) } }
+    guard let published = mapping.published else {
+      return mapping.targets.map { makePortEntry(target: $0, published: nil) }
+    }
     if mapping.targets.count == 1, published.count > 1 {
-      return [makePortEntry(target: mapping.targets.lowerBound, published: "\(published.lowerBound)-\(published.upperBound)")]
+      return [
+        makePortEntry(target: mapping.targets.lowerBound, published: "\(published.lowerBound)-\(published.upperBound)")
+      ]
     }
     return zip(mapping.targets, published).map { makePortEntry(target: $0, published: String($1)) }
   }

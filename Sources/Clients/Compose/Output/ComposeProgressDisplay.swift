@@ -56,7 +56,9 @@ class ComposeProgressDisplay {
   }
 
   /// Shows a new status for a resource, such as `Started` for `Container shop-web-1`.
-  func reportProgress(of id: String, status: String, state: ResourceProgressState = .working, text: String = "", parent: String? = nil) {
+  func reportProgress(
+    of id: String, status: String, state: ResourceProgressState = .working, text: String = "", parent: String? = nil
+  ) {
     switch mode {
     case .quiet: return
     case .plain: session.warn(" \(id) \(text) \(status)")
@@ -78,7 +80,9 @@ class ComposeProgressDisplay {
   }
 
   /// Shows the same initial status for several containers.
-  func reportInitialStatus(ofContainers names: [String], status: String) { for name in names { reportProgress(of: "Container \(name)", status: status) } }
+  func reportInitialStatus(ofContainers names: [String], status: String) {
+    for name in names { reportProgress(of: "Container \(name)", status: status) }
+  }
 
   /// Prints a message. On a terminal it is deferred until `finish()`.
   func printMessage(_ line: String) {
@@ -98,7 +102,9 @@ class ComposeProgressDisplay {
 
   private func draw() {
     let width = session.host.terminalSize?.columns ?? 80
-    var text = String(repeating: "\u{1B}[1A", count: (drawnLineCount ?? 0) + 1) + (drawnLineCount == nil ? "\u{1B}[1B" : "") + "\u{1B}[0G"
+    var text =
+      String(repeating: "\u{1B}[1A", count: (drawnLineCount ?? 0) + 1) + (drawnLineCount == nil ? "\u{1B}[1B" : "")
+      + "\u{1B}[0G"
     let done = entries.count { $0.state != .working }
     let head = "[+] \(title) \(done)/\(entries.count)"
     text += "\u{1B}[?25l" + (done == drawnLineCount ? coloured(head, colour: "34") : head) + "\n"
@@ -131,7 +137,8 @@ class ComposeProgressDisplay {
     return left + shown + String(repeating: " ", count: max(0, width - used)) + coloured(time, colour: "34")
   }
 
-  private func markAndColour(_ state: ResourceProgressState, after duration: Duration) -> (mark: String, colour: String) {
+  private func markAndColour(_ state: ResourceProgressState, after duration: Duration) -> (mark: String, colour: String)
+  {
     let wheel = ["⠋", "⠙", "⠹", "⠸", "⠼", "⠴", "⠦", "⠧", "⠇", "⠏"]
     switch state {
     case .working: return (wheel[Int(max(0, duration.milliseconds) / 100) % wheel.count], "")

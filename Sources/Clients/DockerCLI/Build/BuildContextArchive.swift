@@ -52,11 +52,14 @@ struct BuildContextArchive {
     // The engine needs both files, and leaves them out itself where they are ignored.
     let ignored = rules.map { DockerIgnoreFile($0) }
     let kept = [dockerfile, ".dockerignore"]
-    for name in names { try archive.addContextPath(name, under: root, excluding: ignored, alwaysIncluding: kept, from: host) }
+    for name in names {
+      try archive.addContextPath(name, under: root, excluding: ignored, alwaysIncluding: kept, from: host)
+    }
     bytes = archive.bytes
   }
 
-  private static func resolvePath(ofDockerfile named: String, contextRoot root: String, host: any CLIHost) throws(CLIError)
+  private static func resolvePath(ofDockerfile named: String, contextRoot root: String, host: any CLIHost)
+    throws(CLIError)
     -> String
   {
     if named == "-" { return named }
@@ -85,7 +88,9 @@ extension TarArchive {
       return
     }
     // `!` patterns may re-include files below an ignored directory.
-    if isOut, !(ignored?.hasExceptions ?? false), !requiredPaths.contains(where: { $0.hasPrefix(path + "/") }) { return }
+    if isOut, !(ignored?.hasExceptions ?? false), !requiredPaths.contains(where: { $0.hasPrefix(path + "/") }) {
+      return
+    }
     if !isOut { add(Item(path: path, kind: .directory, mode: host.fileMode(full) ?? 0o755)) }
     for name in host.listDirectory(full) {
       try addContextPath(path + "/" + name, under: root, excluding: ignored, alwaysIncluding: requiredPaths, from: host)

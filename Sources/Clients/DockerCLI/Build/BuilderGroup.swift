@@ -10,7 +10,8 @@ extension DockerCommandTree {
   ///
   /// Source: docker/cli `cmd/docker/builder.go`.
   static func legacyBuilderWarning(for arguments: [String], host: any CLIHost) throws(CLIError) -> String? {
-    let isBuild = arguments.first == "build" || arguments.first == "builder" || arguments.prefix(2) == ["image", "build"]
+    let isBuild =
+      arguments.first == "build" || arguments.first == "builder" || arguments.prefix(2) == ["image", "build"]
     if !isBuild { return nil }
     let deprecated = "DEPRECATED: The legacy builder is deprecated and will be removed in a future release.\n"
     let install = "Install the buildx component to build images with BuildKit:\n"

@@ -34,7 +34,8 @@ package enum ImageBuildCommand {
     var printer = ProgressPrinter(session: session, holdsBack: isQuiet)
     do throws(CLIError) {
       let answer = try session.engine().openStream(
-        method: "POST", path: "/build", query: query, bytes: context, headers: [HTTPHeader("Content-Type", "application/x-tar")])
+        method: "POST", path: "/build", query: query, bytes: context,
+        headers: [HTTPHeader("Content-Type", "application/x-tar")])
       try printer.printMessageStream(answer)
     } catch {
       // A quiet build prints its buffered output if it fails.
@@ -46,7 +47,9 @@ package enum ImageBuildCommand {
     if let held = printer.bufferedOutput { session.write(held) }
     let file = call.flags.stringValue("iidfile")
     guard !file.isEmpty, let id = printer.builtID else { return }
-    do throws(HostFileError) { try session.host.writeFile(session.host.absolutePath(file), contents: Array(id.utf8)) } catch {
+    do throws(HostFileError) {
+      try session.host.writeFile(session.host.absolutePath(file), contents: Array(id.utf8))
+    } catch {
       throw CLIError("open \(file): \(error.reason)")
     }
   }

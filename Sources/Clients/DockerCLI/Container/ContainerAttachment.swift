@@ -29,7 +29,8 @@ package struct ContainerAttachment {
   ) throws(CLIError) -> Int32 {
     if session.host.isInterrupted { throw CLIError("", status: 130) }
     let streams = try openAttachStream(in: session)
-    let wait = try session.engine().openStream(method: "POST", path: "/containers/\(id)/wait", query: ["condition": condition])
+    let wait = try session.engine().openStream(
+      method: "POST", path: "/containers/\(id)/wait", query: ["condition": condition])
     do throws(CLIError) {
       try start()
     } catch {
@@ -70,7 +71,8 @@ package struct ContainerAttachment {
     if hasOutput { query["stdout"] = "1" }
     if hasErrors { query["stderr"] = "1" }
     let headers = [HTTPHeader("Connection", "Upgrade"), HTTPHeader("Upgrade", "tcp")]
-    return try session.engine().openStream(method: "POST", path: "/containers/\(id)/attach", query: query, headers: headers)
+    return try session.engine().openStream(
+      method: "POST", path: "/containers/\(id)/attach", query: query, headers: headers)
   }
 
   /// Sends standard input to the container, then copies the container's output until the stream ends.

@@ -38,7 +38,8 @@ package enum ContainerCopyCommand {
     }
     switch (source.container, target.container) {
     case (let container?, nil): try copyFromContainer(container, path: source.path, to: target.path, invocation: call)
-    case (nil, let container?): try copyIntoContainer(localPath: source.path, container: container, targetPath: target.path, invocation: call)
+    case (nil, let container?):
+      try copyIntoContainer(localPath: source.path, container: container, targetPath: target.path, invocation: call)
     case (nil, nil): throw CLIError("must specify at least one container source")
     default: throw CLIError("copying between containers is not supported")
     }
@@ -123,8 +124,7 @@ package enum ContainerCopyCommand {
   }
 
   /// Extracts one archive item to the local file system.
-  package static func extractArchiveItem(_ item: TarArchive.Item, at path: String, host: any CLIHost) throws(CLIError)
-  {
+  package static func extractArchiveItem(_ item: TarArchive.Item, at path: String, host: any CLIHost) throws(CLIError) {
     do throws(HostFileError) {
       switch item.kind {
       case .directory:
@@ -172,7 +172,9 @@ package enum ContainerCopyCommand {
     }
     try engine.send(
       method: "PUT", path: resource, query: ["noOverwriteDirNonDir": "true", "path": folder], bytes: bytes)
-    if path != "-" { printCopySummary(byteCount: bytes.count, messageSuffix: "to \(container):\(target)", invocation: invocation) }
+    if path != "-" {
+      printCopySummary(byteCount: bytes.count, messageSuffix: "to \(container):\(target)", invocation: invocation)
+    }
   }
 
   /// Returns the path that Docker names in its `lstat` error: directory and name joined, which doubles a root slash.
@@ -183,7 +185,8 @@ package enum ContainerCopyCommand {
     return parentFolder(path) + "/" + (path.split(separator: "/").last ?? "")
   }
 
-  private static func printCopySummary(byteCount count: Int, messageSuffix rest: String, invocation: CommandInvocation) {
+  private static func printCopySummary(byteCount count: Int, messageSuffix rest: String, invocation: CommandInvocation)
+  {
     if invocation.flags.isOn("quiet") || !invocation.session.host.isTerminal(.output) { return }
     invocation.session.warn("Successfully copied \(formatDecimalSize(Double(count), digits: 3)) \(rest)")
   }

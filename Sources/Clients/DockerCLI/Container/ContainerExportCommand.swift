@@ -10,7 +10,8 @@ package enum ContainerExportCommand {
     options: [Option("output", "o", "Write to a file, instead of STDOUT")],
     run: { (call: CommandInvocation) throws(CLIError) in
       let output = try TarOutputDestination(call, errorPrefix: "failed to export container", verb: "export")
-      let stream = try call.session.engine().openStream(method: "GET", path: "/containers/\(pathEscaped(call.arguments[0]))/export")
+      let stream = try call.session.engine().openStream(
+        method: "GET", path: "/containers/\(pathEscaped(call.arguments[0]))/export")
       try output.writeStream(stream)
     })
 }

@@ -1,5 +1,6 @@
 extension DockerCommandTree {
-  static let container = CLICommand.group(name: "container", summary: "Manage containers", subcommands: containerCommands)
+  static let container = CLICommand.group(
+    name: "container", summary: "Manage containers", subcommands: containerCommands)
 
   /// The subcommands of `docker container`. Most are also top-level commands, some under another name.
   private static let containerCommands: [CLICommand] = [

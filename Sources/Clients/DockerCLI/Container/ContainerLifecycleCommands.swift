@@ -13,10 +13,13 @@ enum ContainerLifecycleCommands {
     .markingDeprecated("use --timeout instead")
 
   static let stop = makeCommand(
-    name: "stop", optionsUsage: "[OPTIONS] ", summary: "Stop one or more running containers", options: [signal, timeout, time])
+    name: "stop", optionsUsage: "[OPTIONS] ", summary: "Stop one or more running containers",
+    options: [signal, timeout, time])
   static let restart = makeCommand(
-    name: "restart", optionsUsage: "[OPTIONS] ", summary: "Restart one or more containers", options: [signal, timeout, time])
-  static let kill = makeCommand(name: "kill", optionsUsage: "[OPTIONS] ", summary: "Kill one or more running containers", options: [signal])
+    name: "restart", optionsUsage: "[OPTIONS] ", summary: "Restart one or more containers",
+    options: [signal, timeout, time])
+  static let kill = makeCommand(
+    name: "kill", optionsUsage: "[OPTIONS] ", summary: "Kill one or more running containers", options: [signal])
   static let pause = makeCommand(name: "pause", summary: "Pause all processes within one or more containers")
   static let unpause = makeCommand(name: "unpause", summary: "Unpause all processes within one or more containers")
 

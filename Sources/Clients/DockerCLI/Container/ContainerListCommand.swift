@@ -109,7 +109,10 @@ package enum ContainerListCommand {
         ("State", .string(container["State"].string ?? "")), ("Status", .string(container["Status"].string ?? "")),
         ("Size", .string(whole > 0 ? "\(size) (virtual \(formatDecimalSize(Double(whole), digits: 3)))" : size)),
         ("Labels", .string(formatLabels(container["Labels"]))),
-        ("Mounts", .string(mounts.map { isTruncated ? truncateWithEllipsis($0, toColumns: 15) : $0 }.joined(separator: ","))),
+        (
+          "Mounts",
+          .string(mounts.map { isTruncated ? truncateWithEllipsis($0, toColumns: 15) : $0 }.joined(separator: ","))
+        ),
         ("LocalVolumes", .string(String(volumes))), ("Networks", .string(networks.joined(separator: ","))),
         ("Platform", .pointer(.any, nil)),
       ], labels: labels)

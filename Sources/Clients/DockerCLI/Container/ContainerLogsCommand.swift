@@ -17,7 +17,8 @@ enum ContainerLogsCommand {
       if let until = call.flags.valueIfGiven("until") {
         query["until"] = try parseTimeFlag(until, now: call.session.now, flagName: "until")
       }
-      let stream = try engine.openStream(method: "GET", path: "/containers/\(container["Id"].string ?? "")/logs", query: query)
+      let stream = try engine.openStream(
+        method: "GET", path: "/containers/\(container["Id"].string ?? "")/logs", query: query)
       defer { stream.close() }
       try ContainerOutputReader(stream: stream, isFramed: container["Config"]["Tty"].bool != true).copy(
         to: call.session)

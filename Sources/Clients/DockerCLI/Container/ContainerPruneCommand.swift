@@ -11,7 +11,8 @@ enum ContainerPruneCommand {
       let question = "WARNING! This will remove all stopped containers.\nAre you sure you want to continue?"
       if !call.flags.isOn("force"), !call.session.askForConfirmation(question) { return }
       let answer = try call.session.engine().post("/containers/prune", query: call.flags.filters().query)
-      call.session.write(PruneReportFormatter.formatDeletedList(title: "Deleted Containers:", names: answer["ContainersDeleted"]))
+      call.session.write(
+        PruneReportFormatter.formatDeletedList(title: "Deleted Containers:", names: answer["ContainersDeleted"]))
       call.session.print(PruneReportFormatter.formatReclaimedSpace(answer["SpaceReclaimed"].int ?? 0))
     })
 }

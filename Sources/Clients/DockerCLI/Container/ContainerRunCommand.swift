@@ -12,7 +12,9 @@ enum ContainerRunCommand {
     aliases: ["docker container run", "docker run"], arity: .atLeast(1),
     options: ContainerRunOptions.shared + ContainerRunOptions.run + [help], endsFlagsAtArgument: true,
     run: { (call: CommandInvocation) throws(CLIError) in
-      do throws(CLIError) { try createAndStartContainer(call) } catch { throw addingUsageHint(to: error, invocation: call) }
+      do throws(CLIError) { try createAndStartContainer(call) } catch {
+        throw addingUsageHint(to: error, invocation: call)
+      }
     })
 
   static let create = CLICommand(

@@ -40,7 +40,8 @@ enum ContainerStartCommand {
     let container = try engine.get("/containers/\(pathEscaped(invocation.arguments[0]))/json")
     let config = container["Config"]
     let attachment = ContainerAttachment(
-      id: container["Id"].string ?? "", hasInput: invocation.flags.isOn("interactive") && config["OpenStdin"].bool == true,
+      id: container["Id"].string ?? "",
+      hasInput: invocation.flags.isOn("interactive") && config["OpenStdin"].bool == true,
       hasOutput: true, hasErrors: true, isTerminal: config["Tty"].bool == true)
     let removesItself = container["HostConfig"]["AutoRemove"].bool == true
     let status = try attachment.attachStartAndWait(

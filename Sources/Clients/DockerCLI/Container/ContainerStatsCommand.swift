@@ -31,19 +31,24 @@ package enum ContainerStatsCommand {
       var names = call.arguments
       if names.isEmpty {
         let query: URLQueryParameters = call.flags.isOn("all") ? ["all": "1"] : [:]
-        names = (try engine.get("/containers/json", query: query).array ?? []).map { truncatedID($0["Id"].string ?? "") }
+        names = (try engine.get("/containers/json", query: query).array ?? []).map {
+          truncatedID($0["Id"].string ?? "")
+        }
       }
       // A sample takes the engine a second or two, so all requests are sent before any response is read.
       var streams: [any EngineStream] = []
       for name in names {
-        streams.append(try engine.openStream(method: "GET", path: "/containers/\(pathEscaped(name))/stats", query: ["stream": "0"]))
+        streams.append(
+          try engine.openStream(method: "GET", path: "/containers/\(pathEscaped(name))/stats", query: ["stream": "0"]))
       }
       var rows: [TableRow] = []
       for (name, stream) in zip(names, streams) {
         var bytes: [UInt8] = []
         while let more = stream.read() { bytes += more }
         stream.close()
-        rows.append(makeTableRow(container: name, stats: (try? JSON.parse(bytes)) ?? .null, isTruncated: !call.flags.isOn("no-trunc")))
+        rows.append(
+          makeTableRow(
+            container: name, stats: (try? JSON.parse(bytes)) ?? .null, isTruncated: !call.flags.isOn("no-trunc")))
       }
       if !isOneShot { call.session.write("\u{1B}[H") }
       let text = try listing.formatRows(rows, format: format, quiet: false)

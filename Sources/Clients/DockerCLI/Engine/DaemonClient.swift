@@ -94,7 +94,9 @@ package final class DaemonClient {
   package func sendConcurrently(_ requests: [(method: String, path: String, query: URLQueryParameters)]) -> [Result<
     JSON, CLIError
   >] {
-    let all = requests.map { makeRequest(method: $0.method, path: $0.path, query: $0.query, body: nil, bytes: nil, headers: []) }
+    let all = requests.map {
+      makeRequest(method: $0.method, path: $0.path, query: $0.query, body: nil, bytes: nil, headers: [])
+    }
     guard let client, unreachable == nil else {
       return all.map { .failure(connectionError(unreachable ?? EngineUnreachableError(reason: "EOF"), request: $0)) }
     }

@@ -28,7 +28,8 @@ package struct SimpleEngineClient {
 
   /// Sends a POST request and returns the parsed JSON response, or `.null` if its body is empty.
   @discardableResult
-  package func post(_ path: String, query parameters: QueryParameters = [:], body: JSON? = nil) throws(CLIError) -> JSON {
+  package func post(_ path: String, query parameters: QueryParameters = [:], body: JSON? = nil) throws(CLIError) -> JSON
+  {
     try engine.post(path, query: makeQuery(parameters), body: body)
   }
 
@@ -64,7 +65,8 @@ package struct SimpleEngineClient {
 
   /// Pulls an image without printing progress. Throws if the progress stream reports an error.
   package func pullImage(_ image: String, tag: String) throws(CLIError) {
-    let progress = readAll(try engine.openStream(method: "POST", path: "/images/create", query: ["fromImage": image, "tag": tag]))
+    let progress = readAll(
+      try engine.openStream(method: "POST", path: "/images/create", query: ["fromImage": image, "tag": tag]))
     for line in progress.split(separator: UInt8(ascii: "\n")) {
       if let failure = (try? JSON.parse(Array(line)))?["error"].string { throw CLIError(failure) }
     }

@@ -51,7 +51,8 @@ struct DockerTemplateFunctions: TemplateFunctions {
     }
   }
 
-  private func transformTextArgument(of call: TemplateFunctionCall, using change: (String) -> String) throws(TemplateFunctionError)
+  private func transformTextArgument(of call: TemplateFunctionCall, using change: (String) -> String)
+    throws(TemplateFunctionError)
     -> GoValue
   {
     _ = try call.singleArgument()

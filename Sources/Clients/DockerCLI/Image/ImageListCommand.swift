@@ -60,13 +60,19 @@ enum ImageListCommand {
     let digests = stringList("RepoDigests").compactMap { try? ImageReference($0) }
     if tags.isEmpty {
       let names = digests.isEmpty ? [nil] : digests.map(Optional.init)
-      return names.map { makeTableRow(image: image, repository: $0?.familiarName, tag: nil, digest: $0?.digest, isTruncated: isTruncated, now: now) }
+      return names.map {
+        makeTableRow(
+          image: image, repository: $0?.familiarName, tag: nil, digest: $0?.digest, isTruncated: isTruncated, now: now)
+      }
     }
     var rows: [TableRow] = []
     for reference in tags {
       let own = digests.filter { $0.name == reference.name }.map(\.digest)
       for digest in showsDigest && !own.isEmpty ? own : [nil] {
-        rows.append(makeTableRow(image: image, repository: reference.familiarName, tag: reference.tag, digest: digest, isTruncated: isTruncated, now: now))
+        rows.append(
+          makeTableRow(
+            image: image, repository: reference.familiarName, tag: reference.tag, digest: digest,
+            isTruncated: isTruncated, now: now))
       }
     }
     return rows

@@ -36,7 +36,8 @@ enum ImageSearchCommand {
         [
           ("Name", .string(image["name"].string ?? "")),
           ("Description", .string(call.flags.isOn("no-trunc") ? text : truncateWithEllipsis(text, toColumns: 45))),
-          ("StarCount", .string(String(image["star_count"].int ?? 0))), ("IsOfficial", okMarkerIfTrue(field: "is_official")),
+          ("StarCount", .string(String(image["star_count"].int ?? 0))),
+          ("IsOfficial", okMarkerIfTrue(field: "is_official")),
           ("IsAutomated", okMarkerIfTrue(field: "is_automated")),
         ])
     }

@@ -50,7 +50,8 @@ enum DockerInspectCommand {
     }
   }
 
-  private static func findObject(named name: String, ofType requestedType: String, invocation: CommandInvocation) throws(CLIError)
+  private static func findObject(named name: String, ofType requestedType: String, invocation: CommandInvocation)
+    throws(CLIError)
     -> InspectOutputPrinter.InspectedObject
   {
     let engine = invocation.session.engine()

@@ -41,7 +41,11 @@ struct InspectOutputPrinter {
     for name in names {
       do throws(CLIError) {
         let element = try find(name)
-        if let template { output += try renderTemplate(template, with: element) + "\n" } else { elements.append(element) }
+        if let template {
+          output += try renderTemplate(template, with: element) + "\n"
+        } else {
+          elements.append(element)
+        }
       } catch {
         failures.record(CLIError(error.message))
       }

@@ -76,7 +76,8 @@ enum InspectResponseConverter {
           let holdsTexts = member.key == "Labels" || entries.first?.value.string != nil
           appendField(
             key: member.key,
-            value: .map(holdsTexts ? .string : .any, SortedMap(entries.map { ($0.key, makeGoValue($0.value, named: "")) })))
+            value: .map(
+              holdsTexts ? .string : .any, SortedMap(entries.map { ($0.key, makeGoValue($0.value, named: "")) })))
         } else {
           appendField(key: member.key, value: makeGoValue(member.value, named: member.key))
         }

@@ -71,7 +71,8 @@ enum NetworkCreateCommand {
       configs[subnet] = config
     }
     for range in ranges {
-      let subnet = try containingSubnet(of: range.splitOnce("/")?.before ?? range, among: subnets, addressKind: "range \(range)")
+      let subnet = try containingSubnet(
+        of: range.splitOnce("/")?.before ?? range, among: subnets, addressKind: "range \(range)")
       configs[existing: subnet]["IPRange"] = .string(range)
     }
     for gateway in gateways {
@@ -90,7 +91,8 @@ enum NetworkCreateCommand {
     return .slice(type, configs.values)
   }
 
-  private static func containingSubnet(of address: String, among subnets: [String], addressKind: String) throws(CLIError)
+  private static func containingSubnet(of address: String, among subnets: [String], addressKind: String)
+    throws(CLIError)
     -> String
   {
     for subnet in subnets where try subnetContainsAddress(subnet: subnet, address: address) { return subnet }

@@ -25,7 +25,9 @@ enum NetworkListCommand {
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     let networks = try call.session.engine().get("/networks", query: call.flags.filters().query).array ?? []
     let isTruncated = !call.flags.isOn("no-trunc")
-    let rows = networks.sorted(naturallyBy: { $0["Name"].string ?? "" }).map { makeTableRow($0, isTruncated: isTruncated) }
+    let rows = networks.sorted(naturallyBy: { $0["Name"].string ?? "" }).map {
+      makeTableRow($0, isTruncated: isTruncated)
+    }
     call.session.write(
       try listing.formatRows(
         rows, format: call.listOutputFormat(configKey: "networksFormat"), quiet: call.flags.isOn("quiet")))

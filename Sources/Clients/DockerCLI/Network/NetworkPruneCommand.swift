@@ -13,7 +13,8 @@ enum NetworkPruneCommand {
         + "Are you sure you want to continue?"
       if !call.flags.isOn("force"), !call.session.askForConfirmation(question) { return }
       let answer = try call.session.engine().post("/networks/prune", query: call.flags.filters().query)
-      call.session.write(PruneReportFormatter.formatDeletedList(title: "Deleted Networks:", names: answer["NetworksDeleted"]))
+      call.session.write(
+        PruneReportFormatter.formatDeletedList(title: "Deleted Networks:", names: answer["NetworksDeleted"]))
     })
 }
 

@@ -25,7 +25,9 @@ enum NodeListCommand {
     let nodes = try engine.get("/nodes", query: call.flags.filters().query).array ?? []
     let isQuiet = call.flags.isOn("quiet")
     let swarm = nodes.isEmpty || isQuiet ? JSON.null : try engine.get("/info")["Swarm"]
-    let rows = nodes.sorted(naturallyBy: { $0["Description"]["Hostname"].string ?? "" }).map { makeTableRow(node: $0, swarm: swarm) }
+    let rows = nodes.sorted(naturallyBy: { $0["Description"]["Hostname"].string ?? "" }).map {
+      makeTableRow(node: $0, swarm: swarm)
+    }
     call.session.write(
       try listing.formatRows(rows, format: call.listOutputFormat(configKey: "nodesFormat"), quiet: isQuiet))
   }

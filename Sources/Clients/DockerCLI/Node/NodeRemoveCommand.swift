@@ -8,7 +8,8 @@ enum NodeRemoveCommand {
     options: [Option("force", "f", .bool, "Force remove a node from the swarm")],
     run: { (call: CommandInvocation) throws(CLIError) in
       try call.forEachArgument { (name: String) throws(CLIError) in
-        try call.session.engine().delete("/nodes/\(pathEscaped(name))", query: call.flags.isOn("force") ? ["force": "1"] : [:])
+        try call.session.engine().delete(
+          "/nodes/\(pathEscaped(name))", query: call.flags.isOn("force") ? ["force": "1"] : [:])
         call.session.print(name)
       }
     })

@@ -87,7 +87,8 @@ enum PluginCommands {
     options: [Option("disable-content-trust", nil, .bool, default: "true", "Skip image signing")],
     run: { (call: CommandInvocation) throws(CLIError) in
       let name = try parsePluginReference(call.arguments[0])
-      try postWithProgress(path: "/plugins/\(pathEscaped(name.familiar))/push", query: [:], plugin: name, invocation: call)
+      try postWithProgress(
+        path: "/plugins/\(pathEscaped(name.familiar))/push", query: [:], plugin: name, invocation: call)
     })
 
   static let install = CLICommand(
@@ -99,7 +100,8 @@ enum PluginCommands {
     run: { (call: CommandInvocation) throws(CLIError) in
       let remote = try parsePluginReference(call.arguments[0])
       let name = call.flags.isSet("alias") ? call.flags.stringValue("alias") : remote.familiar
-      try postWithProgress(path: "/plugins/pull", query: ["remote": remote.familiar, "name": name], plugin: remote, invocation: call)
+      try postWithProgress(
+        path: "/plugins/pull", query: ["remote": remote.familiar, "name": name], plugin: remote, invocation: call)
       if !call.flags.isOn("disable") {
         try call.session.engine().post("/plugins/\(pathEscaped(name))/enable", query: ["timeout": "0"])
       }
@@ -119,7 +121,9 @@ enum PluginCommands {
       if plugin["Enabled"].bool == true { throw CLIError("the plugin must be disabled before upgrading") }
       let remote = try parsePluginReference(
         call.arguments.count > 1 ? call.arguments[1] : plugin["PluginReference"].string ?? "")
-      try postWithProgress(path: "/plugins/\(pathEscaped(name))/upgrade", query: ["remote": remote.familiar], plugin: remote, invocation: call)
+      try postWithProgress(
+        path: "/plugins/\(pathEscaped(name))/upgrade", query: ["remote": remote.familiar], plugin: remote,
+        invocation: call)
     })
 
   private static let listing = ListFormatter(

@@ -89,7 +89,8 @@ struct ServiceConvergenceWaiter {
       activeNodes.insert(node["ID"].string ?? "")
     }
     let states = tasks.map(TaskProgressSnapshot.init)
-    return try updater?.showProgressAndCheckConvergence(service: object, tasks: states, activeNodes: activeNodes, isRollingBack: isRollingBack, printer: &printer) ?? true
+    return try updater?.showProgressAndCheckConvergence(
+      service: object, tasks: states, activeNodes: activeNodes, isRollingBack: isRollingBack, printer: &printer) ?? true
   }
 
   /// Shows the remaining verification time, or reports that a task failed during verification.

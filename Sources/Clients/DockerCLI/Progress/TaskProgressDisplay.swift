@@ -78,15 +78,15 @@ struct TaskProgressSnapshot {
   /// Shows the task's error, or else a progress bar that is full when the task's state reaches `finalStateRank`.
   func showProgress(id: String, finalStateRank end: Int, printer: inout ProgressPrinter) {
     if !error.isEmpty { return printer.showStatus(id: id, status: shortError) }
-    printer.showStatus(id: id, status: state.padded(to: 9), current: Self.stateRank(state), total: end, hidesCounts: true)
+    printer.showStatus(
+      id: id, status: state.padded(to: 9), current: Self.stateRank(state), total: end, hidesCounts: true)
   }
 }
 
 /// The maximum number of tasks for which individual progress bars are shown.
 private let barLimit = 20
 
-private func showOverallProgress(running: Int, total: Int, isRollingBack: Bool, printer: inout ProgressPrinter)
-{
+private func showOverallProgress(running: Int, total: Int, isRollingBack: Bool, printer: inout ProgressPrinter) {
   let prefix = isRollingBack ? "rolling back update: " : ""
   printer.showStatus(id: "overall progress", status: "\(prefix)\(running) out of \(total) tasks")
 }
@@ -224,11 +224,14 @@ private struct ReplicatedJobProgressDisplay: TaskProgressDisplay {
       String(repeating: " ", count: max(0, width - String(number).count)) + String(number)
     }
     printer.showStatus(
-      id: "job progress", status: "\(rightAligned(complete, width: String(total).count)) out of \(total) complete", current: complete,
+      id: "job progress", status: "\(rightAligned(complete, width: String(total).count)) out of \(total) complete",
+      current: complete,
       total: total, hidesCounts: true)
     let digits = String(concurrent).count
     let expected = min(total - complete, concurrent)
-    printer.showStatus(id: "active tasks", status: "\(rightAligned(active, width: digits)) out of \(rightAligned(expected, width: digits)) tasks")
+    printer.showStatus(
+      id: "active tasks",
+      status: "\(rightAligned(active, width: digits)) out of \(rightAligned(expected, width: digits)) tasks")
   }
 }
 
@@ -273,7 +276,8 @@ private struct GlobalJobProgressDisplay: TaskProgressDisplay {
   private func showOverallProgress(complete: Int, printer: inout ProgressPrinter) {
     let digits = String(nodes.count).count - String(complete).count
     printer.showStatus(
-      id: "job progress", status: "\(String(repeating: " ", count: max(0, digits)))\(complete) out of \(nodes.count) complete",
+      id: "job progress",
+      status: "\(String(repeating: " ", count: max(0, digits)))\(complete) out of \(nodes.count) complete",
       current: complete, total: nodes.count, hidesCounts: true)
   }
 }

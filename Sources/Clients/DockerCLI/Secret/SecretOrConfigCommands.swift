@@ -100,7 +100,8 @@ struct SecretOrConfigCommands: Sendable {
       guard case .time(let date) = object[field] else { return "" }
       return title + gap + formatPrettyDate(date)
     }
-    return formatDateLine(title: "Created at:", field: "CreatedAt") + "\n" + formatDateLine(title: "Updated at:", field: "UpdatedAt")
+    return formatDateLine(title: "Created at:", field: "CreatedAt") + "\n"
+      + formatDateLine(title: "Updated at:", field: "UpdatedAt")
   }
 
   private func formatLabelLines(_ object: GoValue) -> String {
@@ -110,7 +111,8 @@ struct SecretOrConfigCommands: Sendable {
   private func formatPrettySecret(_ secret: GoValue) -> String {
     "ID:              \(secret["ID"].printed)\nName:              \(secret["Spec"]["Name"].printed)\n"
       + (secret["Spec"]["Labels"].isTrue ? "Labels:\n" + formatLabelLines(secret) : "")
-      + "Driver:            \(secret["Spec"]["Driver"]["Name"].printed)\n" + formatDates(of: secret, separator: "        ")
+      + "Driver:            \(secret["Spec"]["Driver"]["Name"].printed)\n"
+      + formatDates(of: secret, separator: "        ")
   }
 
   private func formatPrettyConfig(_ config: GoValue) -> String {

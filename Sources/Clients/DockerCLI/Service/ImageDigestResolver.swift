@@ -7,7 +7,9 @@ import SimBase
 enum ImageDigestResolver {
   /// Adds the default tag to the task's image and, if `queryRegistry` is true, sets its digest and platforms from the
   /// registry. Returns a warning if the registry cannot be queried.
-  static func pinImageDigest(in task: inout GoValue, queryRegistry asksRegistry: Bool, authorization: String?, engine: DaemonClient)
+  static func pinImageDigest(
+    in task: inout GoValue, queryRegistry asksRegistry: Bool, authorization: String?, engine: DaemonClient
+  )
     -> String?
   {
     guard var image = task["ContainerSpec"]["Image"].string else { return nil }
@@ -18,7 +20,8 @@ enum ImageDigestResolver {
     }
     if !asksRegistry { return nil }
     let headers = authorization.map { [HTTPHeader("X-Registry-Auth", $0)] } ?? []
-    guard let answer = try? engine.send(method: "GET", path: "/distribution/\(pathEscaped(image))/json", headers: headers),
+    guard
+      let answer = try? engine.send(method: "GET", path: "/distribution/\(pathEscaped(image))/json", headers: headers),
       let document = try? JSON.parse(answer.body)
     else { return unpinnedImageWarning(image) }
     if var reference = try? ImageReference(image), reference.digest == nil {

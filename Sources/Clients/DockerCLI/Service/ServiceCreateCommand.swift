@@ -20,7 +20,8 @@ enum ServiceCreateCommand {
       let references = try ServiceSpecFieldBuilder.parseFileReferences(flags.allValues(flag), kind: flag, in: session)
       spec["TaskTemplate"]["ContainerSpec"][field] = ServiceSpecFieldBuilder.makeReferenceSlice(references, kind: flag)
     }
-    try ServiceSpecFieldBuilder.resolveCredentialSpec(flags: flags, containerSpec: &spec["TaskTemplate"]["ContainerSpec"], in: session)
+    try ServiceSpecFieldBuilder.resolveCredentialSpec(
+      flags: flags, containerSpec: &spec["TaskTemplate"]["ContainerSpec"], in: session)
     let id = try sendCreateRequest(spec: spec, flags: flags, in: session)
     session.print(id)
     if flags.isOn("detach") { return }
@@ -37,7 +38,8 @@ enum ServiceCreateCommand {
     let authorization =
       flags.isOn("with-registry-auth") ? RegistryCredentialLookup(session: session).authHeader(for: image) : nil
     let warning = ImageDigestResolver.pinImageDigest(
-      in: &spec["TaskTemplate"], queryRegistry: !flags.isOn("no-resolve-image"), authorization: authorization, engine: engine)
+      in: &spec["TaskTemplate"], queryRegistry: !flags.isOn("no-resolve-image"), authorization: authorization,
+      engine: engine)
     let headers = authorization.map { [HTTPHeader("X-Registry-Auth", $0)] } ?? []
     let answer = try engine.post("/services/create", body: spec.json, headers: headers)
     for text in answer["Warnings"].array ?? [] { session.warn(text.string ?? "") }

@@ -43,7 +43,8 @@ enum ServiceOptions {
         "Do not query the registry to resolve image digest and supported platforms"),
       Option("log-driver", nil, "Logging driver for service"), Option("log-opt", nil, .list, "Logging driver options"),
       Option("endpoint-mode", nil, default: "", usageWithDefault("Endpoint mode (vip or dnsrr)", "\"vip\"")),
-    ] + restartPolicyOptions(formatUsage: usageWithDefault) + updateConfigOptions(flagPrefix: "update", operationName: "update", formatUsage: usageWithDefault)
+    ] + restartPolicyOptions(formatUsage: usageWithDefault)
+      + updateConfigOptions(flagPrefix: "update", operationName: "update", formatUsage: usageWithDefault)
       + updateConfigOptions(flagPrefix: "rollback", operationName: "rollback", formatUsage: usageWithDefault) + health
   }
 
@@ -60,7 +61,9 @@ enum ServiceOptions {
     ]
   }
 
-  private static func updateConfigOptions(flagPrefix prefix: String, operationName: String, formatUsage text: (String, String) -> String)
+  private static func updateConfigOptions(
+    flagPrefix prefix: String, operationName: String, formatUsage text: (String, String) -> String
+  )
     -> [Option]
   {
     let isUpdate = prefix == "update"

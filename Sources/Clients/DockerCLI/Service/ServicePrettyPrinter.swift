@@ -18,9 +18,14 @@ struct ServicePrettyPrinter {
     }
     out += mode + updateStatus + placement
     out += formatUpdateConfig(title: "UpdateConfig", config: spec["UpdateConfig"], orderTitle: "Update order:      ")
-    out += formatUpdateConfig(title: "RollbackConfig", config: spec["RollbackConfig"], orderTitle: "Rollback order:    ")
-    out += containerSpec + mounts + formatFileReferences(title: "Configs", sourceField: "ConfigName", references: container["Configs"])
-    out += formatFileReferences(title: "Secrets", sourceField: "SecretName", references: container["Secrets"]) + logDriver + resources
+    out += formatUpdateConfig(
+      title: "RollbackConfig", config: spec["RollbackConfig"], orderTitle: "Rollback order:    ")
+    out +=
+      containerSpec + mounts
+      + formatFileReferences(title: "Configs", sourceField: "ConfigName", references: container["Configs"])
+    out +=
+      formatFileReferences(title: "Secrets", sourceField: "SecretName", references: container["Secrets"]) + logDriver
+      + resources
     if !networks.isEmpty { out += "Networks:" + networks.map { " " + $0 }.joined() + " \n" }
     out += "Endpoint Mode:\t\(spec["EndpointSpec"]["Mode"].string ?? "")\n"
     return out + ports + healthcheck

@@ -43,7 +43,8 @@ enum ServiceScaleCommand {
     try failures.throwIfAny()
   }
 
-  private static func scaleService(named name: String, toReplicas text: String, in session: CLISession) throws(CLIError) {
+  private static func scaleService(named name: String, toReplicas text: String, in session: CLISession) throws(CLIError)
+  {
     let count: UInt64
     do throws(FlagError) {
       count = try parseGoUint(text, bits: 64)

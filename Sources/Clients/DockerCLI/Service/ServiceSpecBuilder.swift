@@ -53,7 +53,8 @@ struct ServiceSpecBuilder {
     case "global", "global-job":
       try rejectFlagForMode(isGiven: replicas != nil, flag: "replicas", allowedModes: "replicated or replicated-job")
       try rejectFlagForMode(
-        isGiven: flags.uintValue("replicas-max-per-node") > 0, flag: "replicas-max-per-node", allowedModes: "replicated or replicated-job")
+        isGiven: flags.uintValue("replicas-max-per-node") > 0, flag: "replicas-max-per-node",
+        allowedModes: "replicated or replicated-job")
       try rejectFlagForMode(isGiven: concurrent != nil, flag: "max-concurrent", allowedModes: "replicated-job")
       mode[word == "global" ? "Global" : "GlobalJob"] = .zero(
         word == "global" ? "swarm.GlobalService" : "swarm.GlobalJob")

@@ -32,7 +32,8 @@ struct ServiceSpecUpdater {
       let current = spec["TaskTemplate"]["ContainerSpec"][field]
       spec["TaskTemplate"]["ContainerSpec"][field] = try updatedFileReferences(current, kind: kind)
     }
-    try ServiceSpecFieldBuilder.resolveCredentialSpec(flags: flags, containerSpec: &spec["TaskTemplate"]["ContainerSpec"], in: session)
+    try ServiceSpecFieldBuilder.resolveCredentialSpec(
+      flags: flags, containerSpec: &spec["TaskTemplate"]["ContainerSpec"], in: session)
   }
 
   /// Dereferences a Go pointer. Returns nil for a nil pointer or an empty value.
@@ -79,7 +80,9 @@ struct ServiceSpecUpdater {
       task["Resources"]["Limits"]["MemoryBytes"] = .int(flags.byteSizeValue("limit-memory"))
     }
     if flags.isSet("limit-pids") { task["Resources"]["Limits"]["Pids"] = .int(flags.intValue("limit-pids")) }
-    if flags.isSet("reserve-cpu") { task["Resources"]["Reservations"]["NanoCPUs"] = parseNanoCPUs(fromFlag: "reserve-cpu") }
+    if flags.isSet("reserve-cpu") {
+      task["Resources"]["Reservations"]["NanoCPUs"] = parseNanoCPUs(fromFlag: "reserve-cpu")
+    }
     if flags.isSet("reserve-memory") {
       task["Resources"]["Reservations"]["MemoryBytes"] = .int(flags.byteSizeValue("reserve-memory"))
     }
@@ -103,7 +106,9 @@ struct ServiceSpecUpdater {
     if flags.isOn("force") { task["ForceUpdate"] = .uint(UInt64(task["ForceUpdate"].integer ?? 0) + 1) }
   }
 
-  private func parseNanoCPUs(fromFlag flag: String) -> GoValue { .int((try? parseCPUCount(flags.stringValue(flag))) ?? 0) }
+  private func parseNanoCPUs(fromFlag flag: String) -> GoValue {
+    .int((try? parseCPUCount(flags.stringValue(flag))) ?? 0)
+  }
 
   /// Updates a map such as labels: removes the `-rm` keys, then sets the `-add` pairs.
   private func updateMapField(flagPrefix flag: String, field: inout GoValue) {
@@ -116,7 +121,8 @@ struct ServiceSpecUpdater {
 
   /// Updates a string list from its `-add` and `-rm` flags, then sorts it. Duplicates are kept, as in Docker, unless
   /// `removingDuplicates` is true.
-  private func updateListField(flagPrefix flag: String, field: inout GoValue, removingDuplicates eachOnce: Bool = false) {
+  private func updateListField(flagPrefix flag: String, field: inout GoValue, removingDuplicates eachOnce: Bool = false)
+  {
     guard flags.isAnySet(flag + "-add", flag + "-rm") else { return }
     let removed = flags.allValues(flag + "-rm")
     let texts = (field.texts + flags.allValues(flag + "-add")).filter { !removed.contains($0) }

@@ -23,7 +23,8 @@ enum StackConfigCommand {
       YAMLWriter.sortedMapping(entries.map { .init($0.key, canonicalValue($0.value, as: .record(record))) })
     }
     var fields: [JSON.Field] = [
-      .init("version", .string(file.version)), .init("services", encodeSection(file.services, schema: StackFileSchema.service)),
+      .init("version", .string(file.version)),
+      .init("services", encodeSection(file.services, schema: StackFileSchema.service)),
     ]
     for (kind, record, entries) in MergedStackFile.sections where !file[keyPath: entries].isEmpty {
       fields.append(.init(kind + "s", encodeSection(file[keyPath: entries], schema: record)))

@@ -209,7 +209,8 @@ private struct StackDeployer {
     let converter = StackServiceConverter(namespace: namespace, file: file, session: session)
     var specs: [(name: String, spec: GoValue)] = []
     for (name, service) in file.services {
-      do throws(CLIError) { specs.append((name, try converter.makeServiceSpec(name: name, definition: service))) } catch {
+      do throws(CLIError) { specs.append((name, try converter.makeServiceSpec(name: name, definition: service))) } catch
+      {
         throw CLIError("service \(name): \(error.message)")
       }
     }
@@ -230,7 +231,8 @@ private struct StackDeployer {
           in: &spec["TaskTemplate"], queryRegistry: asksRegistry, authorization: login, engine: engine)
         do throws(CLIError) {
           ids.append(
-            try engine.post("/services/create", body: spec.json, headers: registryAuthHeaders(encodedAuth: login))["ID"].string ?? ""
+            try engine.post("/services/create", body: spec.json, headers: registryAuthHeaders(encodedAuth: login))["ID"]
+              .string ?? ""
           )
         } catch {
           throw CLIError("failed to create service \(full): \(error.message)")
@@ -263,7 +265,8 @@ private struct StackDeployer {
     let warning = ImageDigestResolver.pinImageDigest(
       in: &service["Spec"]["TaskTemplate"], queryRegistry: asksRegistry, authorization: login, engine: engine)
     do throws(CLIError) {
-      let answer = try ServiceUpdateCommand.sendServiceUpdate(service, to: engine, headers: registryAuthHeaders(encodedAuth: login))
+      let answer = try ServiceUpdateCommand.sendServiceUpdate(
+        service, to: engine, headers: registryAuthHeaders(encodedAuth: login))
       for text in answer["Warnings"].array ?? [] { session.warn(text.string ?? "") }
       if let warning { session.warn(warning) }
     } catch {

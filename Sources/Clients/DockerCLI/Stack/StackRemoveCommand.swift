@@ -29,12 +29,16 @@ enum StackRemoveCommand {
       for (kind, objects) in [("secret", secrets), ("config", configs)] {
         for object in objects {
           let id = object["ID"].string ?? ""
-          if !removeObject(kind: kind, id: id, name: object["Spec"]["Name"].string ?? "", in: call.session) { removedAll = false }
+          if !removeObject(kind: kind, id: id, name: object["Spec"]["Name"].string ?? "", in: call.session) {
+            removedAll = false
+          }
         }
       }
       for network in networks {
         let id = network["Id"].string ?? ""
-        if !removeObject(kind: "network", id: id, name: network["Name"].string ?? "", in: call.session) { removedAll = false }
+        if !removeObject(kind: "network", id: id, name: network["Name"].string ?? "", in: call.session) {
+          removedAll = false
+        }
       }
       if !removedAll {
         failures.record(CLIError("failed to remove some resources from stack: \(name)"))
@@ -51,7 +55,8 @@ enum StackRemoveCommand {
     var removedAll = true
     for service in sorted
     where
-      !removeObject(kind: "service", id: service["ID"].string ?? "", name: service["Spec"]["Name"].string ?? "", in: session)
+      !removeObject(
+        kind: "service", id: service["ID"].string ?? "", name: service["Spec"]["Name"].string ?? "", in: session)
     { removedAll = false }
     return removedAll
   }

@@ -6,7 +6,9 @@ extension StackServiceConverter {
   /// Returns a service's container spec, without its mounts, health check and privileges.
   func makeContainerSpec(_ service: JSON) throws(CLIError) -> GoValue {
     var spec = GoValue.zero("swarm.ContainerSpec")
-    func copyStringField(fromKey key: String, toField field: String) { spec[field] = .string(service[key].string ?? "") }
+    func copyStringField(fromKey key: String, toField field: String) {
+      spec[field] = .string(service[key].string ?? "")
+    }
     func copyBoolField(fromKey key: String, toField field: String) { spec[field] = .bool(service[key].bool ?? false) }
     func stringsOrNil(_ texts: [String]) -> GoValue { .strings(texts.isEmpty ? nil : texts) }
     copyStringField(fromKey: "image", toField: "Image")
@@ -107,7 +109,8 @@ extension StackServiceConverter {
   }
 
   /// Returns references to a service's secrets or configs, looking up their IDs on the engine.
-  private func resolveFileReferences(_ json: JSON, kind: String, definitions declared: SortedMap<String, JSON>) throws(CLIError)
+  private func resolveFileReferences(_ json: JSON, kind: String, definitions declared: SortedMap<String, JSON>)
+    throws(CLIError)
     -> [GoValue]
   {
     var values: [SecretOrConfigFlagValue] = []
@@ -123,7 +126,8 @@ extension StackServiceConverter {
     return try ServiceSpecFieldBuilder.resolveFileReferences(values, kind: kind, in: session)
   }
 
-  private func fullObjectName(ofKey key: String, kind: String, definitions declared: SortedMap<String, JSON>) throws(CLIError)
+  private func fullObjectName(ofKey key: String, kind: String, definitions declared: SortedMap<String, JSON>)
+    throws(CLIError)
     -> String
   {
     guard let object = declared[key] else { throw CLIError("undefined \(kind) \(key.goQuoted)") }

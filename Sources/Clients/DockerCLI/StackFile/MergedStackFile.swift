@@ -35,7 +35,9 @@ struct MergedStackFile {
 
   /// Reads and merges stack files; the path `-` means standard input. If `explainsErrors` is true, the error for a
   /// field that swarm services forbid includes advice.
-  init(_ paths: [String], in session: CLISession, interpolates: Bool = true, explainsErrors explains: Bool = true) throws(CLIError) {
+  init(_ paths: [String], in session: CLISession, interpolates: Bool = true, explainsErrors explains: Bool = true)
+    throws(CLIError)
+  {
     if paths.isEmpty { throw CLIError("Specify a Compose file (with --compose-file)") }
     var documents: [ParsedStackFile] = []
     for path in paths {
@@ -48,13 +50,15 @@ struct MergedStackFile {
         throw CLIError("version mismatched between two composefiles : \(version) and \(document.version)")
       }
       try unsupportedKeys.recordKeys(in: document.root, explainsErrors: explains)
-      let root = interpolates ? try StackFileInterpolator(host: session.host).interpolateDocument(document.root) : document.root
+      let root =
+        interpolates ? try StackFileInterpolator(host: session.host).interpolateDocument(document.root) : document.root
       guard let minor = (0...13).first(where: { document.version == "3.\($0)" }) else {
         throw CLIError("unsupported Compose file version: \(version)")
       }
       try StackFileValidator.validateDocument(root, minorVersion: minor)
       let decoder = StackFileDecoder(session: session, dates: document.dates)
-      try mergeEntries(of: root, resolver: StackEntryResolver(folder: folder, minor: minor, decoder: decoder, session: session))
+      try mergeEntries(
+        of: root, resolver: StackEntryResolver(folder: folder, minor: minor, decoder: decoder, session: session))
       if place == 0 { extensions = (root.fields ?? []).filter { $0.key.hasPrefix("x-") } }
     }
   }
@@ -75,7 +79,8 @@ struct MergedStackFile {
   private mutating func mergeEntries(of root: JSON, resolver: StackEntryResolver) throws(CLIError) {
     for entry in root["services"].fields ?? [] {
       let service = try resolver.resolveService(entry.value)
-      services[entry.key] = services[entry.key].map { StackServiceMerger.mergeServices(base: $0, override: service) } ?? service
+      services[entry.key] =
+        services[entry.key].map { StackServiceMerger.mergeServices(base: $0, override: service) } ?? service
     }
     for section in Self.sections {
       for entry in root[section.kind + "s"].fields ?? [] {

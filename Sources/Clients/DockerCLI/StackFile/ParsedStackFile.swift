@@ -12,7 +12,9 @@ struct ParsedStackFile {
 
   init(_ bytes: [UInt8]) throws(CLIError) {
     let node: YAMLNode?
-    do throws(YAMLError) { node = try YAMLDocumentParser.firstDocument(in: bytes) } catch { throw CLIError(error.message) }
+    do throws(YAMLError) { node = try YAMLDocumentParser.firstDocument(in: bytes) } catch {
+      throw CLIError(error.message)
+    }
     guard let node, case .mapping(let pairs) = node.content,
       pairs.allSatisfy({ (try? $0.key.resolvedScalar()) == $0.key.text.map(YAMLScalar.text) })
     else { throw CLIError("top-level object must be a mapping") }

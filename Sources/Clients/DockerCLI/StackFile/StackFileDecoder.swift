@@ -30,7 +30,8 @@ struct StackFileDecoder {
     }
   }
 
-  private mutating func expandToLongSyntax(_ value: JSON, as valueType: StackValueType, at keyPath: String) throws(FlagError)
+  private mutating func expandToLongSyntax(_ value: JSON, as valueType: StackValueType, at keyPath: String)
+    throws(FlagError)
     -> JSON
   {
     switch valueType {
@@ -77,7 +78,8 @@ struct StackFileDecoder {
       return .object(networks.map { .init($0.key, decodeNetworkAttachment($0.value, at: "\(keyPath)[\($0.key)]")) })
     case .ulimits:
       return .object((value.fields ?? []).map { .init($0.key, decodeUlimit($0.value, at: "\(keyPath)[\($0.key)]")) })
-    case .build: return decodeFields(value.string == nil ? value : ["context": value], as: StackFileSchema.build, at: keyPath)
+    case .build:
+      return decodeFields(value.string == nil ? value : ["context": value], as: StackFileSchema.build, at: keyPath)
     case .list(let element):
       return .array((value.array ?? []).enumerated().map { decodeValue($1, as: element, at: "\(keyPath)[\($0)]") })
     case .record(let record): return decodeFields(value, as: record, at: keyPath)
@@ -90,7 +92,8 @@ struct StackFileDecoder {
     }
     var result: [JSON.Field] = []
     for field in record.fields where field.keeping != .never && !value[field.key].isNull {
-      let long = decodeValue(value[field.key], as: field.shape, at: keyPath.isEmpty ? field.title : "\(keyPath).\(field.title)")
+      let long = decodeValue(
+        value[field.key], as: field.shape, at: keyPath.isEmpty ? field.title : "\(keyPath).\(field.title)")
       if field.keeping == .always || !long.isZero || long.array != nil || long.fields != nil {
         result.append(.init(field.key, long))
       }

@@ -11,7 +11,8 @@ enum StackFileSchema {
       Key("build", .build), uniqueStringListField("cap_add"), uniqueStringListField("cap_drop"),
       Key("cgroupns_mode", since: 9),
       Key("cgroup_parent"), Key("command", .command), Key("configs", .references, since: 3), Key("container_name"),
-      Key("credential_spec", recordRejectingUnknownKeys(Key("config", since: 8), Key("file"), Key("registry")), since: 3),
+      Key(
+        "credential_spec", recordRejectingUnknownKeys(Key("config", since: 8), Key("file"), Key("registry")), since: 3),
       uniqueStringListField("depends_on"), Key("deploy", .record(deploy), rule: StackValidationRule(deploy).orNull),
       uniqueStringListField("devices"),
       Key("dns", .textOrTexts, title: "DNS"), Key("dns_search", .textOrTexts), Key("domainname", title: "domainname"),
@@ -35,7 +36,8 @@ enum StackFileSchema {
     openSince: 11,
     [
       Key("context"), Key("dockerfile"), Key("args", .variables), Key("labels", .labels, since: 3),
-      uniqueStringListField("cache_from", sinceMinorVersion: 2), Key("extra_hosts", .hosts, since: 9), Key("network", since: 4),
+      uniqueStringListField("cache_from", sinceMinorVersion: 2), Key("extra_hosts", .hosts, since: 9),
+      Key("network", since: 4),
       Key("target", since: 4), Key("shm_size", kept: .never, since: 5, rule: StackValidationRule(.integer, .string)),
     ])
 
@@ -49,9 +51,11 @@ enum StackFileSchema {
       Key("type"), Key("source"), Key("target"), Key("read_only", .truth), Key("consistency"),
       Key("bind", recordIgnoringUnknownKeys(Key("propagation")), kept: .always),
       Key(
-        "volume", recordIgnoringUnknownKeys(Key("nocopy", .truth), Key("subpath", rule: .any, title: "subpath")), kept: .always),
+        "volume", recordIgnoringUnknownKeys(Key("nocopy", .truth), Key("subpath", rule: .any, title: "subpath")),
+        kept: .always),
       Key(
-        "tmpfs", recordIgnoringUnknownKeys(Key("size", .signed, rule: StackValidationRule(.integer, demand: .notNegative))),
+        "tmpfs",
+        recordIgnoringUnknownKeys(Key("size", .signed, rule: StackValidationRule(.integer, demand: .notNegative))),
         kept: .always, since: 6),
     ])
 
@@ -69,7 +73,8 @@ enum StackFileSchema {
   static let ulimit = StackSchemaRecord(required: ["soft", "hard"], [Key("soft", .signed), Key("hard", .signed)])
 
   private static let logging = recordRejectingUnknownKeys(
-    Key("driver"), Key("options", .options, rule: .mappingRule(keys: .any, valueRule: StackValidationRule(.string, .number, .null))))
+    Key("driver"),
+    Key("options", .options, rule: .mappingRule(keys: .any, valueRule: StackValidationRule(.string, .number, .null))))
 
   private static let healthcheck = recordRejectingUnknownKeys(
     Key("test", .test), Key("timeout", .duration, kept: .always, rule: healthDuration),
@@ -86,7 +91,9 @@ enum StackFileSchema {
     Key("mode"), Key("replicas", .unsigned, kept: .always), labels, Key("update_config", update, kept: .always),
     Key("rollback_config", update, kept: .always, since: 7),
     Key(
-      "resources", recordRejectingUnknownKeys(Key("limits", limits, kept: .always), Key("reservations", reservations, kept: .always))),
+      "resources",
+      recordRejectingUnknownKeys(Key("limits", limits, kept: .always), Key("reservations", reservations, kept: .always))
+    ),
     Key("restart_policy", restart, kept: .always), Key("placement", placement), Key("endpoint_mode", since: 2),
   ])
 
@@ -100,7 +107,9 @@ enum StackFileSchema {
   private static let limits = recordRejectingUnknownKeys(cpus, memory, Key("pids", .signed, since: 9))
   private static let reservations = recordRejectingUnknownKeys(
     cpus, memory,
-    Key("generic_resources", .list(recordRejectingUnknownKeys(Key("discrete_resource_spec", resource, kept: .always))), since: 5))
+    Key(
+      "generic_resources", .list(recordRejectingUnknownKeys(Key("discrete_resource_spec", resource, kept: .always))),
+      since: 5))
   private static let resource = recordRejectingUnknownKeys(
     Key("kind", kept: .always), Key("value", .signed, kept: .always, rule: StackValidationRule(.number)))
 
@@ -118,7 +127,9 @@ enum StackFileSchema {
     extendsSince: 7,
     [
       Key("name", since: 5), Key("driver"), Key("driver_opts", .options),
-      Key("ipam", recordRejectingUnknownKeys(Key("driver"), Key("config", .list(recordRejectingUnknownKeys(Key("subnet")))))),
+      Key(
+        "ipam",
+        recordRejectingUnknownKeys(Key("driver"), Key("config", .list(recordRejectingUnknownKeys(Key("subnet")))))),
       Key("external", .external),
       Key("internal", .truth), Key("attachable", .truth, since: 2), labels,
     ])
@@ -130,12 +141,15 @@ enum StackFileSchema {
       Key("x-cluster-spec", cluster, kept: .always, since: 10),
     ])
 
-  static let secret = makeSecretOrConfigRecord(driverFields: [Key("driver", since: 8), Key("driver_opts", .options, since: 8)])
+  static let secret = makeSecretOrConfigRecord(driverFields: [
+    Key("driver", since: 8), Key("driver_opts", .options, since: 8),
+  ])
   static let config = makeSecretOrConfigRecord(driverFields: [])
 
   private static func makeSecretOrConfigRecord(driverFields drivers: [Key]) -> StackSchemaRecord {
     let common = [
-      Key("name", since: 5), Key("file"), Key("external", .external, rule: .externalFieldRule(allowsUnknownKeys: true)), labels,
+      Key("name", since: 5), Key("file"), Key("external", .external, rule: .externalFieldRule(allowsUnknownKeys: true)),
+      labels,
     ]
     return StackSchemaRecord(extendsSince: 7, common + drivers + [Key("template_driver", since: 8)])
   }
@@ -143,8 +157,11 @@ enum StackFileSchema {
   private static let cluster = recordIgnoringUnknownKeys(
     Key("group"), Key("access_mode", access, kept: .always),
     Key(
-      "accessibility_requirements", recordIgnoringUnknownKeys(Key("requisite", places), Key("preferred", places)), kept: .always),
-    Key("capacity_range", recordIgnoringUnknownKeys(Key("required_bytes", .size), Key("limit_bytes", .size)), kept: .always),
+      "accessibility_requirements", recordIgnoringUnknownKeys(Key("requisite", places), Key("preferred", places)),
+      kept: .always),
+    Key(
+      "capacity_range", recordIgnoringUnknownKeys(Key("required_bytes", .size), Key("limit_bytes", .size)),
+      kept: .always),
     Key("secrets", .list(recordIgnoringUnknownKeys(Key("key"), Key("secret"))), rule: .any), Key("availability"))
   private static let access = recordIgnoringUnknownKeys(
     Key("scope"), Key("sharing"),
@@ -161,7 +178,9 @@ enum StackFileSchema {
     Key(key, .list(.text), since: since, rule: .distinctTexts)
   }
 
-  private static func recordRejectingUnknownKeys(_ fields: Key...) -> StackValueType { .record(StackSchemaRecord(fields)) }
+  private static func recordRejectingUnknownKeys(_ fields: Key...) -> StackValueType {
+    .record(StackSchemaRecord(fields))
+  }
   private static func recordIgnoringUnknownKeys(_ fields: Key...) -> StackValueType {
     .record(StackSchemaRecord(openSince: 0, fields))
   }

@@ -26,13 +26,15 @@ struct StackFileValidator {
   private mutating func validate(_ value: JSON, against rule: StackValidationRule, at path: String) {
     if let last = rule.kinds.last, !rule.kinds.contains(where: value.matchesSchemaType) {
       let others = rule.kinds.dropLast().map(\.rawValue).joined(separator: ", ")
-      return recordError(at: path, message: "must be a \(others.isEmpty ? "" : others + " or ")\(last.rawValue)", isTypeMismatch: true)
+      return recordError(
+        at: path, message: "must be a \(others.isEmpty ? "" : others + " or ")\(last.rawValue)", isTypeMismatch: true)
     }
     switch rule.demand {
     case .nothing: break
     case .since(let first, let later, let earlier):
       return validate(value, against: minor >= first ? later : earlier, at: path)
-    case .duration: if Duration(go: value.string ?? "") == nil { recordError(at: path, message: "Does not match format 'duration'") }
+    case .duration:
+      if Duration(go: value.string ?? "") == nil { recordError(at: path, message: "Does not match format 'duration'") }
     case .ports:
       // A non-integer number passes here and is rejected when it is decoded.
       if let text = value.string ?? value.int.map({ String($0) }), (try? PortMapping(text)) == nil {
@@ -42,7 +44,8 @@ struct StackFileValidator {
     case .word(let words):
       if words.contains(value.string ?? "") { break }
       // gojsonschema's message repeats the path.
-      recordError(at: path, message: "\(path) must be one of the following: \(words.map(\.goQuoted).joined(separator: ", "))")
+      recordError(
+        at: path, message: "\(path) must be one of the following: \(words.map(\.goQuoted).joined(separator: ", "))")
     case .elements(let element, let areDistinct):
       let elements = value.array ?? []
       for (place, held) in elements.enumerated() { validate(held, against: element, at: "\(path).\(place)") }
@@ -64,11 +67,17 @@ struct StackFileValidator {
 
   private mutating func validate(_ fields: [JSON.Field], against record: StackSchemaRecord, at path: String) {
     for key in record.required {
-      if fields.contains(where: { $0.key == key }) { score += 1 } else { recordError(at: path, message: "\(key) is required") }
+      if fields.contains(where: { $0.key == key }) {
+        score += 1
+      } else {
+        recordError(at: path, message: "\(key) is required")
+      }
     }
     func supportedField(_ key: String) -> StackSchemaField? { record[key].flatMap { minor >= $0.since ? $0 : nil } }
     for field in fields where supportedField(field.key) == nil && minor < record.ignoresUnknownKeysSince {
-      if !field.key.hasPrefix("x-") || minor < record.allowsExtensionsSince { rejectUnknownProperty(field.key, at: path) }
+      if !field.key.hasPrefix("x-") || minor < record.allowsExtensionsSince {
+        rejectUnknownProperty(field.key, at: path)
+      }
     }
     for field in fields {
       guard let known = supportedField(field.key) else { continue }
@@ -94,7 +103,9 @@ struct StackFileValidator {
     var places = SortedMap<String, Int>()
     for (place, element) in elements.enumerated() {
       let text = YAMLWriter.withSortedKeys(element).text
-      if let earlier = places[text] { recordError(at: path, message: "array items[\(earlier),\(place)] must be unique") }
+      if let earlier = places[text] {
+        recordError(at: path, message: "array items[\(earlier),\(place)] must be unique")
+      }
       places[text] = place
     }
   }

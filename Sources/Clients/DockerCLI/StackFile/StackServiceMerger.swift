@@ -20,7 +20,8 @@ enum StackServiceMerger {
     var result = mergedExtensions(old, .object(record.extensionFields(of: new)))
     for field in record.fields {
       result[field: field.key] =
-        old[field: field.key].map { mergeValues(base: $0, override: new[field.key], type: field.shape) } ?? new[field: field.key]
+        old[field: field.key].map { mergeValues(base: $0, override: new[field.key], type: field.shape) }
+        ?? new[field: field.key]
     }
     return result
   }
@@ -56,13 +57,17 @@ enum StackServiceMerger {
   private static func mergeLogging(base old: JSON, override new: JSON) -> JSON {
     if let driver = old["driver"].string, let other = new["driver"].string, driver != other { return new }
     var result = mergeMappings(base: old, override: new) { $1 }
-    result[field: "options"] = old[field: "options"].map { mergeValues(base: $0, override: new["options"], type: .options) }
+    result[field: "options"] = old[field: "options"].map {
+      mergeValues(base: $0, override: new["options"], type: .options)
+    }
     return result
   }
 
   /// Merges `x-` extension values, which have no schema: mappings recursively, lists by appending.
   private static func mergedExtensions(_ old: JSON, _ new: JSON) -> JSON {
-    if old.fields != nil, new.fields != nil { return mergeMappings(base: old, override: new, combine: mergedExtensions) }
+    if old.fields != nil, new.fields != nil {
+      return mergeMappings(base: old, override: new, combine: mergedExtensions)
+    }
     if let elements = old.array, let others = new.array { return .array(elements + others) }
     return new
   }

@@ -60,15 +60,19 @@ struct StackValidationRule: Sendable {
       case .textOrTexts: .oneOf(.text, .distinctTexts)
       case .exposed: .listRule(Self(.string, .number), distinct: true)
       case .labels, .variables, .hosts:
-        .oneOf(.mappingRule(keys: .any, valueRule: Self(.string, .number, .null), rejectsOtherKeys: true), .distinctTexts)
+        .oneOf(
+          .mappingRule(keys: .any, valueRule: Self(.string, .number, .null), rejectsOtherKeys: true), .distinctTexts)
       case .options: .mappingRule(keys: .any, valueRule: Self(.string, .number))
       case .ports: .listRule(.port, distinct: true)
-      case .mounts: .listRule(.oneOf(.text, Self(StackFileSchema.mount))).applyingSince(minorVersion: 2, earlierRule: .distinctTexts)
+      case .mounts:
+        .listRule(.oneOf(.text, Self(StackFileSchema.mount))).applyingSince(
+          minorVersion: 2, earlierRule: .distinctTexts)
       case .references: .listRule(.oneOf(.text, Self(StackFileSchema.reference)))
       case .attachments:
         .oneOf(
           .distinctTexts,
-          .mappingRule(keys: .plain, valueRule: .oneOf(Self(StackFileSchema.attachment), Self(.null)), rejectsOtherKeys: true))
+          .mappingRule(
+            keys: .plain, valueRule: .oneOf(Self(StackFileSchema.attachment), Self(.null)), rejectsOtherKeys: true))
       case .ulimits: .mappingRule(keys: .smallLetters, valueRule: .oneOf(Self(.integer), Self(StackFileSchema.ulimit)))
       case .build: .oneOf(.text, Self(StackFileSchema.build))
       case .external: .externalFieldRule(allowsUnknownKeys: false)
@@ -79,8 +83,11 @@ struct StackValidationRule: Sendable {
 
   /// The rule for a whole stack file.
   static let file: StackValidationRule = {
-    func makeSectionField(_ key: String, entryRule entry: StackValidationRule, sinceMinorVersion since: Int = 0) -> StackSchemaField {
-      StackSchemaField(key, since: since, rule: .mappingRule(keys: .plain, valueRule: entry, rejectsOtherKeys: key != "networks"))
+    func makeSectionField(_ key: String, entryRule entry: StackValidationRule, sinceMinorVersion since: Int = 0)
+      -> StackSchemaField
+    {
+      StackSchemaField(
+        key, since: since, rule: .mappingRule(keys: .plain, valueRule: entry, rejectsOtherKeys: key != "networks"))
     }
     let fields = [
       StackSchemaField("version"), makeSectionField("services", entryRule: Self(StackFileSchema.service)),
@@ -111,7 +118,9 @@ struct StackValidationRule: Sendable {
     Self(demand: .since(minor, self, before: before))
   }
 
-  static func mappingRule(keys names: KeyPattern, valueRule entry: StackValidationRule, rejectsOtherKeys refusesOthers: Bool = false)
+  static func mappingRule(
+    keys names: KeyPattern, valueRule entry: StackValidationRule, rejectsOtherKeys refusesOthers: Bool = false
+  )
     -> StackValidationRule
   {
     Self(.mapping, demand: .entries(names, entry, refusesOthers: refusesOthers))

@@ -27,7 +27,8 @@ enum SwarmCACommand {
       Option("ca-cert", nil, pemFile, "Path to the PEM-formatted root CA certificate to use for the new cluster"),
       Option("ca-key", nil, pemFile, "Path to the PEM-formatted root CA key to use for the new cluster"),
       Option("detach", "d", .bool, "Exit immediately instead of waiting for the root rotation to converge"),
-      Option("quiet", "q", .bool, "Suppress progress output"), SwarmCommandFlags.certExpiry, SwarmCommandFlags.externalCA,
+      Option("quiet", "q", .bool, "Suppress progress output"), SwarmCommandFlags.certExpiry,
+      SwarmCommandFlags.externalCA,
     ], need: .manager, run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {

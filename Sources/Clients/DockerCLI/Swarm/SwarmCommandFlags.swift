@@ -32,7 +32,9 @@ enum SwarmCommandFlags {
     "availability", nil, default: "active", "Availability of the node (\"active\", \"pause\", \"drain\")")
 
   /// Applies the flags to a `swarm.Spec`. An external CA without `cacert` gets `rootCertificate` as its certificate.
-  static func applyFlags(_ flags: ParsedFlags, to spec: inout GoValue, rootCertificate root: String = "", in host: any CLIHost) {
+  static func applyFlags(
+    _ flags: ParsedFlags, to spec: inout GoValue, rootCertificate root: String = "", in host: any CLIHost
+  ) {
     if flags.isSet("task-history-limit") {
       spec["Orchestration"]["TaskHistoryRetentionLimit"] = .int(flags.intValue("task-history-limit"))
     }
@@ -47,11 +49,15 @@ enum SwarmCommandFlags {
   }
 
   /// Applies `--cert-expiry` and `--external-ca`, which `swarm ca` also has.
-  static func applyCAFlags(_ flags: ParsedFlags, to spec: inout GoValue, rootCertificate root: String, in host: any CLIHost) {
+  static func applyCAFlags(
+    _ flags: ParsedFlags, to spec: inout GoValue, rootCertificate root: String, in host: any CLIHost
+  ) {
     if flags.isSet("cert-expiry") { spec["CAConfig"]["NodeCertExpiry"] = .duration(flags.durationValue("cert-expiry")) }
     if flags.isSet("external-ca") {
       let type = GoType.pointer(.structure(engineStructs["swarm.ExternalCA"]))
-      let authorities = flags.allValues("external-ca").compactMap { try? parseExternalCA($0, rootCertificate: root, host: host) }
+      let authorities = flags.allValues("external-ca").compactMap {
+        try? parseExternalCA($0, rootCertificate: root, host: host)
+      }
       spec["CAConfig"]["ExternalCAs"] = .slice(type, authorities)
     }
   }

@@ -7,7 +7,9 @@ import SimBase
 enum SwarmUpdateCommand {
   static let command = CLICommand(
     use: "update [OPTIONS]", short: "Update the swarm",
-    options: SwarmCommandFlags.spec + [Option("autolock", nil, .bool, "Change manager autolocking setting (true|false)")],
+    options: SwarmCommandFlags.spec + [
+      Option("autolock", nil, .bool, "Change manager autolocking setting (true|false)")
+    ],
     need: .manager, run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {

@@ -80,11 +80,17 @@ enum ContextCommands {
     let session = call.session
     let store = DockerContextStore(session: session)
     let current = session.contextName
-    var rows = [makeTableRow(name: "default", description: defaultDescription, host: session.defaultAddress, isCurrent: current == "default")]
+    var rows = [
+      makeTableRow(
+        name: "default", description: defaultDescription, host: session.defaultAddress, isCurrent: current == "default")
+    ]
     for record in store.records {
       let name = record["Name"].string ?? ""
       let host = record["Endpoints"]["docker"]["Host"].string ?? ""
-      rows.append(makeTableRow(name: name, description: record["Metadata"]["Description"].string ?? "", host: host, isCurrent: current == name))
+      rows.append(
+        makeTableRow(
+          name: name, description: record["Metadata"]["Description"].string ?? "", host: host,
+          isCurrent: current == name))
     }
     let listing = ListFormatter(
       headers: [
@@ -102,8 +108,7 @@ enum ContextCommands {
     }
   }
 
-  private static func makeTableRow(name: String, description: String, host: String, isCurrent: Bool) -> TableRow
-  {
+  private static func makeTableRow(name: String, description: String, host: String, isCurrent: Bool) -> TableRow {
     TableRow(
       "formatter.clientContextContext",
       [
@@ -200,7 +205,8 @@ enum ContextCommands {
     record[field: "Name"] = .string(name)
     record[field: "Metadata"] = metadata
     do throws(HostFileError) {
-      try session.host.replaceFile(DockerContextStore(session: session).metadataPath(of: name), contents: Array(record.text.utf8))
+      try session.host.replaceFile(
+        DockerContextStore(session: session).metadataPath(of: name), contents: Array(record.text.utf8))
     } catch {
       throw CLIError(error.reason)
     }

@@ -29,7 +29,9 @@ enum SystemDiskUsageCommand {
     call.session.write(try listing.formatRows(rows, format: format, quiet: false))
   }
 
-  private static func makeUsageRow(type: String, totalCount total: Int, activeCount active: Int, sizeBytes size: Int64, reclaimableBytes free: Int64)
+  private static func makeUsageRow(
+    type: String, totalCount total: Int, activeCount active: Int, sizeBytes size: Int64, reclaimableBytes free: Int64
+  )
     -> TableRow
   {
     let share = size > 0 ? " (\(free * 100 / size)%)" : ""
@@ -52,7 +54,9 @@ enum SystemDiskUsageCommand {
       if whole == -1 || shared == -1 { continue }
       used += whole - shared
     }
-    return makeUsageRow(type: "Images", totalCount: images.count, activeCount: images.count { ($0["Containers"].int ?? 0) > 0 }, sizeBytes: size, reclaimableBytes: size - used)
+    return makeUsageRow(
+      type: "Images", totalCount: images.count, activeCount: images.count { ($0["Containers"].int ?? 0) > 0 },
+      sizeBytes: size, reclaimableBytes: size - used)
   }
 
   private static func containerUsageRow(_ usage: JSON) -> TableRow {
@@ -64,7 +68,9 @@ enum SystemDiskUsageCommand {
       if !live.contains(container["State"].string ?? "") { free += container["SizeRw"].int ?? 0 }
     }
     return makeUsageRow(
-      type: "Containers", totalCount: containers.count, activeCount: containers.count { live.contains($0["State"].string ?? "") }, sizeBytes: size, reclaimableBytes: free)
+      type: "Containers", totalCount: containers.count,
+      activeCount: containers.count { live.contains($0["State"].string ?? "") }, sizeBytes: size, reclaimableBytes: free
+    )
   }
 
   private static func volumeUsageRow(_ usage: JSON) -> TableRow {
@@ -78,7 +84,9 @@ enum SystemDiskUsageCommand {
       if links == 0 { free += own }
     }
     return makeUsageRow(
-      type: "Local Volumes", totalCount: volumes.count, activeCount: volumes.count { ($0["UsageData"]["RefCount"].int ?? 0) > 0 }, sizeBytes: size, reclaimableBytes: free)
+      type: "Local Volumes", totalCount: volumes.count,
+      activeCount: volumes.count { ($0["UsageData"]["RefCount"].int ?? 0) > 0 }, sizeBytes: size, reclaimableBytes: free
+    )
   }
 
   private static func buildCacheUsageRow(_ usage: JSON) -> TableRow {
@@ -88,7 +96,9 @@ enum SystemDiskUsageCommand {
       if record["Shared"].bool != true { size += record["Size"].int ?? 0 }
       if record["InUse"].bool == true, record["Shared"].bool != true { used += record["Size"].int ?? 0 }
     }
-    return makeUsageRow(type: "Build Cache", totalCount: records.count, activeCount: records.count { $0["InUse"].bool == true }, sizeBytes: size, reclaimableBytes: size - used)
+    return makeUsageRow(
+      type: "Build Cache", totalCount: records.count, activeCount: records.count { $0["InUse"].bool == true },
+      sizeBytes: size, reclaimableBytes: size - used)
   }
 
   /// Prints the verbose usage as one JSON object, without truncation.
@@ -146,18 +156,23 @@ enum SystemDiskUsageCommand {
     let sections = [
       try formatSection(
         title: "Images space usage:", formatter: ImageListCommand.listing,
-        tableTemplate: "{{.Repository}}\t{{.Tag}}\t{{.ID}}\t{{.CreatedSince}}\t{{.Size}}\t{{.SharedSize}}\t{{.UniqueSize}}\t"
+        tableTemplate:
+          "{{.Repository}}\t{{.Tag}}\t{{.ID}}\t{{.CreatedSince}}\t{{.Size}}\t{{.SharedSize}}\t{{.UniqueSize}}\t"
           + "{{.Containers}}", rows: images),
       try formatSection(
         title: "Containers space usage:", formatter: ContainerListCommand.listing,
-        tableTemplate: "{{.ID}}\t{{.Image}}\t{{.Command}}\t{{.LocalVolumes}}\t{{.Size}}\t{{.RunningFor}}\t{{.Status}}\t{{.Names}}",
+        tableTemplate:
+          "{{.ID}}\t{{.Image}}\t{{.Command}}\t{{.LocalVolumes}}\t{{.Size}}\t{{.RunningFor}}\t{{.Status}}\t{{.Names}}",
         rows: containers.map { $0.truncatingField("Size", from: "(") }),
       try formatSection(
-        title: "Local Volumes space usage:", formatter: VolumeListCommand.listing, tableTemplate: "{{.Name}}\t{{.Links}}\t{{.Size}}",
+        title: "Local Volumes space usage:", formatter: VolumeListCommand.listing,
+        tableTemplate: "{{.Name}}\t{{.Links}}\t{{.Size}}",
         rows: (usage["Volumes"].array ?? []).map(VolumeListCommand.makeTableRow)),
       try formatSection(
         title: "Build cache usage: 0B", formatter: cache,
-        tableTemplate: "{{.ID}}\t{{.CacheType}}\t{{.Size}}\t{{.CreatedSince}}\t{{.LastUsedSince}}\t{{.UsageCount}}\t{{.Shared}}", rows: []),
+        tableTemplate:
+          "{{.ID}}\t{{.CacheType}}\t{{.Size}}\t{{.CreatedSince}}\t{{.LastUsedSince}}\t{{.UsageCount}}\t{{.Shared}}",
+        rows: []),
     ]
     session.write(sections.joined(separator: "\n"))
   }

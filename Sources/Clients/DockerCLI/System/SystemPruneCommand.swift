@@ -21,29 +21,41 @@ enum SystemPruneCommand {
     if takesVolumes, filters.contains("until") {
       throw CLIError("ERROR: The \"until\" filter is not supported with \"--volumes\"")
     }
-    if !call.flags.isOn("force"), !call.session.askForConfirmation(confirmationPrompt(prunesAll: takesAll, prunesVolumes: takesVolumes, filters: filters))
+    if !call.flags.isOn("force"),
+      !call.session.askForConfirmation(
+        confirmationPrompt(prunesAll: takesAll, prunesVolumes: takesVolumes, filters: filters))
     {
       return
     }
     var space: Int64 = 0
-    func pruneResources(kind: String, reportTitle title: String, responseKey key: String, query: URLQueryParameters) throws(CLIError) {
+    func pruneResources(kind: String, reportTitle title: String, responseKey key: String, query: URLQueryParameters)
+      throws(CLIError)
+    {
       let answer = try engine.post("/\(kind)/prune", query: query)
       call.session.write(PruneReportFormatter.formatDeletedList(title: title, names: answer[key]))
       space += answer["SpaceReclaimed"].int ?? 0
     }
-    try pruneResources(kind: "containers", reportTitle: "Deleted Containers:", responseKey: "ContainersDeleted", query: filters.query)
-    try pruneResources(kind: "networks", reportTitle: "Deleted Networks:", responseKey: "NetworksDeleted", query: filters.query)
-    if takesVolumes { try pruneResources(kind: "volumes", reportTitle: "Deleted Volumes:", responseKey: "VolumesDeleted", query: filters.query) }
+    try pruneResources(
+      kind: "containers", reportTitle: "Deleted Containers:", responseKey: "ContainersDeleted", query: filters.query)
+    try pruneResources(
+      kind: "networks", reportTitle: "Deleted Networks:", responseKey: "NetworksDeleted", query: filters.query)
+    if takesVolumes {
+      try pruneResources(
+        kind: "volumes", reportTitle: "Deleted Volumes:", responseKey: "VolumesDeleted", query: filters.query)
+    }
     let images = try ImagePruneCommand.pruneImages(matching: filters, all: takesAll, engine: engine)
     call.session.write(images.text)
     space += images.space
     var query: URLQueryParameters = ["filters": filters.isEmpty ? "" : filters.text]
     if takesAll { query["all"] = "1" }
-    try pruneResources(kind: "build", reportTitle: "Deleted build cache objects:", responseKey: "CachesDeleted", query: query)
+    try pruneResources(
+      kind: "build", reportTitle: "Deleted build cache objects:", responseKey: "CachesDeleted", query: query)
     call.session.print(PruneReportFormatter.formatReclaimedSpace(space))
   }
 
-  private static func confirmationPrompt(prunesAll takesAll: Bool, prunesVolumes takesVolumes: Bool, filters: APIListFilters) -> String {
+  private static func confirmationPrompt(
+    prunesAll takesAll: Bool, prunesVolumes takesVolumes: Bool, filters: APIListFilters
+  ) -> String {
     var lines = ["all stopped containers", "all networks not used by at least one container"]
     if takesVolumes { lines.append("all anonymous volumes not used by at least one container") }
     lines.append(takesAll ? "all images without at least one container associated to them" : "all dangling images")

@@ -29,7 +29,8 @@ enum SystemVersionCommand {
       do throws(CLIError) {
         call.session.write(
           try renderFormat(
-            format, value: InspectResponseConverter.makeGoValue(document, named: "system.versionInfo"), document: document))
+            format, value: InspectResponseConverter.makeGoValue(document, named: "system.versionInfo"),
+            document: document))
       } catch {
         call.session.print("")
         throw error
@@ -76,7 +77,8 @@ enum SystemVersionCommand {
         continue
       }
       func detailValue(_ key: String) -> String { details[key].string ?? "" }
-      appendLine(title: "API version", value: "\(detailValue("ApiVersion")) (minimum version \(detailValue("MinAPIVersion")))")
+      appendLine(
+        title: "API version", value: "\(detailValue("ApiVersion")) (minimum version \(detailValue("MinAPIVersion")))")
       appendLine(title: "Go version", value: detailValue("GoVersion"))
       appendLine(title: "Git commit", value: detailValue("GitCommit"))
       appendLine(title: "Built", value: formatBuildDate(detailValue("BuildTime")))

@@ -54,7 +54,8 @@ package func formatSignificantDigits(_ value: Double, digits: Int) -> String {
   if exponent >= digits || exponent < -4 {
     var scale = 1.0
     for _ in 0..<abs(exponent) { scale *= 10 }
-    let mantissa = formatFixedPoint(exponent < 0 ? value.magnitude * scale : value.magnitude / scale, decimals: digits - 1)
+    let mantissa = formatFixedPoint(
+      exponent < 0 ? value.magnitude * scale : value.magnitude / scale, decimals: digits - 1)
     let power = abs(exponent)
     return "\(sign)\(trimmingTrailingZeros(mantissa))e\(exponent < 0 ? "-" : "+")\(power < 10 ? "0" : "")\(power)"
   }

@@ -114,7 +114,8 @@ package struct CommandInvocation {
 extension CLICommand {
   /// Creates a command group with the given subcommands.
   package static func group(
-    name: String, summary short: String, otherNames: [String] = [], requiredRole need: EngineSwarmStatus.RoleRequirement? = nil,
+    name: String, summary short: String, otherNames: [String] = [],
+    requiredRole need: EngineSwarmStatus.RoleRequirement? = nil,
     subcommands children: [CLICommand]
   ) -> CLICommand {
     CLICommand(use: name + " COMMAND", short: short, otherNames: otherNames, need: need, children: children)

@@ -82,7 +82,8 @@ package final class CLISession {
   /// Returns a transport client for the engine, using TLS if that is enabled.
   private func makeTransportClient() throws(EngineUnreachableError) -> any EngineClient {
     guard let credentials else { return try host.makeEngineClient(for: engineAddress) }
-    return try host.makeEngineClient(for: engineAddress, credentials: credentials, verifying: globals.tls?.isVerifying == true)
+    return try host.makeEngineClient(
+      for: engineAddress, credentials: credentials, verifying: globals.tls?.isVerifying == true)
   }
 
   /// The unparsed engine address from `-H`, a non-default context or `DOCKER_HOST`; nil if none is set.
@@ -95,7 +96,9 @@ package final class CLISession {
 
   /// The engine's address. Nil means the default Unix socket; with TLS the default is a TCP address.
   package var engineAddress: String? {
-    if let written = configuredAddress, !written.trimmed().isEmpty { return try? EngineAddressParser.parseAddress(written) }
+    if let written = configuredAddress, !written.trimmed().isEmpty {
+      return try? EngineAddressParser.parseAddress(written)
+    }
     return usesTLS ? EngineAddressParser.standardTLS : nil
   }
 

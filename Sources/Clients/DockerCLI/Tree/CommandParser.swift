@@ -31,7 +31,9 @@ package struct CommandParser {
         break
       }
       if word.hasPrefix("--") {
-        if let asked = try parseLongFlag(String(word.dropFirst(2)), remainingArguments: &rest, into: &flags) { help = asked ? .byName : nil }
+        if let asked = try parseLongFlag(String(word.dropFirst(2)), remainingArguments: &rest, into: &flags) {
+          help = asked ? .byName : nil
+        }
       } else if word.hasPrefix("-"), word.count > 1 {
         if try parseShortFlags(word.dropFirst(), remainingArguments: &rest, into: &flags) { help = .byShorthand }
       } else {
@@ -50,7 +52,9 @@ package struct CommandParser {
   private enum HelpFlagForm { case byName, byShorthand }
 
   /// Parses `--name`, `--name=value` or `--name value`. Returns the value of `--help`, or nil for any other flag.
-  private func parseLongFlag(_ text: String, remainingArguments rest: inout ArraySlice<String>, into flags: inout ParsedFlags)
+  private func parseLongFlag(
+    _ text: String, remainingArguments rest: inout ArraySlice<String>, into flags: inout ParsedFlags
+  )
     throws(FlagError)
     -> Bool?
   {

@@ -4,7 +4,9 @@ extension DockerCommandTree {
   static let trust = CLICommand.group(
     name: "trust", summary: "Manage trust on Docker images",
     subcommands: [
-      .group(name: "key", summary: "Manage keys for signing Docker images", subcommands: [TrustCommands.generateKey, TrustCommands.loadKey]),
+      .group(
+        name: "key", summary: "Manage keys for signing Docker images",
+        subcommands: [TrustCommands.generateKey, TrustCommands.loadKey]),
       .group(
         name: "signer", summary: "Manage entities who can sign Docker images",
         subcommands: [TrustCommands.addSigner, TrustCommands.removeSigner]),
@@ -31,7 +33,8 @@ enum TrustCommands {
     usage: "revoke [OPTIONS] IMAGE[:TAG]", summary: "Remove trust for an image", arity: .exactly(1),
     options: [Option("yes", "y", .bool, "Do not prompt for confirmation")])
   static let sign = makeUnsupportedCommand(
-    usage: "sign IMAGE:TAG", summary: "Sign an image", arity: .exactly(1), options: [Option("local", nil, .bool, "Sign a locally tagged image")])
+    usage: "sign IMAGE:TAG", summary: "Sign an image", arity: .exactly(1),
+    options: [Option("local", nil, .bool, "Sign a locally tagged image")])
   static let generateKey = makeUnsupportedCommand(
     usage: "generate NAME", summary: "Generate and load a signing key-pair", arity: .exactly(1),
     options: [Option("dir", nil, "Directory to generate key in, defaults to current directory")])
@@ -45,7 +48,9 @@ enum TrustCommands {
     usage: "remove [OPTIONS] NAME REPOSITORY [REPOSITORY...]", summary: "Remove a signer", arity: .atLeast(2),
     options: [Option("force", "f", .bool, "Do not prompt for confirmation before removing the most recent signer")])
 
-  private static func makeUnsupportedCommand(usage use: String, summary short: String, arity: CLICommand.Arity, options: [Option])
+  private static func makeUnsupportedCommand(
+    usage use: String, summary short: String, arity: CLICommand.Arity, options: [Option]
+  )
     -> CLICommand
   {
     CLICommand(

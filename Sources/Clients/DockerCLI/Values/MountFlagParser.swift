@@ -61,7 +61,8 @@ enum MountFlagParser {
           "invalid value for \(key): \(value) (must be \"enabled\", \"disabled\", \"writable\", or \"readonly\")")
       }
     case "volume-subpath": mount["VolumeOptions"]["Subpath"] = .string(value)
-    case "volume-nocopy": mount["VolumeOptions"]["NoCopy"] = .bool(try parseBool(value, key: key, nameInError: "volume-nocopy"))
+    case "volume-nocopy":
+      mount["VolumeOptions"]["NoCopy"] = .bool(try parseBool(value, key: key, nameInError: "volume-nocopy"))
     case "volume-label":
       var labels = mount["VolumeOptions"]["Labels"].textMap
       let (name, text) = value.splitOnce("=") ?? (value, "")

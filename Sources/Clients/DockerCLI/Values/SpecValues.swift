@@ -198,7 +198,9 @@ func parseCPUCount(_ text: String) throws(FlagError) -> Int64 {
   /// The largest CPU count whose nano-CPUs fit in an `Int64`.
   let maxCPUCount: UInt64 = 9_000_000_000
   if let (top, bottom) = size.splitOnce("/") {
-    guard let top = Int64(top), let bottom = Int64(bottom), bottom > 0, top.magnitude < maxCPUCount else { throw unreadable }
+    guard let top = Int64(top), let bottom = Int64(bottom), bottom > 0, top.magnitude < maxCPUCount else {
+      throw unreadable
+    }
     if top * 1_000_000_000 % bottom != 0 { throw FlagError("value is too precise") }
     return sign * top * 1_000_000_000 / bottom
   }

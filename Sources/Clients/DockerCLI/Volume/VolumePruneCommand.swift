@@ -25,7 +25,8 @@ enum VolumePruneCommand {
       + "Are you sure you want to continue?"
     if !call.flags.isOn("force"), !call.session.askForConfirmation(question) { return }
     let answer = try call.session.engine().post("/volumes/prune", query: filters.query)
-    call.session.write(PruneReportFormatter.formatDeletedList(title: "Deleted Volumes:", names: answer["VolumesDeleted"]))
+    call.session.write(
+      PruneReportFormatter.formatDeletedList(title: "Deleted Volumes:", names: answer["VolumesDeleted"]))
     call.session.print(PruneReportFormatter.formatReclaimedSpace(answer["SpaceReclaimed"].int ?? 0))
   }
 }

@@ -35,7 +35,8 @@ struct MachineContainerCreator {
 
   private func createContainer(at address: IPv4Address) throws(CLIError) -> String {
     func sendCreateRequest() throws(CLIError) -> String {
-      try inventory.engine.post("/containers/create", query: ["name": name], body: makeCreateBody(at: address))["Id"].string
+      try inventory.engine.post("/containers/create", query: ["name": name], body: makeCreateBody(at: address))["Id"]
+        .string
         ?? ""
     }
     do throws(CLIError) {
@@ -56,7 +57,8 @@ struct MachineContainerCreator {
       "Cmd": jsonArray(engineFlags),
       "Env": jsonArray(flags.allValues("engine-env")),
       "Labels": .object([
-        .init(Machine.ContainerLabel.driver, .string(driver.name)), .init(Machine.ContainerLabel.flags, .string(given.text)),
+        .init(Machine.ContainerLabel.driver, .string(driver.name)),
+        .init(Machine.ContainerLabel.flags, .string(given.text)),
       ]),
       "HostConfig": ["Privileged": true, "NetworkMode": .string(Machine.network)],
       "NetworkingConfig": [

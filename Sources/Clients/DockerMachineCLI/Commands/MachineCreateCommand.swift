@@ -40,7 +40,9 @@ enum MachineCreateCommand {
     let session = invocation.session
     let store = invocation.session.store
     let name = try validateMachineName(invocation)
-    if try invocation.inventory.findMachine(name) != nil { throw CLIError("Docker machine \(name.goQuoted) already exists") }
+    if try invocation.inventory.findMachine(name) != nil {
+      throw CLIError("Docker machine \(name.goQuoted) already exists")
+    }
     for need in driver.requiredFlags where need.flags.contains(where: { invocation.flags.stringValue($0).isEmpty }) {
       throw CLIError("Error setting machine configuration from flags provided: \(need.complaint)")
     }
@@ -92,7 +94,9 @@ enum MachineCreateCommand {
     return Machine(name: name, driver: "none", state: .running, address: place, url: url, flags: flags)
   }
 
-  private static func createAndProvisionMachine(named name: String, driver: MachineDriver, invocation: MachineInvocation)
+  private static func createAndProvisionMachine(
+    named name: String, driver: MachineDriver, invocation: MachineInvocation
+  )
     throws(CLIError)
   {
     let session = invocation.session
@@ -119,7 +123,8 @@ enum MachineCreateCommand {
     do throws(CLIError) {
       let machine = try inventory.requireMachine(name)
       try ProvisionCommands.provisionMachine(machine, in: invocation, announcing: driver)
-      try session.store.saveTLSFiles(try inventory.downloadClientCertificates(of: machine), in: session.store.certificates)
+      try session.store.saveTLSFiles(
+        try inventory.downloadClientCertificates(of: machine), in: session.store.certificates)
     } catch {
       throw CLIError("Error creating machine: Error running provisioning: \(error.message)")
     }

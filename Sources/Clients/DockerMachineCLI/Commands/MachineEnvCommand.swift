@@ -71,7 +71,8 @@ enum MachineEnvCommand {
   /// client machine, because unsetting the variable would select the user's real Docker.
   private static func makeUnsetStatements(for invocation: MachineInvocation, syntax: ShellSyntax) -> [String] {
     let names = names + (invocation.flags.isOn("no-proxy") ? [noProxyVariable(in: invocation).name] : [])
-    guard invocation.session.host.environmentVariable("SWARMLAB_LAB") != nil, let laptop = invocation.session.address else {
+    guard invocation.session.host.environmentVariable("SWARMLAB_LAB") != nil, let laptop = invocation.session.address
+    else {
       return names.map(syntax.unsetStatement)
     }
     return [syntax.terminatedWithSemicolon(syntax.exportStatement("DOCKER_HOST", to: laptop))]
@@ -79,7 +80,9 @@ enum MachineEnvCommand {
   }
 
   /// Saves a machine's certificates and returns the URL of its engine.
-  private static func saveCertificatesAndGetEngineURL(of machine: Machine, in invocation: MachineInvocation) throws(CLIError) -> String {
+  private static func saveCertificatesAndGetEngineURL(of machine: Machine, in invocation: MachineInvocation)
+    throws(CLIError) -> String
+  {
     if !machine.isRunning { throw CLIError("Host is not running") }
     if invocation.flags.isOn("swarm") {
       if !machine.flags.isOn("swarm-master") {
@@ -120,7 +123,9 @@ enum MachineEnvCommand {
 
   /// Returns the name (`no_proxy` or `NO_PROXY`) and current value of the proxy exclusion variable.
   private static func noProxyVariable(in invocation: MachineInvocation) -> (name: String, value: String) {
-    if let value = invocation.session.host.environmentVariable("no_proxy"), !value.isEmpty { return ("no_proxy", value) }
+    if let value = invocation.session.host.environmentVariable("no_proxy"), !value.isEmpty {
+      return ("no_proxy", value)
+    }
     return ("NO_PROXY", invocation.session.host.environmentVariable("NO_PROXY") ?? "")
   }
 }

@@ -24,7 +24,9 @@ struct MachineFilters {
       var fits = true
       for (key, values) in wanted {
         var hasHit = false
-        for value in values where try matches(machine, filterKey: key, filterValue: value, among: machines) { hasHit = true }
+        for value in values where try matches(machine, filterKey: key, filterValue: value, among: machines) {
+          hasHit = true
+        }
         fits = fits && hasHit
       }
       if fits { kept.append(machine) }

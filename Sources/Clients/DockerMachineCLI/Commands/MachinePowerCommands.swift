@@ -18,7 +18,8 @@ enum MachinePowerCommands {
     name: "stop", usage: "Stop a machine", description: MachineCommand.someNames
   ) { (call) throws(CLIError) in
     try call.mapCollectingErrors(try call.targetMachines()) { (machine) throws(CLIError) in
-      try powerOffMachine(machine, operation: "stop", statusTexts: ("Stopping", "stopped"), in: call) { (machine) throws(CLIError) in
+      try powerOffMachine(machine, operation: "stop", statusTexts: ("Stopping", "stopped"), in: call) {
+        (machine) throws(CLIError) in
         try call.inventory.stop(machine)
       }
     }
@@ -28,7 +29,8 @@ enum MachinePowerCommands {
     name: "kill", usage: "Kill a machine", description: MachineCommand.someNames
   ) { (call) throws(CLIError) in
     try call.mapCollectingErrors(try call.targetMachines()) { (machine) throws(CLIError) in
-      try powerOffMachine(machine, operation: "kill", statusTexts: ("Killing", "killed"), in: call) { (machine) throws(CLIError) in
+      try powerOffMachine(machine, operation: "kill", statusTexts: ("Killing", "killed"), in: call) {
+        (machine) throws(CLIError) in
         try call.inventory.kill(machine)
       }
     }
@@ -78,7 +80,8 @@ enum MachinePowerCommands {
   private static func stopMessages(_ machine: Machine) -> [String] { MachineDriver.forMachine(machine).stopMessages }
 
   private static func powerOffMachine(
-    _ machine: Machine, operation verb: String, statusTexts: (now: String, done: String), in invocation: MachineInvocation,
+    _ machine: Machine, operation verb: String, statusTexts: (now: String, done: String),
+    in invocation: MachineInvocation,
     by action: (Machine) throws(CLIError) -> Void
   ) throws(CLIError) {
     invocation.session.log("\(statusTexts.now) \(machine.name.goQuoted)...")

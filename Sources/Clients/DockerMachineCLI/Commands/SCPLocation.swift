@@ -71,7 +71,8 @@ enum SCPLocation {
     case .here(let host, let path):
       if !host.isFolder(folder) { throw CLIError("\(path): No such file or directory") }
       for item in archive.items {
-        try ContainerCopyCommand.extractArchiveItem(item, at: (folder == "/" ? "" : folder) + "/" + item.path, host: host)
+        try ContainerCopyCommand.extractArchiveItem(
+          item, at: (folder == "/" ? "" : folder) + "/" + item.path, host: host)
       }
     case .there(let home, let path):
       do throws(CLIError) {

@@ -49,7 +49,9 @@ struct MachineDriver: Sendable {
   /// Returns the driver of an existing machine.
   static func forMachine(_ machine: Machine) -> MachineDriver { named(machine.driver) ?? lab }
 
-  private static func makeDriver(name: String, flagTable flags: String, configure change: (inout MachineDriver) -> Void = { _ in })
+  private static func makeDriver(
+    name: String, flagTable flags: String, configure change: (inout MachineDriver) -> Void = { _ in }
+  )
     -> MachineDriver
   {
     var driver = MachineDriver(name, flags)
@@ -156,7 +158,9 @@ struct MachineDriver: Sendable {
   private static let copying = "Copying ISO to FOLDER/boot2docker.iso..."
 
   /// Returns the driver's messages with a machine's name, paths and flag values filled in.
-  func fillPlaceholders(in lines: [String], machineName name: String, flags: MachineFlags, store: MachineStore) -> [String] {
+  func fillPlaceholders(in lines: [String], machineName name: String, flags: MachineFlags, store: MachineStore)
+    -> [String]
+  {
     let image = store.root + "/cache/boot2docker.iso"
     let network = flags.stringValue("hyperv-virtual-switch")
     return lines.map {

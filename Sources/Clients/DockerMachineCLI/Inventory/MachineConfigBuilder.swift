@@ -121,7 +121,8 @@ struct MachineConfigBuilder {
       "CaPrivateKeyPath": .string(certificates + "/ca-key.pem"), "CaCertRemotePath": "",
       "ServerCertPath": .string(folder + "/server.pem"), "ServerKeyPath": .string(folder + "/server-key.pem"),
       "ClientKeyPath": .string(certificates + "/key.pem"), "ServerCertRemotePath": "", "ServerKeyRemotePath": "",
-      "ClientCertPath": .string(certificates + "/cert.pem"), "ServerCertSANs": listFlagJSON(in: flags, named: "tls-san"),
+      "ClientCertPath": .string(certificates + "/cert.pem"),
+      "ServerCertSANs": listFlagJSON(in: flags, named: "tls-san"),
       "StorePath": .string(folder),
     ]
   }

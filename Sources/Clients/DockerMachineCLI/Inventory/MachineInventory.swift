@@ -61,7 +61,9 @@ struct MachineInventory {
 
   /// Removes a machine's container, its volumes and its stored files.
   func remove(_ machine: Machine) throws(CLIError) {
-    if machine.container != nil { try engine.delete(try containerAPIPath(of: machine), query: ["force": "1", "v": "1"]) }
+    if machine.container != nil {
+      try engine.delete(try containerAPIPath(of: machine), query: ["force": "1", "v": "1"])
+    }
     try store.removeMachineFolder(named: machine.name)
   }
 

@@ -39,7 +39,8 @@ struct GoFlagParser {
           reason: "Cannot use two forms of the same flag: \(order[1]) \(order[0])", isDuplicateFlag: true)
       }
       seen[flag.name] = name
-      values.set(flag, to: try parseValue(of: flag, typedName: name, inlineValue: parts?.after, remainingArguments: &rest))
+      values.set(
+        flag, to: try parseValue(of: flag, typedName: name, inlineValue: parts?.after, remainingArguments: &rest))
     }
     return (values, Array(rest))
   }
@@ -47,12 +48,15 @@ struct GoFlagParser {
   /// Parses flags that may follow positional arguments, by moving those arguments after the flags.
   func parseInterspersed(_ commandLine: [String]) throws(UsageError) -> (flags: MachineFlags, rest: [String]) {
     let end = commandLine.firstIndex(of: "--") ?? commandLine.endIndex
-    guard let first = commandLine[..<end].firstIndex(where: { $0.hasPrefix("-") }) else { return try parse(commandLine) }
+    guard let first = commandLine[..<end].firstIndex(where: { $0.hasPrefix("-") }) else {
+      return try parse(commandLine)
+    }
     return try parse(Array(commandLine[first..<end]) + commandLine[..<first] + commandLine[end...])
   }
 
   private func parseValue(
-    of flag: MachineFlag, typedName name: String, inlineValue written: String?, remainingArguments rest: inout ArraySlice<String>
+    of flag: MachineFlag, typedName name: String, inlineValue written: String?,
+    remainingArguments rest: inout ArraySlice<String>
   ) throws(UsageError) -> String {
     if flag.kind == .bool {
       guard let written else { return "true" }

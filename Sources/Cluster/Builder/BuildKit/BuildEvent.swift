@@ -54,7 +54,8 @@ public enum BuildEvent: Hashable, Sendable {
     case "step": self = .step(text)
     case "output": self = .output(text)
     case "progress":
-      self = .progress(text, current: decodeInt(from: json[2]), total: decodeInt(from: json[3]), isDone: json[4] == true)
+      self = .progress(
+        text, current: decodeInt(from: json[2]), total: decodeInt(from: json[3]), isDone: json[4] == true)
     case "done": self = .done(isCached: json[1] == true)
     case "built": self = .built(text)
     case "failed": self = .failed(BuildKitError(text, lines: (json[2].array ?? []).map(decodeInt)))

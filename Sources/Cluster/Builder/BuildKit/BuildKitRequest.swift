@@ -42,7 +42,8 @@ public struct BuildKitRequest: Sendable {
   public var bytes: [UInt8] {
     func makeJSONArray(of texts: [String]) -> JSON { .array(texts.map(JSON.string)) }
     let document: JSON = [
-      "options": .object(options.map { JSON.Field($0.key, .string($0.value)) }), "names": names.map(makeJSONArray) ?? .null,
+      "options": .object(options.map { JSON.Field($0.key, .string($0.value)) }),
+      "names": names.map(makeJSONArray) ?? .null,
       "dockerfile": .string(dockerfile), "ignoreFileBytes": .int(Int64(ignoreFileBytes)), "partial": .bool(isPartial),
       "folders": makeJSONArray(of: folders.keys), "secrets": makeJSONArray(of: secrets.keys),
     ]

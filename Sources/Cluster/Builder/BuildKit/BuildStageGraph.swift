@@ -138,7 +138,9 @@ public struct BuildStageGraph: Sendable {
   // MARK: Names
 
   /// Returns the sources that an instruction copies from or mounts.
-  public func resolveSources(of instruction: DockerfileInstruction, inStage stage: Int) throws(BuildKitError) -> [StageInput] {
+  public func resolveSources(of instruction: DockerfileInstruction, inStage stage: Int) throws(BuildKitError)
+    -> [StageInput]
+  {
     var sources: [StageInput] = []
     for name in instruction.flagValues(of: "from")
       + instruction.flagValues(of: "mount").compactMap({ try? RunMount($0).from })
@@ -201,7 +203,8 @@ public struct BuildStageGraph: Sendable {
       showsNames = true
       if mount.kind == .secret, !secrets.contains(mount.id) { secrets.append(mount.id) }
       if mount.kind == .bind {
-        addDependency(on: try resolveSource(from: mount.from, inStage: stage), paths: [mount.source], lineNumbers: step.lines)
+        addDependency(
+          on: try resolveSource(from: mount.from, inStage: stage), paths: [mount.source], lineNumbers: step.lines)
       }
     }
   }

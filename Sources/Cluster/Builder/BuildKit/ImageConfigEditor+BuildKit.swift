@@ -6,7 +6,9 @@ import SimBase
 
 extension ImageConfigEditor {
   /// Expands the variables in one argument of a Dockerfile instruction. Throws a `BuildKitError` if expansion fails.
-  public func expandVariablesForBuildKit(in argument: String, of instruction: DockerfileInstruction) throws(BuildKitError) -> String {
+  public func expandVariablesForBuildKit(in argument: String, of instruction: DockerfileInstruction)
+    throws(BuildKitError) -> String
+  {
     do throws(InstructionError) { return try expandVariables(in: argument, of: instruction) } catch {
       throw BuildKitError(error.message)
     }
@@ -32,7 +34,8 @@ extension ImageConfigEditor {
       text += " (\(lines.first ?? "")\(lines.count > 1 ? "..." : ""))"
     }
     text =
-      (try? DockerfileWordExpander.expandToString(text, variables: variables, escape: instruction.escape, options: behavior))
+      (try? DockerfileWordExpander.expandToString(
+        text, variables: variables, escape: instruction.escape, options: behavior))
       ?? text
     let name = text.prefix { !$0.isDockerfileBlank }
     return name.uppercased() + text.dropFirst(name.count)
@@ -56,7 +59,9 @@ extension ImageConfigEditor {
 extension DockerfileInstruction {
   /// The here-document that forms the entire command of this `RUN` instruction; nil if there is no such document.
   fileprivate var script: HereDocument? {
-    guard case .run(let command) = kind, documents.count == 1, HereDocument(marker: command.arguments[0]) != nil else { return nil }
+    guard case .run(let command) = kind, documents.count == 1, HereDocument(marker: command.arguments[0]) != nil else {
+      return nil
+    }
     return documents[0]
   }
 }

@@ -32,14 +32,18 @@ public struct ContainerListOptions: Sendable, Equatable {
       "ancestor", "before", "exited", "expose", "health", "id", "isolation", "label", "name", "network", "publish",
       "since", "status", "volume", "is-task")
     for word in filters["status"] where !ContainerListOptions.states.contains(word) {
-      throw ContainerListOptions.invalidFilterValueError(word, filterName: "status", valueDescription: "state", validValues: ContainerListOptions.states)
+      throw ContainerListOptions.invalidFilterValueError(
+        word, filterName: "status", valueDescription: "state", validValues: ContainerListOptions.states)
     }
     for word in filters["health"] where !ContainerListOptions.healths.contains(word) {
-      throw ContainerListOptions.invalidFilterValueError(word, filterName: "health", valueDescription: "health", validValues: ContainerListOptions.healths)
+      throw ContainerListOptions.invalidFilterValueError(
+        word, filterName: "health", valueDescription: "health", validValues: ContainerListOptions.healths)
     }
   }
 
-  private static func invalidFilterValueError(_ value: String, filterName key: String, valueDescription noun: String, validValues: [String])
+  private static func invalidFilterValueError(
+    _ value: String, filterName key: String, valueDescription noun: String, validValues: [String]
+  )
     -> APIError
   {
     APIError(

@@ -95,7 +95,8 @@ extension SecretReference {
     self.init()
     secretID = try fields.decodeString("SecretID")
     secretName = try fields.decodeString("SecretName")
-    file = try fields.nestedObject("File", goType: "SecretReferenceFileTarget").map { fields throws(JSONDecodingError) in
+    file = try fields.nestedObject("File", goType: "SecretReferenceFileTarget").map {
+      fields throws(JSONDecodingError) in
       try SecretOrConfigFileTarget(fields)
     }
   }
@@ -106,7 +107,8 @@ extension ConfigReference {
     self.init()
     configID = try fields.decodeString("ConfigID")
     configName = try fields.decodeString("ConfigName")
-    file = try fields.nestedObject("File", goType: "ConfigReferenceFileTarget").map { fields throws(JSONDecodingError) in
+    file = try fields.nestedObject("File", goType: "ConfigReferenceFileTarget").map {
+      fields throws(JSONDecodingError) in
       try SecretOrConfigFileTarget(fields)
     }
     isRuntime = version >= APIVersion("1.40") && fields.hasValue("Runtime")
@@ -141,7 +143,8 @@ extension Mount {
     target = try fields.decodeString("Target")
     readOnly = try fields.decodeBool("ReadOnly")
     if let options = try fields.nestedObject("BindOptions", goType: "BindOptions") { try decodeBindOptions(options) }
-    volumeOptions = try fields.nestedObject("VolumeOptions", goType: "VolumeOptions").map { fields throws(JSONDecodingError) in
+    volumeOptions = try fields.nestedObject("VolumeOptions", goType: "VolumeOptions").map {
+      fields throws(JSONDecodingError) in
       try VolumeOptions(fields)
     }
     if let options = try fields.nestedObject("TmpfsOptions", goType: "TmpfsOptions") {

@@ -121,7 +121,8 @@ extension HostConfig {
       request.driver = try asked.decodeString("Driver")
       request.count = try asked.decodeInt("Count", as: "int")
       request.deviceIDs = try asked.decodeOptionalStrings("DeviceIDs")
-      request.capabilities = asked.rawJSON(forKey: "Capabilities").array?.map { $0.array?.compactMap(\.string) ?? [] } ?? []
+      request.capabilities =
+        asked.rawJSON(forKey: "Capabilities").array?.map { $0.array?.compactMap(\.string) ?? [] } ?? []
       request.options = try asked.decodeStringMap("Options")
       return request
     }

@@ -92,7 +92,9 @@ public struct ImageBuildRequest: Sendable, Equatable {
 
   /// Decodes a JSON string map from a query parameter. A `null` value refers to the client's environment, which is
   /// unknown here, so it is skipped.
-  private static func decodeStringMap(from query: URLQuery, parameter name: String, nameInErrors noun: String) throws(APIError) -> Labels {
+  private static func decodeStringMap(from query: URLQuery, parameter name: String, nameInErrors noun: String)
+    throws(APIError) -> Labels
+  {
     let text = query[name]
     if text.isEmpty { return Labels() }
     let document: JSON

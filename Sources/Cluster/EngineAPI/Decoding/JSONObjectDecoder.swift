@@ -130,7 +130,9 @@ struct JSONObjectDecoder {
   func decodeStrings(_ key: String) throws(JSONDecodingError) -> [String] {
     let value = json.field(key)
     if value.isNull { return [] }
-    guard let elements = value.array else { throw typeMismatchError(key: key, value: value, expectedGoType: "[]string") }
+    guard let elements = value.array else {
+      throw typeMismatchError(key: key, value: value, expectedGoType: "[]string")
+    }
     var texts: [String] = []
     for (index, element) in elements.enumerated() {
       // Go decodes a null element as an empty string.
@@ -146,7 +148,9 @@ struct JSONObjectDecoder {
   func decodeStringMap(_ key: String) throws(JSONDecodingError) -> Labels {
     let value = json.field(key)
     if value.isNull { return Labels() }
-    guard let fields = value.fields else { throw typeMismatchError(key: key, value: value, expectedGoType: "map[string]string") }
+    guard let fields = value.fields else {
+      throw typeMismatchError(key: key, value: value, expectedGoType: "map[string]string")
+    }
     var map = Labels()
     for field in fields {
       guard let text = field.value.isNull ? "" : field.value.string else {
@@ -175,7 +179,9 @@ struct JSONObjectDecoder {
   func nestedObject(_ key: String, goType type: String = "struct") throws(JSONDecodingError) -> JSONObjectDecoder? {
     let value = json.field(key)
     if value.isNull { return nil }
-    guard value.fields != nil else { throw typeMismatchError(key: key, value: value, expectedGoType: qualifiedTypeName(type)) }
+    guard value.fields != nil else {
+      throw typeMismatchError(key: key, value: value, expectedGoType: qualifiedTypeName(type))
+    }
     return JSONObjectDecoder(json: value, path: "\(path).\(key)", package: package)
   }
 
@@ -186,7 +192,9 @@ struct JSONObjectDecoder {
     if value.isNull { return [] }
     let isPointer = type.hasPrefix("*")
     let name = qualifiedTypeName(isPointer ? String(type.dropFirst()) : type)
-    guard let elements = value.array else { throw typeMismatchError(key: key, value: value, expectedGoType: "[]\(isPointer ? "*" : "")\(name)") }
+    guard let elements = value.array else {
+      throw typeMismatchError(key: key, value: value, expectedGoType: "[]\(isPointer ? "*" : "")\(name)")
+    }
     var objects: [JSONObjectDecoder] = []
     for (index, element) in elements.enumerated() {
       guard element.isNull || element.fields != nil else {

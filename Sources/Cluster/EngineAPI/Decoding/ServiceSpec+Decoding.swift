@@ -21,7 +21,8 @@ extension ServiceSpec {
     update = try fields.nestedObject("UpdateConfig", goType: "UpdateConfig").map { fields throws(JSONDecodingError) in
       try UpdateConfig(fields)
     }
-    rollback = try fields.nestedObject("RollbackConfig", goType: "UpdateConfig").map { fields throws(JSONDecodingError) in
+    rollback = try fields.nestedObject("RollbackConfig", goType: "UpdateConfig").map {
+      fields throws(JSONDecodingError) in
       try UpdateConfig(fields)
     }
     endpoint = try fields.nestedObject("EndpointSpec", goType: "EndpointSpec").map { fields throws(JSONDecodingError) in

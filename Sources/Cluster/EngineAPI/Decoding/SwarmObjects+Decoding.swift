@@ -48,7 +48,8 @@ extension SecretOrConfigSpec {
       try DriverSpec(fields)
     }
     if type == "swarm.SecretSpec" {
-      driver = try fields.nestedObject("Driver", goType: "Driver").map { fields throws(JSONDecodingError) in try DriverSpec(fields)
+      driver = try fields.nestedObject("Driver", goType: "Driver").map { fields throws(JSONDecodingError) in
+        try DriverSpec(fields)
       }
     }
   }

@@ -6,7 +6,8 @@ extension TaskSpec {
   /// Decodes a task template. Source: moby/moby `daemon/cluster/convert/service.go`.
   init(_ fields: JSONObjectDecoder, version: APIVersion) throws(JSONDecodingError) {
     self.init()
-    resources = try fields.nestedObject("Resources", goType: "ResourceRequirements").map { fields throws(JSONDecodingError) in
+    resources = try fields.nestedObject("Resources", goType: "ResourceRequirements").map {
+      fields throws(JSONDecodingError) in
       try ResourceRequirements(fields, version: version)
     }
     logDriver = try fields.nestedObject("LogDriver", goType: "Driver").map { fields throws(JSONDecodingError) in
@@ -25,7 +26,8 @@ extension TaskSpec {
     case "plugin": throw .unspecific("runtime type \"plugin\" only supported in experimental")
     default: throw .conversion("unsupported runtime")
     }
-    restart = try fields.nestedObject("RestartPolicy", goType: "RestartPolicy").map { fields throws(JSONDecodingError) in
+    restart = try fields.nestedObject("RestartPolicy", goType: "RestartPolicy").map {
+      fields throws(JSONDecodingError) in
       try RestartPolicy(fields)
     }
     placement = try fields.nestedObject("Placement", goType: "Placement").map { fields throws(JSONDecodingError) in
@@ -37,10 +39,12 @@ extension TaskSpec {
 extension ResourceRequirements {
   fileprivate init(_ fields: JSONObjectDecoder, version: APIVersion) throws(JSONDecodingError) {
     self.init()
-    limits = try fields.nestedObject("Limits", goType: "Limit").map { fields throws(JSONDecodingError) in try Resources(fields)
+    limits = try fields.nestedObject("Limits", goType: "Limit").map { fields throws(JSONDecodingError) in
+      try Resources(fields)
     }
     if version < APIVersion("1.41") { limits?.pids = 0 }
-    reservations = try fields.nestedObject("Reservations", goType: "Resources").map { fields throws(JSONDecodingError) in
+    reservations = try fields.nestedObject("Reservations", goType: "Resources").map {
+      fields throws(JSONDecodingError) in
       try Resources(fields)
     }
     reservations?.pids = 0

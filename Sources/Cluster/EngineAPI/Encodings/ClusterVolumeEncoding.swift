@@ -17,7 +17,11 @@ extension JSONWriter {
     if spec.annotations.labels.isEmpty { writeNullField("Labels") } else { field("Labels", spec.annotations.labels) }
     field("Mountpoint", "")
     field("Name", spec.annotations.name)
-    if let options = spec.driver.options, !options.isEmpty { field("Options", options) } else { writeNullField("Options") }
+    if let options = spec.driver.options, !options.isEmpty {
+      field("Options", options)
+    } else {
+      writeNullField("Options")
+    }
     field("Scope", "global")
   }
 

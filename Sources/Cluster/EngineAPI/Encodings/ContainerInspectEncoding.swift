@@ -180,8 +180,12 @@ extension JSONWriter {
         if bindings.isEmpty { return writer.writeRaw("null") }
         writer.array { writer in
           for binding in bindings {
-            writer.object { $0.writePortBinding(hostIP: binding.address.description, hostPort: String(binding.hostPort)) }
-            if binding.isOnIPv6 { writer.object { $0.writePortBinding(hostIP: "::", hostPort: String(binding.hostPort)) } }
+            writer.object {
+              $0.writePortBinding(hostIP: binding.address.description, hostPort: String(binding.hostPort))
+            }
+            if binding.isOnIPv6 {
+              writer.object { $0.writePortBinding(hostIP: "::", hostPort: String(binding.hostPort)) }
+            }
           }
         }
       }

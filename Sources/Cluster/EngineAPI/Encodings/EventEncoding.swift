@@ -103,7 +103,8 @@ extension EventMessage {
   }
 
   private mutating func addChangeAttributes(from old: Node, to new: Node) {
-    addAttributesIfChanged(name: "availability", oldValue: old.spec.availability.apiName, newValue: new.spec.availability.apiName)
+    addAttributesIfChanged(
+      name: "availability", oldValue: old.spec.availability.apiName, newValue: new.spec.availability.apiName)
     addAttributesIfChanged(name: "role", oldValue: old.role.apiName, newValue: new.role.apiName)
     addAttributesIfChanged(name: "state", oldValue: old.status.state.apiName, newValue: new.status.state.apiName)
   }
@@ -144,7 +145,8 @@ extension EventsQuery {
     }
     let image = event.type == "image" ? name : event.attributes["image"] ?? ""
     let repository = image.split(separator: ":").first.map(String.init) ?? image
-    return anyValueMatches(inFilter: "type") { $0 == event.type } && anyValueMatches(inFilter: "scope") { $0 == event.scope }
+    return anyValueMatches(inFilter: "type") { $0 == event.type }
+      && anyValueMatches(inFilter: "scope") { $0 == event.scope }
       && anyValueMatches(inFilter: "event") { matchesAction($0, of: event) }
       && anyValueMatches(inFilter: "image") { [event.id, image, repository].contains($0) }
       && filters.parseLabels(ofFilter: "label").allSatisfy { key, value in
@@ -155,7 +157,9 @@ extension EventsQuery {
   /// Returns whether an event's action matches a value of the `event` filter. An action with extra text, such as
   /// `exec_start: sh`, is matched by prefix.
   private func matchesAction(_ filterValue: String, of event: EventMessage) -> Bool {
-    if ["health_status", "exec_create", "exec_start"].contains(filterValue) { return event.action.hasPrefix(filterValue) }
+    if ["health_status", "exec_create", "exec_start"].contains(filterValue) {
+      return event.action.hasPrefix(filterValue)
+    }
     return filterValue == event.action
   }
 

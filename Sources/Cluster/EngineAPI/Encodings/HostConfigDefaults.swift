@@ -56,8 +56,10 @@ extension JSONWriter {
     field("Isolation", host.isolation)
     writeResources(host)
     if let mounts = host.mounts, !mounts.isEmpty { writeObjectArray("Mounts", mounts) { $0.writeMountOption($1) } }
-    writeProtectedPaths("MaskedPaths", paths: host.displayOnly.maskedPaths ?? HostConfigDefaults.maskedPaths, hostConfig: host)
-    writeProtectedPaths("ReadonlyPaths", paths: host.displayOnly.readonlyPaths ?? HostConfigDefaults.readonlyPaths, hostConfig: host)
+    writeProtectedPaths(
+      "MaskedPaths", paths: host.displayOnly.maskedPaths ?? HostConfigDefaults.maskedPaths, hostConfig: host)
+    writeProtectedPaths(
+      "ReadonlyPaths", paths: host.displayOnly.readonlyPaths ?? HostConfigDefaults.readonlyPaths, hostConfig: host)
     if let usesInit = host.usesInit { field("Init", usesInit) }
   }
 
@@ -141,7 +143,9 @@ extension JSONWriter {
   mutating func writeTmpfsOptions(_ details: AdvancedMountOptions) {
     if details.memoryOptions.isEmpty { return }
     field("Options") { writer in
-      writer.array(details.memoryOptions) { $0.array($1.split(separator: "=", maxSplits: 1)) { $0.writeString(String($1)) } }
+      writer.array(details.memoryOptions) {
+        $0.array($1.split(separator: "=", maxSplits: 1)) { $0.writeString(String($1)) }
+      }
     }
   }
 

@@ -23,11 +23,14 @@ package enum SwarmSpecExporter {
     }
     if let cluster = store.cluster?.value {
       let keys = ["Spec", "DefaultAddrPool", "SubnetSize", "DataPathPort"]
-      appendObject(kind: "swarm", id: cluster.id, name: cluster.spec.annotations.name, fields: selectFields(keys) { $0.writeSwarm(cluster) })
+      appendObject(
+        kind: "swarm", id: cluster.id, name: cluster.spec.annotations.name,
+        fields: selectFields(keys) { $0.writeSwarm(cluster) })
     }
     for node in store.nodes.values {
       appendObject(
-        kind: "node", id: node.value.id, name: node.value.description?.hostname ?? "", fields: selectFields { $0.writeNode(NodeReport(node)) })
+        kind: "node", id: node.value.id, name: node.value.description?.hostname ?? "",
+        fields: selectFields { $0.writeNode(NodeReport(node)) })
     }
     for service in store.services.values.map(\.value) {
       let spec = service.spec.value
@@ -50,11 +53,13 @@ package enum SwarmSpecExporter {
       var withoutData = config
       withoutData.data = []
       appendObject(
-        kind: "config", id: config.id, name: config.annotations.name, fields: selectFields { $0.writeConfig(withoutData) }, data: config.data)
+        kind: "config", id: config.id, name: config.annotations.name,
+        fields: selectFields { $0.writeConfig(withoutData) }, data: config.data)
     }
     for secret in store.secrets.values.map(\.value) where !secret.isInternal {
       appendObject(
-        kind: "secret", id: secret.id, name: secret.annotations.name, fields: selectFields { $0.writeSecret(secret) }, data: secret.data)
+        kind: "secret", id: secret.id, name: secret.annotations.name, fields: selectFields { $0.writeSecret(secret) },
+        data: secret.data)
     }
     return objects
   }

@@ -144,7 +144,9 @@ extension SimulatedAPIResponse {
         writer.object("Platform") { $0.field("Name", "Docker Engine - Community") }
         writer.field("Components") { writer in
           writer.array { writer in
-            writer.writeComponent(name: "Engine", version: EngineBuildInfo.version) { $0.writeEngineDetails(architecture: architecture) }
+            writer.writeComponent(name: "Engine", version: EngineBuildInfo.version) {
+              $0.writeEngineDetails(architecture: architecture)
+            }
             writer.writeComponent(name: "containerd", version: EngineBuildInfo.containerd.version) { writer in
               writer.field("GitCommit", EngineBuildInfo.containerd.commit)
             }

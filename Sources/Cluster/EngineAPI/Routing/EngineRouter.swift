@@ -33,8 +33,7 @@ public enum EngineRouter {
     return RoutedRequest(version: version, call: decodeCall(request, target: target, version: version))
   }
 
-  private static func decodeCall(_ request: EngineRequest, target: RequestTarget, version: APIVersion) -> EngineCall
-  {
+  private static func decodeCall(_ request: EngineRequest, target: RequestTarget, version: APIVersion) -> EngineCall {
     if request.method == "OPTIONS" { return .answered(.emptyResponse()) }
     if let clean = target.cleanTarget {
       var answer = SimulatedAPIResponse.pageNotFound

@@ -43,8 +43,10 @@ public struct NetworkListFilter: Sendable, Equatable {
   public func matches(_ network: NetworkResponseModel) -> Bool {
     let isBuiltin = ["bridge", "host", "none", "default"].contains(network.name)
     if let isDangling, isDangling == isBuiltin { return false }
-    return anyValueMatches(inFilter: "driver") { $0 == network.driver } && anyValueMatches(inFilter: "scope") { $0 == network.scope }
-      && anyValueMatches(inFilter: "name") { network.name.includes($0) } && anyValueMatches(inFilter: "id") { network.id.includes($0) }
+    return anyValueMatches(inFilter: "driver") { $0 == network.driver }
+      && anyValueMatches(inFilter: "scope") { $0 == network.scope }
+      && anyValueMatches(inFilter: "name") { network.name.includes($0) }
+      && anyValueMatches(inFilter: "id") { network.id.includes($0) }
       && anyValueMatches(inFilter: "type") { ($0 == "builtin") == isBuiltin }
       && filters["label"].allSatisfy { NetworkListFilter.matchesLabelCondition($0, labels: network.labels ?? Labels()) }
   }

@@ -137,10 +137,13 @@ struct MatchedRequest {
     let text = query[name]
     switch GoNumberParser.parseUInt(text) {
     case .success(let number) where number <= UInt64(UInt32.max): return UInt32(number)
-    case .success: throw .refused(MatchedRequest.invalidResizeError(parameter: name, value: text, reason: "value out of range"))
+    case .success:
+      throw .refused(MatchedRequest.invalidResizeError(parameter: name, value: text, reason: "value out of range"))
     case .failure:
       let isNegative = text.hasPrefix("-") && (try? GoNumberParser.parseInt(text).get()) != nil
-      throw .refused(MatchedRequest.invalidResizeError(parameter: name, value: text, reason: isNegative ? "value out of range" : "invalid syntax"))
+      throw .refused(
+        MatchedRequest.invalidResizeError(
+          parameter: name, value: text, reason: isNegative ? "value out of range" : "invalid syntax"))
     }
   }
 

@@ -135,7 +135,8 @@ extension MatchedRequest {
     if text.isEmpty { return nil }
     switch GoNumberParser.parseInt(text) {
     case .success(let number): return Int(number)
-    case .failure(let failure): throw .refused(APIError(.system, failure.goErrorMessage(functionName: "Atoi", input: text)))
+    case .failure(let failure):
+      throw .refused(APIError(.system, failure.goErrorMessage(functionName: "Atoi", input: text)))
     }
   }
 

@@ -64,7 +64,8 @@ extension EngineRouter {
       return .answered(.emptyResponse())
     },
     Route("POST", "/session") { input throws(RouteError) in
-      throw .refused(input.buildKitUnsupportedError(fallback: APIError(.invalidParameter, "no upgrade proto in request")))
+      throw .refused(
+        input.buildKitUnsupportedError(fallback: APIError(.invalidParameter, "no upgrade proto in request")))
     },
     Route("POST", "/grpc") { input throws(RouteError) in
       throw .refused(input.buildKitUnsupportedError(fallback: APIError(.system, "no upgrade proto in request")))
@@ -98,8 +99,9 @@ extension EngineRouter {
     },
     Route("PUT", "/volumes/{*}") { input throws(RouteError) in
       let request = try input.decodeBody { json throws(JSONDecodingError) in
-        try JSONObjectDecoder(json, goType: "volume.UpdateOptions").nestedObject("Spec", goType: "ClusterVolumeSpec")?.decodeString(
-          "Availability")
+        try JSONObjectDecoder(json, goType: "volume.UpdateOptions").nestedObject("Spec", goType: "ClusterVolumeSpec")?
+          .decodeString(
+            "Availability")
       }
       return .volume(.update(input.name, version: input.query["version"], request.flatMap(Availability.init(name:))))
     },

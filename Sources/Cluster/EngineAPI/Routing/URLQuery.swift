@@ -62,7 +62,8 @@ public struct URLQuery: Sendable, Equatable {
     case .success(let number): return number
     case .failure(let error):
       throw APIError(
-        .invalidParameter, "invalid \(kind) version '\(text)': \(error.goErrorMessage(functionName: "ParseUint", input: text))")
+        .invalidParameter,
+        "invalid \(kind) version '\(text)': \(error.goErrorMessage(functionName: "ParseUint", input: text))")
     }
   }
 }

@@ -17,7 +17,8 @@ extension EngineService {
   ) -> APICallOutcome {
     switch routed.call {
     case .answered(let answer): .answer(answer)
-    case .ping: .answer(.pingResponse(swarmHeaderValue: EngineSwarmInfo(node).pingHeaderValue, isHead: request.method == "HEAD"))
+    case .ping:
+      .answer(.pingResponse(swarmHeaderValue: EngineSwarmInfo(node).pingHeaderValue, isHead: request.method == "HEAD"))
     case .version: .answer(.versionResponse())
     case .info: .operation(SystemInfoOperation(version: routed.version))
     case .control(let request, let shape): .operation(ControlAPIOperation(request, shape))

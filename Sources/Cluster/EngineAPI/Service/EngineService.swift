@@ -113,7 +113,9 @@ public struct EngineService: Sendable {
     }
     if operations.isEmpty { return }
     for notice in notices {
-      for id in operations.keys { deliverEvent(toOperation: id, event: .notice(notice), on: &node, at: now, into: &out) }
+      for id in operations.keys {
+        deliverEvent(toOperation: id, event: .notice(notice), on: &node, at: now, into: &out)
+      }
     }
     for change in changes {
       for id in operations.keys { deliverEvent(toOperation: id, event: .store(change), on: &node, at: now, into: &out) }

@@ -102,7 +102,8 @@ struct SwarmLogsOperation: EngineOperation {
     }
     content.append(line.text.utf8)
     if isRaw { return content }
-    return StreamFrameEncoder.encodeFrame(content, stream: line.isError ? 2 : 1, timestampCount: call.options.timestamps ? 1 : 0)
+    return StreamFrameEncoder.encodeFrame(
+      content, stream: line.isError ? 2 : 1, timestampCount: call.options.timestamps ? 1 : 0)
   }
 }
 
@@ -121,7 +122,9 @@ enum StreamFrameEncoder {
   private static let dateWidth = 30
 
   /// Wraps content in a frame. The number of timestamps in the content is needed to compute the frame's length.
-  static func encodeFrame(_ content: DatePlaceholderBuffer, stream: UInt8, timestampCount dates: Int) -> DatePlaceholderBuffer {
+  static func encodeFrame(_ content: DatePlaceholderBuffer, stream: UInt8, timestampCount dates: Int)
+    -> DatePlaceholderBuffer
+  {
     let length = UInt32(content.bytes.count + dates * dateWidth)
     var frame = DatePlaceholderBuffer([stream, 0, 0, 0])
     for shift in [24, 16, 8, 0] { frame.append(UInt8(truncatingIfNeeded: length >> UInt32(shift))) }
@@ -130,5 +133,7 @@ enum StreamFrameEncoder {
   }
 
   /// Encodes a frame on the system error stream, which the client reports as an error.
-  static func encodeSystemError(_ text: String) -> DatePlaceholderBuffer { encodeFrame(DatePlaceholderBuffer(text), stream: 3, timestampCount: 0) }
+  static func encodeSystemError(_ text: String) -> DatePlaceholderBuffer {
+    encodeFrame(DatePlaceholderBuffer(text), stream: 3, timestampCount: 0)
+  }
 }

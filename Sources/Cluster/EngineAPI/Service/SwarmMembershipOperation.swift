@@ -80,7 +80,9 @@ extension SwarmInitRequest {
     let listen = try NodeInterfaces(node).resolveListenAddress(parameters.listenAddress)
     listenPort = listen.port
     if node.hosted != nil { listenIP = listen.ip }
-    if !NodeInterfaces(node).canBind(listen) { throw .listenError(on: listen, reason: "cannot assign requested address") }
+    if !NodeInterfaces(node).canBind(listen) {
+      throw .listenError(on: listen, reason: "cannot assign requested address")
+    }
     advertiseAddr = try NodeInterfaces(node).resolveAdvertiseAddress(parameters.advertiseAddress, port: listen.port)
     try NodeInterfaces(node).validateDataPathAddress(parameters.dataPathAddress)
     try parameters.validatePoolsAndPort()

@@ -18,7 +18,10 @@ extension StoreEventBuilder {
     let steps = changes.flatMap { was, task in
       (was.map { self.makeChangeEvents(for: task, from: $0) } ?? []).addingSubjects(["\(task.id)"])
     }
-    return steps + made.flatMap { [makeCreationEvent(for: $0, replacing: holders[shortName(of: $0)])].addingSubjects(["\($0.id)"]) }
+    return steps
+      + made.flatMap {
+        [makeCreationEvent(for: $0, replacing: holders[shortName(of: $0)])].addingSubjects(["\($0.id)"])
+      }
   }
 
   private func shortName(of task: SwarmTask) -> String { task.shortName(onNode: task.nodeID.map(nodeName)) }
@@ -115,7 +118,9 @@ extension StoreEventBuilder {
     }
   }
 
-  private func host(of task: SwarmTask) -> HostID? { task.nodeID.flatMap { roster.host(of: $0, in: new, world: world) } }
+  private func host(of task: SwarmTask) -> HostID? {
+    task.nodeID.flatMap { roster.host(of: $0, in: new, world: world) }
+  }
 
   private func lastLogLineSuffix(of task: SwarmTask) -> String {
     guard let host = host(of: task),

@@ -37,7 +37,9 @@ struct StoreEventBuilder {
     guard let oldNode, oldNode.description != nil else {
       return [TimelineEvent(.news, "\(name) joins the swarm as a \(node.role.apiName).", about: [name])]
     }
-    var result = oldNode.status.state == node.status.state ? [] : [makeStatusEvent(for: node, name: name, previousState: oldNode.status.state)]
+    var result =
+      oldNode.status.state == node.status.state
+      ? [] : [makeStatusEvent(for: node, name: name, previousState: oldNode.status.state)]
     if oldNode.role != node.role {
       result.append(TimelineEvent(.news, "\(name) becomes a \(node.role.apiName).", keys: [.init(.labels, name)]))
     }
@@ -61,7 +63,8 @@ struct StoreEventBuilder {
       return TimelineEvent(
         .failure, "The leader marks \(name) Down: no heartbeat has come in time.", keys: [.init(.down, name)],
         because: (failures ?? []) + (previousState == .unknown ? election : []))
-    case .ready where previousState == .down: return TimelineEvent(.repair, "\(name) reports to the leader, and is Ready again.")
+    case .ready where previousState == .down:
+      return TimelineEvent(.repair, "\(name) reports to the leader, and is Ready again.")
     case .ready: return TimelineEvent(.detail, "\(name) reports to the leader, and is Ready.")
     case .unknown:
       return TimelineEvent(.detail, "The new leader calls \(name) Unknown until it reports.", because: election)

@@ -54,8 +54,7 @@ extension SwarmRowBuilder {
   }
 
   /// Describes why a node fails a filter: the singular verb, the plural verb, and the rest of the sentence.
-  private func failurePhrase(of node: Node, filter: PlacementFilter, for task: SwarmTask) -> (String, String, String)
-  {
+  private func failurePhrase(of node: Node, filter: PlacementFilter, for task: SwarmTask) -> (String, String, String) {
     switch filter {
     case .ready where node.status.state == .ready:
       return ("is", "are", node.spec.availability == .drain ? "drained" : "paused")

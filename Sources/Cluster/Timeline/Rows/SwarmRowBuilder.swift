@@ -80,7 +80,8 @@ package struct SwarmRowBuilder {
     let node = task.nodeID.map(nodeName)
     return [
       "name": .of(task.shortName(onNode: node)), "service": .of(service.description), "node": .of(node),
-      "state": .of(task.status.state.apiName), "desired": .of(task.desiredState.apiName), "error": .of(task.status.error),
+      "state": .of(task.status.state.apiName), "desired": .of(task.desiredState.apiName),
+      "error": .of(task.status.error),
       "image": .of(task.spec.image), "template": .of(task.spec.fingerprint),
       "reserved": resourcesJSON(task.spec.resources?.reservations), "created": .of(task.meta.createdAt),
     ]

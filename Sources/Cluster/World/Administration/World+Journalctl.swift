@@ -31,12 +31,20 @@ extension EngineJournal.Entry {
     switch event {
     case .started:
       let steps = ["Starting up", "Daemon has completed initialization", "API listen on /run/docker.sock"]
-      return [makeSystemdLine("Starting \(unit)...")] + steps.map { makeDockerdLine(level: "info", text: "msg=\"\($0)\"") } + [
-        makeSystemdLine("Started \(unit).")
+      return [makeSystemdLine("Starting \(unit)...")]
+        + steps.map { makeDockerdLine(level: "info", text: "msg=\"\($0)\"") } + [
+          makeSystemdLine("Started \(unit).")
+        ]
+    case .stopped:
+      return [
+        makeDockerdLine(level: "info", text: "msg=\"Daemon shutdown complete\""), makeSystemdLine("Stopped \(unit)."),
       ]
-    case .stopped: return [makeDockerdLine(level: "info", text: "msg=\"Daemon shutdown complete\""), makeSystemdLine("Stopped \(unit).")]
-    case .killed: return [makeSystemdLine("docker.service: Main process exited, code=killed, status=9/KILL", isError: true)]
-    case .reloaded: return [makeDockerdLine(level: "info", text: "msg=\"Reloaded configuration\""), makeSystemdLine("Reloaded \(unit).")]
+    case .killed:
+      return [makeSystemdLine("docker.service: Main process exited, code=killed, status=9/KILL", isError: true)]
+    case .reloaded:
+      return [
+        makeDockerdLine(level: "info", text: "msg=\"Reloaded configuration\""), makeSystemdLine("Reloaded \(unit)."),
+      ]
     case .error(let text): return [makeDockerdLine(level: "error", text: text)]
     case .failed(let reason):
       return [
@@ -112,7 +120,8 @@ extension World {
       .filter { $0.isError || !query.wantsErrors }
     if seen == nil { lines = lines.suffix(query.follows && query.count == .max ? 10 : query.count) }
     if query.isReversed { lines.reverse() }
-    let text = lines.map { query.isBare ? $0.message + "\n" : $0.formatted(hostname: self[command.host].hostname) }.joined()
+    let text = lines.map { query.isBare ? $0.message + "\n" : $0.formatted(hostname: self[command.host].hostname) }
+      .joined()
     if query.follows { return NodeCommandReply(output: text, code: nil) }
     return NodeCommandReply(output: text.isEmpty ? "-- No entries --\n" : text)
   }

@@ -52,7 +52,9 @@ extension World {
     return reply
   }
 
-  private mutating func runUnitAction(_ verb: String, on unit: SystemdUnit, hasNowFlag isNow: Bool, command: inout NodeCommand)
+  private mutating func runUnitAction(
+    _ verb: String, on unit: SystemdUnit, hasNowFlag isNow: Bool, command: inout NodeCommand
+  )
     throws(NodeCommandError) -> NodeCommandReply
   {
     let host = command.host
@@ -76,7 +78,8 @@ extension World {
     case ("reload", .docker):
       if !self[host].isUp { throw command.failure("docker.service is not active, cannot reload.") }
       reloadDaemon(of: host)
-    case ("start", .docker), ("stop", .docker), ("restart", .docker): return try runDockerUnitAction(verb, command: &command)
+    case ("start", .docker), ("stop", .docker), ("restart", .docker):
+      return try runDockerUnitAction(verb, command: &command)
     case ("enable", .docker) where isNow: return try runDockerUnitAction("start", command: &command)
     case ("enable", _), ("start", _), ("restart", .nfs), ("reload", .nfs): break
     default:
@@ -140,6 +143,7 @@ extension World {
       """
     let lines = self[host].journal.entries.suffix(10).flatMap { $0.lines }.suffix(10)
     return NodeCommandReply(
-      output: head + lines.map { $0.formatted(hostname: self[host].hostname) }.joined(), code: state == "active" ? 0 : 3)
+      output: head + lines.map { $0.formatted(hostname: self[host].hostname) }.joined(), code: state == "active" ? 0 : 3
+    )
   }
 }

@@ -51,7 +51,9 @@ extension World {
         throw command.failure("ERROR: Could not find rule '\(number)'")
       }
       if arguments[0] == "delete" { all.remove(at: number - 1) }
-      if arguments[0] == "insert" { all.insert(try parseUFWRule(arguments.dropFirst(2), command: command), at: number - 1) }
+      if arguments[0] == "insert" {
+        all.insert(try parseUFWRule(arguments.dropFirst(2), command: command), at: number - 1)
+      }
       return arguments[0] == "delete" ? "Rule deleted" : "Rule inserted"
     }
     let isPrefixed = arguments.first == "delete" || arguments.first == "prepend"
@@ -115,7 +117,9 @@ extension World {
     }
     let lines = ([["To", "Action", "From"], ["--", "------", "----"]] + rows).enumerated().map { index, row in
       let number =
-        if style != "numbered" { "" } else if index < 2 { "     " } else { "[\(String(index - 1).rightAligned(toWidth: 2))] " }
+        if style != "numbered" { "" } else if index < 2 { "     " } else {
+          "[\(String(index - 1).rightAligned(toWidth: 2))] "
+        }
       return number + row[0].padded(to: 26) + " " + row[1].padded(to: 12) + row[2] + "\n"
     }
     return head + (rows.isEmpty ? "" : "\n" + lines.joined())

@@ -16,7 +16,8 @@ public enum FaultOutcome: Sendable, Equatable {
     let lasting = cluster.activeFaults
     if faults.contains(where: { Self.wouldChangeCluster(cluster, fault: $0) }) {
       self = .effective
-    } else if let obstacle = lasting.first(where: { active in faults.contains { Self.doesFault(active.fault, preventRemedy: $0) }
+    } else if let obstacle = lasting.first(where: { active in
+      faults.contains { Self.doesFault(active.fault, preventRemedy: $0) }
     }) {
       let words = FaultParser.commandText(for: obstacle.fault, in: cluster)
       self = .ineffective("the cause is \(obstacle.id), `\(words)`, which `chaos heal \(obstacle.id)` ends")
@@ -24,7 +25,8 @@ public enum FaultOutcome: Sendable, Equatable {
       self = .nothingToHeal("nothing there is down. To reboot a node: `chaos stop NODE --for 5s`")
     } else {
       self =
-        faults.allSatisfy(\.isRemedy) ? .nothingToHeal("there is no such fault to end") : .ineffective("that is already the case")
+        faults.allSatisfy(\.isRemedy)
+        ? .nothingToHeal("there is no such fault to end") : .ineffective("that is already the case")
     }
   }
 
@@ -51,8 +53,10 @@ public enum FaultOutcome: Sendable, Equatable {
   /// Returns whether an active fault would keep the remedy from working, because that fault breaks the same thing.
   private static func doesFault(_ activeFault: Fault, preventRemedy remedy: Fault) -> Bool {
     switch remedy {
-    case .unblock(let a, let b): activeFault.blocksTraffic(between: a, and: b) || [.cut(a), .cut(b), .blockOneWay(b, a)].contains(activeFault)
-    case .unblockPort(let host, let port, let transport): activeFault.closesPort(port, of: host, over: transport ?? .tcp)
+    case .unblock(let a, let b):
+      activeFault.blocksTraffic(between: a, and: b) || [.cut(a), .cut(b), .blockOneWay(b, a)].contains(activeFault)
+    case .unblockPort(let host, let port, let transport):
+      activeFault.closesPort(port, of: host, over: transport ?? .tcp)
     default: false
     }
   }

@@ -32,7 +32,9 @@ public enum FaultParser {
   }
 
   /// Parses a fault command and resolves its targets in the cluster. The faults are returned in node order.
-  public static func parseCommand(_ arguments: [String], in world: any FaultTargetCluster) throws(ParseError) -> [TimedFault] {
+  public static func parseCommand(_ arguments: [String], in world: any FaultTargetCluster) throws(ParseError)
+    -> [TimedFault]
+  {
     var (arguments, duration) = try extractDuration(from: arguments)
     guard let word = arguments.first else { throw ParseError(reason: "which fault? \(list)", isUsage: true) }
     arguments.removeFirst()
@@ -85,11 +87,16 @@ public enum FaultParser {
     case .lossy:
       let percent = arguments.last.flatMap { text in Int(text.hasSuffix("%") ? text.dropLast() : text[...]) }
       guard arguments.count >= 2, let percent, (1...99).contains(percent) else { throw usageError(for: verb) }
-      return try resolveNodes(arguments.dropLast(), verb: typedVerb, resolver: &targets).map { .lossy($0, percent: percent) }
+      return try resolveNodes(arguments.dropLast(), verb: typedVerb, resolver: &targets).map {
+        .lossy($0, percent: percent)
+      }
     case .cut: return try resolveNodes(arguments, verb: typedVerb, resolver: &targets).map(Fault.cut)
-    case .block: return try parseNodePairs(for: verb, arguments: arguments, resolver: &targets).map { .block($0.0, $0.1) }
-    case .blockOneWay: return try parseNodePairs(for: verb, arguments: arguments, resolver: &targets).map { .blockOneWay($0.0, $0.1) }
-    case .unblock: return try parseNodePairs(for: verb, arguments: arguments, resolver: &targets).map { .unblock($0.0, $0.1) }
+    case .block:
+      return try parseNodePairs(for: verb, arguments: arguments, resolver: &targets).map { .block($0.0, $0.1) }
+    case .blockOneWay:
+      return try parseNodePairs(for: verb, arguments: arguments, resolver: &targets).map { .blockOneWay($0.0, $0.1) }
+    case .unblock:
+      return try parseNodePairs(for: verb, arguments: arguments, resolver: &targets).map { .unblock($0.0, $0.1) }
     case .partition:
       let sides = arguments.split(separator: "|", omittingEmptySubsequences: false)
       guard sides.count == 2 else { throw usageError(for: verb) }
@@ -99,9 +106,12 @@ public enum FaultParser {
         throw ParseError(reason: "\(world.hostname(of: both)) is on both sides of the partition")
       }
       return [.partition(some, others)]
-    case .blockPort: return try parsePortFaults(for: verb, arguments: arguments, resolver: &targets, makeFault: Fault.blockPort)
-    case .rejectPort: return try parsePortFaults(for: verb, arguments: arguments, resolver: &targets, makeFault: Fault.rejectPort)
-    case .unblockPort: return try parsePortFaults(for: verb, arguments: arguments, resolver: &targets, makeFault: Fault.unblockPort)
+    case .blockPort:
+      return try parsePortFaults(for: verb, arguments: arguments, resolver: &targets, makeFault: Fault.blockPort)
+    case .rejectPort:
+      return try parsePortFaults(for: verb, arguments: arguments, resolver: &targets, makeFault: Fault.rejectPort)
+    case .unblockPort:
+      return try parsePortFaults(for: verb, arguments: arguments, resolver: &targets, makeFault: Fault.unblockPort)
     case .killTask: return try parseTaskFaults(.kill, verb: verb, arguments: arguments, resolver: &targets)
     case .oom: return try parseTaskFaults(.outOfMemory, verb: verb, arguments: arguments, resolver: &targets)
     case .hang: return try parseTaskFaults(.hang, verb: verb, arguments: arguments, resolver: &targets)
@@ -139,7 +149,9 @@ public enum FaultParser {
 
   /// Parses the optional address of a registry fault. The default, also written `hub`, is Docker Hub.
   private static func parseRegistryAddress(for verb: FaultVerb, arguments: [String]) throws(ParseError) -> String {
-    if arguments.count > 1 || arguments.contains(where: { $0.contains("/") || $0.isEmpty }) { throw usageError(for: verb) }
+    if arguments.count > 1 || arguments.contains(where: { $0.contains("/") || $0.isEmpty }) {
+      throw usageError(for: verb)
+    }
     return arguments.first.flatMap { $0 == "hub" ? nil : $0 } ?? "docker.io"
   }
 
@@ -204,8 +216,9 @@ public enum FaultParser {
       reason: "chaos \(verb.word) takes \(verb.usage): `chaos \(verb.word) \(verb.example)`\(hint)", isUsage: true)
   }
 
-  private static func extractDuration(from arguments: [String]) throws(ParseError) -> (words: [String], duration: Duration?)
-  {
+  private static func extractDuration(from arguments: [String]) throws(ParseError) -> (
+    words: [String], duration: Duration?
+  ) {
     // A quoted `partition 'a | b'` arrives as a single argument.
     var rest = arguments.flatMap { word in
       word.contains("|") ? word.replacing("|", with: " | ").split(separator: " ").map(String.init) : [word]
@@ -222,7 +235,9 @@ public enum FaultParser {
   private static func resolveNodes(
     _ arguments: [String], verb: String, resolver targets: inout FaultTargetResolver
   ) throws(ParseError) -> [HostID] {
-    if arguments.isEmpty { throw ParseError(reason: "chaos \(verb) takes a node: `chaos \(verb) node1`", isUsage: true) }
+    if arguments.isEmpty {
+      throw ParseError(reason: "chaos \(verb) takes a node: `chaos \(verb) node1`", isUsage: true)
+    }
     var hosts: [HostID] = []
     for word in arguments { hosts += try targets.resolveHosts(word) }
     return hosts.sorted().reduce(into: []) { if $0.last != $1 { $0.append($1) } }

@@ -62,7 +62,9 @@ extension World: FaultTargetCluster {
     let leading = hosts.filter { self[$0].isLeading }
     func raftTerm(of host: HostID) -> UInt64 { self[host].raftStatus?.term ?? 0 }
     return leading.filter { host in
-      !leading.contains { $0 != host && self[$0].clusterID == self[host].clusterID && raftTerm(of: $0) > raftTerm(of: host) }
+      !leading.contains {
+        $0 != host && self[$0].clusterID == self[host].clusterID && raftTerm(of: $0) > raftTerm(of: host)
+      }
     }
   }
 

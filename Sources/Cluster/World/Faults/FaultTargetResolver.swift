@@ -64,7 +64,9 @@ struct FaultTargetResolver {
       throw FaultParser.ParseError(reason: "the selector is \(InputLimits.tooDeep)")
     }
     let found = try hosts(matching: selector)
-    if found.isEmpty && selector.contains("*") { throw FaultParser.ParseError(reason: "no node's name matches \(selector)") }
+    if found.isEmpty && selector.contains("*") {
+      throw FaultParser.ParseError(reason: "no node's name matches \(selector)")
+    }
     if found.isEmpty { throw FaultParser.ParseError(reason: "no node is \(selector) now") }
     return found
   }
@@ -102,7 +104,8 @@ struct FaultTargetResolver {
         + "managers, workers, all, label:zone=a, one(X), random(2,X), majority(X), minority(X), node-of(web.1)")
   }
 
-  private mutating func evaluateSelectorFunction(_ function: String, argumentText inner: String) throws(FaultParser.ParseError) -> [HostID]
+  private mutating func evaluateSelectorFunction(_ function: String, argumentText inner: String) throws(FaultParser
+    .ParseError) -> [HostID]
   {
     switch function {
     case "one": return pickRandomHosts(count: 1, from: try evaluateSelector(inner))
@@ -118,7 +121,8 @@ struct FaultTargetResolver {
           reason: "random takes a count or a percentage and nodes: random(2,workers), random(30%,all)")
       }
       let set = try evaluateSelector(String(inner[inner.index(after: comma)...]).trimmed())
-      return pickRandomHosts(count: try parseCountOrPercentage(String(inner[..<comma]).trimmed(), ofTotal: set.count), from: set)
+      return pickRandomHosts(
+        count: try parseCountOrPercentage(String(inner[..<comma]).trimmed(), ofTotal: set.count), from: set)
     case "node-of":
       let hosts = try runningTasks(named: inner).map(\.task.host)
       return cluster.machines.filter(hosts.contains)

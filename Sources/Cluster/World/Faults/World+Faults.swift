@@ -12,7 +12,8 @@ extension World {
     let hits = faultHits[active.id, default: 0] + affectedMessageCount(of: active.fault)
     switch active.fault {
     case .kill, .powerCut, .stop, .wipe: return ("down for \((now - active.since).seconds) s", true)
-    case .freeze(let host): return ("\(nodeSlots[host].deferredEvents.count) things wait", !nodeSlots[host].deferredEvents.isEmpty)
+    case .freeze(let host):
+      return ("\(nodeSlots[host].deferredEvents.count) things wait", !nodeSlots[host].deferredEvents.isEmpty)
     case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort, .firewall:
       return ("\(hits) messages were held up", hits > 0)
     case .slow(_, let delay): return ("all takes \(delay) longer each way", true)
@@ -127,7 +128,8 @@ extension World {
       if faults.contains(fault) { network.disconnect(host) } else { network.reconnect(host, at: now) }
     case .block(let a, let b): updateLinkBlock(between: a, and: b)
     case .blockOneWay(let a, let b): network.setOneWayBlock(from: a, to: b, isBlocked: faults.contains(fault), at: now)
-    case .partition(let some, let others): for a in some { for b in others where a != b { updateLinkBlock(between: a, and: b) } }
+    case .partition(let some, let others):
+      for a in some { for b in others where a != b { updateLinkBlock(between: a, and: b) } }
     case .blockPort(let host, let port, _), .rejectPort(let host, let port, _): updatePortBlock(port: port, of: host)
     case .slow(let host, _), .lossy(let host, _): updateLinkQuality(of: host)
     case .fullDisk(let host), .skew(let host, _): updateDiskAndClockFaults(of: host)
@@ -153,7 +155,8 @@ extension World {
       network.blockPort(
         port, of: host, rejecting: closing.allSatisfy { if case .rejectPort = $0 { true } else { false } })
     }
-    network.setUDPBlock(onPort: port, of: host, isBlocked: faults.active.contains { $0.fault.closesPort(port, of: host, over: .udp) })
+    network.setUDPBlock(
+      onPort: port, of: host, isBlocked: faults.active.contains { $0.fault.closesPort(port, of: host, over: .udp) })
   }
 
   /// Sets the latency and loss of the node's link to the worst values among its `slow` and `lossy` faults.
@@ -173,6 +176,10 @@ extension World {
   private mutating func updateLinkBlock(between a: HostID, and b: HostID) {
     let isBroken = faults.active.contains { $0.fault.blocksTraffic(between: a, and: b) }
     if isBroken == network.isBlocked(a, b) { return }
-    if isBroken { network.blockTraffic(between: a, and: b) } else { network.unblockTraffic(between: a, and: b, at: now) }
+    if isBroken {
+      network.blockTraffic(between: a, and: b)
+    } else {
+      network.unblockTraffic(between: a, and: b, at: now)
+    }
   }
 }

@@ -67,7 +67,8 @@ struct LoadGenerator: NetProgram {
     case .received(let socket, let bytes): handleReceivedBytes(bytes, on: socket, at: now, into: &out)
     case .finished(let socket):
       guard case .outgoing(let number) = socket, var shot = pending[number] else { return }
-      finishRequest(on: socket, outcome: shot.reader.finishAtEndOfStream().map { $0.start } ?? "cut off", at: now, into: &out)
+      finishRequest(
+        on: socket, outcome: shot.reader.finishAtEndOfStream().map { $0.start } ?? "cut off", at: now, into: &out)
     case .reset(let socket): finishRequest(on: socket, outcome: "connection reset", at: now, into: &out)
     case .failed(let socket, let failure):
       let reason =
@@ -104,7 +105,9 @@ struct LoadGenerator: NetProgram {
   ) {
     guard case .outgoing(let number) = socket, pending.contains(number) else { return }
     // A probe needs only the status, and a response arrives in one piece.
-    if plan.listsLosses, bytes.starts(with: "HTTP/1.1 200 ".utf8) { return finishRequest(on: socket, outcome: "200", at: now, into: &out) }
+    if plan.listsLosses, bytes.starts(with: "HTTP/1.1 200 ".utf8) {
+      return finishRequest(on: socket, outcome: "200", at: now, into: &out)
+    }
     let answers = pending.update(number) { shot -> [WebMessage]? in try? shot.reader.parse(bytes) } ?? nil
     guard let answers else { return finishRequest(on: socket, outcome: "no HTTP", at: now, into: &out) }
     if let answer = answers.first { finishRequest(on: socket, outcome: answer.start, at: now, into: &out) }

@@ -23,7 +23,9 @@ struct LoadReport: Sendable {
     !(UInt8(ascii: "1")...UInt8(ascii: "4")).contains(outcome.utf8.first ?? 0) && outcome != connected
   }
 
-  mutating func recordOutcome(_ outcome: String, requestNumber number: Int, responder: String, latency duration: Duration) {
+  mutating func recordOutcome(
+    _ outcome: String, requestNumber number: Int, responder: String, latency duration: Duration
+  ) {
     if Self.isLoss(outcome) { losses.append(plan.interval * Int64(number)) }
     times[OutcomeKey(outcome: outcome, answerer: responder), default: []].append(
       UInt32(clamping: duration.nanoseconds / 1_000))
@@ -34,7 +36,9 @@ struct LoadReport: Sendable {
   private var outage: Duration { Outage.groupIntoOutages(lossTimes: losses, requestInterval: plan.interval).length }
 
   /// One message for each threshold that was exceeded.
-  var breaches: [String] { plan.thresholds.describeExceededThresholds(outage: outage, lostRequests: lost, totalRequests: total) }
+  var breaches: [String] {
+    plan.thresholds.describeExceededThresholds(outage: outage, lostRequests: lost, totalRequests: total)
+  }
 
   var text: String { plan.isJSON ? json : table }
 

@@ -66,7 +66,8 @@ public struct LoadTestOptions: Sendable, Equatable {
       case "--needs-success": needsSuccess = true
       case "--max-outage": try thresholds.setMaxOutage(takeFlagValue())
       case "--max-lost": try thresholds.setMaxLost(takeFlagValue())
-      case let flag where flag.hasPrefix("-"): throw ArgumentError(reason: "load has no \(flag): \(LoadTestOptions.usage)")
+      case let flag where flag.hasPrefix("-"):
+        throw ArgumentError(reason: "load has no \(flag): \(LoadTestOptions.usage)")
       default: urls.append(word)
       }
     }

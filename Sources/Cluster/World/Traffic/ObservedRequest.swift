@@ -36,7 +36,8 @@ extension World {
     case .received(_, let bytes):
       let isError = bytes.starts(with: "HTTP/1.".utf8) && bytes.dropFirst(9).first == UInt8(ascii: "5")
       recordRequestOutcome(on: id, flow: flow, as: isError ? .error : .answered)
-    case .failed(_, let failure): recordRequestOutcome(on: id, flow: flow, as: failure == .refused ? .refused : .unanswered)
+    case .failed(_, let failure):
+      recordRequestOutcome(on: id, flow: flow, as: failure == .refused ? .refused : .unanswered)
     case .reset, .finished: recordRequestOutcome(on: id, flow: flow, as: .reset)
     default: break
     }

@@ -61,7 +61,9 @@ public struct AvailabilityThresholds: Sendable, Equatable {
   }
 
   /// Returns a message for each threshold that a result exceeds. An unfinished outage exceeds any `maxOutage`.
-  public func describeExceededThresholds(outage: Duration, hasEnded: Bool = true, lostRequests lost: Int, totalRequests requests: Int) -> [String] {
+  public func describeExceededThresholds(
+    outage: Duration, hasEnded: Bool = true, lostRequests lost: Int, totalRequests requests: Int
+  ) -> [String] {
     var found: [String] = []
     if let maxOutage, outage > maxOutage || !hasEnded {
       found.append("an outage \(hasEnded ? "of \(outage.tenths) s" : "without an end") exceeds max-outage \(maxOutage)")

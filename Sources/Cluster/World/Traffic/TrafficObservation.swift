@@ -20,7 +20,9 @@ extension World {
 
   /// Returns whether a container left its service's load balancer so long ago that gossip must have reached the node.
   public func shouldHaveLearnedOfRemoval(node: HostID, container: ContainerID, containerHost owner: HostID) -> Bool {
-    guard traffic.gossip.isGossipHealthy(observer: node, owner: owner), let gone = traffic.endpoints.departureTime(of: container) else {
+    guard traffic.gossip.isGossipHealthy(observer: node, owner: owner),
+      let gone = traffic.endpoints.departureTime(of: container)
+    else {
       return false
     }
     return now - gone > GossipModel.longestDelay

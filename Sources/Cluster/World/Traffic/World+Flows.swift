@@ -22,7 +22,9 @@ extension World {
   }
 
   /// Performs one network action of a program.
-  mutating func performNetworkAction(_ action: NetAction, of sender: NetworkEventDelivery.Recipient, from origin: TrafficOrigin) {
+  mutating func performNetworkAction(
+    _ action: NetAction, of sender: NetworkEventDelivery.Recipient, from origin: TrafficOrigin
+  ) {
     if forwardToEngine(action, of: sender) { return }
     switch action {
     case .ask(let socket, let request, let streams):
@@ -47,7 +49,8 @@ extension World {
 
   /// Opens a connection. The caller later receives a `connected` or `failed` event.
   mutating func openConnection(
-    _ caller: TrafficConnectionEnd, from origin: TrafficOrigin, to target: SocketAddress, over transport: TransportProtocol
+    _ caller: TrafficConnectionEnd, from origin: TrafficOrigin, to target: SocketAddress,
+    over transport: TransportProtocol
   ) {
     traffic.lastFlow += 1
     let id = FlowID(number: traffic.lastFlow)
@@ -104,7 +107,8 @@ extension World {
   private mutating func failConnection(_ id: FlowID, with failure: ConnectFailure, at instant: Instant) {
     guard let flow = traffic.flows[id] else { return }
     traffic.scheduleDelivery(
-      NetworkEventDelivery(to: flow.caller.recipient, event: .failed(flow.caller.socket, failure), flow: (id, true)), at: instant)
+      NetworkEventDelivery(to: flow.caller.recipient, event: .failed(flow.caller.socket, failure), flow: (id, true)),
+      at: instant)
   }
 
   /// Handles the arrival of the caller's SYN at the listener.
@@ -130,14 +134,17 @@ extension World {
         realActions.append((listener.host, .offerConnection(run, offer)))
         if flow.transport == .tcp { return traffic.flows.update(id) { $0.isOffered = true } ?? () }
       } else {
-        deliverNetworkEvent(to: end.recipient, event: .accepted(socket, port: listener.port.number, from: caller), cause: 0)
+        deliverNetworkEvent(
+          to: end.recipient, event: .accepted(socket, port: listener.port.number, from: caller), cause: 0)
       }
     }
     establishConnection(id, flow: flow)
   }
 
   /// Establishes or fails a connection that a real container has just accepted or refused.
-  private mutating func completeRealContainerHandshake(_ id: FlowID, flow: TrafficConnection, reply segment: Segment, from end: TrafficConnectionEnd) {
+  private mutating func completeRealContainerHandshake(
+    _ id: FlowID, flow: TrafficConnection, reply segment: Segment, from end: TrafficConnectionEnd
+  ) {
     traffic.flows.update(id) { $0.isOffered = false }
     if case .bytes = segment { return establishConnection(id, flow: flow) }
     traffic.sockets[end] = nil
@@ -204,7 +211,8 @@ extension World {
       let arrival = max(now + oneWayLatency(of: flow.way), traffic.flows[existing: id][fromCaller].lastArrival)
       traffic.flows.update(id) { $0[fromCaller].lastArrival = arrival }
       traffic.scheduleDelivery(
-        NetworkEventDelivery(to: end.recipient, event: cargo.event(on: end.socket), flow: (id, !fromCaller)), at: arrival)
+        NetworkEventDelivery(to: end.recipient, event: cargo.event(on: end.socket), flow: (id, !fromCaller)),
+        at: arrival)
     }
     traffic.flows.update(id) { flow in
       flow[fromCaller].waiting = Array(waiting)
@@ -218,7 +226,9 @@ extension World {
     guard flow.way.isBalanced, flow.transport == .tcp,
       now - max(flow.outbound.lastArrival, flow.inbound.lastArrival) > World.idleLimit
     else { return false }
-    let answerer = flow.listener.flatMap { listener in listener.container.map { TrafficOrigin.container(listener.host, $0) } }
+    let answerer = flow.listener.flatMap { listener in
+      listener.container.map { TrafficOrigin.container(listener.host, $0) }
+    }
     for case .container(let host, let id)? in [flow.origin, answerer] {
       if self[host].engine.keepaliveTime(of: id) < World.idleLimit { return false }
     }
@@ -249,7 +259,9 @@ extension World {
     guard let flow = traffic.flows[id] else { return }
     traffic.flows.update(id) { $0[fromCaller].isResending = false }
     // Once gossip has dropped the peer node, the next packet reaches a host that does not know the connection.
-    let isForgotten = flow.way.legs.contains { !traffic.gossip.considersAlive(observer: $0.from, owner: $0.to, at: now) }
+    let isForgotten = flow.way.legs.contains {
+      !traffic.gossip.considersAlive(observer: $0.from, owner: $0.to, at: now)
+    }
     if isForgotten || flow[fromCaller].resends > World.maxRetransmissions {
       let end = fromCaller ? flow.caller : flow.answerer
       recordRequestOutcome(on: id, flow: flow, as: .reset)
@@ -303,7 +315,9 @@ extension World {
 
   /// Ends the connections of a node that has died. Peers get a reset, unless `silently` is set or the path is blocked.
   mutating func dropConnections(of host: HostID, silently: Bool) {
-    func isOnDeadNode(_ end: TrafficConnectionEnd?) -> Bool { if case .program(host, _, _)? = end { true } else { false } }
+    func isOnDeadNode(_ end: TrafficConnectionEnd?) -> Bool {
+      if case .program(host, _, _)? = end { true } else { false }
+    }
     for (id, flow) in traffic.flows where isOnDeadNode(flow.caller) || isOnDeadNode(flow.answerer) {
       let other = isOnDeadNode(flow.caller) ? flow.answerer : flow.caller
       traffic.sockets[flow.caller] = isOnDeadNode(flow.caller) ? nil : traffic.sockets[flow.caller]

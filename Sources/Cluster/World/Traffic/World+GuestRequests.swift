@@ -36,7 +36,8 @@ extension World {
     from origin: TrafficOrigin
   ) {
     guard let host = engineHost(of: origin) else {
-      return traffic.scheduleDelivery(NetworkEventDelivery(to: sender, event: .answered(socket, nil)), at: now + World.socketTime)
+      return traffic.scheduleDelivery(
+        NetworkEventDelivery(to: sender, event: .answered(socket, nil)), at: now + World.socketTime)
     }
     traffic.lastGuestRequest += 1
     let id = RequestID(RequestID.firstGuestID + traffic.lastGuestRequest)
@@ -124,11 +125,13 @@ extension World {
     case .head(let id, let head):
       traffic.guestRequests.update(id) { $0.head = head }
       notifyGuest(guestRequest, of: .answered(guestRequest.socket, head))
-    case .bytes(_, let bytes): notifyGuest(guestRequest, of: .received(guestRequest.socket, bytes.rendered(with: .fixed)))
+    case .bytes(_, let bytes):
+      notifyGuest(guestRequest, of: .received(guestRequest.socket, bytes.rendered(with: .fixed)))
     case .end: notifyGuest(guestRequest, of: .finished(guestRequest.socket))
     case .closed:
       notifyGuest(
-        guestRequest, of: guestRequest.head == nil ? .answered(guestRequest.socket, nil) : .finished(guestRequest.socket))
+        guestRequest,
+        of: guestRequest.head == nil ? .answered(guestRequest.socket, nil) : .finished(guestRequest.socket))
     case .wrote, .saved, .exited: break
     }
   }

@@ -126,7 +126,9 @@ extension World {
     }
   }
 
-  private mutating func forwardClientData(of id: RequestID, asSegment segment: Segment, orAsEvent event: NetEvent) -> Bool {
+  private mutating func forwardClientData(of id: RequestID, asSegment segment: Segment, orAsEvent event: NetEvent)
+    -> Bool
+  {
     if traffic.sockets[.caller(id)] != nil {
       sendSegment(segment, from: .caller(id))
       return true

@@ -37,8 +37,13 @@ extension World {
 
   /// Returns whether a firewall on the path rejects the connection instead of dropping it silently.
   func isRejectedByFirewall(_ networkPath: NetworkPath) -> Bool {
-    if let entrance = networkPath.entrance, network.rejectsConnection(toPort: entrance.port, from: nil, at: entrance.to) { return true }
-    return networkPath.legs.contains { $0.overlay == nil && network.rejectsConnection(toPort: $0.port, from: $0.from, at: $0.to) }
+    if let entrance = networkPath.entrance, network.rejectsConnection(toPort: entrance.port, from: nil, at: entrance.to)
+    {
+      return true
+    }
+    return networkPath.legs.contains {
+      $0.overlay == nil && network.rejectsConnection(toPort: $0.port, from: $0.from, at: $0.to)
+    }
   }
 
   /// Returns whether the packets for `size` bytes fit the MTU of every link on the path.

@@ -26,7 +26,9 @@ extension World {
     }
     let networks = namedNetworks(of: container, on: host)
     if let answer = EmbeddedDNSResolver.answer(question, on: networks, rng: &traffic.rng) {
-      if case .addresses(let found) = answer { traffic.observations.append(.nameResolved(question.name, found, by: host)) }
+      if case .addresses(let found) = answer {
+        traffic.observations.append(.nameResolved(question.name, found, by: host))
+      }
       return (answer, quick)
     }
     guard self[host].engine.hasExternalConnectivity(container) else { return (.failure, quick) }
@@ -98,9 +100,11 @@ extension World {
 
   /// Sends a program's ping to an address. An unreachable target sends no reply.
   mutating func sendPing(
-    sequenceNumber number: Int, to address: IPv4Address, hops: Int, size: Int, for sender: NetworkEventDelivery.Recipient, from origin: TrafficOrigin
+    sequenceNumber number: Int, to address: IPv4Address, hops: Int, size: Int,
+    for sender: NetworkEventDelivery.Recipient, from origin: TrafficOrigin
   ) {
-    guard let (way, extra) = pingPath(from: origin, to: address), isPathOpen(way), fitsMTU(size + 28, through: way) else {
+    guard let (way, extra) = pingPath(from: origin, to: address), isPathOpen(way), fitsMTU(size + 28, through: way)
+    else {
       return
     }
     for leg in way.legs where network.losesPacket(from: leg.from, to: leg.to, rng: &traffic.rng) { return }
@@ -114,7 +118,8 @@ extension World {
       at: now + time)
   }
 
-  private mutating func pingPath(from origin: TrafficOrigin, to address: IPv4Address) -> (NetworkPath, extra: Duration)? {
+  private mutating func pingPath(from origin: TrafficOrigin, to address: IPv4Address) -> (NetworkPath, extra: Duration)?
+  {
     if address.isLoopback { return (NetworkPath(), .zero) }
     let origin = effectiveOrigin(origin)
     if case .container(let host, let id) = origin, let container = self[host].engine.networkNamespaceOwner(of: id),

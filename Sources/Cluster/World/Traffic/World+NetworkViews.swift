@@ -65,7 +65,8 @@ extension World {
       }
       traffic.gossip.updateConnectivity(members, at: now) { a, b in
         // A round trip longer than the probe's one-second timeout counts as unreachable.
-        guard responsive.contains(a), responsive.contains(b), network.addedLatency(between: a, and: b) < .milliseconds(500)
+        guard responsive.contains(a), responsive.contains(b),
+          network.addedLatency(between: a, and: b) < .milliseconds(500)
         else {
           return .none
         }

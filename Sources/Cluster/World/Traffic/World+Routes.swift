@@ -49,7 +49,8 @@ extension World {
     case .node(let host): return routeFromNode(host, to: target, over: transport)
     case .outside:
       if let host = host(at: target.ip) {
-        let way = NetworkPath(entrance: NetworkPath.PathLink(from: host, to: host, port: target.port, transport: transport))
+        let way = NetworkPath(
+          entrance: NetworkPath.PathLink(from: host, to: host, port: target.port, transport: transport))
         return routeToHostPort(host, at: target, over: transport, from: World.outsideAddress, pathSoFar: way)
       }
       // An external caller is on the laptop, if the lab has one.
@@ -120,7 +121,8 @@ extension World {
     let own = container.endpoints.compactMap(\.address)
     if container.host.value.effectiveNetworkMode == "host" { return routeFromNode(host, to: target, over: transport) }
     if target.ip.isLoopback || own.contains(target.ip) {
-      return routeToListener(on: container.id, port: target.port, over: transport, at: host, from: target.ip, pathSoFar: NetworkPath())
+      return routeToListener(
+        on: container.id, port: target.port, over: transport, at: host, from: target.ip, pathSoFar: NetworkPath())
     }
     let gateways = container.gatewayEndpoint.map { [$0] } ?? []
     for endpoint in container.endpoints + gateways where endpoint.isUp {
@@ -165,14 +167,16 @@ extension World {
     }
     if target.ip == self[host].loadBalancerAddress(on: network) { return .refused(NetworkPath()) }
     guard let place = picture.endpoint(at: target.ip) else { return .noRoute }
-    return routeToOverlayEndpoint(place, port: target.port, over: transport, from: address, on: host, pathSoFar: NetworkPath())
+    return routeToOverlayEndpoint(
+      place, port: target.port, over: transport, from: address, on: host, pathSoFar: NetworkPath())
   }
 
   /// Returns the next task of a node's load balancer; nil if no task accepts new connections.
   private mutating func pickBackend(
     from rotation: ServiceBackends, on network: EngineNetworkID, at host: HostID
   ) -> NetworkView.KnownEndpoint? {
-    if let before = traffic.previousBackend, let place = rotation.endpoints.first(where: { $0.record.container == before })
+    if let before = traffic.previousBackend,
+      let place = rotation.endpoints.first(where: { $0.record.container == before })
     {
       return place
     }
@@ -183,15 +187,18 @@ extension World {
 
   /// Routes to a container on an overlay network, tunnelling to its node if necessary.
   private mutating func routeToOverlayEndpoint(
-    _ knownEndpoint: NetworkView.KnownEndpoint, port: UInt16, over transport: TransportProtocol, from source: IPv4Address,
+    _ knownEndpoint: NetworkView.KnownEndpoint, port: UInt16, over transport: TransportProtocol,
+    from source: IPv4Address,
     on host: HostID,
     pathSoFar: NetworkPath
   ) -> RouteResult {
     let pathSoFar = pathSoFar.addingTunnel(from: host, to: knownEndpoint.owner, on: knownEndpoint.record.network)
-    guard self[knownEndpoint.owner].isUp, let container = self[knownEndpoint.owner].engine.container(knownEndpoint.record.container),
+    guard self[knownEndpoint.owner].isUp,
+      let container = self[knownEndpoint.owner].engine.container(knownEndpoint.record.container),
       container.endpoints.contains(where: { $0.isUp && $0.address == knownEndpoint.record.address })
     else { return .silence }
-    return routeToListener(on: container.id, port: port, over: transport, at: knownEndpoint.owner, from: source, pathSoFar: pathSoFar)
+    return routeToListener(
+      on: container.id, port: port, over: transport, at: knownEndpoint.owner, from: source, pathSoFar: pathSoFar)
   }
 
   /// Routes to a container on one of a machine's local networks.
@@ -200,7 +207,8 @@ extension World {
     from source: IPv4Address
   ) -> RouteResult {
     guard let container = self[host].engine.container(at: target.ip, on: record.id) else { return .noRoute }
-    return routeToListener(on: container, port: target.port, over: transport, at: host, from: source, pathSoFar: NetworkPath())
+    return routeToListener(
+      on: container, port: target.port, over: transport, at: host, from: source, pathSoFar: NetworkPath())
   }
 
   private mutating func routeToListener(
@@ -230,7 +238,8 @@ extension World {
     {
       guard let place = pickBackend(from: mesh.rotation, on: ingress, at: host) else { return .refused(pathSoFar) }
       let source = self[host].loadBalancerAddress(on: ingress) ?? source
-      return routeToOverlayEndpoint(place, port: mesh.port, over: transport, from: source, on: host, pathSoFar: pathSoFar.balanced)
+      return routeToOverlayEndpoint(
+        place, port: mesh.port, over: transport, from: source, on: host, pathSoFar: pathSoFar.balanced)
     }
     let published = self[host].engine.publishedPortTarget(of: target.port, over: transport, at: target.ip)
     if let published {
@@ -238,7 +247,9 @@ extension World {
       let isForwarded =
         source.isLoopback || self[host].engine.networks.contains { $0.subnet?.contains(source) ?? false }
       let seen = isForwarded ? self[host].engine.bridgeGateway(of: published.container) ?? source : source
-      return routeToListener(on: published.container, port: published.port.number, over: transport, at: host, from: seen, pathSoFar: pathSoFar)
+      return routeToListener(
+        on: published.container, port: published.port.number, over: transport, at: host, from: seen,
+        pathSoFar: pathSoFar)
     }
     // Docker's iptables rules let published ports bypass the firewall, so it applies only from here on.
     if pathSoFar != NetworkPath() {
@@ -250,7 +261,8 @@ extension World {
       }
     }
     if let container = self[host].engine.hostNetworkListener(on: ContainerPort(target.port, transport)) {
-      return routeToListener(on: container, port: target.port, over: transport, at: host, from: source, pathSoFar: pathSoFar)
+      return routeToListener(
+        on: container, port: target.port, over: transport, at: host, from: source, pathSoFar: pathSoFar)
     }
     if transport == .tcp, self[host].ownPorts.contains(target.port) {
       let port = ContainerPort(target.port, transport)

@@ -80,7 +80,9 @@ public struct DaemonFlags: Sendable, Equatable {
   /// The options of the default log driver.
   var logOptions: SortedMap<String, String> {
     SortedMap(
-      settings.allValues(ofOption: "log-opt").map { (String($0.prefix { $0 != "=" }), String($0.drop { $0 != "=" }.dropFirst())) }
+      settings.allValues(ofOption: "log-opt").map {
+        (String($0.prefix { $0 != "=" }), String($0.drop { $0 != "=" }.dropFirst()))
+      }
     )
   }
 

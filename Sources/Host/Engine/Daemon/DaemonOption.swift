@@ -53,21 +53,21 @@ package struct DaemonOption: Sendable {
     + makeIgnoredOptions(
       kind: .flag,
       names: """
-      allow-direct-routing cri-containerd icc ip-forward ip-forward-no-drop ip-masq ip6tables iptables ipv6
-      no-new-privileges raw-logs rootless selinux-enabled userland-proxy
-      """)
+        allow-direct-routing cri-containerd icc ip-forward ip-forward-no-drop ip-masq ip6tables iptables ipv6
+        no-new-privileges raw-logs rootless selinux-enabled userland-proxy
+        """)
     + makeIgnoredOptions(
       kind: .list,
       names: """
-      add-runtime allow-nondistributable-artifacts authorization-plugin bip bip6 bridge bridge-accept-fwmark builder
-      cdi-spec-dir cgroup-parent containerd containerd-namespace
-      containerd-plugins-namespace cpu-rt-period cpu-rt-runtime default-address-pool default-cgroupns-mode default-gateway
-      default-gateway-v6 default-ipc-mode default-network-opt default-runtime default-shm-size default-ulimit dns dns-opt
-      dns-search exec-opt exec-root feature fixed-cidr fixed-cidr-v6 group host-gateway-ip http-proxy https-proxy init-path
-      ip log-format log-level max-concurrent-downloads max-concurrent-uploads max-download-attempts
-      metrics-addr mtu network-control-plane-mtu no-proxy proxies registry-mirror seccomp-profile storage-driver storage-opt
-      userland-proxy-path userns-remap
-      """)
+        add-runtime allow-nondistributable-artifacts authorization-plugin bip bip6 bridge bridge-accept-fwmark builder
+        cdi-spec-dir cgroup-parent containerd containerd-namespace
+        containerd-plugins-namespace cpu-rt-period cpu-rt-runtime default-address-pool default-cgroupns-mode default-gateway
+        default-gateway-v6 default-ipc-mode default-network-opt default-runtime default-shm-size default-ulimit dns dns-opt
+        dns-search exec-opt exec-root feature fixed-cidr fixed-cidr-v6 group host-gateway-ip http-proxy https-proxy init-path
+        ip log-format log-level max-concurrent-downloads max-concurrent-uploads max-download-attempts
+        metrics-addr mtu network-control-plane-mtu no-proxy proxies registry-mirror seccomp-profile storage-driver storage-opt
+        userland-proxy-path userns-remap
+        """)
 
   /// The swarmlab-only options that set a simulated machine's size.
   private static let sizes: [DaemonOption] = [DaemonOption("lab-cpus", .text), DaemonOption("lab-memory", .text)]

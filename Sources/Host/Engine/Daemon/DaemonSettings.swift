@@ -118,7 +118,9 @@ package struct DaemonSettings: Sendable, Equatable {
       return .init(text: "json: cannot unmarshal \(kind) into Go struct field Config.\(field.key) of type \(type)")
     }
     if option.name == "log-opt", let fields = field.value.fields {
-      if let other = fields.first(where: { $0.value.string == nil }) { throw typeMismatchError(other.value, expectedType: "string") }
+      if let other = fields.first(where: { $0.value.string == nil }) {
+        throw typeMismatchError(other.value, expectedType: "string")
+      }
       return fields.map { "\($0.key)=\($0.value.string ?? "")" }
     }
     if option.kind == .list, option.help != nil, field.value.array == nil {

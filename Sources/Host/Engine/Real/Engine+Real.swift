@@ -34,7 +34,9 @@ extension Engine {
   public func isReal(_ id: ContainerID) -> Bool { config.real != nil && disk.numbers[id].map(isReal) ?? false }
 
   func isReal(_ containerNumber: ContainerNumber) -> Bool {
-    guard config.real != nil, let container = disk.containers[containerNumber], !memory.buildSteps.contains(containerNumber) else {
+    guard config.real != nil, let container = disk.containers[containerNumber],
+      !memory.buildSteps.contains(containerNumber)
+    else {
       return false
     }
     return hasRealEngineLabel(container.config.value) || disk.images[container.image]?.isReal ?? false
@@ -63,8 +65,10 @@ extension Engine {
     let name = String(container.config.value.image.prefix { $0 != "@" })
     return RealContainerDesiredState(
       container: container, image: disk.images[container.image]?.isReal ?? false ? "sha256:\(container.image)" : name,
-      files: memory.injectedFiles[containerNumber] ?? [], namespace: networkNamespaceOwner(of: container.id)?.id ?? container.id,
-      interfaces: interfaces, hasExternalConnectivity: hasExternalConnectivity(container), hosts: generateHostsFile(of: container),
+      files: memory.injectedFiles[containerNumber] ?? [],
+      namespace: networkNamespaceOwner(of: container.id)?.id ?? container.id,
+      interfaces: interfaces, hasExternalConnectivity: hasExternalConnectivity(container),
+      hosts: generateHostsFile(of: container),
       run: memory.real.process(of: .main(containerNumber)))
   }
 
@@ -79,7 +83,9 @@ extension Engine {
   }
 
   /// Asks the real engine to run an exec. Does nothing for a simulated container.
-  mutating func requestRealExec(_ id: ExecID, spec: ExecSpec, for owner: ProcessOwner, in containerNumber: ContainerNumber) {
+  mutating func requestRealExec(
+    _ id: ExecID, spec: ExecSpec, for owner: ProcessOwner, in containerNumber: ContainerNumber
+  ) {
     guard isReal(containerNumber) else { return }
     memory.real.owners[id] = owner
     memory.real.actions.append(.exec(id, disk.containers[existing: containerNumber].id, spec))
@@ -103,7 +109,9 @@ extension Engine {
 
   /// Returns the placeholder program that represents all network activity of a real container.
   func realPlaceholderProgram(of containerNumber: ContainerNumber) -> NetworkProgramID? {
-    memory.real.process(of: .main(containerNumber)).flatMap { id in memory.programs.first { $0.value.role == .real(id) }?.key }
+    memory.real.process(of: .main(containerNumber)).flatMap { id in
+      memory.programs.first { $0.value.role == .real(id) }?.key
+    }
   }
 
   // MARK: Reports
@@ -120,16 +128,20 @@ extension Engine {
       } else if !disk.images.contains(image.id) {
         storeImage(image)
       }
-    case .fetched(let call, let image): handleRegistryReply(to: .init(number: call), reply: .found(image), at: now, into: &out)
-    case .notFetched(let call, let why): handleRegistryReply(to: .init(number: call), reply: .failed(why), at: now, into: &out)
+    case .fetched(let call, let image):
+      handleRegistryReply(to: .init(number: call), reply: .found(image), at: now, into: &out)
+    case .notFetched(let call, let why):
+      handleRegistryReply(to: .init(number: call), reply: .failed(why), at: now, into: &out)
     case .started(let id):
       guard case .main(let number)? = memory.real.owners[id] else { return }
       _ = registerProgram(RunningNetworkProgram(container: number, role: .real(id), machine: PlaceholderProgram()))
       startMainProcess(of: number, at: now, into: &out)
     case .failed(let id, let why): handleRealProcessFailure(id, reason: why, at: now, into: &out)
-    case .wrote(let id, let stream, let bytes): performActions(ofRealProcess: id, actions: [.write(stream, bytes)], at: now, into: &out)
+    case .wrote(let id, let stream, let bytes):
+      performActions(ofRealProcess: id, actions: [.write(stream, bytes)], at: now, into: &out)
     case .exited(let id, let code, let isOutOfMemory):
-      performActions(ofRealProcess: id, actions: (isOutOfMemory ? [.ranOutOfMemory] : []) + [.exit(code)], at: now, into: &out)
+      performActions(
+        ofRealProcess: id, actions: (isOutOfMemory ? [.ranOutOfMemory] : []) + [.exit(code)], at: now, into: &out)
     case .performedNetworkAction(let id, let order):
       guard case .main(let number)? = memory.real.owners[id], let program = realPlaceholderProgram(of: number) else {
         return
@@ -155,7 +167,8 @@ extension Engine {
     }
     disk.containers[existing: number].state.error = reason
     guard case .starting? = memory.running[number]?.phase else {
-      return performActions(ofRealProcess: id, actions: [writeMessage, .exit(Engine.lostExitCode)], at: now, into: &out)
+      return performActions(
+        ofRealProcess: id, actions: [writeMessage, .exit(Engine.lostExitCode)], at: now, into: &out)
     }
     // Source: moby/moby `daemon/errors.go` (`setExitCodeFromError`).
     let isMissing = reason.includes("executable file not found") || reason.includes("no such file or directory")

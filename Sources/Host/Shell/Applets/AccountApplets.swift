@@ -36,8 +36,12 @@ enum AccountApplets {
     let words = ParsedArguments(invocation.arguments)
     let groups = AccountFile.readGroupFile(in: invocation.files)
     guard let name = words.operands.first else { return invocation.fail("missing operand") }
-    if words.operands.count > 1 { return addUserToGroups(name, groupNames: [words.operands[1]], invocation: &invocation) }
-    if groups.findEntry(nameOrID: name) != nil { return words["f"] == nil ? invocation.fail("group '\(name)' in use") : .done(0) }
+    if words.operands.count > 1 {
+      return addUserToGroups(name, groupNames: [words.operands[1]], invocation: &invocation)
+    }
+    if groups.findEntry(nameOrID: name) != nil {
+      return words["f"] == nil ? invocation.fail("group '\(name)' in use") : .done(0)
+    }
     let number = words["g", "--gid"].flatMap { UInt32($0) } ?? words.firstUnusedID(in: groups)
     return rewriteFileLines(at: "/etc/group", invocation: &invocation) { $0 + ["\(name):x:\(number):"] }
   }
@@ -61,7 +65,9 @@ enum AccountApplets {
     do throws(FileError) {
       let line = "\(name):x:\(number):\(group)::\(home):\(words["s", "--shell"] ?? "/bin/sh")\n"
       try invocation.files.append("/etc/passwd", contents: Array(line.utf8), at: invocation.now)
-      if known == nil { try invocation.files.append("/etc/group", contents: Array("\(name):x:\(group):\n".utf8), at: invocation.now) }
+      if known == nil {
+        try invocation.files.append("/etc/group", contents: Array("\(name):x:\(group):\n".utf8), at: invocation.now)
+      }
       if isShadows ? words["m", "--create-home"] != nil : words["H", "--no-create-home"] == nil {
         try invocation.files.makeDirectory(home, parents: true, at: invocation.now)
         try invocation.files.setOwner(of: home, user: number, group: group)
@@ -73,7 +79,9 @@ enum AccountApplets {
     return addUserToGroups(name, groupNames: others.split(separator: ",").map(String.init), invocation: &invocation)
   }
 
-  private static func addUserToGroups(_ user: String, groupNames names: [String], invocation: inout Applet.AppletInvocation)
+  private static func addUserToGroups(
+    _ user: String, groupNames names: [String], invocation: inout Applet.AppletInvocation
+  )
     -> Applet.StartResult
   {
     let groups = AccountFile.readGroupFile(in: invocation.files)

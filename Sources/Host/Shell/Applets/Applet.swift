@@ -110,14 +110,16 @@ enum Applet: String, CaseIterable, Sendable {
     case .tr: TranslateFilter.start(&invocation)
     case .tty:
       invocation.terminals.contains(0)
-        ? PrintApplets.printTextAndExit("/dev/pts/0", invocation: &invocation) : PrintApplets.printTextAndExit("not a tty", invocation: &invocation, status: 1)
+        ? PrintApplets.printTextAndExit("/dev/pts/0", invocation: &invocation)
+        : PrintApplets.printTextAndExit("not a tty", invocation: &invocation, status: 1)
     case .uname: PrintApplets.runUname(&invocation)
     case .uniq: UniqFilter.start(&invocation)
     case .usleep: Applet.runUsleep(&invocation)
     case .wc: WordCountFilter.start(&invocation)
     case .whoami: PrintApplets.runWhoami(&invocation)
     case .xargs: XargsFilter.start(&invocation)
-    case .yes: .yes(Array(((invocation.arguments.isEmpty ? "y" : invocation.arguments.joined(separator: " ")) + "\n").utf8))
+    case .yes:
+      .yes(Array(((invocation.arguments.isEmpty ? "y" : invocation.arguments.joined(separator: " ")) + "\n").utf8))
     }
   }
 

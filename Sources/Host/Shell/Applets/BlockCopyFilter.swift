@@ -76,14 +76,18 @@ struct BlockCopyFilter: StreamFilter {
       return invocation.fail("can't open '\(source ?? "")': \(error.message)")
     }
     do throws(FileError) {
-      if let to, !to.path.hasPrefix("/dev/") { try prepareOutputFile(to, truncates: truncates, invocation: &invocation) }
+      if let to, !to.path.hasPrefix("/dev/") {
+        try prepareOutputFile(to, truncates: truncates, invocation: &invocation)
+      }
     } catch {
       return invocation.fail("can't open '\(target ?? "")': \(error.message)")
     }
     return .copy(filter, from: from, to: to)
   }
 
-  private static func prepareOutputFile(_ target: FileLocation, truncates: Bool, invocation: inout Applet.AppletInvocation)
+  private static func prepareOutputFile(
+    _ target: FileLocation, truncates: Bool, invocation: inout Applet.AppletInvocation
+  )
     throws(FileError)
   {
     let before = invocation.files.exists(target.path) ? try invocation.files.read(target.path) : []

@@ -16,7 +16,8 @@ enum FileApplets {
     }
     if reader.operands.isEmpty { return invocation.fail("missing operand") }
     return forEachOperand(reader.operands, invocation: &invocation) { invocation, word throws(FileError) in
-      try invocation.files.makeDirectory(invocation.absolutePath(of: word), parents: parents, mode: mode, at: invocation.now)
+      try invocation.files.makeDirectory(
+        invocation.absolutePath(of: word), parents: parents, mode: mode, at: invocation.now)
     } errorMessage: {
       "can't create directory '\($0)'"
     }
@@ -46,7 +47,8 @@ enum FileApplets {
   }
 
   static func runRmdir(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
-    forEachOperand(invocation.arguments.filter { $0 != "-p" }, invocation: &invocation) { invocation, word throws(FileError) in
+    forEachOperand(invocation.arguments.filter { $0 != "-p" }, invocation: &invocation) {
+      invocation, word throws(FileError) in
       let path = invocation.absolutePath(of: word)
       if invocation.files.entryWithoutFollowingLink(path)?.isDirectory == false { throw .notDirectory }
       try invocation.files.remove(path)
@@ -71,7 +73,8 @@ enum FileApplets {
     var isRecursive = false
     var reader = OptionReader(invocation.arguments)
     while let option = reader.nextOption() { if ["r", "R", "a"].contains(option) { isRecursive = true } }
-    return forEachSourceAndTarget(reader.operands, invocation: &invocation) { invocation, source, target throws(FileError) in
+    return forEachSourceAndTarget(reader.operands, invocation: &invocation) {
+      invocation, source, target throws(FileError) in
       try copyEntry(source, to: target, isRecursive: isRecursive, invocation: &invocation)
     } errorMessage: { source, target, isReadable in
       isReadable ? "can't create '\(target)'" : "can't stat '\(source)'"
@@ -83,11 +86,14 @@ enum FileApplets {
   ) throws(FileError) {
     guard let entry = invocation.files.entry(source) else { throw .notFound }
     guard entry.isDirectory else {
-      return try invocation.files.write(target, contents: try invocation.files.read(source), mode: entry.mode, at: invocation.now)
+      return try invocation.files.write(
+        target, contents: try invocation.files.read(source), mode: entry.mode, at: invocation.now)
     }
     if !isRecursive { throw .isDirectory }
     if target.hasPrefix(source + "/") { throw .invalid }
-    if !invocation.files.isDirectory(target) { try invocation.files.makeDirectory(target, mode: entry.mode, at: invocation.now) }
+    if !invocation.files.isDirectory(target) {
+      try invocation.files.makeDirectory(target, mode: entry.mode, at: invocation.now)
+    }
     for name in try invocation.files.listDirectory(source) {
       try copyEntry(source + "/" + name, to: target + "/" + name, isRecursive: true, invocation: &invocation)
     }
@@ -96,7 +102,8 @@ enum FileApplets {
   static func runMv(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var reader = OptionReader(invocation.arguments)
     while reader.nextOption() != nil {}
-    return forEachSourceAndTarget(reader.operands, invocation: &invocation) { invocation, source, target throws(FileError) in
+    return forEachSourceAndTarget(reader.operands, invocation: &invocation) {
+      invocation, source, target throws(FileError) in
       try invocation.files.move(source, to: target)
     } errorMessage: { source, _, _ in
       "can't rename '\(source)'"
@@ -113,13 +120,15 @@ enum FileApplets {
     }
     guard let source = reader.operands.first else { return invocation.fail("missing operand") }
     let words = reader.operands.count > 1 ? reader.operands : [source, "."]
-    return forEachSourceAndTarget(words, invocation: &invocation, keepsSourceUnresolved: true) { invocation, source, target throws(FileError) in
+    return forEachSourceAndTarget(words, invocation: &invocation, keepsSourceUnresolved: true) {
+      invocation, source, target throws(FileError) in
       if isForced { try? invocation.files.remove(target) }
       if isSymbolic {
         try invocation.files.createSymlink(target, to: source, at: invocation.now)
       } else {
         if invocation.files.exists(target) { throw .exists }
-        try invocation.files.write(target, contents: try invocation.files.read(invocation.absolutePath(of: source)), at: invocation.now)
+        try invocation.files.write(
+          target, contents: try invocation.files.read(invocation.absolutePath(of: source)), at: invocation.now)
       }
     } errorMessage: { source, target, isReadable in
       isSymbolic || isReadable ? target : source
@@ -131,10 +140,12 @@ enum FileApplets {
     guard words.count > 1 else { return invocation.fail("missing operand") }
     let mode = words.removeFirst()
     if applyingChmodMode(currentMode: 0, modeText: mode) == nil { return invocation.fail("invalid mode '\(mode)'") }
-    return forEachOperand(includingDescendants(words, invocation: invocation), invocation: &invocation) { invocation, word throws(FileError) in
+    return forEachOperand(includingDescendants(words, invocation: invocation), invocation: &invocation) {
+      invocation, word throws(FileError) in
       let path = invocation.absolutePath(of: word)
       guard let entry = invocation.files.entry(path) else { throw .notFound }
-      try invocation.files.setMode(of: path, to: applyingChmodMode(currentMode: entry.mode, modeText: mode) ?? entry.mode)
+      try invocation.files.setMode(
+        of: path, to: applyingChmodMode(currentMode: entry.mode, modeText: mode) ?? entry.mode)
     } errorMessage: {
       $0
     }
@@ -155,7 +166,8 @@ enum FileApplets {
       group = AccountFile.readGroupFile(in: invocation.files).numericID(of: names[1])
       if group == nil { return invocation.fail("unknown group \(names[1])") }
     }
-    return forEachOperand(includingDescendants(words, invocation: invocation), invocation: &invocation) { invocation, word throws(FileError) in
+    return forEachOperand(includingDescendants(words, invocation: invocation), invocation: &invocation) {
+      invocation, word throws(FileError) in
       let path = invocation.absolutePath(of: word)
       guard let entry = invocation.files.entryWithoutFollowingLink(path) else { throw .notFound }
       try invocation.files.setOwner(of: path, user: user ?? entry.user, group: group ?? entry.group)
@@ -170,10 +182,14 @@ enum FileApplets {
   private static func includingDescendants(_ paths: [String], invocation: Applet.AppletInvocation) -> [String] {
     guard invocation.arguments.contains(where: { recursionFlags.contains($0) }) else { return paths }
     return paths.flatMap { word in
-      let inside = ((try? invocation.files.listDirectory(invocation.absolutePath(of: word))) ?? []).map { "\(word)/\($0)" }
+      let inside = ((try? invocation.files.listDirectory(invocation.absolutePath(of: word))) ?? []).map {
+        "\(word)/\($0)"
+      }
       return [word]
         + includingDescendants(
-          inside.filter { invocation.files.entryWithoutFollowingLink(invocation.absolutePath(of: $0))?.isLink == false }, invocation: invocation)
+          inside.filter {
+            invocation.files.entryWithoutFollowingLink(invocation.absolutePath(of: $0))?.isLink == false
+          }, invocation: invocation)
     }
   }
 
@@ -214,7 +230,8 @@ enum FileApplets {
     // The first free number: nothing random, so that a run repeats.
     for number in 1...9_999 {
       let digits = String(number)
-      let path = invocation.absolutePath(of: stem + String(repeating: "0", count: max(0, width - digits.count)) + digits)
+      let path = invocation.absolutePath(
+        of: stem + String(repeating: "0", count: max(0, width - digits.count)) + digits)
       if invocation.files.exists(path) { continue }
       do throws(FileError) {
         if isDirectory {
@@ -258,7 +275,8 @@ enum FileApplets {
       for (mark, text) in [
         ("%n", word), ("%s", String(entry.size)), ("%a", String(entry.mode, radix: 8)), ("%F", kind),
         ("%U", AccountFile.readPasswdFile(in: invocation.files).displayName(forID: entry.user)),
-        ("%G", AccountFile.readGroupFile(in: invocation.files).displayName(forID: entry.group)), ("%u", String(entry.user)),
+        ("%G", AccountFile.readGroupFile(in: invocation.files).displayName(forID: entry.group)),
+        ("%u", String(entry.user)),
         ("%g", String(entry.group)), ("%Y", String(seconds)), ("%N", quoted),
       ] { line = line.replacing(mark, with: text) }
       invocation.sink.print(line)
@@ -272,7 +290,8 @@ enum FileApplets {
   private typealias OperandAction = (inout Applet.AppletInvocation, String) throws(FileError) -> Void
 
   private static func forEachOperand(
-    _ operands: [String], invocation: inout Applet.AppletInvocation, perform action: OperandAction, errorMessage: (String) -> String
+    _ operands: [String], invocation: inout Applet.AppletInvocation, perform action: OperandAction,
+    errorMessage: (String) -> String
   ) -> Applet.StartResult {
     var status = 0
     for word in operands {
@@ -288,7 +307,8 @@ enum FileApplets {
 
   /// Runs `action` for each source and target of `cp`, `mv` or `ln`. Several sources need a directory as target.
   private static func forEachSourceAndTarget(
-    _ operands: [String], invocation: inout Applet.AppletInvocation, keepsSourceUnresolved: Bool = false, perform action: TransferAction,
+    _ operands: [String], invocation: inout Applet.AppletInvocation, keepsSourceUnresolved: Bool = false,
+    perform action: TransferAction,
     errorMessage: (_ source: String, _ target: String, _ isSourceReadable: Bool) -> String
   ) -> Applet.StartResult {
     guard operands.count > 1, let last = operands.last else { return invocation.fail("missing operand") }
@@ -299,9 +319,13 @@ enum FileApplets {
     for word in operands.dropLast() {
       let name = word.split(separator: "/").last.map(String.init) ?? word
       let path = goesInside ? FileTree.absolutePath(name, from: target) : target
-      do throws(FileError) { try action(&invocation, keepsSourceUnresolved ? word : invocation.absolutePath(of: word), path) } catch {
-        let isReadable = error != .isDirectory && invocation.files.allowsAccess(.read, to: invocation.absolutePath(of: word))
-        invocation.sink.writeError("\(invocation.name): \(errorMessage(word, goesInside ? path : last, isReadable)): \(error.message)")
+      do throws(FileError) {
+        try action(&invocation, keepsSourceUnresolved ? word : invocation.absolutePath(of: word), path)
+      } catch {
+        let isReadable =
+          error != .isDirectory && invocation.files.allowsAccess(.read, to: invocation.absolutePath(of: word))
+        invocation.sink.writeError(
+          "\(invocation.name): \(errorMessage(word, goesInside ? path : last, isReadable)): \(error.message)")
         status = 1
       }
     }

@@ -81,7 +81,9 @@ struct GrepFilter: LineFilter {
       return invocation.fail("bad regex '\(texts.joined(separator: "\n"))': \(error.message)", exitStatus: 2)
     }
     if isRecursive {
-      operands = (operands.isEmpty ? ["."] : operands).flatMap { invocation.files.filesBelow($0, from: invocation.directory) }
+      operands = (operands.isEmpty ? ["."] : operands).flatMap {
+        invocation.files.filesBelow($0, from: invocation.directory)
+      }
     }
     filter.showsName = names ?? (isRecursive || operands.count > 1)
     if isRecursive && operands.isEmpty { return .done(1) }
@@ -121,7 +123,11 @@ struct GrepFilter: LineFilter {
     hasMatched = true
     if isQuiet || counts || listsNames { return }
     if onlyMatches {
-      if !inverts { for range in found where !range.isEmpty { printLine(number: number, bytes: Array(bytes[range]), separator: ":", into: &output) } }
+      if !inverts {
+        for range in found where !range.isEmpty {
+          printLine(number: number, bytes: Array(bytes[range]), separator: ":", into: &output)
+        }
+      }
       return
     }
     for (number, bytes) in leadingContext { printLine(number: number, bytes: bytes, separator: "-", into: &output) }
@@ -141,7 +147,8 @@ struct GrepFilter: LineFilter {
       for match in pattern.allMatches(in: bytes) {
         if wholeLine && match.range != 0..<bytes.count { continue }
         if wholeWord
-          && (isWordCharacter(in: bytes, at: match.range.lowerBound - 1) || isWordCharacter(in: bytes, at: match.range.upperBound))
+          && (isWordCharacter(in: bytes, at: match.range.lowerBound - 1)
+            || isWordCharacter(in: bytes, at: match.range.upperBound))
         {
           continue
         }

@@ -72,7 +72,9 @@ struct LineComparator: Sendable {
   func compareKeys(_ a: Line, _ b: Line) -> Int {
     if keys.isEmpty { return compare(a, b, options: order) }
     for key in keys {
-      let result = compare(extractSortKey(from: a, key: key), extractSortKey(from: b, key: key), options: key.order.isSet ? key.order : order)
+      let result = compare(
+        extractSortKey(from: a, key: key), extractSortKey(from: b, key: key),
+        options: key.order.isSet ? key.order : order)
       if result != 0 { return result }
     }
     return 0

@@ -66,12 +66,15 @@ enum ListApplet {
     printEntries(files.map { ($0, invocation.absolutePath(of: $0)) }, options: options, invocation: &invocation)
     let showsNames = words.count > 1 || options.isRecursive
     var isFirst = files.isEmpty
-    for word in directories { listDirectory(word, options: options, showsNames: showsNames, isFirstListing: &isFirst, invocation: &invocation) }
+    for word in directories {
+      listDirectory(word, options: options, showsNames: showsNames, isFirstListing: &isFirst, invocation: &invocation)
+    }
     return .done(status)
   }
 
   private static func listDirectory(
-    _ pathArgument: String, options: Options, showsNames: Bool, isFirstListing isFirst: inout Bool, invocation: inout Applet.AppletInvocation
+    _ pathArgument: String, options: Options, showsNames: Bool, isFirstListing isFirst: inout Bool,
+    invocation: inout Applet.AppletInvocation
   ) {
     let path = invocation.absolutePath(of: pathArgument)
     if showsNames {
@@ -90,7 +93,9 @@ enum ListApplet {
     guard options.isRecursive else { return }
     for name in names
     where invocation.files.entryWithoutFollowingLink(FileTree.absolutePath(name, from: path))?.isDirectory == true {
-      listDirectory(pathArgument + "/" + name, options: options, showsNames: true, isFirstListing: &isFirst, invocation: &invocation)
+      listDirectory(
+        pathArgument + "/" + name, options: options, showsNames: true, isFirstListing: &isFirst, invocation: &invocation
+      )
     }
   }
 
@@ -118,8 +123,10 @@ enum ListApplet {
       if case .link(let path) = entry.content { target = " -> " + path }
       let size = String(repeating: " ", count: max(0, width - sizes[place].count)) + sizes[place]
       let links = entry.isDirectory ? 2 : 1
-      let owners = [(entry.user, AccountFile.readPasswdFile(in: invocation.files)), (entry.group, .readGroupFile(in: invocation.files))].map
-      {
+      let owners = [
+        (entry.user, AccountFile.readPasswdFile(in: invocation.files)),
+        (entry.group, .readGroupFile(in: invocation.files)),
+      ].map {
         number, file in
         (options.showsNumbers ? String(number) : file.displayName(forID: number)).padded(to: 8)
       }.joined(separator: " ")

@@ -31,7 +31,9 @@ struct PasteFilter: LineFilter {
 
   var bufferedByteCount: Int { columns.reduce(pendingInput.count) { $0 + $1.bufferedByteCount } }
 
-  mutating func beginInputFile(named source: String, into output: inout AppletOutput) { columns.append(BufferedLines()) }
+  mutating func beginInputFile(named source: String, into output: inout AppletOutput) {
+    columns.append(BufferedLines())
+  }
 
   mutating func processLine(_ line: ArraySlice<UInt8>, hasNewline: Bool, into output: inout AppletOutput) {
     columns[columns.count - 1].append(line)
@@ -45,7 +47,9 @@ struct PasteFilter: LineFilter {
 
   private func fieldsOfRow(_ rowIndex: Int) -> [ArraySlice<UInt8>] {
     if standardInputColumnCount > 1, let lines = columns.first?.lines {
-      return (rowIndex * standardInputColumnCount..<(rowIndex + 1) * standardInputColumnCount).map { $0 < lines.count ? lines[$0] : [] }
+      return (rowIndex * standardInputColumnCount..<(rowIndex + 1) * standardInputColumnCount).map {
+        $0 < lines.count ? lines[$0] : []
+      }
     }
     if isSerial { return columns[rowIndex].lines }
     return columns.map { rowIndex < $0.lines.count ? $0.lines[rowIndex] : [] }

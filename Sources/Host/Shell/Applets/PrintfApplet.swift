@@ -18,7 +18,9 @@ enum PrintfApplet {
         case .text(let bytes): invocation.sink.out += bytes
         case .cut: return .done(status)
         case .conversion(let conversion):
-          guard writeConversion(conversion, arguments: &words, invocation: &invocation, exitStatus: &status) else { return .done(status) }
+          guard writeConversion(conversion, arguments: &words, invocation: &invocation, exitStatus: &status) else {
+            return .done(status)
+          }
         }
       }
       // A format that consumes no arguments is written once.
@@ -29,7 +31,8 @@ enum PrintfApplet {
 
   /// Writes one conversion. Returns false when `\c` in a `%b` argument stops all output.
   private static func writeConversion(
-    _ conversion: PrintfFormat.Conversion, arguments: inout ArraySlice<String>, invocation: inout Applet.AppletInvocation,
+    _ conversion: PrintfFormat.Conversion, arguments: inout ArraySlice<String>,
+    invocation: inout Applet.AppletInvocation,
     exitStatus status: inout Int
   ) -> Bool {
     var spec = conversion

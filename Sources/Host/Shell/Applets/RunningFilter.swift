@@ -57,7 +57,8 @@ extension ShellProcess {
     guard let applet = findApplet(named: arguments[0]) else { return false }
     var call = Applet.AppletInvocation(
       name: arguments[0], arguments: Array(arguments.dropFirst()), directory: task.directory,
-      variables: task.variables, now: context.now, zeroSeconds: configuration.startUnixSeconds, user: configuration.user,
+      variables: task.variables, now: context.now, zeroSeconds: configuration.startUnixSeconds,
+      user: configuration.user,
       files: FileTree.none, terminals: configuration.hasTerminal ? terminalDescriptors(of: task) : [])
     swap(&call.files, &context.files)
     let start = applet.start(&call)
@@ -185,7 +186,8 @@ extension ShellProcess {
 
   /// Opens and reads an input file. An unreadable file is reported on standard error and skipped.
   private func openFilterSource(
-    _ source: String, filter: inout RunningFilter, task: ShellTask, context: ShellStepContext, into output: inout AppletOutput
+    _ source: String, filter: inout RunningFilter, task: ShellTask, context: ShellStepContext,
+    into output: inout AppletOutput
   ) {
     do throws(FileError) {
       let bytes = try context.files.read(task.absolutePath(of: source))

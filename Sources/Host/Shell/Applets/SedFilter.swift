@@ -137,7 +137,8 @@ struct SedFilter: LineFilter {
   var needsNoMoreInput: Bool { hasQuit && initialCommands == nil }
   var hasPendingInput: Bool { currentLineState != nil || pendingInput.mayHaveLine }
   var bufferedByteCount: Int {
-    pendingInput.count + hold.count + edited.count + (currentLineState?.space.count ?? 0) + (resumption?.space?.count ?? 0)
+    pendingInput.count + hold.count + edited.count + (currentLineState?.space.count ?? 0)
+      + (resumption?.space?.count ?? 0)
   }
 
   /// With `-i`, resets the script's state, so that each file is edited independently.
@@ -340,7 +341,8 @@ struct SedFilter: LineFilter {
     guard let first = commands[index].first else { return true }
     let isIn: Bool
     if let second = commands[index].second {
-      isIn = updateAddressRange(ofCommandAt: index, start: first, end: second, patternSpace: patternSpace, isLast: isLast)
+      isIn = updateAddressRange(
+        ofCommandAt: index, start: first, end: second, patternSpace: patternSpace, isLast: isLast)
     } else {
       isIn = addressMatches(first, patternSpace: patternSpace, isLast: isLast)
     }
@@ -407,7 +409,9 @@ struct SedFilter: LineFilter {
     return true
   }
 
-  private func expandReplacement(_ pieces: [ReplacementPiece], match: PosixRegex.Match, patternSpace: [UInt8]) -> [UInt8] {
+  private func expandReplacement(_ pieces: [ReplacementPiece], match: PosixRegex.Match, patternSpace: [UInt8])
+    -> [UInt8]
+  {
     var result: [UInt8] = []
     var lasting = CaseChange.end
     var once = CaseChange.end

@@ -12,7 +12,9 @@ struct TeeFilter: StreamFilter {
     for word in reader.operands {
       let path = invocation.absolutePath(of: word)
       do throws(FileError) {
-        if !appends || !invocation.files.exists(path) { try invocation.files.write(path, contents: [], at: invocation.now) }
+        if !appends || !invocation.files.exists(path) {
+          try invocation.files.write(path, contents: [], at: invocation.now)
+        }
         filter.paths.append(path)
       } catch {
         invocation.sink.writeError("tee: \(word): \(error.message)")
@@ -44,7 +46,9 @@ struct TacFilter: LineFilter {
 
   var bufferedByteCount: Int { pendingInput.count + kept.bufferedByteCount }
 
-  mutating func processLine(_ line: ArraySlice<UInt8>, hasNewline: Bool, into output: inout AppletOutput) { kept.append(line) }
+  mutating func processLine(_ line: ArraySlice<UInt8>, hasNewline: Bool, into output: inout AppletOutput) {
+    kept.append(line)
+  }
 
   mutating func finishOutput(into output: inout AppletOutput) -> Int? {
     while !output.isOverBudget, let line = kept.takeLast() { output.print(line) }

@@ -43,7 +43,9 @@ struct SortFilter: LineFilter {
         filter.order.separator = text == "\\t" ? 9 : text.utf8.first
       case "o": filter.target = reader.takeOptionValue().map(invocation.absolutePath)
       default:
-        if !filter.order.order.applyOption(option) { return invocation.fail("invalid option -- '\(option)'", exitStatus: 2) }
+        if !filter.order.order.applyOption(option) {
+          return invocation.fail("invalid option -- '\(option)'", exitStatus: 2)
+        }
       }
     }
     return .filter(filter, reader.operands)
@@ -141,7 +143,8 @@ private struct SortedRunMerger: Sendable {
     var place = start
     while true {
       var least = place
-      for child in [2 * place + 1, 2 * place + 2] where child < heads.count && isHeapEntryOrdered(child, before: least) {
+      for child in [2 * place + 1, 2 * place + 2] where child < heads.count && isHeapEntryOrdered(child, before: least)
+      {
         least = child
       }
       if least == place { return }

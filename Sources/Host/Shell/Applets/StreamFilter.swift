@@ -43,7 +43,8 @@ protocol StreamFilter: Sendable {
   /// Returns whether the filter keeps watching its files for appended data after reading them, as `tail -f` does.
   func followsFiles(openedFileCount opened: Int) -> Bool
   /// Prints bytes appended to a followed file. `isDifferentFile` is true if the previous bytes came from another file.
-  mutating func processAppendedBytes(_ appendedBytes: [UInt8], of source: String, isDifferentFile: Bool, into output: inout AppletOutput)
+  mutating func processAppendedBytes(
+    _ appendedBytes: [UInt8], of source: String, isDifferentFile: Bool, into output: inout AppletOutput)
   /// Tells the filter that a new input file starts. Standard input is named `-`.
   mutating func beginInputFile(named source: String, into output: inout AppletOutput)
   mutating func processInput(_ bytes: [UInt8], into output: inout AppletOutput)
@@ -62,7 +63,9 @@ extension StreamFilter {
   var hasPendingInput: Bool { false }
   var bufferedByteCount: Int { 0 }
   func followsFiles(openedFileCount opened: Int) -> Bool { false }
-  mutating func processAppendedBytes(_ appendedBytes: [UInt8], of source: String, isDifferentFile: Bool, into output: inout AppletOutput) {}
+  mutating func processAppendedBytes(
+    _ appendedBytes: [UInt8], of source: String, isDifferentFile: Bool, into output: inout AppletOutput
+  ) {}
   mutating func beginInputFile(named source: String, into output: inout AppletOutput) {}
   mutating func resumePendingInput(into output: inout AppletOutput) {}
   mutating func endInputFile(into output: inout AppletOutput) {}

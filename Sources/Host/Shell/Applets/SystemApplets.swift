@@ -13,10 +13,13 @@ enum SystemApplets {
       let key = name.replacing(".", with: "/")
       do throws(FileError) {
         if !invocation.files.exists("/proc/sys/" + key) { throw .notFound }
-        if let value { try invocation.files.write("/proc/sys/" + key, contents: Array((value + "\n").utf8), at: invocation.now) }
+        if let value {
+          try invocation.files.write("/proc/sys/" + key, contents: Array((value + "\n").utf8), at: invocation.now)
+        }
         for path in invocation.files.filesBelow("/proc/sys/" + key, from: "/") {
           let label = String(path.dropFirst("/proc/sys/".count)).replacing("/", with: ".")
-          invocation.sink.print((letters.contains("n") ? "" : "\(label) = ") + (invocation.files.readText(path) ?? "").trimmed())
+          invocation.sink.print(
+            (letters.contains("n") ? "" : "\(label) = ") + (invocation.files.readText(path) ?? "").trimmed())
         }
       } catch {
         let text = error == .notFound ? ": '\(key)' is an unknown key" : " setting key '\(name)': \(error.message)"
@@ -36,7 +39,9 @@ enum SystemApplets {
       }
       if !"uEHSiknsv".includes(option) { return invocation.fail("option '\(option)' is not modelled") }
     }
-    if invocation.user.userID != 0 { return invocation.fail("changing a process's user is not modelled: start the shell as root") }
+    if invocation.user.userID != 0 {
+      return invocation.fail("changing a process's user is not modelled: start the shell as root")
+    }
     if invocation.arguments.isEmpty { return invocation.fail("usage: sudo COMMAND") }
     let words = reader.operands
     // `sudo -i` and `sudo su` ask for a root shell, which the current shell already is.

@@ -57,7 +57,9 @@ struct TailFilter: StreamFilter {
 
   func followsFiles(openedFileCount opened: Int) -> Bool { follows && (opened > 0 || retries) }
 
-  mutating func processAppendedBytes(_ appendedBytes: [UInt8], of source: String, isDifferentFile: Bool, into output: inout AppletOutput) {
+  mutating func processAppendedBytes(
+    _ appendedBytes: [UInt8], of source: String, isDifferentFile: Bool, into output: inout AppletOutput
+  ) {
     if showsNames && isDifferentFile { beginInputFile(named: source, into: &output) }
     output.out += appendedBytes
   }

@@ -116,10 +116,14 @@ struct TarApplet {
     }
     for var item in archive.items where names.isEmpty || names.contains(where: { isItemUnderPath(item, path: $0) }) {
       let parts = item.path.split(separator: "/")
-      if verb == "t" || isVerbose { invocation.sink.print(parts.joined(separator: "/") + (item.isDirectory ? "/" : "")) }
+      if verb == "t" || isVerbose {
+        invocation.sink.print(parts.joined(separator: "/") + (item.isDirectory ? "/" : ""))
+      }
       if verb == "t" || parts.count <= strippedParts { continue }
       item.path = FileTree.normalizedPath(parts.dropFirst(strippedParts).joined(separator: "/"))
-      do { try invocation.files.extract(item, under: root, keepingOwner: invocation.user.userID == 0, at: invocation.now) } catch {
+      do {
+        try invocation.files.extract(item, under: root, keepingOwner: invocation.user.userID == 0, at: invocation.now)
+      } catch {
         throw TarCommandError(text: "\(item.path.dropFirst()): Cannot open: \(error.message)")
       }
     }

@@ -103,7 +103,8 @@ struct TestApplet {
     case "d": return entry?.isDirectory ?? false
     case "s": return entry.map { $0.size > 0 } ?? false
     case "r", "w":
-      return call.files.allowsAccess(letter == "r" ? .read : .write, to: call.absolutePath(of: operand)) || isDevice(operand)
+      return call.files.allowsAccess(letter == "r" ? .read : .write, to: call.absolutePath(of: operand))
+        || isDevice(operand)
     case "x": return entry.map { $0.isDirectory || $0.mode & 0o111 != 0 } ?? false
     case "h", "L": return call.files.entryWithoutFollowingLink(call.absolutePath(of: operand))?.isLink ?? false
     case "c": return isDevice(operand)
@@ -133,7 +134,9 @@ struct TestApplet {
     case "-nt", "-ot", "-ef":
       let one = call.files.entry(call.absolutePath(of: a))?.modified
       let other = call.files.entry(call.absolutePath(of: b))?.modified
-      if symbol == "-ef" { return call.files.realPath(call.absolutePath(of: a)) == call.files.realPath(call.absolutePath(of: b)) }
+      if symbol == "-ef" {
+        return call.files.realPath(call.absolutePath(of: a)) == call.files.realPath(call.absolutePath(of: b))
+      }
       guard let one else { return symbol == "-ot" && other != nil }
       guard let other else { return symbol == "-nt" }
       return symbol == "-nt" ? one > other : one < other

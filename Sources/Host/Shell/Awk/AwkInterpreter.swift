@@ -102,7 +102,8 @@ struct AwkInterpreter: Sendable {
   mutating func assignVariable(_ name: String, value: String) {
     guard let number = code.names.firstIndex(of: name) else { return }
     storeValue(
-      in: .global(number), value: .input(String(decoding: BackslashEscapes.unescape(Array(value.utf8)).bytes, as: UTF8.self)), address: "")
+      in: .global(number),
+      value: .input(String(decoding: BackslashEscapes.unescape(Array(value.utf8)).bytes, as: UTF8.self)), address: "")
   }
 
   mutating func setEnvironment(_ environment: SortedMap<String, String>) {
@@ -154,7 +155,9 @@ struct AwkInterpreter: Sendable {
       storeValue(in: place, value: stack.last ?? .unset, address: address)
     case .update(let place, let sign):
       let address = popAddress(of: place)
-      let result = AwkValue.number(AwkInterpreter.applyArithmetic(sign, left: loadValue(from: place, address: address).number, right: pop().number))
+      let result = AwkValue.number(
+        AwkInterpreter.applyArithmetic(sign, left: loadValue(from: place, address: address).number, right: pop().number)
+      )
       storeValue(in: place, value: result, address: address)
       stack.append(result)
     case .step(let place, let by, let isPrefix):
@@ -220,7 +223,9 @@ struct AwkInterpreter: Sendable {
     case .delete(let array):
       let key = AwkArrayKey(stringValue(pop()))
       let number = arraySlot(of: array)
-      if let old = arrays[number].removeValue(key) { heldInArrays -= AwkInterpreter.elementMemorySize(key: key, value: old) }
+      if let old = arrays[number].removeValue(key) {
+        heldInArrays -= AwkInterpreter.elementMemorySize(key: key, value: old)
+      }
     case .deleteAll(let array): clearArray(atSlot: arraySlot(of: array))
 
     case .builtin(let builtin, let count):
@@ -235,7 +240,9 @@ struct AwkInterpreter: Sendable {
         regex.map { subject.isEmpty ? [] : split(Array(subject.utf8), by: $0) } ?? split(subject, by: separator)
       let number = arraySlot(of: array)
       clearArray(atSlot: number)
-      for (place, part) in parts.enumerated() { setElement(key: AwkArrayKey(String(place + 1)), value: .input(part), inArraySlot: number) }
+      for (place, part) in parts.enumerated() {
+        setElement(key: AwkArrayKey(String(place + 1)), value: .input(part), inArraySlot: number)
+      }
       stack.append(.number(Double(parts.count)))
     case .substitute(let place, let regex, let isGlobal):
       let address = popAddress(of: place)

@@ -49,7 +49,8 @@ extension FileTree {
 
   /// Returns whether the current user may set this owner and group. Owners may only choose among their own groups.
   func mayChangeOwner(of resolvedPath: String, to owner: UInt32, group: UInt32) -> Bool {
-    guard let user, !user.capabilities.contains(.changeOwner), let entry = entryWithoutFollowingLink(resolvedPath) else {
+    guard let user, !user.capabilities.contains(.changeOwner), let entry = entryWithoutFollowingLink(resolvedPath)
+    else {
       return true
     }
     return entry.user == user.userID && owner == entry.user && (group == entry.group || user.isMemberOfGroup(group))
@@ -63,7 +64,9 @@ extension FileTree {
     for rule in readOnly {
       let isOpen = rule.hasPrefix("!")
       let path = isOpen ? rule.dropFirst() : rule[...]
-      guard path == "/" || resolvedPath == path || resolvedPath.hasPrefix(path + "/"), path.utf8.count >= decisive.length else {
+      guard path == "/" || resolvedPath == path || resolvedPath.hasPrefix(path + "/"),
+        path.utf8.count >= decisive.length
+      else {
         continue
       }
       decisive = (path.utf8.count, isOpen)

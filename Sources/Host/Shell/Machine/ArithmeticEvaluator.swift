@@ -70,7 +70,8 @@ struct ArithmeticEvaluator {
         at += sign.utf8.count
         let right = try evaluateAssignment()
         let value =
-          sign == "=" ? right : try applyOperator(String(sign.dropLast()), left: try evaluateVariable(named: name), right: right)
+          sign == "="
+          ? right : try applyOperator(String(sign.dropLast()), left: try evaluateVariable(named: name), right: right)
         assignVariable(name, value: value)
         return value
       }
@@ -213,7 +214,8 @@ struct ArithmeticEvaluator {
     let text = variables[name]?.trimmed() ?? ""
     if text.isEmpty { return 0 }
     if let value = Int64(text) { return value }
-    return try ArithmeticEvaluator.evaluate(text, variables: &variables, depth: depth, expressionsLeft: &expressionsLeft)
+    return try ArithmeticEvaluator.evaluate(
+      text, variables: &variables, depth: depth, expressionsLeft: &expressionsLeft)
   }
 
   private mutating func assignVariable(_ name: String, value: Int64) {

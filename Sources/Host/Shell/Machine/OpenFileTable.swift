@@ -150,7 +150,9 @@ struct OpenFileTable: Sendable {
 
   /// Reads one line, including its newline if it has one. With `allowsPartialLine`, returns the received part of an
   /// incomplete line, since a line longer than the pipe's capacity would otherwise block forever.
-  mutating func readLine(_ openFileID: Int, allowsPartialLine: Bool = false, files: FileTree, rng: inout SeededRNG) -> ReadResult {
+  mutating func readLine(_ openFileID: Int, allowsPartialLine: Bool = false, files: FileTree, rng: inout SeededRNG)
+    -> ReadResult
+  {
     func takeNextLine(_ bytes: inout ByteQueue, hasEnded: Bool) -> ReadResult {
       if let line = bytes.takeLine() { return .bytes(line + [newlineByte]) }
       if !hasEnded && (bytes.isEmpty || !allowsPartialLine) { return .nothingYet }
@@ -191,7 +193,8 @@ struct OpenFileTable: Sendable {
       guard pipes[pipe]?.hasReader == true else { return .noReader }
       pipes[existing: pipe].bytes.append(bytes)
     case .file(let path, let offset, let appends):
-      return writeRegularFile(bytes, to: path, offset: offset, appends: appends, openFileID: openFileID, at: now, files: &files)
+      return writeRegularFile(
+        bytes, to: path, offset: offset, appends: appends, openFileID: openFileID, at: now, files: &files)
     case .null, .zeros, .noise: break
     case .input, .reader, nil: return .failed(.badDescriptor)
     }
@@ -219,7 +222,9 @@ struct OpenFileTable: Sendable {
     } catch {
       // Write the part that fits.
       let room = files.freeSpaceForContent ?? 0
-      if error == .noSpace && isAtEnd && room > 0 { try? files.append(path, contents: Array(bytes.prefix(room)), at: now) }
+      if error == .noSpace && isAtEnd && room > 0 {
+        try? files.append(path, contents: Array(bytes.prefix(room)), at: now)
+      }
       return .failed(error)
     }
     open[existing: openFileID].kind = .file(path: path, offset: offset + bytes.count, appends: appends)

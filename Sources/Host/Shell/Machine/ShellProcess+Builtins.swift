@@ -3,7 +3,8 @@ import SimBase
 /// Runs the shell's builtin commands.
 extension ShellProcess {
   mutating func runBuiltin(
-    _ builtin: ShellBuiltin, arguments commandArguments: [String], task: inout ShellTask, context: inout ShellStepContext
+    _ builtin: ShellBuiltin, arguments commandArguments: [String], task: inout ShellTask,
+    context: inout ShellStepContext
   ) {
     let arguments = Array(commandArguments.dropFirst())
     var status = 0
@@ -58,7 +59,8 @@ extension ShellProcess {
       for (place, job) in task.running.enumerated() {
         let title = tasks[job]?.title ?? ""
         printLine(
-          "[\(place + 1)]\(job == task.lastBackground ? "+" : " ") Running                 \(title)", task: &task, context: &context)
+          "[\(place + 1)]\(job == task.lastBackground ? "+" : " ") Running                 \(title)", task: &task,
+          context: &context)
       }
     case .exec: return runExec(arguments, savedDescriptors: [], task: &task, context: &context)
     case .nohup, .time, .busybox:

@@ -13,7 +13,9 @@ extension ShellProcess {
       task.positional = Array(arguments.dropFirst())
       return
     }
-    if let builtin = ShellBuiltin(rawValue: name) { return runBuiltin(builtin, arguments: arguments, task: &task, context: &context) }
+    if let builtin = ShellBuiltin(rawValue: name) {
+      return runBuiltin(builtin, arguments: arguments, task: &task, context: &context)
+    }
     if name.contains("/") { return runCommandAtPath(arguments, task: &task, context: &context) }
     if !configuration.programs.contains(name) {
       if startApplet(arguments, task: &task, context: &context) { return }
@@ -39,7 +41,8 @@ extension ShellProcess {
       // A binary cannot be executed; it is only recognised by its name.
       if !FileTree.isBinary(bytes) {
         return runScript(
-          String(decoding: bytes, as: UTF8.self), name: arguments[0], arguments: Array(arguments.dropFirst()), task: &task, context: &context)
+          String(decoding: bytes, as: UTF8.self), name: arguments[0], arguments: Array(arguments.dropFirst()),
+          task: &task, context: &context)
       }
     }
     if context.files.isDirectory(path) {
@@ -159,14 +162,16 @@ extension ShellProcess {
 
   /// Runs `exec`. Without arguments its redirections become permanent; with arguments, the command replaces the shell.
   mutating func runExec(
-    _ arguments: [String], savedDescriptors saved: [SavedDescriptor], task: inout ShellTask, context: inout ShellStepContext
+    _ arguments: [String], savedDescriptors saved: [SavedDescriptor], task: inout ShellTask,
+    context: inout ShellStepContext
   ) {
     for one in saved { if let file = one.file { openFiles.releaseOpenFile(file) } }
     if arguments.isEmpty { return completeCommand(&task, exitStatus: 0, context: &context) }
     // Frames are dropped without being undone, because control never returns to them.
     for frame in task.frames {
       switch frame {
-      case .restoreDescriptors(let others): for one in others { if let file = one.file { openFiles.releaseOpenFile(file) } }
+      case .restoreDescriptors(let others):
+        for one in others { if let file = one.file { openFiles.releaseOpenFile(file) } }
       case .collect(let reader, _, _): openFiles.releaseOpenFile(reader)
       default: break
       }
@@ -188,7 +193,9 @@ extension ShellProcess {
     context.work += WorkBudget.copyCost(byteCount: bytes.count)
     if openFiles.isStandardStream(file) { context.work += bytes.lineFeedCount * WorkBudget.perLoggedLine }
     let outcome = openFiles.write(bytes, to: file, at: context.now, files: &context.files, into: &context.out)
-    if case .noReader = outcome, task.traps[Signal.pipe] != "" { terminateTask(withSignal: Signal.pipe, task: &task, context: &context) }
+    if case .noReader = outcome, task.traps[Signal.pipe] != "" {
+      terminateTask(withSignal: Signal.pipe, task: &task, context: &context)
+    }
     if case .failed(.noSpace) = outcome { return false }
     return true
   }
@@ -251,7 +258,9 @@ extension ShellProcess {
 
   private struct RedirectionError: Error { var message: String }
 
-  func replaceDescriptor(_ descriptor: Int, with openFileID: Int?, task: inout ShellTask, savingPreviousIn saved: inout [SavedDescriptor]) {
+  func replaceDescriptor(
+    _ descriptor: Int, with openFileID: Int?, task: inout ShellTask, savingPreviousIn saved: inout [SavedDescriptor]
+  ) {
     saved.append(SavedDescriptor(descriptor: descriptor, file: task.descriptors[descriptor]))
     task.descriptors[descriptor] = openFileID
   }
@@ -276,7 +285,8 @@ extension ShellProcess {
       guard let number = Int(redirection.target) else {
         // `>&file`, as in `&>file`.
         return try openRedirectionTarget(
-          ResolvedRedirection(descriptor: redirection.descriptor, kind: .write, target: redirection.target), task: task, context: &context)
+          ResolvedRedirection(descriptor: redirection.descriptor, kind: .write, target: redirection.target), task: task,
+          context: &context)
       }
       guard let file = task.descriptors[number] else {
         throw RedirectionError(message: "\(redirection.target): Bad file descriptor")
@@ -284,15 +294,20 @@ extension ShellProcess {
       openFiles.retainOpenFile(file)
       return file
     case .read:
-      return try openRedirectionFile(redirection.target, reads: true, truncates: false, appends: false, task: task, context: &context)
+      return try openRedirectionFile(
+        redirection.target, reads: true, truncates: false, appends: false, task: task, context: &context)
     case .write:
-      return try openRedirectionFile(redirection.target, reads: false, truncates: true, appends: false, task: task, context: &context)
+      return try openRedirectionFile(
+        redirection.target, reads: false, truncates: true, appends: false, task: task, context: &context)
     case .readWrite:
-      return try openRedirectionFile(redirection.target, reads: false, truncates: false, appends: false, task: task, context: &context)
+      return try openRedirectionFile(
+        redirection.target, reads: false, truncates: false, appends: false, task: task, context: &context)
     case .append:
-      return try openRedirectionFile(redirection.target, reads: false, truncates: false, appends: true, task: task, context: &context)
+      return try openRedirectionFile(
+        redirection.target, reads: false, truncates: false, appends: true, task: task, context: &context)
     case .both(let append):
-      return try openRedirectionFile(redirection.target, reads: false, truncates: !append, appends: append, task: task, context: &context)
+      return try openRedirectionFile(
+        redirection.target, reads: false, truncates: !append, appends: append, task: task, context: &context)
     }
   }
 

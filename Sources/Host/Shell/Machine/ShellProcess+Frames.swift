@@ -21,7 +21,8 @@ extension ShellProcess {
       if next + 1 < commands.count { task.frames.append(.sequence(commands, next: next + 1)) }
       task.frames.append(.begin(commands[next]))
     case .expand(let expansion): performExpansion(expansion, task: &task, context: &context)
-    case .collect(let reader, let child, let expansion): collectSubstitutionOutput(from: reader, childID: child, expansion: expansion, task: &task, context: &context)
+    case .collect(let reader, let child, let expansion):
+      collectSubstitutionOutput(from: reader, childID: child, expansion: expansion, task: &task, context: &context)
     case .negate: task.status = task.status == 0 ? 1 : 0
     case .then(let command, let onSuccess):
       if (task.status == 0) == onSuccess { task.frames.append(.begin(command)) }
@@ -63,7 +64,8 @@ extension ShellProcess {
     case .dispatch(let arguments): dispatchCommand(arguments, task: &task, context: &context)
     case .xargs(let run): continueXargs(run, task: &task, context: &context)
     case .read(let read): continueReadBuiltin(read, task: &task, context: &context)
-    case .interactive(let pending, let hasPrompted): promptAndReadLine(pendingText: pending, hasPrompted: hasPrompted, task: &task, context: &context)
+    case .interactive(let pending, let hasPrompted):
+      promptAndReadLine(pendingText: pending, hasPrompted: hasPrompted, task: &task, context: &context)
     case .status(let status): task.status = status
     case .leave:
       unwindFrames(&task, toCount: 0)
@@ -172,7 +174,8 @@ extension ShellProcess {
     defer { context.work += expander.bytesProduced }
     do throws(WordExpander.ExpansionError) {
       switch expansion.purpose {
-      case .simple(let command): try expandAndRunSimpleCommand(command, expander: &expander, task: &task, context: &context)
+      case .simple(let command):
+        try expandAndRunSimpleCommand(command, expander: &expander, task: &task, context: &context)
       case .forEach(let loop):
         let values = try loop.words.map { words throws(WordExpander.ExpansionError) in try expander.expandFields(words)
         }
@@ -236,7 +239,8 @@ extension ShellProcess {
 
   /// Waits for a command substitution to end, then reads its output and restarts the expansion.
   private mutating func collectSubstitutionOutput(
-    from reader: Int, childID child: Int, expansion: PendingExpansion, task: inout ShellTask, context: inout ShellStepContext
+    from reader: Int, childID child: Int, expansion: PendingExpansion, task: inout ShellTask,
+    context: inout ShellStepContext
   ) {
     guard !task.running.contains(child) else {
       task.frames.append(.collect(reader: reader, child: child, expansion))
@@ -260,7 +264,10 @@ extension ShellProcess {
     let before = expander.variables
     expander.releaseFiles()
     for assignment in command.assignments { try expander.assign(assignment) }
-    if task.options.traces { printCommandTrace(command.assignments, fields: fields, variables: expander.variables, task: &task, context: &context) }
+    if task.options.traces {
+      printCommandTrace(
+        command.assignments, fields: fields, variables: expander.variables, task: &task, context: &context)
+    }
     guard let saved = applyRedirections(redirections, task: &task, context: &context) else {
       task.variables = before
       return completeCommand(&task, exitStatus: 1, context: &context)
@@ -296,7 +303,9 @@ extension ShellProcess {
     context: inout ShellStepContext
   ) {
     let words = assignments.map { "\($0.name)=\(variables[$0.name] ?? "")" } + fields.map(quotedForTrace)
-    write(Array(((task.variables["PS4"] ?? "+ ") + words.joined(separator: " ") + "\n").utf8), to: 2, task: &task, context: &context)
+    write(
+      Array(((task.variables["PS4"] ?? "+ ") + words.joined(separator: " ") + "\n").utf8), to: 2, task: &task,
+      context: &context)
   }
 
   private func quotedForTrace(_ text: String) -> String {
@@ -376,7 +385,8 @@ extension ShellProcess {
     case .end:
       if !pending.isEmpty { runInteractiveInput(pending, isLast: true, task: &task, context: &context) }
     case .bytes(let line):
-      runInteractiveInput(pending + String(decoding: line, as: UTF8.self), isLast: false, task: &task, context: &context)
+      runInteractiveInput(
+        pending + String(decoding: line, as: UTF8.self), isLast: false, task: &task, context: &context)
     }
   }
 

@@ -47,7 +47,8 @@ extension ShellProcess {
     if rest.first == "--" { rest.removeFirst() }
     if rest.isEmpty {
       for (signal, command) in task.traps {
-        printLine("trap -- \(shellQuoted(command)) \(Signal.signalName(forNumber: signal))", task: &task, context: &context)
+        printLine(
+          "trap -- \(shellQuoted(command)) \(Signal.signalName(forNumber: signal))", task: &task, context: &context)
       }
       return 0
     }
@@ -70,7 +71,8 @@ extension ShellProcess {
     if let option = rest.first, option.hasPrefix("-"), option.count > 1, option != "--" {
       rest.removeFirst()
       if option == "-l" {
-        printLine(Signal.all.map { "\($0.number)) SIG\($0.name)" }.joined(separator: "\n"), task: &task, context: &context)
+        printLine(
+          Signal.all.map { "\($0.number)) SIG\($0.name)" }.joined(separator: "\n"), task: &task, context: &context)
         return completeCommand(&task, exitStatus: 0, context: &context)
       }
       let name = option == "-s" ? rest.popFirst() ?? "" : String(option.dropFirst())
@@ -105,7 +107,9 @@ extension ShellProcess {
     if first == "-v" || first == "-V" {
       let kind: ShellBuiltin = first == "-v" ? .command : .type
       return completeCommand(
-        &task, exitStatus: printCommandLocations(for: kind, names: Array(arguments.dropFirst()), task: &task, context: &context), context: &context)
+        &task,
+        exitStatus: printCommandLocations(
+          for: kind, names: Array(arguments.dropFirst()), task: &task, context: &context), context: &context)
     }
     let words = first == "-p" || first == "--" ? Array(arguments.dropFirst()) : arguments
     if words.isEmpty { return completeCommand(&task, exitStatus: 0, context: &context) }
@@ -187,7 +191,9 @@ extension ShellProcess {
           task.variables.set("OPTARG", to: words[index - 1])
           index += 1
         } else {
-          if known.first != ":" { writeError("option requires an argument -- \(letter)", task: task, context: &context) }
+          if known.first != ":" {
+            writeError("option requires an argument -- \(letter)", task: task, context: &context)
+          }
           task.variables.set(name, to: known.first == ":" ? ":" : "?")
           if known.first == ":" { task.variables.set("OPTARG", to: String(letter)) }
         }

@@ -112,7 +112,9 @@ extension ShellTask {
     }
   }
 
-  static func byteCount(of strings: [String]) -> Int { strings.reduce(0) { $0 + $1.utf8.count + MemoryLayout<String>.size } }
+  static func byteCount(of strings: [String]) -> Int {
+    strings.reduce(0) { $0 + $1.utf8.count + MemoryLayout<String>.size }
+  }
 }
 
 extension ExecutionFrame {

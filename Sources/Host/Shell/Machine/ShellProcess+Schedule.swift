@@ -11,7 +11,8 @@ extension ShellProcess {
     case .bytes(let bytes): openFiles.appendStandardInput(bytes)
     case .endOfInput: openFiles.endInput()
     case .signal(let number): signals.append((configuration.processID, number))
-    case .wrote(let id, let stream, let bytes): forwardExternalOutput(bytes, from: id, stream: stream, context: &context)
+    case .wrote(let id, let stream, let bytes):
+      forwardExternalOutput(bytes, from: id, stream: stream, context: &context)
     case .outOfMemory: killLargestProcess(&context)
     case .wantsInput(let id): externals.update(id.number) { $0.wantsInput = true }
     case .pausesInput(let id): externals.update(id.number) { $0.wantsInput = false }
@@ -21,7 +22,9 @@ extension ShellProcess {
       externals[id.number] = nil
       task.wait = nil
       let name = String(task.title.prefix { $0 != " " })
-      writeError("\(name): not found" + (configuration.missingCommandHint.map { "\n" + $0(name) } ?? ""), task: task, context: &context)
+      writeError(
+        "\(name): not found" + (configuration.missingCommandHint.map { "\n" + $0(name) } ?? ""), task: task,
+        context: &context)
       completeCommand(&task, exitStatus: 127, context: &context)
       storeTask(task)
     }
@@ -138,7 +141,9 @@ extension ShellProcess {
         runTrapHandler(signal, task: &task, context: &context)
       } else if let frame = task.frames.popLast() {
         executeFrame(frame, task: &task, context: &context)
-        if task.frames.count > WorkBudget.depth { terminateTask(withSignal: Signal.segmentationFault, task: &task, context: &context) }
+        if task.frames.count > WorkBudget.depth {
+          terminateTask(withSignal: Signal.segmentationFault, task: &task, context: &context)
+        }
       } else {
         exitTask(&task, context: &context)
       }
@@ -343,7 +348,9 @@ enum Signal {
     return names.first { $0.name == bare }?.number
   }
 
-  static func signalName(forNumber number: Int) -> String { names.first { $0.number == number }?.name ?? String(number) }
+  static func signalName(forNumber number: Int) -> String {
+    names.first { $0.number == number }?.name ?? String(number)
+  }
 
   static let all = names.dropFirst()
 

@@ -4,7 +4,9 @@ import SimBase
 extension ShellProcess {
   mutating func runSet(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) -> Int {
     if arguments.isEmpty {
-      for (name, value) in task.variables.all { printLine("\(name)=\(shellQuoted(value))", task: &task, context: &context) }
+      for (name, value) in task.variables.all {
+        printLine("\(name)=\(shellQuoted(value))", task: &task, context: &context)
+      }
       return 0
     }
     var rest = arguments[...]
@@ -18,7 +20,8 @@ extension ShellProcess {
       for letter in word.dropFirst() {
         let isKnown =
           letter == "o"
-          ? task.options.setOption(named: rest.popFirst() ?? "", enabled: isOn) : task.options.setOption(letter: letter, enabled: isOn)
+          ? task.options.setOption(named: rest.popFirst() ?? "", enabled: isOn)
+          : task.options.setOption(letter: letter, enabled: isOn)
         if !isKnown {
           writeError("set: illegal option \(word)", task: task, context: &context)
           return 2
@@ -39,7 +42,8 @@ extension ShellProcess {
     if names.isEmpty {
       let listed = isExport ? task.variables.environment.keys : task.variables.readOnlyNames
       for name in listed {
-        printLine("\(builtin.rawValue) \(name)=\(shellQuoted(task.variables[name] ?? ""))", task: &task, context: &context)
+        printLine(
+          "\(builtin.rawValue) \(name)=\(shellQuoted(task.variables[name] ?? ""))", task: &task, context: &context)
       }
       return 0
     }
@@ -95,7 +99,9 @@ extension ShellProcess {
     while let word = rest.first, word.hasPrefix("-"), word.count > 1 {
       rest.removeFirst()
       if word.contains("r") { read.isRaw = true }
-      if word.hasSuffix("p"), let prompt = rest.popFirst() { write(Array(prompt.utf8), to: 2, task: &task, context: &context) }
+      if word.hasSuffix("p"), let prompt = rest.popFirst() {
+        write(Array(prompt.utf8), to: 2, task: &task, context: &context)
+      }
       if word.hasSuffix("t") || word.hasSuffix("n") { rest = rest.dropFirst() }
     }
     read.names = rest.isEmpty ? ["REPLY"] : Array(rest)

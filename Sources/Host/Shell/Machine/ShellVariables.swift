@@ -63,7 +63,8 @@ struct ShellVariables: Sendable {
   func snapshotOfVariable(_ name: String) -> Variable? { table[name] }
   mutating func restore(_ name: String, to variable: Variable?) {
     memoryUsage +=
-      (variable?.memoryFootprint(atSubshellDepth: generation) ?? 0) - (table[name]?.memoryFootprint(atSubshellDepth: generation) ?? 0)
+      (variable?.memoryFootprint(atSubshellDepth: generation) ?? 0)
+      - (table[name]?.memoryFootprint(atSubshellDepth: generation) ?? 0)
     table[name] = variable
   }
 

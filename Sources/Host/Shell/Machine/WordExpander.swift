@@ -182,7 +182,9 @@ struct WordExpander {
   }
 
   private mutating func evaluateArithmetic(_ text: String) throws(ExpansionError) -> Int64 {
-    do throws(ArithmeticEvaluator.EvaluationError) { return try ArithmeticEvaluator.evaluate(text, variables: &variables) } catch {
+    do throws(ArithmeticEvaluator.EvaluationError) {
+      return try ArithmeticEvaluator.evaluate(text, variables: &variables)
+    } catch {
       throw .failure(error.message)
     }
   }
@@ -217,7 +219,8 @@ struct WordExpander {
     case .orElse(let word, let colon):
       if isUnsetOrNull(treatsEmptyAsUnset: colon) { return try expandAlternativeWord(word, isQuoted: isQuoted) }
     case .ifSet(let word, let colon):
-      return try expandAlternativeWord(isUnsetOrNull(treatsEmptyAsUnset: colon) ? ShellWord() : word, isQuoted: isQuoted)
+      return try expandAlternativeWord(
+        isUnsetOrNull(treatsEmptyAsUnset: colon) ? ShellWord() : word, isQuoted: isQuoted)
     case .orAssign(let word, let colon):
       if isUnsetOrNull(treatsEmptyAsUnset: colon) {
         result = try expandText(word)
@@ -263,7 +266,9 @@ struct WordExpander {
   }
 
   /// Expands the `word` of `${x:-word}`. Its unquoted text is subject to field splitting.
-  private mutating func expandAlternativeWord(_ word: ShellWord, isQuoted: Bool) throws(ExpansionError) -> [ExpandedSegment] {
+  private mutating func expandAlternativeWord(_ word: ShellWord, isQuoted: Bool) throws(ExpansionError)
+    -> [ExpandedSegment]
+  {
     // Empty quotes still produce an empty field.
     if word.parts.isEmpty && isQuoted { return [.text("", isQuoted: true)] }
     return try expandToSegments(word.parts).map { segment in

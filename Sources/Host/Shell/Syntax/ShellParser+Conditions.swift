@@ -123,7 +123,9 @@ extension ShellParser {
     }
   }
 
-  private func isAtConditionOperator(_ symbol: String) -> Bool { bytes[min(at, bytes.count)...].starts(with: symbol.utf8) }
+  private func isAtConditionOperator(_ symbol: String) -> Bool {
+    bytes[min(at, bytes.count)...].starts(with: symbol.utf8)
+  }
 
   private mutating func acceptConditionOperator(_ symbol: String) -> Bool {
     skipConditionBlanks()

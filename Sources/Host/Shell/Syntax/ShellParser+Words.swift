@@ -86,7 +86,9 @@ extension ShellParser {
     return parts
   }
 
-  private mutating func parseLiteralText(into parts: inout [WordPart], isQuoted: Bool, until isTerminator: (UInt8) -> Bool) {
+  private mutating func parseLiteralText(
+    into parts: inout [WordPart], isQuoted: Bool, until isTerminator: (UInt8) -> Bool
+  ) {
     let start = at
     while let byte = peek, at == start || !isTerminator(byte) { _ = (byte, at += 1) }
     parts.append(.text(String(decoding: bytes[start..<at], as: UTF8.self), isQuoted: isQuoted))

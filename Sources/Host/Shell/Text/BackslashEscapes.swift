@@ -39,7 +39,9 @@ enum BackslashEscapes {
   ) -> [UInt8] {
     var value = 0
     var taken = 0
-    while taken < maxDigits, offset < raw.count, let digit = Character(UnicodeScalar(raw[offset])).hexDigitValue, digit < base {
+    while taken < maxDigits, offset < raw.count, let digit = Character(UnicodeScalar(raw[offset])).hexDigitValue,
+      digit < base
+    {
       value = value * base + digit
       offset += 1
       taken += 1

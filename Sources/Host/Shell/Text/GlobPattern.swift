@@ -79,7 +79,9 @@ struct GlobPattern: Sendable {
       case UInt8(ascii: "*"): pieces.append(.many)
       case UInt8(ascii: "?"): pieces.append(.any)
       case UInt8(ascii: "["):
-        if let bracket = BracketExpression.parseBracket(bytes, at: &at, negationCharacters: [UInt8(ascii: "!"), UInt8(ascii: "^")]) {
+        if let bracket = BracketExpression.parseBracket(
+          bytes, at: &at, negationCharacters: [UInt8(ascii: "!"), UInt8(ascii: "^")])
+        {
           pieces.append(.oneOf(ranges: bracket.ranges, isNegated: bracket.isNegated))
         } else {
           pieces.append(.exactly(byte))

@@ -30,7 +30,9 @@ struct NFASimulation {
         }
       }
       if best == nil { addState(instructionIndex: 0, matchStart: at, at: at) }
-      if activeStarts[program.steps.count - 1] <= best?.lowerBound ?? .max, activeStarts[program.steps.count - 1] != .max {
+      if activeStarts[program.steps.count - 1] <= best?.lowerBound ?? .max,
+        activeStarts[program.steps.count - 1] != .max
+      {
         best = activeStarts[program.steps.count - 1]..<at
       }
       if at == bytes.count { break }
@@ -76,7 +78,11 @@ struct NFASimulation {
       }
       guard let width = program.matchLength(of: single, in: bytes, at: offset) else { continue }
       isAlive = true
-      if width == 1 { addState(instructionIndex: next, matchStart: start, at: offset + 1) } else { pendingStarts[next] = min(pendingStarts[next], start) }
+      if width == 1 {
+        addState(instructionIndex: next, matchStart: start, at: offset + 1)
+      } else {
+        pendingStarts[next] = min(pendingStarts[next], start)
+      }
     }
     return isAlive || pendingStarts.contains { $0 <= limit && $0 != .max }
   }

@@ -134,7 +134,9 @@ private struct RegexParser {
     return nodes.count == 1 ? nodes[0] : .sequence(nodes)
   }
 
-  private mutating func parseQuantifiers(after atom: PosixRegex.SyntaxNode) throws(PosixRegex.CompileError) -> PosixRegex.SyntaxNode {
+  private mutating func parseQuantifiers(after atom: PosixRegex.SyntaxNode) throws(PosixRegex.CompileError)
+    -> PosixRegex.SyntaxNode
+  {
     var node = atom
     switch node {
     case .lineStart: return node

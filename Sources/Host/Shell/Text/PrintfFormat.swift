@@ -100,7 +100,9 @@ struct PrintfFormat: Sendable {
         spec.precision = parseNumber() ?? 0
       }
     }
-    while offset < bytes.count, Array("lhLqjzt".utf8).contains(bytes[offset]), bytes[offset] != UInt8(ascii: "q") { offset += 1 }
+    while offset < bytes.count, Array("lhLqjzt".utf8).contains(bytes[offset]), bytes[offset] != UInt8(ascii: "q") {
+      offset += 1
+    }
     if offset < bytes.count {
       spec.letter = Character(UnicodeScalar(bytes[offset]))
       offset += 1
@@ -169,6 +171,7 @@ extension PrintfFormat.Conversion {
     case "g", "G": digits = DecimalFormatter.formatGeneral(magnitude, precision: max(1, precision ?? 6))
     default: digits = DecimalFormatter.formatFixed(magnitude, precision: precision ?? 6)
     }
-    return padSignedNumber(sign: sign, digits: letter == "E" || letter == "G" ? digits.uppercased() : digits, allowsZeros: true)
+    return padSignedNumber(
+      sign: sign, digits: letter == "E" || letter == "G" ? digits.uppercased() : digits, allowsZeros: true)
   }
 }

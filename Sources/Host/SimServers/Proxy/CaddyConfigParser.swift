@@ -94,7 +94,9 @@ struct CaddyConfigParser {
     }
   }
 
-  private mutating func buildRoutes(_ lines: [CaddyfileLine], enclosingLines: [CaddyfileLine], port: UInt16) -> [ProxyRoute] {
+  private mutating func buildRoutes(_ lines: [CaddyfileLine], enclosingLines: [CaddyfileLine], port: UInt16)
+    -> [ProxyRoute]
+  {
     let scope = enclosingLines + lines
     func directiveName(of line: CaddyfileLine) -> String { line.words.first ?? "" }
     if let unknown = lines.map(directiveName).first(where: {
@@ -141,7 +143,8 @@ struct CaddyConfigParser {
         let tries =
           scope.last { directiveName(of: $0) == "try_files" }?.words.dropFirst().map(Self.convertingPlaceholders) ?? []
         route.action = .files(
-          root: scope.last { directiveName(of: $0) == "root" }?.words.last ?? "/srv", index: ["index.html", "index.txt"],
+          root: scope.last { directiveName(of: $0) == "root" }?.words.last ?? "/srv",
+          index: ["index.html", "index.txt"],
           tries: tries)
       default:
         let prefix =

@@ -77,10 +77,14 @@ struct HAProxyConfigParser {
           break
         }
         var route = ProxyRoute(port: port, action: config.makeForwardAction(to: parseUpstream(backend)))
-        if !(frontend.arguments(after: "option", "forwardfor") + backend.arguments(after: "option", "forwardfor")).isEmpty {
+        if !(frontend.arguments(after: "option", "forwardfor") + backend.arguments(after: "option", "forwardfor"))
+          .isEmpty
+        {
           route.requestHeaders = [.init("X-Forwarded-For", "$proxy_add_x_forwarded_for")]
         }
-        let set = frontend.arguments(after: "http-request", "set-header") + backend.arguments(after: "http-request", "set-header")
+        let set =
+          frontend.arguments(after: "http-request", "set-header")
+          + backend.arguments(after: "http-request", "set-header")
         route.requestHeaders += set.filter { $0.count == 2 && !$0[1].contains("%") }.map { .init($0[0], $0[1]) }
         routes += (directResponseRoutes(of: backend, port: port) + [route]).map { ProxyRoute($0, onlyIf: match) }
       }
@@ -98,14 +102,17 @@ struct HAProxyConfigParser {
         port: port, match: .path(($0.first ?? "").prefix { $0 != "?" } + "*"),
         action: .notModelled("HAProxy's statistics page"))
     }
-    for words in section.arguments(after: "http-request") + section.arguments(after: "redirect").map({ ["redirect"] + $0 })
+    for words in section.arguments(after: "http-request")
+      + section.arguments(after: "redirect").map({ ["redirect"] + $0 })
     where !words.isEmpty {
       if ["set-header", "add-header", "del-header", "capture", "set-var", "set-log-level"].contains(
         where: words[0].hasPrefix)
       {
         continue
       }
-      func argumentAfter(_ keyword: String) -> String? { words.firstIndex(of: keyword).flatMap { words.dropFirst($0 + 1).first } }
+      func argumentAfter(_ keyword: String) -> String? {
+        words.firstIndex(of: keyword).flatMap { words.dropFirst($0 + 1).first }
+      }
       let match = parseCondition(in: words, of: section)
       let location =
         argumentAfter("scheme").map { $0 + "://$http_host$request_uri" } ?? argumentAfter("location")

@@ -221,7 +221,8 @@ struct NginxConfigParser {
     func inheritedHeaders(ofDirective name: String) -> [WebMessage.Header] {
       inheritedArguments(ofDirective: name).filter { $0.count > 1 }.map { .init($0[0], $0[1]) }
     }
-    var route = ProxyRoute(port: port, action: .respond(404), responseHeaders: inheritedHeaders(ofDirective: "add_header"))
+    var route = ProxyRoute(
+      port: port, action: .respond(404), responseHeaders: inheritedHeaders(ofDirective: "add_header"))
     let nested = levels.count > 2 && own.contains { $0.name == "location" } ? "a nested location" : nil
     let tries = own.last { $0.name == "try_files" }?.arguments ?? []
     let unknown =
@@ -259,10 +260,13 @@ struct NginxConfigParser {
       }
       let servers = upstreamServers(of: String(authority), at: pass.origin, resolvesPerRequest: followsName)
       let upstream = Upstream(
-        name: String(authority), servers: servers, triesNext: inheritedArguments(ofDirective: "proxy_next_upstream") != [["off"]],
-        connectTimeout: parseTimeout(ofDirective: "proxy_connect_timeout"), answerTimeout: parseTimeout(ofDirective: "proxy_read_timeout"))
+        name: String(authority), servers: servers,
+        triesNext: inheritedArguments(ofDirective: "proxy_next_upstream") != [["off"]],
+        connectTimeout: parseTimeout(ofDirective: "proxy_connect_timeout"),
+        answerTimeout: parseTimeout(ofDirective: "proxy_read_timeout"))
       route.action =
-        servers.contains(where: \.resolvesPerRequest) && followsName && inheritedArguments(ofDirective: "resolver").isEmpty
+        servers.contains(where: \.resolvesPerRequest) && followsName
+          && inheritedArguments(ofDirective: "resolver").isEmpty
         ? .respond(502) : config.makeForwardAction(to: upstream)
       route.requestHeaders = [.init("Host", String(authority))] + inheritedHeaders(ofDirective: "proxy_set_header")
     } else {
@@ -278,21 +282,29 @@ struct NginxConfigParser {
     return route
   }
 
-  private func upstreamServers(of authority: String, at origin: String, resolvesPerRequest followsName: Bool) -> [Upstream.Server] {
-    func makeServer(_ arguments: [String], shownAs name: String, at origin: String, resolvesPerRequest: Bool) -> Upstream.Server {
+  private func upstreamServers(of authority: String, at origin: String, resolvesPerRequest followsName: Bool)
+    -> [Upstream.Server]
+  {
+    func makeServer(_ arguments: [String], shownAs name: String, at origin: String, resolvesPerRequest: Bool)
+      -> Upstream.Server
+    {
       var server = Upstream.Server(arguments[0])
       server.resolvesPerRequest = resolvesPerRequest
       server.isBackup = arguments.contains("backup")
-      if !resolvesPerRequest { server.unknownNameError = "[emerg] 1#1: host not found in upstream \"\(name)\" in \(origin)" }
+      if !resolvesPerRequest {
+        server.unknownNameError = "[emerg] 1#1: host not found in upstream \"\(name)\" in \(origin)"
+      }
       return server
     }
     guard let group = http.first(where: { $0.name == "upstream" && $0.arguments == [authority] }) else {
       return [
-        makeServer([authority], shownAs: String(authority.prefix { $0 != ":" }), at: origin, resolvesPerRequest: followsName)
+        makeServer(
+          [authority], shownAs: String(authority.prefix { $0 != ":" }), at: origin, resolvesPerRequest: followsName)
       ]
     }
     return group.block.filter { $0.name == "server" && !$0.arguments.isEmpty && !$0.arguments.contains("down") }.map {
-      makeServer($0.arguments, shownAs: $0.arguments[0], at: $0.origin, resolvesPerRequest: $0.arguments.contains("resolve"))
+      makeServer(
+        $0.arguments, shownAs: $0.arguments[0], at: $0.origin, resolvesPerRequest: $0.arguments.contains("resolve"))
     }
   }
 }

@@ -103,9 +103,11 @@ struct ProxyRoute: Hashable, Sendable {
       case .all(let parts): parts.allSatisfy { $0.matches(request, ignoresCase: ignoresCase) }
       case .any(let parts): parts.contains { $0.matches(request, ignoresCase: ignoresCase) }
       case .not(let part): !part.matches(request, ignoresCase: ignoresCase)
-      case .path(let pattern) where ignoresCase: matchesWildcard(pattern: pattern.lowercased(), text: request.path.lowercased())
+      case .path(let pattern) where ignoresCase:
+        matchesWildcard(pattern: pattern.lowercased(), text: request.path.lowercased())
       case .host(let pattern): matchesWildcard(pattern: pattern.lowercased(), text: request.hostName)
-      case .hostHeader(let pattern): matchesWildcard(pattern: pattern.lowercased(), text: request.header("Host")?.lowercased() ?? "")
+      case .hostHeader(let pattern):
+        matchesWildcard(pattern: pattern.lowercased(), text: request.header("Host")?.lowercased() ?? "")
       case .path(let pattern): matchesWildcard(pattern: pattern, text: request.path)
       case .pathRegex(let pattern): (try? Regex(pattern).firstMatch(in: request.path)) != nil
       case .hostRegex(let pattern): (try? Regex(pattern).firstMatch(in: request.hostName)) != nil

@@ -155,7 +155,8 @@ struct TraefikConfigParser {
     if let target = entryPoint["http.redirections.entrypoint.to"]?.lowercased() {
       let other =
         target.hasPrefix(":")
-        ? UInt16(target.dropFirst()) ?? 443 : Self.parseEntryPointPort(of: settings.section(under: "entrypoints.\(target)"))
+        ? UInt16(target.dropFirst()) ?? 443
+        : Self.parseEntryPointPort(of: settings.section(under: "entrypoints.\(target)"))
       let location =
         "\(entryPoint["http.redirections.entrypoint.scheme"] ?? "https")://$host\(other == 443 ? "" : ":\(other)")$request_uri"
       return config.addRoute(
@@ -174,7 +175,8 @@ struct TraefikConfigParser {
     for router in routers.filter({ !needsTLS($0) }).sorted(by: { priority($0) > priority($1) }) {
       for route in buildRouterRoutes(
         of: router,
-        middlewares: entryPoint.commaSeparatedValues(forKey: "http.middlewares") + router.commaSeparatedValues(forKey: "middlewares"),
+        middlewares: entryPoint.commaSeparatedValues(forKey: "http.middlewares")
+          + router.commaSeparatedValues(forKey: "middlewares"),
         port: port)
       { config.addRoute(route) }
     }
@@ -235,13 +237,14 @@ struct TraefikConfigParser {
 
   /// Returns the upstream for a service that the file provider defines, or nil if there is none.
   private func fileProviderUpstream(forService name: String) -> Upstream? {
-    let servers = dynamic.section(under: "services.\(name).loadbalancer").entries.filter { $0.key.hasSuffix(".url") }.map {
-      entry in
-      var server = Upstream.Server(entry.value)
-      server.resolvesPerRequest = true
-      server.usesAllAddresses = false
-      return server
-    }
+    let servers = dynamic.section(under: "services.\(name).loadbalancer").entries.filter { $0.key.hasSuffix(".url") }
+      .map {
+        entry in
+        var server = Upstream.Server(entry.value)
+        server.resolvesPerRequest = true
+        server.usesAllAddresses = false
+        return server
+      }
     return servers.isEmpty ? nil : Upstream(name: name, servers: servers, connectTimeout: .seconds(30))
   }
 }

@@ -27,7 +27,8 @@ struct TraefikSwarmProvider: Hashable, Sendable {
   }
 
   func buildConfig(labels: TraefikSettings, upstreams: [Upstream]) -> ProxyConfig {
-    var config = TraefikConfigParser.buildConfig(kind, settings: settings, dynamic: fromFiles + labels, upstreams: upstreams)
+    var config = TraefikConfigParser.buildConfig(
+      kind, settings: settings, dynamic: fromFiles + labels, upstreams: upstreams)
     let others = settings.section(under: "providers").names.filter {
       !["swarm", "file", "providersthrottleduration"].contains($0) && !($0 == "docker" && readsSwarm)
     }
@@ -56,7 +57,8 @@ struct TraefikSwarmProvider: Hashable, Sendable {
       services = response.body
       out.post(
         .ask(
-          .outgoing(0), EngineRequest("GET", "/tasks?filters=%7B%22desired-state%22:%5B%22running%22%5D%7D"), streams: false)
+          .outgoing(0), EngineRequest("GET", "/tasks?filters=%7B%22desired-state%22:%5B%22running%22%5D%7D"),
+          streams: false)
       )
       return nil
     }
@@ -74,7 +76,8 @@ struct TraefikSwarmProvider: Hashable, Sendable {
     var upstreams = [Upstream]()
     for service in (try? JSON.parse(listed))?.array ?? [] {
       addRoutes(
-        forService: service, tasks: tasks.filter { $0["ServiceID"] == service["ID"] }, in: context, labels: &labels, upstreams: &upstreams, into: &out)
+        forService: service, tasks: tasks.filter { $0["ServiceID"] == service["ID"] }, in: context, labels: &labels,
+        upstreams: &upstreams, into: &out)
     }
     return buildConfig(labels: labels, upstreams: upstreams)
   }

@@ -40,7 +40,8 @@ extension WebServer {
   {
     switch event {
     case .started: startProxy(at: now, into: &out)
-    case .resolved(let question, let answer): handleDNSAnswer(for: question.name, answer: answer, in: context, at: now, into: &out)
+    case .resolved(let question, let answer):
+      handleDNSAnswer(for: question.name, answer: answer, in: context, at: now, into: &out)
     case .answered(_, let response):
       if let config = proxy?.config {
         proxy?.config = config.applyingDiscovery(response, in: context, at: now, into: &out)
@@ -62,7 +63,8 @@ extension WebServer {
     case .finished(.outgoing(let number)), .reset(.outgoing(let number)):
       let answer = proxy?.forwards.update(number) { $0.reader.finishAtEndOfStream() } ?? nil
       return relayUpstreamResponse(answer, for: number, in: context, at: now, into: &out)
-    case .failed(.outgoing(let number), let failure): tryNextServer(for: number, after: failure, in: context, at: now, into: &out)
+    case .failed(.outgoing(let number), let failure):
+      tryNextServer(for: number, after: failure, in: context, at: now, into: &out)
     case .due:
       proxy?.config.discovery?.pollServicesIfDue(at: now, into: &out)
       while let due = proxy?.deadlines.popFirst(upTo: now) {
@@ -110,14 +112,17 @@ extension WebServer {
     }
     for (number, forward) in proxy?.forwards ?? [:] where forward.awaitedNames.contains(name) {
       proxy?.forwards[existing: number].awaitedNames.removeAll { $0 == name }
-      if forward.awaitedNames.allSatisfy({ $0 == name }) { chooseUpstreamServers(for: number, in: context, at: now, into: &out) }
+      if forward.awaitedNames.allSatisfy({ $0 == name }) {
+        chooseUpstreamServers(for: number, in: context, at: now, into: &out)
+      }
     }
   }
 
   // MARK: Requests
 
-  mutating func routeProxyRequest(_ templateContext: TemplateContext, on socket: SocketNumber, into out: inout Outbox<NetAction>)
-  {
+  mutating func routeProxyRequest(
+    _ templateContext: TemplateContext, on socket: SocketNumber, into out: inout Outbox<NetAction>
+  ) {
     guard let request = templateContext.request, let kind = proxy?.config.kind else { return }
     let port = connections[existing: socket].port
     let normal = kind == .nginx ? request.withNormalPath : request
@@ -127,7 +132,8 @@ extension WebServer {
       })
     else {
       let status = if kind == .haproxy { 503 } else if kind == .caddy { 200 } else { 404 }
-      return sendProxyResponse(status: status, text: nil, headers: [], templateContext: templateContext, on: socket, into: &out)
+      return sendProxyResponse(
+        status: status, text: nil, headers: [], templateContext: templateContext, on: socket, into: &out)
     }
     let headers = route.responseHeaders.map {
       WebMessage.Header($0.name, templateContext.expandNginxVariables($0.value, port: port))
@@ -140,18 +146,25 @@ extension WebServer {
     case .respond(444, _) where kind == .nginx: if removeConnection(socket, into: &out) { out.post(.close(socket)) }
     case .respond(let status, let text):
       sendProxyResponse(
-        status: status, text: text.map { templateContext.expandNginxVariables($0, port: port) }, headers: headers, templateContext: templateContext, on: socket, into: &out)
+        status: status, text: text.map { templateContext.expandNginxVariables($0, port: port) }, headers: headers,
+        templateContext: templateContext, on: socket, into: &out)
     case .redirect(let status, let location):
       let absolute =
         kind == .nginx && location.hasPrefix("/")
         ? "http://$host" + (port == 80 ? "" : ":\(port)") + location : location
       sendProxyResponse(
-        status: status, text: nil, headers: headers + [.init("Location", templateContext.expandNginxVariables(absolute, port: port))], templateContext: templateContext, on: socket,
+        status: status, text: nil,
+        headers: headers + [.init("Location", templateContext.expandNginxVariables(absolute, port: port))],
+        templateContext: templateContext, on: socket,
         into: &out)
     case .notModelled(let what):
-      sendProxyResponse(status: 501, text: "swarmlab: not modelled: \(what)\n", headers: [], templateContext: templateContext, on: socket, into: &out)
+      sendProxyResponse(
+        status: 501, text: "swarmlab: not modelled: \(what)\n", headers: [], templateContext: templateContext,
+        on: socket, into: &out)
     case .files(let root, let index, let tries):
-      serveProxyFile(String(target.prefix { $0 != "?" }), documentRoot: root, indexFiles: index, candidatePaths: tries, templateContext: templateContext, on: socket, into: &out)
+      serveProxyFile(
+        String(target.prefix { $0 != "?" }), documentRoot: root, indexFiles: index, candidatePaths: tries,
+        templateContext: templateContext, on: socket, into: &out)
     case .forward(let upstream):
       var passed = WebMessage(
         start: "\(request.method) \(target) HTTP/1.1", headers: request.headers, body: request.body)
@@ -171,29 +184,36 @@ extension WebServer {
       exchanges[socket] = PendingHTTPExchange(
         request: request, route: WebRoute(nil, "/*", ""), results: [], number: requestCount)
       for name in names { out.post(.resolve(DNSLookup(name))) }
-      if names.isEmpty { chooseUpstreamServers(for: number, in: templateContext.place, at: templateContext.now, into: &out) }
+      if names.isEmpty {
+        chooseUpstreamServers(for: number, in: templateContext.place, at: templateContext.now, into: &out)
+      }
     }
   }
 
   private mutating func serveProxyFile(
-    _ path: String, documentRoot root: String, indexFiles: [String], candidatePaths: [String], templateContext: TemplateContext,
+    _ path: String, documentRoot root: String, indexFiles: [String], candidatePaths: [String],
+    templateContext: TemplateContext,
     on socket: SocketNumber,
     into out: inout Outbox<NetAction>
   ) {
     func exists(_ name: String) -> Bool {
-      name.hasSuffix("/") ? templateContext.place.list(root + name) != nil : templateContext.place.read(root + name) != nil
+      name.hasSuffix("/")
+        ? templateContext.place.list(root + name) != nil : templateContext.place.read(root + name) != nil
     }
     let names = candidatePaths.map { $0.replacing("$uri", with: path).replacing("//", with: "/") }
     let chosen = String((names.dropLast().first(where: exists) ?? names.last ?? path).prefix { $0 != "?" })
     if chosen.hasPrefix("=") {
-      return sendProxyResponse(status: Int(chosen.dropFirst()) ?? 404, text: nil, headers: [], templateContext: templateContext, on: socket, into: &out)
+      return sendProxyResponse(
+        status: Int(chosen.dropFirst()) ?? 404, text: nil, headers: [], templateContext: templateContext, on: socket,
+        into: &out)
     }
     let name = chosen == path + "/" ? path : chosen
     let found = indexFiles.first { exists((name.hasSuffix("/") ? name : name + "/") + $0) }
     if proxy?.config.kind == .nginx, found == nil, exists(name + "/") {
       let location = WebMessage.Header("Location", "http://\(templateContext.request?.hostName ?? "")\(name)/")
       return sendProxyResponse(
-        status: name.hasSuffix("/") ? 403 : 301, text: nil, headers: name.hasSuffix("/") ? [] : [location], templateContext: templateContext, on: socket, into: &out)
+        status: name.hasSuffix("/") ? 403 : 301, text: nil, headers: name.hasSuffix("/") ? [] : [location],
+        templateContext: templateContext, on: socket, into: &out)
     }
     var folder = StaticFileDirectory(root)
     folder.index = found ?? indexFiles.first ?? "index.html"
@@ -210,7 +230,10 @@ extension WebServer {
     switch proxy?.config.kind {
     case _ where text != nil || status < 300: break
     case .nginx?:
-      page = ("text/html", templateContext.render(site.style.errorPage(forStatus: status, server: site.server ?? site.style.server).body))
+      page = (
+        "text/html",
+        templateContext.render(site.style.errorPage(forStatus: status, server: site.server ?? site.style.server).body)
+      )
     case .haproxy? where status >= 400:
       let message = status == 503 ? "No server is available to handle this request.\n" : ""
       page = ("text/html", Array("<html><body><h1>\(status) \(reason)</h1>\n\(message)</body></html>\n".utf8))
@@ -226,7 +249,9 @@ extension WebServer {
     }
     var head = WebResponseHead(
       status: status, type: headers.last { $0.name.lowercased() == "content-type" }?.value ?? page.type)
-    head.routeHeaders = headers.filter { $0.name.lowercased() != "content-type" }.map { ($0.name, Array($0.value.utf8)) }
+    head.routeHeaders = headers.filter { $0.name.lowercased() != "content-type" }.map {
+      ($0.name, Array($0.value.utf8))
+    }
     sendResponse(head, body: page.body, templateContext: templateContext, on: socket, into: &out)
   }
 
@@ -292,7 +317,8 @@ extension WebServer {
 
   /// Sends the upstream's response to the client, or the proxy's error page if `response` is nil.
   private mutating func relayUpstreamResponse(
-    _ response: WebMessage?, failingWith status: Int = 502, for socketNumber: Int, in context: ProgramEnvironment, at now: Instant,
+    _ response: WebMessage?, failingWith status: Int = 502, for socketNumber: Int, in context: ProgramEnvironment,
+    at now: Instant,
     into out: inout Outbox<NetAction>
   ) -> Bool {
     guard let forward = proxy?.forwards[socketNumber] else { return true }
@@ -310,12 +336,14 @@ extension WebServer {
         WebMessage.Header($0.name, filling.expandNginxVariables($0.value, port: connection.port))
       }
       var head = WebResponseHead(status: status, type: response.header("Content-Type") ?? "")
-      head.routeHeaders = (response.headers + added).filter { !(own + ["content-type"]).contains($0.name.lowercased()) }.map {
-        ($0.name, Array($0.value.utf8))
-      }
+      head.routeHeaders = (response.headers + added).filter { !(own + ["content-type"]).contains($0.name.lowercased()) }
+        .map {
+          ($0.name, Array($0.value.utf8))
+        }
       sendResponse(head, body: response.body, templateContext: filling, on: forward.client, into: &out)
     } else {
-      sendProxyResponse(status: status, text: nil, headers: [], templateContext: filling, on: forward.client, into: &out)
+      sendProxyResponse(
+        status: status, text: nil, headers: [], templateContext: filling, on: forward.client, into: &out)
     }
     connections.update(forward.client) { $0.isIdleSince = now }
     serveQueuedRequests(on: forward.client, in: context, at: now, into: &out)

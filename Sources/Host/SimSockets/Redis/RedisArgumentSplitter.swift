@@ -16,14 +16,18 @@ public enum RedisArgumentSplitter {
           word.append(byte)
           continue
         }
-        guard readQuotedString(quote: byte, from: &rest, into: &word), rest.first.map({ $0 <= 32 }) ?? true else { return nil }
+        guard readQuotedString(quote: byte, from: &rest, into: &word), rest.first.map({ $0 <= 32 }) ?? true else {
+          return nil
+        }
       }
       words.append(word)
     }
   }
 
   /// Reads a quoted string up to its closing quote. Returns false if there is none.
-  private static func readQuotedString(quote: UInt8, from rest: inout ArraySlice<UInt8>, into argument: inout [UInt8]) -> Bool {
+  private static func readQuotedString(quote: UInt8, from rest: inout ArraySlice<UInt8>, into argument: inout [UInt8])
+    -> Bool
+  {
     while let byte = rest.popFirst() {
       if byte == quote { return true }
       guard byte == UInt8(ascii: "\\"), let next = rest.first, quote == UInt8(ascii: "\"") || next == quote else {

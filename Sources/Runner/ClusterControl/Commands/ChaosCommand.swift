@@ -10,7 +10,9 @@ package struct ChaosCommand: ParsableCommand {
 
   package init() {}
 
-  package static func makeConfiguration(addingSubcommands extraSubcommands: [any ParsableCommand.Type]) -> CommandConfiguration {
+  package static func makeConfiguration(addingSubcommands extraSubcommands: [any ParsableCommand.Type])
+    -> CommandConfiguration
+  {
     CommandConfiguration(
       commandName: "chaos",
       abstract: "Inject, list and heal faults.",

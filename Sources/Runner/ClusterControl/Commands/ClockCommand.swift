@@ -100,7 +100,8 @@ package struct ClockCommand: ParsableCommand {
     @OptionGroup var lab: LabNameOption
     @Argument(help: "How far to go back, such as 30s or 5m.", transform: Duration.init(argument:)) var duration:
       Duration?
-    @Option(help: Instant.argumentHelp(purpose: "Go back to this instant"), transform: Instant.init(argument:)) var to: Instant?
+    @Option(help: Instant.argumentHelp(purpose: "Go back to this instant"), transform: Instant.init(argument:)) var to:
+      Instant?
     @Flag(help: "Return to where the lab was before the last rewind.") var undo: Bool = false
 
     var command: ControlCommand {

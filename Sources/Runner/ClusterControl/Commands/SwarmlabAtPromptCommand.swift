@@ -25,7 +25,8 @@ package struct SwarmlabAtPromptCommand: ParsableCommand {
 
   /// Runs a command line, and returns its exit status. `labNames` are the values that `--name` may have for this lab.
   package static func runCommandLine(
-    _ arguments: [String], on backend: any ClusterBackend, labNames: [String], for program: any CLIHost & BlockingWaiter,
+    _ arguments: [String], on backend: any ClusterBackend, labNames: [String],
+    for program: any CLIHost & BlockingWaiter,
     isReadOnly: Bool
   ) -> Int {
     do {
@@ -47,7 +48,8 @@ package struct SwarmlabAtPromptCommand: ParsableCommand {
         throw LabError.malformed(
           "\(arguments.joined(separator: " ")): a check must not change the lab; move this into its solution.")
       }
-      program.write(Array(try verb.labShellOutputText(of: backend.perform(verb.command, for: program)).utf8), to: .output)
+      program.write(
+        Array(try verb.labShellOutputText(of: backend.perform(verb.command, for: program)).utf8), to: .output)
       return 0
     } catch let error as LabError {
       program.write(Array("swarmlab: \(error)\n".utf8), to: .error)

@@ -113,7 +113,9 @@ package struct ExperimentFileParser {
 
   private mutating func readThresholds(_ field: YAMLField) throws(YAMLFileError) {
     for (key, value) in try field.pairs() where !value.isNull {
-      guard ["max-outage", "max-lost"].contains(key) else { throw value.unknownKeyError(validKeys: ["max-outage", "max-lost"]) }
+      guard ["max-outage", "max-lost"].contains(key) else {
+        throw value.unknownKeyError(validKeys: ["max-outage", "max-lost"])
+      }
       let text = try value.stringValue()
       do { try key == "max-lost" ? design.thresholds.setMaxLost(text) : design.thresholds.setMaxOutage(text) } catch {
         throw value.validationError(error.reason + ".")

@@ -79,7 +79,8 @@ package struct ExperimentOptions: ParsableArguments {
   }
 
   /// Returns a plan for each variant of the experiment.
-  package func makePlans(reading input: ExperimentInputReader, usesRealEngines isReal: Bool = false) throws(ExperimentError)
+  package func makePlans(reading input: ExperimentInputReader, usesRealEngines isReal: Bool = false)
+    throws(ExperimentError)
     -> [ExperimentPlan]
   {
     var plans: [ExperimentPlan] = []
@@ -99,7 +100,8 @@ package struct ExperimentOptions: ParsableArguments {
   private func applyClusterOptions(to spec: inout ExperimentSpec) throws(ExperimentError) {
     spec.managers =
       try Self.validateRange(of: managers, flag: "--managers", in: ExperimentSpec.managerCounts) ?? spec.managers
-    spec.workers = try Self.validateRange(of: workers, flag: "--workers", in: ExperimentSpec.workerCounts) ?? spec.workers
+    spec.workers =
+      try Self.validateRange(of: workers, flag: "--workers", in: ExperimentSpec.workerCounts) ?? spec.workers
     spec.cpus = try Self.validateRange(of: cpus, flag: "--cpus", in: 1...1_024) ?? spec.cpus
     if let memory {
       guard let bytes = ExperimentSpec.parseMemorySize(memory) else {

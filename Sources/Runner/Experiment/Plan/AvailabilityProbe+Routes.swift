@@ -4,7 +4,9 @@ import SimBase
 extension AvailabilityProbe {
   /// Returns a probe for each router in the services' Traefik labels, on each port that Traefik publishes. A trial in
   /// the steady state later shows which of these probes reach the service.
-  static func probesForTraefikRoutes(in services: [(key: String, value: JSON)], publishedPortProbes published: [AvailabilityProbe])
+  static func probesForTraefikRoutes(
+    in services: [(key: String, value: JSON)], publishedPortProbes published: [AvailabilityProbe]
+  )
     -> [AvailabilityProbe]
   {
     let proxies = services.filter { (try? ImageReference($0.value["image"].string ?? ""))?.lastComponent == "traefik" }

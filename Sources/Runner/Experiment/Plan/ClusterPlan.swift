@@ -38,7 +38,9 @@ package struct ClusterPlan: Sendable {
     for label in design.labels {
       let meant = nodes.indices.filter { index in
         label.nodes.split(separator: ",").contains { pattern in
-          [nodes[index].name, firstNames[index]].contains { FaultParser.matchesGlob(pattern: String(pattern), name: $0) }
+          [nodes[index].name, firstNames[index]].contains {
+            FaultParser.matchesGlob(pattern: String(pattern), name: $0)
+          }
         }
       }
       if meant.isEmpty {
@@ -54,7 +56,8 @@ package struct ClusterPlan: Sendable {
       (Self.replicaCount(services[$0]), $0) < (Self.replicaCount(services[$1]), $1)
     }) {
       addRequiredLabels(
-        for: rules[index], replicas: Self.replicaCount(services[index]), userLabelKeys: given, allConstraints: rules.flatMap { $0 })
+        for: rules[index], replicas: Self.replicaCount(services[index]), userLabelKeys: given,
+        allConstraints: rules.flatMap { $0 })
     }
     for service in services where supplies { addRequiredGenericResources(for: service) }
     findZoneLabels(services: services)
@@ -70,7 +73,9 @@ package struct ClusterPlan: Sendable {
 
   private func daemonFlags(of node: Node) -> DaemonFlags {
     let labels = node.engineLabels.map { "--label=\($0)=\($1)" }
-    return (try? DaemonFlags(arguments: sizeFlags + labels + node.genericResources.map { "--node-generic-resource=\($0)=\($1)" }))
+    return
+      (try? DaemonFlags(
+        arguments: sizeFlags + labels + node.genericResources.map { "--node-generic-resource=\($0)=\($1)" }))
       ?? DaemonFlags()
   }
 
@@ -102,7 +107,9 @@ package struct ClusterPlan: Sendable {
       rule.op == .equal && rule.label != nil && !userLabelKeys.contains(rule.key)
     }
     let wanted = rules.filter(requiresGeneratedLabel)
-    let fitting = nodes.indices.filter { index in rules.allSatisfy { requiresGeneratedLabel($0) || $0.isSatisfied(byPlannedNode: nodes[index]) } }
+    let fitting = nodes.indices.filter { index in
+      rules.allSatisfy { requiresGeneratedLabel($0) || $0.isSatisfied(byPlannedNode: nodes[index]) }
+    }
     let values = wanted.map { rule in Set(all.filter { $0.key == rule.key }.map(\.value)).count }.max()
     guard let values else { return }
     let having = fitting.count { index in wanted.allSatisfy { $0.isSatisfied(byPlannedNode: nodes[index]) } }

@@ -38,7 +38,10 @@ package struct ExperimentPlan: Sendable {
     var unset: [String] = []
     for stack in design.stacks + later + [update].compactMap({ $0 }) {
       stacks.append(
-        (try Self.loadStack(stack, in: host, reading: input, unsetVariables: &unset), input.absolutePath(stack.files[0] + "/..")))
+        (
+          try Self.loadStack(stack, in: host, reading: input, unsetVariables: &unset),
+          input.absolutePath(stack.files[0] + "/..")
+        ))
     }
     let all = stacks.flatMap(\.description.services.values)
     let first = SortedMap(stacks.prefix(design.stacks.count).flatMap(\.description.services))
@@ -79,7 +82,8 @@ package struct ExperimentPlan: Sendable {
   }
 
   private static func loadStack(
-    _ stack: ExperimentSpec.Stack, in host: ExperimentCLIHost, reading input: ExperimentInputReader, unsetVariables unset: inout [String]
+    _ stack: ExperimentSpec.Stack, in host: ExperimentCLIHost, reading input: ExperimentInputReader,
+    unsetVariables unset: inout [String]
   ) throws(ExperimentError) -> StackDescription {
     var texts: [(path: String, text: String)] = []
     for path in stack.files { texts.append((path, try input.readText(path))) }
@@ -145,7 +149,9 @@ package struct ExperimentPlan: Sendable {
     all += zones.map { makeScenario(named: "lose \($0)", action: .fault([lose.word, "label:" + $0])) }
     all.append(makeScenario(named: "drain a node", action: .drain(nil)))
     if cluster.managers > 2 || design.workers > 0 { all.append(makeScenario(named: "partition", action: .partition)) }
-    all += services.map { makeScenario(named: "kill a task of \($0)", action: .fault([FaultVerb.killTask.word, "one(\($0))"])) }
+    all += services.map {
+      makeScenario(named: "kill a task of \($0)", action: .fault([FaultVerb.killTask.word, "one(\($0))"]))
+    }
     return all + [makeScenario(named: "rolling update", action: .update(update))]
   }
 

@@ -52,9 +52,12 @@ struct StackPrerequisites: Sendable {
     let services = stacks.flatMap(\.services.values)
     let published = services.flatMap { $0["ports"].array ?? [] }.compactMap { $0["published"].int }
     let collectors = services.compactMap {
-      ExternalServerAddress(logDriver: $0["logging"]["driver"].string ?? "", options: stringOptions(from: $0["logging"]["options"]))
+      ExternalServerAddress(
+        logDriver: $0["logging"]["driver"].string ?? "", options: stringOptions(from: $0["logging"]["options"]))
     }
-    let shares = stacks.flatMap(\.volumes.values).compactMap { NetworkShare(volumeOptions: stringOptions(from: $0["driver_opts"])) }
+    let shares = stacks.flatMap(\.volumes.values).compactMap {
+      NetworkShare(volumeOptions: stringOptions(from: $0["driver_opts"]))
+    }
     // A collector on each node is the stack's own if the stack publishes its port.
     let needed = (collectors + shares.map(\.server)).filter {
       $0.host != "127.0.0.1" || !published.contains(Int64($0.port))
@@ -90,7 +93,8 @@ struct StackPrerequisites: Sendable {
         let name = path.split(separator: "/").last ?? ""
         let isFile = name.dropFirst().contains(".") && !name.hasSuffix(".d") || name == "Caddyfile"
         if !isFile { try? tree.makeDirectory(path, parents: true, at: .zero) }
-        try? tree.write(isFile ? path : path + "/" + PlaceholderFile.fileName, contents: PlaceholderFile.contents, at: .zero)
+        try? tree.write(
+          isFile ? path : path + "/" + PlaceholderFile.fileName, contents: PlaceholderFile.contents, at: .zero)
         assumptions.append("bind source \(path) is on every node, a placeholder \(isFile ? "file" : "folder")")
       }
     }

@@ -28,7 +28,8 @@ extension ExperimentReport {
       ]
     }
     return [
-      "verdict": .string(verdict.rawValue), "reasons": .stringArray(conclusion.reasons), "seeds": .int(Int64(seeds.count)),
+      "verdict": .string(verdict.rawValue), "reasons": .stringArray(conclusion.reasons),
+      "seeds": .int(Int64(seeds.count)),
       "scenarios": .array(sections.map(\.json)), "findings": .array(findings),
       "assumed": .stringArray(mergeVariantLines(\.assumptions)),
       "images": .array(images), "imageAdvice": .string(imageAdvice), "notCovered": .stringArray(gaps),
@@ -93,7 +94,8 @@ extension ExperimentReport.ScenarioSection {
     }
     let counts = services.map { row -> JSON in
       [
-        "name": .string(row.name), "outageSeconds": row.outage.json, "endlessOutages": .int(Int64(row.unrecoveredRunCount)),
+        "name": .string(row.name), "outageSeconds": row.outage.json,
+        "endlessOutages": .int(Int64(row.unrecoveredRunCount)),
         "fullStrengthSeconds": recoveryTime(of: row.name)?.json ?? .null,
       ]
     }

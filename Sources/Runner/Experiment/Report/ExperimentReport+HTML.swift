@@ -60,7 +60,9 @@ extension ExperimentReport.ScenarioSection {
     func xCoordinate(of value: Double, maximum whole: Double, in range: ClosedRange<Double>) -> Int {
       Int(range.lowerBound + (range.upperBound - range.lowerBound) * min(1, value / max(whole, 0.1)))
     }
-    func xCoordinate(of time: Duration) -> Int { xCoordinate(of: time.inSeconds, maximum: run.window.inSeconds, in: timeline) }
+    func xCoordinate(of time: Duration) -> Int {
+      xCoordinate(of: time.inSeconds, maximum: run.window.inSeconds, in: timeline)
+    }
     var shapes: [String] = []
     for (index, row) in rows.enumerated() {
       let y = index * 20 + 4
@@ -72,7 +74,8 @@ extension ExperimentReport.ScenarioSection {
       let measure = row.samples.first { $0.seed == run.seed }?.measure
       shapes.append("<text x=\"0\" y=\"\(y + 11)\">\(String(row.name.suffix(26)).markupEscaped)</text>")
       shapes +=
-        svgBars(for: [Outage(start: .zero, end: run.window)], cssClass: "up") + svgBars(for: measure?.shortages ?? [], cssClass: "short")
+        svgBars(for: [Outage(start: .zero, end: run.window)], cssClass: "up")
+        + svgBars(for: measure?.shortages ?? [], cssClass: "short")
         + svgBars(for: measure?.outages ?? [], cssClass: "down")
       shapes.append("<line x1=\"780\" x2=\"1040\" y1=\"\(y + 7)\" y2=\"\(y + 7)\"/>")
       shapes += row.samples.prefix(500).map { seed, measure in

@@ -14,7 +14,8 @@ extension ExperimentReport {
       let rows = section.affectedRows
       if rows.isEmpty {
         lines.append([
-          section.title, "all", "0.0 s", "0.0 s", "0.0 s", section.ports.isEmpty ? "-" : "0", recoveryTimeText(ofService: nil),
+          section.title, "all", "0.0 s", "0.0 s", "0.0 s", section.ports.isEmpty ? "-" : "0",
+          recoveryTimeText(ofService: nil),
         ])
       }
       for row in rows {
@@ -25,7 +26,9 @@ extension ExperimentReport {
           "\($0 >= shortestEndless ? ">" : "")\($0.tenths) s"
         }
         lines.append(
-          [section.title, row.name] + times + [row.isPort ? String(Int(row.lost.max)) : "-", recoveryTimeText(ofService: row.service)])
+          [section.title, row.name] + times + [
+            row.isPort ? String(Int(row.lost.max)) : "-", recoveryTimeText(ofService: row.service),
+          ])
       }
     }
     return lines
@@ -46,7 +49,8 @@ extension ExperimentReport {
       lines.isEmpty ? [] : [([title] + lines).joined(separator: "\n  ")]
     }
     parts +=
-      formatList(title: "Assumed", lines: mergeVariantLines(\.assumptions)) + formatList(title: "Images", lines: imageLines + [imageAdvice])
+      formatList(title: "Assumed", lines: mergeVariantLines(\.assumptions))
+      + formatList(title: "Images", lines: imageLines + [imageAdvice])
       + formatList(title: "Not covered", lines: gaps)
     parts.append(([conclusion.summary] + conclusion.reasons).joined(separator: "\n  "))
     return (parts.joined(separator: "\n\n") + "\n").printable

@@ -187,7 +187,8 @@ package struct ExperimentReport {
 extension ExperimentReport.ScenarioSection {
   fileprivate init(_ scenario: FaultScenario, of plan: ExperimentPlan, _ all: [ScenarioResult]) {
     let runs = all.filter { $0.inconclusiveReason == nil }
-    func measurementRows(for measures: KeyPath<ScenarioResult, [ScenarioResult.AvailabilityMeasurement]>) -> [ExperimentReport
+    func measurementRows(for measures: KeyPath<ScenarioResult, [ScenarioResult.AvailabilityMeasurement]>)
+      -> [ExperimentReport
       .MeasurementRow]
     {
       var samples = SortedMap<String, [(seed: UInt64, measure: ScenarioResult.AvailabilityMeasurement)]>()
@@ -210,7 +211,8 @@ extension ExperimentReport.ScenarioSection {
       let found = row.samples.sorted { $0.measure.outages.length > $1.measure.outages.length }.lazy.map {
         seed, measure in
         plan.design.thresholds.describeExceededThresholds(
-          outage: measure.outages.length, hasEnded: !measure.endsInOutage, lostRequests: measure.lost, totalRequests: measure.requests
+          outage: measure.outages.length, hasEnded: !measure.endsInOutage, lostRequests: measure.lost,
+          totalRequests: measure.requests
         )
         .map { "\(row.name): \($0) (seed \(seed))" }
       }

@@ -5,7 +5,8 @@ extension ExperimentPlan {
   /// otherwise once for each scenario.
   ///
   /// `makeBackend` returns a formed swarm of the plan's nodes. `afterScenario` is called after each scenario.
-  package func runAllScenarios(seed: UInt64, makeBackend: () throws -> any ExperimentBackend, afterScenario: () -> Void) rethrows
+  package func runAllScenarios(seed: UInt64, makeBackend: () throws -> any ExperimentBackend, afterScenario: () -> Void)
+    rethrows
     -> [ScenarioResult]
   {
     var results: [ScenarioResult] = []

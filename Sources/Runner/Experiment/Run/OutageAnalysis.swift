@@ -154,14 +154,17 @@ struct OutageAnalysis {
     {
       return makeFinding(
         .pinned,
-        evidence: "\(name) is pinned to \(steady.view.runningNodeNames(of: name).joined(separator: ", ")) by `\(constraints.joined(separator: "`, `"))`, and could not move.",
-        remedy: "Remove the constraint, or let more nodes meet it (--label). If it is there for a volume, move that to shared storage."
+        evidence:
+          "\(name) is pinned to \(steady.view.runningNodeNames(of: name).joined(separator: ", ")) by `\(constraints.joined(separator: "`, `"))`, and could not move.",
+        remedy:
+          "Remove the constraint, or let more nodes meet it (--label). If it is there for a volume, move that to shared storage."
       )
     }
     if let pending { return makeNoCapacityFinding(error: pending, remedy: "Add a node.") }
     if causes.hungServices.contains(name), after.lastError(of: name) == nil {
       return makeFinding(
-        .hangUnnoticed, evidence: "A task of \(name) hung, and nothing noticed.", remedy: "Add a `healthcheck` that asks the server.")
+        .hangUnnoticed, evidence: "A task of \(name) hung, and nothing noticed.",
+        remedy: "Add a `healthcheck` that asks the server.")
     }
     let policy = spec["TaskTemplate"]["RestartPolicy"]
     if policy["Condition"].string ?? "any" != "any" || policy["MaxAttempts"].int ?? 0 > 0,

@@ -221,7 +221,8 @@ final class ScenarioExecutor {
 
   private func drainNodes(matching selector: String?) throws(ExperimentError) {
     func runningTaskCount(onNode name: String) -> Int { steady.view.tasks.count { $0.isRunning && $0.node == name } }
-    let busiest = testbed.firstNodeNames.reversed().max { runningTaskCount(onNode: $0) < runningTaskCount(onNode: $1) } ?? ""
+    let busiest =
+      testbed.firstNodeNames.reversed().max { runningTaskCount(onNode: $0) < runningTaskCount(onNode: $1) } ?? ""
     let hosts = try parseFaults([FaultVerb.cut.word, selector ?? busiest]).flatMap(\.fault.hosts)
     drained.formUnion(hosts)
     moveProbesAway(from: [])

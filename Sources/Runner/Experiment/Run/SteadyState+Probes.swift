@@ -10,9 +10,11 @@ struct ProbeTrial {
 
 extension SteadyState {
   /// Tests the probes before any fault. Returns the usable probes, and a report line for each limited or dropped probe.
-  func findUsableProbes(among candidates: [AvailabilityProbe], on backend: any ExperimentBackend) throws(ExperimentError) -> (
-    probes: [AvailabilityProbe], gaps: [String]
-  ) {
+  func findUsableProbes(among candidates: [AvailabilityProbe], on backend: any ExperimentBackend)
+    throws(ExperimentError) -> (
+      probes: [AvailabilityProbe], gaps: [String]
+    )
+  {
     var trials: [ProbeTrial] = []
     for probe in candidates { trials.append(try runTrial(of: probe, on: backend)) }
     return try Self.selectProbes(from: trials)

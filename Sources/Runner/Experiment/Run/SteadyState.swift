@@ -37,7 +37,8 @@ struct SteadyState {
   }
 
   /// Returns the node to which a probe connects: the first that is not excluded and, for a host-mode port, runs a task.
-  func entryNode(of probe: AvailabilityProbe, excluding excludedNodes: Set<HostID>, on backend: any ExperimentBackend) -> HostID
+  func entryNode(of probe: AvailabilityProbe, excluding excludedNodes: Set<HostID>, on backend: any ExperimentBackend)
+    -> HostID
   {
     let names = backend.firstNodeNames
     let holders = view.runningNodeNames(of: probe.service)

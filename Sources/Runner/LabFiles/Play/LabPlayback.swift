@@ -101,7 +101,8 @@ public final class LabPlayback {
   /// Runs a presenter's ad hoc command on the given machine, unless the line names another: `worker1# docker ps`.
   func runAdHocCommand(_ line: String, at location: CommandMachine) -> [String] {
     var own = LabCommand(
-      line: 0, machine: location, script: line, expected: [], expectedLines: 0..<0, isUnordered: false, isRequired: false)
+      line: 0, machine: location, script: line, expected: [], expectedLines: 0..<0, isUnordered: false,
+      isRequired: false)
     let first = line.prefix { $0 != " " }
     if first == CommandMachine.laptop.prompt || (first.count > 1 && first.hasSuffix("#") && !first.contains("=")) {
       own.machine = first.hasSuffix("#") ? .node(String(first.dropLast())) : .laptop

@@ -45,7 +45,8 @@ public struct LabPresenter {
       differences.isEmpty
       ? "every step matches the file."
       : "\(differences.count) of the steps will differ from the file (-), as above (+)."
-    stage.printLines(differences + ["Rehearsed\(performance.isLive ? " on a fresh cluster" : ""): \(verdict)"], style: .remark)
+    stage.printLines(
+      differences + ["Rehearsed\(performance.isLive ? " on a fresh cluster" : ""): \(verdict)"], style: .remark)
     stage.printLines(Self.legend, style: .faint)
     while ending == nil {
       if let cue = performance.nextPlaybackStep() {

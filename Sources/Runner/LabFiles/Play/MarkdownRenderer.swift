@@ -35,7 +35,8 @@ struct MarkdownRenderer {
       } else {
         let bullet = Self.listMarker(of: line)
         let paragraph = [String(line.dropFirst(bullet.count))] + consumeLines(while: Self.continuesParagraph)
-        shown += wrapParagraph(parseInlineMarkup(paragraph.map { $0.trimmed() }.joined(separator: " ")), afterMarker: bullet)
+        shown += wrapParagraph(
+          parseInlineMarkup(paragraph.map { $0.trimmed() }.joined(separator: " ")), afterMarker: bullet)
       }
     }
     return shown.last == "" ? shown.dropLast() : shown
@@ -103,7 +104,9 @@ struct MarkdownRenderer {
         found += parseInlineMarkup(strong, style: .strong)
       } else if let stressed = enclosedText(between: "*", and: "*") {
         found += parseInlineMarkup(stressed, style: .stressed)
-      } else if rest.first == "[", rest.drop(while: { $0 != "]" }).hasPrefix("]("), let words = enclosedText(between: "[", and: "](") {
+      } else if rest.first == "[", rest.drop(while: { $0 != "]" }).hasPrefix("]("),
+        let words = enclosedText(between: "[", and: "](")
+      {
         found += parseInlineMarkup(words, style: style)
         rest = rest.drop { $0 != ")" }.dropFirst()
       } else {
@@ -113,7 +116,9 @@ struct MarkdownRenderer {
     return found
   }
 
-  private func columnWidth(of characters: [StyledCharacter]) -> Int { displayWidth(String(characters.map(\.character))) }
+  private func columnWidth(of characters: [StyledCharacter]) -> Int {
+    displayWidth(String(characters.map(\.character)))
+  }
 
   private func renderStyledText(_ characters: [StyledCharacter]) -> String {
     var text = ""

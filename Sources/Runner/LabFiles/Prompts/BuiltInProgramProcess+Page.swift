@@ -11,7 +11,8 @@ extension CommandMachine {
 extension BuiltInProgramProcess {
   func runDashboardProgram(named name: String, arguments: [String]) -> Int {
     name == "help"
-      ? printMessage(helpText) : openInEditor(arguments.filter { !$0.hasPrefix("-") && !$0.hasPrefix("+") }, editorName: name)
+      ? printMessage(helpText)
+      : openInEditor(arguments.filter { !$0.hasPrefix("-") && !$0.hasPrefix("+") }, editorName: name)
   }
 
   private func openInEditor(_ paths: [String], editorName name: String) -> Int {
@@ -27,7 +28,8 @@ extension BuiltInProgramProcess {
   }
 
   private var helpText: String {
-    let all = Set(shell.place.programs + ShellLanguage.ownCommands).subtracting(CommandMachine.pagePrograms + ["swarmlab"])
+    let all = Set(shell.place.programs + ShellLanguage.ownCommands).subtracting(
+      CommandMachine.pagePrograms + ["swarmlab"])
     let docker = all.filter { $0.hasPrefix("docker") }
     func sortedList(of names: some Sequence<String>) -> String { names.sorted().joined(separator: " ") }
     return """

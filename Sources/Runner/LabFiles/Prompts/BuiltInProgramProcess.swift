@@ -52,7 +52,8 @@ final class BuiltInProgramProcess {
     let prompts = shell.prompts
     if isVerb {
       return SwarmlabAtPromptCommand.runCommandLine(
-        rest, on: backend, labNames: [prompts.labName].compactMap { $0 }, for: self, isReadOnly: shell.console.isReadOnly)
+        rest, on: backend, labNames: [prompts.labName].compactMap { $0 }, for: self,
+        isReadOnly: shell.console.isReadOnly)
     }
     if place == .laptop, let exec = NodeExecInvocation(words), backend.firstNodeNames.contains(exec.node) {
       return runOnNode(exec)
@@ -62,7 +63,9 @@ final class BuiltInProgramProcess {
     if prompts.startedPrograms > 1 { scheduler.wait(atMost: LabShellSessionPool.startTime) { self.isInterrupted } }
     if isInterrupted { return 130 }
     shell.files.syncWithNode()
-    if shell.console.size != nil, CommandMachine.pagePrograms.contains(name) { return runDashboardProgram(named: name, arguments: rest) }
+    if shell.console.size != nil, CommandMachine.pagePrograms.contains(name) {
+      return runDashboardProgram(named: name, arguments: rest)
+    }
     if !place.programs.contains(name), !isInstalledOnNode(name) { return nil }
     defer { shell.files.pushLocalWrites() }
     if backend.isInClusterCommand(words) { return runNetworkTool() }
@@ -104,7 +107,8 @@ final class BuiltInProgramProcess {
     let console = exec.takesInput && terminals.contains(.output) ? shell.console : SessionConsole()
     console.isReadOnly = shell.console.isReadOnly
     let inner = ShellProcessRunner(
-      exec.makeShellProcess(basedOn: settings), at: node.place, files: node.files, console: console, among: shell.prompts
+      exec.makeShellProcess(basedOn: settings), at: node.place, files: node.files, console: console,
+      among: shell.prompts
     ) { [self] in write($1, to: $0 == .error ? .error : .output) }
     inner.send(.start)
     scheduler.startTask { [self] in

@@ -123,7 +123,9 @@ package final class LabShellSession {
   }
 
   private func makeShellDriver(of process: ShellProcess) -> ShellProcessRunner {
-    ShellProcessRunner(process, at: place, files: files, console: console, among: prompts) { [console] in console.write($1) }
+    ShellProcessRunner(process, at: place, files: files, console: console, among: prompts) { [console] in
+      console.write($1)
+    }
   }
 }
 
@@ -143,7 +145,9 @@ extension CommandMachine {
       zeroSeconds: (backend.date.unixNanoseconds - backend.now.nanoseconds) / 1_000_000_000, programs: programs)
     settings.isMachine = true
     // Only interactive terminals get hints. A transcript must show what a real machine prints.
-    if self != .laptop, console.size != nil { settings.missingCommandHint = { NodeAdminCommands.missingCommandHint(for: $0) } }
+    if self != .laptop, console.size != nil {
+      settings.missingCommandHint = { NodeAdminCommands.missingCommandHint(for: $0) }
+    }
     return settings
   }
 }

@@ -26,7 +26,8 @@ package struct TerminalEmulator {
       let parameter = rest.prefix { (0x20..<0x40).contains($0) }
       rest = rest.dropFirst(parameter.count)
       applyEscapeSequence(
-        finalByte: rest.popFirst() ?? 0, parameter: Int(String(decoding: parameter, as: UTF8.self)).map { min(max($0, 0), 1_000) })
+        finalByte: rest.popFirst() ?? 0,
+        parameter: Int(String(decoding: parameter, as: UTF8.self)).map { min(max($0, 0), 1_000) })
     default:
       while lines[row].count < column { lines[row].append(0x20) }
       if column < lines[row].count { lines[row][column] = byte } else { lines[row].append(byte) }

@@ -64,7 +64,9 @@ package final class DashboardTerminalServer {
     case "look":
       func clampedTerminalDimension(forKey key: String) -> Int { Int(min(max(request[key].int ?? 0, 24), 500)) }
       // On a narrower terminal, docker omits its progress bars.
-      findOrCreateTerminal(id).promptSession.console.size = (max(112, clampedTerminalDimension(forKey: "columns")), clampedTerminalDimension(forKey: "rows"))
+      findOrCreateTerminal(id).promptSession.console.size = (
+        max(112, clampedTerminalDimension(forKey: "columns")), clampedTerminalDimension(forKey: "rows")
+      )
     case "type": findOrCreateTerminal(id).sendInputLine(text)
     case "enter": findOrCreateTerminal(id).queueCommandLines(text)
     case "interrupt": findOrCreateTerminal(id).interrupt(pendingLine: text)
@@ -86,7 +88,8 @@ package final class DashboardTerminalServer {
       let path = FileTree.absolutePath(
         request["path"].string ?? ".", from: findOrCreateTerminal(id).promptSession.directory)
       let result =
-        request["do"] == "read" ? session.readFile(path, at: place) : session.writeFile(path, at: place, request: request)
+        request["do"] == "read"
+        ? session.readFile(path, at: place) : session.writeFile(path, at: place, request: request)
       sendMessage(["is": "reply", "id": request["id"], "result": result])
     case "close": findOrCreateTerminal(id).promptSession.console.editedFile = nil
     case "more": wantsMore = true
@@ -185,7 +188,9 @@ package final class DashboardTerminalServer {
         if let name = session.lesson?.exerciseName(ofSolutionAtLine: line) {
           session.updateStudentResults { $0.recordSolutionUse(forExercise: name) }
         }
-        for item in session.lesson?.items(atLine: line) ?? [] where goesOn { goesOn = runLessonItem(item, messages: &messages) }
+        for item in session.lesson?.items(atLine: line) ?? [] where goesOn {
+          goesOn = runLessonItem(item, messages: &messages)
+        }
         sendLessonChanges()
         sendMessage(["is": "clicked", "line": .int(Int64(line)), "sentences": .stringArray(messages)])
         clicks.removeFirst()
@@ -200,7 +205,8 @@ package final class DashboardTerminalServer {
     case .command(let command):
       let script = LabCommand.removingTestDirective(runner.resolvedScript(of: command))
       sendMessage(["is": "turn", "place": .string(command.machine.name), "script": .string(script)])
-      return findOrCreateTerminal(DashboardTerminal.ID(place: command.machine)).runLessonCommand(command, script: script)
+      return findOrCreateTerminal(DashboardTerminal.ID(place: command.machine)).runLessonCommand(
+        command, script: script)
     case .file(let file): messages += [runner.writeFile(file)].compactMap { $0 }
     case .check(let check):
       let finding = runner.evaluateCheck(check)

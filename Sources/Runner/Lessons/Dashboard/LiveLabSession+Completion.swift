@@ -24,10 +24,13 @@ extension LiveLabSession {
     return (word, Set(all.filter { $0.hasPrefix(word) }).sorted())
   }
 
-  private func completionCandidates(for prefix: String, after arguments: [String], at location: CommandMachine) -> [String] {
+  private func completionCandidates(for prefix: String, after arguments: [String], at location: CommandMachine)
+    -> [String]
+  {
     let rest = Array(arguments.dropFirst())
     switch arguments.first {
-    case nil where !prefix.contains("/"): return location.programs + CommandMachine.pagePrograms + ShellLanguage.ownCommands
+    case nil where !prefix.contains("/"):
+      return location.programs + CommandMachine.pagePrograms + ShellLanguage.ownCommands
     case "swarmlab" where rest.first != "chaos": return SwarmlabAtPromptCommand.completions(after: rest)
     case "swarmlab" where rest == ["chaos"]: return FaultParser.verbs.map(\.word) + ["ls"]
     case "swarmlab" where rest.first == "chaos":
@@ -36,9 +39,11 @@ extension LiveLabSession {
     case "docker-machine": return rest.isEmpty ? [] : backend.nodeNames
     case "docker-compose": return completionCandidates(for: prefix, after: ["docker", "compose"] + rest, at: location)
     case "docker":
-      switch DockerShellCompletion(after: rest, wantsFlag: prefix.hasPrefix("-"), plugins: [ComposeCommandLine.outline]) {
+      switch DockerShellCompletion(after: rest, wantsFlag: prefix.hasPrefix("-"), plugins: [ComposeCommandLine.outline])
+      {
       case .words(let arguments): return arguments
-      case .names(let kind): return fetchObjectNames(ofKind: kind, at: location) ?? pathCompletions(for: prefix, at: location)
+      case .names(let kind):
+        return fetchObjectNames(ofKind: kind, at: location) ?? pathCompletions(for: prefix, at: location)
       }
     default: return pathCompletions(for: prefix, at: location)
     }
@@ -52,7 +57,8 @@ extension LiveLabSession {
       return answer.array ?? answer["Volumes"].array ?? []
     }
     return switch kind {
-    case "SERVICE", "SECRET", "CONFIG": fetchList(path: "/\(kind.lowercased())s").compactMap { $0["Spec"]["Name"].string }
+    case "SERVICE", "SECRET", "CONFIG":
+      fetchList(path: "/\(kind.lowercased())s").compactMap { $0["Spec"]["Name"].string }
     case "NETWORK", "VOLUME": fetchList(path: "/\(kind.lowercased())s").compactMap { $0["Name"].string }
     case "STACK": fetchList(path: "/services").compactMap { $0["Spec"]["Labels"]["com.docker.stack.namespace"].string }
     case "NODE": fetchList(path: "/nodes").compactMap { $0["Description"]["Hostname"].string }
@@ -70,10 +76,11 @@ extension LiveLabSession {
     let typed = partialPath.lastIndex(of: "/").map { String(partialPath[...$0]) } ?? ""
     let folder = FileTree.absolutePath(
       (typed.hasPrefix("~/") ? location.home + typed.dropFirst() : typed) + ".", from: prompt.directory)
-    return ((try? prompt.files.tree.listDirectory(folder)) ?? []).filter { !$0.hasPrefix(".") || partialPath != typed }.map {
-      name in
-      let quoted = name.map { $0.isLetter || $0.isNumber || "._-+=:,@".contains($0) ? "\($0)" : "\\\($0)" }.joined()
-      return typed + quoted + (prompt.files.tree.isDirectory(FileTree.absolutePath(name, from: folder)) ? "/" : "")
-    }
+    return ((try? prompt.files.tree.listDirectory(folder)) ?? []).filter { !$0.hasPrefix(".") || partialPath != typed }
+      .map {
+        name in
+        let quoted = name.map { $0.isLetter || $0.isNumber || "._-+=:,@".contains($0) ? "\($0)" : "\\\($0)" }.joined()
+        return typed + quoted + (prompt.files.tree.isDirectory(FileTree.absolutePath(name, from: folder)) ? "/" : "")
+      }
   }
 }

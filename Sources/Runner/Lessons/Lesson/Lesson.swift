@@ -129,7 +129,8 @@ package struct Lesson: Equatable, Sendable {
       return names.isEmpty ? "no nodes" : some + (managers == 0 ? " without a swarm" : " in a swarm")
     }
     if wanted.map(\.name) != plan.nodes.map(\.name) || managers != plan.managers {
-      return "This file begins with \(describeNodes(names: wanted.map(\.name), managers: managers)), but lab \(plan.name) has "
+      return
+        "This file begins with \(describeNodes(names: wanted.map(\.name), managers: managers)), but lab \(plan.name) has "
         + "\(describeNodes(names: plan.nodes.map(\.name), managers: plan.managers))."
     }
     for (wanted, node) in zip(wanted, plan.nodes) {

@@ -26,7 +26,8 @@ extension LiveLabSession {
     var failedCommands: [String] = []
     for item in items.prefix(step.firstItem).dropFirst(start) {
       switch item {
-      case .command(let command): failedCommands += try runFastForwarded(command, using: runner, reportProgress: reportProgress)
+      case .command(let command):
+        failedCommands += try runFastForwarded(command, using: runner, reportProgress: reportProgress)
       case .file(let file):
         reportProgress("\(file.machine.name): \(file.path)")
         if let failure = runner.writeFile(file) {
@@ -74,9 +75,12 @@ extension LiveLabSession {
 
   /// Returns the lesson's next command if the user's typed script is that command, and nil otherwise.
   func matchingNextCommand(typedAs script: String, at location: CommandMachine) -> LabCommand? {
-    func splitIntoTokens(_ script: String) -> [Substring] { script.split { $0.isWhitespace || $0 == "\\" }.prefix { $0 != "#" } }
+    func splitIntoTokens(_ script: String) -> [Substring] {
+      script.split { $0.isWhitespace || $0 == "\\" }.prefix { $0 != "#" }
+    }
     for case .command(let command) in items.dropFirst(position) {
-      return command.machine == location && splitIntoTokens(bound.substitutingBoundIDs(command.script)) == splitIntoTokens(script)
+      return command.machine == location
+        && splitIntoTokens(bound.substitutingBoundIDs(command.script)) == splitIntoTokens(script)
         ? command : nil
     }
     return nil
@@ -99,7 +103,8 @@ extension LiveLabSession {
   }
 
   /// Runs a command with the clock fast-forwarded. Returns a message if it fails, and throws if the swarm is unusable.
-  private func runFastForwarded(_ command: LabCommand, using runner: LabRunner, reportProgress: (String) -> Void) throws(LabError)
+  private func runFastForwarded(_ command: LabCommand, using runner: LabRunner, reportProgress: (String) -> Void)
+    throws(LabError)
     -> [String]
   {
     reportProgress("\(command.machine.prompt) \(LabCommand.removingTestDirective(runner.resolvedScript(of: command)))")
@@ -107,11 +112,17 @@ extension LiveLabSession {
     let lines = step.actual
     let status = step.status
     if let failure = backend.failure { throw failure }
-    func outputContains(anyOf phrases: String...) -> Bool { lines.contains { line in phrases.contains { line.includes($0) } } }
-    if command.acceptsExit(with: status) || outputContains(anyOf: "already", "AlreadyExists", "File exists") { return [] }
+    func outputContains(anyOf phrases: String...) -> Bool {
+      lines.contains { line in phrases.contains { line.includes($0) } }
+    }
+    if command.acceptsExit(with: status) || outputContains(anyOf: "already", "AlreadyExists", "File exists") {
+      return []
+    }
     let words = lines.dropLast().last { !$0.isEmpty } ?? lines.last ?? ""
     // Later commands would fail too. Stop before this one, so that the user can continue after repairing the lab.
-    if status == nil || outputContains(anyOf: "Cannot connect to the Docker daemon", "does not have a leader", "DeadlineExceeded") {
+    if status == nil
+      || outputContains(anyOf: "Cannot connect to the Docker daemon", "does not have a leader", "DeadlineExceeded")
+    {
       let dead = backend.nodes.filter { !$0.isUp }.map(\.name).joined(separator: " ")
       let cure = dead.isEmpty ? "`swarmlab chaos ls` lists the faults" : "`swarmlab chaos restart \(dead)`"
       throw makeErrorWithResetHint(
@@ -120,10 +131,14 @@ extension LiveLabSession {
     return ["  line \(command.line): \(words)"]
   }
 
-  private func solveExercise(_ check: LabCheck, using runner: LabRunner, reportProgress: (String) -> Void) throws(LabError) {
+  private func solveExercise(_ check: LabCheck, using runner: LabRunner, reportProgress: (String) -> Void)
+    throws(LabError)
+  {
     var finding = runner.evaluateCheck(check, fastForwardingAfter: .zero)
     if !finding.isPassed, let solution = lesson?.document.solution(of: check) {
-      for command in solution.commands { _ = try runFastForwarded(command, using: runner, reportProgress: reportProgress) }
+      for command in solution.commands {
+        _ = try runFastForwarded(command, using: runner, reportProgress: reportProgress)
+      }
       // This lab's history is not the author's, and may take longer to settle.
       for seconds: Int64 in [0, 5, 30] where !finding.isPassed {
         _ = backend.fastForwarding(after: .zero) { backend.scheduler.wait(atMost: .seconds(seconds)) }

@@ -106,7 +106,8 @@ package final class LiveLabSession: LessonProgressStore {
     guard case .command(let command) = item, let step else { return saveProgress(completing: item) }
     let binds = command.expected.contains { !OutputMatcher.generatedIDs(in: $0).isEmpty }
     saveProgress(
-      completing: command.acceptsExit(with: step.status) ? item : nil, output: binds ? Array(step.actual.prefix(500)) : [])
+      completing: command.acceptsExit(with: step.status) ? item : nil,
+      output: binds ? Array(step.actual.prefix(500)) : [])
   }
 
   /// Reloads the progress file if another session has changed it.

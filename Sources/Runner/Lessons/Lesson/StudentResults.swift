@@ -114,7 +114,9 @@ package struct StudentResults: Equatable, Sendable {
   }
 
   /// Updates the results file, repairing it if needed. It takes a lock, since each open dashboard page has a process.
-  package static func updateStoredResults(in folder: LabFolder, using change: (inout StudentResults) -> Void) throws(LabError) {
+  package static func updateStoredResults(in folder: LabFolder, using change: (inout StudentResults) -> Void)
+    throws(LabError)
+  {
     // If the lab's folder does not exist, no dashboard page is open, and no lock is needed.
     let lock = Files.isFolder(folder.absolutePath) ? try FileLock(waitingFor: folder.absolutePath) : nil
     defer { withExtendedLifetime(lock) {} }

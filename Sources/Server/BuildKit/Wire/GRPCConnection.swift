@@ -96,7 +96,8 @@ public final class GRPCConnection {
     let usual = [
       (":method", "POST"), (":scheme", "http"), (":path", method), (":authority", "localhost"), ("te", "trailers"),
     ]
-    let call = registerCall(on: HTTP2StreamID(lastStream + 2), headers: usual.map(HTTPHeader.init) + [Self.contentType] + metadata)
+    let call = registerCall(
+      on: HTTP2StreamID(lastStream + 2), headers: usual.map(HTTPHeader.init) + [Self.contentType] + metadata)
     send(call.headers, on: call.stream)
     return call
   }

@@ -73,7 +73,8 @@ public final class LabLock: Sendable {
   /// Writes this process's ID and the lab's status to the lock file. Returns false if the write fails.
   @discardableResult
   package func writeStatus(_ newStatus: LabStatus) -> Bool {
-    lock.replaceContents(with: newStatus == .running ? "\(CurrentProcess.pid)" : "\(CurrentProcess.pid) \(newStatus.rawValue)")
+    lock.replaceContents(
+      with: newStatus == .running ? "\(CurrentProcess.pid)" : "\(CurrentProcess.pid) \(newStatus.rawValue)")
   }
 }
 

@@ -60,7 +60,9 @@ package final class BlobStore {
   package func get(_ digest: [UInt8]) throws(LabError) -> [UInt8] {
     damaged.insert(digest)
     let bytes = try Files.read(blobPath(forDigest: digest))
-    if SHA256.digest(bytes) != digest { throw .damaged(blobPath(forDigest: digest), why: "its content does not match its digest") }
+    if SHA256.digest(bytes) != digest {
+      throw .damaged(blobPath(forDigest: digest), why: "its content does not match its digest")
+    }
     damaged.remove(digest)
     used.insert(digest)
     if comeAgain, let place = bytes.withUnsafeBytes({ $0.baseAddress }) { known[place] = (bytes, digest) }
@@ -114,14 +116,18 @@ package final class BlobStore {
 
   /// Deletes blobs that no record refers to any more.
   package func remove(_ digests: Set<[UInt8]>) {
-    for digest in digests { for suffix in ["", BlobStore.copySuffix] { try? Files.remove(blobPath(forDigest: digest) + suffix) } }
+    for digest in digests {
+      for suffix in ["", BlobStore.copySuffix] { try? Files.remove(blobPath(forDigest: digest) + suffix) }
+    }
     known = known.filter { !digests.contains($0.value.digest) }
   }
 
   /// Deletes all files that are not in `used`, such as those left by a killed server.
   package func removeUnused() {
     let names = Set(used.map(hexText).flatMap { [$0, $0 + BlobStore.copySuffix] })
-    for name in Files.visibleEntryNames(in: folder) where !names.contains(name) { try? Files.remove(folder + "/" + name) }
+    for name in Files.visibleEntryNames(in: folder) where !names.contains(name) {
+      try? Files.remove(folder + "/" + name)
+    }
   }
 
   package func blobPath(forDigest digest: [UInt8]) -> String { folder + "/" + hexText(digest) }

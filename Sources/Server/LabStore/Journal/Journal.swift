@@ -73,7 +73,8 @@ package final class Journal {
     archive.field(&header.build)
     archive.field(&header.seed)
     archive.field(&header.epoch)
-    let beginning = LabFormat.headerLine(forFileKind: "journal") + ChecksummedRecordCodec.encodeRecord(archive.exactPieces)
+    let beginning =
+      LabFormat.headerLine(forFileKind: "journal") + ChecksummedRecordCodec.encodeRecord(archive.exactPieces)
     try Files.write(beginning, to: path)
     length = beginning.count
     file = open(path, O_RDWR | O_APPEND | O_CLOEXEC)
@@ -168,7 +169,8 @@ package final class Journal {
 
   /// Returns whether any record from an offset on is damaged, even by one bit. Bodies are not checked.
   static func hasDamage(atPath path: String, from start: Int) -> Bool {
-    guard let bytes = try? Files.read(path), let first = try? LabFormat.validateHeaderLine(in: bytes, fileKind: "journal", path: path)
+    guard let bytes = try? Files.read(path),
+      let first = try? LabFormat.validateHeaderLine(in: bytes, fileKind: "journal", path: path)
     else {
       return false
     }

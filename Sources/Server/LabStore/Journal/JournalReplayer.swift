@@ -43,7 +43,8 @@ package struct JournalReplayer {
   ///
   /// `openRequests` lists the requests that are in progress at the start.
   package func replay(
-    _ records: [JournalRecord], to reached: Instant, onDivergence divergencePolicy: DivergencePolicy = .refused, openRequests open: [RequestID] = []
+    _ records: [JournalRecord], to reached: Instant, onDivergence divergencePolicy: DivergencePolicy = .refused,
+    openRequests open: [RequestID] = []
   ) throws(LabError) -> ReplaySummary {
     let began = WallClock.system.monotonic()
     var reportedAt = began

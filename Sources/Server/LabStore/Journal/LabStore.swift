@@ -157,7 +157,8 @@ package final class LabStore {
     do throws(LabError) {
       for part in parts {
         if part.isWhole {
-          try state.writeFullState(serverState: part.serverState, simulationState: part.pieces, keepingBlobs: startBodies)
+          try state.writeFullState(
+            serverState: part.serverState, simulationState: part.pieces, keepingBlobs: startBodies)
         } else {
           try state.appendChanges(serverState: part.serverState, changes: part.pieces)
         }

@@ -21,7 +21,8 @@ extension StateFile {
   package static func read(_ path: String, bodies: BlobStore, upTo journalEnd: Int = .max) throws(LabError) -> Content {
     var note = ChecksummedRecordCodec((try? Files.read(path + ".length")) ?? [], from: 0)
     let bytes = try Files.read(path)
-    var frames = ChecksummedRecordCodec(bytes, from: try LabFormat.validateHeaderLine(in: bytes, fileKind: "disks", path: path))
+    var frames = ChecksummedRecordCodec(
+      bytes, from: try LabFormat.validateHeaderLine(in: bytes, fileKind: "disks", path: path))
     var reader = RecordReader(bodies: bodies)
     var next = frames.next()
     while case .record(let record) = next {
@@ -64,7 +65,8 @@ private struct RecordReader {
       archive.field(&isBlob, adding: &code)
       archive.field(&stored)
       if isBlob, blobs[stored] == nil {
-        blobs[stored] = (try? bodies.get(stored)) ?? repairOrReplaceBlob(digest: stored, repairCode: code, after: pieces)
+        blobs[stored] =
+          (try? bodies.get(stored)) ?? repairOrReplaceBlob(digest: stored, repairCode: code, after: pieces)
       }
       pieces.append(isBlob ? blobs[stored] ?? [] : stored)
     }
@@ -74,7 +76,9 @@ private struct RecordReader {
   /// Corrects a damaged blob, or makes a substitute for it.
   ///
   /// Content can be padded to its length, which is the last field before it. Damaged fields are never decoded.
-  private mutating func repairOrReplaceBlob(digest: [UInt8], repairCode code: ErrorCorrectingChecksum, after pieces: [[UInt8]])
+  private mutating func repairOrReplaceBlob(
+    digest: [UInt8], repairCode code: ErrorCorrectingChecksum, after pieces: [[UInt8]]
+  )
     -> [UInt8]
   {
     let path = Files.absolutePath(bodies.blobPath(forDigest: digest))

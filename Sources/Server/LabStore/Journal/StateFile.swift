@@ -89,13 +89,17 @@ package final class StateFile {
   package var needsCompaction: Bool { file < 0 || length > limit }
 
   /// Replaces the file with one that contains the whole state.
-  package func writeFullState(serverState: ServerState, simulationState whole: [[UInt8]], keepingBlobs others: Set<[UInt8]> = [])
+  package func writeFullState(
+    serverState: ServerState, simulationState whole: [[UInt8]], keepingBlobs others: Set<[UInt8]> = []
+  )
     throws(LabError)
   {
     let before = bodies.used
     bodies.resetUsage()
     var written = 0
-    let bytes = LabFormat.headerLine(forFileKind: "disks") + (try encodeStateRecord(serverState: serverState, changes: whole, isFullState: true, bytesWritten: &written))
+    let bytes =
+      LabFormat.headerLine(forFileKind: "disks")
+      + (try encodeStateRecord(serverState: serverState, changes: whole, isFullState: true, bytesWritten: &written))
     try bodies.sync()
     writeLengthFile(length: 0, synced: true)
     try Files.write(bytes, to: path)
@@ -118,14 +122,16 @@ package final class StateFile {
     let bodies = BlobStore("")
     bodies.collected = [:]
     var written = 0
-    let record = try StateFile("", bodies: bodies).encodeStateRecord(serverState: serverState, changes: whole, isFullState: true, bytesWritten: &written)
+    let record = try StateFile("", bodies: bodies).encodeStateRecord(
+      serverState: serverState, changes: whole, isFullState: true, bytesWritten: &written)
     return (LabFormat.headerLine(forFileKind: "disks") + record, bodies.collected ?? [:])
   }
 
   /// Appends a change record. It survives a killed process at once, and a power cut after `sync`.
   package func appendChanges(serverState: ServerState, changes: [[UInt8]]) throws(LabError) {
     var written = 0
-    let bytes = try encodeStateRecord(serverState: serverState, changes: changes, isFullState: false, bytesWritten: &written)
+    let bytes = try encodeStateRecord(
+      serverState: serverState, changes: changes, isFullState: false, bytesWritten: &written)
     if !Files.writeAll(toDescriptor: file, bytes: bytes) {
       let failure = errno
       ftruncate(file, off_t(length))
@@ -146,7 +152,9 @@ package final class StateFile {
     isDirty = false
   }
 
-  private func encodeStateRecord(serverState: ServerState, changes: [[UInt8]], isFullState isWhole: Bool, bytesWritten written: inout Int)
+  private func encodeStateRecord(
+    serverState: ServerState, changes: [[UInt8]], isFullState isWhole: Bool, bytesWritten written: inout Int
+  )
     throws(LabError)
     -> [UInt8]
   {
@@ -175,7 +183,8 @@ package final class StateFile {
     let note = open(path + ".length", O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
     if note < 0 { return }
     defer { close(note) }
-    _ = Files.writeAll(toDescriptor: note, bytes: ChecksummedRecordCodec.encodeRecord([Array(String(length).padded(to: 20).utf8)]))
+    _ = Files.writeAll(
+      toDescriptor: note, bytes: ChecksummedRecordCodec.encodeRecord([Array(String(length).padded(to: 20).utf8)]))
     if synced { fsync(note) }
   }
 }

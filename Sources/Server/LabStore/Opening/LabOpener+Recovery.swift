@@ -74,7 +74,9 @@ extension LabOpener {
     for (content, isLatest) in [(state, state.damage == nil), (try readState(folder.startPath), false)] {
       var usable = content
       usable.changes = Array(content.changes.prefix { !$0.contains([]) })
-      guard !usable.changes.isEmpty, let kept = try? usable.decodeWorld(plan: plan, path: folder.disksPath) else { continue }
+      guard !usable.changes.isEmpty, let kept = try? usable.decodeWorld(plan: plan, path: folder.disksPath) else {
+        continue
+      }
       remark("\(damage) \(aside)")
       if !isLatest || usable.changes.count < content.changes.count {
         remark("the lab is as it was after \(kept.now - Instant.zero) of virtual time: what was changed later is lost.")

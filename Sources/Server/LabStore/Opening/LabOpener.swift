@@ -100,7 +100,10 @@ package struct LabOpener {
     var serverState = ServerState()
     serverState.speed = plan.speed
     return OpenedLab(
-      world: world, store: makeLabStore(simulation: world, journal: journal, stateFile: StateFile(folder.disksPath, bodies: blobs), serverState: serverState))
+      world: world,
+      store: makeLabStore(
+        simulation: world, journal: journal, stateFile: StateFile(folder.disksPath, bodies: blobs),
+        serverState: serverState))
   }
 
   // MARK: From the history
@@ -135,7 +138,8 @@ package struct LabOpener {
     return OpenedLab(
       world: past.world,
       store: makeLabStore(
-        simulation: past.world, journal: journal, stateFile: StateFile(folder.disksPath, bodies: blobs), serverState: serverState, initialStateBlobs: past.startBodies),
+        simulation: past.world, journal: journal, stateFile: StateFile(folder.disksPath, bodies: blobs),
+        serverState: serverState, initialStateBlobs: past.startBodies),
       lastRequest: outcome.lastRequest, orphans: outcome.open)
   }
 
@@ -161,7 +165,9 @@ package struct LabOpener {
     let journal = try Journal(resuming: folder.journalPath, bodies: bodies, at: end)
     var serverState = ServerState()
     serverState.speed = plan.speed
-    let store = makeLabStore(simulation: past.world, journal: journal, stateFile: StateFile(folder.disksPath, bodies: blobs), serverState: serverState)
+    let store = makeLabStore(
+      simulation: past.world, journal: journal, stateFile: StateFile(folder.disksPath, bodies: blobs),
+      serverState: serverState)
     if outcome.divergedAt != nil { store.markJournalGap() }
     return OpenedLab(world: past.world, store: store, lastRequest: outcome.lastRequest, orphans: outcome.open)
   }
@@ -172,7 +178,8 @@ package struct LabOpener {
   func startFromDisks(_ persisted: PersistedWorld, serverState: ServerState) throws(LabError) -> OpenedLab {
     // A damaged journal is preserved for now: this epoch is appended to it, and the next epoch replaces the file.
     let start =
-      Journal.hasDamage(atPath: folder.journalPath, from: serverState.journalStart) ? Files.size(of: folder.journalPath) : 0
+      Journal.hasDamage(atPath: folder.journalPath, from: serverState.journalStart)
+      ? Files.size(of: folder.journalPath) : 0
     if start > 0 {
       remark("\(Files.absolutePath(folder.journalPath)) is damaged. It stays until the next start, and is not used.")
     }
@@ -198,7 +205,11 @@ package struct LabOpener {
     CrashReporter.watchForHang(cpuSeconds: 60 + whole.reduce(0) { $0 + $1.count } / 50_000)
     let world = ServedSimulation(plan, from: persisted, epoch: serverState.epoch)
     for notice in world.simulation.world.migrationNotices { remark(notice) }
-    return OpenedLab(world: world, store: makeLabStore(simulation: world, journal: journal, stateFile: state, serverState: serverState, initialStateBlobs: blobs.used), isBooting: true)
+    return OpenedLab(
+      world: world,
+      store: makeLabStore(
+        simulation: world, journal: journal, stateFile: state, serverState: serverState, initialStateBlobs: blobs.used),
+      isBooting: true)
   }
 
   private func makeLabStore(

@@ -23,7 +23,8 @@ extension SavedLab {
     }
 
     var world = snapshot.simulation.world
-    let state = try StateFile.encodeInMemory(serverState: serverState, simulationState: PersistedWorld.capture(of: &world).1)
+    let state = try StateFile.encodeInMemory(
+      serverState: serverState, simulationState: PersistedWorld.capture(of: &world).1)
     var entries = ["disks": state.file]
     for (digest, bytes) in state.blobs { entries["blobs/" + hexText(digest)] = bytes }
     if Files.exists(folder.progressPath) { entries["desk"] = try rewinder.progressFileContent(at: snapshot.now) }

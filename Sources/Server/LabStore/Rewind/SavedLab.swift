@@ -41,7 +41,9 @@ public struct SavedLab {
 
   private static func isValidPlan(_ plan: LabPlan) -> Bool {
     plan.nodes.count <= InputLimits.nodes && Set(plan.nodes.map(\.name)).count == plan.nodes.count
-      && plan.nodes.allSatisfy { (try? LabNameRules.validate($0.name, objectKind: "node")) != nil && IPv4Address($0.address) != nil }
+      && plan.nodes.allSatisfy {
+        (try? LabNameRules.validate($0.name, objectKind: "node")) != nil && IPv4Address($0.address) != nil
+      }
   }
 
   /// Completes a copy (`LabFolder.beginCopy`) by writing the files. For a fork, `original` is the source lab, whose

@@ -58,7 +58,9 @@ package enum SavedLabFile {
   /// Verifies the file and returns the entries after the manifest. `source` names the file in errors.
   static func decodeEntries(in bytes: [UInt8], from source: String) throws(LabError) -> [Entry] {
     guard bytes.starts(with: signature) else { throw notSavedLabError(source) }
-    guard bytes.count >= manifestRange.upperBound else { throw damagedFileError(source: source, reason: "it is cut short") }
+    guard bytes.count >= manifestRange.upperBound else {
+      throw damagedFileError(source: source, reason: "it is cut short")
+    }
     let stored = bytes[manifestRange]
     let lines = String(decoding: stored.prefix { $0 != 0 }, as: UTF8.self).split(separator: "\n")
     let storedFormat = lines.first.flatMap { Int($0.dropFirst(heading.count)) } ?? 0
@@ -79,7 +81,9 @@ package enum SavedLabFile {
       throw damagedFileError(source: source, reason: "it is cut short or altered")
     }
     return try archive.items.dropFirst().map { item throws(LabError) in
-      guard case .file(let content) = item.kind else { throw damagedFileError(source: source, reason: "\(item.path) is not a file") }
+      guard case .file(let content) = item.kind else {
+        throw damagedFileError(source: source, reason: "\(item.path) is not a file")
+      }
       return (String(item.path.dropFirst()), content)
     }
   }
@@ -122,7 +126,9 @@ package enum SavedLabFile {
     }
     defer { withExtendedLifetime(lock) {} }
     let file = lock.descriptor
-    guard ftruncate(file, 0) == 0, Files.writeAll(toDescriptor: file, bytes: bytes), fsync(file) == 0, rename(draft, target) == 0 else {
+    guard ftruncate(file, 0) == 0, Files.writeAll(toDescriptor: file, bytes: bytes), fsync(file) == 0,
+      rename(draft, target) == 0
+    else {
       let code = errno
       unlink(draft)
       throw .system(doing: "write", path, code)

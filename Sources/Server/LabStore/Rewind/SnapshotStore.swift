@@ -39,7 +39,8 @@ struct SnapshotStore {
       func relativeGap(aroundSnapshotAt index: Int) -> Double {
         Double(all[index + 1].events - all[index - 1].events) / Double(snapshot.events - all[index - 1].events + 1)
       }
-      all.remove(at: (1..<all.count - 1).min { relativeGap(aroundSnapshotAt: $0) < relativeGap(aroundSnapshotAt: $1) } ?? 1)
+      all.remove(
+        at: (1..<all.count - 1).min { relativeGap(aroundSnapshotAt: $0) < relativeGap(aroundSnapshotAt: $1) } ?? 1)
     }
   }
 

@@ -134,7 +134,9 @@ struct LibCurl: Sendable {
     )
   }
 
-  private func setOption(on handle: Handle, _ option: Option, to value: Int) { _ = setWord(handle, option.rawValue, value) }
+  private func setOption(on handle: Handle, _ option: Option, to value: Int) {
+    _ = setWord(handle, option.rawValue, value)
+  }
   private func setOption(on handle: Handle, _ option: Option, to text: String) {
     text.withCString { setOption(on: handle, option, to: Int(bitPattern: $0)) }
   }

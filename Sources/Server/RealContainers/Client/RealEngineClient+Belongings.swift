@@ -11,7 +11,9 @@ extension RealEngineClient {
   var labels: JSON { ["swarmlab.lab": .string(lab), RealEngineClient.ownerLabel: .string(owner)] }
 
   /// Returns the real engine's name for a node's container or volume.
-  func resourceName(for nameInLab: String, onNode node: String) -> String { "swarmlab-\(lab)-\(owner.prefix(6))-\(node)-\(nameInLab)" }
+  func resourceName(for nameInLab: String, onNode node: String) -> String {
+    "swarmlab-\(lab)-\(owner.prefix(6))-\(node)-\(nameInLab)"
+  }
 
   private var filter: String {
     let filters: JSON = ["label": JSON(texts: ["\(RealEngineClient.ownerLabel)=\(owner)"])]
@@ -21,9 +23,13 @@ extension RealEngineClient {
   func listLabContainers() async throws -> [JSON] {
     try await requestJSON(method: "GET", target: "/containers/json?all=1&" + filter).array ?? []
   }
-  func listLabImages() async throws -> [JSON] { try await requestJSON(method: "GET", target: "/images/json?" + filter).array ?? [] }
+  func listLabImages() async throws -> [JSON] {
+    try await requestJSON(method: "GET", target: "/images/json?" + filter).array ?? []
+  }
   func listLabVolumes() async throws -> [String] {
-    try await requestJSON(method: "GET", target: "/volumes?" + filter)["Volumes"].array?.compactMap { $0["Name"].string } ?? []
+    try await requestJSON(method: "GET", target: "/volumes?" + filter)["Volumes"].array?.compactMap {
+      $0["Name"].string
+    } ?? []
   }
 
   func remove(containers: [JSON]) async throws {
@@ -39,7 +45,9 @@ extension RealEngineClient {
     try await withThrowingTaskGroup(of: Void.self) { group in
       for (count, id) in containers.compactMap({ $0["Id"].string }).enumerated() {
         if count >= 64 { try await group.next() }
-        group.addTask { _ = try await requestIgnoringNotFound(method: method, target: "/containers/\(id)\(pathSuffix)") }
+        group.addTask {
+          _ = try await requestIgnoringNotFound(method: method, target: "/containers/\(id)\(pathSuffix)")
+        }
       }
       try await group.waitForAll()
     }
@@ -72,7 +80,9 @@ extension RealEngineClient {
 
   private func removeLabResourcesOnce() async throws {
     try await remove(containers: listLabContainers())
-    for name in try await listLabVolumes() { try await requestIgnoringNotFound(method: "DELETE", target: "/volumes/" + name) }
+    for name in try await listLabVolumes() {
+      try await requestIgnoringNotFound(method: "DELETE", target: "/volumes/" + name)
+    }
     try await removeAliases(includingPinTags: true)
     for id in try await listLabImages().compactMap({ $0["Id"].string }) {
       try await requestIgnoringNotFound(method: "DELETE", target: "/images/" + id)

@@ -20,7 +20,8 @@ extension RealEngineClient {
 
   /// Adds a lab-owned tag to an image so that it is not deleted. Does nothing if the engine has no such image.
   func pinImage(_ image: String) async throws {
-    guard let id = try await requestIgnoringNotFound(method: "GET", target: "/images/\(image)/json")?["Id"].string else { return }
+    guard let id = try await requestIgnoringNotFound(method: "GET", target: "/images/\(image)/json")?["Id"].string
+    else { return }
     try await tagImage(id, as: "\(ownRepository):\(id.suffix(64).prefix(16))")
   }
 
@@ -45,7 +46,9 @@ extension RealEngineClient {
     for names in try await listAllImages().map(Self.tags) {
       let aliases = names.filter { names.contains("\(ownRepository):\(Self.markerTag(of: $0))") }
       let own = names.filter { $0.hasPrefix(ownRepository + (andHolds ? ":" : ":alias-")) }
-      for name in aliases + own { try await requestIgnoringNotFound(method: "DELETE", target: "/images/\(name)?force=1&noprune=1") }
+      for name in aliases + own {
+        try await requestIgnoringNotFound(method: "DELETE", target: "/images/\(name)?force=1&noprune=1")
+      }
     }
   }
 
@@ -62,6 +65,7 @@ extension RealEngineClient {
 
   private func tagImage(_ id: String, as name: String) async throws {
     let reference = try ImageReference(name)
-    try await requestJSON(method: "POST", target: "/images/\(id)/tag?repo=\(reference.familiarName)&tag=\(reference.tag ?? "latest")")
+    try await requestJSON(
+      method: "POST", target: "/images/\(id)/tag?repo=\(reference.familiarName)&tag=\(reference.tag ?? "latest")")
   }
 }

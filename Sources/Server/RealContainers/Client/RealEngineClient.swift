@@ -40,7 +40,8 @@ public struct RealEngineClient: Sendable {
   /// Sends a request, and returns nil if the response is 404.
   @discardableResult
   func requestIgnoringNotFound(method: String, target: String) async throws -> JSON? {
-    do { return try await requestJSON(method: method, target: target) } catch let failure as RealEngineError where failure.status == 404
+    do { return try await requestJSON(method: method, target: target) } catch let failure as RealEngineError
+      where failure.status == 404
     {
       return nil
     }
@@ -72,7 +73,9 @@ public struct RealEngineClient: Sendable {
   }
 
   /// Sends an upgrade request and returns the hijacked connection.
-  @RealContainerActor func openUpgradedConnection(_ request: EngineRequest, upgradeProtocol kind: String = "tcp", on loop: any EventLoop)
+  @RealContainerActor func openUpgradedConnection(
+    _ request: EngineRequest, upgradeProtocol kind: String = "tcp", on loop: any EventLoop
+  )
     async throws
     -> DuplexStream
   {

@@ -53,7 +53,8 @@ struct IPv4Packet {
 extension IPv4Packet {
   /// Parses a packet. Returns nil for an unsupported protocol, a fragment or a truncated packet.
   init?(_ bytes: [UInt8]) {
-    guard bytes.count >= 20, bytes[0] >> 4 == 4, bytes.uint16(at: 6) & 0x3FFF == 0, let kind = IPProtocolNumber(rawValue: bytes[9]),
+    guard bytes.count >= 20, bytes[0] >> 4 == 4, bytes.uint16(at: 6) & 0x3FFF == 0,
+      let kind = IPProtocolNumber(rawValue: bytes[9]),
       case let start = Int(bytes[0] & 15) * 4, bytes.count >= start + (kind == .tcp ? 20 : 8)
     else { return nil }
     self.init(

@@ -53,7 +53,8 @@ import SimSockets
     if new == request { return }
     request = new
     router.interfaces = plan.interfaces.map { ($0.address, $0.subnet) }
-    connection.write(StreamFrameCodec.encodeFrame(streamType: SidecarFrameKind.setUp.rawValue, payload: Array(request.text.utf8)))
+    connection.write(
+      StreamFrameCodec.encodeFrame(streamType: SidecarFrameKind.setUp.rawValue, payload: Array(request.text.utf8)))
   }
 
   /// Starts forwarding the container's packets and DNS queries.

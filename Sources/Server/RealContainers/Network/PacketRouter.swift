@@ -75,12 +75,15 @@ final class PacketRouter {
       } else if segment.flags.intersection([.syn, .ack]) == .syn {
         _ = openOutgoingConnection(ends, firstPacket: bytes, syn: segment)
       } else if !segment.flags.contains(.reset) {
-        sendPacketToContainer(bytesAfterPorts: TCPSegment(flags: .reset, number: segment.acknowledged, acknowledged: 0).bytes, on: ends)
+        sendPacketToContainer(
+          bytesAfterPorts: TCPSegment(flags: .reset, number: segment.acknowledged, acknowledged: 0).bytes, on: ends)
       }
     }
   }
 
-  private func openOutgoingConnection(_ connectionKey: ConnectionKey, firstPacket packet: [UInt8], syn: TCPSegment?) -> SocketNumber {
+  private func openOutgoingConnection(_ connectionKey: ConnectionKey, firstPacket packet: [UInt8], syn: TCPSegment?)
+    -> SocketNumber
+  {
     lastSocket += 1
     let socket = SocketNumber.outgoing(lastSocket)
     sockets[connectionKey] = socket
@@ -179,6 +182,9 @@ final class PacketRouter {
 
   private func sendPacketToContainer(bytesAfterPorts: [UInt8], on connectionKey: ConnectionKey) {
     let body = connectionKey.far.port.bigEndianBytes + connectionKey.near.port.bigEndianBytes + bytesAfterPorts
-    toPlug(.packet, IPv4Packet(kind: connectionKey.kind, source: connectionKey.far.ip, target: connectionKey.near.ip, body: body).bytes)
+    toPlug(
+      .packet,
+      IPv4Packet(kind: connectionKey.kind, source: connectionKey.far.ip, target: connectionKey.near.ip, body: body)
+        .bytes)
   }
 }

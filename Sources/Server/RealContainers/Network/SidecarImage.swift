@@ -48,7 +48,9 @@ import SimBase
   /// Returns the image's ID, creating the image if the engine lacks it, for example after `docker image prune`.
   func findOrCreateImageID() async throws -> String {
     try await line.perform { [self] in
-      if let known, try await engine.requestIgnoringNotFound(method: "GET", target: "/images/\(known)/json") != nil { return known }
+      if let known, try await engine.requestIgnoringNotFound(method: "GET", target: "/images/\(known)/json") != nil {
+        return known
+      }
       known = try await engine.listLabImages().first { $0["Labels"]["swarmlab.build"].string == build }?["Id"].string
       if known == nil { known = try await createImage() }
       return known ?? ""

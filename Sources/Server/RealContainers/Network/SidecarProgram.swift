@@ -107,7 +107,8 @@ public struct SidecarProgram {
     let file = open(SidecarProgram.device, O_RDWR)
     let barePackets: UInt16 = 0x1001
     let name = Array(
-      try performIoctl(.attach, argument: zeroPadded(Array("eth%d".utf8), to: 16) + nativeBytes(barePackets), on: file)[..<16])
+      try performIoctl(.attach, argument: zeroPadded(Array("eth%d".utf8), to: 16) + nativeBytes(barePackets), on: file)[
+        ..<16])
     devices[address.raw] = (file, name)
     try performIoctl(.address, argument: name + encodeSocketAddress(address.raw))
     try performIoctl(.mask, argument: name + encodeSocketAddress(~UInt32(subnet.count - 1)))
@@ -116,7 +117,8 @@ public struct SidecarProgram {
   }
 
   @discardableResult
-  private func performIoctl(_ control: IoctlRequest, argument request: [UInt8], on file: Int32? = nil) throws -> [UInt8] {
+  private func performIoctl(_ control: IoctlRequest, argument request: [UInt8], on file: Int32? = nil) throws -> [UInt8]
+  {
     var request = zeroPadded(request, to: 128)
     let outcome = request.withUnsafeMutableBytes { $0.baseAddress.map { ioctl(file ?? names, control.rawValue, $0) } }
     if outcome != 0 {

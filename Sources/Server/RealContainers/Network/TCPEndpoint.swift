@@ -76,7 +76,9 @@ struct TCPEndpoint {
     case .synReceived, .over: return
     case .synSent:
       // The container still has an earlier connection on these ports, so reset that.
-      guard segment.flags.contains([.syn, .ack]) else { return enqueueSegment(flags: .reset, sequenceNumber: segment.acknowledged) }
+      guard segment.flags.contains([.syn, .ack]) else {
+        return enqueueSegment(flags: .reset, sequenceNumber: segment.acknowledged)
+      }
       phase = .open
       expected = segment.number &+ 1
       window = Int(segment.window)

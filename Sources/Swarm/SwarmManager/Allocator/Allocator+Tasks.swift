@@ -49,7 +49,9 @@ extension Allocator {
     }
     let entry = PendingTaskQueue.QueuedTask(id: id, networks: task.networks)
     var ready: Shared<Service>?
-    if let reason = allocateTask(entry, in: &tx, lastAllocatedService: &ready) { unallocated.addOrUpdate(entry.withFailure(reason)) }
+    if let reason = allocateTask(entry, in: &tx, lastAllocatedService: &ready) {
+      unallocated.addOrUpdate(entry.withFailure(reason))
+    }
   }
 
   /// Allocates the queued tasks, then retries earlier failures if a retry is due.
@@ -61,7 +63,9 @@ extension Allocator {
         return
       }
       pendingTasks.remove(entry.id)
-      if let reason = allocateTask(entry, in: &tx, lastAllocatedService: &ready) { failedNow.addOrUpdate(entry.withFailure(reason)) }
+      if let reason = allocateTask(entry, in: &tx, lastAllocatedService: &ready) {
+        failedNow.addOrUpdate(entry.withFailure(reason))
+      }
     }
     let retry = isRetryDue(at: tx.now)
     pushWork(.settle(retried: retry))
@@ -109,7 +113,9 @@ extension Allocator {
     var task = stored
     task.networks = entry.networks
     do {
-      if !networks.isAllocated(task) { try allocateAddresses(for: &task, in: tx, lastAllocatedService: &lastAllocatedService) }
+      if !networks.isAllocated(task) {
+        try allocateAddresses(for: &task, in: tx, lastAllocatedService: &lastAllocatedService)
+      }
     } catch {
       let network = task.networks.last.map { " network \($0.network.value.id)" } ?? ""
       let context = error == .noAddress ? "failed to allocate network IP for task \(task.id)\(network): " : ""

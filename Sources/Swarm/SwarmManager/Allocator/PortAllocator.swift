@@ -114,7 +114,9 @@ private struct AllocatedPortSet {
   /// Collects the ports of one publish mode. If two ports are duplicates, the later port wins.
   init(_ all: [PortConfig], mode: PublishMode) {
     for port in all where port.mode == mode {
-      portsByTarget[port.targetPort]?.removeAll { $0.publishedPort == port.publishedPort && $0.hasSameNameProtocolAndTarget(as: port) }
+      portsByTarget[port.targetPort]?.removeAll {
+        $0.publishedPort == port.publishedPort && $0.hasSameNameProtocolAndTarget(as: port)
+      }
       portsByTarget[port.targetPort, default: []].append(port)
     }
   }

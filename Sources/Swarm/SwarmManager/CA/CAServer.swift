@@ -94,7 +94,8 @@ public struct CAServer: LeaderComponent {
           replies.append((ref, .refused(ControlError(.notFound, text))))
           return
         }
-        requests.append(IssueCertificateRequest(ref: ref, csr: csr, role: .worker, availability: availability, renewing: renewing))
+        requests.append(
+          IssueCertificateRequest(ref: ref, csr: csr, role: .worker, availability: availability, renewing: renewing))
         return
       }
       guard let role = roleGranted(byJoinToken: token, in: cluster) else {
@@ -125,7 +126,9 @@ public struct CAServer: LeaderComponent {
   public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
     loadCertificateExpiry(from: store)
     rotation.handleRootChanged(in: store, at: now)
-    for (id, node) in store.nodes where mustSignCertificate(for: node.value) { beginSigningCertificate(for: id, at: now) }
+    for (id, node) in store.nodes where mustSignCertificate(for: node.value) {
+      beginSigningCertificate(for: id, at: now)
+    }
   }
 
   /// Starts signing newly stored requests, and tracks the progress of a root rotation.
@@ -150,7 +153,9 @@ public struct CAServer: LeaderComponent {
     expiry = wanted < CAServer.shortestExpiry ? CAServer.defaultExpiry : wanted
   }
 
-  private mutating func beginSigningCertificate(for id: NodeID, at now: Instant) { signing.append((id, now + CAServer.signingTime)) }
+  private mutating func beginSigningCertificate(for id: NodeID, at now: Instant) {
+    signing.append((id, now + CAServer.signingTime))
+  }
 
   /// The next time at which a rotation check, a signature or a retry is due.
   public var nextDeadline: Instant? {
@@ -225,7 +230,8 @@ public struct CAServer: LeaderComponent {
     answered = []
   }
 
-  private mutating func storeRequest(_ request: IssueCertificateRequest, in tx: inout Transaction, rng: inout SeededRNG) -> NodeID?
+  private mutating func storeRequest(_ request: IssueCertificateRequest, in tx: inout Transaction, rng: inout SeededRNG)
+    -> NodeID?
   {
     if let id = request.renewing {
       guard var node = tx.store.nodes[id]?.value else {

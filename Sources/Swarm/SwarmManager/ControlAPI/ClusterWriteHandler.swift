@@ -19,7 +19,8 @@ enum ClusterWriteHandler {
   }
 
   static func updateCluster(
-    to spec: ClusterSpec, version: UInt64, rotating rotation: KeyRotationOptions, in tx: inout Transaction, rng: inout SeededRNG
+    to spec: ClusterSpec, version: UInt64, rotating rotation: KeyRotationOptions, in tx: inout Transaction,
+    rng: inout SeededRNG
   ) throws(ControlError) -> ControlReply {
     guard var cluster = tx.store.cluster?.value else { throw .clusterNotFound("default") }
     let known = cluster.meta.version

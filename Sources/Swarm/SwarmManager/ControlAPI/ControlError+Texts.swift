@@ -24,9 +24,13 @@ extension ControlError {
   // MARK: Not found
 
   static func nodeNotFound(_ id: NodeID) -> ControlError { ControlError(.notFound, "node \(id) not found") }
-  static func serviceNotFound(_ nameOrID: String) -> ControlError { ControlError(.notFound, "service \(nameOrID) not found") }
+  static func serviceNotFound(_ nameOrID: String) -> ControlError {
+    ControlError(.notFound, "service \(nameOrID) not found")
+  }
   static func taskNotFound(_ nameOrID: String) -> ControlError { ControlError(.notFound, "task \(nameOrID) not found") }
-  static func networkNotFound(_ nameOrID: String) -> ControlError { ControlError(.notFound, "network \(nameOrID) not found") }
+  static func networkNotFound(_ nameOrID: String) -> ControlError {
+    ControlError(.notFound, "network \(nameOrID) not found")
+  }
   /// The error for a missing volume, or for updating a missing secret or config. Removal has a different message.
   static func notFound(objectKind kind: String, id: String) -> ControlError {
     ControlError(.notFound, "\(kind) \(id) not found")
@@ -65,14 +69,18 @@ extension ControlError {
   }
   static let restartDelayNegative = invalidArgumentError("TaskSpec: restart-delay cannot be negative")
   static let restartWindowNegative = invalidArgumentError("TaskSpec: restart-window cannot be negative")
-  static func referenceMalformed(objectKind kind: String) -> ControlError { invalidArgumentError("malformed \(kind) reference") }
+  static func referenceMalformed(objectKind kind: String) -> ControlError {
+    invalidArgumentError("malformed \(kind) reference")
+  }
   static func referenceWithoutTarget(objectKind kind: String) -> ControlError {
     invalidArgumentError("malformed \(kind) reference, no target provided")
   }
   static func referenceWithoutFileName(objectKind kind: String) -> ControlError {
     invalidArgumentError("malformed file \(kind) reference, invalid target file name provided")
   }
-  static func conflictingReferencesError(objectKind kind: String, firstName first: String, secondName second: String, target: String)
+  static func conflictingReferencesError(
+    objectKind kind: String, firstName first: String, secondName second: String, target: String
+  )
     -> ControlError
   {
     invalidArgumentError("\(kind) references '\(first)' and '\(second)' have a conflicting target: '\(target)'")

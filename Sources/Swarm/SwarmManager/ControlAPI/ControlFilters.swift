@@ -22,7 +22,8 @@ public struct NodeFilter: Sendable, Equatable {
   func includes(_ node: Node) -> Bool {
     matchesAnyPrefix(node.id.description, prefixes: idPrefixes)
       && (namePrefixes.isEmpty || node.description != nil && matchesAnyPrefix(node.hostname, prefixes: namePrefixes))
-      && (engineLabels.isEmpty || node.description.map { containsLabels($0.engineLabels, required: engineLabels) } ?? false)
+      && (engineLabels.isEmpty
+        || node.description.map { containsLabels($0.engineLabels, required: engineLabels) } ?? false)
       && containsLabels(node.spec.annotations.labels, required: nodeLabels)
       && (roles.isEmpty || roles.contains(node.role))
       && (memberships.isEmpty || memberships.contains(node.spec.membership))
@@ -47,7 +48,8 @@ public struct ServiceFilter: Sendable, Equatable {
     let spec = service.spec.value
     return matchesAnyPrefix(service.id.description, prefixes: idPrefixes)
       && matchesAnyPrefix(spec.name, prefixes: namePrefixes)
-      && containsLabels(spec.annotations.labels, required: labels) && (modes.isEmpty || modes.contains(spec.mode.apiName))
+      && containsLabels(spec.annotations.labels, required: labels)
+      && (modes.isEmpty || modes.contains(spec.mode.apiName))
       && (runtimes.isEmpty || runtimes.contains(spec.task.runtime.filterName))
   }
 }

@@ -16,7 +16,8 @@ struct ControlReadHandler {
     case .getNode(let text): return .node(makeNodeReport(try lookup.findNode(text)))
     case .listNodes(let filter):
       return .nodes(
-        candidateObjects(in: store.nodes, idPrefixes: filter.idPrefixes).filter { filter.includes($0.value) }.map(makeNodeReport))
+        candidateObjects(in: store.nodes, idPrefixes: filter.idPrefixes).filter { filter.includes($0.value) }.map(
+          makeNodeReport))
     case .getService(let text, let insertDefaults):
       let service = try lookup.findService(text)
       return .service(insertDefaults ? Shared(service.value.withDefaults) : service)
@@ -25,7 +26,8 @@ struct ControlReadHandler {
     case .listTasks(let filter): return .tasks(try listTasks(matching: filter, resolver: lookup))
     case .getNetwork(let text): return .network(try lookup.findNetwork(text))
     case .listNetworks(let filter):
-      return .networks(candidateObjects(in: store.networks, idPrefixes: filter.idPrefixes).filter { filter.includes($0.value) })
+      return .networks(
+        candidateObjects(in: store.networks, idPrefixes: filter.idPrefixes).filter { filter.includes($0.value) })
     case .getSecret(let text): return .secret(try lookup.findSecret(text))
     case .listSecrets(let filter):
       return .secrets(
@@ -55,13 +57,15 @@ struct ControlReadHandler {
   }
 
   private func listServices(_ filter: ServiceFilter, withStatus: Bool) -> [ServiceReport] {
-    candidateObjects(in: store.services, idPrefixes: filter.idPrefixes).filter { filter.includes($0.value) }.map { service in
+    candidateObjects(in: store.services, idPrefixes: filter.idPrefixes).filter { filter.includes($0.value) }.map {
+      service in
       ServiceReport(service, status: withStatus ? ServiceTaskCounts(of: service.value, in: store) : nil)
     }
   }
 
   /// Lists the tasks that match a filter. The filter's services and nodes, given by ID or name, must exist.
-  private func listTasks(matching filter: TaskFilter, resolver: ObjectResolver) throws(APIError) -> [Shared<SwarmTask>] {
+  private func listTasks(matching filter: TaskFilter, resolver: ObjectResolver) throws(APIError) -> [Shared<SwarmTask>]
+  {
     var services: [ServiceID] = []
     for text in filter.services { services.append(try resolver.findService(text).value.id) }
     var nodes: [NodeID] = []

@@ -39,7 +39,8 @@ enum ControlWrite: Sendable {
     case .createService(let submission):
       self = try ServiceWriteHandler.prepareCreate(of: submission, in: store, taskLimit: taskLimit, rng: &rng)
     case .updateService(let text, let update):
-      self = try ServiceWriteHandler.prepareUpdate(ofService: text, with: update, in: store, taskLimit: taskLimit, rng: &rng)
+      self = try ServiceWriteHandler.prepareUpdate(
+        ofService: text, with: update, in: store, taskLimit: taskLimit, rng: &rng)
     case .removeService(let text): self = .removeService(try lookup.findService(text).value.id)
     case .removeTask(let text): self = .removeTask(try lookup.findTask(text).value.id)
     case .createNetwork(let spec): self = try NetworkWriteHandler.prepareCreate(of: spec, in: store, rng: &rng)
@@ -64,11 +65,13 @@ enum ControlWrite: Sendable {
     case .removeVolume(let text, let force):
       self = .removeVolume(try lookup.findVolume(text).value.id, force: force)
     case .updateCluster(let version, let settings, let rotation):
-      self = try ClusterWriteHandler.prepareUpdate(to: settings.replacement, version: version, rotating: rotation, in: store)
+      self = try ClusterWriteHandler.prepareUpdate(
+        to: settings.replacement, version: version, rotating: rotation, in: store)
     case .initializeCluster(let settings):
       guard let cluster = store.cluster?.value else { throw .notInSwarm }
       self = try ClusterWriteHandler.prepareUpdate(
-        to: settings.merged(into: cluster.spec), version: cluster.meta.version, rotating: KeyRotationOptions(), in: store)
+        to: settings.merged(into: cluster.spec), version: cluster.meta.version, rotating: KeyRotationOptions(),
+        in: store)
     case .attachNetwork(let request): self = try AttachmentWriteHandler.prepareCreate(of: request, in: store, rng: &rng)
     case .detachNetwork(let attachment, let node): self = .removeAttachment(attachment, node: node)
     case .getNode, .listNodes, .getService, .listServices, .getTask, .listTasks, .getNetwork, .listNetworks,

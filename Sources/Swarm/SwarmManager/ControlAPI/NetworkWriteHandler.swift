@@ -44,7 +44,9 @@ enum NetworkWriteHandler {
   }
 
   private static func validateIPAMConfig(_ config: IPAMConfig) throws(ControlError) {
-    guard let subnet = DualStackSubnet(config.subnet) else { throw .invalidIPAMConfig("invalid subnet \(config.subnet)") }
+    guard let subnet = DualStackSubnet(config.subnet) else {
+      throw .invalidIPAMConfig("invalid subnet \(config.subnet)")
+    }
     if !config.range.isEmpty {
       let address = config.range.split(separator: "/").first.flatMap { DualStackIPAddress(String($0)) }
       guard let address, DualStackSubnet(config.range) != nil else {
@@ -65,14 +67,18 @@ enum NetworkWriteHandler {
   }
 
   static func create(_ network: Network, in tx: inout Transaction) throws(ControlError) -> ControlReply {
-    if network.spec.isIngress, let present = tx.store.ingressNetwork { throw .ingressNetworkAlreadyExists(present.value.id) }
+    if network.spec.isIngress, let present = tx.store.ingressNetwork {
+      throw .ingressNetworkAlreadyExists(present.value.id)
+    }
     if tx.store.network(named: network.spec.annotations.name) != nil { throw .nameConflict }
     tx.put(network)
     return .created(id: network.id.description, warnings: [])
   }
 
   static func checkRemovable(_ network: Network) throws(ControlError) {
-    if network.spec.annotations.labels[Network.predefinedLabel] == "true" { throw .cannotRemovePredefinedNetwork(network) }
+    if network.spec.annotations.labels[Network.predefinedLabel] == "true" {
+      throw .cannotRemovePredefinedNetwork(network)
+    }
   }
 
   static func remove(_ id: NetworkID, in tx: inout Transaction) throws(ControlError) -> ControlReply {

@@ -21,7 +21,9 @@ enum NodeWriteHandler {
     return .done
   }
 
-  private static func checkDemotionIsAllowed(of id: NodeID, raft: RaftMembershipView, in store: Store) throws(ControlError) {
+  private static func checkDemotionIsAllowed(of id: NodeID, raft: RaftMembershipView, in store: Store)
+    throws(ControlError)
+  {
     let managers = store.nodes.values.filter { $0.value.role == .manager }
     if managers.count == 1 && managers[0].value.id == id { throw .lastManager }
     if raft.member(on: id) == nil { throw .notInMemberlist }

@@ -26,7 +26,8 @@ struct ObjectResolver {
   /// Finds a task by ID or by name (`web.1.<id>`).
   func findTask(_ nameOrID: String) throws(APIError) -> Shared<SwarmTask> {
     try findObject(nameOrID: nameOrID, objectKind: "task", in: store.tasks) {
-      guard let last = nameOrID.split(separator: ".").last, let id = TaskID(String(last)), let task = store.tasks[id] else {
+      guard let last = nameOrID.split(separator: ".").last, let id = TaskID(String(last)), let task = store.tasks[id]
+      else {
         return []
       }
       return task.value.name == nameOrID ? [task] : []
@@ -48,7 +49,9 @@ struct ObjectResolver {
   }
 
   func findConfig(_ nameOrID: String) throws(APIError) -> Shared<Config> {
-    try findObject(nameOrID: nameOrID, objectKind: "config", in: store.configs) { store.config(named: nameOrID).map { [$0] } ?? [] }
+    try findObject(nameOrID: nameOrID, objectKind: "config", in: store.configs) {
+      store.config(named: nameOrID).map { [$0] } ?? []
+    }
   }
 
   func findVolume(_ nameOrID: String) throws(APIError) -> Shared<ClusterVolume> {

@@ -55,9 +55,12 @@ enum SecretWriteHandler {
   }
 
   static func update<Object: SecretOrConfig>(
-    _ id: ID<Object.Tag>, version: UInt64, to draft: SecretOrConfigSpec, objectType: Object.Type, in tx: inout Transaction
+    _ id: ID<Object.Tag>, version: UInt64, to draft: SecretOrConfigSpec, objectType: Object.Type,
+    in tx: inout Transaction
   ) throws(ControlError) -> ControlReply {
-    guard var object = Object.findByID(id, in: tx.store) else { throw .notFound(objectKind: Object.kindName, id: id.description) }
+    guard var object = Object.findByID(id, in: tx.store) else {
+      throw .notFound(objectKind: Object.kindName, id: id.description)
+    }
     // Empty data cannot be told from absent data on gRPC's wire.
     let data = draft.data.flatMap { $0.isEmpty ? nil : $0 } ?? object.data
     if draft.annotations.name != object.annotations.name || data != object.data { throw .onlyLabels }
@@ -78,7 +81,9 @@ enum SecretWriteHandler {
     let users = tx.store.services.values.filter { service in
       service.value.spec.value.task.container.map { Object.referencedIDs(in: $0).contains(text) } ?? false
     }
-    if !users.isEmpty { throw .inUse(objectKind: Object.kindName, name: object.annotations.name, byServices: users.map(\.value.name)) }
+    if !users.isEmpty {
+      throw .inUse(objectKind: Object.kindName, name: object.annotations.name, byServices: users.map(\.value.name))
+    }
     Object.remove(id, from: &tx)
     return .done
   }

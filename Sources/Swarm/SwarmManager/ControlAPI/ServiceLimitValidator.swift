@@ -13,7 +13,8 @@ enum ServiceLimitValidator {
       if count > limit { throw APIError(.invalidParameter, "too many \(itemName): a lab's limit is \(limit)") }
     }
     try requireCount(spec.endpoint?.ports.count ?? 0, atMost: InputLimits.publishedPorts, itemName: "published ports")
-    try requireCount(spec.task.placement?.preferences.count ?? 0, atMost: InputLimits.nesting, itemName: "placement preferences")
+    try requireCount(
+      spec.task.placement?.preferences.count ?? 0, atMost: InputLimits.nesting, itemName: "placement preferences")
     if let replaced, replicaCount(of: spec) <= replicaCount(of: replaced.spec.value) { return }
     // A service from before this limit gets no tasks if it is beyond it, and so does not count.
     let others = store.services.lazy.filter { $0.key != replaced?.id }.map {

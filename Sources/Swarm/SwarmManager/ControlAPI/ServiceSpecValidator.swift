@@ -43,7 +43,9 @@ enum ServiceSpecValidator {
 
   private static func validateResources(_ resources: Resources?) throws(ControlError) {
     guard let resources else { return }
-    if resources.nanoCPUs != 0 && resources.nanoCPUs < leastNanoCPUs { throw .cpuTooSmall(nanoCPUs: resources.nanoCPUs) }
+    if resources.nanoCPUs != 0 && resources.nanoCPUs < leastNanoCPUs {
+      throw .cpuTooSmall(nanoCPUs: resources.nanoCPUs)
+    }
     if resources.memoryBytes != 0 && resources.memoryBytes < leastMemory {
       throw .memoryTooSmall(resources.memoryBytes)
     }
@@ -54,7 +56,8 @@ enum ServiceSpecValidator {
     for reference in container.secrets {
       if reference.secretID.isEmpty || reference.secretName.isEmpty { throw .referenceMalformed(objectKind: "secret") }
       guard let file = reference.file else { throw .referenceWithoutTarget(objectKind: "secret") }
-      try reserveTargetFile(file.name, forObjectNamed: reference.secretName, objectKind: "secret", usedTargets: &targets)
+      try reserveTargetFile(
+        file.name, forObjectNamed: reference.secretName, objectKind: "secret", usedTargets: &targets)
     }
   }
 
@@ -63,7 +66,8 @@ enum ServiceSpecValidator {
     for reference in container.configs {
       if reference.configID.isEmpty || reference.configName.isEmpty { throw .referenceMalformed(objectKind: "config") }
       if let file = reference.file {
-        try reserveTargetFile(file.name, forObjectNamed: reference.configName, objectKind: "config", usedTargets: &targets)
+        try reserveTargetFile(
+          file.name, forObjectNamed: reference.configName, objectKind: "config", usedTargets: &targets)
       } else if !reference.isRuntime {
         throw .referenceWithoutTarget(objectKind: "config")
       }
@@ -76,10 +80,13 @@ enum ServiceSpecValidator {
   }
 
   private static func reserveTargetFile(
-    _ file: String, forObjectNamed name: String, objectKind kind: String, usedTargets targets: inout SortedMap<String, String>
+    _ file: String, forObjectNamed name: String, objectKind kind: String,
+    usedTargets targets: inout SortedMap<String, String>
   ) throws(ControlError) {
     if file.isEmpty { throw .referenceWithoutFileName(objectKind: kind) }
-    if let first = targets[file] { throw .conflictingReferencesError(objectKind: kind, firstName: first, secondName: name, target: file) }
+    if let first = targets[file] {
+      throw .conflictingReferencesError(objectKind: kind, firstName: first, secondName: name, target: file)
+    }
     targets[file] = name
   }
 

@@ -56,7 +56,8 @@ enum ServiceWriteHandler {
     let networks = spec.task.networks.isEmpty ? \ServiceSpec.networks : \.task.networks
     for index in spec[keyPath: networks].indices {
       let target = spec[keyPath: networks][index].target
-      spec[keyPath: networks][index].target = try resolveNetworkID(of: target, localNetworks: submission.localNetworks, in: store)
+      spec[keyPath: networks][index].target = try resolveNetworkID(
+        of: target, localNetworks: submission.localNetworks, in: store)
     }
     if spec.annotations.name.isEmpty { spec.annotations.name = RandomNameGenerator.generate(from: &rng) }
     return spec

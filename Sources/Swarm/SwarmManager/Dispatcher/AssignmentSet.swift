@@ -54,7 +54,9 @@ struct AssignmentSet: Sendable {
     if let known = tasks[new.id]?.value, areEqualIgnoringStatusAndMeta(known, new), new.status.state > .assigned {
       // Only its status moved, which the agent reported itself; a finished task may free its secrets.
       tasks[new.id] = object
-      if !(known.status.state <= .running && new.status.state > .running && needsSecretsAndConfigs(new)) { return false }
+      if !(known.status.state <= .running && new.status.state > .running && needsSecretsAndConfigs(new)) {
+        return false
+      }
     }
     changed[new.id] = true
     return true

@@ -65,12 +65,15 @@ public struct Dispatcher: LeaderComponent {
   /// Handles an agent's session, heartbeat, assignments or status call. Streams stay open until `handleDisconnect` or
   /// an error.
   public mutating func handleAgentCall(
-    _ call: DispatcherCall, from node: NodeID, address addr: String, callID ref: ManagerCallID, in store: Store, at now: Instant,
+    _ call: DispatcherCall, from node: NodeID, address addr: String, callID ref: ManagerCallID, in store: Store,
+    at now: Instant,
     rng: inout SeededRNG
   ) {
     switch call {
     case .session(let description, let resumed):
-      registerAgent(on: node, address: addr, description: description, resuming: resumed, callID: ref, in: store, at: now, rng: &rng)
+      registerAgent(
+        on: node, address: addr, description: description, resuming: resumed, callID: ref, in: store, at: now, rng: &rng
+      )
     case .heartbeat(let session):
       guard validateSession(of: node, sessionID: session, callID: ref) else { return }
       let next = jitteredHeartbeatPeriod(rng: &rng)
@@ -111,7 +114,8 @@ public struct Dispatcher: LeaderComponent {
   }
 
   private mutating func registerAgent(
-    on node: NodeID, address addr: String, description: NodeDescription, resuming: SessionID?, callID ref: ManagerCallID,
+    on node: NodeID, address addr: String, description: NodeDescription, resuming: SessionID?,
+    callID ref: ManagerCallID,
     in store: Store,
     at now: Instant, rng: inout SeededRNG
   ) {
@@ -147,7 +151,9 @@ public struct Dispatcher: LeaderComponent {
       NodeRegistration(node: node, ref: ref, addr: addr, description: description, session: session), at: now)
   }
 
-  private mutating func validateSession(of node: NodeID, sessionID session: SessionID, callID ref: ManagerCallID) -> Bool {
+  private mutating func validateSession(of node: NodeID, sessionID session: SessionID, callID ref: ManagerCallID)
+    -> Bool
+  {
     guard let known = sessions[node] else {
       replies.append((ref, .refused(.nodeNotRegistered)))
       return false
@@ -241,7 +247,9 @@ public struct Dispatcher: LeaderComponent {
   public mutating func didObserveCommit(in store: Store, at now: Instant, rng: inout SeededRNG) {
     for registration in batch.takeWrittenRegistrations() {
       sessionsToNotify[registration.node] = nil
-      if sessions[registration.node]?.id == registration.session { sendSessionMessage(to: registration.node, in: store) }
+      if sessions[registration.node]?.id == registration.session {
+        sendSessionMessage(to: registration.node, in: store)
+      }
     }
     if sessionsToNotify.isEmpty { return }
     let nodes = sessionsToNotify.keys
@@ -255,7 +263,9 @@ public struct Dispatcher: LeaderComponent {
   ) {
     guard let node = new?.value.nodeID ?? old?.value.nodeID else { return }
     // Creations are not watched: a task only matters to its agent once the scheduler has touched it.
-    if sessions.update(node, { $0.assignments?.recordTaskChange(from: old, to: new) }) == true { scheduleAssignmentsMessage(for: node, at: now) }
+    if sessions.update(node, { $0.assignments?.recordTaskChange(from: old, to: new) }) == true {
+      scheduleAssignmentsMessage(for: node, at: now)
+    }
   }
 
   private mutating func scheduleAssignmentsMessage(for node: NodeID, at now: Instant) {

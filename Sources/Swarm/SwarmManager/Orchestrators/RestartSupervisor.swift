@@ -54,7 +54,8 @@ struct RestartSupervisor: Sendable {
     replacement.desiredState = .ready
     tx.put(replacement, by: .orchestrator)
     recordRestart(
-      replacement: replacement, in: SlotKey(service: serviceID, slot: replacement.slot, node: replacement.nodeID), at: tx.now)
+      replacement: replacement, in: SlotKey(service: serviceID, slot: replacement.slot, node: replacement.nodeID),
+      at: tx.now)
 
     let node = old.nodeID.flatMap { tx.store.nodes[$0]?.value }
     let isDrained = node?.spec.availability == .drain
@@ -104,7 +105,8 @@ struct RestartSupervisor: Sendable {
   /// Counts a replacement task against its slot's limit of restart attempts.
   mutating func recordRestart(replacement: SwarmTask, in slotKey: SlotKey, at now: Instant) {
     guard let limit = replacement.spec.restart?.maxAttempts, limit > 0 else { return }
-    histories[slotKey.service, default: SortedMap()][slotKey, default: RestartHistory()].recordRestart(replacement: replacement, at: now)
+    histories[slotKey.service, default: SortedMap()][slotKey, default: RestartHistory()].recordRestart(
+      replacement: replacement, at: now)
   }
 
   /// Clears a service's restart history.

@@ -32,7 +32,9 @@ enum TaskRecovery {
       repairTask(box.value)
       resumeDelayedStart(box.value, at: now, restarts: &restarts)
     }
-    for (slotKeyForTask, slot) in places { rebuildRestartHistory(from: slot, slotKey: slotKeyForTask, at: now, restarts: &restarts) }
+    for (slotKeyForTask, slot) in places {
+      rebuildRestartHistory(from: slot, slotKey: slotKeyForTask, at: now, restarts: &restarts)
+    }
     return orphans
   }
 
@@ -50,6 +52,8 @@ enum TaskRecovery {
     let current = slot.filter { $0.value.specVersion == newest }.sorted {
       ($0.value.meta.createdAt, $0.value.id) < ($1.value.meta.createdAt, $1.value.id)
     }
-    for replacement in current.dropFirst() { restarts.recordRestart(replacement: replacement.value, in: slotKey, at: now) }
+    for replacement in current.dropFirst() {
+      restarts.recordRestart(replacement: replacement.value, in: slotKey, at: now)
+    }
   }
 }

@@ -46,7 +46,8 @@ public struct NetworkKeyManager: LeaderComponent {
     guard var cluster = tx.store.cluster?.value else { return }
     isDue = false
     if cluster.encryptionKeyClock == 0 {
-      cluster.encryptionKeyClock = 1 + rng.nextBelow(65_536) + NetworkKeyManager.subsystems * NetworkKeyManager.keysPerSubsystem
+      cluster.encryptionKeyClock =
+        1 + rng.nextBelow(65_536) + NetworkKeyManager.subsystems * NetworkKeyManager.keysPerSubsystem
     } else {
       cluster.encryptionKeyClock += NetworkKeyManager.subsystems
     }

@@ -43,7 +43,9 @@ struct FilterPipeline: Sendable {
   }
 
   /// The first filter that a node fails; nil if it passes all.
-  func firstFailedFilter(forNodeIn nodes: SchedulerNodeSet, at position: Int, serviceTaskCount: Int32) -> PlacementFilter? {
+  func firstFailedFilter(forNodeIn nodes: SchedulerNodeSet, at position: Int, serviceTaskCount: Int32)
+    -> PlacementFilter?
+  {
     let load = nodes.loads[position]
     if !load.isReady { return .ready }
     if reserves && (nanoCPUs > load.nanoCPUs || memoryBytes > load.memoryBytes) { return .resource }
@@ -113,7 +115,9 @@ private struct NodeRequirements: Sendable {
     guard let plugins = node?.plugins else { return true }
     for name in volumeDrivers where !hasPlugin(in: plugins, type: "Volume", name: name) { return false }
     for name in networkDrivers where !hasPlugin(in: plugins, type: "Network", name: name) { return false }
-    if let logDriver, !hasPlugin(in: plugins, type: "Log", name: logDriver), plugins.contains(where: { $0.type == "Log" }) {
+    if let logDriver, !hasPlugin(in: plugins, type: "Log", name: logDriver),
+      plugins.contains(where: { $0.type == "Log" })
+    {
       return false
     }
     return true

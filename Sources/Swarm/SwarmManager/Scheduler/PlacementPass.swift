@@ -94,7 +94,9 @@ struct PlacementPass {
       for spread in spreads { labels.append(spread.labelValue(of: nodes.infos[position].node.value)) }
       let leaf = tree.findOrCreateLeaf(labelValues: labels, addingTaskCount: Int(serviceTaskCountsByNode[position]))
       let candidate = NodeCandidate(rank: rankOfNode(at: position), position: Int32(position))
-      if tree.hasRoom(for: candidate, inLeaf: leaf) && nodePassesFilters(at: position) { tree.insert(candidate, intoLeaf: leaf) }
+      if tree.hasRoom(for: candidate, inLeaf: leaf) && nodePassesFilters(at: position) {
+        tree.insert(candidate, intoLeaf: leaf)
+      }
     }
     _ = spreadTasks(count: group.members.count, overSubtree: 0)
     if group.placed < group.members.count { handleUnplacedTasks() }
@@ -107,7 +109,8 @@ struct PlacementPass {
       failures = nodes.infos[position].failures.recentFailureCount(
         of: group.service, specVersion: group.specVersion, at: now)
     }
-    return NodeCandidate.computeRank(recentFailures: failures, serviceTaskCount: serviceTaskCountsByNode[position], totalTaskCount: load.active)
+    return NodeCandidate.computeRank(
+      recentFailures: failures, serviceTaskCount: serviceTaskCountsByNode[position], totalTaskCount: load.active)
   }
 
   private mutating func nodePassesFilters(at position: Int) -> Bool {

@@ -87,7 +87,9 @@ public struct Scheduler: LeaderComponent {
   public func filterResults(for task: SwarmTask) -> [(node: NodeID, failed: PlacementFilter?)] {
     let pipeline = FilterPipeline(for: task)
     let held = nodes.activeTaskCounts(of: task.serviceID ?? ServiceID(raw: 0))
-    return nodes.ids.indices.map { (nodes.ids[$0], pipeline.firstFailedFilter(forNodeIn: nodes, at: $0, serviceTaskCount: held[$0])) }
+    return nodes.ids.indices.map {
+      (nodes.ids[$0], pipeline.firstFailedFilter(forNodeIn: nodes, at: $0, serviceTaskCount: held[$0]))
+    }
   }
 
   // MARK: LeaderComponent
@@ -204,7 +206,9 @@ public struct Scheduler: LeaderComponent {
       var record = SchedulerTaskRecord(box)
       guard let position = nodes.position(of: record.node) else { continue }
       var pipeline = FilterPipeline(for: box.value)
-      if pipeline.checkNode(in: nodes, at: position, serviceTaskCount: nodes.activeTaskCount(of: record.service, at: position)) {
+      if pipeline.checkNode(
+        in: nodes, at: position, serviceTaskCount: nodes.activeTaskCount(of: record.service, at: position))
+      {
         nodes.addTask(&record, toNodeAt: position)
         decided.append(Decision(record: record, outcome: .assign(record.assigned)))
       } else {
@@ -290,7 +294,9 @@ public struct Scheduler: LeaderComponent {
   }
 
   /// Handles a created or updated task, and returns whether the queue needs another pass.
-  private mutating func handleTaskChanged(from old: Shared<SwarmTask>?, to new: Shared<SwarmTask>, at now: Instant) -> Bool {
+  private mutating func handleTaskChanged(from old: Shared<SwarmTask>?, to new: Shared<SwarmTask>, at now: Instant)
+    -> Bool
+  {
     let state = new.value.status.state
     if state < .pending { return false }
     let isKnown = old.map { $0.value.status.state >= .pending && $0.value.status.state <= .running } ?? false

@@ -52,7 +52,9 @@ struct SchedulerNodeSet: Sendable {
   /// Removes a node and its task records.
   mutating func removeNode(_ id: NodeID) {
     guard let place = position(of: id) else { return }
-    for (_, record) in infos[place].tasks where record.isActive { adjustActiveTaskCount(of: record.service, onNodeAt: place, by: -1) }
+    for (_, record) in infos[place].tasks where record.isActive {
+      adjustActiveTaskCount(of: record.service, onNodeAt: place, by: -1)
+    }
     ids.remove(at: place)
     loads.remove(at: place)
     infos.remove(at: place)

@@ -15,7 +15,9 @@ struct NodeCandidate: Comparable, Sendable {
 
   /// Ranks a node: by recent failures of the service and spec (from five on), then by the service's tasks, then by
   /// all tasks. Source: moby/swarmkit `scheduler.go` (`nodeLess`).
-  static func computeRank(recentFailures failures: Int, serviceTaskCount ofService: Int32, totalTaskCount all: Int32) -> UInt64 {
+  static func computeRank(recentFailures failures: Int, serviceTaskCount ofService: Int32, totalTaskCount all: Int32)
+    -> UInt64
+  {
     let bad = failures >= TaskFailureHistory.limit ? UInt64(min(failures, 0xFFF)) : 0
     return bad << 52 | UInt64(clamping: ofService) << 26 | UInt64(clamping: all)
   }

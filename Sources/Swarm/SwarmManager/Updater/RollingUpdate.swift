@@ -141,7 +141,8 @@ struct RollingUpdate: Sendable {
     guard let worker = awaiting[task.id] else { return }
     switch workers[worker] {
     case .starting(let slot, .awaited): workers[worker] = .starting(slot: slot, .arrived(state))
-    case .coming(let slot): handleNewTaskStartedOrEnded(task.id, state: state, workerIndex: worker, slotIndex: slot, at: now)
+    case .coming(let slot):
+      handleNewTaskStartedOrEnded(task.id, state: state, workerIndex: worker, slotIndex: slot, at: now)
     case .idle, .taken, .starting, .clearing, .sleeping: break
     }
   }
@@ -154,7 +155,8 @@ struct RollingUpdate: Sendable {
       awaiting[task] = nil
       startUpdateDelay(forWorker: worker, at: now)
     case .awaited: workers[worker] = .coming(slot: slot)
-    case .arrived(let state): handleNewTaskStartedOrEnded(task, state: state, workerIndex: worker, slotIndex: slot, at: now)
+    case .arrived(let state):
+      handleNewTaskStartedOrEnded(task, state: state, workerIndex: worker, slotIndex: slot, at: now)
     }
   }
 
@@ -274,7 +276,8 @@ struct RollingUpdate: Sendable {
   // MARK: A slot
 
   private mutating func updateSlot(
-    at slot: Int, workerIndex worker: Int, in tx: inout Transaction, restarts: inout RestartSupervisor, rng: inout SeededRNG
+    at slot: Int, workerIndex worker: Int, in tx: inout Transaction, restarts: inout RestartSupervisor,
+    rng: inout SeededRNG
   ) {
     if let clean = findUpToDateTask(in: slots[slot], store: tx.store) {
       reuseUpToDateTask(clean, slotIndex: slot, workerIndex: worker, in: &tx, restarts: &restarts)
@@ -301,7 +304,8 @@ struct RollingUpdate: Sendable {
     restarts: inout RestartSupervisor
   ) {
     let others = slots[slot].filter { $0 !== upToDateTask }
-    guard case .stopping(let old) = shutDownOldTasks(others, in: &tx), upToDateTask.value.desiredState != .running else {
+    guard case .stopping(let old) = shutDownOldTasks(others, in: &tx), upToDateTask.value.desiredState != .running
+    else {
       return startUpdateDelay(forWorker: worker, at: tx.now)
     }
     workers[worker] = .starting(slot: slot, .notAwaited)
@@ -310,7 +314,8 @@ struct RollingUpdate: Sendable {
   }
 
   private mutating func replaceTask(
-    inSlot slot: Int, workerIndex worker: Int, in tx: inout Transaction, restarts: inout RestartSupervisor, rng: inout SeededRNG
+    inSlot slot: Int, workerIndex worker: Int, in tx: inout Transaction, restarts: inout RestartSupervisor,
+    rng: inout SeededRNG
   ) {
     // Create nothing if the service was removed, or if the old tasks were just shut down or deleted by another
     // component. The worker then continues with the next slot.

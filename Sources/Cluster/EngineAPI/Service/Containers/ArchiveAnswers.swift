@@ -42,7 +42,8 @@ extension SimulatedAPIResponse {
     for child in (try? files.listDirectory("/")) ?? [] { archive.addRecursively("/" + child, in: files, as: child) }
     try emitEvent("export", forContainer: name, on: &node, at: now)
     return SimulatedAPIResponse(
-      status: 200, headers: [HTTPHeader("Content-Type", "application/octet-stream")], body: DatePlaceholderBuffer(archive.bytes))
+      status: 200, headers: [HTTPHeader("Content-Type", "application/octet-stream")],
+      body: DatePlaceholderBuffer(archive.bytes))
   }
 
   /// Unpacks an archive into a directory of a container.

@@ -125,7 +125,8 @@ extension SimulatedAPIResponse {
     let until = try filters.parseUntil(at: now)
     let admitted = node.engine.containers.filter { container in
       !container.state.isRunning && until.map { container.created < $0 } ?? true
-        && filters.matchesLabels(filter: "label", labels: container.labels) && filters.passesNegatedLabelFilter(container.labels)
+        && filters.matchesLabels(filter: "label", labels: container.labels)
+        && filters.passesNegatedLabelFilter(container.labels)
     }
     var removed: [String] = []
     var reclaimed: UInt64 = 0

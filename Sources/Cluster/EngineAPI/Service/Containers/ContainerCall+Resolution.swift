@@ -13,12 +13,14 @@ extension ContainerCall {
     case .list(let request): return .answer(try .listContainers(request, on: node.engine, at: now))
     case .create(let name, let platform, let config):
       let wanted = version < APIVersion("1.41") ? "" : platform
-      try ImagePlatformParser.checkPlatformMatches(wanted, imageName: config.field("Image").string ?? "", on: node.engine)
+      try ImagePlatformParser.checkPlatformMatches(
+        wanted, imageName: config.field("Image").string ?? "", on: node.engine)
       return .answer(try .createContainer(named: name, body: config, for: version, on: &node, at: now))
     case .inspect(let name, let withSize):
       return .answer(try .inspectContainer(name, withSize: withSize, on: node.engine, at: now, for: version))
     case .logs(let name, let options): return .operation(LogsOperation(name, options, for: version))
-    case .top(let name, let arguments): return .answer(try .listProcesses(inContainer: name, psArguments: arguments, on: &node, at: now))
+    case .top(let name, let arguments):
+      return .answer(try .listProcesses(inContainer: name, psArguments: arguments, on: &node, at: now))
     case .changes(let name): return .answer(try .listFileChanges(inContainer: name, on: &node, at: now))
     case .stats(let name, let isStream, let isOneShot):
       return .operation(StatsOperation(name, isStream: isStream, isOneShot: isOneShot))
@@ -66,8 +68,10 @@ extension ContainerCall {
         throw APIError(.system, "Invalid escape keys (\(config.detachKeys)) provided")
       }
       return .operation(ExecCreateOperation(container: name, spec: ExecSpec(config)))
-    case .statPath(let name, let path): return .answer(try .pathStatResponse(container: name, path: path, on: &node, at: now))
-    case .getArchive(let name, let path): return .answer(try .pathArchiveResponse(container: name, path: path, on: &node, at: now))
+    case .statPath(let name, let path):
+      return .answer(try .pathStatResponse(container: name, path: path, on: &node, at: now))
+    case .getArchive(let name, let path):
+      return .answer(try .pathArchiveResponse(container: name, path: path, on: &node, at: now))
     case .putArchive(let name, let path, let archive):
       return .answer(try .extractArchive(archive, intoContainer: name, path: path, on: &node, at: now))
     case .export(let name): return .answer(try .exportContainer(name, on: &node, at: now))

@@ -82,7 +82,9 @@ struct ContainerLifecycleOperation: EngineOperation {
     if attaching != nil { return resumeAttachingNetworks(after: operationEvent, &context, on: &node) }
     guard case .notice(let notice) = operationEvent, let container else { return }
     if isRestartingInTwoSteps, case .stopped(container) = notice {
-      do throws(APIError) { try attachNetworksThenStart(&context, on: &node) } catch { context.respond(.errorResponse(error)) }
+      do throws(APIError) { try attachNetworksThenStart(&context, on: &node) } catch {
+        context.respond(.errorResponse(error))
+      }
       return
     }
     switch (change, notice) {

@@ -27,14 +27,17 @@ struct ContainerListSelector {
       case .success(let code): codes.append(Int32(truncatingIfNeeded: code))
       case .failure(let failure):
         throw APIError(
-          .invalidParameter, "invalid filter 'exited=\(text)': \(failure.goErrorMessage(functionName: "Atoi", input: text))")
+          .invalidParameter,
+          "invalid filter 'exited=\(text)': \(failure.goErrorMessage(functionName: "Atoi", input: text))")
       }
     }
     exitCodes = codes
     ancestors = filters["ancestor"].compactMap { try? engine.findImage($0).id }
     before = try ContainerListSelector.findContainerID(named: filters["before"].last, on: engine)
     since = try ContainerListSelector.findContainerID(named: filters["since"].last, on: engine)
-    for name in ["expose", "publish"] { try ContainerListSelector.validatePortFilter(values: filters[name], filterName: name) }
+    for name in ["expose", "publish"] {
+      try ContainerListSelector.validatePortFilter(values: filters[name], filterName: name)
+    }
     if let text = filters["is-task"].first, !["true", "1", "false", "0"].contains(text) {
       throw APIError(.invalidParameter, "invalid filter 'is-task=[\(text)]'")
     }
@@ -51,7 +54,8 @@ struct ContainerListSelector {
         case .failure(let found): failure = found
         }
         throw APIError(
-          .system, "error while looking up for \(name) \(text): \(failure.goErrorMessage(functionName: "ParseUint", input: String(end)))"
+          .system,
+          "error while looking up for \(name) \(text): \(failure.goErrorMessage(functionName: "ParseUint", input: String(end)))"
         )
       }
     }
@@ -83,9 +87,11 @@ struct ContainerListSelector {
     if !container.state.isRunning && !showsAll { return false }
     return filters.matchesExactly(filter: "status", text: container.state.status.text)
       && filters.matchesExactly(filter: "health", text: container.health?.status.text ?? "none")
-      && filters.matches(filter: "id", text: container.id.description) && matchesName(container) && matchesExitCode(container)
+      && filters.matches(filter: "id", text: container.id.description) && matchesName(container)
+      && matchesExitCode(container)
       && (!filters.contains("ancestor") || ancestors.contains(container.image))
-      && filters.matchesLabels(filter: "label", labels: container.labels) && matchesNetwork(container) && matchesVolume(container)
+      && filters.matchesLabels(filter: "label", labels: container.labels) && matchesNetwork(container)
+      && matchesVolume(container)
       && matchesPorts(filter: "expose", ports: container.config.value.exposedPorts)
       && matchesPorts(
         filter: "publish", ports: container.boundPorts.map { ContainerPort($0.hostPort, $0.port.transport) })

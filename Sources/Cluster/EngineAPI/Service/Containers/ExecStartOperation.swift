@@ -89,6 +89,7 @@ struct ExecStartOperation: EngineOperation {
   /// Hijacks the connection. Unlike attach, exec also sends the engine's common headers, after the stream headers.
   private func hijackConnection(_ context: inout OperationContext) {
     let head = framing.hijackResponseHead(upgrades: upgrades, for: version)
-    context.hijackConnection(status: head.status, headers: head.headers + SimulatedAPIResponse(status: head.status).headers)
+    context.hijackConnection(
+      status: head.status, headers: head.headers + SimulatedAPIResponse(status: head.status).headers)
   }
 }

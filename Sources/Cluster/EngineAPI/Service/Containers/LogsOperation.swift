@@ -48,7 +48,8 @@ struct LogsOperation: EngineOperation {
       let selection = selection
       let key = ContainerReference.typed(name)
       let known = try withAPIError { () throws(EngineError) in try node.engine.container(key) }
-      unsentLines = try withAPIError { () throws(EngineError) in try node.engine.logRange(of: key, selection: selection) }
+      unsentLines = try withAPIError { () throws(EngineError) in try node.engine.logRange(of: key, selection: selection)
+      }
       framing = OutputFrameEncoder(isRaw: known.config.value.tty)
       if options.details { attributes = node.engine.logAttributes(of: known.id) }
       context.beginStream(headers: [framing.contentType(for: version)])

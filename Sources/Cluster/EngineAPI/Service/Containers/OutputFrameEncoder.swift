@@ -18,12 +18,16 @@ struct OutputFrameEncoder: Sendable {
   private static let multiplexed = "application/vnd.docker.multiplexed-stream"
 
   /// Wraps output in one frame. The number of timestamps in `content` is needed to compute the frame's length.
-  func encodeFrame(_ content: DatePlaceholderBuffer, stream: OutputStream, timestampCount dates: Int = 0) -> DatePlaceholderBuffer {
+  func encodeFrame(_ content: DatePlaceholderBuffer, stream: OutputStream, timestampCount dates: Int = 0)
+    -> DatePlaceholderBuffer
+  {
     isRaw ? content : StreamFrameEncoder.encodeFrame(content, stream: stream.rawValue, timestampCount: dates)
   }
 
   /// Wraps output in one frame.
-  func encodeFrame(_ bytes: [UInt8], stream: OutputStream) -> DatePlaceholderBuffer { encodeFrame(DatePlaceholderBuffer(bytes), stream: stream) }
+  func encodeFrame(_ bytes: [UInt8], stream: OutputStream) -> DatePlaceholderBuffer {
+    encodeFrame(DatePlaceholderBuffer(bytes), stream: stream)
+  }
 
   /// Returns the status and headers for a hijacked connection: 101 if the client asked for an upgrade.
   func hijackResponseHead(upgrades: Bool, for version: APIVersion) -> (status: Int, headers: [HTTPHeader]) {

@@ -36,10 +36,14 @@ struct WebSocket: Sendable {
   init(isBinary: Bool) { self.isBinary = isBinary }
 
   /// Encodes bytes as a data frame.
-  func encodeDataFrame(_ bytes: [UInt8]) -> [UInt8] { WebSocketReader.encodeFrame(firstByte: isBinary ? 0x82 : 0x81, payload: bytes) }
+  func encodeDataFrame(_ bytes: [UInt8]) -> [UInt8] {
+    WebSocketReader.encodeFrame(firstByte: isBinary ? 0x82 : 0x81, payload: bytes)
+  }
 
   /// Encodes the pong frame that answers a ping.
-  static func encodePongFrame(_ bytes: [UInt8]) -> [UInt8] { WebSocketReader.encodeFrame(firstByte: 0x8A, payload: bytes) }
+  static func encodePongFrame(_ bytes: [UInt8]) -> [UInt8] {
+    WebSocketReader.encodeFrame(firstByte: 0x8A, payload: bytes)
+  }
 
   /// The close frame, with status 1000 (normal closure).
   static let close = WebSocketReader.encodeFrame(firstByte: 0x88, payload: [0x03, 0xE8])

@@ -33,7 +33,8 @@ struct ImageArchiveWriter {
       if place == entries.count {
         let base = engine.withLayerContents(image)
         entries.append(
-          SavedImage(image: base, document: base.document?.value ?? ImageConfigCodec.encodeDocument(of: base), names: []))
+          SavedImage(
+            image: base, document: base.document?.value ?? ImageConfigCodec.encodeDocument(of: base), names: []))
       }
       entries[place].names += ImageArchiveWriter.savedReferences(forName: name, image: image, on: engine).filter {
         !entries[place].names.contains($0)
@@ -81,7 +82,9 @@ struct ImageArchiveWriter {
       archive.add(TarArchive.Item(path: name, kind: .file(bytes), mode: 0o644))
     }
     for (digest, bytes) in blobs { addFile(named: "blobs/sha256/\(digest)", contents: bytes) }
-    for entry in entries where !entry.image.isLocallyCreated { addFile(named: entry.documentPath, contents: entry.document) }
+    for entry in entries where !entry.image.isLocallyCreated {
+      addFile(named: entry.documentPath, contents: entry.document)
+    }
     addFile(named: "index.json", contents: index)
     addFile(named: "manifest.json", contents: manifest)
     addFile(named: "oci-layout", contents: Array("{\"imageLayoutVersion\": \"1.0.0\"}".utf8))

@@ -11,7 +11,8 @@ extension ImageCall {
   ) throws(APIError) -> APICallOutcome {
     switch self {
     case .list(let all, let sharedSize, let filters):
-      return .answer(try .listImages(filters, all: all, withSharedSize: sharedSize, on: node.engine, at: now, for: version))
+      return .answer(
+        try .listImages(filters, all: all, withSharedSize: sharedSize, on: node.engine, at: now, for: version))
     case .inspect(let name, let platform):
       if let error = ImagePlatformParser.validationError(inJSON: platform) { throw error }
       let image = try withAPIError { () throws(EngineError) in try node.engine.findImage(name) }
@@ -126,7 +127,10 @@ extension SimulatedAPIResponse {
       let isOld = until.map { view.image.created < $0 } ?? true
       if view.containers > 0 || isDanglingOnly && isNamed || !isOld { continue }
       if !isNamed && !node.engine.childImages(of: view.image.id).isEmpty { continue }
-      if !filters.matchesLabels(filter: "label", labels: view.labels) || !filters.passesNegatedLabelFilter(view.labels) { continue }
+      if !filters.matchesLabels(filter: "label", labels: view.labels) || !filters.passesNegatedLabelFilter(view.labels)
+      {
+        continue
+      }
       let done = try? node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.removeImage(view.image.id.description, force: true, at: now, into: &out)
       }

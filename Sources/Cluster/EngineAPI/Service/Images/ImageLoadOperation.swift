@@ -26,5 +26,7 @@ struct ImageLoadOperation: EngineOperation {
     context.finishStream()
   }
 
-  mutating func handleEvent(_ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) {}
+  mutating func handleEvent(
+    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+  ) {}
 }

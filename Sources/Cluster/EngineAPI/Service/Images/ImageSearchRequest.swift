@@ -22,7 +22,8 @@ public struct ImageSearchRequest: Sendable, Equatable {
     case .success(let number): limit = number == 0 ? ImageSearchRequest.defaultLimit : Int(number)
     case .failure(let failure):
       if !text.isEmpty {
-        throw APIError(.invalidParameter, "invalid limit specified: \(failure.goErrorMessage(functionName: "Atoi", input: text))")
+        throw APIError(
+          .invalidParameter, "invalid limit specified: \(failure.goErrorMessage(functionName: "Atoi", input: text))")
       }
       limit = ImageSearchRequest.defaultLimit
     }

@@ -55,7 +55,9 @@ struct PullProgressReporter: Sendable {
     return [ProgressLine(status: "Pulling from \(reference.path)", id: tag).bytes]
   }
 
-  private mutating func layerProgressLines(for layer: Image.Layer, state: ActiveImagePull.LayerState) -> [DatePlaceholderBuffer] {
+  private mutating func layerProgressLines(for layer: Image.Layer, state: ActiveImagePull.LayerState)
+    -> [DatePlaceholderBuffer]
+  {
     var story = layers[layer.digest] ?? LayerProgressReporter(layer)
     let lines = story.progressLines(state).map(\.bytes)
     layers[layer.digest] = story
@@ -98,7 +100,9 @@ private struct LayerProgressReporter: Sendable {
       _ = advancePhase(to: .downloading)
       lines.append(ProgressLine(status: "Downloading", layer: id, current: bytes, total: layer.downloadSize))
     case .extracting, .complete:
-      if advancePhase(to: .downloaded) { lines += [makeProgressLine(status: "Verifying Checksum"), makeProgressLine(status: "Download complete")] }
+      if advancePhase(to: .downloaded) {
+        lines += [makeProgressLine(status: "Verifying Checksum"), makeProgressLine(status: "Download complete")]
+      }
     }
     if case .extracting(let bytes) = state {
       lines.append(ProgressLine(status: "Extracting", layer: id, current: bytes, total: layer.size))

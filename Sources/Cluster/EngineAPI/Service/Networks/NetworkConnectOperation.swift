@@ -30,7 +30,9 @@ struct NetworkConnectOperation: EngineOperation {
       let known = try withAPIError { () throws(EngineError) in try node.engine.container(key) }
       let record = try? node.engine.findNetwork(term)
       let isBridge = record?.name == "bridge"
-      do { settings = try EndpointSettings(sent, networkName: nil, isDefaultBridge: isBridge) } catch { throw APIError(error) }
+      do { settings = try EndpointSettings(sent, networkName: nil, isDefaultBridge: isBridge) } catch {
+        throw APIError(error)
+      }
       let isSwarms = record?.isSwarm ?? (node.nodeID != nil)
       if isSwarms && known.state.isRunning {
         if let record, known.endpoints.contains(where: { $0.network == record.id }) {
@@ -42,7 +44,8 @@ struct NetworkConnectOperation: EngineOperation {
             try node.engine.validateEndpoint(settings, on: record, atCreate: false)
           }
         }
-        attaching = SwarmNetworkAttacher(known.id, to: record?.name ?? term, requestedAddress: settings?.address, at: context.now)
+        attaching = SwarmNetworkAttacher(
+          known.id, to: record?.name ?? term, requestedAddress: settings?.address, at: context.now)
         attaching?.requestAttachment(context.id, on: &node, at: context.now)
       } else {
         try connectContainer(key, toNetwork: term, at: context.now, on: &node)

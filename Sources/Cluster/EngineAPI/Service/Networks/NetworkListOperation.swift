@@ -27,13 +27,18 @@ struct NetworkListOperation: EngineOperation {
   mutating func handleEvent(
     _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
   ) {
-    if case .completion(let completion) = operationEvent { respondWithList(swarmNetworks: completion.networks, &context, on: node) }
+    if case .completion(let completion) = operationEvent {
+      respondWithList(swarmNetworks: completion.networks, &context, on: node)
+    }
   }
 
-  private func respondWithList(swarmNetworks swarm: [Shared<Network>], _ context: inout OperationContext, on node: SwarmNode) {
+  private func respondWithList(
+    swarmNetworks swarm: [Shared<Network>], _ context: inout OperationContext, on node: SwarmNode
+  ) {
     var views = swarm.map { NetworkResponseModel($0.value) }
     for record in node.networksByAge where !views.contains(where: { $0.id == record.id.description }) {
-      var view = version < APIVersion("1.28") ? NetworkResponseModel(record, inUseOn: node) : NetworkResponseModel(record)
+      var view =
+        version < APIVersion("1.28") ? NetworkResponseModel(record, inUseOn: node) : NetworkResponseModel(record)
       if record.hasSwarmAddresses { view.addPeers([], on: node) }
       views.append(view)
     }

@@ -26,9 +26,11 @@ public struct NetworkLookup {
     if let hit = here.first(where: { $0.id == nameOrID }) { return hit }
     if let hit = findSwarmNetwork(nameOrID), hit.id.description.hasPrefix(nameOrID) || scope == "swarm" {
       let id = hit.id.description
-      return here.first { $0.id == id && ($0.name == nameOrID || $0.id.hasPrefix(nameOrID)) } ?? NetworkResponseModel(hit)
+      return here.first { $0.id == id && ($0.name == nameOrID || $0.id.hasPrefix(nameOrID)) }
+        ?? NetworkResponseModel(hit)
     }
-    return try findUniqueNetwork(nameOrID, among: here + swarmOnlyNetworks(excluding: here).filter { scope.isEmpty || $0.scope == scope })
+    return try findUniqueNetwork(
+      nameOrID, among: here + swarmOnlyNetworks(excluding: here).filter { scope.isEmpty || $0.scope == scope })
   }
 
   /// Finds the network with this name, ID or ID prefix, for removal. Throws if there is no match or more than one.
@@ -48,10 +50,14 @@ public struct NetworkLookup {
 
   /// Returns the swarm networks that are not on this engine, excluding predefined ones.
   private func swarmOnlyNetworks(excluding localNetworks: [NetworkResponseModel]) -> [NetworkResponseModel] {
-    swarm.filter { !$0.isPredefined }.map(NetworkResponseModel.init).filter { view in !localNetworks.contains { $0.id == view.id } }
+    swarm.filter { !$0.isPredefined }.map(NetworkResponseModel.init).filter { view in
+      !localNetworks.contains { $0.id == view.id }
+    }
   }
 
-  private func findUniqueNetwork(_ nameOrID: String, among networks: [NetworkResponseModel]) throws(APIError) -> NetworkResponseModel {
+  private func findUniqueNetwork(_ nameOrID: String, among networks: [NetworkResponseModel]) throws(APIError)
+    -> NetworkResponseModel
+  {
     let named = networks.filter { $0.name == nameOrID }
     if named.count == 1 { return named[0] }
     if named.count > 1 { throw ambiguityError(for: nameOrID, matchCount: named.count, matchedBy: "name") }

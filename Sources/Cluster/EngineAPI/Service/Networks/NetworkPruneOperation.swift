@@ -71,6 +71,7 @@ struct NetworkPruneOperation: EngineOperation {
       if isGone != nil { removed.append(record.name) }
     }
     let removed = removed
-    context.respond(.jsonResponse { writer in writer.object { $0.writeFieldOrNull("NetworksDeleted", strings: removed) } })
+    context.respond(
+      .jsonResponse { writer in writer.object { $0.writeFieldOrNull("NetworksDeleted", strings: removed) } })
   }
 }

@@ -35,8 +35,9 @@ struct NetworkRemoveOperation: EngineOperation {
     among swarm: [Shared<Network>], _ context: inout OperationContext, on node: inout SwarmNode
   ) {
     do throws(APIError) {
-      let found = try NetworkLookup(local: node.networksByAge.map { NetworkResponseModel($0) }, swarm: swarm).findUniqueNetwork(
-        term)
+      let found = try NetworkLookup(local: node.networksByAge.map { NetworkResponseModel($0) }, swarm: swarm)
+        .findUniqueNetwork(
+          term)
       let now = context.now
       if found.scope == "swarm" {
         // A worker reports the ingress network as not found.

@@ -117,7 +117,9 @@ struct SwarmNetworkAttacher: Sendable {
   private func failAfterTimeout(
     _ context: OperationContext, on node: inout SwarmNode
   ) -> AttachmentStatus {
-    guard let attachment, let own = node.nodeID else { return makeFailureStatus(cause: .system, message: "context deadline exceeded") }
+    guard let attachment, let own = node.nodeID else {
+      return makeFailureStatus(cause: .system, message: "context deadline exceeded")
+    }
     node.sendControlRequestAsNode(.detachNetwork(attachment: attachment, node: own), for: context.id, at: context.now)
     return .failed(
       APIError(

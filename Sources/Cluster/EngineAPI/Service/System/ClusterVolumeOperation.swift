@@ -69,7 +69,9 @@ extension ClusterVolumeOperation.VolumeAction {
 
 extension SimulatedAPIResponse {
   /// Returns a response that lists the local volumes, then the cluster volumes.
-  static func volumeListResponse(localVolumes own: [Volume], clusterVolumes cluster: [ClusterVolume], warnings: [String]) -> SimulatedAPIResponse {
+  static func volumeListResponse(
+    localVolumes own: [Volume], clusterVolumes cluster: [ClusterVolume], warnings: [String]
+  ) -> SimulatedAPIResponse {
     .jsonResponse { writer in
       writer.object { writer in
         writer.field("Volumes") { writer in

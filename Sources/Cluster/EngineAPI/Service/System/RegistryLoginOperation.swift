@@ -30,7 +30,9 @@ struct RegistryLoginOperation: EngineOperation {
     call = node.changeEngine(at: context.now) { engine, _ in engine.callRegistry(repository, login: login.header) }
   }
 
-  mutating func handleEvent(_ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) {
+  mutating func handleEvent(
+    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+  ) {
     if case .notice(.registryReplied(let id, let reply)) = operationEvent, id == call {
       context.respond(loginResponse(to: reply))
     }

@@ -57,7 +57,8 @@ extension VolumeCall {
     let isDangling = try filters.parseBool(ofFilter: "dangling")
     return engine.volumes.filter { volume in
       if let isDangling, isDangling != engine.containerIDs(ofVolume: volume.name).isEmpty { return false }
-      return filters.matches(filter: "name", text: volume.name) && filters.matchesExactly(filter: "driver", text: volume.driver)
+      return filters.matches(filter: "name", text: volume.name)
+        && filters.matchesExactly(filter: "driver", text: volume.driver)
         && filters.matchesLabels(filter: "label", labels: volume.labels ?? [:])
     }
   }

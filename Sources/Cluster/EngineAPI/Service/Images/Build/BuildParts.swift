@@ -154,7 +154,9 @@ struct ClassicCopyStep {
 
 extension ImageConfigEditor {
   /// Expands the variables in one argument of a Dockerfile instruction. Throws a `BuildError` if expansion fails.
-  func expandVariablesForClassicBuild(in argument: String, of instruction: DockerfileInstruction) throws(BuildError) -> String {
+  func expandVariablesForClassicBuild(in argument: String, of instruction: DockerfileInstruction) throws(BuildError)
+    -> String
+  {
     do throws(InstructionError) { return try expandVariables(in: argument, of: instruction) } catch {
       throw BuildError(error.message)
     }

@@ -59,7 +59,8 @@ struct ClassicBuildOperation: EngineOperation {
   ) {
     guard let wait, case .notice(let notice) = operationEvent else { return }
     switch wait {
-    case .pull(let pull, let story, let step): handlePullNotice(notice, of: pull, reporter: story, step: step, &context, on: &node)
+    case .pull(let pull, let story, let step):
+      handlePullNotice(notice, of: pull, reporter: story, step: step, &context, on: &node)
     case .run(let container, let command, let words):
       switch notice {
       case .output(container, let stream, let bytes):
@@ -166,7 +167,8 @@ struct ClassicBuildOperation: EngineOperation {
     let instruction = step.instruction
     if let flag = instruction.buildKitOnlyFlag { throw BuildError(modernFlag: flag) }
     switch instruction.kind {
-    case .from(let name, let stage, let platform): try beginStage(baseImage: name, stageName: stage, platform: platform, step: step, &context, on: &node)
+    case .from(let name, let stage, let platform):
+      try beginStage(baseImage: name, stageName: stage, platform: platform, step: step, &context, on: &node)
     case .arg(let pairs): try declareArguments(pairs, from: instruction, &context, on: &node)
     case .run(let command): try startRunStep(command, &context, on: &node)
     case .copy(let sources, let target, let from, let owner, let isAddition):
@@ -182,7 +184,8 @@ struct ClassicBuildOperation: EngineOperation {
       let note = said ?? ""
       if case .workdir = instruction.kind {
         try commitConfigStep(
-          command: change.shell + ["#(nop) \(note)"], creatingDirectory: change.config.workingDirectory, &context, on: &node)
+          command: change.shell + ["#(nop) \(note)"], creatingDirectory: change.config.workingDirectory, &context,
+          on: &node)
       } else {
         try commitConfigStep(command: change.shell + ["#(nop) ", note], &context, on: &node)
       }
@@ -275,12 +278,15 @@ struct ClassicBuildOperation: EngineOperation {
     }
     if stages.isEmpty { return }
     change.arguments = arguments.locals
-    try commitConfigStep(command: change.shell + ["#(nop) ", "ARG \(noted.joined(separator: " "))"], &context, on: &node)
+    try commitConfigStep(
+      command: change.shell + ["#(nop) ", "ARG \(noted.joined(separator: " "))"], &context, on: &node)
   }
 
   // MARK: Images
 
-  private mutating func reuseCachedImage(forCommand commandLine: [String], _ context: inout OperationContext, on node: SwarmNode)
+  private mutating func reuseCachedImage(
+    forCommand commandLine: [String], _ context: inout OperationContext, on node: SwarmNode
+  )
     -> Bool
   {
     if request.ignoresCache || missesCache { return false }
@@ -300,7 +306,8 @@ struct ClassicBuildOperation: EngineOperation {
 
   /// Commits the image of a step that only changes the config and, for `WORKDIR`, creates a directory.
   private mutating func commitConfigStep(
-    command commandLine: [String], creatingDirectory directory: String? = nil, _ context: inout OperationContext, on node: inout SwarmNode
+    command commandLine: [String], creatingDirectory directory: String? = nil, _ context: inout OperationContext,
+    on node: inout SwarmNode
   ) throws(BuildError) {
     if reuseCachedImage(forCommand: commandLine, &context, on: node) { return }
     let now = context.now
@@ -339,13 +346,15 @@ struct ClassicBuildOperation: EngineOperation {
   /// Creates the container for a build step. If the stage is `FROM scratch` and has no image yet, no container is
   /// created and a made-up ID is returned.
   private mutating func createStepContainer(
-    command commandLine: [String], environment: [String] = [], _ context: inout OperationContext, on node: inout SwarmNode
+    command commandLine: [String], environment: [String] = [], _ context: inout OperationContext,
+    on node: inout SwarmNode
   ) throws(BuildError) -> ContainerID {
     let now = context.now
     var container = ContainerID(hashOf: "\(startedStepCount) \(commandLine.joined(separator: " "))")
     if let image {
       let spec = EngineContainerSpec(
-        buildStepCommand: commandLine, on: image, environment: environment, network: request.networkMode, hosts: request.extraHosts)
+        buildStepCommand: commandLine, on: image, environment: environment, network: request.networkMode,
+        hosts: request.extraHosts)
       do throws(APIError) {
         container = try node.callEngine(at: now) { engine, out throws(EngineError) in
           try engine.createBuildStepContainer(spec, at: now, into: &out)
@@ -422,14 +431,18 @@ struct ClassicBuildOperation: EngineOperation {
   ) throws(BuildError) {
     var source = contextFiles
     if let from = copy.from {
-      guard let tree = try self.sourceFiles(ofStageOrImage: from, sourcePaths: copy.sources, for: step, at: context.now, on: &node) else {
+      guard
+        let tree = try self.sourceFiles(
+          ofStageOrImage: from, sourcePaths: copy.sources, for: step, at: context.now, on: &node)
+      else {
         return
       }
       source = tree
     }
     let before = image.map { node.engine.initialFiles(of: $0) } ?? FileTree()
     var after = before
-    let digest = try copy.copyFiles(from: source, into: &after, workingDirectory: change.config.workingDirectory, at: context.now)
+    let digest = try copy.copyFiles(
+      from: source, into: &after, workingDirectory: change.config.workingDirectory, at: context.now)
     let words = change.shell + ["#(nop) \(copy.name) \(digest) in \(copy.target) "]
     if reuseCachedImage(forCommand: words, &context, on: node) { return }
     commitImage(adding: Image.Layer(from: before, to: after), command: words, at: context.now, on: &node)
@@ -438,7 +451,8 @@ struct ClassicBuildOperation: EngineOperation {
   /// Returns the file tree of the stage or image that `COPY --from` names; nil while the image is being pulled. Source
   /// paths that a compiler would have produced are filled in with placeholder files.
   private mutating func sourceFiles(
-    ofStageOrImage name: String, sourcePaths sources: [String], for step: ClassicBuildPlan.Step, at now: Instant, on node: inout SwarmNode
+    ofStageOrImage name: String, sourcePaths sources: [String], for step: ClassicBuildPlan.Step, at now: Instant,
+    on node: inout SwarmNode
   ) throws(BuildError) -> FileTree? {
     let number = stages.firstIndex { $0.name == name.lowercased() } ?? Int(name)
     if let number {

@@ -22,11 +22,14 @@ extension BuildKitBuildOperation {
       try copy.copyFiles(from: source, at: context.now)
       let key = stage.cacheKey(afterStepWithInputs: copy.cacheKeyInputs)
       if reuseCachedLayer(cacheKey: key, historyText: copy.history, &context, on: &node) { return }
-      commitLayer(Image.Layer(from: before, to: copy.files), cacheKey: key, historyText: copy.history, &context, on: &node)
+      commitLayer(
+        Image.Layer(from: before, to: copy.files), cacheKey: key, historyText: copy.history, &context, on: &node)
     case .arg(let pairs):
       for pair in pairs {
         var value = stage.configEditor.arguments.first { $0.name == pair.name }?.value
-        if let written = pair.value { value = try stage.configEditor.expandVariablesForBuildKit(in: written, of: instruction) }
+        if let written = pair.value {
+          value = try stage.configEditor.expandVariablesForBuildKit(in: written, of: instruction)
+        }
         arguments.declareArgument(pair.name, defaultValue: value, isGlobal: false)
         stage.configEditor.arguments = arguments.locals
         stage.recordHistory("ARG \(pair.name)" + (stage.configEditor.variables[pair.name].map { "=" + $0 } ?? ""))
@@ -117,10 +120,13 @@ extension BuildKitBuildOperation {
   }
 
   private mutating func commitLayer(
-    _ layer: Image.Layer, cacheKey key: String, historyText history: String, _ context: inout OperationContext, on node: inout SwarmNode
+    _ layer: Image.Layer, cacheKey key: String, historyText history: String, _ context: inout OperationContext,
+    on node: inout SwarmNode
   ) {
     let now = context.now
-    node.updateEngine(at: now) { engine, _ in engine.buildCache.insert(.layer(layer), as: key, description: history, at: now) }
+    node.updateEngine(at: now) { engine, _ in
+      engine.buildCache.insert(.layer(layer), as: key, description: history, at: now)
+    }
     stage.addLayer(layer, cacheKey: key, historyText: history, createdAt: now)
     context.sendBuildEvents(.done())
   }

@@ -75,13 +75,18 @@ struct BuildKitBuildOperation: EngineOperation {
       workQueue.append((.resolve(reference), lines))
     }
     workQueue.append(
-      (.makeTransferProgressItem(title: "[internal] load .dockerignore", folder: BuildKitRequest.context, byteCount: order.ignoreFileBytes), []))
+      (
+        .makeTransferProgressItem(
+          title: "[internal] load .dockerignore", folder: BuildKitRequest.context, byteCount: order.ignoreFileBytes), []
+      ))
     workQueue += graph.needed.map { (.beginStage($0), graph.stages[$0].lines) }
     workQueue.append((.export, []))
     processWorkQueue(&context, on: &node)
   }
 
-  mutating func handleEvent(_ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) {
+  mutating func handleEvent(
+    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+  ) {
     guard case .notice(let notice) = operationEvent else { return }
     if sources.handlePullNotice(notice) || running?.handleEngineNotice(notice, &context) == true {
       processWorkQueue(&context, on: &node)
@@ -115,9 +120,12 @@ struct BuildKitBuildOperation: EngineOperation {
     switch workItem {
     case .tell(let news): for news in news { context.sendBuildEvents(news) }
     case .resolve(let reference):
-      if try sources.isPulling(reference), sources.activePull(of: reference, on: node.engine)?.image == nil { return workItem }
+      if try sources.isPulling(reference), sources.activePull(of: reference, on: node.engine)?.image == nil {
+        return workItem
+      }
       context.sendBuildEvents(.done())
-    case .fetch(let reference, let told): return try reportLayerProgress(of: reference, reportedLayers: told, &context, on: node.engine)
+    case .fetch(let reference, let told):
+      return try reportLayerProgress(of: reference, reportedLayers: told, &context, on: node.engine)
     case .beginStage(let number): try beginStage(index: number, &context, on: node.engine)
     case .enterStage: try initializeStageFromBase(&context, on: &node)
     case .step(let instruction, let isTrigger):
@@ -174,7 +182,9 @@ struct BuildKitBuildOperation: EngineOperation {
     stage = try sources.makeStage(basedOn: graph.stages[number].base, on: node.engine)
     // A stage inherits the build arguments of its base stage.
     arguments.beginStage()
-    for pair in stage.configEditor.arguments { arguments.declareArgument(pair.name, defaultValue: pair.value, isGlobal: false) }
+    for pair in stage.configEditor.arguments {
+      arguments.declareArgument(pair.name, defaultValue: pair.value, isGlobal: false)
+    }
     stage.configEditor.arguments = arguments.locals
     stage.configEditor.hasCommand = false
     let triggers = stage.configEditor.config.triggers
@@ -249,7 +259,8 @@ struct BuildKitBuildOperation: EngineOperation {
     let now = context.now
     let id = "sha256:\(image.id)"
     guard let written = order.names else {
-      node.updateEngine(at: now) { engine, _ in engine.buildCache.insert(.image(image), as: id, description: "result \(id)", at: now)
+      node.updateEngine(at: now) { engine, _ in
+        engine.buildCache.insert(.image(image), as: id, description: "result \(id)", at: now)
       }
       return id
     }

@@ -62,7 +62,8 @@ struct BuildKitRunStep: Sendable {
   var key: String { stage.cacheKey(afterStepWithInputs: cacheKeyInputs) }
 
   /// Mounts files or a secret into the command's file system.
-  mutating func addMount(_ mount: RunMount, sourceFiles source: FileTree, secret: [UInt8]?, at now: Instant) throws(BuildKitError)
+  mutating func addMount(_ mount: RunMount, sourceFiles source: FileTree, secret: [UInt8]?, at now: Instant)
+    throws(BuildKitError)
   {
     var copy = BuildFileCopier(from: source, isFromContext: false, isAddition: false, owner: nil)
     copy.keepsOwners = true
@@ -85,7 +86,9 @@ struct BuildKitRunStep: Sendable {
     if let mode = mount.kind == .tmpfs ? 0o1777 : mount.mode { try? files.setMode(of: target, to: mode) }
   }
 
-  mutating func startContainer(buildOptions options: SortedMap<String, String>, at now: Instant, on node: inout SwarmNode)
+  mutating func startContainer(
+    buildOptions options: SortedMap<String, String>, at now: Instant, on node: inout SwarmNode
+  )
     throws(BuildKitError)
   {
     var workplace = stage
@@ -95,7 +98,8 @@ struct BuildKitRunStep: Sendable {
     self.image = image.id
     let hosts = (options["add-hosts"] ?? "").split(separator: ",").map { $0.replacing("=", with: ":") as String }
     let spec = EngineContainerSpec(
-      buildStepCommand: words, on: image, environment: environment, network: network ?? options["force-network-mode"] ?? "", hosts: hosts,
+      buildStepCommand: words, on: image, environment: environment,
+      network: network ?? options["force-network-mode"] ?? "", hosts: hosts,
       hostname: "buildkitsandbox")
     do throws(APIError) {
       let container = try node.callEngine(at: now) { engine, out throws(EngineError) in

@@ -20,7 +20,8 @@ struct BuildKitSources: Sendable {
   }
 
   /// Starts pulling an image. An image that is already present is pulled only if `alwaysPull` is set.
-  mutating func requestImage(for reference: ImageReference, alwaysPull: Bool, at now: Instant, on node: inout SwarmNode) {
+  mutating func requestImage(for reference: ImageReference, alwaysPull: Bool, at now: Instant, on node: inout SwarmNode)
+  {
     if !alwaysPull, (try? node.engine.findImage(reference.familiar)) != nil { return }
     pulls[reference.familiar] = node.changeEngine(at: now) { engine, _ in engine.beginPull(reference, at: now) }
   }
@@ -71,14 +72,16 @@ struct BuildKitSources: Sendable {
       throw BuildKitError("No such image: \(id)")
     case .folder(let name):
       var stage = BuildKitStage(on: .scratch(at: .zero))
-      stage.addLayer(Image.Layer(from: FileTree(), to: folders[name] ?? FileTree()), cacheKey: "", historyText: "", createdAt: .zero)
+      stage.addLayer(
+        Image.Layer(from: FileTree(), to: folders[name] ?? FileTree()), cacheKey: "", historyText: "", createdAt: .zero)
       return stage
     }
   }
 
   /// Returns the file tree of an image, stage or build context. Any of `paths` that a compiler would have produced is
   /// filled in with a placeholder file.
-  func sourceFiles(of source: BuildStageGraph.StageInput, readingPaths paths: [String], on engine: Engine) throws(BuildKitError)
+  func sourceFiles(of source: BuildStageGraph.StageInput, readingPaths paths: [String], on engine: Engine)
+    throws(BuildKitError)
     -> FileTree
   {
     if case .folder(let name) = source { return folders[name] ?? FileTree() }

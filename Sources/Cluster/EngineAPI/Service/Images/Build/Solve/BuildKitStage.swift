@@ -43,7 +43,9 @@ struct BuildKitStage: Sendable {
   private var hasRun: Bool { history.dropFirst(base.history.count).contains { $0.createdBy.hasPrefix("RUN") } }
 
   /// Returns the stage's cache key after a step with these inputs.
-  func cacheKey(afterStepWithInputs inputs: [String]) -> String { SHA256.hexDigest(([key] + inputs).joined(separator: "\0")) }
+  func cacheKey(afterStepWithInputs inputs: [String]) -> String {
+    SHA256.hexDigest(([key] + inputs).joined(separator: "\0"))
+  }
 
   /// Adds a history entry, by default for a step that only changes the config.
   mutating func recordHistory(_ text: String, isEmptyLayer isEmpty: Bool = true) {
@@ -51,7 +53,9 @@ struct BuildKitStage: Sendable {
   }
 
   /// Adds the layer and history entry of a step that may have changed files.
-  mutating func addLayer(_ layer: Image.Layer, cacheKey key: String, historyText text: String, createdAt instant: Instant) {
+  mutating func addLayer(
+    _ layer: Image.Layer, cacheKey key: String, historyText text: String, createdAt instant: Instant
+  ) {
     // A step that runs again may give a different result, which must invalidate the cache of later steps.
     self.key = key + layer.digest
     changedAt = instant
