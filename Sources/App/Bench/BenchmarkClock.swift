@@ -25,8 +25,8 @@ enum BenchmarkClock {
     defer { fclose(file) }
     var buffer = [CChar](repeating: 0, count: 128)
     guard fgets(&buffer, 128, file) != nil else { return nil }
-    let words = buffer.map { UInt8(bitPattern: $0) }.split(separator: UInt8(ascii: " "))
-    return words.count > 1 ? Int(String(decoding: words[1], as: UTF8.self)).map { $0 * Int(getpagesize()) } : nil
+    let fields = buffer.map { UInt8(bitPattern: $0) }.split(separator: UInt8(ascii: " "))
+    return fields.count > 1 ? Int(String(decoding: fields[1], as: UTF8.self)).map { $0 * Int(getpagesize()) } : nil
   }
 
   /// The number of code sections that `time` has measured so far.

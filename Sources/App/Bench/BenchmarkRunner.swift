@@ -67,8 +67,8 @@ enum BenchmarkRunner {
 
   private static func measureTableRow(of row: Benchmark, hasInstructions: Bool) throws -> String {
     let own = "'\(CommandLine.arguments[0])' \(row.key)"
-    guard let words = try ShellCommandRunner.firstOutputLine(of: own)?.split(separator: " ", maxSplits: 1),
-      words.count == 2
+    guard let fields = try ShellCommandRunner.firstOutputLine(of: own)?.split(separator: " ", maxSplits: 1),
+      fields.count == 2
     else {
       throw BenchmarkError(description: "the row '\(row.key)' could not be measured")
     }
@@ -76,15 +76,15 @@ enum BenchmarkRunner {
       switch row.counting {
       case .none: nil
       case .timedSections(let per):
-        try countInstructions("'--toggle-collect=*swarmlab_timed*' \(own)") / per / (Double(words[0]) ?? 1)
-      case .command(let words, let per): try countInstructions("\(Benchmarks.swarmlab) \(words)") / per
+        try countInstructions("'--toggle-collect=*swarmlab_timed*' \(own)") / per / (Double(fields[0]) ?? 1)
+      case .command(let commandText, let per): try countInstructions("\(Benchmarks.swarmlab) \(commandText)") / per
       }
     let cell = count.map { count -> String in
       if count < 1e6 { return "\(Int(count / 1e3)) k" }
       if count < 1e8 { return "\(Double(Int(count / 1e5)) / 10) M" }
       return "\(Int(count / 1e6)) M"
     }
-    return "| \(row.summary) | \(words[1]) |" + (hasInstructions ? " \(cell ?? "") |" : "")
+    return "| \(row.summary) | \(fields[1]) |" + (hasInstructions ? " \(cell ?? "") |" : "")
   }
 
   private static func countInstructions(_ command: String) throws -> Double {

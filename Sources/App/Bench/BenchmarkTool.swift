@@ -36,9 +36,9 @@ import World
       case "shrink": try printMinimalFailingStorm(seed: UInt64(arguments.dropFirst().first ?? "") ?? 1)
       default:
         var file: String?
-        if let place = arguments.firstIndex(of: "--write"), place + 1 < arguments.count {
-          file = arguments[place + 1]
-          arguments.removeSubrange(place...place + 1)
+        if let index = arguments.firstIndex(of: "--write"), index + 1 < arguments.count {
+          file = arguments[index + 1]
+          arguments.removeSubrange(index...index + 1)
         }
         try BenchmarkRunner.runBenchmarks(only: arguments, writingTo: file)
       }

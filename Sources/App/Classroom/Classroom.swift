@@ -21,7 +21,10 @@ final class Classroom {
 
   /// Creates the classroom. `lessons` must not be empty.
   init(_ record: ClassroomRecord, in folder: ClassroomFolder, lessons: [ClassroomLesson], loop: any EventLoop) {
-    (self.record, self.folder, self.lessons, self.loop) = (record, folder, lessons, loop)
+    self.record = record
+    self.folder = folder
+    self.lessons = lessons
+    self.loop = loop
     for student in record.students { registerLab(student) }
   }
 

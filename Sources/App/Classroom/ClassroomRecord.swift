@@ -80,9 +80,12 @@ package struct ClassroomRecord: Sendable {
     self.listen = listen
     self.seats = Int(seats)
     self.lastNumber = Int(lastNumber)
-    (joinKey, teacherKey) = (try parseAccessKey(stored["joinKey"]), try parseAccessKey(stored["teacherKey"]))
-    (url, isOpen) = (stored["url"].string, stored["open"] == true)
-    (lessonPaths, lesson) = (stored["lessonPaths"].strings, stored["lesson"].string ?? "")
+    joinKey = try parseAccessKey(stored["joinKey"])
+    teacherKey = try parseAccessKey(stored["teacherKey"])
+    url = stored["url"].string
+    isOpen = stored["open"] == true
+    lessonPaths = stored["lessonPaths"].strings
+    lesson = stored["lesson"].string ?? ""
     if let certificate = stored["tls"][0].string, let key = stored["tls"][1].string { tls = (certificate, key) }
     for student in students {
       guard let number = student["number"].int, let name = student["name"].string else { throw damage }

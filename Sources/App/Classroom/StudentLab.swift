@@ -42,8 +42,11 @@ final class StudentLab {
     _ student: ClassroomRecord.Student, in folder: ClassroomFolder, loop: any EventLoop,
     presentLesson: @escaping (StudentLab) -> ClassroomLesson
   ) {
-    (self.student, self.folder, self.loop) = (student, folder.labFolder(ofStudent: student.number), loop)
-    (self.currentLesson, lastJob) = (presentLesson, loop.makeSucceededVoidFuture())
+    self.student = student
+    self.folder = folder.labFolder(ofStudent: student.number)
+    self.loop = loop
+    self.currentLesson = presentLesson
+    lastJob = loop.makeSucceededVoidFuture()
   }
 
   /// A future that succeeds once the queued jobs have finished.

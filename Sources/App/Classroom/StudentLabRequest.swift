@@ -16,7 +16,8 @@ final class StudentLabRequest: ChannelInboundHandler {
   private static let timeout: TimeAmount = .seconds(20)
 
   init(on channel: any Channel) throws {
-    (self.channel, http) = (channel, try HTTPClientHandler(on: channel))
+    self.channel = channel
+    http = try HTTPClientHandler(on: channel)
     try channel.pipeline.syncOperations.addHandler(self)
   }
 

@@ -15,8 +15,8 @@ struct ComposeNonNodeServices {
   func start(beside folder: LabFolder) throws {
     if services.isEmpty { return }
     let host = try folder.clientMachineDockerHost()
-    let words = ["-p", folder.name.lowercased(), "-f", file, "up", "-d", "--no-deps"] + services
-    let status = ComposeCommandLine.run(words, as: .plugin, in: BuiltInDockerRunner.makeTerminalHost(dockerHost: host))
+    let arguments = ["-p", folder.name.lowercased(), "-f", file, "up", "-d", "--no-deps"] + services
+    let status = ComposeCommandLine.run(arguments, as: .plugin, in: BuiltInDockerRunner.makeTerminalHost(dockerHost: host))
     if status != 0 {
       throw LabError.refused("\(services.joined(separator: ", ")) could not be started. The nodes are running.")
     }

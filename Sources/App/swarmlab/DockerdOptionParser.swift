@@ -9,12 +9,12 @@ enum DockerdOptionParser {
   static func daemonFlags(ofNode node: String, dockerdOptions options: [String], baseFlags own: DaemonFlags) throws
     -> DaemonFlags
   {
-    var words = own.arguments
+    var arguments = own.arguments
     for option in options {
       let (pattern, flags) = try splitPatternAndFlags(option)
-      if FaultParser.matchesGlob(pattern: pattern, name: node) { words += DaemonFlags.splitArguments(flags) }
+      if FaultParser.matchesGlob(pattern: pattern, name: node) { arguments += DaemonFlags.splitArguments(flags) }
     }
-    do { return try DaemonFlags(arguments: words) } catch {
+    do { return try DaemonFlags(arguments: arguments) } catch {
       throw LabError.malformed("--dockerd for \(node): \(error.text). `swarmlab dockerd --help` lists the flags.")
     }
   }

@@ -55,15 +55,15 @@ struct RealContainerOptions: ParsableArguments {
   /// Returns the settings for the lab in this folder; nil without real containers. An existing lab keeps its engine.
   func makeRealEngineSettings(for folder: LabFolder) throws -> RealContainerSettings? {
     guard areWanted else { return nil }
-    let kept = (try? folder.readPlan())?.real
-    let host = try resolveEngineHost(engine ?? kept?.host ?? defaultEngine)
+    let stored = (try? folder.readPlan())?.real
+    let host = try resolveEngineHost(engine ?? stored?.host ?? defaultEngine)
     if folder.folders.isLabHost(host) {
       throw LabError.refused(
         "\(host) is a node of a lab, not a real engine: unset DOCKER_HOST, or name one with --engine.")
     }
     let settings = RealContainerSettings(
       host: host, choice: containers == .real ? .all : RealContainerSelector(patterns: realImage), shared: share,
-      owner: kept?.owner ?? RealContainerSettings.ownerID(of: folder.absolutePath))
+      owner: stored?.owner ?? RealContainerSettings.ownerID(of: folder.absolutePath))
     let binds = BindMountPolicy(settings, labSockets: folder.folders.socketFolders)
     for path in share where binds.exposesEngine(path) {
       Terminal.writeError(

@@ -57,22 +57,22 @@ struct SwarmlabCommand: ParsableCommand {
   /// Runs the command line. An error is printed as one line with a remedy, and a usage error exits with 64.
   static func main() {
     do {
-      let words = Array(CommandLine.arguments.dropFirst())
+      let arguments = Array(CommandLine.arguments.dropFirst())
       if let program = ProgramAlias(calledAs: CommandLine.arguments.first) {
-        throw try program.run(words, calledAs: CommandLine.arguments[0])
+        throw try program.run(arguments, calledAs: CommandLine.arguments[0])
       }
       if CommandLine.arguments.first == SidecarProgram.path { SidecarProgram.run() }
       if CommandLine.arguments.first == DaemonSimulationServer.programName { try DaemonSimulationServer.run() }
       // dockerd parses its own arguments, including `--help` and `--version`.
-      if words.first == DockerdCommand._commandName {
-        throw ExitCode(DaemonProcess.run(arguments: Array(words.dropFirst())))
+      if arguments.first == DockerdCommand._commandName {
+        throw ExitCode(DaemonProcess.run(arguments: Array(arguments.dropFirst())))
       }
       if let docker = BuiltInDockerCommand.splitCommandLine(CommandLine.arguments) {
         throw BuiltInDockerRunner.run(
           docker.arguments,
           dockerHost: try BuiltInDockerCommand.resolveDockerHost(ofLab: docker.lab, arguments: docker.arguments))
       }
-      var command = try parseCommandLine(words)
+      var command = try parseCommandLine(arguments)
       if let verb = command as? any ClusterControlSubcommand { try runControlCommand(verb) } else { try command.run() }
       try Terminal.throwIfOutputFailed()
     } catch let code as ExitCode {

@@ -84,14 +84,14 @@ public enum DockerCommandLine {
   private static func printRootHelp(
     _ parseResult: CommandParser.ParseResult, host: any CLIHost, plugins: [DockerPlugin]
   ) throws(CLIError) {
-    guard case .help(let isShort, let words) = parseResult else { return }
+    guard case .help(let isShort, let arguments) = parseResult else { return }
     let session = CLISession(host: host, globals: GlobalOptions(), plugins: plugins)
-    if let plugin = plugins.first(where: { $0.name == words.first }) {
-      return try runPlugin(plugin, arguments: words.dropFirst() + ["--help"], in: session)
+    if let plugin = plugins.first(where: { $0.name == arguments.first }) {
+      return try runPlugin(plugin, arguments: arguments.dropFirst() + ["--help"], in: session)
     }
-    if let first = words.first, let command = DockerCommandTree.root.subcommand(first) {
+    if let first = arguments.first, let command = DockerCommandTree.root.subcommand(first) {
       return try runSubcommand(
-        command, path: "docker \(command.name)", arguments: words.dropFirst() + ["--help"], in: session)
+        command, path: "docker \(command.name)", arguments: arguments.dropFirst() + ["--help"], in: session)
     }
     session.write(DockerCommandTree.rootHelpText(in: session))
     if isShort { write("Flag shorthand -h has been deprecated, use --help\n", to: .error, host: host) }
@@ -138,8 +138,8 @@ public enum DockerCommandLine {
       }
       return write(session.helpText(for: command, path: path), to: .error, host: session.host)
     }
-    if let (complaint, hint) = command.arity.argumentCountError(arguments.count) {
-      throw CLIError("docker: '\(path)' \(complaint)\n\n\(usage)\n\n\(hint) '\(path) --help' for more information")
+    if let (message, hint) = command.arity.argumentCountError(arguments.count) {
+      throw CLIError("docker: '\(path)' \(message)\n\n\(usage)\n\n\(hint) '\(path) --help' for more information")
     }
     try body(CommandInvocation(session: session, flags: flags, arguments: arguments, path: path, command: command))
   }
@@ -165,9 +165,9 @@ public enum DockerCommandLine {
     if let plugin = session.plugins.first(where: { $0.name == commandNames.first }) {
       return try runPlugin(plugin, arguments: commandNames.dropFirst() + ["--help"], in: session)
     }
-    for (place, word) in commandNames.enumerated() {
+    for (index, word) in commandNames.enumerated() {
       guard let child = command.subcommand(word) else {
-        throw CLIError("unknown help topic: \(commandNames[place...].joined(separator: " "))")
+        throw CLIError("unknown help topic: \(commandNames[index...].joined(separator: " "))")
       }
       command = child
       path += " " + child.name

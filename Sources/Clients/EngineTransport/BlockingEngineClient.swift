@@ -48,7 +48,9 @@ private final class BlockingEngineStream: EngineStream {
       try exchange.end?.get()
       throw EngineUnreachableError(reason: "context canceled")
     }
-    (self.head, self.exchange, self.waiter) = (head, exchange, waiter)
+    self.head = head
+    self.exchange = exchange
+    self.waiter = waiter
   }
 
   deinit { exchange.close() }

@@ -43,7 +43,7 @@ package enum EngineAddress: Sendable, Equatable {
     switch self {
     case .unix(let path): "unix \(path)"
     case .tcp(let host, let port): "tcp \(host == "localhost" ? "127.0.0.1" : host):\(port)"
-    case .command(let words): "`\(words.joined(separator: " "))`"
+    case .command(let commandLine): "`\(commandLine.joined(separator: " "))`"
     }
   }
 }

@@ -79,9 +79,9 @@ package final class EngineSocketConnector: @unchecked Sendable {
     case .tcp(let host, let port):
       let numeric = try? SocketAddress(ipAddress: host == "localhost" ? "127.0.0.1" : host, port: Int(port))
       return numeric.map { bootstrap.connect(to: $0) } ?? bootstrap.connect(host: host, port: Int(port))
-    case .command(let words):
+    case .command(let commandLine):
       do {
-        let (socket, errors, child) = try ChildProcess.spawnConnectedToSocket(commandLine: words)
+        let (socket, errors, child) = try ChildProcess.spawnConnectedToSocket(commandLine: commandLine)
         let connecting = bootstrap.withConnectedSocket(socket).flatMapThrowing { channel in
           try channel.pipeline.syncOperations.addHandler(HelperProcessErrorHandler(errors: errors))
           return channel
@@ -108,7 +108,7 @@ package final class EngineSocketConnector: @unchecked Sendable {
   private func unreachableError(_ error: any Error) -> EngineUnreachableError {
     if let error = error as? TLSError { return EngineUnreachableError(reason: error.reason) }
     let cause = (error as? NIOConnectionError)?.connectionErrors.first?.error ?? error
-    let words: String =
+    let message: String =
       switch cause {
       case let error as IOError: "connect: " + errnoMessage(error.errnoCode)
       case SocketAddressError.unixDomainSocketPathTooLong: "connect: invalid argument"
@@ -116,7 +116,7 @@ package final class EngineSocketConnector: @unchecked Sendable {
       case is ChannelError: "i/o timeout"
       default: "\(cause)"
       }
-    return EngineUnreachableError(reason: "dial \(address.dialText): \(words)")
+    return EngineUnreachableError(reason: "dial \(address.dialText): \(message)")
   }
 }
 
@@ -129,8 +129,8 @@ private final class HelperProcessErrorHandler: ChannelInboundHandler {
   init(errors: Int32) { self.errors = errors }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-    if case .inputClosed? = event as? ChannelEvent, let words = lastStandardErrorLine() {
-      context.fireErrorCaught(words)
+    if case .inputClosed? = event as? ChannelEvent, let message = lastStandardErrorLine() {
+      context.fireErrorCaught(message)
     }
     context.fireUserInboundEventTriggered(event)
   }

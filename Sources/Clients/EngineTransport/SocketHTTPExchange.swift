@@ -28,9 +28,9 @@ final class SocketHTTPExchange: EngineHTTPExchange, @unchecked Sendable {
     self.endpoint = endpoint
     self.wakeup = wakeup
     EngineSocketConnector.loop.execute { [self] in
-      guard let kept = endpoint.takeIdleConnection() else { return connect(for: request) }
+      guard let idleConnection = endpoint.takeIdleConnection() else { return connect(for: request) }
       retry = request
-      send(request, on: kept)
+      send(request, on: idleConnection)
     }
   }
 
@@ -87,7 +87,8 @@ final class SocketHTTPExchange: EngineHTTPExchange, @unchecked Sendable {
 
   private func send(_ request: EngineRequest, on connection: ClientConnection) {
     if end != nil { return connection.channel.close(promise: nil) }
-    (self.connection, connection.exchange) = (connection, self)
+    self.connection = connection
+    connection.exchange = self
     connection.http.onHead = { [weak self] head in
       self?.retry = nil
       self?.updateStateAndWake { $0.head = head }
@@ -126,7 +127,8 @@ final class ClientConnection: ChannelInboundHandler {
   var exchange: SocketHTTPExchange?
 
   init(_ channel: any Channel) throws {
-    (self.channel, http) = (channel, try HTTPClientHandler(on: channel))
+    self.channel = channel
+    http = try HTTPClientHandler(on: channel)
     try channel.pipeline.syncOperations.addHandler(self)
   }
 

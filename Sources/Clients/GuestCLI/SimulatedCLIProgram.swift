@@ -96,9 +96,9 @@ struct SimulatedCLIProgram: NetProgram {
     let host = ReplayingCLIHost(
       command, context, replies: replies, interruption: replyCountAtInterrupt, hasTerminal: hasTerminal, date: date,
       streams: streams)
-    let words = Array(command.arguments.dropFirst())
+    let arguments = Array(command.arguments.dropFirst())
     let body = body
-    let fresh = CommandThread(host) { [unowned host] in body(words, host) }
+    let fresh = CommandThread(host) { [unowned host] in body(arguments, host) }
     thread = fresh
     fresh.resume()
     return host

@@ -53,7 +53,7 @@ public struct BuildFileCopier: Sendable {
       throw CopyError(
         "When using \(name) with more than one source file, the destination must be a directory and end with a /")
     }
-    let place = FileTree.absolutePath(target, from: directory)
+    let destination = FileTree.absolutePath(target, from: directory)
     var digests: [String] = []
     for path in paths {
       digests.append(contentDigest(of: path))
@@ -63,7 +63,7 @@ public struct BuildFileCopier: Sendable {
       }
       do throws(FileError) {
         try copyEntry(
-          path, unpacking: archive, to: place, isDirectory: saysDirectory || tree.isDirectory(place), into: &tree,
+          path, unpacking: archive, to: destination, isDirectory: saysDirectory || tree.isDirectory(destination), into: &tree,
           at: now)
       } catch {
         throw CopyError("\(name) failed: \(error.message.lowercased())")
@@ -79,17 +79,17 @@ public struct BuildFileCopier: Sendable {
     guard source.exists(path) else {
       throw BuildKitError("failed to compute cache key: failed to calculate checksum: \(path.goQuoted): not found")
     }
-    let place = FileTree.normalizedPath(target)
+    let destination = FileTree.normalizedPath(target)
     let archive: TarArchive?
     do { archive = try self.archiveToUnpack(at: path) } catch {
       throw BuildKitError("cannot unpack \(path): \(error.message)")
     }
     do throws(FileError) {
       try copyEntry(
-        path, unpacking: archive, to: place, isDirectory: target.hasSuffix("/") || tree.isDirectory(place), into: &tree,
+        path, unpacking: archive, to: destination, isDirectory: target.hasSuffix("/") || tree.isDirectory(destination), into: &tree,
         at: now)
     } catch {
-      throw BuildKitError("cannot write \(place): \(error.message.lowercased())")
+      throw BuildKitError("cannot write \(destination): \(error.message.lowercased())")
     }
     return contentDigest(of: path)
   }
@@ -262,6 +262,7 @@ extension FileEntry {
       }
     let date = Timestamp(unixNanoseconds: Duration.seconds(item.modificationSeconds).nanoseconds)
     self.init(content, mode: item.mode, modified: Epoch.fixed.instant(date))
-    (user, group) = (item.user, item.group)
+    user = item.user
+    group = item.group
   }
 }

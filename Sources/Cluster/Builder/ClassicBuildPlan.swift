@@ -42,8 +42,8 @@ public struct ClassicBuildPlan: Sendable {
       throw PlanError(message: error.fullMessage(fileName: file))
     }
     // Only an external frontend that BuildKit downloads supports this flag.
-    if let place = dockerfile.instructions.firstIndex(where: { !$0.flagValues(of: "parents").isEmpty }) {
-      let parseError = DockerfileError("unknown flag: --parents", line: dockerfile.lines[place].number)
+    if let index = dockerfile.instructions.firstIndex(where: { !$0.flagValues(of: "parents").isEmpty }) {
+      let parseError = DockerfileError("unknown flag: --parents", line: dockerfile.lines[index].number)
       throw PlanError(message: parseError.fullMessage(fileName: file))
     }
     warnings = dockerfile.warnings

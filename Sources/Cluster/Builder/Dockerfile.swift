@@ -44,10 +44,10 @@ public struct Dockerfile: Sendable {
       throw DockerfileError("it has zero bytes, as text in UTF-16 has, and Docker reads UTF-8: save the file as UTF-8")
     }
     var directives = DockerfileDirectives()
-    let words = try tokenize(text, directives: &directives)
+    let tokens = try tokenize(text, directives: &directives)
     syntax = directives.syntax
-    for (line, words) in zip(lines, words) {
-      do throws(DockerfileError) { instructions.append(try DockerfileInstruction(words)) } catch {
+    for (line, tokens) in zip(lines, tokens) {
+      do throws(DockerfileError) { instructions.append(try DockerfileInstruction(tokens)) } catch {
         throw DockerfileError(error.reason, line: line.number)
       }
     }
@@ -88,15 +88,15 @@ public struct Dockerfile: Sendable {
       whole = whole.trimmed()
       if hasEmptyContinuation { warnings.append("[WARNING]: Empty continuation line found in: \(whole)\n") }
       if whole.isEmpty { continue }
-      var words = try TokenizedInstruction(whole, escape: directives.escape)
-      for var document in words.announcedDocuments {
+      var tokens = try TokenizedInstruction(whole, escape: directives.escape)
+      for var document in tokens.announcedDocuments {
         var isOpen = true
         while isOpen, let line = readNextLine() { isOpen = document.appendLine(line) }
         if isOpen { throw DockerfileError("unterminated heredoc") }
-        words.documents.append(document)
+        tokens.documents.append(document)
       }
       lines.append(Line(number: number, lastNumber: count - rest.count, text: whole))
-      found.append(words)
+      found.append(tokens)
     }
     if lines.isEmpty { throw DockerfileError("file with no instructions") }
     if isTooLong {

@@ -93,40 +93,40 @@ public struct DockerfileInstruction: Sendable, Hashable {
     kind = .label([NameValuePair(name: name, value: value)])
   }
 
-  init(_ words: TokenizedInstruction) throws(DockerfileError) {
-    text = words.text
-    escape = words.escape
-    guard DockerfileInstruction.names.contains(words.name) else {
-      let hint = DockerfileError.spellingHint(for: words.writtenName, among: ["FROM"] + DockerfileInstruction.names)
-      throw DockerfileError("unknown instruction: \(words.writtenName)\(hint)")
+  init(_ tokens: TokenizedInstruction) throws(DockerfileError) {
+    text = tokens.text
+    escape = tokens.escape
+    guard DockerfileInstruction.names.contains(tokens.name) else {
+      let hint = DockerfileError.spellingHint(for: tokens.writtenName, among: ["FROM"] + DockerfileInstruction.names)
+      throw DockerfileError("unknown instruction: \(tokens.writtenName)\(hint)")
     }
-    let flags = try InstructionFlags(words)
+    let flags = try InstructionFlags(tokens)
     buildKitOnlyFlag = flags.buildKitOnly
     self.flags = flags.all
-    documents = words.documents
-    kind = try DockerfileInstruction.parseInstruction(words, flags: flags)
+    documents = tokens.documents
+    kind = try DockerfileInstruction.parseInstruction(tokens, flags: flags)
   }
 
   private static func parseInstruction(_ line: TokenizedInstruction, flags: InstructionFlags) throws(DockerfileError)
     -> Kind
   {
     let name = line.name
-    let words = line.arguments
+    let arguments = line.arguments
     switch name {
-    case "FROM": return try parseFromInstruction(arguments: words, platform: flags.platform)
+    case "FROM": return try parseFromInstruction(arguments: arguments, platform: flags.platform)
     case "ADD", "COPY":
-      if words.isEmpty { throw DockerfileError("\(name) requires at least two arguments, but none were provided") }
-      guard words.count > 1 else {
+      if arguments.isEmpty { throw DockerfileError("\(name) requires at least two arguments, but none were provided") }
+      guard arguments.count > 1 else {
         throw DockerfileError(
           "\(name) requires at least two arguments, but only one was provided. Destination could not be determined")
       }
-      if HereDocument(marker: words[words.count - 1]) != nil {
+      if HereDocument(marker: arguments[arguments.count - 1]) != nil {
         throw DockerfileError("\(name) cannot accept a heredoc as a destination")
       }
       // The classic builder does not treat a here-document as a source.
-      let sources = words.dropLast().filter { HereDocument(marker: $0) == nil }
+      let sources = arguments.dropLast().filter { HereDocument(marker: $0) == nil }
       return .copy(
-        sources: sources, target: words[words.count - 1], from: flags.from, owner: flags.owner,
+        sources: sources, target: arguments[arguments.count - 1], from: flags.from, owner: flags.owner,
         isAddition: name == "ADD")
     case "RUN": return .run(parseCommand(line) ?? Command(arguments: [], isShellForm: true))
     case "CMD": return .cmd(parseCommand(line))
@@ -134,30 +134,30 @@ public struct DockerfileInstruction: Sendable, Hashable {
     case "ENV": return .env(try parseNameValuePairs(line))
     case "LABEL": return .label(try parseNameValuePairs(line))
     case "ARG":
-      try requireArguments(words, instructionName: name)
-      let pairs = words.map { word in
+      try requireArguments(arguments, instructionName: name)
+      let pairs = arguments.map { word in
         let key = String(word.prefix { $0 != "=" })
         return NameValuePair(name: key, value: key.count == word.count ? nil : String(word.dropFirst(key.count + 1)))
       }
       return .arg(try requireNonEmptyNames(pairs, instructionName: name))
     case "EXPOSE":
-      try requireArguments(words, instructionName: name)
-      return .expose(words)
+      try requireArguments(arguments, instructionName: name)
+      return .expose(arguments)
     case "VOLUME":
-      try requireArguments(words, instructionName: name)
-      if words.contains(where: { $0.trimmed().isEmpty }) {
+      try requireArguments(arguments, instructionName: name)
+      if arguments.contains(where: { $0.trimmed().isEmpty }) {
         throw DockerfileError("VOLUME specified can not be an empty string")
       }
-      return .volume(words)
-    case "WORKDIR": return .workdir(try requireSingleArgument(words, instructionName: name))
-    case "USER": return .user(try requireSingleArgument(words, instructionName: name))
-    case "STOPSIGNAL": return .stopSignal(try requireSingleArgument(words, instructionName: name))
-    case "MAINTAINER": return .maintainer(try requireSingleArgument(words, instructionName: name))
+      return .volume(arguments)
+    case "WORKDIR": return .workdir(try requireSingleArgument(arguments, instructionName: name))
+    case "USER": return .user(try requireSingleArgument(arguments, instructionName: name))
+    case "STOPSIGNAL": return .stopSignal(try requireSingleArgument(arguments, instructionName: name))
+    case "MAINTAINER": return .maintainer(try requireSingleArgument(arguments, instructionName: name))
     case "SHELL":
-      if words.isEmpty { throw DockerfileError("SHELL requires at least one argument") }
+      if arguments.isEmpty { throw DockerfileError("SHELL requires at least one argument") }
       if !line.isList { throw DockerfileError("SHELL requires the arguments to be in JSON form") }
-      return .shell(words)
-    case "ONBUILD": return try parseOnBuildInstruction(arguments: words, escape: line.escape)
+      return .shell(arguments)
+    case "ONBUILD": return try parseOnBuildInstruction(arguments: arguments, escape: line.escape)
     default: return .healthcheck(try parseHealthcheck(line, flags: flags))
     }
   }

@@ -48,7 +48,7 @@ public struct ImageConfigEditor: Sendable {
       case .from, .run, .copy, .arg: return nil
       case .env(let pairs): return "ENV " + joinWithSpaces(try setEnvironment(pairs, from: instruction))
       case .label(let pairs): return "LABEL " + joinWithSpaces(try setLabels(pairs, from: instruction))
-      case .expose(let words): return try exposePorts(words, from: instruction)
+      case .expose(let ports): return try exposePorts(ports, from: instruction)
       case .workdir(let path):
         config.workingDirectory = absolutePath(try expandArgument(path, of: instruction))
         return "WORKDIR \(config.workingDirectory)"
@@ -74,9 +74,9 @@ public struct ImageConfigEditor: Sendable {
         if !hasCommand { config.command = nil }
         return "ENTRYPOINT \(formatQuotedList(config.entrypoint ?? []))"
       case .healthcheck(let check): return setHealthCheck(check)
-      case .shell(let words):
-        config.shell = words
-        return "SHELL [\(words.joined(separator: " "))]"
+      case .shell(let arguments):
+        config.shell = arguments
+        return "SHELL [\(arguments.joined(separator: " "))]"
       case .onBuild(let text):
         config.triggers.append(text)
         return "ONBUILD \(text)"
@@ -134,11 +134,11 @@ public struct ImageConfigEditor: Sendable {
   }
 
   /// Expands the variables in each of the given arguments of an instruction.
-  func expandArguments(_ words: [String], of instruction: DockerfileInstruction) throws(DockerfileWordExpander
+  func expandArguments(_ arguments: [String], of instruction: DockerfileInstruction) throws(DockerfileWordExpander
     .ExpansionError) -> [String]
   {
     var texts: [String] = []
-    for word in words { texts.append(try expandArgument(word, of: instruction)) }
+    for word in arguments { texts.append(try expandArgument(word, of: instruction)) }
     return texts
   }
 
@@ -157,8 +157,8 @@ public struct ImageConfigEditor: Sendable {
     }
     for entry in set {
       let name = entry.prefix { $0 != "=" }
-      if let place = config.env.firstIndex(where: { $0.prefix { $0 != "=" } == name }) {
-        config.env[place] = entry
+      if let index = config.env.firstIndex(where: { $0.prefix { $0 != "=" } == name }) {
+        config.env[index] = entry
       } else {
         config.env.append(entry)
       }

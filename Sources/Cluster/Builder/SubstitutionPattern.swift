@@ -45,16 +45,16 @@ struct SubstitutionPattern {
     var ends: [Int?] = Array(0...value.count)
     for piece in pieces.reversed() {
       var before: [Int?] = Array(repeating: nil, count: ends.count)
-      for place in ends.indices.reversed() {
-        let next = place < value.count ? value[place] : nil
+      for index in ends.indices.reversed() {
+        let next = index < value.count ? value[index] : nil
         switch piece {
-        case .exactly(let scalar): if next == scalar { before[place] = ends[place + 1] }
+        case .exactly(let scalar): if next == scalar { before[index] = ends[index + 1] }
         // As in Go's regular expressions, a wildcard does not match a newline.
-        case .any: if let next, next != "\n" { before[place] = ends[place + 1] }
+        case .any: if let next, next != "\n" { before[index] = ends[index + 1] }
         case .many:
-          let further = next.flatMap { $0 == "\n" ? nil : before[place + 1] }
-          let found = [ends[place], further].compactMap(\.self)
-          before[place] = isLongest ? found.max() : found.min()
+          let further = next.flatMap { $0 == "\n" ? nil : before[index + 1] }
+          let found = [ends[index], further].compactMap(\.self)
+          before[index] = isLongest ? found.max() : found.min()
         }
       }
       ends = before
@@ -84,21 +84,21 @@ struct SubstitutionPattern {
     let scalars = Array(value.unicodeScalars)
     let ends = matchEndIndices(in: scalars, isLongest: true)
     var result = String.UnicodeScalarView()
-    var place = 0
+    var index = 0
     var lastEnd = 0
     // Stops at the size limit; the caller rejects a longer result.
-    while place <= scalars.count, String(result).utf8.count <= InputLimits.expandedBytes {
-      if let end = ends[place], end > lastEnd || place == 0 {
+    while index <= scalars.count, String(result).utf8.count <= InputLimits.expandedBytes {
+      if let end = ends[index], end > lastEnd || index == 0 {
         result += other.unicodeScalars
         lastEnd = end
         if !everywhere { return String(result + scalars[end...]) }
-        if end > place {
-          place = end
+        if end > index {
+          index = end
           continue
         }
       }
-      if place < scalars.count { result.append(scalars[place]) }
-      place += 1
+      if index < scalars.count { result.append(scalars[index]) }
+      index += 1
     }
     return String(result)
   }

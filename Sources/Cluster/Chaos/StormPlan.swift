@@ -48,12 +48,12 @@ public struct StormPlan: Sendable, Equatable, CustomStringConvertible {
 
   /// The command that reproduces this storm.
   public var command: String {
-    var words = ["swarmlab", "chaos", "storm", "--seed", "\(seed)"]
-    if managers != 3 { words += ["--managers", "\(managers)"] }
-    if workers != 3 { words += ["--workers", "\(workers)"] }
-    if isWide != StormPlan.usesAllFaultTypesByDefault(seed: seed) { words.append(isWide ? "--wide" : "--narrow") }
-    if let only { words += ["--only", only.map(String.init).joined(separator: ",")] }
-    return words.joined(separator: " ")
+    var arguments = ["swarmlab", "chaos", "storm", "--seed", "\(seed)"]
+    if managers != 3 { arguments += ["--managers", "\(managers)"] }
+    if workers != 3 { arguments += ["--workers", "\(workers)"] }
+    if isWide != StormPlan.usesAllFaultTypesByDefault(seed: seed) { arguments.append(isWide ? "--wide" : "--narrow") }
+    if let only { arguments += ["--only", only.map(String.init).joined(separator: ",")] }
+    return arguments.joined(separator: " ")
   }
 
   /// A one-line summary of the plan, printed before the storm runs.

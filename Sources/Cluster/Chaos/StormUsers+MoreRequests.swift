@@ -63,8 +63,8 @@ extension StormUsers {
     lastNumber += 1
     var job = StormService("everywhere\(lastNumber)", .globalJob)
     if rng.isTrue(withOdds: 1, in: 2) { job.constraint = StormCapacity.workerConstraint }
-    let asked = requestServiceCreation(job, at: host, in: &lab)
-    return "create \(asked.name), a global job \(asked.constraint)"
+    let requested = requestServiceCreation(job, at: host, in: &lab)
+    return "create \(requested.name), a global job \(requested.constraint)"
   }
 
   // MARK: The cluster

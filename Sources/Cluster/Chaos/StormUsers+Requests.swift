@@ -63,8 +63,8 @@ extension StormUsers {
     guard var service = rng.pick(scalable) else { return nil }
     let replicas = Int64(rng.nextBelow(service.maxReplicas > 0 || service.hostPort > 0 ? 4 : 8))
     service.mode = .replicated(replicas)
-    guard case .replicated(let asked)? = requestServiceUpdate(service, at: host, in: &lab)?.mode else { return nil }
-    return "scale \(service.name) to \(asked)"
+    guard case .replicated(let requested)? = requestServiceUpdate(service, at: host, in: &lab)?.mode else { return nil }
+    return "scale \(service.name) to \(requested)"
   }
 
   private mutating func updateRandomService(at host: HostID, in lab: inout Simulation, rng: inout SeededRNG) -> String?
@@ -80,8 +80,8 @@ extension StormUsers {
     service.behaviour = .runs
     if rng.isTrue(withOdds: 1, in: 3) { service.behaviour = rng.isTrue(withOdds: 1, in: 3) ? .isMissing : .crashes }
     if rng.isTrue(withOdds: 1, in: 6) { service.restarts = rng.pick(["any", "on-failure", "none"]) ?? "any" }
-    guard let asked = requestServiceUpdate(service, at: host, in: &lab) else { return nil }
-    return "update \(service.name), \(service.behaviour), \(asked.startsFirst ? "start" : "stop")-first, "
+    guard let requested = requestServiceUpdate(service, at: host, in: &lab) else { return nil }
+    return "update \(service.name), \(service.behaviour), \(requested.startsFirst ? "start" : "stop")-first, "
       + "\(service.parallelism) at a time, on failure \(service.failureAction)"
   }
 
@@ -117,8 +117,8 @@ extension StormUsers {
     if rng.isTrue(withOdds: 1, in: 2) { service.secret = rng.pick(secrets) }
     if rng.isTrue(withOdds: 1, in: 3) { service.config = rng.pick(configs) }
     if rng.isTrue(withOdds: 1, in: 3) { service.network = rng.pick(networks)?.id ?? "" }
-    let asked = requestServiceCreation(service, at: host, in: &lab)
-    return "create \(asked.name), \(asked.mode) \(asked.constraint)"
+    let requested = requestServiceCreation(service, at: host, in: &lab)
+    return "create \(requested.name), \(requested.mode) \(requested.constraint)"
   }
 
   private mutating func createRandomJob(at host: HostID, in lab: inout Simulation, rng: inout SeededRNG) -> String? {

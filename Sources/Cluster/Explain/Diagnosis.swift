@@ -117,8 +117,8 @@ struct Diagnosis {
     let faults = world.faults.active.filter { isRelevant($0.fault) }
     for active in faults.prefix(5) {
       let left = active.until.map { ", and ends in \(($0 - world.now).seconds) s" } ?? ""
-      let words = FaultParser.commandText(for: active.fault, in: world)
-      addCause("The fault `\(words)` (\(active.id)) has lasted \((world.now - active.since).seconds) s\(left).")
+      let commandText = FaultParser.commandText(for: active.fault, in: world)
+      addCause("The fault `\(commandText)` (\(active.id)) has lasted \((world.now - active.since).seconds) s\(left).")
       suggestRemedy([.chaos(["heal", active.id.description])])
     }
     if faults.count > 5 { addCause("\(faults.count - 5) more faults last: `swarmlab chaos ls` lists them.") }
@@ -144,7 +144,7 @@ struct Diagnosis {
         + "that reach each other, and \(running.count) \(running.count == 1 ? "runs" : "run").")
     diagnoseMachines(hosts)
     guard let survivor = running.first else { return }
-    let words = ["docker", "swarm", "init", "--force-new-cluster", "--advertise-addr", world[survivor].ip]
-    suggestRemedy([.command(on: world.name(of: survivor), words)])
+    let arguments = ["docker", "swarm", "init", "--force-new-cluster", "--advertise-addr", world[survivor].ip]
+    suggestRemedy([.command(on: world.name(of: survivor), arguments)])
   }
 }

@@ -11,13 +11,13 @@ enum RemedyStep: Equatable {
 
   /// The step as JSON: a command's arguments and its node, or a null node for a swarmlab subcommand.
   var json: JSON {
-    let (node, words): (JSON, [String]) =
+    let (node, arguments): (JSON, [String]) =
       switch self {
-      case .chaos(let words): (.null, ["chaos"] + words)
-      case .command(let node, let words): (.string(node), words)
+      case .chaos(let arguments): (.null, ["chaos"] + arguments)
+      case .command(let node, let arguments): (.string(node), arguments)
       case .wait(let duration): (.null, ["wait", "\(duration.seconds)s"])
       }
-    return ["node": node, "words": .array(words.map(JSON.string))]
+    return ["node": node, "words": .array(arguments.map(JSON.string))]
   }
 }
 
@@ -87,13 +87,13 @@ extension Simulation {
   /// Performs one step of a remedy and returns whether it succeeded. A command runs on its node, as with `docker exec`.
   fileprivate mutating func performRemedyStep(_ step: RemedyStep) -> Bool {
     switch step {
-    case .chaos(let words): return (try? injectFault(words)) != nil
+    case .chaos(let arguments): return (try? injectFault(arguments)) != nil
     case .wait(let duration):
       advance(by: duration)
       return true
-    case .command(let node, let words):
+    case .command(let node, let arguments):
       let laptop = world.laptop
-      let config = ["Cmd": .array(words.map(JSON.string)), "AttachStdout": true] as JSON
+      let config = ["Cmd": .array(arguments.map(JSON.string)), "AttachStdout": true] as JSON
       guard let id = (try? sendJSONRequest("POST", "/containers/\(node)/exec", config, at: laptop))?.json["Id"].string,
         (try? sendJSONRequest("POST", "/exec/\(id)/start", [:], at: laptop, timeout: .minutes(1))) != nil
       else { return false }

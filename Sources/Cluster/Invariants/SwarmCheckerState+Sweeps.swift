@@ -11,21 +11,21 @@ extension SwarmCheckerState {
   mutating func taskHistoryViolations(at now: Instant) -> [String] {
     var found: [String] = []
     var present = SortedMap<ServiceSlot, Bool>()
-    for (place, occupancy) in slotOccupancies where occupancy.count > 1 {
-      guard let spec = store.services[place.service]?.value.spec.value, let limit = taskHistoryLimit(of: place),
-        occupancy.count > limit, shouldHaveBeenReaped(place)
+    for (slot, occupancy) in slotOccupancies where occupancy.count > 1 {
+      guard let spec = store.services[slot.service]?.value.spec.value, let limit = taskHistoryLimit(of: slot),
+        occupancy.count > limit, shouldHaveBeenReaped(slot)
       else { continue }
-      present[place] = true
-      guard let since = overlong[place] else {
-        overlong[place] = TaskHistoryOverflow(since: now, commits: commits)
+      present[slot] = true
+      guard let since = overlong[slot] else {
+        overlong[slot] = TaskHistoryOverflow(since: now, commits: commits)
         continue
       }
       // Twelve leader components take turns to write, one proposal each.
       if now - since.since >= .seconds(5) && commits - since.commits > 24 {
-        found.append("\(occupancy.count) tasks in \(place.text) of \(spec.name), limit \(limit)")
+        found.append("\(occupancy.count) tasks in \(slot.text) of \(spec.name), limit \(limit)")
       }
     }
-    for place in overlong.keys where !present.contains(place) { overlong[place] = nil }
+    for slot in overlong.keys where !present.contains(slot) { overlong[slot] = nil }
     return found
   }
 

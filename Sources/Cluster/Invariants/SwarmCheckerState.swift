@@ -131,9 +131,9 @@ struct SwarmCheckerState: Sendable {
     for event in events { trackNewObject(event, at: now) }
     for event in events { checkTaskEvent(event, at: now, into: &findings) }
     let made = tasks.filter { $0.old == nil }.compactMap { $0.new?.value.id }
-    for (place, count) in before {
-      checkSlotOccupancy(place, previousTaskCount: count, createdTasks: made, into: &findings)
-      resetHistoryOverflowIfTrimmed(place)
+    for (slot, count) in before {
+      checkSlotOccupancy(slot, previousTaskCount: count, createdTasks: made, into: &findings)
+      resetHistoryOverflowIfTrimmed(slot)
     }
     findings.broken += claims.takeConflicts()
     return findings
@@ -175,10 +175,10 @@ struct SwarmCheckerState: Sendable {
     guard let old = change.old?.value else { return }
     if !change.keepsExclusiveResources { claims.releaseResources(of: old) }
     adjustSecretUses(old, by: -1)
-    guard let place = ServiceSlot(of: old) else { return }
-    if !before.contains(place) { before[place] = slotOccupancies[place]?.tasks.count ?? 0 }
-    slotOccupancies[place, default: SlotOccupancy()].count -= 1
-    if old.isWanted { slotOccupancies[existing: place].tasks.removeAll { $0 == old.id } }
+    guard let slot = ServiceSlot(of: old) else { return }
+    if !before.contains(slot) { before[slot] = slotOccupancies[slot]?.tasks.count ?? 0 }
+    slotOccupancies[slot, default: SlotOccupancy()].count -= 1
+    if old.isWanted { slotOccupancies[existing: slot].tasks.removeAll { $0 == old.id } }
   }
 
   private mutating func trackNewTask(_ change: TaskChange, previousSlotCounts before: inout SortedMap<ServiceSlot, Int>)
@@ -186,10 +186,10 @@ struct SwarmCheckerState: Sendable {
     guard let new = change.new?.value else { return }
     if !change.keepsExclusiveResources { claims.claimResources(of: new) }
     adjustSecretUses(new, by: 1)
-    guard let place = ServiceSlot(of: new) else { return }
-    if !before.contains(place) { before[place] = slotOccupancies[place]?.tasks.count ?? 0 }
-    slotOccupancies[place, default: SlotOccupancy()].count += 1
-    if new.isWanted { slotOccupancies[existing: place].tasks.append(new.id) }
+    guard let slot = ServiceSlot(of: new) else { return }
+    if !before.contains(slot) { before[slot] = slotOccupancies[slot]?.tasks.count ?? 0 }
+    slotOccupancies[slot, default: SlotOccupancy()].count += 1
+    if new.isWanted { slotOccupancies[existing: slot].tasks.append(new.id) }
   }
 
   // MARK: Other objects

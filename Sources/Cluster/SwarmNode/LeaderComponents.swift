@@ -33,7 +33,7 @@ struct LeaderComponents: Sendable {
 
   /// Applies a visitor to each component, in order.
   mutating func visitAllComponents(with visitor: inout some LeaderComponentVisitor) {
-    for place in 0..<LeaderComponents.count { visitComponent(at: place, with: &visitor) }
+    for index in 0..<LeaderComponents.count { visitComponent(at: index, with: &visitor) }
   }
 
   /// Applies a visitor to the component at one index.

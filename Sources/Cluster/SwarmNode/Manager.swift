@@ -217,19 +217,19 @@ public struct Manager: Sendable {
       return
     }
     for step in 1...LeaderComponents.count {
-      let place = (lastPart + step) % LeaderComponents.count
-      guard components?.value.hasPendingWrites(componentAt: place) == true else { continue }
+      let index = (lastPart + step) % LeaderComponents.count
+      guard components?.value.hasPendingWrites(componentAt: index) == true else { continue }
       let transaction = Transaction(store, version: raft.status.committed, at: now)
       var visitor = PendingWriteVisitor(transaction: transaction, rng: rng)
-      components?.value.visitComponent(at: place, with: &visitor)
+      components?.value.visitComponent(at: index, with: &visitor)
       rng = visitor.rng
       for error in components?.value.allocator.takeFailures() ?? [] { out.post(.log(error)) }
       if !visitor.transaction.refused.isEmpty && rejectedTaskWrites.count < Manager.rejectedTaskWriteLimit {
         rejectedTaskWrites += visitor.transaction.refused
       }
       if !visitor.hasWritten { continue }
-      lastPart = place
-      proposeStoreChanges(visitor.transaction.changes, componentIndex: place, at: now, rng: &rng)
+      lastPart = index
+      proposeStoreChanges(visitor.transaction.changes, componentIndex: index, at: now, rng: &rng)
       break
     }
     flushComponentOutput(at: now, rng: &rng, into: &out)

@@ -68,9 +68,9 @@ extension SwarmNode {
 
   /// Releases the attachments of containers that stopped before the node became active.
   mutating func releaseStaleAttachments(at now: Instant) {
-    let left = standaloneAttachments.filter { place in
-      guard let container = engine.container(place.container) else { return true }
-      let isUp = container.endpoints.contains { $0.network == place.network && $0.isUp }
+    let left = standaloneAttachments.filter { attachment in
+      guard let container = engine.container(attachment.container) else { return true }
+      let isUp = container.endpoints.contains { $0.network == attachment.network && $0.isUp }
       return !isUp && container.state.status != .restarting
     }
     releaseAndDetach(left, at: now)
@@ -80,15 +80,15 @@ extension SwarmNode {
     guard !attachments.isEmpty, localState == .active, let own = nodeID else { return }
     swarm?.standaloneAttachments.removeAll(where: attachments.contains)
     saveAttachments()
-    for place in attachments {
+    for attachment in attachments {
       sendControlRequestAsNode(
-        .detachNetwork(attachment: place.attachment, node: own), for: SwarmNode.releaseRequestID, at: now)
+        .detachNetwork(attachment: attachment.attachment, node: own), for: SwarmNode.releaseRequestID, at: now)
       // A stopped standalone container does not keep the network here; it attaches again when it starts.
       let isUsed = engine.containers.contains { container in
-        container.endpoints.contains { $0.network == place.network && (container.task != nil || $0.isUp) }
+        container.endpoints.contains { $0.network == attachment.network && (container.task != nil || $0.isUp) }
       }
-      let isAwaited = standaloneAttachments.contains { $0.network == place.network }
-      if !isUsed && !isAwaited { engine.removeSwarmNetwork(place.network) }
+      let isAwaited = standaloneAttachments.contains { $0.network == attachment.network }
+      if !isUsed && !isAwaited { engine.removeSwarmNetwork(attachment.network) }
     }
   }
 

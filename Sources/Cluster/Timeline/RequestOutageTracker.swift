@@ -62,7 +62,7 @@ struct RequestOutageTracker: Sendable {
   mutating func recordRequest(_ exchange: ObservedRequest, in world: World, stores: [Store]) -> [TimelineEvent] {
     let route = RequestRoute(exchange, in: world, stores)
     counts[route, default: 0] += 1
-    guard let words = exchange.outcome.failureDescription else {
+    guard let message = exchange.outcome.failureDescription else {
       guard let outage = outages[route.to], !outage.isAnsweredSince else { return [] }
       outages[route.to]?.isAnsweredSince = true
       nextRecovery = min(nextRecovery, outage.lastFailure + Self.recoveryDelay)
@@ -76,7 +76,7 @@ struct RequestOutageTracker: Sendable {
     let service = stores.compactMap { $0.service(named: route.to)?.value.id.description }
     outages[route.to] = Outage(lastFailure: world.now, about: service)
     let causes = world.host(named: node).map { world.unreachabilityCauses(of: $0, on: [4789, exchange.target.port]) }
-    let text = "Requests to \(route.to)\(node.isEmpty ? "" : " on \(node)") begin to fail: \(words)."
+    let text = "Requests to \(route.to)\(node.isEmpty ? "" : " on \(node)") begin to fail: \(message)."
     return [TimelineEvent(.failure, text, about: service + (node.isEmpty ? [] : [node]), because: causes ?? [])]
   }
 
@@ -108,24 +108,26 @@ extension RequestRoute: Hashable {
     switch exchange.origin {
     case .outside: break
     case .node(let host):
-      (from, fromNode) = (world.name(of: host), world.name(of: host))
+      from = world.name(of: host)
+      fromNode = world.name(of: host)
       if target.ip.isLoopback { via = fromNode }
     case .container(let host, let id):
-      (from, fromNode) = (containerName(of: id, on: host) ?? "a container", world.name(of: host))
+      from = containerName(of: id, on: host) ?? "a container"
+      fromNode = world.name(of: host)
       network = world[host].engine.networks.first { $0.subnet?.contains(target.ip) ?? false }?.name ?? ""
     }
-    var asked: String?
+    var requested: String?
     for store in stores {
       for (_, service) in store.services {
         guard let endpoint = service.value.endpoint else { continue }
         let port = via.isEmpty ? nil : endpoint.ports.first { $0.publishedPort == target.port }
         if port?.mode == .ingress { network = store.ingressNetwork?.value.spec.annotations.name ?? "" }
-        if port != nil || exchange.answerer == nil && endpoint.hasVirtualIP(target.ip) { asked = service.value.name }
+        if port != nil || exchange.answerer == nil && endpoint.hasVirtualIP(target.ip) { requested = service.value.name }
       }
     }
     toNode = exchange.answerer.map { world.name(of: $0.host) } ?? ""
     to =
-      exchange.answerer.flatMap { containerName(of: $0.container, on: $0.host) } ?? asked
+      exchange.answerer.flatMap { containerName(of: $0.container, on: $0.host) } ?? requested
       ?? "\(target.ip):\(target.port)"
   }
 }

@@ -24,16 +24,16 @@ struct LabMachineRoster: Sendable, Equatable {
 extension LabMachineRoster: Archivable {
   mutating func archive(_ a: inout Archive) {
     a.list(&added, blank: WorldPlan.NodePlan(name: "", ip: "")) { a, node in
-      var words = node.daemon.arguments
+      var arguments = node.daemon.arguments
       a.field(&node.name)
       a.field(&node.hostname)
       a.field(&node.ip)
       var subnet = node.subnet?.description
       a.field(&subnet)
       node.subnet = subnet.flatMap { IPv4Subnet($0) }
-      a.field(&words)
+      a.field(&arguments)
       if !a.isReading { return }
-      do { node.daemon = try DaemonFlags(arguments: words, isLenient: true) } catch { a.markCorrupt() }
+      do { node.daemon = try DaemonFlags(arguments: arguments, isLenient: true) } catch { a.markCorrupt() }
     }
     a.table(
       &machines, blankKey: ContainerID(), blankValue: HostID(0), key: { $0.field(&$1) }, value: { $0.field(&$1.number) }

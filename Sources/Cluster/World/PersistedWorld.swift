@@ -28,10 +28,10 @@ public struct PersistedWorld: Sendable {
 
   /// Returns the world's persistent state, and its full encoding for `applyChanges`.
   public static func capture(of world: inout World) -> (PersistedWorld, [[UInt8]]) {
-    var kept = PersistedWorld(nodeCount: world.plan.nodes.count)
+    var stored = PersistedWorld(nodeCount: world.plan.nodes.count)
     world.markAllHostsModified()
-    let bytes = kept.encodeChanges(in: &world)
-    return (kept, bytes)
+    let bytes = stored.encodeChanges(in: &world)
+    return (stored, bytes)
   }
 
   /// Updates this persisted state to match the world, and returns the encoded delta for `applyChanges`.

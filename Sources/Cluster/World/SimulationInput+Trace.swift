@@ -20,7 +20,7 @@ extension SimulationInput {
       hasher.mix(request.body)
     case .bytes(_, let bytes): hasher.mix(bytes)
     case .connect(_, _, let target, _): hasher.mix(UInt64(target.ip.raw) << 16 | UInt64(target.port))
-    case .run(_, _, let words): for word in words { hasher.mix(word.utf8) }
+    case .run(_, _, let arguments): for word in arguments { hasher.mix(word.utf8) }
     case .files(_, let changes): hasher.mix(changes.archived())
     case .closeWriting, .hangUp, .fault, .daemon, .real: break
     }

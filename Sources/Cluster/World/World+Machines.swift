@@ -114,10 +114,10 @@ extension World {
     if machineEvents.isEmpty { return }
     let news = machineEvents.removeFirst()
     if isShuttingDown { return }
-    guard case .command(let container, let id, let words) = news else {
+    guard case .command(let container, let id, let arguments) = news else {
       return changeRunningMachines { $0.applyMachineEvent(news) }
     }
-    nodeCommands[id] = fleet.machines[container].map { NodeCommand(words, on: $0) }
+    nodeCommands[id] = fleet.machines[container].map { NodeCommand(arguments, on: $0) }
     resumeNodeCommand(id: id)
   }
 
@@ -172,8 +172,8 @@ extension World {
     var node = WorldPlan.NodePlan(name: known.name, ip: (endpoint?.address ?? address(of: laptop)).description)
     node.subnet = endpoint.flatMap { self[laptop].engine.network($0.network)?.subnet }
     if known.hostname != known.name { node.hostname = known.hostname }
-    let words = self[laptop].engine.nodeDaemonFlags(of: container) ?? []
-    node.daemon = (try? DaemonFlags(arguments: words, isLenient: true)) ?? DaemonFlags()
+    let arguments = self[laptop].engine.nodeDaemonFlags(of: container) ?? []
+    node.daemon = (try? DaemonFlags(arguments: arguments, isLenient: true)) ?? DaemonFlags()
     let host = addMachine(node)
     fleet.machines[container] = host
     refreshFileView(of: host, in: container)

@@ -40,7 +40,7 @@ extension World {
     // The engine connects like any other program on its machine.
     let verdict = routeConnection(from: .node(host), to: SocketAddress(address, number), over: .tcp)
     if case .outside = verdict { return callExternalRegistry(call, from: host) }
-    guard case .reached(let listener, let way) = verdict, let container = listener.container, isPathOpen(way) else {
+    guard case .reached(let listener, let path) = verdict, let container = listener.container, isPathOpen(path) else {
       return .refused
     }
     // A remote registry must use TLS unless it is listed as insecure, and registries in a lab do not use TLS.

@@ -58,10 +58,10 @@ extension World {
       // The kernel gives up on a silent peer after 127 s.
       failure = ServerConnectionError(reason: "connection timed out", delay: .seconds(127), address: address)
       switch routeConnection(from: .node(host), to: SocketAddress(address, server.port), over: .tcp) {
-      case .reached(let listener, let way) where isPathOpen(way):
+      case .reached(let listener, let path) where isPathOpen(path):
         missingServers[server.description] = nil
         return listener.container.map { .container(listener.host, $0) } ?? .node(listener.host)
-      case .refused(let way) where isPathOpen(way):
+      case .refused(let path) where isPathOpen(path):
         failure = ServerConnectionError(reason: "connection refused", address: address)
       case .outside: failure = ServerConnectionError(reason: "connection refused", address: address)
       case .noRoute: failure = ServerConnectionError(reason: "no route to host", delay: .seconds(3), address: address)

@@ -75,19 +75,19 @@ extension World {
   private mutating func exportedPath(of share: NetworkShare, at server: ServerLocation) throws(ServerConnectionError)
     -> String
   {
-    let asked = FileTree.normalizedPath(share.path)
+    let requested = FileTree.normalizedPath(share.path)
     var paths: [String]
     switch server {
-    case .outside: return FileTree.normalizedPath("/\(share.server.host)\(asked)")
+    case .outside: return FileTree.normalizedPath("/\(share.server.host)\(requested)")
     case .node(let host):
       let exports = self[host].engine.exportedFolders
-      paths = exports.filter(\.isRoot).map { $0.path + asked }
-      if exports.contains(where: { $0.path == "/" || (asked + "/").hasPrefix($0.path + "/") }) { paths.append(asked) }
+      paths = exports.filter(\.isRoot).map { $0.path + requested }
+      if exports.contains(where: { $0.path == "/" || (requested + "/").hasPrefix($0.path + "/") }) { paths.append(requested) }
       if paths.isEmpty { throw ServerConnectionError(reason: "permission denied") }
     case .container(let host, let id):
       // File server images export the folders that are mounted into their containers.
       let targets = self[host].engine.container(id)?.mounts.map(\.target).filter { $0 != "/lib/modules" } ?? []
-      paths = targets.map { $0 + asked } + [asked]
+      paths = targets.map { $0 + requested } + [requested]
     }
     let files = serverFiles(at: server)
     guard let path = paths.map(FileTree.normalizedPath).first(where: { $0 != "/" && files.isDirectory($0) }) else {

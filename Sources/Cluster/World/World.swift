@@ -210,7 +210,8 @@ public struct World: Sendable {
   {
     var engine = plan.engine
     engine.daemon = node.daemon
-    (engine.cpus, engine.memory) = (node.daemon.cpus ?? engine.cpus, node.daemon.memoryBytes ?? engine.memory)
+    engine.cpus = node.daemon.cpus ?? engine.cpus
+    engine.memory = node.daemon.memoryBytes ?? engine.memory
     engine.isConnectedToLab = true
     if host != laptop { engine.address = IPv4Address(node.ip) }
     engine.hostSubnets = node.subnet.map { [$0] } ?? []
@@ -292,7 +293,7 @@ public struct World: Sendable {
     switch input {
     case .connect(let id, let origin, let target, let transport):
       openConnection(.caller(id), from: origin, to: target, over: transport)
-    case .run(let id, let origin, let words): startHostCommand(words, for: id, at: origin)
+    case .run(let id, let origin, let arguments): startHostCommand(arguments, for: id, at: origin)
     case .request(let id, let host, let request):
       hostsByRequest[id] = host
       if !nodeSlots[host].node.isUp || nodeSlots[host].isStopping {

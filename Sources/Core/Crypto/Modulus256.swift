@@ -154,9 +154,9 @@ struct Modulus256: Sendable {
   func inverse(_ x: UInt256) -> UInt256 {
     let exponent = value.subtracting(UInt256(2, 0, 0, 0)).difference
     var result = one
-    for place in stride(from: 255, through: 0, by: -1) {
+    for bit in stride(from: 255, through: 0, by: -1) {
       result = product(result, result)
-      if exponent.bit(at: place) == 1 { result = product(result, x) }
+      if exponent.bit(at: bit) == 1 { result = product(result, x) }
     }
     return result
   }

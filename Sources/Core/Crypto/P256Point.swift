@@ -96,9 +96,9 @@ extension P256 {
     /// Multiplies this point by a scalar, using double-and-add.
     func multiplied(by number: UInt256) -> Point {
       var result = Point.infinity
-      for place in stride(from: 255, through: 0, by: -1) {
+      for bit in stride(from: 255, through: 0, by: -1) {
         result = result.doubled()
-        if number.bit(at: place) == 1 { result = result + self }
+        if number.bit(at: bit) == 1 { result = result + self }
       }
       return result
     }
@@ -126,11 +126,11 @@ extension P256 {
     /// Multiplies the generator by a scalar.
     static func generatorMultiple(times number: UInt256) -> Point {
       var result = Point.infinity
-      for place in stride(from: spacing - 1, through: 0, by: -1) {
+      for bit in stride(from: spacing - 1, through: 0, by: -1) {
         result = result.doubled()
         var entry = 0
-        for tooth in 0..<teeth where place + spacing * tooth < 256 {
-          entry |= number.bit(at: place + spacing * tooth) << tooth
+        for tooth in 0..<teeth where bit + spacing * tooth < 256 {
+          entry |= number.bit(at: bit + spacing * tooth) << tooth
         }
         if entry != 0 { result = result + comb[entry] }
       }

@@ -184,10 +184,10 @@ public struct JSONWriter: Sendable {
     text.withUTF8 { bytes in
       // Copy unescaped bytes in runs; nearly every string is a single run.
       var run = bytes.startIndex
-      for place in bytes.indices where needsEscape(bytes[place]) {
-        content.append(UnsafeBufferPointer(rebasing: bytes[run..<place]))
-        writeEscaped(bytes[place])
-        run = place + 1
+      for index in bytes.indices where needsEscape(bytes[index]) {
+        content.append(UnsafeBufferPointer(rebasing: bytes[run..<index]))
+        writeEscaped(bytes[index])
+        run = index + 1
       }
       content.append(UnsafeBufferPointer(rebasing: bytes[run...]))
     }

@@ -64,13 +64,13 @@ enum TemplateBuiltins {
   }
 
   private static func element(at key: GoValue, of elements: [GoValue]) throws(TemplateFunctionError) -> GoValue {
-    guard let place = key.integer else {
+    guard let index = key.integer else {
       throw TemplateFunctionError(message: "cannot index slice/array with type \(key.typeName)")
     }
-    guard place >= 0, place < elements.count else {
-      throw TemplateFunctionError(message: "index out of range: \(place)")
+    guard index >= 0, index < elements.count else {
+      throw TemplateFunctionError(message: "index out of range: \(index)")
     }
-    return elements[Int(place)]
+    return elements[Int(index)]
   }
 
   private static func evaluateSlice(_ call: TemplateFunctionCall) throws(TemplateFunctionError) -> GoValue {
@@ -147,8 +147,8 @@ enum TemplateBuiltins {
 /// Joins operands like Go's `print`: with a space between two operands when neither is a string.
 private func joinLikeGoPrint(_ values: [GoValue]) -> String {
   var result = ""
-  for (place, value) in values.enumerated() {
-    if place > 0, value.string == nil, values[place - 1].string == nil { result += " " }
+  for (index, value) in values.enumerated() {
+    if index > 0, value.string == nil, values[index - 1].string == nil { result += " " }
     result += value.printed
   }
   return result

@@ -216,13 +216,13 @@ struct TemplateParser {
 
   private mutating func parseTemplateCall() throws(TemplateError) -> TemplateNode {
     let context = "template clause"
-    let place = peekNonSpace().offset
+    let offset = peekNonSpace().offset
     let name = try parseTemplateName(context: context)
     guard peekNonSpace().kind != .rightDelimiter else {
       _ = nextNonSpace()
-      return .call(name, nil, offset: place)
+      return .call(name, nil, offset: offset)
     }
-    return .call(name, try parsePipeline(context: context, end: .rightDelimiter), offset: place)
+    return .call(name, try parsePipeline(context: context, end: .rightDelimiter), offset: offset)
   }
 
   private mutating func parseBlock(at byteOffset: Int) throws(TemplateError) -> TemplateNode {
@@ -252,8 +252,8 @@ struct TemplateParser {
       switch token.kind {
       case end:
         if result.commands.isEmpty { throw parseError("missing value for \(context)") }
-        for (place, command) in result.commands.enumerated().dropFirst() where !command.words[0].isCallable {
-          throw parseError("non executable command in pipeline stage \(place + 1)")
+        for (index, command) in result.commands.enumerated().dropFirst() where !command.words[0].isCallable {
+          throw parseError("non executable command in pipeline stage \(index + 1)")
         }
         return result
       case .boolean, .characterConstant, .dot, .field, .identifier, .number, .null, .rawString, .string, .variable,
@@ -319,18 +319,18 @@ struct TemplateParser {
   private mutating func parseOperand() throws(TemplateError) -> TemplateNode.Operand? {
     guard let term = try parseTerm() else { return nil }
     guard peek().kind == .field else { return term }
-    let place = peek().offset
+    let position = peek().offset
     var names: [String] = []
     while peek().kind == .field { names.append(String(next().text.dropFirst())) }
     switch term {
     // A chain is reported at the offset of its second element.
-    case .field(let first, _): return .field(first + names, offset: place)
-    case .variable(let first, _): return .variable(first + names, offset: place)
-    case .nested(let pipeline, _, _): return .nested(pipeline, fields: names, offset: place)
+    case .field(let first, _): return .field(first + names, offset: position)
+    case .variable(let first, _): return .variable(first + names, offset: position)
+    case .nested(let pipeline, _, _): return .nested(pipeline, fields: names, offset: position)
     case .function(let name, let offset):
       let call = TemplateNode.Command(words: [.function(name, offset: offset)], offset: offset)
       let inner = TemplateNode.Pipeline(commands: [call], offset: offset)
-      return .nested(inner, fields: names, offset: place)
+      return .nested(inner, fields: names, offset: position)
     case .dot, .null, .constant: throw parseError("unexpected . after term \(term.text.goQuoted)")
     }
   }
@@ -338,26 +338,26 @@ struct TemplateParser {
   private mutating func parseTerm() throws(TemplateError) -> TemplateNode.Operand? {
     let token = nextNonSpace()
     let text = token.text
-    let place = token.offset
+    let offset = token.offset
     switch token.kind {
     case .identifier:
       guard functions.contains(text) else { throw parseError("function \(text.goQuoted) not defined") }
-      return .function(text, offset: place)
-    case .dot: return .dot(offset: place)
-    case .null: return .null(offset: place)
+      return .function(text, offset: offset)
+    case .dot: return .dot(offset: offset)
+    case .null: return .null(offset: offset)
     case .variable:
       guard variables.contains(text) else { throw parseError("undefined variable \(text.goQuoted)") }
-      return .variable([text], offset: place)
-    case .field: return .field([String(text.dropFirst())], offset: place)
-    case .boolean: return .constant(.bool(text == "true"), text: text, offset: place)
-    case .number: return .constant(try parseNumber(text), text: text, offset: place)
-    case .characterConstant: return .constant(try parseCharacterConstant(token), text: text, offset: place)
-    case .string, .rawString: return .constant(.string(try unquoted(token)), text: text, offset: place)
+      return .variable([text], offset: offset)
+    case .field: return .field([String(text.dropFirst())], offset: offset)
+    case .boolean: return .constant(.bool(text == "true"), text: text, offset: offset)
+    case .number: return .constant(try parseNumber(text), text: text, offset: offset)
+    case .characterConstant: return .constant(try parseCharacterConstant(token), text: text, offset: offset)
+    case .string, .rawString: return .constant(.string(try unquoted(token)), text: text, offset: offset)
     case .leftParen:
       try enterNestingLevel()
       defer { depth -= 1 }
       let inner = try parsePipeline(context: "parenthesized pipeline", end: .rightParen)
-      return .nested(inner, fields: [], offset: place)
+      return .nested(inner, fields: [], offset: offset)
     default:
       ahead.append(token)
       return nil

@@ -73,15 +73,15 @@ public struct DecodedTextFile: Sendable, Equatable {
     let feeds = offsets(of: feed)
     var lines: [(bytes: [UInt8], end: String)] = []
     var start = bytes.startIndex
-    for place in (feeds.isEmpty ? offsets(of: back) : feeds) + [bytes.endIndex] where start < bytes.endIndex {
-      var line = bytes[start..<place]
-      var end = if place == bytes.endIndex { "" } else if feeds.isEmpty { "\r" } else { "\n" }
+    for index in (feeds.isEmpty ? offsets(of: back) : feeds) + [bytes.endIndex] where start < bytes.endIndex {
+      var line = bytes[start..<index]
+      var end = if index == bytes.endIndex { "" } else if feeds.isEmpty { "\r" } else { "\n" }
       while line.suffix(width).elementsEqual(back) {
         line.removeLast(width)
         end = "\r" + end
       }
       lines.append((Array(line), end))
-      start = place + width
+      start = index + width
     }
     return lines
   }
@@ -119,8 +119,8 @@ public enum TextEncoding: Sendable, Equatable {
     case .utf8: return String(decoding: bytes, as: UTF8.self)
     case .latin1: return String(String.UnicodeScalarView(bytes.map { Self.latinCharacters[Int($0)] }))
     case .utf16(let isBigEndian):
-      let units = stride(from: 1, to: bytes.count, by: 2).map { place -> UInt16 in
-        let unit = UInt16(bytes[place - 1]) << 8 | UInt16(bytes[place])
+      let units = stride(from: 1, to: bytes.count, by: 2).map { index -> UInt16 in
+        let unit = UInt16(bytes[index - 1]) << 8 | UInt16(bytes[index])
         return isBigEndian ? unit : unit.byteSwapped
       }
       return String(decoding: units, as: UTF16.self)

@@ -72,8 +72,8 @@ extension HexID: CustomStringConvertible {
   /// The ID as 64 hexadecimal digits.
   public var description: String {
     String(unsafeUninitializedCapacity: 64) { text in
-      for (place, word) in [a, b, c, d].enumerated() {
-        for digit in 0..<16 { text[16 * place + digit] = hexDigits[Int(word >> UInt64(60 - 4 * digit) & 15)] }
+      for (index, word) in [a, b, c, d].enumerated() {
+        for digit in 0..<16 { text[16 * index + digit] = hexDigits[Int(word >> UInt64(60 - 4 * digit) & 15)] }
       }
       return 64
     }

@@ -23,15 +23,15 @@ public struct ID<Tag>: Hashable, Comparable, Sendable {
     let bytes = Array(text.utf8)
     guard bytes.count == 25 else { return nil }
     var number: UInt128 = 0
-    for (place, byte) in bytes.enumerated() {
+    for (index, byte) in bytes.enumerated() {
       let digit: UInt8
       switch byte {
       case UInt8(ascii: "0")...UInt8(ascii: "9"): digit = byte - UInt8(ascii: "0")
       case UInt8(ascii: "a")...UInt8(ascii: "z"): digit = byte - UInt8(ascii: "a") + 10
       default: return nil
       }
-      if place == 24 && digit >= 15 { return nil }
-      number = number * (place == 24 ? 15 : 36) + UInt128(digit)
+      if index == 24 && digit >= 15 { return nil }
+      number = number * (index == 24 ? 15 : 36) + UInt128(digit)
     }
     raw = number
   }
@@ -57,9 +57,9 @@ extension ID: CustomStringConvertible {
     var upper = UInt64(halves.quotient)
     var lower = UInt64(halves.remainder)
     return String(unsafeUninitializedCapacity: 25) { text in
-      for place in stride(from: 11, through: 0, by: -1) {
-        text[place] = base36Digits[Int(upper % 36)]
-        text[place + 12] = base36Digits[Int(lower % 36)]
+      for index in stride(from: 11, through: 0, by: -1) {
+        text[index] = base36Digits[Int(upper % 36)]
+        text[index + 12] = base36Digits[Int(lower % 36)]
         upper /= 36
         lower /= 36
       }

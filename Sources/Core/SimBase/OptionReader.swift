@@ -7,8 +7,8 @@ package struct OptionReader {
   private var hasEnded = false
 
   /// Creates a parser. With `permutes`, options may follow operands; `env` and `xargs` turn that off.
-  package init(_ words: [String], permutes: Bool = true) {
-    self.words = words[...]
+  package init(_ arguments: [String], permutes: Bool = true) {
+    self.words = arguments[...]
     self.permutes = permutes
   }
 

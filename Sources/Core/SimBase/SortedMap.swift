@@ -36,15 +36,15 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
   /// The value of `key`; nil where there is none. Setting nil removes the entry.
   public subscript(key: Key) -> Value? {
     get {
-      let place = locateKey(key)
-      return place.found ? chunks[place.chunk][place.index].value : nil
+      let position = locateKey(key)
+      return position.found ? chunks[position.chunk][position.index].value : nil
     }
     set {
-      let place = locateKey(key)
-      switch (newValue, place.found) {
-      case (let value?, true): chunks[place.chunk][place.index].value = value
-      case (let value?, false): insert(key: key, value: value, chunk: place.chunk, index: place.index)
-      case (nil, true): remove(chunk: place.chunk, index: place.index)
+      let position = locateKey(key)
+      switch (newValue, position.found) {
+      case (let value?, true): chunks[position.chunk][position.index].value = value
+      case (let value?, false): insert(key: key, value: value, chunk: position.chunk, index: position.index)
+      case (nil, true): remove(chunk: position.chunk, index: position.index)
       case (nil, false): break
       }
     }
@@ -52,8 +52,8 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
 
   /// Reads part of a value without copying the whole value, which `map[key]?.part` would do.
   public func read<Result>(_ key: Key, _ body: (borrowing Value) -> Result?) -> Result? {
-    let place = locateKey(key)
-    return place.found ? body(chunks[place.chunk][place.index].value) : nil
+    let position = locateKey(key)
+    return position.found ? body(chunks[position.chunk][position.index].value) : nil
   }
 
   /// Accesses the value of an existing key in place. Traps if the key is missing.
@@ -61,14 +61,14 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
   /// The value is borrowed, not copied, so reading one field of a large value changes no reference count.
   public subscript(existing key: Key) -> Value {
     _read {
-      let place = locateKey(key)
-      precondition(place.found, "no entry for \(key)")
-      yield chunks[place.chunk][place.index].value
+      let position = locateKey(key)
+      precondition(position.found, "no entry for \(key)")
+      yield chunks[position.chunk][position.index].value
     }
     _modify {
-      let place = locateKey(key)
-      precondition(place.found, "no entry for \(key)")
-      yield &chunks[place.chunk][place.index].value
+      let position = locateKey(key)
+      precondition(position.found, "no entry for \(key)")
+      yield &chunks[position.chunk][position.index].value
     }
   }
 
@@ -76,20 +76,20 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
   public subscript(key: Key, default initial: @autoclosure () -> Value) -> Value {
     get { self[key] ?? initial() }
     _modify {
-      var place = locateKey(key)
-      if !place.found {
-        insert(key: key, value: initial(), chunk: place.chunk, index: place.index)
-        place = locateKey(key)
+      var position = locateKey(key)
+      if !position.found {
+        insert(key: key, value: initial(), chunk: position.chunk, index: position.index)
+        position = locateKey(key)
       }
-      yield &chunks[place.chunk][place.index].value
+      yield &chunks[position.chunk][position.index].value
     }
   }
 
   /// Mutates the value of `key` in place and returns the result of `body`; nil if the key is missing.
   @discardableResult
   public mutating func update<Result>(_ key: Key, _ body: (inout Value) -> Result) -> Result? {
-    let place = locateKey(key)
-    return place.found ? body(&chunks[place.chunk][place.index].value) : nil
+    let position = locateKey(key)
+    return position.found ? body(&chunks[position.chunk][position.index].value) : nil
   }
 
   /// Whether there is an entry for `key`.
@@ -98,10 +98,10 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
   /// Removes the entry for `key` and returns its value; nil if the key is missing.
   @discardableResult
   public mutating func removeValue(_ key: Key) -> Value? {
-    let place = locateKey(key)
-    if !place.found { return nil }
-    let value = chunks[place.chunk][place.index].value
-    remove(chunk: place.chunk, index: place.index)
+    let position = locateKey(key)
+    if !position.found { return nil }
+    let value = chunks[position.chunk][position.index].value
+    remove(chunk: position.chunk, index: position.index)
     return value
   }
 
@@ -128,8 +128,8 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
 
   /// Returns the entries whose keys are at least `key`, in ascending order, for prefix scans.
   public func entries(from key: Key) -> Entries {
-    let place = locateKey(key)
-    return Entries(table: self, chunk: place.chunk, index: place.index)
+    let position = locateKey(key)
+    return Entries(table: self, chunk: position.chunk, index: position.index)
   }
 
   private func locateKey(_ key: Key) -> (chunk: Int, index: Int, found: Bool) {
@@ -198,10 +198,10 @@ extension SortedMap {
     let formerPlaces = SortedMap.storageAddresses(of: old.chunks)
     let current = Set(places)
     let former = Set(formerPlaces)
-    for (place, chunk) in zip(formerPlaces, old.chunks) where !current.contains(place) {
+    for (position, chunk) in zip(formerPlaces, old.chunks) where !current.contains(position) {
       for entry in chunk where !contains(entry.key) { body(entry.key, entry.value, nil) }
     }
-    for (place, chunk) in zip(places, chunks) where !former.contains(place) {
+    for (position, chunk) in zip(places, chunks) where !former.contains(position) {
       for entry in chunk { body(entry.key, old[entry.key], entry.value) }
     }
   }

@@ -107,24 +107,24 @@ public struct Timestamp: Hashable, Comparable, Sendable {
       let second = parseDigits(at: 17, count: 2),
       (1...12).contains(month), Timestamp(year: year, month: month, day: day).calendar.day == day
     else { return nil }
-    var place = 19
+    var offset = 19
     var nanosecond = 0
-    if bytes[place] == UInt8(ascii: ".") {
-      place += 1
+    if bytes[offset] == UInt8(ascii: ".") {
+      offset += 1
       var scale = 100_000_000
-      while place < bytes.count, (48...57).contains(bytes[place]) {
-        nanosecond += Int(bytes[place] - 48) * scale
+      while offset < bytes.count, (48...57).contains(bytes[offset]) {
+        nanosecond += Int(bytes[offset] - 48) * scale
         scale /= 10
-        place += 1
+        offset += 1
       }
     }
-    guard place < bytes.count else { return nil }
+    guard offset < bytes.count else { return nil }
     var offsetMinutes = 0
-    if bytes[place] != UInt8(ascii: "Z") {
-      guard let hours = parseDigits(at: place + 1, count: 2), let minutes = parseDigits(at: place + 4, count: 2) else {
+    if bytes[offset] != UInt8(ascii: "Z") {
+      guard let hours = parseDigits(at: offset + 1, count: 2), let minutes = parseDigits(at: offset + 4, count: 2) else {
         return nil
       }
-      offsetMinutes = (hours * 60 + minutes) * (bytes[place] == UInt8(ascii: "-") ? -1 : 1)
+      offsetMinutes = (hours * 60 + minutes) * (bytes[offset] == UInt8(ascii: "-") ? -1 : 1)
     }
     self.init(year: year, month: month, day: day, hour: hour, minute: minute, second: second, nanosecond: nanosecond)
     unixNanoseconds -= Int64(offsetMinutes) * 60_000_000_000

@@ -72,11 +72,11 @@ extension SimNetwork {
       _ message: Message, on id: ConnectionID, from side: inout ConnectionEnd, to other: HostID, fromDialler: Bool,
       at now: Instant
     ) {
-      let place = messages.insert(message)
+      let slot = messages.insert(message)
       let arrival = Swift.max(now + sampleLatency(between: side.host, and: other), side.lastArrival)
       side.lastArrival = arrival
       side.inFlight += 1
-      schedule.append((.deliver(id, message: place, toDialler: !fromDialler), arrival))
+      schedule.append((.deliver(id, message: slot, toDialler: !fromDialler), arrival))
     }
 
     /// Sends one side's queued messages until the send window is full.

@@ -21,8 +21,8 @@ extension SimNetwork {
     case .refused(let id):
       guard let connection = removeConnection(id), !connection.dialler.isClosed else { return nil }
       return (connection.dialler.host, .failed(id, connection.isRoutable ? .refused : .noRoute))
-    case .deliver(let id, let place, let toDialler):
-      let message = transport.messages.remove(at: place)
+    case .deliver(let id, let slot, let toDialler):
+      let message = transport.messages.remove(at: slot)
       guard connections.contains(id) else { return nil }
       let host = SimNetwork.deliverMessage(
         message, on: id, connection: &connections[existing: id], toDialler: toDialler, connectivity: &connectivity,

@@ -9,9 +9,9 @@ public struct Slab<Element: Sendable>: Sendable {
 
   /// Stores an element and returns its slot.
   public mutating func insert(_ element: Element) -> UInt32 {
-    if let place = free.popLast() {
-      places[Int(place)] = element
-      return place
+    if let slot = free.popLast() {
+      places[Int(slot)] = element
+      return slot
     }
     places.append(element)
     return UInt32(places.count - 1)

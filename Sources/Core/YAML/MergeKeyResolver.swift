@@ -17,7 +17,7 @@ struct MergeKeyResolver {
     switch node.content {
     case .scalar: break
     case .sequence(var elements):
-      for place in elements.indices { elements[place] = try resolve(elements[place]) }
+      for index in elements.indices { elements[index] = try resolve(elements[index]) }
       node.content = .sequence(elements)
     case .mapping(let pairs): if checkKeysAreUnique(pairs) { node.content = .mapping(try applyMergeKeys(pairs)) }
     }
@@ -29,9 +29,9 @@ struct MergeKeyResolver {
     for pair in pairs { if let key = pair.key.text { lines[key] = pair.key.line } }
     if lines.count == pairs.count { return true }
     let count = repeated.count
-    for (place, first) in pairs.enumerated() {
+    for (index, first) in pairs.enumerated() {
       guard let key = first.key.text else { continue }
-      for pair in pairs[(place + 1)...] where pair.key.text == key {
+      for pair in pairs[(index + 1)...] where pair.key.text == key {
         repeated.append((key, pair.key.line, first.key.line))
         // Limit the report for a file that repeats a key thousands of times.
         if repeated.count > 1000 { return false }

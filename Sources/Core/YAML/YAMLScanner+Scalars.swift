@@ -130,8 +130,8 @@ extension YAMLScanner {
     source.skipCharacter()
     source.skipCharacter()
     var value: UInt32 = 0
-    for place in 0..<length {
-      guard let digit = source.digitValue(ahead: place, radix: 16) else {
+    for index in 0..<length {
+      guard let digit = source.digitValue(ahead: index, radix: 16) else {
         throw scanError("did not find expected hexdecimal number", since: start)
       }
       value = value << 4 | UInt32(digit)

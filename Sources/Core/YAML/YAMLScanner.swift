@@ -52,8 +52,8 @@ struct YAMLScanner {
 
   private mutating func needsMoreTokens() throws(YAMLError) -> Bool {
     if tokens.count - head <= 2 { return true }
-    guard let place = possibleKeys.firstIndex(where: { $0.isPossible && $0.token == taken }) else { return false }
-    return try isKeyStillPossible(atFlowLevel: place)
+    guard let index = possibleKeys.firstIndex(where: { $0.isPossible && $0.token == taken }) else { return false }
+    return try isKeyStillPossible(atFlowLevel: index)
   }
 
   // MARK: Finding tokens
@@ -152,8 +152,8 @@ struct YAMLScanner {
     guard !isInFlow, indent < mark.column else { return }
     outerIndents.append(indent)
     indent = mark.column
-    let place = token.map { head + $0 - taken } ?? tokens.count
-    tokens.insert(YAMLToken(kind: kind, start: mark, end: mark), at: place)
+    let index = token.map { head + $0 - taken } ?? tokens.count
+    tokens.insert(YAMLToken(kind: kind, start: mark, end: mark), at: index)
   }
 
   private mutating func closeBlocks(downTo column: Int, at mark: YAMLPosition) {
@@ -234,12 +234,12 @@ struct YAMLScanner {
 
   /// Scans a `:`, turning the preceding candidate into a key.
   private mutating func scanValueIndicator() throws(YAMLError) {
-    let place = possibleKeys.count - 1
-    if try isKeyStillPossible(atFlowLevel: place) {
-      let key = possibleKeys[place]
+    let index = possibleKeys.count - 1
+    if try isKeyStillPossible(atFlowLevel: index) {
+      let key = possibleKeys[index]
       tokens.insert(YAMLToken(kind: .key, start: key.mark, end: key.mark), at: head + key.token - taken)
       openBlock(.blockMappingStart, at: key.mark, before: key.token)
-      possibleKeys[place].isPossible = false
+      possibleKeys[index].isPossible = false
       mayBeginKey = false
     } else {
       if !isInFlow {

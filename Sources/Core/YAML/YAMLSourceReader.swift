@@ -131,14 +131,14 @@ struct YAMLSourceReader {
   /// Throws at the first invalid UTF-8 sequence or character that YAML forbids.
   private static func validateCharacters(_ bytes: [UInt8]) throws(YAMLError) {
     var line = 1
-    var place = 0
-    while place < bytes.count {
-      let lead = bytes[place]
+    var offset = 0
+    while offset < bytes.count {
+      let lead = bytes[offset]
       if lead & 0xC0 == 0x80 || lead >= 0xF8 { throw YAMLError("invalid leading UTF-8 octet", line: line) }
       let width = utf8SequenceLength(leadByte: lead)
-      if place + width > bytes.count { throw YAMLError("incomplete UTF-8 octet sequence", line: line) }
+      if offset + width > bytes.count { throw YAMLError("incomplete UTF-8 octet sequence", line: line) }
       var value = width == 1 ? UInt32(lead) : UInt32(lead) & (0x7F >> UInt32(width))
-      for octet in bytes[place + 1..<place + width] {
+      for octet in bytes[offset + 1..<offset + width] {
         if octet & 0xC0 != 0x80 { throw YAMLError("invalid trailing UTF-8 octet", line: line) }
         value = value << 6 | UInt32(octet & 0x3F)
       }
@@ -147,7 +147,7 @@ struct YAMLSourceReader {
       case 0x09, 0x0D, 0x20...0x7E, 0x85, 0xA0...0xD7FF, 0xE000...0xFFFD, 0x10000...0x10FFFF: break
       default: throw YAMLError("control characters are not allowed", line: line)
       }
-      place += width
+      offset += width
     }
   }
 }

@@ -75,15 +75,15 @@ public struct GossipModel: Sendable {
     var verdicts = SortedMap<NodePair, Instant>()
     for observer in hosts {
       let peers = hosts.filter { any[$0.index] == any[observer.index] && $0 != observer }
-      var place = 0
+      var index = 0
       for owner in hosts where owner != observer {
         let pair = NodePair(observer: observer, owner: owner)
         let hears = any[owner.index] == any[observer.index]
-        if !hears { place += 1 }
+        if !hears { index += 1 }
         let next: PeerState? =
           if !hears {
             unreachableState(
-              of: pair, memberCount: hosts.count, reachablePeerCount: peers.count, detectionOrder: place, at: now,
+              of: pair, memberCount: hosts.count, reachablePeerCount: peers.count, detectionOrder: index, at: now,
               declaredDeadAt: &verdicts[
                 NodePair(observer: HostID(any[observer.index]), owner: owner), default: .distantFuture]
             )

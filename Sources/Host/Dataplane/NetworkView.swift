@@ -115,8 +115,8 @@ public struct NetworkView: Sendable {
   /// The distinct routing mesh ports that services publish, sorted.
   public var meshPorts: [MeshPort] {
     var ports = SortedMap<UInt32, MeshPort>()
-    for place in endpoints where !place.isDisabled {
-      for port in place.record.service?.ports ?? [] {
+    for endpoint in endpoints where !endpoint.isDisabled {
+      for port in endpoint.record.service?.ports ?? [] {
         ports[UInt32(port.transport.rawValue) << 16 | UInt32(port.published)] = port
       }
     }

@@ -39,10 +39,10 @@ public struct RoundRobinBalancer: Sendable {
     let places = backends.endpoints
     let start = last[key].flatMap { last in places.firstIndex { $0.record.container == last } }.map { $0 + 1 } ?? 0
     for step in places.indices {
-      let place = places[(start + step) % places.count]
-      if place.isDisabled { continue }
-      last[key] = place.record.container
-      return place
+      let endpoint = places[(start + step) % places.count]
+      if endpoint.isDisabled { continue }
+      last[key] = endpoint.record.container
+      return endpoint
     }
     return nil
   }

@@ -50,15 +50,15 @@ struct ContainerKernelInfo: Sendable {
   }
 
   private var process: SortedMap<String, String> {
-    let words = (hasInit ? ["/sbin/docker-init", "--"] : []) + config.value.commandLine
-    let name = String(words.first?.split(separator: "/").last?.prefix(15) ?? "")
+    let commandLine = (hasInit ? ["/sbin/docker-init", "--"] : []) + config.value.commandLine
+    let name = String(commandLine.first?.split(separator: "/").last?.prefix(15) ?? "")
     let bound = host.value.capabilities
     let held = ["", "0", "root"].contains(config.value.user.prefix { $0 != ":" }) ? bound : []
     let sets: [(String, Capabilities)] = [("Inh", []), ("Prm", held), ("Eff", held), ("Bnd", bound), ("Amb", [])]
     let powers = sets.map { "\nCap\($0):\t" + String($1.rawValue, radix: 16).rightAligned(toWidth: 16, with: "0") }
     return [
       "cgroup": "3:pids:/docker/\(id)\n2:memory:/docker/\(id)\n1:cpu:/docker/\(id)",
-      "cmdline": words.map { $0 + "\0" }.joined(), "comm": name,
+      "cmdline": commandLine.map { $0 + "\0" }.joined(), "comm": name,
       "environ": (["HOSTNAME=\(hostname)"] + config.value.env).map { $0 + "\0" }.joined(),
       "mounts": MountTable(self).procText,
       "status": "Name:\t\(name)\nState:\tS (sleeping)\nPid:\t1\nPPid:\t0" + powers.joined(),

@@ -96,7 +96,7 @@ public struct Endpoint: Equatable, Sendable {
   ///
   /// Source: measured, a real 28.5.2 engine.
   public func macAddress(in container: ContainerID, isOverlay: Bool) -> String? {
-    if let asked = settings?.value.macAddress { return asked }
+    if let requested = settings?.value.macAddress { return requested }
     guard isUp, let address else { return nil }
     if isOverlay { return address.macAddress }
     var rng = SeededRNG(seed: generation &+ networkHash, label: "mac/\(container.short)")
@@ -118,9 +118,9 @@ extension Endpoint: Archivable {
   public mutating func archive(_ a: inout Archive) {
     a.field(&network)
     a.field(&pendingNetworkName)
-    var asked = settings?.value
-    a.field(&asked)
-    if a.isReading { settings = asked.map { Shared($0) } }
+    var requested = settings?.value
+    a.field(&requested)
+    if a.isReading { settings = requested.map { Shared($0) } }
     a.field(&address)
     a.field(&generation)
     a.field(&isUp)

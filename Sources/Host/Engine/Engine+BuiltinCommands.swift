@@ -79,27 +79,27 @@ extension Engine {
   mutating func runBuiltinCommand(_ command: ExternalCommand, of containerNumber: ContainerNumber, at now: Instant)
     -> BuiltinCommandResult?
   {
-    let words = command.arguments
+    let arguments = command.arguments
     let container = disk.containers[existing: containerNumber]
-    let name = words.first?.split(separator: "/").last.map(String.init) ?? ""
+    let name = arguments.first?.split(separator: "/").last.map(String.init) ?? ""
     switch name {
     case "hostname":
-      if words.dropFirst().contains(where: { !$0.hasPrefix("-") }) {
+      if arguments.dropFirst().contains(where: { !$0.hasPrefix("-") }) {
         let reason = container.host.value.isPrivileged ? "not modelled" : "Operation not permitted"
         return BuiltinCommandResult(code: 1, error: "hostname: sethostname: \(reason)\n")
       }
       let addresses = container.endpoints.compactMap { $0.address?.description }
       return BuiltinCommandResult(
-        output: words.contains("-i") || words.contains("-I")
+        output: arguments.contains("-i") || arguments.contains("-I")
           ? addresses.joined(separator: " ") + "\n" : container.hostname + "\n")
     case "ps": return runPsCommand(in: container)
     case "top":
       // Print only the first screen: later refreshes would differ only in the time.
       var page = runPsCommand(in: container)
-      page.hasExited = words.contains { $0.hasPrefix("-") && $0.includes("n") }
+      page.hasExited = arguments.contains { $0.hasPrefix("-") && $0.includes("n") }
       return page
     case "pgrep":
-      let wanted = words.last ?? ""
+      let wanted = arguments.last ?? ""
       let rows = visibleProcesses(in: container).filter { $0.command.includes(wanted) }
       return BuiltinCommandResult(code: rows.isEmpty ? 1 : 0, output: rows.map { "\($0.containerPID)\n" }.joined())
     case "clear": return BuiltinCommandResult(output: "\u{1B}[H\u{1B}[2J\u{1B}[3J")
@@ -109,7 +109,7 @@ extension Engine {
     case "df":
       return BuiltinCommandResult(output: MountTable(kernelInfo(of: containerNumber, at: now)).formatDfOutput(command))
     case "free": return BuiltinCommandResult(output: formatFreeOutput())
-    case "mount" where words.contains(where: { $0.contains("/") && $0 != words[0] }):
+    case "mount" where arguments.contains(where: { $0.contains("/") && $0 != arguments[0] }):
       let reason =
         container.host.value.isPrivileged ? "not modelled; use a Docker volume" : "permission denied (are you root?)"
       return BuiltinCommandResult(code: 1, error: "mount: \(reason)\n")
@@ -123,23 +123,23 @@ extension Engine {
       }
       return BuiltinCommandResult(code: 1, error: "ping: permission denied (are you root?)\n")
     case "apk", "apt", "apt-get":
-      if words.contains(where: ["del", "purge", "remove"].contains) {
+      if arguments.contains(where: ["del", "purge", "remove"].contains) {
         return BuiltinCommandResult(error: "swarmlab: removing packages is not modelled; they stay\n")
       }
       var files = checkOutFiles(of: containerNumber, at: now)
       defer { checkInFiles(files, of: containerNumber, at: now) }
       do throws(FileError) {
-        return BuiltinCommandResult(output: try PackageManager.run(words, on: &files, at: now))
+        return BuiltinCommandResult(output: try PackageManager.run(arguments, on: &files, at: now))
       } catch {
         return BuiltinCommandResult(code: 1, error: "\(name): \(PackageManager.listPath): \(error.message)\n")
       }
     case "ip", "ifconfig", "route", "arp", "netstat", "ss":
-      if let refusal = networkCommandError(words, of: containerNumber) ?? missingDeviceError(words, of: containerNumber)
+      if let refusal = networkCommandError(arguments, of: containerNumber) ?? missingDeviceError(arguments, of: containerNumber)
       {
         return BuiltinCommandResult(code: 1, error: refusal)
       }
-      return BuiltinCommandResult(output: networkCommandOutput(words, of: containerNumber) ?? "")
-    default: return runHealthCheckCommand(words, of: containerNumber)
+      return BuiltinCommandResult(output: networkCommandOutput(arguments, of: containerNumber) ?? "")
+    default: return runHealthCheckCommand(arguments, of: containerNumber)
     }
   }
 

@@ -72,10 +72,10 @@ extension Engine {
     let id: ExecID = randomID()
     memory.running[existing: containerNumber].probe = HealthProbe(
       began: now, execID: id, command: command, runsAt: runsAt, timeoutAt: runsAt + timeout)
-    let words = Engine.formatExecCommand(command)
+    let commandText = Engine.formatExecCommand(command)
     for action in ["exec_create: ", "exec_start: "] {
       let attributes = [("execID", id.description)]
-      recordEvent(EngineEvent(action + words, container: container, attributes: attributes, at: now), into: &out)
+      recordEvent(EngineEvent(action + commandText, container: container, attributes: attributes, at: now), into: &out)
     }
   }
 

@@ -171,8 +171,8 @@ extension Engine {
   }
 
   private func defaultGateway(_ interfaces: [Interface]) -> (address: IPv4Address, name: String)? {
-    let way = interfaces.first { $0.record.driver == "bridge" && !$0.record.isInternal }
-    return way.flatMap { way in way.record.gateway.map { ($0, way.name) } }
+    let interface = interfaces.first { $0.record.driver == "bridge" && !$0.record.isInternal }
+    return interface.flatMap { interface in interface.record.gateway.map { ($0, interface.name) } }
   }
 
   private func formatIPRouteOutput(_ interfaces: [Interface]) -> String {
@@ -192,9 +192,9 @@ extension Engine {
     }
     var text = "Kernel IP routing table\n"
     text += "Destination     Gateway         Genmask         Flags Metric Ref    Use Iface\n"
-    if let way = defaultGateway(interfaces) {
+    if let interface = defaultGateway(interfaces) {
       text += formatRow(
-        destination: "default", gateway: way.address.description, mask: "0.0.0.0", flags: "UG", interface: way.name)
+        destination: "default", gateway: interface.address.description, mask: "0.0.0.0", flags: "UG", interface: interface.name)
     }
     for one in interfaces.sorted(by: { $0.subnet < $1.subnet }) {
       text += formatRow(

@@ -17,8 +17,8 @@ extension Engine {
     if !leadsOut { return }
     var wanted = container.host.value.portBindings ?? []
     if container.host.value.publishesAllPorts {
-      let asked = Set(wanted.map(\.port))
-      for port in container.config.value.exposedPorts where !asked.contains(port) {
+      let requested = Set(wanted.map(\.port))
+      for port in container.config.value.exposedPorts where !requested.contains(port) {
         wanted.append(PortBinding(port))
       }
     }

@@ -283,12 +283,12 @@ extension Engine {
     into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput] {
     switch (action, role) {
-    case (.write(let way, let bytes), .command(_, let external)):
-      return [.wrote(external, way == .output ? .output : .error, bytes)]
+    case (.write(let stream, let bytes), .command(_, let external)):
+      return [.wrote(external, stream == .output ? .output : .error, bytes)]
     case (.write, .daemon): break
     case (.exit, .daemon): endProgram(id)
-    case (.write(let way, let bytes), .server):
-      writeContainerOutput(bytes, to: way == .output ? .output : .error, of: containerNumber, at: now, into: &out)
+    case (.write(let stream, let bytes), .server):
+      writeContainerOutput(bytes, to: stream == .output ? .output : .error, of: containerNumber, at: now, into: &out)
     case (.exit(let code), .command(_, let external)):
       endProgram(id)
       return [.ended(external, code)]

@@ -107,9 +107,9 @@ extension Engine {
       ?? (container.files != nil && memory.running[number]?.hasStaleFiles == false)
     let text = isWritten ? readFile(of: "/etc/hosts", in: number).map { String(decoding: $0, as: UTF8.self) } : nil
     for line in (text ?? generateHostsFile(of: container)).split(separator: "\n") {
-      let words = line.prefix { $0 != "#" }.split { $0 == " " || $0 == "\t" }
-      guard words.dropFirst().contains(where: { $0.lowercased() == name.lowercased() }) else { continue }
-      if let address = words.first.flatMap({ IPv4Address(String($0)) }) { return address }
+      let fields = line.prefix { $0 != "#" }.split { $0 == " " || $0 == "\t" }
+      guard fields.dropFirst().contains(where: { $0.lowercased() == name.lowercased() }) else { continue }
+      if let address = fields.first.flatMap({ IPv4Address(String($0)) }) { return address }
     }
     return nil
   }

@@ -149,10 +149,10 @@ extension ContainerConfig {
   /// The local ports that the health check connects to, as in `localhost:8080/health` or `nc -z 127.0.0.1 $PORT`.
   fileprivate var portsOfHealthCheck: [ContainerPort] {
     let line = (healthCheck?.command ?? []).joined(separator: " ").replacing("${", with: "$")
-    let words = line.split { " \t/:'\"}?,()".contains($0) }.map(String.init)
-    return words.indices.filter { ["localhost", "127.0.0.1", "0.0.0.0", "$HOSTNAME"].contains(words[$0]) }.map {
+    let fields = line.split { " \t/:'\"}?,()".contains($0) }.map(String.init)
+    return fields.indices.filter { ["localhost", "127.0.0.1", "0.0.0.0", "$HOSTNAME"].contains(fields[$0]) }.map {
       index in
-      let next = words.dropFirst(index + 1).first ?? ""
+      let next = fields.dropFirst(index + 1).first ?? ""
       let variable = next.hasPrefix("$") ? env.last { $0.hasPrefix(next.dropFirst() + "=") } : nil
       return ContainerPort(UInt16(variable.map { String($0.dropFirst(next.count)) } ?? next) ?? 80)
     }

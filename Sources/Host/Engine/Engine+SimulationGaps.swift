@@ -71,12 +71,12 @@ extension Engine {
   private func unsimulatedProgramFeatures(of containerNumber: ContainerNumber) -> [String] {
     let services = services(of: containerNumber)
     if lookUpPersona(of: containerNumber).usesGenericServer, !services.isEmpty { return [UnsimulatedFeature.standIn] }
-    let place = programEnvironment(of: containerNumber)
+    let context = programEnvironment(of: containerNumber)
     return services.indices.flatMap { index in
       let running = memory.running[containerNumber]?.servers[index].flatMap {
         memory.programs[$0]?.machine as? SimulatedServer
       }
-      return (running ?? SimulatedServer(services[index].server)).unmodelledFeatures(in: place)
+      return (running ?? SimulatedServer(services[index].server)).unmodelledFeatures(in: context)
     }
   }
 }

@@ -175,7 +175,7 @@ extension Engine {
       recordEvent(EngineEvent("restart", container: container, attributes: [], at: now), into: &out)
       out.post(.restarted(container.id))
     }
-    let asked = memory.running[existing: containerNumber].pendingSignals
+    let pendingSignals = memory.running[existing: containerNumber].pendingSignals
     memory.running[existing: containerNumber].pendingSignals = []
     stepProcess(.main(containerNumber), input: .wake, at: now, into: &out)
     startWorkers(of: containerNumber, at: now, into: &out)
@@ -183,7 +183,7 @@ extension Engine {
       stepProcess(.main(containerNumber), input: .endOfInput, at: now, into: &out)
     }
     deliverBufferedStdin(to: containerNumber, at: now, into: &out)
-    for signal in asked { deliverSignal(signal, to: containerNumber, at: now, into: &out) }
+    for signal in pendingSignals { deliverSignal(signal, to: containerNumber, at: now, into: &out) }
     updateContainerDeadline(containerNumber)
   }
 

@@ -34,14 +34,14 @@ extension Engine {
   ) throws(EngineError) {
     let container = disk.containers[existing: containerNumber].config.value
     let name = signal.flatMap { $0.isEmpty ? nil : $0 } ?? container.stopSignal ?? "SIGTERM"
-    guard let asked = Signal(name) else {
+    guard let requested = Signal(name) else {
       throw .invalidSignal(name, .stop(disk.containers[existing: containerNumber].name))
     }
     let timeout = timeout ?? container.stopTimeoutSeconds.map { .seconds(Int64($0)) } ?? config.stopTimeout
     disk.containers[existing: containerNumber].state.isStoppedByUser = !memory.isShuttingDown
     memory.running[existing: containerNumber].isStopRequested = true
-    emitKillEvent(asked, for: containerNumber, at: now, into: &out)
-    deliverSignal(asked, to: containerNumber, at: now, into: &out)
+    emitKillEvent(requested, for: containerNumber, at: now, into: &out)
+    deliverSignal(requested, to: containerNumber, at: now, into: &out)
     if timeout >= .zero && !isEnding(containerNumber) {
       memory.running[existing: containerNumber].killAt = now + timeout
     }

@@ -95,28 +95,28 @@ extension Engine {
   mutating func resolveMounts(
     config: ContainerConfig, hostConfig host: HostConfig, isReal: Bool, at now: Instant
   ) throws(EngineError) -> [Mount] {
-    var asked: [Mount] = []
+    var requested: [Mount] = []
     for bind in host.binds ?? [] {
       let mount = try Mount(bindOption: bind)
       if mount.kind == .volume && !mount.target.hasPrefix("/") && !mount.source.isEmpty {
         throw .invalidConfig(.relativeBindTarget(bind: bind, mount.target))
       }
-      asked.append(mount)
+      requested.append(mount)
     }
-    asked += host.mounts ?? []
+    requested += host.mounts ?? []
     for (target, options) in host.tmpfs {
       if !target.hasPrefix("/") { throw .invalidConfig(.relativeTmpfsTarget(target)) }
       var mount = Mount(.tmpfs, target: target)
       mount.details.memoryOptions = options.split(separator: ",").map(String.init)
       mount.isReadOnly = mount.details.memoryOptions.contains("ro")
-      asked.append(mount)
+      requested.append(mount)
     }
-    for mount in asked where !mount.target.hasPrefix("/") { throw .invalidConfig(.relativeTarget(mount.target)) }
-    let inherited = try inheritedMounts(host).filter { mount in !asked.contains { $0.target == mount.target } }
-    for path in config.volumes where !(asked + inherited).contains(where: { $0.target == path }) {
-      asked.append(Mount(.volume, target: path))
+    for mount in requested where !mount.target.hasPrefix("/") { throw .invalidConfig(.relativeTarget(mount.target)) }
+    let inherited = try inheritedMounts(host).filter { mount in !requested.contains { $0.target == mount.target } }
+    for path in config.volumes where !(requested + inherited).contains(where: { $0.target == path }) {
+      requested.append(Mount(.volume, target: path))
     }
-    for mount in asked {
+    for mount in requested {
       if mount.kind == .npipe { throw .invalidConfig(.unknownMountType(mount.kind.text)) }
       if FileTree.normalizedPath(mount.target) == "/" { throw .invalidConfig(.mountOverRoot(mount.kind.text)) }
     }
@@ -126,25 +126,25 @@ extension Engine {
       }
       try? disk.machineFiles.makeDirectory(mount.source, parents: true, at: now)
     }
-    for index in asked.indices where asked[index].kind == .image {
-      let image = try findImage(asked[index].source)
+    for index in requested.indices where requested[index].kind == .image {
+      let image = try findImage(requested[index].source)
       memory.freshFiles[image.id] = initialFiles(of: image)
-      asked[index].isReadOnly = true
+      requested[index].isReadOnly = true
     }
-    for (index, mount) in asked.enumerated() where asked[..<index].contains(where: { $0.target == mount.target }) {
+    for (index, mount) in requested.enumerated() where requested[..<index].contains(where: { $0.target == mount.target }) {
       throw .duplicateMountPoint(mount.target)
     }
     var quiet = Outbox<EngineNotice>()
-    for index in asked.indices where asked[index].kind == .volume {
-      let mount = asked[index]
+    for index in requested.indices where requested[index].kind == .volume {
+      let mount = requested[index]
       let volume = try createVolume(
         mount.source, driver: mount.driver, labels: mount.labels.isEmpty ? nil : mount.labels,
         options: mount.options.isEmpty ? nil : mount.options, at: now, into: &quiet)
-      asked[index].source = volume.name
-      asked[index].driver = volume.driver
-      if asked[index].mode.isEmpty { asked[index].mode = "z" }
+      requested[index].source = volume.name
+      requested[index].driver = volume.driver
+      if requested[index].mode.isEmpty { requested[index].mode = "z" }
     }
-    return asked + inherited
+    return requested + inherited
   }
 
   /// Returns the volumes and binds inherited through `--volumes-from`. For a duplicate target, the last one wins.
@@ -156,12 +156,12 @@ extension Engine {
     for text in host.volumesFrom ?? [] {
       let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
       let mode = parts.count > 1 ? parts[1] : ""
-      let words = mode.isEmpty ? [] : mode.split(separator: ",", omittingEmptySubsequences: false)
-      if !words.allSatisfy({ ["ro", "rw", "z", "Z", "nocopy"].contains($0) }) {
+      let fields = mode.isEmpty ? [] : mode.split(separator: ",", omittingEmptySubsequences: false)
+      if !fields.allSatisfy({ ["ro", "rw", "z", "Z", "nocopy"].contains($0) }) {
         throw .invalidConfig(.badMode(mode))
       }
       for var mount in try container(.typed(parts[0])).mounts where mount.kind == .volume || mount.kind == .bind {
-        mount.isReadOnly = mount.isReadOnly || words.contains("ro")
+        mount.isReadOnly = mount.isReadOnly || fields.contains("ro")
         mount.mode = ""
         found.removeAll { $0.target == mount.target }
         found.append(mount)

@@ -188,9 +188,9 @@ extension EngineError.ConfigError {
     case .oomScore(let number): "Invalid value \(number), range for oom score adj is [-1000, 1000]"
     case .negativeSharedMemory: "SHM size can not be less than 0"
     case .lowSwap: "Minimum memoryswap limit should be larger than memory limit, see usage"
-    case .unavailableCPUs(let asked, 1): "Requested CPUs are not available - requested \(asked), available: 0"
-    case .unavailableCPUs(let asked, let count):
-      "Requested CPUs are not available - requested \(asked), available: 0-\(count - 1)"
+    case .unavailableCPUs(let requested, 1): "Requested CPUs are not available - requested \(requested), available: 0"
+    case .unavailableCPUs(let requested, let count):
+      "Requested CPUs are not available - requested \(requested), available: 0-\(count - 1)"
     case .badMode(let mode): "invalid mode: \(mode)"
     case .volumesFrom(let name): "No such container: \(name)"
     case .link(let name): "could not get container for \(name): No such container: \(name)"

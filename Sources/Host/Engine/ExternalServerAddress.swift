@@ -61,7 +61,8 @@ public struct NetworkShare: Sendable, Hashable {
     case "cifs", "smb3":
       let parts = device.split(separator: "/")
       guard let host = address ?? parts.first.map(String.init) else { return nil }
-      (server, path) = (ExternalServerAddress(host: host, port: 445), "/" + parts.dropFirst().joined(separator: "/"))
+      server = ExternalServerAddress(host: host, port: 445)
+      path = "/" + parts.dropFirst().joined(separator: "/")
     default: return nil
     }
   }

@@ -144,8 +144,14 @@ public struct Image: Sendable, Equatable {
     dockerVersion: String, created: Instant
   ) {
     self.init()
-    (self.persona, personaTag, self.config, self.layers) = (persona, tag, config, layers)
-    (ownHistory, self.author, self.dockerVersion, self.created) = (history, author, dockerVersion, created)
+    self.persona = persona
+    personaTag = tag
+    self.config = config
+    self.layers = layers
+    ownHistory = history
+    self.author = author
+    self.dockerVersion = dockerVersion
+    self.created = created
   }
 
   /// Sets the image's config JSON and derives the image ID from it.

@@ -130,8 +130,8 @@ extension Mount {
     let source = parts.count == 1 ? "" : parts[0]
     let mode = parts.count == 3 ? parts[2] : ""
     let isReadOnly = mode.split(separator: ",").contains("ro")
-    let words = mode.isEmpty ? [] : mode.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
-    if !words.allSatisfy({ (Mount.modes + Mount.propagations).contains($0) }) { throw .invalidConfig(.badMode(mode)) }
+    let fields = mode.isEmpty ? [] : mode.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
+    if !fields.allSatisfy({ (Mount.modes + Mount.propagations).contains($0) }) { throw .invalidConfig(.badMode(mode)) }
     if source.hasPrefix("/") {
       let propagation = mode.split(separator: ",").map(String.init).first { Mount.propagations.contains($0) }
       self.init(
@@ -139,7 +139,7 @@ extension Mount {
         propagation: propagation ?? "rprivate")
     } else {
       self.init(.volume, source: source, target: target, isReadOnly: isReadOnly, mode: mode)
-      isNoCopy = words.contains("nocopy")
+      isNoCopy = fields.contains("nocopy")
     }
   }
 }

@@ -86,9 +86,9 @@ struct MountTable {
 
   /// Returns the output of busybox's `df` for this command line.
   func formatDfOutput(_ command: ExternalCommand) -> String {
-    let words = command.arguments.dropFirst()
-    let letters = words.filter { $0.hasPrefix("-") }.joined()
-    let asked = words.filter { !$0.hasPrefix("-") }.map { word in
+    let arguments = command.arguments.dropFirst()
+    let letters = arguments.filter { $0.hasPrefix("-") }.joined()
+    let requested = arguments.filter { !$0.hasPrefix("-") }.map { word in
       let path = FileTree.absolutePath(word, from: command.directory) + "/"
       return rows.last { path.hasPrefix($0.path + "/") } ?? rows[0]
     }
@@ -101,7 +101,7 @@ struct MountTable {
     let blockUnit = letters.contains("m") ? "1M-blocks" : "1K-blocks"
     let unit = letters.contains("h") ? "Size" : blockUnit
     var text = "Filesystem           \(unit.rightAligned(toWidth: 9))      Used Available Use% Mounted on\n"
-    for row in asked.isEmpty ? rows.filter({ $0.size > 0 }) : asked {
+    for row in requested.isEmpty ? rows.filter({ $0.size > 0 }) : requested {
       let used = row.type == "tmpfs" ? 0 : row.size * usedPercent / 100
       let cells = [row.size, used, row.size - used].map { formatSize($0).rightAligned(toWidth: 10) }.joined()
       text +=

@@ -30,7 +30,7 @@ struct ApacheBench: NetProgram {
   private var lastActivity = Instant.zero
   private var isOver = false
 
-  init(_ words: ArraySlice<String>) throws(ToolUsageError) { options = try ApacheBenchOptions(words) }
+  init(_ arguments: ArraySlice<String>) throws(ToolUsageError) { options = try ApacheBenchOptions(arguments) }
 
   var nextDeadline: Instant? {
     if address == nil || isOver { return nil }

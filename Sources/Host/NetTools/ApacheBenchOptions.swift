@@ -17,10 +17,10 @@ struct ApacheBenchOptions {
   let postFile: String?
   private let options: ToolOptions
 
-  init(_ words: ArraySlice<String>) throws(ToolUsageError) {
+  init(_ arguments: ArraySlice<String>) throws(ToolUsageError) {
     let options: ToolOptions
     do throws(ToolOptions.ParseError) {
-      options = try ToolOptions(words, short: "n:c:t:s:b:T:p:u:v:lrkVhwiIx:y:z:C:H:P:A:g:X:de:SqB:m:Z:f:E:")
+      options = try ToolOptions(arguments, short: "n:c:t:s:b:T:p:u:v:lrkVhwiIx:y:z:C:H:P:A:g:X:de:SqB:m:Z:f:E:")
     } catch {
       throw ApacheBenchOptions.usageError(error.text)
     }

@@ -21,8 +21,8 @@ struct BusyboxWget: NetProgram {
   private var content: [UInt8] = []
   private var deadline: Instant?
 
-  init(_ words: ArraySlice<String>) throws(ToolUsageError) {
-    options = try WgetOptions(words, flavor: .busybox)
+  init(_ arguments: ArraySlice<String>) throws(ToolUsageError) {
+    options = try WgetOptions(arguments, flavor: .busybox)
     urls = options.urls[...]
   }
 

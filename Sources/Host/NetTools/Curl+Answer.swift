@@ -190,8 +190,8 @@ extension Curl {
 
   /// Schedules a retry, after `Retry-After` or `--retry-delay` if given, otherwise with exponential backoff.
   private mutating func scheduleRetry(reason: String, at now: Instant, into out: inout Outbox<NetAction>) {
-    let asked = facts.headers.first { $0.name.lowercased() == "retry-after" }.flatMap { Int64($0.value) }
-    let pause = asked.map { .seconds(max(0, min($0, 86_400))) } ?? options.retryDelay ?? retryPause
+    let retryAfter = facts.headers.first { $0.name.lowercased() == "retry-after" }.flatMap { Int64($0.value) }
+    let pause = retryAfter.map { .seconds(max(0, min($0, 86_400))) } ?? options.retryDelay ?? retryPause
     retryPause = min(retryPause * 2, .minutes(10))
     if !options.isSilent {
       let seconds = pause == .seconds(1) ? "1 second" : "\(pause.seconds) seconds"

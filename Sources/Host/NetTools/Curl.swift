@@ -72,8 +72,8 @@ struct Curl: NetProgram {
   var connectDeadline: Instant?
   var deadline: Instant?
 
-  init(_ words: ArraySlice<String>, isTerminal: Bool, version: String) throws(ToolUsageError) {
-    let operations = try CurlOptions.parseOperations(words, version: version)
+  init(_ arguments: ArraySlice<String>, isTerminal: Bool, version: String) throws(ToolUsageError) {
+    let operations = try CurlOptions.parseOperations(arguments, version: version)
     options = operations[0]
     remainingOperations = operations.dropFirst()
     self.isTerminal = isTerminal
@@ -166,14 +166,14 @@ struct Curl: NetProgram {
         return
       }
     }
-    guard let (text, words) = glob?[globIndex] else { return }
+    guard let (text, matches) = glob?[globIndex] else { return }
     globIndex += 1
     facts = CurlTransferInfo()
     facts.url = text
     facts.number = urlIndex - 1
     retriesLeft = options.retries
     retryPause = .seconds(1)
-    sink = CurlBodyDestination(options.outputDestination(forURLAt: urlIndex - 1), url: WebURL(text), globValues: words)
+    sink = CurlBodyDestination(options.outputDestination(forURLAt: urlIndex - 1), url: WebURL(text), globValues: matches)
     if let warning = sink.warning, !options.isSilent { out.writeError("Warning: \(warning)") }
     startTransfer(in: context, at: now, into: &out)
   }
@@ -224,9 +224,9 @@ struct Curl: NetProgram {
         with: .urlRejected("Port number was not a decimal number between 0 and 65535"), at: now, into: &out)
     }
     if let index = idle.firstIndex(where: { $0.hostAndPort == "\(peer.host):\(port)" }) {
-      let kept = idle.remove(at: index)
-      connection = kept.number
-      facts.remote = kept.remote
+      let idleConnection = idle.remove(at: index)
+      connection = idleConnection.number
+      facts.remote = idleConnection.remote
       isReused = true
       facts.nameResolvedAt = now
       facts.connected = now

@@ -27,22 +27,22 @@ struct CurlForm {
       var lines = ["--" + boundary, "Content-Disposition: form-data; name=\"\(parts[0])\""]
       let content: [UInt8]
       if field.name == "F", let mark = value.first, mark == "@" || mark == "<" {
-        let words = value.dropFirst().split(separator: ";").map { $0.trimmed() }
-        guard let path = words.first, let bytes = readFile(path) else { return nil }
+        let fields = value.dropFirst().split(separator: ";").map { $0.trimmed() }
+        guard let path = fields.first, let bytes = readFile(path) else { return nil }
         let name =
-          CurlForm.attributeValue(named: "filename", in: words) ?? path.split(separator: "/").last.map(String.init)
+          CurlForm.attributeValue(named: "filename", in: fields) ?? path.split(separator: "/").last.map(String.init)
           ?? path
-        let type = CurlForm.attributeValue(named: "type", in: words) ?? CurlForm.mimeType(forFile: name)
+        let type = CurlForm.attributeValue(named: "type", in: fields) ?? CurlForm.mimeType(forFile: name)
         if mark == "@" {
           lines[1] += "; filename=\"\(name)\""
           lines.append("Content-Type: \(type)")
         }
         content = bytes
       } else {
-        let words = value.split(separator: ";", omittingEmptySubsequences: false).map(String.init)
-        let type = field.name == "F" ? CurlForm.attributeValue(named: "type", in: words) : nil
+        let fields = value.split(separator: ";", omittingEmptySubsequences: false).map(String.init)
+        let type = field.name == "F" ? CurlForm.attributeValue(named: "type", in: fields) : nil
         if let type { lines.append("Content-Type: \(type)") }
-        content = Array((type == nil ? value : words[0]).utf8)
+        content = Array((type == nil ? value : fields[0]).utf8)
       }
       body += Array((lines.joined(separator: "\r\n") + "\r\n\r\n").utf8) + content + [13, 10]
     }

@@ -21,7 +21,7 @@ struct CurlGlob {
     var count: Int {
       switch self {
       case .text: 1
-      case .words(let words): words.count
+      case .words(let allowedValues): allowedValues.count
       case .numbers(_, let count, _, _), .letters(_, let count, _): count
       }
     }
@@ -29,7 +29,7 @@ struct CurlGlob {
     subscript(index: Int) -> String {
       switch self {
       case .text(let text): return text
-      case .words(let words): return words[index]
+      case .words(let allowedValues): return allowedValues[index]
       case .numbers(let from, _, let step, let width):
         let digits = String(from + index * step)
         return String(repeating: "0", count: max(0, width - digits.count)) + digits
@@ -48,40 +48,40 @@ struct CurlGlob {
 
   init(_ url: String) throws(PatternError) {
     let characters = Array(url)
-    var place = 0
+    var index = 0
     var text = ""
-    while place < characters.count {
-      let character = characters[place]
+    while index < characters.count {
+      let character = characters[index]
       guard character == "[" || character == "{" else {
         if character == "]" || character == "}" {
-          throw PatternError(reason: "unmatched close brace/bracket", place: place + 1)
+          throw PatternError(reason: "unmatched close brace/bracket", place: index + 1)
         }
         text.append(character)
-        place += 1
+        index += 1
         continue
       }
-      let close = characters[place...].firstIndex(of: character == "[" ? "]" : "}")
-      let inner = close.map { String(characters[(place + 1)..<$0]) }
+      let close = characters[index...].firstIndex(of: character == "[" ? "]" : "}")
+      let inner = close.map { String(characters[(index + 1)..<$0]) }
       // Brackets with two or more colons are an IPv6 address, not a range.
       if let close, let inner, character == "[",
         inner.isEmpty || inner.split(separator: ":", omittingEmptySubsequences: false).count > 2
       {
         text += "[" + inner + "]"
-        place = close + 1
+        index = close + 1
         continue
       }
       let reason = character == "{" ? "unmatched brace" : "bad range"
       guard let close, let inner else { throw PatternError(reason: reason, place: characters.count) }
       guard let part = character == "{" ? CurlGlob.parseAlternatives(inner) : CurlGlob.parseRange(inner) else {
-        throw PatternError(reason: character == "{" ? "empty string within braces" : "bad range", place: place + 2)
+        throw PatternError(reason: character == "{" ? "empty string within braces" : "bad range", place: index + 2)
       }
       let (product, isTooMany) = count.multipliedReportingOverflow(by: part.count)
-      if isTooMany { throw PatternError(reason: "range overflow", place: place + 2) }
+      if isTooMany { throw PatternError(reason: "range overflow", place: index + 2) }
       count = product
       if !text.isEmpty { parts.append(.text(text)) }
       parts.append(part)
       text = ""
-      place = close + 1
+      index = close + 1
     }
     if !text.isEmpty || parts.isEmpty { parts.append(.text(text)) }
   }
@@ -90,15 +90,15 @@ struct CurlGlob {
   subscript(index: Int) -> (url: String, words: [String]) {
     var rest = index
     var url = ""
-    var words: [String] = []
+    var allowedValues: [String] = []
     for part in parts.reversed() {
       let word = part[rest % part.count]
       rest /= part.count
       url = word + url
       if case .text = part { continue }
-      words.insert(word, at: 0)
+      allowedValues.insert(word, at: 0)
     }
-    return (url, words)
+    return (url, allowedValues)
   }
 
   private static func parseAlternatives(_ text: String) -> PatternSegment? {

@@ -41,11 +41,11 @@ struct CurlOptions {
     "curl \(version) (x86_64-pc-linux-gnu) libcurl/\(version)\nProtocols: http\nFeatures: alt-svc AsynchDNS IPv6 Largefile"
   }
 
-  private init(_ words: ArraySlice<String>, version: String) throws(ToolUsageError) {
+  private init(_ arguments: ArraySlice<String>, version: String) throws(ToolUsageError) {
     self.version = version
     let advice = "\n" + CurlOptions.help
     do throws(ToolOptions.ParseError) {
-      options = try ToolOptions(words, short: CurlOptions.letters, long: CurlOptions.longNames)
+      options = try ToolOptions(arguments, short: CurlOptions.letters, long: CurlOptions.longNames)
     } catch {
       let (name, reason) =
         switch error {

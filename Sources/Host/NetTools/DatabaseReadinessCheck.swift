@@ -11,12 +11,12 @@ struct DatabaseReadinessCheck: NetProgram {
   private let isQuiet: Bool
   private var deadline: Instant?
 
-  init(_ name: String, _ words: ArraySlice<String>) {
+  init(_ name: String, _ arguments: ArraySlice<String>) {
     isPostgres = name == "pg_isready"
-    host = DatabaseReadinessCheck.parseHostOption(words) ?? "localhost"
-    let text = DatabaseReadinessCheck.parseOptionValue(named: ["--port", isPostgres ? "-p" : "-P"], in: words)
+    host = DatabaseReadinessCheck.parseHostOption(arguments) ?? "localhost"
+    let text = DatabaseReadinessCheck.parseOptionValue(named: ["--port", isPostgres ? "-p" : "-P"], in: arguments)
     port = text.flatMap { UInt16($0) } ?? (isPostgres ? 5_432 : 3_306)
-    isQuiet = words.contains("-q") || words.contains("--quiet")
+    isQuiet = arguments.contains("-q") || arguments.contains("--quiet")
   }
 
   /// Returns the host given with `-h` or `--host`, or nil if there is none.

@@ -16,12 +16,12 @@ struct Dig: NetProgram {
   private let displayOptions: SortedMap<String, Bool>
   private var start = Instant.zero
 
-  init(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
+  init(_ tokens: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
     self.flavor = flavor
-    arguments = words.joined(separator: " ")
+    arguments = tokens.joined(separator: " ")
     var (name, type, server): (String?, String, String?) = (nil, "", nil)
     var shown: SortedMap<String, Bool> = [:]
-    var rest = words
+    var rest = tokens
     while let word = rest.popFirst() {
       if word.hasPrefix("@") {
         server = String(word.dropFirst())
@@ -126,8 +126,8 @@ struct Dig: NetProgram {
   private func formatQueryStatistics(_ name: String, recordValues values: [String], server: String, at now: Instant)
     -> String
   {
-    let words = Epoch.fixed.date(now).rfc1123Text(zone: "UTC").split { $0 == " " || $0 == "," }
-    let date = "\(words[0]) \(words[2]) \(words[1]) \(words[4]) UTC \(words[3])"
+    let fields = Epoch.fixed.date(now).rfc1123Text(zone: "UTC").split { $0 == " " || $0 == "," }
+    let date = "\(fields[0]) \(fields[2]) \(fields[1]) \(fields[4]) UTC \(fields[3])"
     // The header, the question, and for each record a name pointer, ten fixed bytes and the value.
     let sizes = values.map { question.kind == .a ? 16 : 13 + $0.utf8.count }
     let size = 12 + (name == "." ? 1 : name.utf8.count + 1) + 4 + sizes.reduce(0, +)

@@ -38,21 +38,21 @@ struct GNUWget: NetProgram {
   private var deadline: Instant?
   private var wake: Instant?
 
-  init(_ words: ArraySlice<String>) throws(ToolUsageError) {
-    options = try WgetOptions(words, flavor: .debian)
+  init(_ arguments: ArraySlice<String>) throws(ToolUsageError) {
+    options = try WgetOptions(arguments, flavor: .debian)
     urls = options.urls[...]
   }
 
   var nextDeadline: Instant? { earliest(deadline, wake) }
 
   mutating func step(
-    _ event: NetEvent, in place: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     switch event {
     case .started:
       start = now
       if options.isSpider { logProgress("Spider mode enabled. Check if remote file exists.\n", into: &out) }
-      startNextURL(in: place, at: now, into: &out)
+      startNextURL(in: context, at: now, into: &out)
     case .due:
       if let wake, wake <= now {
         self.wake = nil
@@ -62,9 +62,9 @@ struct GNUWget: NetProgram {
         out.post(.close(.outgoing(connection)))
         if !isUp { logProgress("failed: Connection timed out.\n", into: &out) }
         retryOrGiveUp(
-          reason: isUp ? "Read error (Connection timed out) in headers." : nil, in: place, at: now, into: &out)
+          reason: isUp ? "Read error (Connection timed out) in headers." : nil, in: context, at: now, into: &out)
       }
-    case .resolved(_, let answer): handleDNSAnswer(answer, in: place, at: now, into: &out)
+    case .resolved(_, let answer): handleDNSAnswer(answer, in: context, at: now, into: &out)
     case .connected(.outgoing(connection)):
       isUp = true
       logProgress("connected.\n", into: &out)
@@ -72,14 +72,14 @@ struct GNUWget: NetProgram {
     case .failed(.outgoing(connection), let failure):
       deadline = nil
       logProgress("failed: \(ToolErrorMessages.connectFailureMessage(failure, flavor: .debian)).\n", into: &out)
-      if failure == .timedOut { return retryOrGiveUp(reason: nil, in: place, at: now, into: &out) }
-      finishCurrentURL(exitCode: 4, in: place, at: now, into: &out)
-    case .received(.outgoing(connection), let bytes): handleResponseBytes(bytes, in: place, at: now, into: &out)
+      if failure == .timedOut { return retryOrGiveUp(reason: nil, in: context, at: now, into: &out) }
+      finishCurrentURL(exitCode: 4, in: context, at: now, into: &out)
+    case .received(.outgoing(connection), let bytes): handleResponseBytes(bytes, in: context, at: now, into: &out)
     case .finished(.outgoing(connection)):
-      handleConnectionClosed(reason: "No data received.", in: place, at: now, into: &out)
+      handleConnectionClosed(reason: "No data received.", in: context, at: now, into: &out)
     case .reset(.outgoing(connection)):
       handleConnectionClosed(
-        reason: "Read error (Connection reset by peer) in headers.", in: place, at: now, into: &out)
+        reason: "Read error (Connection reset by peer) in headers.", in: context, at: now, into: &out)
     case .signal(let signal): out.exitFromSignal(signal)
     case .input, .inputEnded, .accepted, .connected, .failed, .received, .finished, .reset, .echoed, .answered: break
     }
@@ -205,9 +205,9 @@ struct GNUWget: NetProgram {
     let status = head.status ?? 0
     if status / 100 == 1 { return true }
     self.head = head
-    let words = head.start.split(separator: " ", maxSplits: 1).last.map(String.init) ?? ""
+    let fields = head.start.split(separator: " ", maxSplits: 1).last.map(String.init) ?? ""
     let lines = [head.start] + head.headers.map { "\($0.name): \($0.value)" }
-    logProgress(options.showsAnswer ? "\n" + lines.map { "  \($0)\n" }.joined() : words + "\n", into: &out)
+    logProgress(options.showsAnswer ? "\n" + lines.map { "  \($0)\n" }.joined() : fields + "\n", into: &out)
     bodyStart = now
     guard status / 100 == 2 else { return true }
     let type = head.header("Content-Type").map { " [\($0.prefix { $0 != ";" }.trimmed())]" } ?? ""

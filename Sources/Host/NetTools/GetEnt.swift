@@ -14,7 +14,7 @@ struct GetEnt: NetProgram {
 
   private static let files = ["passwd", "group", "shadow", "services", "protocols", "networks", "shells"]
 
-  init(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
+  init(_ arguments: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
     let advice = "Try `getent --help' or `getent --usage' for more information."
     let usage = """
       Usage: getent database [key ...]
@@ -22,7 +22,7 @@ struct GetEnt: NetProgram {
       \t\tethers group hosts ahosts ahostsv4 ahostsv6 networks
       \t\tpasswd protocols services shadow shells
       """
-    guard let database = words.first else {
+    guard let database = arguments.first else {
       throw ToolUsageError(flavor == .busybox ? usage : "getent: wrong number of arguments\n" + advice)
     }
     guard (GetEnt.files + ["hosts", "ahosts", "ahostsv4", "ahostsv6"]).contains(database) else {
@@ -32,18 +32,18 @@ struct GetEnt: NetProgram {
     }
     self.flavor = flavor
     self.database = database
-    keys = words.dropFirst()
+    keys = arguments.dropFirst()
     isWhole = keys.isEmpty
   }
 
   var nextDeadline: Instant? { nil }
 
   mutating func step(
-    _ event: NetEvent, in place: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
     switch event {
-    case .started: if isWhole { printAllEntries(in: place, into: &out) } else { lookUpNextKey(in: place, into: &out) }
-    case .resolved(let question, let answer): handleDNSAnswer(question, answer: answer, in: place, into: &out)
+    case .started: if isWhole { printAllEntries(in: context, into: &out) } else { lookUpNextKey(in: context, into: &out) }
+    case .resolved(let question, let answer): handleDNSAnswer(question, answer: answer, in: context, into: &out)
     case .signal(let signal): out.exitFromSignal(signal)
     case .due, .input, .inputEnded, .connected, .failed, .accepted, .received, .finished, .reset, .echoed, .answered:
       break
@@ -96,11 +96,11 @@ struct GetEnt: NetProgram {
 
   private func printAllEntries(in context: ProgramEnvironment, into out: inout Outbox<NetAction>) {
     for line in readDatabaseLines(in: context) {
-      let words = line.split { $0 == " " || $0 == "\t" }.map(String.init)
+      let fields = line.split { $0 == " " || $0 == "\t" }.map(String.init)
       if !database.includes("hosts") {
         out.print(line)
-      } else if words.count > 1, IPv4Address(words[0]) != nil {
-        out.print(words[0].padded(to: 15) + " " + words.dropFirst().joined(separator: " "))
+      } else if fields.count > 1, IPv4Address(fields[0]) != nil {
+        out.print(fields[0].padded(to: 15) + " " + fields.dropFirst().joined(separator: " "))
       }
     }
     out.post(.exit(0))

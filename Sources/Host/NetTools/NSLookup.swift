@@ -16,10 +16,10 @@ struct NSLookup: NetProgram {
   private var questions: [DNSLookup]
   private var answers: [DNSLookupResult?]
 
-  init(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
+  init(_ arguments: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
     var type = ""
     var operands: [String] = []
-    for word in words {
+    for word in arguments {
       guard word.hasPrefix("-"), word.count > 1 else {
         operands.append(word)
         continue

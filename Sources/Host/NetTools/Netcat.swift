@@ -248,7 +248,7 @@ struct Netcat: NetProgram {
   /// Returns a port's service name from `/etc/services`, or `*` if it has none.
   private func serviceName(forPort port: UInt16, in context: ProgramEnvironment) -> String {
     let lines = String(decoding: context.read("/etc/services") ?? [], as: UTF8.self).split(separator: "\n")
-    let words = lines.lazy.map { $0.split { $0 == " " || $0 == "\t" } }
-    return words.first { $0.count > 1 && $0[1] == "\(port)/\(transport.name)" }.map { String($0[0]) } ?? "*"
+    let fields = lines.lazy.map { $0.split { $0 == " " || $0 == "\t" } }
+    return fields.first { $0.count > 1 && $0[1] == "\(port)/\(transport.name)" }.map { String($0[0]) } ?? "*"
   }
 }

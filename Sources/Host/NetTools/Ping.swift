@@ -32,10 +32,10 @@ struct Ping: NetProgram {
   private var peer: String?
   private var heldLines: [String] = []
 
-  init(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
+  init(_ arguments: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
     let options: ToolOptions
     do throws(ToolOptions.ParseError) {
-      options = try ToolOptions(words, short: "qvAc:s:t:w:W:I:np:i:46DOf")
+      options = try ToolOptions(arguments, short: "qvAc:s:t:w:W:I:np:i:46DOf")
     } catch {
       if flavor == .busybox { throw BusyboxUsage.usageError(for: "ping", optionError: error) }
       throw ToolUsageError("ping: \(error.text)", code: 2)

@@ -37,10 +37,10 @@ struct RedisCLI: NetProgram {
   /// The time of the next repetition, with `-i`.
   private var wakeTime: Instant?
 
-  init(_ words: ArraySlice<String>, isTerminal: Bool) throws(ToolUsageError) {
+  init(_ arguments: ArraySlice<String>, isTerminal: Bool) throws(ToolUsageError) {
     do throws(ToolOptions.ParseError) {
       options = try ToolOptions(
-        words, short: "h:p:a:n:r:i:u:s:d:D:xXc23e",
+        arguments, short: "h:p:a:n:r:i:u:s:d:D:xXc23e",
         long: [
           "raw": "raw", "no-raw": "no-raw", "user": "user:", "pass": "a:", "no-auth-warning": "no-auth-warning",
           "version": "version",
@@ -157,17 +157,17 @@ struct RedisCLI: NetProgram {
 
   private mutating func sendNextCommand(into out: inout Outbox<NetAction>) {
     guard isUp, !isWaiting, !isListening else { return }
-    guard let words = queue.first else {
+    guard let arguments = queue.first else {
       if !isInteractive || isInputOver { out.post(.exit(0)) }
       return
     }
     queue.removeFirst()
     isWaiting = true
-    let name = String(decoding: words[0], as: UTF8.self).lowercased()
+    let name = String(decoding: arguments[0], as: UTF8.self).lowercased()
     isListening = ["subscribe", "psubscribe", "ssubscribe", "monitor"].contains(name)
     if isListening, isShown { out.print("Reading messages... (press Ctrl-C to quit)") }
-    if name == "select", words.count == 2 { database = RedisProtocolParser.parseInteger(words[1]) ?? database }
-    out.post(.send(.outgoing(connection), RedisReply.bulkArray(words).bytes))
+    if name == "select", arguments.count == 2 { database = RedisProtocolParser.parseInteger(arguments[1]) ?? database }
+    out.post(.send(.outgoing(connection), RedisReply.bulkArray(arguments).bytes))
   }
 
   private mutating func handleReplies(_ bytes: [UInt8], at now: Instant, into out: inout Outbox<NetAction>) {
@@ -206,9 +206,9 @@ struct RedisCLI: NetProgram {
   private mutating func handleInput(_ bytes: [UInt8], into out: inout Outbox<NetAction>) {
     line += bytes
     while isInteractive, let end = line.firstIndex(where: { $0 == 10 || $0 == 13 }) {
-      let words = RedisArgumentSplitter.split(line[..<end])
+      let arguments = RedisArgumentSplitter.split(line[..<end])
       line.removeFirst(end + 1)
-      handleCommandLine(words, into: &out)
+      handleCommandLine(arguments, into: &out)
     }
   }
 

@@ -16,10 +16,10 @@ struct Telnet: NetProgram {
   private var early: [UInt8] = []
   private var isInputOver = false
 
-  init(_ words: ArraySlice<String>, flavor: NetTool.Flavor, isTerminal: Bool) throws(ToolUsageError) {
+  init(_ arguments: ArraySlice<String>, flavor: NetTool.Flavor, isTerminal: Bool) throws(ToolUsageError) {
     let options: ToolOptions
     do throws(ToolOptions.ParseError) {
-      options = try ToolOptions(words, short: flavor == .busybox ? "al:" : "468acdEe:FfKkLl:n:rS:X:x")
+      options = try ToolOptions(arguments, short: flavor == .busybox ? "al:" : "468acdEe:FfKkLl:n:rS:X:x")
     } catch {
       throw flavor == .busybox
         ? BusyboxUsage.usageError(for: "telnet", optionError: error) : ToolUsageError("telnet: \(error.text)", code: 64)

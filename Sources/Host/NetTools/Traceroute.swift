@@ -30,10 +30,10 @@ struct Traceroute: NetProgram {
   private var names: SortedMap<IPv4Address, String> = [:]
   private var isAsking = false
 
-  init(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
+  init(_ arguments: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
     let options: ToolOptions
     do throws(ToolOptions.ParseError) {
-      options = try ToolOptions(words, short: "46FIlnrvdTUf:m:q:p:t:w:s:i:z:N:")
+      options = try ToolOptions(arguments, short: "46FIlnrvdTUf:m:q:p:t:w:s:i:z:N:")
     } catch {
       throw flavor == .busybox
         ? BusyboxUsage.usageError(for: "traceroute", optionError: error)

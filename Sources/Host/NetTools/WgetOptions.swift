@@ -22,9 +22,9 @@ struct WgetOptions {
   private let headers: [String]
   private let post: String?
 
-  init(_ words: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
+  init(_ arguments: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
     self.flavor = flavor
-    let options = try WgetOptions.parseArguments(words, flavor: flavor)
+    let options = try WgetOptions.parseArguments(arguments, flavor: flavor)
     urls = options.operands
     output = options["O"]
     folder = options["P"]

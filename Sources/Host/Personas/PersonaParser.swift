@@ -102,7 +102,7 @@ struct PersonaParser {
     }
     if let command = fields["command"] { persona.config.command = try command.commandArguments() }
     if let user = fields["user"] { persona.config.user = try user.stringValue() }
-    if let place = fields["workdir"] { persona.config.workingDirectory = try place.stringValue() }
+    if let workdir = fields["workdir"] { persona.config.workingDirectory = try workdir.stringValue() }
     for port in try fields["expose"]?.elements() ?? [] {
       persona.config.exposedPorts.append(try self.parsePort(port.stringValue(), at: port))
     }
@@ -189,10 +189,10 @@ struct PersonaParser {
     for (name, value) in try fields["programs"]?.pairs() ?? [] {
       persona.binaries.insert(Persona.Binary(name, program: try PersonaProgramParser(value).parseProgram()), at: 0)
     }
-    let words = ((persona.config.entrypoint ?? []) + (persona.config.command ?? []))[...].drop {
+    let arguments = ((persona.config.entrypoint ?? []) + (persona.config.command ?? []))[...].drop {
       persona.wrappers.contains($0)
     }
-    guard let first = words.first else {
+    guard let first = arguments.first else {
       if let does = fields["does"] {
         throw does.validationError("it has no `entrypoint` and no `command`, so nothing runs.")
       }
@@ -202,7 +202,7 @@ struct PersonaParser {
     if let does = fields["does"] {
       // For a standard tool, `does` applies only with the image's own arguments: `sh -c` may run anything else.
       var binary = Persona.Binary(name, program: try PersonaProgramParser(does).parseProgram())
-      if persona.has(tool: name) { binary.arguments = Array(words.dropFirst()) }
+      if persona.has(tool: name) { binary.arguments = Array(arguments.dropFirst()) }
       persona.binaries.insert(binary, at: 0)
     } else if fields["command"] != nil || fields["entrypoint"] != nil || name == "app", !persona.has(tool: name),
       !persona.binaries.contains(where: { $0.names.contains(name) })

@@ -27,7 +27,7 @@ struct ServiceCallParser {
       throw field.validationError("a call's name is one word, for templates: `visits`.")
     }
     var line = field
-    var place = host
+    var address = host
     var timeout: Duration?
     var otherwise: Template?
     if !field.isText {
@@ -39,7 +39,7 @@ struct ServiceCallParser {
       for (key, value) in pairs {
         switch key {
         case "do": break
-        case "at": place = value
+        case "at": address = value
         case "else": otherwise = try value.parseTemplate(scope)
         case "within": timeout = try value.durationValue()
         default: throw value.unknownKeyError(validKeys: ["do", "at", "else", "within"])
@@ -48,7 +48,7 @@ struct ServiceCallParser {
     }
     let text = try line.stringValue()
     try line.checkPlaceholders(Template(text), in: scope)
-    let host = try place?.parseTemplate(scope)
+    let host = try address?.parseTemplate(scope)
     do throws(ServiceCall.ParseError) {
       var call = try ServiceCall(name, text, at: host, otherwise: otherwise)
       if let timeout { call.timeout = timeout }

@@ -48,12 +48,12 @@ struct WebRouteParser {
   private func parseRouteKey(_ key: String, at value: YAMLField) throws(YAMLFileError) -> (
     methods: [String], path: String
   ) {
-    var words = key.split { $0 == " " || $0 == "," }.map(String.init)
-    guard let path = words.popLast(), path.hasPrefix("/") else {
+    var fields = key.split { $0 == " " || $0 == "," }.map(String.init)
+    guard let path = fields.popLast(), path.hasPrefix("/") else {
       throw value.validationError("a path begins with '/', perhaps with a method before it: `GET /users/{id}`.")
     }
     if path.contains("?") { throw value.validationError("a path ends before the '?'; templates have {query:NAME}.") }
-    let methods = words.map { $0.uppercased() }
+    let methods = fields.map { $0.uppercased() }
     for method in methods where !WebRouteParser.methods.contains(method) {
       throw value.validationError("'\(method)' is none of \(WebRouteParser.methods.joined(separator: ", ")).")
     }

@@ -69,7 +69,7 @@ struct AccountFile {
     var name: String { field(0) }
     /// For a group, the users who have it as a supplementary group.
     var members: [String] { field(3).split(separator: ",").map(String.init) }
-    func field(_ place: Int) -> String { place < fields.count ? fields[place] : "" }
+    func field(_ index: Int) -> String { index < fields.count ? fields[index] : "" }
     func integerField(at index: Int) -> Int { Int(field(index)) ?? 0 }
   }
 

@@ -60,20 +60,20 @@ struct DatabaseServer: Sendable {
   }
 
   private mutating func executeCommand(_ line: ArraySlice<UInt8>) -> (answer: [UInt8], isChange: Bool) {
-    let words = line.filter { $0 != 13 }.split(separator: 32, maxSplits: 3).map(Array.init)
+    let fields = line.filter { $0 != 13 }.split(separator: 32, maxSplits: 3).map(Array.init)
     let ok = Array("OK".utf8)
-    guard words.count > 1 else { return (Array("ERROR a line is COMMAND TABLE …".utf8), false) }
-    let table = RedisKey(words[1])
-    switch (String(decoding: words[0], as: UTF8.self), words.count) {
+    guard fields.count > 1 else { return (Array("ERROR a line is COMMAND TABLE …".utf8), false) }
+    let table = RedisKey(fields[1])
+    switch (String(decoding: fields[0], as: UTF8.self), fields.count) {
     case ("PUT", 4):
       if size + line.count > DatabaseServer.limit { return (Array("ERROR no space left".utf8), false) }
-      let old = tables[table, default: [:]][RedisKey(words[2])]
-      tables[table, default: [:]][RedisKey(words[2])] = words[3]
-      size += words[3].count - (old?.count ?? -words[2].count)
+      let old = tables[table, default: [:]][RedisKey(fields[2])]
+      tables[table, default: [:]][RedisKey(fields[2])] = fields[3]
+      size += fields[3].count - (old?.count ?? -fields[2].count)
       return (ok, true)
-    case ("GET", 3): return (tables[table]?[RedisKey(words[2])] ?? [], false)
+    case ("GET", 3): return (tables[table]?[RedisKey(fields[2])] ?? [], false)
     case ("COUNT", 2): return (Array(String(tables[table]?.count ?? 0).utf8), false)
-    case ("COUNT", 3): return (Array(String((tables[table] ?? [:]).count { $0.value == words[2] }).utf8), false)
+    case ("COUNT", 3): return (Array(String((tables[table] ?? [:]).count { $0.value == fields[2] }).utf8), false)
     case ("CLEAR", 2):
       size -= (tables.removeValue(table) ?? [:]).reduce(0) { $0 + $1.key.bytes.count + $1.value.count }
       return (ok, true)

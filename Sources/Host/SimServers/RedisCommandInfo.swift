@@ -101,24 +101,24 @@ struct RedisRequest {
   /// It backtracks only to the last `*`, so the time is bounded by the product of the two lengths.
   static func matchesGlob(_ text: [UInt8], pattern: [UInt8]) -> Bool {
     var at = 0
-    var place = 0
+    var index = 0
     var star: (pattern: Int, text: Int)?
     while at < text.count {
-      if place < pattern.count, pattern[place] == UInt8(ascii: "*") {
-        star = (place + 1, at)
-        place += 1
-      } else if let next = matchElement(text[at], pattern: pattern, at: place) {
+      if index < pattern.count, pattern[index] == UInt8(ascii: "*") {
+        star = (index + 1, at)
+        index += 1
+      } else if let next = matchElement(text[at], pattern: pattern, at: index) {
         at += 1
-        place = next
+        index = next
       } else if let back = star {
         star = (back.pattern, back.text + 1)
-        place = back.pattern
+        index = back.pattern
         at = back.text + 1
       } else {
         return false
       }
     }
-    return pattern[place...].allSatisfy { $0 == UInt8(ascii: "*") }
+    return pattern[index...].allSatisfy { $0 == UInt8(ascii: "*") }
   }
 
   /// Matches one byte against the pattern element at this index. Returns the index of the next element, or nil.

@@ -39,8 +39,8 @@ extension RedisServer {
         clients[existing: socket].queuedCommands = Array(line[index...])
         break
       }
-      let words = parts.compactMap(\.text)
-      let name = String(decoding: words[0], as: UTF8.self).lowercased()
+      let arguments = parts.compactMap(\.text)
+      let name = String(decoding: arguments[0], as: UTF8.self).lowercased()
       commands += 1
       if name == "quit" {
         out.post(.send(socket, answers + RedisReply.ok.bytes))
@@ -48,7 +48,7 @@ extension RedisServer {
         clients[socket] = nil
         return
       }
-      for reply in executeCommand(name, arguments: words, from: socket, in: context, at: now, into: &out) {
+      for reply in executeCommand(name, arguments: arguments, from: socket, in: context, at: now, into: &out) {
         reply.write(to: &answers)
       }
     }

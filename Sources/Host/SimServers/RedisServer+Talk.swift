@@ -99,17 +99,17 @@ extension RedisServer {
       throw RedisError("EXECABORT Transaction discarded because of previous errors.")
     }
     return .array(
-      bundle.map { words in
-        let name = String(decoding: words[0], as: UTF8.self).lowercased()
+      bundle.map { arguments in
+        let name = String(decoding: arguments[0], as: UTF8.self).lowercased()
         do throws(RedisError) {
           if name == "blpop" || name == "brpop" {
-            let request = RedisRequest(name: name, words: words, database: clients[existing: socket].database, now: now)
+            let request = RedisRequest(name: name, words: arguments, database: clients[existing: socket].database, now: now)
             return try popOrBlockClient(request, on: socket, mayWait: false) ?? .nullArray
           }
-          if let replies = try runServerCommand(name, arguments: words, on: socket, in: context, at: now, into: &out) {
+          if let replies = try runServerCommand(name, arguments: arguments, on: socket, in: context, at: now, into: &out) {
             return replies.first ?? .ok
           }
-          return try runDataCommand(name, arguments: words, from: socket, at: now)
+          return try runDataCommand(name, arguments: arguments, from: socket, at: now)
         } catch {
           return .error(error.message)
         }

@@ -97,12 +97,12 @@ struct RedisServer: Sendable {
     var reader = RedisProtocolParser()
     var database: UInt8 = 0
     for case .array(let parts) in (try? reader.parse(bytes)) ?? [] {
-      let words = parts.compactMap(\.text)
-      guard let name = words.first.map({ String(decoding: $0, as: UTF8.self) }) else { continue }
-      if name == "select", words.count == 2 {
-        database = UInt8(RedisProtocolParser.parseInteger(words[1]) ?? 0)
-      } else if RedisCommandInfo.all[name]?.acceptsArgumentCount(words.count) == true {
-        _ = try? store.runCommand(RedisRequest(name: name, words: words, database: database, now: now))
+      let arguments = parts.compactMap(\.text)
+      guard let name = arguments.first.map({ String(decoding: $0, as: UTF8.self) }) else { continue }
+      if name == "select", arguments.count == 2 {
+        database = UInt8(RedisProtocolParser.parseInteger(arguments[1]) ?? 0)
+      } else if RedisCommandInfo.all[name]?.acceptsArgumentCount(arguments.count) == true {
+        _ = try? store.runCommand(RedisRequest(name: name, words: arguments, database: database, now: now))
       }
     }
     store.changes = 0
@@ -173,10 +173,10 @@ extension RedisStore {
         database = key.database
         appendCommand("select", arguments: [Array(String(database).utf8)])
       }
-      let (name, words) = RedisStore.restoreCommand(for: entry.value)
+      let (name, arguments) = RedisStore.restoreCommand(for: entry.value)
       // The number of arguments is limited, so a large collection is split over several commands.
-      for start in stride(from: 0, to: words.count, by: 1_000) {
-        appendCommand(name, arguments: [key.bytes] + words[start..<min(start + 1_000, words.count)])
+      for start in stride(from: 0, to: arguments.count, by: 1_000) {
+        appendCommand(name, arguments: [key.bytes] + arguments[start..<min(start + 1_000, arguments.count)])
       }
       if let expiry = entry.expiry {
         appendCommand(

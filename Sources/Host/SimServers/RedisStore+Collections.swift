@@ -4,7 +4,7 @@ import SimSockets
 extension RedisStore {
   /// Runs a list command, or returns nil for any other command. `RedisServer` handles the blocking pops.
   mutating func runListCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
-    let words = request.words
+    let arguments = request.words
     let now = request.now
     switch request.name {
     case "lpush", "rpush", "lpushx", "rpushx":
@@ -13,12 +13,12 @@ extension RedisStore {
       }
       return .integer(
         try updateCollection(ofType: .list, forKey: request.keyArgument(), at: now) { list throws(RedisError) in
-          for word in words.dropFirst(2) { list.push(word, atLeft: request.name.hasPrefix("l")) }
+          for word in arguments.dropFirst(2) { list.push(word, atLeft: request.name.hasPrefix("l")) }
           return list.count
         })
     case "lpop", "rpop":
       let isLeft = request.name == "lpop"
-      if words.count == 2 { return .bulkOrNull(try popListEntry(at: request.keyArgument(), fromLeft: isLeft, at: now)) }
+      if arguments.count == 2 { return .bulkOrNull(try popListEntry(at: request.keyArgument(), fromLeft: isLeft, at: now)) }
       let wanted = try request.parseIntegerArgument(at: 2)
       if wanted < 0 { throw RedisError("ERR value is out of range, must be positive") }
       if unexpiredEntry(forKey: request.keyArgument(), at: now) == nil { return .nullArray }
@@ -36,15 +36,15 @@ extension RedisStore {
     case "lindex":
       let list = try readCollection(ofType: .list, forKey: request.keyArgument(), at: now)
       let index = try request.parseIntegerArgument(at: 2)
-      let place = index < 0 ? index + list.count : index
-      return .bulkOrNull((0..<list.count).contains(place) ? list[place] : nil)
+      let position = index < 0 ? index + list.count : index
+      return .bulkOrNull((0..<list.count).contains(position) ? list[position] : nil)
     case "lset":
       let index = try request.parseIntegerArgument(at: 2)
       if unexpiredEntry(forKey: request.keyArgument(), at: now) == nil { throw RedisError("ERR no such key") }
       try updateCollection(ofType: .list, forKey: request.keyArgument(), at: now) { list throws(RedisError) in
-        let place = index < 0 ? index + list.count : index
-        guard (0..<list.count).contains(place) else { throw RedisError("ERR index out of range") }
-        list[place] = words[3]
+        let index = index < 0 ? index + list.count : index
+        guard (0..<list.count).contains(index) else { throw RedisError("ERR index out of range") }
+        list[index] = arguments[3]
       }
       return .ok
     case "lrange":
@@ -67,13 +67,13 @@ extension RedisStore {
       let count = try request.parseIntegerArgument(at: 2)
       return .integer(
         try updateCollection(ofType: .list, forKey: request.keyArgument(), at: now) { list throws(RedisError) in
-          var hits = (0..<list.count).filter { list[$0] == words[3] }
+          var hits = (0..<list.count).filter { list[$0] == arguments[3] }
           if count != 0 { hits = Array(count > 0 ? hits.prefix(count) : hits.suffix(-max(count, -hits.count))) }
           var next = hits[...]
-          var place = -1
+          var index = -1
           list.filter { _ in
-            place += 1
-            if next.first != place { return true }
+            index += 1
+            if next.first != index { return true }
             next.removeFirst()
             return false
           }
@@ -93,50 +93,50 @@ extension RedisStore {
 
   /// Runs a hash command, or returns nil for any other command.
   mutating func runHashCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
-    let words = request.words
+    let arguments = request.words
     let now = request.now
     switch request.name {
     case "hset", "hmset":
-      if words.count % 2 == 1 { throw RedisError("ERR wrong number of arguments for '\(request.name)' command") }
+      if arguments.count % 2 == 1 { throw RedisError("ERR wrong number of arguments for '\(request.name)' command") }
       let added = try updateCollection(ofType: .hash, forKey: request.keyArgument(), at: now) {
         fields throws(RedisError) in
         let old = fields.count
-        for place in stride(from: 2, to: words.count, by: 2) { fields[RedisKey(words[place])] = words[place + 1] }
+        for index in stride(from: 2, to: arguments.count, by: 2) { fields[RedisKey(arguments[index])] = arguments[index + 1] }
         return fields.count - old
       }
       return request.name == "hset" ? .integer(added) : .ok
     case "hsetnx":
       return .integer(
         try updateCollection(ofType: .hash, forKey: request.keyArgument(), at: now) { fields throws(RedisError) in
-          if fields.contains(RedisKey(words[2])) { return 0 }
-          fields[RedisKey(words[2])] = words[3]
+          if fields.contains(RedisKey(arguments[2])) { return 0 }
+          fields[RedisKey(arguments[2])] = arguments[3]
           return 1
         })
     case "hincrby":
       let number = try request.parseIntegerArgument(at: 3)
       return .integer(
         try updateCollection(ofType: .hash, forKey: request.keyArgument(), at: now) { fields throws(RedisError) in
-          let old = fields[RedisKey(words[2])].map { RedisProtocolParser.parseInteger($0) } ?? 0
+          let old = fields[RedisKey(arguments[2])].map { RedisProtocolParser.parseInteger($0) } ?? 0
           guard let old else { throw RedisError("ERR hash value is not an integer") }
           let (sum, overflow) = old.addingReportingOverflow(number)
           if overflow { throw RedisError("ERR increment or decrement would overflow") }
-          fields[RedisKey(words[2])] = Array(String(sum).utf8)
+          fields[RedisKey(arguments[2])] = Array(String(sum).utf8)
           return sum
         })
     case "hdel":
       if unexpiredEntry(forKey: request.keyArgument(), at: now) == nil { return .integer(0) }
       return .integer(
         try updateCollection(ofType: .hash, forKey: request.keyArgument(), at: now) { fields throws(RedisError) in
-          words.dropFirst(2).count { fields.removeValue(RedisKey($0)) != nil }
+          arguments.dropFirst(2).count { fields.removeValue(RedisKey($0)) != nil }
         })
     case "hget":
-      return .bulkOrNull(try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now)[RedisKey(words[2])])
+      return .bulkOrNull(try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now)[RedisKey(arguments[2])])
     case "hmget":
       let fields = try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now)
-      return .array(words.dropFirst(2).map { .bulkOrNull(fields[RedisKey($0)]) })
+      return .array(arguments.dropFirst(2).map { .bulkOrNull(fields[RedisKey($0)]) })
     case "hexists":
       return .integer(
-        try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now).contains(RedisKey(words[2])) ? 1 : 0)
+        try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now).contains(RedisKey(arguments[2])) ? 1 : 0)
     case "hlen": return .integer(try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now).count)
     case "hkeys":
       return .bulkArray(try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now).keys.map(\.bytes))
@@ -158,21 +158,21 @@ extension RedisStore {
 
   /// Runs a set command, or returns nil for any other command.
   mutating func runSetCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
-    let words = request.words
+    let arguments = request.words
     let now = request.now
     switch request.name {
     case "sadd":
       return .integer(
         try updateCollection(ofType: .set, forKey: request.keyArgument(), at: now) { members throws(RedisError) in
           let old = members.count
-          for word in words.dropFirst(2) { members[RedisKey(word)] = true }
+          for word in arguments.dropFirst(2) { members[RedisKey(word)] = true }
           return members.count - old
         })
     case "srem":
       if unexpiredEntry(forKey: request.keyArgument(), at: now) == nil { return .integer(0) }
       return .integer(
         try updateCollection(ofType: .set, forKey: request.keyArgument(), at: now) { members throws(RedisError) in
-          words.dropFirst(2).count { members.removeValue(RedisKey($0)) != nil }
+          arguments.dropFirst(2).count { members.removeValue(RedisKey($0)) != nil }
         })
     case "spop":
       if unexpiredEntry(forKey: request.keyArgument(), at: now) == nil { return .null }
@@ -192,14 +192,14 @@ extension RedisStore {
     case "scard": return .integer(try readCollection(ofType: .set, forKey: request.keyArgument(), at: now).count)
     case "sismember":
       return .integer(
-        try readCollection(ofType: .set, forKey: request.keyArgument(), at: now).contains(RedisKey(words[2])) ? 1 : 0)
+        try readCollection(ofType: .set, forKey: request.keyArgument(), at: now).contains(RedisKey(arguments[2])) ? 1 : 0)
     case "smismember":
       let members = try readCollection(ofType: .set, forKey: request.keyArgument(), at: now)
-      return .array(words.dropFirst(2).map { .integer(members.contains(RedisKey($0)) ? 1 : 0) })
+      return .array(arguments.dropFirst(2).map { .integer(members.contains(RedisKey($0)) ? 1 : 0) })
     case "sinter", "sunion", "sdiff":
       var result = try readCollection(ofType: .set, forKey: request.keyArgument(), at: now)
-      for place in words.indices.dropFirst(2) {
-        let other = try readCollection(ofType: .set, forKey: request.keyArgument(at: place), at: now)
+      for index in arguments.indices.dropFirst(2) {
+        let other = try readCollection(ofType: .set, forKey: request.keyArgument(at: index), at: now)
         switch request.name {
         case "sunion": for (member, _) in other { result[member] = true }
         case "sinter": result = SortedMap(result.filter { other.contains($0.key) }.map { ($0.key, true) })

@@ -4,43 +4,43 @@ import SimSockets
 extension RedisStore {
   /// Runs a sorted set command, or returns nil for any other command.
   mutating func runSortedSetCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
-    let words = request.words
+    let arguments = request.words
     let now = request.now
     switch request.name {
     case "zadd": return try runZAdd(request)
     case "zincrby":
-      let number = try RedisRequest.parseFloat(words[2])
+      let number = try RedisRequest.parseFloat(arguments[2])
       return .bulk(
         RedisRequest.formatNumber(
           try updateCollection(ofType: .scores, forKey: request.keyArgument(), at: now) { members throws(RedisError) in
-            let sum = (members[RedisKey(words[3])] ?? 0) + number
-            members[RedisKey(words[3])] = sum
+            let sum = (members[RedisKey(arguments[3])] ?? 0) + number
+            members[RedisKey(arguments[3])] = sum
             return sum
           }))
     case "zrem":
       if unexpiredEntry(forKey: request.keyArgument(), at: now) == nil { return .integer(0) }
       return .integer(
         try updateCollection(ofType: .scores, forKey: request.keyArgument(), at: now) { members throws(RedisError) in
-          words.dropFirst(2).count { members.removeValue(RedisKey($0)) != nil }
+          arguments.dropFirst(2).count { members.removeValue(RedisKey($0)) != nil }
         })
     case "zcard": return .integer(try readCollection(ofType: .scores, forKey: request.keyArgument(), at: now).count)
     case "zscore":
       return .bulkOrNull(
-        try readCollection(ofType: .scores, forKey: request.keyArgument(), at: now)[RedisKey(words[2])].map(
+        try readCollection(ofType: .scores, forKey: request.keyArgument(), at: now)[RedisKey(arguments[2])].map(
           RedisRequest.formatNumber))
     case "zrank", "zrevrank":
       let order = try membersByScore(of: request.keyArgument(), at: now, descending: request.name == "zrevrank")
-      return order.firstIndex { $0.member == words[2] }.map { .integer($0) } ?? .null
+      return order.firstIndex { $0.member == arguments[2] }.map { .integer($0) } ?? .null
     case "zrange", "zrevrange": return try runZRange(request)
     case "zrangebyscore", "zcount":
-      let low = try RedisStore.parseScoreBound(words[2])
-      let high = try RedisStore.parseScoreBound(words[3])
+      let low = try RedisStore.parseScoreBound(arguments[2])
+      let high = try RedisStore.parseScoreBound(arguments[3])
       let found = try membersByScore(of: request.keyArgument(), at: now, descending: false).filter {
         (low.isOpen ? $0.score > low.score : $0.score >= low.score)
           && (high.isOpen ? $0.score < high.score : $0.score <= high.score)
       }
       if request.name == "zcount" { return .integer(found.count) }
-      let withScores = words.count > 4 && request.uppercasedArgument(at: 4) == "WITHSCORES"
+      let withScores = arguments.count > 4 && request.uppercasedArgument(at: 4) == "WITHSCORES"
       return RedisStore.makeRangeReply(found[...], withScores: withScores)
     default: return nil
     }
@@ -62,8 +62,8 @@ extension RedisStore {
   private mutating func runZRange(_ request: RedisRequest) throws(RedisError) -> RedisReply {
     var withScores = false
     var backwards = request.name == "zrevrange"
-    for place in request.words.indices.dropFirst(4) {
-      switch request.uppercasedArgument(at: place) {
+    for index in request.words.indices.dropFirst(4) {
+      switch request.uppercasedArgument(at: index) {
       case "WITHSCORES": withScores = true
       case "REV": backwards = true
       default: throw .syntax
@@ -90,18 +90,18 @@ extension RedisStore {
   }
 
   private mutating func runZAdd(_ request: RedisRequest) throws(RedisError) -> RedisReply {
-    var place = 2
+    var position = 2
     var options: [String] = []
-    while place < request.words.count,
-      ["NX", "XX", "GT", "LT", "CH", "INCR"].contains(request.uppercasedArgument(at: place))
+    while position < request.words.count,
+      ["NX", "XX", "GT", "LT", "CH", "INCR"].contains(request.uppercasedArgument(at: position))
     {
-      options.append(request.uppercasedArgument(at: place))
-      place += 1
+      options.append(request.uppercasedArgument(at: position))
+      position += 1
     }
-    let pairs = request.words[place...]
+    let pairs = request.words[position...]
     if pairs.isEmpty || pairs.count % 2 == 1 || options.contains("INCR") { throw .syntax }
     var scores: [(RedisKey, Double)] = []
-    for index in stride(from: place, to: request.words.count, by: 2) {
+    for index in stride(from: position, to: request.words.count, by: 2) {
       scores.append((RedisKey(request.words[index + 1]), try RedisRequest.parseFloat(request.words[index])))
     }
     return .integer(

@@ -4,26 +4,26 @@ import SimSockets
 extension RedisStore {
   /// Runs a string command, or returns nil for any other command.
   mutating func runStringCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
-    let words = request.words
+    let arguments = request.words
     let now = request.now
     switch request.name {
     case "get": return .bulkOrNull(try stringValue(forKey: request.keyArgument(), at: now))
     case "set": return try setString(request)
     case "setnx":
       if unexpiredEntry(forKey: request.keyArgument(), at: now) != nil { return .integer(0) }
-      set(request.keyArgument(), to: .text(words[2]))
+      set(request.keyArgument(), to: .text(arguments[2]))
       return .integer(1)
     case "setex", "psetex":
       let unit = request.name == "setex" ? Duration.seconds(1) : .milliseconds(1)
       if try request.parseIntegerArgument(at: 2) <= 0 {
         throw RedisError("ERR invalid expire time in '\(request.name)' command")
       }
-      set(request.keyArgument(), to: .text(words[3]), expiry: try request.parseExpiry(at: 2, unit: unit))
+      set(request.keyArgument(), to: .text(arguments[3]), expiry: try request.parseExpiry(at: 2, unit: unit))
       return .ok
     case "getset", "getdel":
       let old = try stringValue(forKey: request.keyArgument(), at: now)
       if request.name == "getset" {
-        set(request.keyArgument(), to: .text(words[2]))
+        set(request.keyArgument(), to: .text(arguments[2]))
       } else {
         _ = remove(request.keyArgument(), at: now)
       }
@@ -35,28 +35,28 @@ extension RedisStore {
     case "incrbyfloat":
       let old = try stringValue(forKey: request.keyArgument(), at: now)
       let sum = RedisRequest.formatNumber(
-        (try old.map(RedisRequest.parseFloat) ?? 0) + (try RedisRequest.parseFloat(words[2])))
+        (try old.map(RedisRequest.parseFloat) ?? 0) + (try RedisRequest.parseFloat(arguments[2])))
       set(request.keyArgument(), to: .text(sum), expiry: entries[request.keyArgument()]?.expiry)
       return .bulk(sum)
     case "append":
-      let longer = (try stringValue(forKey: request.keyArgument(), at: now) ?? []) + words[2]
+      let longer = (try stringValue(forKey: request.keyArgument(), at: now) ?? []) + arguments[2]
       set(request.keyArgument(), to: .text(longer), expiry: entries[request.keyArgument()]?.expiry)
       return .integer(longer.count)
     case "strlen": return .integer(try stringValue(forKey: request.keyArgument(), at: now)?.count ?? 0)
     case "mget":
       return .array(
-        words.indices.dropFirst().map { place in
-          .bulkOrNull((try? stringValue(forKey: request.keyArgument(at: place), at: now)) ?? nil)
+        arguments.indices.dropFirst().map { index in
+          .bulkOrNull((try? stringValue(forKey: request.keyArgument(at: index), at: now)) ?? nil)
         })
     case "mset", "msetnx":
-      if words.count % 2 == 0 { throw RedisError("ERR wrong number of arguments for '\(request.name)' command") }
-      let places = Array(stride(from: 1, to: words.count, by: 2))
+      if arguments.count % 2 == 0 { throw RedisError("ERR wrong number of arguments for '\(request.name)' command") }
+      let places = Array(stride(from: 1, to: arguments.count, by: 2))
       if request.name == "msetnx",
         places.contains(where: { unexpiredEntry(forKey: request.keyArgument(at: $0), at: now) != nil })
       {
         return .integer(0)
       }
-      for place in places { set(request.keyArgument(at: place), to: .text(words[place + 1])) }
+      for index in places { set(request.keyArgument(at: index), to: .text(arguments[index + 1])) }
       return request.name == "mset" ? .ok : .integer(1)
     default: return nil
     }
@@ -72,14 +72,14 @@ extension RedisStore {
   }
 
   private mutating func setString(_ request: RedisRequest) throws(RedisError) -> RedisReply {
-    var place = 3
+    var index = 3
     var expiry: Instant?
     var mustBe = false
     var mustNotBe = false
     var givesOld = false
     var keepsTime = false
-    while place < request.words.count {
-      let option = request.uppercasedArgument(at: place)
+    while index < request.words.count {
+      let option = request.uppercasedArgument(at: index)
       switch option {
       case "NX": mustNotBe = true
       case "XX": mustBe = true
@@ -87,15 +87,15 @@ extension RedisStore {
       case "KEEPTTL": keepsTime = true
       case "EX", "PX", "EXAT", "PXAT":
         if expiry != nil { throw .syntax }
-        if try request.parseIntegerArgument(at: place + 1) <= 0 {
+        if try request.parseIntegerArgument(at: index + 1) <= 0 {
           throw RedisError("ERR invalid expire time in 'set' command")
         }
         let unit = option.hasPrefix("EX") ? Duration.seconds(1) : .milliseconds(1)
-        expiry = try request.parseExpiry(at: place + 1, unit: unit, isAbsolute: option.hasSuffix("AT"))
-        place += 1
+        expiry = try request.parseExpiry(at: index + 1, unit: unit, isAbsolute: option.hasSuffix("AT"))
+        index += 1
       default: throw .syntax
       }
-      place += 1
+      index += 1
     }
     if mustBe && mustNotBe || keepsTime && expiry != nil { throw .syntax }
     let old = unexpiredEntry(forKey: request.keyArgument(), at: request.now)
@@ -108,14 +108,14 @@ extension RedisStore {
 
   /// Runs a generic key command such as `DEL` or `EXPIRE`, or returns nil for any other command.
   mutating func runKeyCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
-    let words = request.words
+    let arguments = request.words
     let now = request.now
     switch request.name {
     case "del", "unlink":
-      return .integer(words.indices.dropFirst().count { remove(request.keyArgument(at: $0), at: now) })
+      return .integer(arguments.indices.dropFirst().count { remove(request.keyArgument(at: $0), at: now) })
     case "exists", "touch":
       return .integer(
-        words.indices.dropFirst().count { unexpiredEntry(forKey: request.keyArgument(at: $0), at: now) != nil })
+        arguments.indices.dropFirst().count { unexpiredEntry(forKey: request.keyArgument(at: $0), at: now) != nil })
     case "type": return .status(unexpiredEntry(forKey: request.keyArgument(), at: now)?.value.kind ?? "none")
     case "expire", "pexpire", "expireat", "pexpireat":
       let unit = request.name.hasPrefix("p") ? Duration.milliseconds(1) : .seconds(1)
@@ -148,7 +148,7 @@ extension RedisStore {
       return request.name == "rename" ? .ok : .integer(1)
     case "keys":
       return .bulkArray(
-        keys(in: request.database, at: now).map(\.bytes).filter { RedisRequest.matchesGlob($0, pattern: words[1]) })
+        keys(in: request.database, at: now).map(\.bytes).filter { RedisRequest.matchesGlob($0, pattern: arguments[1]) })
     case "scan": return try runScan(request)
     case "randomkey": return .bulkOrNull(keys(in: request.database, at: now).first?.bytes)
     case "dbsize": return .integer(keys(in: request.database, at: now).count)
@@ -167,12 +167,12 @@ extension RedisStore {
     var pattern: [UInt8] = [UInt8(ascii: "*")]
     var kind: String?
     var count = 10
-    for place in stride(from: 2, to: request.words.count, by: 2) {
-      if place + 1 >= request.words.count { throw .syntax }
-      switch request.uppercasedArgument(at: place) {
-      case "MATCH": pattern = request.words[place + 1]
-      case "COUNT": count = max(1, try request.parseIntegerArgument(at: place + 1))
-      case "TYPE": kind = String(decoding: request.words[place + 1], as: UTF8.self).lowercased()
+    for index in stride(from: 2, to: request.words.count, by: 2) {
+      if index + 1 >= request.words.count { throw .syntax }
+      switch request.uppercasedArgument(at: index) {
+      case "MATCH": pattern = request.words[index + 1]
+      case "COUNT": count = max(1, try request.parseIntegerArgument(at: index + 1))
+      case "TYPE": kind = String(decoding: request.words[index + 1], as: UTF8.self).lowercased()
       default: throw .syntax
       }
     }

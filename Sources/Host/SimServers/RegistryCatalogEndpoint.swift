@@ -18,8 +18,8 @@ enum RegistryCatalogEndpoint {
     var images: SortedMap<String, SortedMap<String, Bool>> = [:]
     for line in String(decoding: context.read("/var/lib/registry/catalog") ?? [], as: UTF8.self).split(separator: "\n")
     {
-      let words = line.split(separator: " ")
-      if words.count == 2 { images[String(words[0]), default: [:]][String(words[1])] = true }
+      let fields = line.split(separator: " ")
+      if fields.count == 2 { images[String(fields[0]), default: [:]][String(fields[1])] = true }
     }
     if text == "/v2/_catalog" {
       return makeJSONReply(status: 200, body: "{\"repositories\":[\(formatQuotedList(images.keys))]}\n")

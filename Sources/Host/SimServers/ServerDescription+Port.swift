@@ -36,11 +36,11 @@ extension ProgramEnvironment {
 
   /// Returns the value of the first of these options that is present. A short option may be joined to it: `-p7000`.
   fileprivate func optionValue(forAnyOf names: [String]) -> String? {
-    let words = commandWords
+    let arguments = commandWords
     for name in names {
-      if let value = ProgramEnvironment.commandLineOption(name, in: words) { return value }
+      if let value = ProgramEnvironment.commandLineOption(name, in: arguments) { return value }
       guard name.count == 1 else { continue }
-      if let word = words.first(where: { $0.hasPrefix("-" + name) && UInt16($0.dropFirst(2)) != nil }) {
+      if let word = arguments.first(where: { $0.hasPrefix("-" + name) && UInt16($0.dropFirst(2)) != nil }) {
         return String(word.dropFirst(2))
       }
     }

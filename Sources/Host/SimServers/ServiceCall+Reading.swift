@@ -51,16 +51,16 @@ extension ServiceCall {
     if host == nil, ServiceCall.methods.contains(first), parts.count > 1, parts[1].includes("/") {
       throw .address(parts[1])
     }
-    guard let words = RedisArgumentSplitter.split(Array(text.utf8)[...]) else { throw .openQuote }
-    if let counts = ServiceCall.rowCommands[first], first != "GET" || words.count > 2 {
-      if !counts.contains(words.count) { throw .wrongCount(first) }
+    guard let arguments = RedisArgumentSplitter.split(Array(text.utf8)[...]) else { throw .openQuote }
+    if let counts = ServiceCall.rowCommands[first], first != "GET" || arguments.count > 2 {
+      if !counts.contains(arguments.count) { throw .wrongCount(first) }
       self = .databaseCall(named: name, line: Template(text), at: host ?? "db:5432", fallback: otherwise)
       return
     }
     guard let command = RedisCommandInfo.all[first.lowercased()] else { throw .unknownCommand(first) }
-    if !command.acceptsArgumentCount(words.count) { throw .wrongCount(first) }
+    if !command.acceptsArgumentCount(arguments.count) { throw .wrongCount(first) }
     self = .redisCall(named: name, command: text, at: host ?? "redis:6379", fallback: otherwise)
-    if ["blpop", "brpop"].contains(first.lowercased()), let last = words.last {
+    if ["blpop", "brpop"].contains(first.lowercased()), let last = arguments.last {
       // Redis enforces the blocking timeout itself; the call's own timeout only detects a server that has stopped
       // responding.
       let duration = Int64(String(decoding: last, as: UTF8.self)) ?? 0

@@ -39,8 +39,8 @@ public struct ServiceCall: Hashable, Sendable {
   public static func redisCall(
     named name: String, command: String, at host: Template = "redis:6379", fallback: Template? = nil
   ) -> ServiceCall {
-    let words = RedisArgumentSplitter.split(Array(command.utf8)[...]) ?? [Array(command.utf8)]
-    let templates = words.map { Template(String(decoding: $0, as: UTF8.self)) }
+    let arguments = RedisArgumentSplitter.split(Array(command.utf8)[...]) ?? [Array(command.utf8)]
+    let templates = arguments.map { Template(String(decoding: $0, as: UTF8.self)) }
     return ServiceCall(name, .redis(host: host, words: templates), otherwise: fallback)
   }
 

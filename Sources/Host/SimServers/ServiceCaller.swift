@@ -54,11 +54,11 @@ struct ServiceCaller: Sendable {
       question = ServiceCaller.encodeHTTPRequest(
         method: method, path: path, host: host, body: body.map { context.render($0) })
       reader = .web(WebMessageReader(isAnswer: true, answersHead: method == "HEAD"))
-    case .redis(let address, let words):
+    case .redis(let address, let arguments):
       host = context.renderString(address)
       usualPort = 6379
-      question = RedisReply.array(words.map { .bulk(context.render($0)) }).bytes
-      let name = words.first.map { context.renderString($0).uppercased() }
+      question = RedisReply.array(arguments.map { .bulk(context.render($0)) }).bytes
+      let name = arguments.first.map { context.renderString($0).uppercased() }
       reader = .redis(RedisProtocolParser(), takesLast: name == "BLPOP" || name == "BRPOP")
     case .rows(let address, let line):
       host = context.renderString(address)

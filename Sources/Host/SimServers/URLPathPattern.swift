@@ -14,12 +14,12 @@ public struct URLPathPattern: Hashable, Sendable, ExpressibleByStringLiteral {
 
   /// Parses a path pattern.
   public init(_ text: String) {
-    var words = text.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false).map {
+    var fields = text.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false).map {
       String(Substring($0))
     }
-    isOpen = words.last == "*"
-    if isOpen { words.removeLast() }
-    parts = words.map { word in
+    isOpen = fields.last == "*"
+    if isOpen { fields.removeLast() }
+    parts = fields.map { word in
       word.hasPrefix("{") && word.hasSuffix("}") && word.utf8.count > 2
         ? .any(String(word.dropFirst().dropLast())) : .exactly(Array(word.utf8))
     }
@@ -33,9 +33,9 @@ public struct URLPathPattern: Hashable, Sendable, ExpressibleByStringLiteral {
   func match(_ path: [UInt8]) -> [NamedBytes]? {
     if let plain { return plain == path ? [] : nil }
     var found: [NamedBytes] = []
-    let words = path.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
-    guard words.count == parts.count || (isOpen && words.count > parts.count) else { return nil }
-    for (part, word) in zip(parts, words) {
+    let fields = path.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
+    guard fields.count == parts.count || (isOpen && fields.count > parts.count) else { return nil }
+    for (part, word) in zip(parts, fields) {
       switch part {
       case .exactly(let bytes): if !bytes.elementsEqual(word) { return nil }
       case .any(let name):

@@ -33,13 +33,13 @@ extension WebServer {
       return
     }
     let isFolder = name.hasSuffix("/")
-    let place = folder.path + name + (isFolder ? folder.index : "")
-    if let body = context.place.read(place) {
+    let filePath = folder.path + name + (isFolder ? folder.index : "")
+    if let body = context.place.read(filePath) {
       let date = folder.date + .seconds(Int64(WebServer.contentHash(of: body) % 1_000_000))
-      var head = WebResponseHead(status: 200, type: WebServer.contentType(of: place, flavor: site.style))
+      var head = WebResponseHead(status: 200, type: WebServer.contentType(of: filePath, flavor: site.style))
       head.modified = Array(date.rfc1123Text(zone: "GMT").utf8)
       head.tag = WebServer.entityTag(size: body.count, date: date, flavor: site.style)
-      let file = CachedStaticFile(path: path, name: place, body: body, head: head)
+      let file = CachedStaticFile(path: path, name: filePath, body: body, head: head)
       lastFile = file
       sendFile(file, templateContext: context, on: socket, into: &out)
     } else if !isFolder, context.place.read(folder.path + name + "/" + folder.index) != nil {

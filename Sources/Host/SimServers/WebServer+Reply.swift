@@ -55,9 +55,9 @@ extension WebServer {
     into out: inout Outbox<NetAction>
   ) {
     let broken = WebMessage(start: "", headers: [.init("Connection", "close")])
-    let filling = TemplateContext(
+    let templateContext = TemplateContext(
       place: context, now: now, request: broken, remote: connections[existing: socket].remote, number: requestCount)
-    sendErrorPage(status: failure.status, templateContext: filling, on: socket, into: &out)
+    sendErrorPage(status: failure.status, templateContext: templateContext, on: socket, into: &out)
   }
 
   /// Sends a response and writes the access log line. Then closes the connection unless it is kept alive, and simulates

@@ -149,9 +149,9 @@ struct WebServer: Sendable {
     _ request: WebMessage, on socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetAction>
   ) {
-    var filling = TemplateContext(
+    var templateContext = TemplateContext(
       place: context, now: now, request: request, remote: connections[existing: socket].remote, number: requestCount)
-    if proxy != nil { return routeProxyRequest(filling, on: socket, into: &out) }
+    if proxy != nil { return routeProxyRequest(templateContext, on: socket, into: &out) }
     let path = WebServer.decodedPath(of: request)
     let method = request.method
     var allowed: [String] = []
@@ -162,10 +162,10 @@ struct WebServer: Sendable {
         continue
       }
       if route.echoesSocket, upgradeToWebSocket(request, on: socket, into: &out) { return }
-      let pause = responseDelay(of: route, templateContext: filling)
-      filling.results = parts
+      let pause = responseDelay(of: route, templateContext: templateContext)
+      templateContext.results = parts
       if pause <= .zero, route.calls.isEmpty {
-        sendReply(route.reply, templateContext: filling, on: socket, into: &out)
+        sendReply(route.reply, templateContext: templateContext, on: socket, into: &out)
         return
       }
       exchanges[socket] = PendingHTTPExchange(
@@ -180,29 +180,29 @@ struct WebServer: Sendable {
     }
     if site.isRegistry {
       sendReply(
-        RegistryCatalogEndpoint.response(method: method, path: path, in: context), templateContext: filling, on: socket,
+        RegistryCatalogEndpoint.response(method: method, path: path, in: context), templateContext: templateContext, on: socket,
         into: &out)
     } else if let folder = site.folder, allowed.isEmpty {
-      serveFile(path, from: folder, templateContext: filling, on: socket, into: &out)
+      serveFile(path, from: folder, templateContext: templateContext, on: socket, into: &out)
     } else {
       sendErrorPage(
-        status: allowed.isEmpty ? 404 : 405, allowing: allowed, templateContext: filling, on: socket, into: &out)
+        status: allowed.isEmpty ? 404 : 405, allowing: allowed, templateContext: templateContext, on: socket, into: &out)
     }
   }
 
   private func responseDelay(of route: WebRoute, templateContext context: TemplateContext) -> Duration {
     guard let name = route.delayedBy, let request = context.request,
       let text = URLEncodedForm.value(of: name, in: URLEncodedForm.query(of: request.target)),
-      let asked = Duration(go: String(decoding: text, as: UTF8.self))
+      let requested = Duration(go: String(decoding: text, as: UTF8.self))
     else { return route.delay }
-    return route.delay + max(.zero, asked)
+    return route.delay + max(.zero, requested)
   }
 
   /// Returns the request's path, percent-decoded and without the query.
   private static func decodedPath(of request: WebMessage) -> [UInt8] {
-    let words = request.start.utf8.split(separator: 32, maxSplits: 2)
-    guard words.count > 1 else { return [] }
-    let path = words[1].prefix { $0 != UInt8(ascii: "?") }
+    let fields = request.start.utf8.split(separator: 32, maxSplits: 2)
+    guard fields.count > 1 else { return [] }
+    let path = fields[1].prefix { $0 != UInt8(ascii: "?") }
     return path.contains(UInt8(ascii: "%")) ? PercentEncoding.decode(path) : Array(path)
   }
 
@@ -214,20 +214,20 @@ struct WebServer: Sendable {
   ) {
     guard let connection = connections[socket] else { return }
     while let exchange = exchanges[socket] {
-      let filling = TemplateContext(
+      let templateContext = TemplateContext(
         place: context, now: now, request: exchange.request, remote: connection.remote, number: exchange.number,
         results: exchange.results)
       if exchange.nextCall == exchange.route.calls.count {
         exchanges[socket] = nil
-        sendReply(exchange.route.reply, templateContext: filling, on: socket, into: &out)
+        sendReply(exchange.route.reply, templateContext: templateContext, on: socket, into: &out)
         break
       }
-      if let call = caller.startCall(exchange.route.calls[exchange.nextCall], templateContext: filling, into: &out) {
+      if let call = caller.startCall(exchange.route.calls[exchange.nextCall], templateContext: templateContext, into: &out) {
         exchanges[existing: socket].call = call
         callers[call] = socket
         return
       }
-      recordCallResult(nil, on: socket, templateContext: filling, into: &out)
+      recordCallResult(nil, on: socket, templateContext: templateContext, into: &out)
     }
   }
 
@@ -273,10 +273,10 @@ struct WebServer: Sendable {
       guard let socket = callers.removeValue(outcome.call), let exchange = exchanges[socket],
         let connection = connections[socket]
       else { continue }
-      let filling = TemplateContext(
+      let templateContext = TemplateContext(
         place: context, now: now, request: exchange.request, remote: connection.remote, number: exchange.number,
         results: exchange.results)
-      recordCallResult(outcome.result, on: socket, templateContext: filling, into: &out)
+      recordCallResult(outcome.result, on: socket, templateContext: templateContext, into: &out)
       resumeExchange(on: socket, in: context, at: now, into: &out)
     }
   }

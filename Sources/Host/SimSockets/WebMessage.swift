@@ -49,8 +49,8 @@ public struct WebMessage: Hashable, Sendable {
 
   /// A request's target, including its query, such as `/api/who?n=1`.
   public var target: String {
-    let words = start.utf8.split(separator: 32, maxSplits: 2)
-    return words.count > 1 ? String(Substring(words[1])) : ""
+    let fields = start.utf8.split(separator: 32, maxSplits: 2)
+    return fields.count > 1 ? String(Substring(fields[1])) : ""
   }
 
   /// A response's status code; nil for a request.

@@ -19,15 +19,15 @@ struct InformationalCommand {
     else {
       return nil
     }
-    guard let asked = page.inquiries.first(where: { $0.triggerArguments.contains(commandLine[1]) }) else { return nil }
+    guard let inquiry = page.inquiries.first(where: { $0.triggerArguments.contains(commandLine[1]) }) else { return nil }
     let isOwn = LocalImage.baseName(persona.name) == page.image
     let version = isOwn ? persona.release ?? page.version : page.version
-    let text = asked.outputText.replacing("{version}", with: version)
+    let text = inquiry.outputText.replacing("{version}", with: version)
     let check =
       name == "nginx" && ["-t", "-s"].contains(commandLine[1])
       ? [ProgramStep.checkProxy(reloads: commandLine.last == "reload")] : []
     return SimulatedProgram(
-      prologue: check + [asked.writesToStandardError ? .writeError(text) : .print(text)], ending: .exit(0),
+      prologue: check + [inquiry.writesToStandardError ? .writeError(text) : .print(text)], ending: .exit(0),
       onStop: .none)
   }
 

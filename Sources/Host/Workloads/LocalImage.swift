@@ -82,8 +82,8 @@ extension Persona {
   /// The behaviour is inferred from the command first, then from the program's content, then from the image's name.
   /// If the command is a script, the content and the name can still identify the server that the script starts.
   public mutating func adaptToImage(_ image: LocalImage, with library: PersonaLibrary) -> LocalImage.BehaviourOrigin? {
-    let words = applyingEntryPoint((image.config.entrypoint ?? []) + (image.config.command ?? []))
-    let plain = LocalImage.unwrapCommand(words)
+    let commandLine = applyingEntryPoint((image.config.entrypoint ?? []) + (image.config.command ?? []))
+    let plain = LocalImage.unwrapCommand(commandLine)
     guard let first = plain.first else { return nil }
     let name = LocalImage.baseName(first)
     // Apache's `httpd` is not busybox's `httpd`.
@@ -91,26 +91,26 @@ extension Persona {
     if isThere, let server = RecognizedServerCommand.recognizeServer(plain, in: image.absolutePath(".")),
       !server.isDaemon
     {
-      registerProgram(SimulatedProgram(onStop: .none), for: words)
+      registerProgram(SimulatedProgram(onStop: .none), for: commandLine)
       addServices([server.service])
       return .command(server.name)
     }
     if let (program, services) = RecognizedServerCommand.installedPackageServer(
       named: name, in: image, basePersona: self)
     {
-      registerProgram(program, for: words)
+      registerProgram(program, for: commandLine)
       addServices(services)
       return .command(name)
     }
     let likeness = TutorialProgramMatcher.matchPersona(for: plain, of: image, in: library)
-    let isKnown = canSimulate(words, unwrappedCommand: plain, in: image)
+    let isKnown = canSimulate(commandLine, unwrappedCommand: plain, in: image)
     if let likeness { adoptBehaviour(from: likeness.persona) }
     if isKnown { return .command(name) }
     if let likeness {
-      registerProgram(fallbackProgram.value, for: words)
+      registerProgram(fallbackProgram.value, for: commandLine)
       return likeness.behaviour
     }
-    registerProgram(fallbackProgram.value, for: words)
+    registerProgram(fallbackProgram.value, for: commandLine)
     usesGenericServer = true
     addServices(
       image.config.exposedPorts.filter { $0.transport == .tcp }.map { PersonaService($0.number, FallbackServer.page) })

@@ -21,14 +21,14 @@ enum OfficialImageTags {
 
   /// Returns whether the text is a build date, or a version no newer than `newest`.
   private static func isVersion(_ text: Substring, upTo newest: [Int]) -> Bool {
-    let words = text.split(separator: ".", omittingEmptySubsequences: false)
-    if words.count == 1, text.count == 8, text.hasPrefix("20") { return Int(text) != nil }
-    for (word, limit) in zip(words, newest) {
+    let fields = text.split(separator: ".", omittingEmptySubsequences: false)
+    if fields.count == 1, text.count == 8, text.hasPrefix("20") { return Int(text) != nil }
+    for (word, limit) in zip(fields, newest) {
       // A component can have a suffix, as in `3.14rc1`.
       guard let number = Int(word.prefix(while: \.isNumber)), number <= limit else { return false }
       if number < limit { break }
     }
-    return words.allSatisfy { $0.first?.isNumber ?? false }
+    return fields.allSatisfy { $0.first?.isNumber ?? false }
   }
 
   private static func isVariant(_ text: Substring) -> Bool {

@@ -36,7 +36,9 @@ extension Persona {
   /// without a port, so that the proxy starts before it receives a request.
   public func services(for config: ProxyConfig, isReloaded: Bool) -> [PersonaService] {
     guard var site = proxySite else { return [] }
-    (site.proxy, site.isReloaded, site.log) = (config, isReloaded, config.logsRequests ? site.log : nil)
+    site.proxy = config
+    site.isReloaded = isReloaded
+    site.log = config.logsRequests ? site.log : nil
     site.bodyLimit = 64 << 20
     return ([nil] + config.ports).map { PersonaService($0, .site(site)) }
   }

@@ -69,9 +69,9 @@ extension Persona {
   /// Returns the `dockerd` flags if the command line starts a Docker daemon in this image; otherwise nil.
   public func dockerdFlags(of commandLine: [String]) -> [String]? {
     guard name == "docker", !binaries.isEmpty else { return nil }
-    var words = commandLine[...]
-    if let first = words.first, wrappers.contains(first) { words.removeFirst() }
-    if words.first == "dockerd" { words.removeFirst() }
-    return words.first?.hasPrefix("-") ?? true ? Array(words) : nil
+    var arguments = commandLine[...]
+    if let first = arguments.first, wrappers.contains(first) { arguments.removeFirst() }
+    if arguments.first == "dockerd" { arguments.removeFirst() }
+    return arguments.first?.hasPrefix("-") ?? true ? Array(arguments) : nil
   }
 }

@@ -90,12 +90,12 @@ public struct PersonaLibrary: Sendable {
       $0.name.split(separator: "/").last.map(String.init) == name
     }
     if let known = alike.first(where: { $0.tags.isEmpty }) ?? alike.first { return known }
-    let words = name.split { "-_".contains($0) }.map(String.init)
-    if let part = words.last, ["vote", "result", "worker"].contains(part), words.count == 1 || name.includes("voting") {
+    let fields = name.split { "-_".contains($0) }.map(String.init)
+    if let part = fields.last, ["vote", "result", "worker"].contains(part), fields.count == 1 || name.includes("voting") {
       return matchingPersona(named: "examplevotingapp_\(part)")
     }
     if name == "friendlyhello" { return matchingPersona(named: "get-started") }
-    return words == ["stackdemo", "web"] ? matchingPersona(named: "stackdemo") : nil
+    return fields == ["stackdemo", "web"] ? matchingPersona(named: "stackdemo") : nil
   }
 
   /// Returns the persona with the name and tag stored in an image, or the generic persona if it no longer exists.

@@ -132,7 +132,7 @@ public struct SimulatedProcess: Sendable {
     user = UInt32(clamping: setting.user.userID)
     switch launch {
     case .program(let steps): program = ProgramExecution(steps, at: now)
-    case .command(let words):
+    case .command(let arguments):
       let persona = setting.persona.value
       var configuration = ShellProcess.Configuration(
         environment: setting.variables, directory: setting.directory, processID: setting.processID,
@@ -151,7 +151,7 @@ public struct SimulatedProcess: Sendable {
         }
       }
       configuration.hasBusybox = persona.toolbox == .busybox
-      commands = [EmbeddedShell(shell: ShellProcess(command: words, configuration), persona: setting.persona)]
+      commands = [EmbeddedShell(shell: ShellProcess(command: arguments, configuration), persona: setting.persona)]
       startAt = now
     }
   }
@@ -269,14 +269,14 @@ public struct SimulatedProcess: Sendable {
     id: ExternalProcessID, command: ExternalCommand, in files: FileTree, at now: Instant
   ) -> Bool {
     let persona = commands[0].persona.value.installing(PackageManager.installedPackages(in: files))
-    let words = command.arguments
+    let arguments = command.arguments
     let isMain = isMain && command.isLast
     guard
-      let program = persona.program(for: words)
-        ?? (persona.canStartCommand(words)
+      let program = persona.program(for: arguments)
+        ?? (persona.canStartCommand(arguments)
           ? persona.program(ofScriptIn: command, files: files, isMain: isMain)
           : persona.program(forBinaryInvokedBy: command, files: files)
-            ?? persona.programForUnknownImage(words, isMain: isMain))
+            ?? persona.programForUnknownImage(arguments, isMain: isMain))
     else { return false }
     commands[0].programs[id] = ProgramExecution(program, at: now)
     return true

@@ -118,9 +118,9 @@ enum TutorialProgramMatcher {
   /// Returns a keyword argument of a Python call, such as `80` for `port=` after `.run(`.
   private static func pythonKeywordArgument(_ keyword: String, after call: String, in text: String) -> String? {
     guard let call = text.firstRange(of: call) else { return nil }
-    let words = text[call.upperBound...].prefix { $0 != ")" }
-    guard let range = words.firstRange(of: keyword) else { return nil }
-    let value = words[range.upperBound...].drop { $0 == "'" || $0 == "\"" || $0 == " " }
+    let argumentText = text[call.upperBound...].prefix { $0 != ")" }
+    guard let range = argumentText.firstRange(of: keyword) else { return nil }
+    let value = argumentText[range.upperBound...].drop { $0 == "'" || $0 == "\"" || $0 == " " }
     return String(value.prefix { $0.isLetter || $0.isNumber || "-_.".contains($0) })
   }
 }

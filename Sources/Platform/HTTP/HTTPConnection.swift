@@ -207,10 +207,10 @@ package final class HTTPConnection: ChannelInboundHandler {
 
   package func errorCaught(context: ChannelHandlerContext, error: any Error) {
     if error is HTTPParserError, case .idle = state {
-      let words = "400 Bad Request"
+      let message = "400 Bad Request"
       write(
         Array(
-          "HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain; charset=utf-8\r\nConnection: close\r\n\r\n\(words)"
+          "HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain; charset=utf-8\r\nConnection: close\r\n\r\n\(message)"
             .utf8))
       closeAfterFlush()
     } else {
@@ -358,14 +358,14 @@ package final class HTTPConnection: ChannelInboundHandler {
   private func hijack(_ response: EngineResponse) {
     guard let context else { return }
     // The `Upgrade` header alone requests an upgrade; Go's own clients omit `Connection`.
-    let asked = head.headers.contains(name: "Upgrade")
+    let wantsUpgrade = head.headers.contains(name: "Upgrade")
     let kind = response.header("Upgrade") ?? "tcp"
     var text = "HTTP/1.1 200 OK\r\n"
-    if asked { text = kind == "tcp" ? "HTTP/1.1 101 UPGRADED\r\n" : "HTTP/1.1 101 Switching Protocols\r\n" }
+    if wantsUpgrade { text = kind == "tcp" ? "HTTP/1.1 101 UPGRADED\r\n" : "HTTP/1.1 101 Switching Protocols\r\n" }
     for header in response.headers where !["connection", "upgrade"].contains(header.name.lowercased()) {
       text += "\(header.name): \(header.value)\r\n"
     }
-    if asked { text += "Connection: Upgrade\r\nUpgrade: \(kind)\r\n" }
+    if wantsUpgrade { text += "Connection: Upgrade\r\nUpgrade: \(kind)\r\n" }
     state = .hijacked
     gate.startBuffering()
     write(Array((text + "\r\n").utf8))

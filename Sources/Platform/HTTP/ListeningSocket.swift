@@ -23,18 +23,18 @@ package struct ListeningSocket {
     #else
       let type = Int32((isUDP ? SOCK_DGRAM : SOCK_STREAM).rawValue)
     #endif
-    var place = sockaddr_in()
-    place.sin_family = sa_family_t(AF_INET)
-    place.sin_port = number.bigEndian
-    inet_pton(AF_INET, address, &place.sin_addr)
-    precondition(UInt32(bigEndian: place.sin_addr.s_addr) >> 24 == 127, "\(address) is not on the loopback interface")
+    var socketAddress = sockaddr_in()
+    socketAddress.sin_family = sa_family_t(AF_INET)
+    socketAddress.sin_port = number.bigEndian
+    inet_pton(AF_INET, address, &socketAddress.sin_addr)
+    precondition(UInt32(bigEndian: socketAddress.sin_addr.s_addr) >> 24 == 127, "\(address) is not on the loopback interface")
     let file = socket(AF_INET, type, 0)
     if file < 0 { throw IOError(errnoCode: errno, reason: "socket") }
     _ = fcntl(file, F_SETFD, FD_CLOEXEC)
     var yes: Int32 = 1
     if !isUDP { setsockopt(file, SOL_SOCKET, SO_REUSEADDR, &yes, socklen_t(MemoryLayout<Int32>.size)) }
     var length = socklen_t(MemoryLayout<sockaddr_in>.size)
-    let isBound = withUnsafeMutablePointer(to: &place) {
+    let isBound = withUnsafeMutablePointer(to: &socketAddress) {
       $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
         bind(file, $0, length) == 0 && (isUDP || listen(file, ListeningSocket.backlog) == 0)
           && getsockname(file, $0, &length) == 0
@@ -46,6 +46,6 @@ package struct ListeningSocket {
       throw IOError(errnoCode: code, reason: "bind")
     }
     self.file = file
-    self.number = UInt16(bigEndian: place.sin_port)
+    self.number = UInt16(bigEndian: socketAddress.sin_port)
   }
 }

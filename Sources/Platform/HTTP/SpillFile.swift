@@ -40,8 +40,8 @@ final class SpillFile {
     if count + bytes.count > limit { return false }
     var rest = bytes
     while !rest.isEmpty {
-      let place = (start + count) % limit
-      let written = rest.prefix(limit - place).withUnsafeBytes { pwrite(file, $0.baseAddress, $0.count, off_t(place)) }
+      let index = (start + count) % limit
+      let written = rest.prefix(limit - index).withUnsafeBytes { pwrite(file, $0.baseAddress, $0.count, off_t(index)) }
       if written < 0 {
         if errno == EINTR { continue }
         throw .system(doing: "write to a file in", folder, errno)

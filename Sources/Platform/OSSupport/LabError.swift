@@ -103,14 +103,14 @@ extension LabError: CustomStringConvertible {
       return
         "\(displayPath(path)) is of format \(format), which a later swarmlab wrote; this one (\(BuildInfo.version)) knows formats up to "
         + "\(BuildInfo.folderFormat). Open the lab with that version or a newer one."
-    case .serverEnded(let lab, let words):
-      return words.isEmpty
-        ? "the server of lab \(lab) ended before it was ready; `swarmlab up --foreground` shows why." : words
+    case .serverEnded(let lab, let message):
+      return message.isEmpty
+        ? "the server of lab \(lab) ended before it was ready; `swarmlab up --foreground` shows why." : message
     case .endedWhileStarting(let name):
       return
         "lab \(name) was ended from outside while it was starting. `swarmlab up\(nameFlagSuffix(forLab: name))` starts it."
-    case .refused(let words), .malformed(let words), .undecided(let words), .interrupted(let words):
-      return words
+    case .refused(let message), .malformed(let message), .undecided(let message), .interrupted(let message):
+      return message
     }
   }
 

@@ -126,8 +126,8 @@ package final class TLSSession {
     let code = library.nextError()
     let reason = Int(code & 0xFFF)
     // SSL_AD_REASON_OFFSET: the other side has sent an alert.
-    if reason >= 1_000, let words = TLSError.alerts[reason - 1_000] {
-      return TLSError(reason: "remote error: tls: \(words)")
+    if reason >= 1_000, let message = TLSError.alerts[reason - 1_000] {
+      return TLSError(reason: "remote error: tls: \(message)")
     }
     // A record's first byte is its type. Check it here, because OpenSSL versions word this error differently.
     if !isOpen, let first = beginning.first, !(0x14...0x17).contains(first) {
@@ -140,10 +140,10 @@ package final class TLSSession {
       return TLSError(reason: "tls: " + (library.errorText(code).map { String(cString: $0) } ?? "error \(code)"))
     }
     // Verify results 18 to 21 mean that the chain does not end at a trusted authority.
-    let words =
+    let message =
       (18...21).contains(verdict)
       ? "certificate signed by unknown authority" : library.verifyErrorText(verdict).map { String(cString: $0) }
-    return TLSError(reason: "tls: failed to verify certificate: x509: \(words ?? "error \(verdict)")")
+    return TLSError(reason: "tls: failed to verify certificate: x509: \(message ?? "error \(verdict)")")
   }
 
   /// The error if the server's certificate does not match `peer`; otherwise nil.
@@ -157,8 +157,8 @@ package final class TLSSession {
     if isRight { return nil }
     var der = [UInt8](repeating: 0, count: max(0, Int(library.encodeCertificate(certificate, nil))))
     der.withUnsafeMutableBufferPointer { room in
-      var place = room.baseAddress
-      _ = library.encodeCertificate(certificate, &place)
+      var cursor = room.baseAddress
+      _ = library.encodeCertificate(certificate, &cursor)
     }
     return .hostnameMismatch(expectedHost: peer, certificate: der)
   }

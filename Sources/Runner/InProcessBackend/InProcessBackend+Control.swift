@@ -14,9 +14,9 @@ extension InProcessBackend {
     -> ControlReply
   {
     switch command {
-    case .fault(let words):
+    case .fault(let arguments):
       defer { simulation.collectOutputs() }
-      do { return .fault(try simulation.injectFault(words)) } catch { throw error.labError }
+      do { return .fault(try simulation.injectFault(arguments)) } catch { throw error.labError }
     case .listFaults:
       return .faultTable([FaultParser.listingHeader] + FaultParser.activeFaultRows(of: simulation.world))
     case .clock(let change): return .clock(try applyClockOperation(change, for: program))
@@ -24,13 +24,13 @@ extension InProcessBackend {
       if isPaused { throw .refused(ClockCommandLimits.waitWhilePaused) }
       program.sleep(try validateAdvanceDuration(duration))
       return .done
-    case .experiment(let words): return .exitCode(try ParallelSeedRunner.runExperimentCommand(words, in: program))
-    case .storm(let words): return .exitCode(try ChaosStormOptions.runStormCommand(words, in: program))
+    case .experiment(let arguments): return .exitCode(try ParallelSeedRunner.runExperimentCommand(arguments, in: program))
+    case .storm(let arguments): return .exitCode(try ChaosStormOptions.runStormCommand(arguments, in: program))
     case .explain(let name):
       do { return .explanation(ExplanationReply(try Explanation(of: name, in: simulation).json)) } catch {
         throw .refused(error.message)
       }
-    case .tool(let words, let place): return .exitCode(Int(runNetworkTool(words, at: place, for: program)))
+    case .tool(let arguments, let machine): return .exitCode(Int(runNetworkTool(arguments, at: machine, for: program)))
     }
   }
 

@@ -46,13 +46,13 @@ extension InProcessBackend: ExperimentBackend {
   package func startProbe(_ probe: AvailabilityProbe, at entryNode: HostID) -> any RunningProbe {
     let url =
       "\(probe.onlyConnects == true ? "tcp" : "http")://\(simulation.world.plan.nodes[entryNode.index].ip):\(probe.port)\(probe.path)"
-    let words =
+    let arguments =
       [
         "load", url, "--list-losses", "--rate=\(probe.rate)", "--timeout=\(probe.timeout)",
         "--for=\(LoadTestOptions.maxRequests / Int64(probe.rate))s",
       ] + (probe.needsSuccess ? ["--needs-success"] : [])
     return SimulatedProbe(
-      simulation.startCommand(words + (probe.hostHeader.map { ["--host=\($0)"] } ?? []), at: .outside), on: self)
+      simulation.startCommand(arguments + (probe.hostHeader.map { ["--host=\($0)"] } ?? []), at: .outside), on: self)
   }
 }
 
@@ -82,28 +82,28 @@ extension World {
     func isResponsive(_ host: HostID, from observerHost: HostID) -> Bool {
       self[host].isUp && !isFrozen(host) && canReach(from: observerHost, to: host)
     }
-    var census = ReplicaCounts(services: services.count)
+    var replicaCounts = ReplicaCounts(services: services.count)
     for host in hosts where isResponsive(host, from: observer) {
       self[host].engine.forEachRunningTask { service, readiness in
         guard let index = services.firstIndex(of: service) else { return }
         switch readiness {
-        case .serving: census.services[index].serving += 1
-        case .notListening: census.services[index].notListening += 1
-        case .awaitingHealth: census.services[index].awaitingHealth += 1
+        case .serving: replicaCounts.services[index].serving += 1
+        case .notListening: replicaCounts.services[index].notListening += 1
+        case .awaitingHealth: replicaCounts.services[index].awaitingHealth += 1
         }
       }
     }
-    census.leader = leaders.first { leader in
+    replicaCounts.leader = leaders.first { leader in
       hosts.count { self[$0].isManager && isResponsive($0, from: leader) } > self[leader].raftMemberCount / 2
         && isResponsive(leader, from: observer)
     }
-    guard let store = census.leader.flatMap({ self[$0].store }) else { return census }
+    guard let store = replicaCounts.leader.flatMap({ self[$0].store }) else { return replicaCounts }
     for (index, name) in services.enumerated() {
       let service = store.service(named: name)
-      census.services[index].desired = service.map { store.desiredReplicas(of: $0.value) } ?? 0
-      if [.updating, .rollbackStarted].contains(service?.value.updateStatus?.state) { census.isUpdating = true }
+      replicaCounts.services[index].desired = service.map { store.desiredReplicas(of: $0.value) } ?? 0
+      if [.updating, .rollbackStarted].contains(service?.value.updateStatus?.state) { replicaCounts.isUpdating = true }
     }
-    return census
+    return replicaCounts
   }
 }
 

@@ -12,7 +12,7 @@ struct LabParser {
   private let lines: [String]
   private var at = 0
   private var document: LabDocument
-  private var prompts: [(prefix: String, place: CommandMachine)] = []
+  private var prompts: [(prefix: String, machine: CommandMachine)] = []
 
   static func parse(_ text: DecodedTextFile) throws(LabFileError) -> LabDocument {
     var parser = LabParser(text)
@@ -123,7 +123,7 @@ struct LabParser {
           }
         }
       case "prompts":
-        for (prefix, place) in inner { prompts.append((prefix, place == "laptop" ? .laptop : .node(place))) }
+        for (prefix, machine) in inner { prompts.append((prefix, machine == "laptop" ? .laptop : .node(machine))) }
       default:
         let known = Self.settings.joined(separator: ", ")
         throw LabFileError(line: number, "no such setting: \(key) (there are \(known))")
@@ -199,8 +199,8 @@ struct LabParser {
   private func parseOpeningFence(_ line: String) -> CodeFence? {
     let marks = line.prefix { $0 == "`" }
     guard marks.count >= 3 else { return nil }
-    let words = line.dropFirst(marks.count).trimmed().split(separator: " ", maxSplits: 1).map(String.init)
-    return CodeFence(marks: String(marks), kind: words.first ?? "", argument: words.count > 1 ? words[1].trimmed() : "")
+    let fields = line.dropFirst(marks.count).trimmed().split(separator: " ", maxSplits: 1).map(String.init)
+    return CodeFence(marks: String(marks), kind: fields.first ?? "", argument: fields.count > 1 ? fields[1].trimmed() : "")
   }
 
   private mutating func readCodeBlock(_ fence: CodeFence) throws(LabFileError) {
@@ -239,13 +239,13 @@ struct LabParser {
   }
 
   private func parseFileBlock(argument: String, contents: [String], line: Int) -> LabFileBlock {
-    var place = CommandMachine.laptop
+    var machine = CommandMachine.laptop
     var path = argument
     if let colon = argument.firstIndex(of: ":") {
-      place = .node(String(argument[..<colon]))
+      machine = .node(String(argument[..<colon]))
       path = String(argument[argument.index(after: colon)...])
     }
-    return LabFileBlock(line: line, machine: place, path: path, text: contents.map { $0 + "\n" }.joined())
+    return LabFileBlock(line: line, machine: machine, path: path, text: contents.map { $0 + "\n" }.joined())
   }
 
   // MARK: Checks and console blocks
@@ -275,26 +275,26 @@ struct LabParser {
   /// Parses the commands in a range of lines, each with the expected output that follows it.
   private func parseCommands(in range: Range<Int>) -> [LabCommand] {
     var found: [LabCommand] = []
-    var place = range.lowerBound
-    while place < range.upperBound {
-      guard let prompt = PromptLine(lines[place], knownPrompts: prompts) else {
-        place += 1
+    var index = range.lowerBound
+    while index < range.upperBound {
+      guard let prompt = PromptLine(lines[index], knownPrompts: prompts) else {
+        index += 1
         continue
       }
-      let first = place
+      let first = index
       var script = prompt.command
-      place += 1
-      while place < range.upperBound, !ShellLanguage.isComplete(script) {
-        script += "\n" + PromptLine.removingContinuationPrompt(lines[place])
-        place += 1
+      index += 1
+      while index < range.upperBound, !ShellLanguage.isComplete(script) {
+        script += "\n" + PromptLine.removingContinuationPrompt(lines[index])
+        index += 1
       }
-      let output = place
-      while place < range.upperBound, PromptLine(lines[place], knownPrompts: prompts) == nil { place += 1 }
+      let output = index
+      while index < range.upperBound, PromptLine(lines[index], knownPrompts: prompts) == nil { index += 1 }
       let remark = PromptLine.trailingComment(script)
       found.append(
         LabCommand(
-          line: first + 1, machine: prompt.place, script: script, expected: Array(lines[output..<place]),
-          expectedLines: output + 1..<place + 1, isUnordered: remark.includes("any order"),
+          line: first + 1, machine: prompt.place, script: script, expected: Array(lines[output..<index]),
+          expectedLines: output + 1..<index + 1, isUnordered: remark.includes("any order"),
           isRequired: remark.includes("always")))
     }
     return found
@@ -307,9 +307,9 @@ struct PromptLine: Equatable {
   var command: String
 
   /// Parses a line. Returns nil if the line does not begin with a prompt.
-  init?(_ line: String, knownPrompts prompts: [(prefix: String, place: CommandMachine)] = []) {
-    for (prefix, place) in prompts where line.hasPrefix(prefix) {
-      self.init(place: place, command: line.dropFirst(prefix.count).trimmed())
+  init?(_ line: String, knownPrompts prompts: [(prefix: String, machine: CommandMachine)] = []) {
+    for (prefix, machine) in prompts where line.hasPrefix(prefix) {
+      self.init(machine: machine, command: line.dropFirst(prefix.count).trimmed())
       return
     }
     if let inner = PromptLine.parseBracketedPrompt(line) ?? PromptLine.parseUserAtHostPrompt(line)
@@ -321,8 +321,8 @@ struct PromptLine: Equatable {
     }
   }
 
-  private init(place: CommandMachine, command: String) {
-    self.place = place
+  private init(machine: CommandMachine, command: String) {
+    self.place = machine
     self.command = command
   }
 
@@ -334,7 +334,7 @@ struct PromptLine: Equatable {
     let inside = line[line.index(after: at)..<end].split(separator: " ", omittingEmptySubsequences: false)
     let rest = line[line.index(after: end)...]
     guard inside.count == 2, isUserOrHostName(inside[0]), rest.hasPrefix("#") || rest.hasPrefix("$") else { return nil }
-    return PromptLine(place: .node(String(inside[0])), command: rest.dropFirst().trimmed())
+    return PromptLine(machine: .node(String(inside[0])), command: rest.dropFirst().trimmed())
   }
 
   /// Parses a prompt of the form `docker@manager:~$ docker node ls`, optionally after `> `.
@@ -345,7 +345,7 @@ struct PromptLine: Equatable {
       let end = text[colon...].firstIndex(where: { $0 == "$" || $0 == "#" || $0 == " " }), text[end] != " "
     else { return nil }
     let name = String(text[text.index(after: at)..<colon])
-    return PromptLine(place: .node(name), command: text[text.index(after: end)...].trimmed())
+    return PromptLine(machine: .node(name), command: text[text.index(after: end)...].trimmed())
   }
 
   /// Parses a zsh prompt such as `(base) ➜ accountservice docker build .`, with or without the directory.
@@ -354,11 +354,11 @@ struct PromptLine: Equatable {
     let before = line[..<arrow].trimmed()
     guard before.isEmpty || (before.hasPrefix("(") && before.hasSuffix(")")) else { return nil }
     let rest = line[line.index(after: arrow)...].trimmed()
-    let words = rest.split(separator: " ", maxSplits: 2).map(String.init)
+    let fields = rest.split(separator: " ", maxSplits: 2).map(String.init)
     let isDirectory =
-      words.count > 1
-      && (words[0].hasPrefix("~") || words[0].hasPrefix("/") || (!isKnownCommand(words[0]) && isKnownCommand(words[1])))
-    return PromptLine(place: .laptop, command: isDirectory ? words.dropFirst().joined(separator: " ") : rest)
+      fields.count > 1
+      && (fields[0].hasPrefix("~") || fields[0].hasPrefix("/") || (!isKnownCommand(fields[0]) && isKnownCommand(fields[1])))
+    return PromptLine(machine: .laptop, command: isDirectory ? fields.dropFirst().joined(separator: " ") : rest)
   }
 
   private static func isKnownCommand(_ name: String) -> Bool {
@@ -370,10 +370,10 @@ struct PromptLine: Equatable {
   private static func parseShortPrompt(_ line: String) -> PromptLine? {
     if line == "$" || line == ">" { return nil }
     if line.hasPrefix("$ ") || line.hasPrefix("> ") {
-      return PromptLine(place: .laptop, command: line.dropFirst(2).trimmed())
+      return PromptLine(machine: .laptop, command: line.dropFirst(2).trimmed())
     }
     guard line.hasPrefix("$"), let next = line.dropFirst().first, next.isLowercase else { return nil }
-    return PromptLine(place: .laptop, command: line.dropFirst().trimmed())
+    return PromptLine(machine: .laptop, command: line.dropFirst().trimmed())
   }
 
   private static func isUserOrHostName(_ text: Substring) -> Bool {

@@ -163,16 +163,16 @@ package final class LabRunner {
     var copies: [CommandMachine: LabShellSession] = [:]
     var finding = CheckResult(name: check.name, line: check.line, goals: check.goals.count, failures: [])
     for goal in check.goals where backend.failure == nil || finding.isPassed {
-      let place = goal.command.machine
-      let session = copies[place] ?? prompts.session(at: place).copyForCheck()
-      copies[place] = session
+      let machine = goal.command.machine
+      let session = copies[machine] ?? prompts.session(at: machine).copyForCheck()
+      copies[machine] = session
       let step = backend.fastForwarding(after: delay) {
         runCommand(goal.command, in: session, timeout: options.commandTimeout, matcher: &unifier)
       }
       if step.verdict == .failed { finding.failures.append(CheckResult.Failure(message: goal.message, step: step)) }
       if case .skipped(let reason) = step.verdict { finding.skipReason = finding.skipReason ?? reason }
     }
-    for place in copies.keys.sorted() { copies[place]?.close() }
+    for machine in copies.keys.sorted() { copies[machine]?.close() }
     if let reason = finding.skipReason {
       skippedChecks.append("\(file):\(check.line): check \(check.name) skipped: \(reason)")
     }

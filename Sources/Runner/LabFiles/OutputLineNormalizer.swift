@@ -186,8 +186,8 @@ enum OutputLineNormalizer {
       }
     }
     var end: Int?
-    if let words = wordyAges.first(where: { hasTextIgnoringCase($0, at: at) }) {
-      end = at + words.count
+    if let phrase = wordyAges.first(where: { hasTextIgnoringCase($0, at: at) }) {
+      end = at + phrase.count
     } else {
       let digits = scalars[at...].prefix(while: GeneratedIDScanner.isDigit).count
       if digits > 0, at + digits < scalars.count, scalars[at + digits] == " ",

@@ -11,7 +11,7 @@ extension ControlClient {
   /// Performs a control command on a running lab.
   package func perform(_ command: ControlCommand, for host: any CLIHost) throws(LabError) -> ControlReply {
     switch command {
-    case .fault(let words): return .fault(FaultOutcome(reply: try post("/chaos", ["words": .stringArray(words)])))
+    case .fault(let arguments): return .fault(FaultOutcome(reply: try post("/chaos", ["words": .stringArray(arguments)])))
     case .listFaults: return .faultTable((try get("/chaos")["rows"].array ?? []).map(\.strings))
     case .clock(.status): return .clock(ClockStatus(try get("/clock")))
     case .clock(.pause): return .clock(ClockStatus(try post("/clock/pause")))
@@ -24,9 +24,9 @@ extension ControlClient {
     case .wait(let duration):
       _ = try post("/wait", ["for": .string("\(duration.nanoseconds)ns")])
       return .done
-    case .experiment(let words): return .exitCode(try ParallelSeedRunner.runExperimentCommand(words, in: host))
-    case .storm(let words): return .exitCode(try ChaosStormOptions.runStormCommand(words, in: host))
-    case .tool(let words, let place): return .exitCode(try runNetworkTool(words, at: place, for: host))
+    case .experiment(let arguments): return .exitCode(try ParallelSeedRunner.runExperimentCommand(arguments, in: host))
+    case .storm(let arguments): return .exitCode(try ChaosStormOptions.runStormCommand(arguments, in: host))
+    case .tool(let arguments, let machine): return .exitCode(try runNetworkTool(arguments, at: machine, for: host))
     }
   }
 

@@ -123,7 +123,8 @@ package final class RunningLabBackend: ClusterBackend {
       failure = nil
       return answer
     } catch {
-      (clock.readAt, failure) = (wall, error)
+      clock.readAt = wall
+      failure = error
       return .null
     }
   }

@@ -85,11 +85,11 @@ package struct BackendFile {
     throws(YAMLFileError) -> Node
   {
     if key == "command" {
-      let words = try field.commandArguments()
-      if words.isEmpty {
+      let arguments = try field.commandArguments()
+      if arguments.isEmpty {
         throw field.validationError("write a command, such as `docker exec -i \(name) docker system dial-stdio`.")
       }
-      return Node(name: name, engine: .command(words))
+      return Node(name: name, engine: .command(arguments))
     }
     let text = try field.stringValue()
     let context = key == "context" ? DockerContext(named: text) : nil

@@ -28,9 +28,9 @@ final class FaultInjector {
 
   var listing: [[String]] {
     active.map {
-      let words = FaultParser.commandText(for: $0.fault, in: context)
+      let commandText = FaultParser.commandText(for: $0.fault, in: context)
       return [
-        $0.id.description, words, "\((backend.now - $0.since).seconds) s",
+        $0.id.description, commandText, "\((backend.now - $0.since).seconds) s",
         $0.until.map { "\(($0 - backend.now).seconds) s" } ?? "", "",
       ]
     }

@@ -33,33 +33,33 @@ extension RealSwarmBackend: ExperimentBackend {
         && (host == observer
           || !faults.active.contains { $0.fault == .cut(host) || $0.fault.blocksTraffic(between: host, and: observer) })
     }
-    var census = ReplicaCounts(services: services.count)
+    var replicaCounts = ReplicaCounts(services: services.count)
     for container in reachable.flatMap({ fetchList(from: $0, path: "/containers/json") ?? [] })
     where container["State"] == "running" {
       guard let index = services.firstIndex(of: container["Labels"]["com.docker.swarm.service.name"].string ?? "")
       else { continue }
       let status = container["Status"].string ?? ""
       if status.includes("health: starting") {
-        census.services[index].awaitingHealth += 1
+        replicaCounts.services[index].awaitingHealth += 1
       } else if !status.includes("unhealthy") {
-        census.services[index].serving += 1
+        replicaCounts.services[index].serving += 1
       }
     }
     let leader = fetchList(from: observer, path: "/nodes")?.first { $0["ManagerStatus"]["Leader"] == true }
-    census.leader = reachable.first { members[$0.index].engine.firstInfo["Name"] == leader?["Description"]["Hostname"] }
-    guard census.leader != nil, let objects = fetchList(from: observer, path: "/services?status=true") else {
-      return census
+    replicaCounts.leader = reachable.first { members[$0.index].engine.firstInfo["Name"] == leader?["Description"]["Hostname"] }
+    guard replicaCounts.leader != nil, let objects = fetchList(from: observer, path: "/services?status=true") else {
+      return replicaCounts
     }
     for (index, name) in services.enumerated() {
       let service = objects.first { $0["Spec"]["Name"].string == name } ?? .null
       let wanted =
         service["Spec"]["Mode"]["Replicated"]["Replicas"].int
         ?? service["ServiceStatus"]["DesiredTasks"].int.map { max(1, $0) }
-      census.services[index].desired = Int(wanted ?? 0)
+      replicaCounts.services[index].desired = Int(wanted ?? 0)
       if ["updating", "rollback_started"].contains(service["UpdateStatus"]["State"].string) {
-        census.isUpdating = true
+        replicaCounts.isUpdating = true
       }
     }
-    return census
+    return replicaCounts
   }
 }

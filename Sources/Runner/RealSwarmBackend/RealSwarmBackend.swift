@@ -105,10 +105,10 @@ package final class RealSwarmBackend: ClusterBackend {
     -> ControlReply
   {
     switch command {
-    case .fault(let words): return .fault(try faults.applyChaosArguments(words))
+    case .fault(let arguments): return .fault(try faults.applyChaosArguments(arguments))
     case .listFaults: return .faultTable([FaultParser.listingHeader] + faults.listing)
-    case .tool(let words, _):
-      throw recordSkippedCommand("`\(words.first ?? "")` runs only in the simulated network", changesCluster: false)
+    case .tool(let arguments, _):
+      throw recordSkippedCommand("`\(arguments.first ?? "")` runs only in the simulated network", changesCluster: false)
     case .experiment:
       throw recordSkippedCommand("`experiment` takes real engines by its own --backend", changesCluster: false)
     case .storm: throw recordSkippedCommand("`chaos storm` runs only on simulated swarms", changesCluster: false)

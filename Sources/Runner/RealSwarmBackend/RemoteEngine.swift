@@ -36,8 +36,8 @@ final class RemoteEngine {
   /// Starts a request, lowering its API version if the engine is older.
   func startRequest(_ request: EngineRequest) throws(EngineUnreachableError) -> any EngineHTTPExchange {
     var request = request
-    if let apiVersion, let asked = RequestTarget(request.target).version, asked > apiVersion {
-      request.target.replace("/v\(asked)/", with: "/v\(apiVersion)/", maxReplacements: 1)
+    if let apiVersion, let requested = RequestTarget(request.target).version, requested > apiVersion {
+      request.target.replace("/v\(requested)/", with: "/v\(apiVersion)/", maxReplacements: 1)
     }
     return try endpoint.startExchange(request, signalling: scheduler.wakeup)
   }

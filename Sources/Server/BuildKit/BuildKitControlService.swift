@@ -87,7 +87,8 @@ final class BuildKitControlService {
         $0.enabled = true
       }
     }
-    (pong.llb, pong.worker) = ([enabledCapability("exporter.multiple")], worker)
+    pong.llb = [enabledCapability("exporter.multiple")]
+    pong.worker = worker
     pong.frontend = [
       "solve.base", "return", "returnmap", "importcaches", "proto.refarray", "reference.output", "frontend.inputs",
       "frontend.caps", "gateway.solve.evaluate", "gateway.evaluate",

@@ -14,12 +14,12 @@ package struct DashboardAddress {
 
   /// Binds the lab's previous port, or a new port with a new key if that one is taken.
   init(of folder: LabFolder) throws(LabError) {
-    let kept = String(decoding: (try? Files.read(folder.dashboardPath)) ?? [], as: UTF8.self).split { $0.isWhitespace }
-    let isKept = kept.count == 2 && kept[1].count == 24 && kept[1].allSatisfy(\.isHexDigit)
-    if isKept, let port = UInt16(kept[0]), let socket = try? ListeningSocket(on: "127.0.0.1", port: port, isUDP: false)
+    let stored = String(decoding: (try? Files.read(folder.dashboardPath)) ?? [], as: UTF8.self).split { $0.isWhitespace }
+    let isKept = stored.count == 2 && stored[1].count == 24 && stored[1].allSatisfy(\.isHexDigit)
+    if isKept, let port = UInt16(stored[0]), let socket = try? ListeningSocket(on: "127.0.0.1", port: port, isUDP: false)
     {
       self.socket = socket
-      key = String(kept[1])
+      key = String(stored[1])
       return
     }
     do throws(IOError) { socket = try ListeningSocket(on: "127.0.0.1", port: 0, isUDP: false) } catch {

@@ -53,12 +53,12 @@ final class HistoryEndpoint {
   private func startReportProcess(for client: HTTPConnection, until: Instant) throws(LabError) {
     let (reading, writing) = try ChildProcess.makePipe()
     defer { close(writing) }
-    let words = ["swarmlab", "report", "--json", "--from", folder, "--reach", String(until.nanoseconds)]
+    let arguments = ["swarmlab", "report", "--json", "--from", folder, "--reach", String(until.nanoseconds)]
     do throws(LabError) {
       running = (
         client,
         try ChildProcess.spawn(
-          CurrentProcess.executable, commandLine: words, fileDescriptors: [nil, writing, STDERR_FILENO])
+          CurrentProcess.executable, commandLine: arguments, fileDescriptors: [nil, writing, STDERR_FILENO])
       )
     } catch {
       close(reading)

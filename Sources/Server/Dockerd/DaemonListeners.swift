@@ -29,8 +29,8 @@ enum DaemonAddress: Equatable {
       if host.utf8.count - 7 < MemoryLayout.size(ofValue: sockaddr_un().sun_path) { return }
       throw .refused("invalid bind address (\(host)): the path is too long for a unix socket")
     }
-    let place = host.hasPrefix("tcp://") ? String(host.dropFirst(6)) : host
-    guard !place.contains("/"), let address = NetAddress(place, defaultPort: isSecure ? 2376 : 2375) else {
+    let socketAddress = host.hasPrefix("tcp://") ? String(host.dropFirst(6)) : host
+    guard !socketAddress.contains("/"), let address = NetAddress(socketAddress, defaultPort: isSecure ? 2376 : 2375) else {
       throw .refused("invalid bind address (\(host)): write unix://PATH or tcp://ADDRESS:PORT")
     }
     let isLoopback = IPv4Address(address.ip)?.octets.first == 127

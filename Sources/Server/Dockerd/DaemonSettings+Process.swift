@@ -5,8 +5,8 @@ import SimBase
 
 /// The settings of a `dockerd` that runs as a real process on the user's machine.
 extension DaemonSettings {
-  init(commandLine words: [String]) throws(LabError) {
-    do { try self.init(arguments: words) } catch { throw .malformed(error.text) }
+  init(commandLine arguments: [String]) throws(LabError) {
+    do { try self.init(arguments: arguments) } catch { throw .malformed(error.text) }
   }
 
   /// The daemon's `--data-root` folder. It is set only in settings that `resolvingDefaults` has returned.

@@ -84,7 +84,7 @@ final class HostedNode {
       case .success(let places):
         daemon.beginStreaming(EngineResponse(status: 200))
         log(.info, "Daemon has completed initialization")
-        for place in places { log(.info, "API listen on \(place)") }
+        for address in places { log(.info, "API listen on \(address)") }
       case .failure(let error):
         self.daemon = nil
         endpoints.close()

@@ -32,10 +32,10 @@ final class PlaceholderProcessPool {
 
   /// Starts a placeholder process and returns its ID, or nil if the limit is reached or spawning fails.
   func spawnProcess() -> Int? {
-    let words = ["swarmlab-container", "-c", PlaceholderProcessPool.script]
+    let commandLine = ["swarmlab-container", "-c", PlaceholderProcessPool.script]
     guard children.count < PlaceholderProcessPool.limit,
       let pid = try? ChildProcess.spawn(
-        "/bin/sh", commandLine: words, fileDescriptors: [lifetimePipe.reading, reports.writing, reports.writing])
+        "/bin/sh", commandLine: commandLine, fileDescriptors: [lifetimePipe.reading, reports.writing, reports.writing])
     else { return nil }
     children.insert(pid)
     return Int(pid)
@@ -48,8 +48,8 @@ final class PlaceholderProcessPool {
   func takeSignals() -> [(pid: Int, name: String)] {
     let text = String(unsafeUninitializedCapacity: 1 << 16) { max(0, read(reports.reading, $0.baseAddress, $0.count)) }
     var signals: [(pid: Int, name: String)] = []
-    for words in text.split(separator: "\n").map({ $0.split(separator: " ") }) where words.count == 2 {
-      if let pid = Int(words[0]) { signals.append((pid, String(words[1]))) }
+    for fields in text.split(separator: "\n").map({ $0.split(separator: " ") }) where fields.count == 2 {
+      if let pid = Int(fields[0]) { signals.append((pid, String(fields[1]))) }
     }
     while let pid = children.remove(waitpid(-1, nil, WNOHANG)) { signals.append((Int(pid), "KILL")) }
     return signals

@@ -83,8 +83,8 @@ public struct ControlClient {
 
   private static func throwIfErrorStatus(_ response: EngineResponse) throws(LabError) {
     if response.status < 400 { return }
-    let words = (try? JSON.parse(response.body))?["message"].string ?? "status \(response.status)"
-    throw response.status == 400 ? .malformed(words) : .refused(words)
+    let message = (try? JSON.parse(response.body))?["message"].string ?? "status \(response.status)"
+    throw response.status == 400 ? .malformed(message) : .refused(message)
   }
 }
 

@@ -38,8 +38,8 @@ extension LabServer {
   /// Runs a command and responds when it ends. With `"follow":true`, streams a JSON line for each chunk of `output` or
   /// `errors` and each file to `save`; the last line has the `code`. Disconnecting ends the command.
   package func handleRunRequest(body: JSON, from connection: HTTPConnection) {
-    let words = body["words"].array?.compactMap(\.string) ?? []
-    if words.isEmpty {
+    let arguments = body["words"].array?.compactMap(\.string) ?? []
+    if arguments.isEmpty {
       return sendErrorResponse(
         to: connection, status: 400, message: "which command? {\"words\":[\"curl\",\"web\"],\"node\":\"node1\"}")
     }
@@ -76,6 +76,6 @@ extension LabServer {
     }
     let id = registerRequest(replyingTo: .command(run))
     connection.request = id
-    submitInput(.run(id, node: node, words))
+    submitInput(.run(id, node: node, arguments))
   }
 }

@@ -122,7 +122,7 @@ extension LabServer: DashboardHost {
           writer.object {
             $0.field("port", Int(entry.port.number))
             $0.field("node", machines[entry.port.node].name)
-            if let place = entry.place { $0.field("answersOn", place) }
+            if let endpoints = entry.place { $0.field("answersOn", endpoints) }
             if let name = world.destinationName(entry.port) { $0.field("leadsTo", name) }
           }
         }

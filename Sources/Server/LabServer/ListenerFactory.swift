@@ -161,11 +161,11 @@ package final class NodeListeners {
     try? sockets.registerMachineSocket(name, for: folder)
     let tcp =
       plan.isConfined ? "" : "\(plan.loopbackAddress(of: number)):\(LoopbackAddresses.portToBind(wellKnownPort: 2_375))"
-    let place = NodeEndpoints(socket: sockets.nodeSocketPath(forNode: name), tcp: tcp)
+    let endpoints = NodeEndpoints(socket: sockets.nodeSocketPath(forNode: name), tcp: tcp)
     tlsListeners[number] = nil
     // A rewind can cause a node index to be reused.
-    if number < nodeEndpoints.count { return nodeEndpoints[number] = place }
-    nodeEndpoints.append(place)
+    if number < nodeEndpoints.count { return nodeEndpoints[number] = endpoints }
+    nodeEndpoints.append(endpoints)
     channels.append([])
     isOpen.append(false)
   }

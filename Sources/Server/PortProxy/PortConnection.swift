@@ -37,7 +37,9 @@ final class PortConnection: ChannelInboundHandler, PortClient {
 
   private init(_ channel: any Channel, _ lab: any PortForwardingHost, folder: String, to destination: (() -> LabPort?)?)
   {
-    (self.channel, self.lab, self.destination) = (channel, lab, destination)
+    self.channel = channel
+    self.lab = lab
+    self.destination = destination
     output = OutputQueue(channel, folder: folder, limit: lab.unreadLimit)
   }
 

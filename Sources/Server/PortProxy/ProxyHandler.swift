@@ -37,10 +37,10 @@ final class ProxyHandler: ChannelInboundHandler {
     // The decoder receives nothing after the request head, so it complains about a missing body.
     if gate.bypass != nil { return }
     gate.bypass = { _ in }
-    let (status, words) =
+    let (status, message) =
       error == .headerOverflow
       ? (431, "the request's head is too long") : (400, "this is the lab's proxy, and it accepts only HTTP/1 requests")
-    connection.respondAndClose(ProxyHandler.errorResponse(ProxyRequest.RefusalError(status: status, words: words)))
+    connection.respondAndClose(ProxyHandler.errorResponse(ProxyRequest.RefusalError(status: status, words: message)))
   }
 
   private func forwardRequest(_ request: ProxyRequest, _ context: ChannelHandlerContext) throws(ProxyRequest

@@ -28,10 +28,10 @@ struct ProxyRequest: Equatable {
     }
     let target = head.uri.dropFirst(isConnect ? 0 : 7)
     let authority = target.prefix { $0 != "/" && $0 != "?" }
-    guard let place = Self.parseAuthority(authority, defaultPort: isConnect ? 443 : 80) else {
+    guard let destination = Self.parseAuthority(authority, defaultPort: isConnect ? 443 : 80) else {
       throw Self.invalidAuthorityError(authority)
     }
-    (host, port) = place
+    (host, port) = destination
     if isConnect { return }
     // Strip the proxy headers and close the connection after one response, since the client's next request may be for
     // another host. An upgraded connection stays open.

@@ -30,7 +30,7 @@ package final class PublishedPorts {
     let place: String
     var channel: (any Channel)?
     var isWanted = true
-    init(_ place: String) { self.place = place }
+    init(_ address: String) { self.place = address }
   }
 
   /// The address of the lab's proxy, or nil if it could not be opened.

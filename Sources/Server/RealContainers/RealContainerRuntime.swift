@@ -60,7 +60,10 @@ public struct RealNodeSnapshot: Sendable {
     log: @escaping @Sendable (String) -> Void,
     report: @escaping @Sendable (_ node: Int, RealEngineReport) -> Void
   ) {
-    (self.engine, self.loop, self.log, self.report) = (engine, loop, log, report)
+    self.engine = engine
+    self.loop = loop
+    self.log = log
+    self.report = report
     binds = BindMountPolicy(engine.settings, labSockets: labSockets)
     plugImage = SidecarImage(engine, build: build)
     Task { @RealContainerActor in for await work in inbox.stream { work() } }

@@ -96,10 +96,10 @@ public struct RealEngineRequest: Sendable {
     case ("GET", "images", "history"):
       return realImageID(key).map { forwardToRealEngine(resource: .engine, path: "images/\($0)/history") } ?? .simulate
     case ("GET", "images", "get"):
-      let asked = key.isEmpty ? query.allValues("names") : [key]
-      let familiar = asked.compactMap { try? ImageReference($0).familiar }
+      let requested = key.isEmpty ? query.allValues("names") : [key]
+      let familiar = requested.compactMap { try? ImageReference($0).familiar }
       let names = allNames.filter { name in familiar.contains { name == $0 || name.hasPrefix($0 + ":") } }
-      return (asked + names).contains { realImageID($0) != nil }
+      return (requested + names).contains { realImageID($0) != nil }
         ? forwardToRealEngine(resource: .engine, path: path, usedImageNames: names) : .simulate
     case ("POST", "images", "tag"): return realImageID(key).map(RequestRouting.hold) ?? .simulate
     case ("POST", "images", "push"):
@@ -186,10 +186,10 @@ extension RealContainerRuntime {
   /// Reports tags that refer to a different image on the real engine, where the wrong image would be used.
   private func reportTagConflicts(_ conflicts: [String], for request: EngineRequest) throws {
     for name in conflicts {
-      let words =
+      let message =
         "\(name) is another image on the real engine, where builds and saves run: use a name that is new there"
       // A save fails. A build only logs, since the names that it uses are not known in advance.
-      if request.method == "GET" { throw RealEngineError(words) } else { log(words) }
+      if request.method == "GET" { throw RealEngineError(message) } else { log(message) }
     }
   }
 

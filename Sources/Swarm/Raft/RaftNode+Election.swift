@@ -19,9 +19,9 @@ extension RaftNode {
     electionTimeoutTicks = rng.int(in: config.electionTicks..<2 * config.electionTicks)
     transferee = nil
     votes = []
-    for place in peers.indices {
-      peers[place].progress = RaftProgress(next: log.lastIndex + 1)
-      if peers[place].id == id { peers[place].progress.match = log.lastIndex }
+    for index in peers.indices {
+      peers[index].progress = RaftProgress(next: log.lastIndex + 1)
+      if peers[index].id == id { peers[index].progress.match = log.lastIndex }
     }
     pendingChangeIndex = 0
   }
@@ -107,7 +107,7 @@ extension RaftNode {
   mutating func checkQuorum(rng: inout SeededRNG) {
     let active = peers.count { $0.progress.isRecentlyActive }
     if active < RaftQuorum.majority(of: peers.count) { becomeFollower(term: term, leader: nil, rng: &rng) }
-    for place in peers.indices where peers[place].id != id { peers[place].progress.isRecentlyActive = false }
+    for index in peers.indices where peers[index].id != id { peers[index].progress.isRecentlyActive = false }
   }
 
   /// Transfers leadership to `member`, which campaigns once it has the whole log. Proposals are dropped meanwhile.
@@ -120,15 +120,15 @@ extension RaftNode {
       if role == .follower, let leader { send(.transferLeadership(to: member), to: leader) }
       return
     }
-    guard let place = peerIndex(of: member), transferee != member else { return }
+    guard let index = peerIndex(of: member), transferee != member else { return }
     transferee = nil
     if member == id { return }
     electionElapsedTicks = 0
     transferee = member
-    if peers[place].progress.match == log.lastIndex {
+    if peers[index].progress.match == log.lastIndex {
       send(.timeoutNow, to: member)
     } else {
-      sendAppend(toPeerAt: place)
+      sendAppend(toPeerAt: index)
     }
   }
 }

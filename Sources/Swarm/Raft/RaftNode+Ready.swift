@@ -119,7 +119,7 @@ extension RaftNode {
       // A smaller cluster needs fewer copies.
       broadcastAppend()
     } else {
-      for place in peers.indices where peers[place].id != id { sendAppend(toPeerAt: place, evenIfEmpty: false) }
+      for index in peers.indices where peers[index].id != id { sendAppend(toPeerAt: index, evenIfEmpty: false) }
     }
     if let member = transferee, peerIndex(of: member) == nil { transferee = nil }
   }

@@ -45,7 +45,7 @@ extension RaftNode {
   // MARK: Sending
 
   mutating func broadcastAppend() {
-    for place in peers.indices where peers[place].id != id { sendAppend(toPeerAt: place) }
+    for index in peers.indices where peers[index].id != id { sendAppend(toPeerAt: index) }
   }
 
   mutating func sendHeartbeat(toPeerAt peerPosition: Int) {
@@ -111,67 +111,67 @@ extension RaftNode {
   }
 
   mutating func handleAppendReply(matchIndex index: UInt64, from follower: RaftID) {
-    guard role == .leader, let place = peerIndex(of: follower) else { return }
-    peers[place].progress.isRecentlyActive = true
-    let didAdvance = peers[place].progress.recordAcknowledgement(upTo: index)
-    let match = peers[place].progress.match
-    let state = peers[place].progress.state
+    guard role == .leader, let position = peerIndex(of: follower) else { return }
+    peers[position].progress.isRecentlyActive = true
+    let didAdvance = peers[position].progress.recordAcknowledgement(upTo: index)
+    let match = peers[position].progress.match
+    let state = peers[position].progress.state
     // A probed follower that confirms its known match index also leaves the probe state: it was only unreachable.
     if !didAdvance && !(match == index && state == .probe) { return }
     switch state {
-    case .probe: peers[place].progress.becomeReplicate()
+    case .probe: peers[position].progress.becomeReplicate()
     case .snapshot:
       // The follower has caught up far enough to be served from the log again.
       if match + 1 >= log.firstIndex {
-        peers[place].progress.becomeProbe()
-        peers[place].progress.becomeReplicate()
+        peers[position].progress.becomeProbe()
+        peers[position].progress.becomeReplicate()
       }
-    case .replicate: peers[place].progress.freeInflight(upTo: index)
+    case .replicate: peers[position].progress.freeInflight(upTo: index)
     }
     if advanceCommitIndex() {
       broadcastAppend()
-    } else if follower != id && peers[place].progress.canRaiseCommit(to: log.committed) {
-      sendAppend(toPeerAt: place)
+    } else if follower != id && peers[position].progress.canRaiseCommit(to: log.committed) {
+      sendAppend(toPeerAt: position)
     }
     if follower == id { return }
     // The window may have room for several appends now.
-    while sendAppend(toPeerAt: place, evenIfEmpty: false) {}
-    if follower == transferee && peers[place].progress.match == log.lastIndex { send(.timeoutNow, to: follower) }
+    while sendAppend(toPeerAt: position, evenIfEmpty: false) {}
+    if follower == transferee && peers[position].progress.match == log.lastIndex { send(.timeoutNow, to: follower) }
   }
 
   mutating func handleAppendRejection(
     rejectedIndex index: UInt64, hintIndex: UInt64, hintTerm: UInt64, from follower: RaftID
   ) {
-    guard role == .leader, let place = peerIndex(of: follower) else { return }
-    peers[place].progress.isRecentlyActive = true
+    guard role == .leader, let position = peerIndex(of: follower) else { return }
+    peers[position].progress.isRecentlyActive = true
     // Where this log's term is above the hint's, the logs cannot agree: one probe per term, not one per entry.
     let hint = hintTerm > 0 ? log.findConflictByTerm(upTo: hintIndex, termAtMost: hintTerm).index : hintIndex
-    if !peers[place].progress.recordRejection(at: index, hint: hint) { return }
-    if peers[place].progress.state == .replicate { peers[place].progress.becomeProbe() }
-    sendAppend(toPeerAt: place)
+    if !peers[position].progress.recordRejection(at: index, hint: hint) { return }
+    if peers[position].progress.state == .replicate { peers[position].progress.becomeProbe() }
+    sendAppend(toPeerAt: position)
   }
 
   mutating func handleHeartbeatReply(from follower: RaftID) {
-    guard role == .leader, let place = peerIndex(of: follower) else { return }
-    peers[place].progress.isRecentlyActive = true
-    peers[place].progress.isFlowPaused = false
-    if peers[place].progress.match < log.lastIndex || peers[place].progress.state == .probe {
-      sendAppend(toPeerAt: place)
+    guard role == .leader, let index = peerIndex(of: follower) else { return }
+    peers[index].progress.isRecentlyActive = true
+    peers[index].progress.isFlowPaused = false
+    if peers[index].progress.match < log.lastIndex || peers[index].progress.state == .probe {
+      sendAppend(toPeerAt: index)
     }
   }
 
   mutating func handleUnreachableFollower(_ follower: RaftID) {
-    guard role == .leader, let place = peerIndex(of: follower) else { return }
+    guard role == .leader, let index = peerIndex(of: follower) else { return }
     // Of the appends sent ahead, some are most likely lost.
-    if peers[place].progress.state == .replicate { peers[place].progress.becomeProbe() }
+    if peers[index].progress.state == .replicate { peers[index].progress.becomeProbe() }
   }
 
   mutating func handleSnapshotSent(to follower: RaftID, succeeded: Bool) {
-    guard role == .leader, let place = peerIndex(of: follower), peers[place].progress.state == .snapshot else { return }
-    if !succeeded { peers[place].progress.pendingSnapshot = 0 }
-    peers[place].progress.becomeProbe()
+    guard role == .leader, let index = peerIndex(of: follower), peers[index].progress.state == .snapshot else { return }
+    if !succeeded { peers[index].progress.pendingSnapshot = 0 }
+    peers[index].progress.becomeProbe()
     // The reply to the snapshot, or to the next heartbeat, resumes replication.
-    peers[place].progress.isFlowPaused = true
+    peers[index].progress.isFlowPaused = true
   }
 
   // MARK: Follower message handling

@@ -207,7 +207,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     }
     if role == .leader && heartbeatElapsedTicks >= config.heartbeatTicks {
       heartbeatElapsedTicks = 0
-      for place in peers.indices where peers[place].id != id { sendHeartbeat(toPeerAt: place) }
+      for index in peers.indices where peers[index].id != id { sendHeartbeat(toPeerAt: index) }
     }
   }
 

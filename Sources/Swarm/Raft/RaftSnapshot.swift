@@ -39,11 +39,11 @@ public struct RaftMembership<Payload: Sendable>: Sendable {
   /// Adds a member or replaces its metadata. A member that was removed is not added again.
   mutating func addOrUpdate(_ member: RaftMember<Payload>) {
     if isRemoved(member.id) { return }
-    let place = members.firstIndex { $0.id >= member.id } ?? members.count
-    if place < members.count && members[place].id == member.id {
-      members[place] = member
+    let index = members.firstIndex { $0.id >= member.id } ?? members.count
+    if index < members.count && members[index].id == member.id {
+      members[index] = member
     } else {
-      members.insert(member, at: place)
+      members.insert(member, at: index)
     }
   }
 

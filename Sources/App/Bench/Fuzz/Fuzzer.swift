@@ -51,11 +51,11 @@ struct Fuzzer {
     cluster.reset(to: snapshot)
     let refusal: String?
     do {
-      let words = input.split(separator: " ", maxSplits: 2).map(String.init)
-      switch words.first {
+      let fields = input.split(separator: " ", maxSplits: 2).map(String.init)
+      switch fields.first {
       case "GET", "POST":
         refusal = try sendAPIRequest(
-          method: words[0], target: words.dropFirst().first ?? "", body: words.dropFirst(2).joined())
+          method: fields[0], target: fields.dropFirst().first ?? "", body: fields.dropFirst(2).joined())
       case "image:": refusal = try runPersona(yaml: input)
       default: refusal = try runScript(input, on: cluster)
       }

@@ -53,10 +53,10 @@ enum NodeTablePrinter {
   static func printNodes(_ document: JSON) {
     var rows = [["NODE", "STATE", "ADDRESS", "TCP", "SOCKET"]]
     for node in document["nodes"].array ?? [] {
-      let place = ["address", "tcp", "socket"].map { node[$0].string ?? "" }
+      let address = ["address", "tcp", "socket"].map { node[$0].string ?? "" }
       let state =
         if node["engineStopped"].bool == true { "no engine" } else if node["up"].bool == false { "dead" } else { "up" }
-      rows.append([node["name"].string ?? "", state] + place)
+      rows.append([node["name"].string ?? "", state] + address)
     }
     Terminal.printTable(rows)
   }

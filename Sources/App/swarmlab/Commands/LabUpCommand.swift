@@ -79,10 +79,10 @@ struct LabUpCommand: ParsableCommand {
     }
     if let workers, workers < 0 { throw ValidationError("--workers \(workers): a swarm has 0 workers or more.") }
     // Each count is checked first, because their sum could overflow.
-    let asked = [managers ?? 0, workers ?? 0]
-    if asked.contains(where: { $0 > InputLimits.nodes }) || asked.reduce(0, +) > InputLimits.nodes {
+    let requested = [managers ?? 0, workers ?? 0]
+    if requested.contains(where: { $0 > InputLimits.nodes }) || requested.reduce(0, +) > InputLimits.nodes {
       throw ValidationError(
-        "--managers \(asked[0]) --workers \(asked[1]): a lab holds at most \(InputLimits.nodes) nodes in all.")
+        "--managers \(requested[0]) --workers \(requested[1]): a lab holds at most \(InputLimits.nodes) nodes in all.")
     }
     if let speed, !ClockCommandLimits.speeds.contains(speed) {
       throw ValidationError("--speed \(speed): write a number from 0.001 to 1000000, virtual seconds per second.")

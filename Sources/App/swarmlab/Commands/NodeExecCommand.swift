@@ -23,18 +23,18 @@ struct NodeExecCommand: ParsableCommand {
     let folder = try lab.existingLabFolder()
     try folder.checkMachineExists(node)
     try folder.checkRunning()
-    let words = command.first == "--" ? Array(command.dropFirst()) : command
-    guard let program = words.first else {
+    let arguments = command.first == "--" ? Array(command.dropFirst()) : command
+    guard let program = arguments.first else {
       Terminal.writeError(
         "swarmlab: \(node): which command? `swarmlab exec \(node) docker ps`, or `sh` for a shell there.")
       throw ExitCode(64)
     }
     // docker runs in this process, so that `docker stack deploy -c` reads the user's files and not the node's.
     if program == "docker" {
-      throw BuiltInDockerRunner.run(Array(words.dropFirst()), dockerHost: folder.sockets.dockerHost(forNode: node))
+      throw BuiltInDockerRunner.run(Array(arguments.dropFirst()), dockerHost: folder.sockets.dockerHost(forNode: node))
     }
     let flags = Terminal.isInteractive ? ["-i", "-t"] : ["-i"]
-    throw BuiltInDockerRunner.run(["exec"] + flags + [node] + words, dockerHost: try folder.clientMachineDockerHost())
+    throw BuiltInDockerRunner.run(["exec"] + flags + [node] + arguments, dockerHost: try folder.clientMachineDockerHost())
   }
 }
 

@@ -34,10 +34,10 @@ struct OpenShellCommand: ParsableCommand {
     try folder.checkRunning()
     let host = try node.map(folder.sockets.dockerHost) ?? folder.clientMachineDockerHost()
     let proxy = try ControlClient(folder).get("/ports")["proxy"].string
-    let place = ShellEnvironment(folder: folder, lab: lab.name, node: node ?? "laptop", host: host, proxy: proxy)
+    let environment = ShellEnvironment(folder: folder, lab: lab.name, node: node ?? "laptop", host: host, proxy: proxy)
     // The user's own docker cannot explain that it waits for a paused clock.
     PausedClockNotice.printIfPaused(folder)
-    try place.execShell()
+    try environment.execShell()
   }
 }
 
@@ -59,9 +59,9 @@ private struct ShellEnvironment {
       unsetenv(name)
     }
     Terminal.writeError("docker is that of \(node) in lab \(lab) now; `exit` returns to your own shell.")
-    var words: [UnsafeMutablePointer<CChar>?] = ([shell] + start.arguments).map { strdup($0) }
-    words.append(nil)
-    execvp(shell, words)
+    var commandLine: [UnsafeMutablePointer<CChar>?] = ([shell] + start.arguments).map { strdup($0) }
+    commandLine.append(nil)
+    execvp(shell, commandLine)
     throw LabError.refused("the shell \(shell) cannot be started: \(String(cString: strerror(errno)))")
   }
 

@@ -63,10 +63,10 @@ struct ShellEnvCommand: ParsableCommand {
       dialect.exportStatement(ShellEnvCommand.savedVariable, to: Base64.encode(Array(JSON.object(saved).text.utf8))),
     ]
     if proxy { lines += try proxyExportStatements(of: folder) }
-    let words = [proxy ? "--proxy" : nil, node].compactMap { $0 }.map { " " + $0 }.joined()
+    let argumentText = [proxy ? "--proxy" : nil, node].compactMap { $0 }.map { " " + $0 }.joined()
     return lines + [
       "# Run this command to point docker at \(node ?? "the laptop's own Docker in the lab"):",
-      "# " + dialect.evalStatement("\(Terminal.program) env\(lab.nameArgument)\(words)"),
+      "# " + dialect.evalStatement("\(Terminal.program) env\(lab.nameArgument)\(argumentText)"),
     ]
   }
 

@@ -34,10 +34,10 @@ struct ExperimentLabLauncher {
       "Lab \(lab.name) is seed \(seed) of \"\(title)\", paused just before its fault. The run went on like this:"
         .printable)
     for step in result.performedSteps {
-      let words = step.command.split(separator: " ", maxSplits: 2)
+      let tokens = step.command.split(separator: " ", maxSplits: 2)
       let line =
-        words.count == 3 && words[0] == "swarmlab"
-        ? "\(program) \(words[1])\(lab.nameArgument) \(words[2])" : step.command
+        tokens.count == 3 && tokens[0] == "swarmlab"
+        ? "\(program) \(tokens[1])\(lab.nameArgument) \(tokens[2])" : step.command
       Terminal.printLine("  \(line)\(step.time >= .seconds(1) ? "   # at \(step.time.tenths) s" : "")".printable)
     }
     Terminal.printLine(

@@ -69,9 +69,9 @@ struct ExperimentShardCommand: ParsableCommand {
         image: image, command: ["swarmlab", _commandName], input: order.archived(), shards: order.shards
       ) { text in
         var pieces: [UInt64: [UInt8]] = [:]
-        for words in text.split(separator: "\n").map({ $0.split(separator: " ") }) where words.count == 2 {
-          if words[0] == "build", words[1] != build { otherBuild = String(words[1]) }
-          if let seed = UInt64(words[0]) { pieces[seed, default: []] += Base64.decode(String(words[1])) ?? [] }
+        for fields in text.split(separator: "\n").map({ $0.split(separator: " ") }) where fields.count == 2 {
+          if fields[0] == "build", fields[1] != build { otherBuild = String(fields[1]) }
+          if let seed = UInt64(fields[0]) { pieces[seed, default: []] += Base64.decode(String(fields[1])) ?? [] }
         }
         for (seed, bytes) in pieces {
           guard let result = SeedResult(archived: bytes) else { continue }

@@ -105,8 +105,8 @@ struct RunExperimentCommand: ParsableCommand {
 
   private func commandLineToOpenRun(scenario: String, seed: UInt64) -> String {
     if backend.backend != nil { return "" }
-    let words = command.options.arguments + ["--open", scenario, "--seed", String(seed)]
-    return ([Terminal.program, "experiment"] + words.map(\.shellWord)).joined(separator: " ")
+    let arguments = command.options.arguments + ["--open", scenario, "--seed", String(seed)]
+    return ([Terminal.program, "experiment"] + arguments.map(\.shellWord)).joined(separator: " ")
   }
 }
 

@@ -28,8 +28,8 @@ enum ComposeCommandsDelegatedToDocker {
       (call: ComposeInvocation) throws(CLIError) in
       let replica = try call.engine.findRunningContainer(
         of: call.arguments[0], in: try call.projectName().lowercased(), number: Int(call.flags.intValue("index")))
-      let words = call.forwardedFlags(for: command) + [replica.id] + call.arguments.dropFirst()
-      try call.session.runCommand(command, path: "docker \(command.name)", arguments: words)
+      let arguments = call.forwardedFlags(for: command) + [replica.id] + call.arguments.dropFirst()
+      try call.session.runCommand(command, path: "docker \(command.name)", arguments: arguments)
     }
   }
 
@@ -42,8 +42,8 @@ enum ComposeCommandsDelegatedToDocker {
           project: try call.projectName().lowercased(), oneOffs: .with, includesStopped: call.flags.isOn("all"),
           services: Array(call.arguments.prefix(1)), requiresConfigHash: false))
       if replicas.isEmpty { return }
-      let words = call.forwardedFlags(for: ContainerStatsCommand.command) + replicas.map { truncatedID($0.id) }
-      try call.session.runCommand(ContainerStatsCommand.command, path: "docker stats", arguments: words)
+      let arguments = call.forwardedFlags(for: ContainerStatsCommand.command) + replicas.map { truncatedID($0.id) }
+      try call.session.runCommand(ContainerStatsCommand.command, path: "docker stats", arguments: arguments)
     })
 
   static let volumes = ComposeCommand(
@@ -55,10 +55,10 @@ enum ComposeCommandsDelegatedToDocker {
     run: { (call: ComposeInvocation) throws(CLIError) in
       let (project, name) = try call.loadProjectOrName(services: call.arguments)
       if let project { for service in call.arguments { _ = try project.service(service) } }
-      var words = ["--filter", "label=\(ComposeLabel.project)=\(name)"]
-      if call.flags.isSet("format") { words += ["--format", call.flags.stringValue("format")] }
-      if call.flags.isOn("quiet") { words.append("--quiet") }
-      try call.session.runCommand(VolumeListCommand.command, path: "docker volume ls", arguments: words)
+      var arguments = ["--filter", "label=\(ComposeLabel.project)=\(name)"]
+      if call.flags.isSet("format") { arguments += ["--format", call.flags.stringValue("format")] }
+      if call.flags.isOn("quiet") { arguments.append("--quiet") }
+      try call.session.runCommand(VolumeListCommand.command, path: "docker volume ls", arguments: arguments)
     })
 }
 

@@ -29,26 +29,26 @@ enum ComposeCopyCommand {
     let from = splitServiceAndPath(source)
     let to = splitServiceAndPath(target)
     if from != nil, to != nil { throw CLIError("copying between services is not supported") }
-    guard let place = from ?? to else { throw CLIError("unknown copy direction") }
+    guard let containerPath = from ?? to else { throw CLIError("unknown copy direction") }
     let number = Int(call.flags.intValue("index"))
     let replicas = try call.engine.listComposeContainers(
       ComposeContainerQuery(
         project: try call.projectName().lowercased(), oneOffs: call.flags.isOn("all") ? .with : .without,
-        services: [place.before], number: number)
+        services: [containerPath.before], number: number)
     )
-    if replicas.isEmpty { throw CLIError("no container found for service \(place.before.goQuoted)") }
+    if replicas.isEmpty { throw CLIError("no container found for service \(containerPath.before.goQuoted)") }
     try call.withProgress("Copying") { (progress) throws(CLIError) in
       // Files are copied out of the first container only, but into all of them.
       let chosen = from == nil ? replicas : Array(replicas.prefix(1))
       func progressText(for replica: ComposeContainer) -> String {
-        let whole = "\(replica.name):\(place.after)"
+        let whole = "\(replica.name):\(containerPath.after)"
         return from == nil ? "copy \(source) to \(whole)" : "copy \(whole) to \(target)"
       }
       for replica in chosen {
         progress.reportProgress(of: replica.name, status: "Copying", text: progressText(for: replica))
       }
       for replica in chosen {
-        let whole = "\(replica.id):\(place.after)"
+        let whole = "\(replica.id):\(containerPath.after)"
         let ends = from == nil ? [source, whole] : [whole, target]
         try call.session.runCommand(ContainerCopyCommand.command, path: "docker cp", arguments: ["--quiet"] + ends)
         progress.reportProgress(of: replica.name, status: "Copied", state: .done, text: progressText(for: replica))

@@ -51,8 +51,8 @@ enum ComposeEventsCommand {
     }
     let micros = String(date.unixNanoseconds % 1_000_000_000 / 1000)
     let time = "\(date.dateAndTime(separator: " ")).\(String(repeating: "0", count: 6 - micros.count))\(micros)"
-    let words = own.map { "\($0.key)=\(ComposeValueNormalizer.scalarToString($0.value))" }.joined(separator: ", ")
-    invocation.session.print("\(time) container \(action) \(id) (\(words))\n")
+    let attributeText = own.map { "\($0.key)=\(ComposeValueNormalizer.scalarToString($0.value))" }.joined(separator: ", ")
+    invocation.session.print("\(time) container \(action) \(id) (\(attributeText))\n")
   }
 }
 
@@ -77,8 +77,8 @@ enum ComposeWaitCommand {
         call.session.print("container \(replica.id.goQuoted) exited with status code \(status)")
       }
       if call.flags.isOn("down-project") {
-        let words = (call.options.name.map { ["-p", $0] } ?? []) + call.options.files.flatMap { ["-f", $0] }
-        _ = ComposeCommandLine.run(words + ["down", "--remove-orphans"], as: call.form, in: call.session.host)
+        let arguments = (call.options.name.map { ["-p", $0] } ?? []) + call.options.files.flatMap { ["-f", $0] }
+        _ = ComposeCommandLine.run(arguments + ["down", "--remove-orphans"], as: call.form, in: call.session.host)
       }
       if status != 0 { throw CLIError("", status: status) }
     })

@@ -29,15 +29,15 @@ enum ComposeExecCommand {
     let project = try call.projectName()
     let replica = try call.engine.findRunningContainer(
       of: call.arguments[0], in: project.lowercased(), number: Int(flags.intValue("index")))
-    var words: [String] = []
+    var arguments: [String] = []
     // By default a TTY is allocated only if standard output is a terminal.
     let hasTerminal = flags.isSet("no-tty") ? !flags.isOn("no-tty") : call.session.host.isTerminal(.output)
-    if hasTerminal { words.append("--tty") }
-    if flags.isOn("interactive") { words.append("--interactive") }
-    for switched in ["detach", "privileged"] where flags.isOn(switched) { words.append("--" + switched) }
-    for key in ["user", "workdir"] where flags.isSet(key) { words += ["--" + key, flags.stringValue(key)] }
-    for variable in flags.allValues("env") { words += ["--env", variable] }
+    if hasTerminal { arguments.append("--tty") }
+    if flags.isOn("interactive") { arguments.append("--interactive") }
+    for switched in ["detach", "privileged"] where flags.isOn(switched) { arguments.append("--" + switched) }
+    for key in ["user", "workdir"] where flags.isSet(key) { arguments += ["--" + key, flags.stringValue(key)] }
+    for variable in flags.allValues("env") { arguments += ["--env", variable] }
     try call.session.runCommand(
-      ContainerExecCommand.command, path: "docker exec", arguments: words + [replica.id] + call.arguments.dropFirst())
+      ContainerExecCommand.command, path: "docker exec", arguments: arguments + [replica.id] + call.arguments.dropFirst())
   }
 }

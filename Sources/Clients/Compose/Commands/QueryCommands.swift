@@ -28,7 +28,7 @@ enum ComposeTopCommand {
       }
       if rows.isEmpty { return }
       // CMD is the widest column, so it goes last.
-      if let place = titles.firstIndex(of: "CMD") { titles.append(titles.remove(at: place)) }
+      if let index = titles.firstIndex(of: "CMD") { titles.append(titles.remove(at: index)) }
       let lines = [titles] + rows.map { row in titles.map { row[$0] ?? "-" } }
       call.session.write(
         TabWriter(minimum: 4, padding: 2).alignColumns(lines.map { $0.joined(separator: "\t") + "\n" }.joined()))

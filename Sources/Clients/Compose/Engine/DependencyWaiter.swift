@@ -74,10 +74,10 @@ struct DependencyWaiter {
     switch try checkCondition(of: wait) {
     case .waiting: return false
     case .done(let status): reportStatus(status, state: .done)
-    case .failed(let words, let skips):
+    case .failed(let message, let skips):
       if wait.dependency.isRequired {
-        reportStatus(wait.dependency.condition == "service_completed_successfully" ? words : "Error", state: .failed)
-        throw CLIError(words)
+        reportStatus(wait.dependency.condition == "service_completed_successfully" ? message : "Error", state: .failed)
+        throw CLIError(message)
       }
       reportStatus("Skipped: optional dependency \(skips)", state: .warning)
       call.notices.warn("optional dependency \(skips)")
@@ -94,14 +94,14 @@ struct DependencyWaiter {
       let code = state["ExitCode"].int ?? 0
       if wait.dependency.condition == "service_completed_successfully" {
         if status != "exited" { continue }
-        let words = "\(name) didn't complete successfully: exit \(code)"
-        return code == 0 ? .done("Exited") : .failed("service \(words)", skips: words)
+        let message = "\(name) didn't complete successfully: exit \(code)"
+        return code == 0 ? .done("Exited") : .failed("service \(message)", skips: message)
       }
       let isLenient = wait.dependency.condition == "running_or_healthy"
       func failedStatus(_ reason: String) -> ConditionStatus {
-        let words = "container \(replica.name) \(reason)"
+        let message = "container \(replica.name) \(reason)"
         return .failed(
-          isLenient ? words : "dependency failed to start: \(words)", skips: "\(name) failed to start: \(words)")
+          isLenient ? message : "dependency failed to start: \(message)", skips: "\(name) failed to start: \(message)")
       }
       if status == "exited" { return failedStatus("exited (\(code))") }
       if isLenient, container["Config"]["Healthcheck"]["Test"].isNull {

@@ -209,8 +209,8 @@ struct ProjectResourceProvisioner {
     var volume = volume
     if volume["driver"].string == nil {
       var fields = volume.fields ?? []
-      let place = fields.first?.key == "name" ? 1 : 0
-      fields.insert(.init("driver", "local"), at: place)
+      let index = fields.first?.key == "name" ? 1 : 0
+      fields.insert(.init("driver", "local"), at: index)
       volume = .object(fields)
     }
     return SHA256.hexDigest(volume.goText)

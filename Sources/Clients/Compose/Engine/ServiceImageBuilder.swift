@@ -62,8 +62,8 @@ struct ServiceImageBuilder {
     }
     let context = build["context"].string ?? project.folder
     let file = build["dockerfile"].string ?? "Dockerfile"
-    var words = ["--file", file.hasPrefix("/") ? file : context + "/" + file]
-    func appendFlag(_ flag: String, values: [String]) { for value in values { words += [flag, value] } }
+    var tokens = ["--file", file.hasPrefix("/") ? file : context + "/" + file]
+    func appendFlag(_ flag: String, values: [String]) { for value in values { tokens += [flag, value] } }
     var given = build["args"].stringMap
     for text in arguments {
       let (name, value) = text.splitOnce("=") ?? (text, call.session.host.environmentVariable(text) ?? "")
@@ -77,9 +77,9 @@ struct ServiceImageBuilder {
     if let target = build["target"].string { appendFlag("--target", values: [target]) }
     if let network = build["network"].string { appendFlag("--network", values: [network]) }
     if let memory { appendFlag("--memory", values: [memory]) }
-    if hasNoCache || build["no_cache"].bool == true { words.append("--no-cache") }
-    if pulls || build["pull"].bool == true { words.append("--pull") }
-    if isQuiet { words.append("--quiet") }
-    try call.session.runCommand(ImageBuildCommand.command, path: "docker build", arguments: words + [context])
+    if hasNoCache || build["no_cache"].bool == true { tokens.append("--no-cache") }
+    if pulls || build["pull"].bool == true { tokens.append("--pull") }
+    if isQuiet { tokens.append("--quiet") }
+    try call.session.runCommand(ImageBuildCommand.command, path: "docker build", arguments: tokens + [context])
   }
 }

@@ -97,8 +97,8 @@ enum LegacyComposePsCommand {
   }
 
   private static func formatCommand(_ config: JSON) -> String {
-    let words = (config["Entrypoint"].stringElements + config["Cmd"].stringElements).joined(separator: " ")
-    return words.count > 30 ? words.prefix(26) + " ..." : words
+    let commandText = (config["Entrypoint"].stringElements + config["Cmd"].stringElements).joined(separator: " ")
+    return commandText.count > 30 ? commandText.prefix(26) + " ..." : commandText
   }
 
   private static func formatState(_ state: JSON) -> String {

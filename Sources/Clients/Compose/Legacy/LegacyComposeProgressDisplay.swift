@@ -68,12 +68,12 @@ final class LegacyComposeProgressDisplay: ComposeProgressDisplay {
   }
 
   private func finishLine(named name: String, result resultText: String, colour: String) {
-    guard let place = lines.lastIndex(where: { !$0.isDone && $0.title.hasSuffix(" " + name) }) else { return }
-    lines[place].isDone = true
-    let title = lines[place].title.padded(to: width)
+    guard let index = lines.lastIndex(where: { !$0.isDone && $0.title.hasSuffix(" " + name) }) else { return }
+    lines[index].isDone = true
+    let title = lines[index].title.padded(to: width)
     var text = "\(title) ... \(resultText)\r\n"
     if call.mode == .terminal {
-      let up = lines.count - place
+      let up = lines.count - index
       text = "\u{1B}[\(up)A\u{1B}[2K\r\(title) ... \u{1B}[\(colour)m\(resultText)\u{1B}[0m\r\u{1B}[\(up)B"
     }
     call.session.host.write(Array(text.utf8), to: .error)

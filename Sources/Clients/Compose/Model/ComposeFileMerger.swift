@@ -110,8 +110,8 @@ struct ComposeFileMerger {
     }
     document = try ListDeduplicator.deduplicated(try ComposeOverrideRules.merged(base: document, override: file))
     if !isExtendedFile {
-      if let complaint = ComposeSchemaValidator.validationError(about: document) {
-        throw CLIError("validating \(path): \(complaint)")
+      if let message = ComposeSchemaValidator.validationError(about: document) {
+        throw CLIError("validating \(path): \(message)")
       }
       if document[field: "version"] != nil, !isLegacy {
         notices.warn(
@@ -155,9 +155,9 @@ struct ComposeFileMerger {
       others = try loadExtendedFile(at: otherPath)["services"]
     }
     guard let base = others[field: reference] else {
-      let place = otherPath == path ? "" : " in \(extends["file"].string ?? "")"
+      let location = otherPath == path ? "" : " in \(extends["file"].string ?? "")"
       throw CLIError(
-        "cannot extend service \(name.goQuoted) in \(path): service \(reference.goQuoted) not found\(place)")
+        "cannot extend service \(name.goQuoted) in \(path): service \(reference.goQuoted) not found\(location)")
     }
     var whole = try resolvingExtends(
       of: base, named: reference, among: others, filePath: otherPath, visited: seen + [mark])
@@ -254,15 +254,15 @@ struct ComposeResetTagCollector {
       var kept: [YAMLNode.Pair] = []
       for var pair in pairs {
         if let key = try? pair.key.resolvedScalar(), failure == nil, !key.isText {
-          let place = path.parts.isEmpty ? "at top level" : "in \(path)"
-          failure = "non-string key \(place): \(pair.key.text ?? "")"
+          let location = path.parts.isEmpty ? "at top level" : "in \(path)"
+          failure = "non-string key \(location): \(pair.key.text ?? "")"
         }
-        let place = path.appending(pair.key.text ?? "")
+        let childPath = path.appending(pair.key.text ?? "")
         let tag = pair.value.tag
-        if tag == "!reset" || tag == "!override" { paths.append(place) }
+        if tag == "!reset" || tag == "!override" { paths.append(childPath) }
         if tag == "!reset" { continue }
         if tag == "!override" { pair.value.tag = nil }
-        pair.value = strippingTags(from: pair.value, at: place)
+        pair.value = strippingTags(from: pair.value, at: childPath)
         kept.append(pair)
       }
       node.content = .mapping(kept)

@@ -104,8 +104,8 @@ enum ComposeOverrideRules {
   private static func mergeAddressPools(base old: JSON, override new: JSON) -> JSON {
     var result = old.array ?? []
     for pool in new.array ?? [] {
-      if let place = result.firstIndex(where: { $0["subnet"] == pool["subnet"] }) {
-        for field in pool.fields ?? [] { result[place][field: field.key] = field.value }
+      if let index = result.firstIndex(where: { $0["subnet"] == pool["subnet"] }) {
+        for field in pool.fields ?? [] { result[index][field: field.key] = field.value }
       } else {
         result.append(pool)
       }
@@ -135,14 +135,14 @@ enum ListDeduplicator {
     var result: [JSON] = []
     var places: [String: Int] = [:]
     let isPlain = pairs.contains(where: path.matches) && path.parts.last != "expose"
-    for (place, element) in elements.enumerated() {
-      if isPlain, element.string == nil { throw CLIError("\(path).[\(place)]: unexpected type \(element.goTypeName)") }
+    for (index, element) in elements.enumerated() {
+      if isPlain, element.string == nil { throw CLIError("\(path).[\(index)]: unexpected type \(element.goTypeName)") }
       guard let key = name(element) else {
         result.append(element)
         continue
       }
-      if let place = places[key] {
-        result[place] = element
+      if let index = places[key] {
+        result[index] = element
       } else {
         places[key] = result.count
         result.append(element)

@@ -31,8 +31,8 @@ struct ComposeSchemaValidator {
     let required = ["Dependency": ["condition"], "Mount": ["type"], "Device": ["source"]][name] ?? []
     let missing = required.filter { value[field: $0] == nil }
     // For a field that has a short syntax, compose-go reports the error for the short syntax.
-    let words = name == "Dependency" ? "missing property 'condition'" : "must be a string"
-    if !missing.isEmpty { recordError(at: path, message: words) }
+    let message = name == "Dependency" ? "missing property 'condition'" : "must be a string"
+    if !missing.isEmpty { recordError(at: path, message: message) }
     for field in fields {
       guard let declared = known.first(where: { $0.name == field.key }) else { continue }
       checkValue(ofType: declared.kind, value: field.value, at: path.appending(field.key))
@@ -53,16 +53,16 @@ struct ComposeSchemaValidator {
       if kind == "Build", value.string != nil { return }
       return checkStructure(named: kind, value: value, at: path)
     }
-    if let words = kind.splitOnce(":")?.after {
-      return checkEnumValue(allowedValues: words.split(separator: "|").map(String.init), value: value, at: path)
+    if let allowedValues = kind.splitOnce(":")?.after {
+      return checkEnumValue(allowedValues: allowedValues.split(separator: "|").map(String.init), value: value, at: path)
     }
     checkBasicType(kind, value: value, at: path)
   }
 
   private mutating func checkList(elementType element: String, value: JSON, at path: ComposeKeyPath) {
     guard let elements = value.array else { return recordError(at: path, message: "must be a array") }
-    for (place, entry) in elements.enumerated() {
-      let here = path.appending(String(place))
+    for (index, entry) in elements.enumerated() {
+      let here = path.appending(String(index))
       let isShort = entry.string != nil || element == "Port" && entry.double != nil
       if isShort, ["Port", "Mount", "Reference", "Device"].contains(element) { continue }
       if element == "Port", entry.fields == nil { return recordError(at: here, message: "must be a number") }
@@ -115,10 +115,10 @@ struct ComposeSchemaValidator {
       if !isText, !isNumber { recordError(at: path, message: "must be a number or string") }
     case "texts", "textsOrNumbers":
       guard let elements = value.array else { return recordError(at: path, message: "must be a array") }
-      for (place, element) in elements.enumerated() where element.string == nil {
+      for (index, element) in elements.enumerated() where element.string == nil {
         if kind == "textsOrNumbers", element.double != nil { continue }
         recordError(
-          at: path.appending(String(place)),
+          at: path.appending(String(index)),
           message: kind == "texts" ? "must be a string" : "must be a number or string")
       }
     case "textOrTexts", "test", "command":
@@ -157,8 +157,8 @@ struct ComposeSchemaValidator {
   /// Returns whether `[a-zA-Z0-9][a-zA-Z0-9_.-]+` matches anywhere in `text`; the schema's pattern is not anchored.
   private func hasNamePattern(_ text: String) -> Bool {
     let bytes = Array(text.utf8)
-    return bytes.indices.dropLast().contains { place in
-      isWordByte(bytes[place]) && (isWordByte(bytes[place + 1]) || "_.-".utf8.contains(bytes[place + 1]))
+    return bytes.indices.dropLast().contains { index in
+      isWordByte(bytes[index]) && (isWordByte(bytes[index + 1]) || "_.-".utf8.contains(bytes[index + 1]))
     }
   }
 }

@@ -27,13 +27,13 @@ struct ComposeSpecSchema: Sendable {
   init(_ text: String) {
     var name = ""
     for line in text.split(separator: "\n") {
-      let words = line.split(separator: " ").map(String.init)
-      guard line.hasPrefix(" "), words.count == 2 else {
-        name = words[0]
+      let fields = line.split(separator: " ").map(String.init)
+      guard line.hasPrefix(" "), fields.count == 2 else {
+        name = fields[0]
         structures[name] = []
         continue
       }
-      var field = Field(name: words[0], kind: words[1])
+      var field = Field(name: fields[0], kind: fields[1])
       while let mark = field.kind.last, mark == "?" || mark == "!" {
         if mark == "?" { field.keepsZero = true } else { field.isAlwaysInJSON = true }
         field.kind.removeLast()

@@ -86,12 +86,12 @@ struct ProjectValidator {
       if let other = mounts[target] { throw CLIError("\(keyPath): target \(target) already mounted as \(other)") }
       mounts[target] = keyPath
     }
-    for (place, text) in service["tmpfs"].stringElements.enumerated() {
+    for (index, text) in service["tmpfs"].stringElements.enumerated() {
       try recordMount(
-        target: text.splitOnce(":")?.before ?? text, declaredAt: "services.\(service.name).tmpfs[\(place)]")
+        target: text.splitOnce(":")?.before ?? text, declaredAt: "services.\(service.name).tmpfs[\(index)]")
     }
-    for (place, volume) in (service["volumes"].array ?? []).enumerated() {
-      try recordMount(target: volume["target"].string ?? "", declaredAt: "services.\(service.name).volumes[\(place)]")
+    for (index, volume) in (service["volumes"].array ?? []).enumerated() {
+      try recordMount(target: volume["target"].string ?? "", declaredAt: "services.\(service.name).volumes[\(index)]")
     }
   }
 
@@ -99,8 +99,8 @@ struct ProjectValidator {
     guard let last = path.last, !cleared.contains(last), let service = project.services[last] else { return }
     if path.count > InputLimits.nesting { throw CLIError("depends_on of \(path[0]) is \(InputLimits.tooDeep)") }
     for name in service.dependencies.keys {
-      if let place = path.firstIndex(of: name) {
-        throw CLIError("dependency cycle detected: \(path[place...].joined(separator: " -> ")) -> \(name)")
+      if let index = path.firstIndex(of: name) {
+        throw CLIError("dependency cycle detected: \(path[index...].joined(separator: " -> ")) -> \(name)")
       }
       try detectDependencyCycle(path: path + [name], acyclicServices: &cleared)
     }

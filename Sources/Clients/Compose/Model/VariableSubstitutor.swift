@@ -12,7 +12,7 @@ enum InterpolationError: Error, Equatable {
 
   var message: String {
     switch self {
-    case .limit(let words): "the value \(words)"
+    case .limit(let message): "the value \(message)"
     case .malformed(let text): "Invalid template: \(text.goQuoted)"
     case .missing(let name, let why):
       "required variable \(name) is missing a value" + (why.isEmpty ? "" : ": \(why)")

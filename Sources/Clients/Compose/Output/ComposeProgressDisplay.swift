@@ -64,11 +64,11 @@ class ComposeProgressDisplay {
     case .plain: session.warn(" \(id) \(text) \(status)")
     case .terminal:
       let now = session.now
-      if let place = entries.firstIndex(where: { $0.id == id }) {
-        entries[place].text = text
-        entries[place].status = status
-        entries[place].state = state
-        entries[place].end = state == .working ? nil : entries[place].end ?? now
+      if let index = entries.firstIndex(where: { $0.id == id }) {
+        entries[index].text = text
+        entries[index].status = status
+        entries[index].state = state
+        entries[index].end = state == .working ? nil : entries[index].end ?? now
       } else {
         entries.append(
           ResourceProgressRow(
@@ -114,9 +114,9 @@ class ComposeProgressDisplay {
     var count = 0
     for entry in entries where entry.parent == nil {
       let parts = entries.count > room ? [] : entries.filter { $0.parent == entry.id }
-      for (place, shown) in ([entry] + parts).enumerated() {
+      for (index, shown) in ([entry] + parts).enumerated() {
         text +=
-          (place == 0 ? "" : "  ") + formatEntryLine(shown, column: column, width: width - (place == 0 ? 0 : 2)) + "\n"
+          (index == 0 ? "" : "  ") + formatEntryLine(shown, column: column, width: width - (index == 0 ? 0 : 2)) + "\n"
         count += 1
       }
     }

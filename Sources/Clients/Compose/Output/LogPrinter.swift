@@ -20,8 +20,8 @@ struct LogPrinter {
   private static let colours = ["36", "33", "32", "35", "34", "36;1", "33;1", "32;1", "35;1", "34;1"]
 
   private func coloured(_ text: String, forContainer name: String) -> String {
-    guard hasColours, let place = names.firstIndex(of: name) else { return text }
-    return "\u{1B}[\(Self.colours[place % Self.colours.count])m\(text)\u{1B}[0m"
+    guard hasColours, let index = names.firstIndex(of: name) else { return text }
+    return "\u{1B}[\(Self.colours[index % Self.colours.count])m\(text)\u{1B}[0m"
   }
 
   /// Assigns a container its colour and widens the name column to fit it.

@@ -91,22 +91,22 @@ package enum ContainerCopyCommand {
     guard let archive = TarArchive(bytes), let first = archive.items.first else {
       throw CLIError("unexpected EOF")
     }
-    let place = CopyDestination(
+    let destination = CopyDestination(
       path: host.absolutePath(target), isThere: host.fileExists(host.absolutePath(target)),
       isFolder: host.isFolder(host.absolutePath(target)))
-    let root = try destinationPath(of: path, isFolder: first.isDirectory, at: place)
+    let root = try destinationPath(of: path, isFolder: first.isDirectory, at: destination)
     let prefix = first.path
     for item in archive.items {
       let itemPath = root + item.path.dropFirst(prefix.count)
       // Only a link that the user named is followed, so that a container's files stay inside the destination.
-      if case .file = item.kind, itemPath != cleanPath(place.path), host.linkTarget(itemPath) != nil {
+      if case .file = item.kind, itemPath != cleanPath(destination.path), host.linkTarget(itemPath) != nil {
         do throws(HostFileError) { try host.remove(itemPath) } catch {
           throw CLIError("open \(itemPath): \(error.reason)")
         }
       }
       try extractArchiveItem(item, at: itemPath, host: host)
     }
-    printCopySummary(byteCount: bytes.count, messageSuffix: "to \(place.path)", invocation: invocation)
+    printCopySummary(byteCount: bytes.count, messageSuffix: "to \(destination.path)", invocation: invocation)
   }
 
   /// Returns the path that the source file or directory will have after the copy.
@@ -149,21 +149,21 @@ package enum ContainerCopyCommand {
     let host = invocation.session.host
     let engine = invocation.session.engine()
     let resource = "/containers/\(pathEscaped(container))/archive"
-    var place = CopyDestination(path: target)
+    var destination = CopyDestination(path: target)
     if let mode = try? engine.fetchPathMode(endpoint: resource, path: target) {
-      place.isThere = true
-      place.isFolder = mode & 1 << 31 != 0
+      destination.isThere = true
+      destination.isFolder = mode & 1 << 31 != 0
     }
     var bytes: [UInt8]
     var folder = target
     if path == "-" {
-      if !place.isFolder { throw CLIError("destination \"\(container):\(target)\" must be a directory") }
+      if !destination.isFolder { throw CLIError("destination \"\(container):\(target)\" must be a directory") }
       bytes = invocation.session.readAllInput()
     } else {
       let source = host.absolutePath(path)
       let isFolder = host.isFolder(source)
       if !host.fileExists(source) { throw CLIError("lstat \(lstatErrorPath(source)): no such file or directory") }
-      let landing = try destinationPath(of: source + (path.hasSuffix("/.") ? "/." : ""), isFolder: isFolder, at: place)
+      let landing = try destinationPath(of: source + (path.hasSuffix("/.") ? "/." : ""), isFolder: isFolder, at: destination)
       folder = parentFolder(landing)
       var archive = TarArchive()
       let name = landing.split(separator: "/").last.map(String.init) ?? "."

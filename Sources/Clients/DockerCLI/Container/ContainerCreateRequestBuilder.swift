@@ -290,12 +290,12 @@ struct ContainerCreateRequestBuilder {
   private func makeEndpointsConfig(_ networks: [NetworkFlagValue]) -> JSON {
     let all = networks.isEmpty ? [nil] : networks.map(Optional.init)
     var fields: [JSON.Field] = []
-    for (place, network) in all.enumerated() {
+    for (index, network) in all.enumerated() {
       var endpoint = GoValue.zero("network.EndpointSettings")
-      let aliases = (network?.aliases ?? []) + (place == 0 ? flags.allValues("network-alias") : [])
+      let aliases = (network?.aliases ?? []) + (index == 0 ? flags.allValues("network-alias") : [])
       endpoint["Aliases"] = stringsOrNil(aliases)
       if let options = network?.driverOptions, !options.isEmpty { endpoint["DriverOpts"] = .strings(options) }
-      if place == 0 {
+      if index == 0 {
         let links = flags.allValues("link")
         if networks.first != nil, !links.isEmpty { endpoint["Links"] = .strings(links) }
         let ip = flags.stringValue("ip")

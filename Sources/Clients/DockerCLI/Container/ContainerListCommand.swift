@@ -162,10 +162,10 @@ package enum ContainerPortFormatter {
         singles.append("\(bracketingIPv6(address)):\(published)->\(target)/\(transport)")
         continue
       }
-      if let place = runs.lastIndex(where: { $0.address == address && $0.transport == transport }),
-        runs[place].ports.upperBound + 1 == target
+      if let index = runs.lastIndex(where: { $0.address == address && $0.transport == transport }),
+        runs[index].ports.upperBound + 1 == target
       {
-        runs[place].ports = runs[place].ports.lowerBound...target
+        runs[index].ports = runs[index].ports.lowerBound...target
       } else if !runs.contains(where: {
         $0.address == address && $0.transport == transport && $0.ports.contains(target)
       }) {

@@ -33,12 +33,12 @@ package enum EngineAddressParser {
   /// Parses `[host][:port][/path]`, with defaults for the host and port.
   private static func parseTCPAddress(_ text: String) throws(FlagError) -> String {
     if text.isEmpty { return "tcp://localhost:2375" }
-    let place = text.prefix { $0 != "/" }
-    let path = text.dropFirst(place.count)
+    let address = text.prefix { $0 != "/" }
+    let path = text.dropFirst(address.count)
     // An IPv6 address is enclosed in brackets.
     let name =
-      place.hasPrefix("[") ? place.prefix { $0 != "]" } + "]" : place[..<(place.lastIndex(of: ":") ?? place.endIndex)]
-    let rest = place.dropFirst(name.count)
+      address.hasPrefix("[") ? address.prefix { $0 != "]" } + "]" : address[..<(address.lastIndex(of: ":") ?? address.endIndex)]
+    let rest = address.dropFirst(name.count)
     guard rest.isEmpty || rest.hasPrefix(":") && rest.dropFirst().allSatisfy({ $0.isASCII && $0.isNumber }) else {
       throw FlagError(
         "\(unresolved)parse \(("tcp://" + text).goQuoted): invalid port \(String(rest).goQuoted) after host")

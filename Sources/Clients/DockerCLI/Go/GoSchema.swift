@@ -12,10 +12,10 @@ struct GoSchema: Sendable {
     var name = ""
     var fields: [GoStruct.Field] = []
     for line in texts.flatMap({ $0.split(separator: "\n") }) {
-      let words = line.split(separator: " ").map(String.init)
-      guard let first = words.first else { continue }
-      if !line.hasPrefix(" "), words.count > 1 {
-        for alias in words.dropFirst() { names[alias] = .named(alias, parseType(first)) }
+      let tokens = line.split(separator: " ").map(String.init)
+      guard let first = tokens.first else { continue }
+      if !line.hasPrefix(" "), tokens.count > 1 {
+        for alias in tokens.dropFirst() { names[alias] = .named(alias, parseType(first)) }
       } else if !line.hasPrefix(" ") {
         if !name.isEmpty { structs[name] = GoStruct(name: name, fields: fields) }
         name = first
@@ -25,10 +25,10 @@ struct GoSchema: Sendable {
         let plain = embedded.split(separator: ".").last.map(String.init) ?? embedded
         fields.append(.init(plain, key: "", parseType(embedded), isEmbedded: true))
       } else {
-        let last = words[words.count - 1]
+        let last = tokens[tokens.count - 1]
         let omits = last.hasSuffix("?")
         let fieldType = parseType(omits ? String(last.dropLast()) : last)
-        for word in words.dropLast() {
+        for word in tokens.dropLast() {
           let parts = word.split(separator: "=").map(String.init)
           fields.append(
             .init(parts[0], key: parts[parts.count - 1], fieldType, omitsEmpty: omits))

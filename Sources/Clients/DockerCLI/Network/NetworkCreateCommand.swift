@@ -58,8 +58,8 @@ enum NetworkCreateCommand {
     if subnets.count < ranges.count || subnets.count < gateways.count {
       throw CLIError("every ip-range or gateway must have a corresponding subnet")
     }
-    for (place, subnet) in subnets.enumerated() {
-      for earlier in subnets[..<place] where try subnetsOverlap(subnet, earlier) {
+    for (index, subnet) in subnets.enumerated() {
+      for earlier in subnets[..<index] where try subnetsOverlap(subnet, earlier) {
         throw CLIError("multiple overlapping subnet configuration is not supported")
       }
     }

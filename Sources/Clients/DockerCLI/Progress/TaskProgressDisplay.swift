@@ -119,12 +119,12 @@ private struct ReplicatedServiceProgressDisplay: TaskProgressDisplay {
     if isDone, bySlot.values.contains(where: { $0.state != "running" }) { isDone = false }
     var running = 0
     for task in bySlot.values {
-      let place = barIndexBySlot[task.slot] ?? barIndexBySlot.count + 1
-      barIndexBySlot[task.slot] = place
+      let row = barIndexBySlot[task.slot] ?? barIndexBySlot.count + 1
+      barIndexBySlot[task.slot] = row
       if task.isRunning { running += 1 }
-      if isDone || replicas > barLimit || place > replicas { continue }
+      if isDone || replicas > barLimit || row > replicas { continue }
       if !task.error.isEmpty || !(task.isMeantToEnd || task.isEnded) {
-        task.showProgress(id: "\(place)/\(replicas)", finalStateRank: 9, printer: &printer)
+        task.showProgress(id: "\(row)/\(replicas)", finalStateRank: 9, printer: &printer)
       }
     }
     if !isDone {

@@ -44,7 +44,7 @@ struct SecretOrConfigCommands: Sendable {
 
   /// Reads a file, or standard input for `-`. Throws if the data is empty.
   static func readData(of path: String, in session: CLISession) throws(CLIError) -> [UInt8] {
-    let place = path == "-" ? "STDIN" : path
+    let location = path == "-" ? "STDIN" : path
     let bytes: [UInt8]
     if path == "-" {
       bytes = session.readAllInput()
@@ -55,7 +55,7 @@ struct SecretOrConfigCommands: Sendable {
         throw CLIError("error reading from \(path): open \(path): \(error.reason)")
       }
     }
-    if bytes.isEmpty { throw CLIError("error reading from \(place): data is empty") }
+    if bytes.isEmpty { throw CLIError("error reading from \(location): data is empty") }
     return bytes
   }
 

@@ -74,13 +74,13 @@ private struct ServiceLogFormatter {
   /// Formats one log line. The input is `[time ]details text`, where the details name the node, service and task.
   mutating func formatLine(_ bytes: [UInt8]) throws(CLIError) -> [UInt8] {
     let parts = call.flags.isOn("timestamps") ? 3 : 2
-    var words: [[UInt8]] = bytes.split(separator: 32, maxSplits: parts - 1, omittingEmptySubsequences: false).map(
+    var fields: [[UInt8]] = bytes.split(separator: 32, maxSplits: parts - 1, omittingEmptySubsequences: false).map(
       Array.init)
-    guard words.count == parts else {
+    guard fields.count == parts else {
       throw CLIError("invalid context in log message: \(String(decoding: bytes, as: UTF8.self))")
     }
     var details = SortedMap<String, String>()
-    for pair in String(decoding: words[parts - 2], as: UTF8.self).split(separator: ",") {
+    for pair in String(decoding: fields[parts - 2], as: UTF8.self).split(separator: ",") {
       guard let (key, value) = String(pair).splitOnce("=") else { continue }
       let name = PercentEncoding.decodeText(key, plusIsSpace: true)
       details[name] = PercentEncoding.decodeText(value, plusIsSpace: true)
@@ -90,12 +90,12 @@ private struct ServiceLogFormatter {
       let task = details.removeValue(prefix + "task.id")
     else { throw CLIError("missing node id in context") }
     var head = ""
-    if parts == 3 { head += String(decoding: words[0], as: UTF8.self) + " " }
+    if parts == 3 { head += String(decoding: fields[0], as: UTF8.self) + " " }
     head += try taskLogPrefix(task: task, service: service, node: node) + "    | "
     if call.flags.isOn("details") {
       head += details.map { "\($0.key)=\($0.value)" }.joined(separator: ",") + " "
     }
-    return Array(head.utf8) + words.removeLast()
+    return Array(head.utf8) + fields.removeLast()
   }
 
   private mutating func taskLogPrefix(task: String, service: String, node: String) throws(CLIError) -> String {

@@ -84,8 +84,8 @@ struct ServicePrettyPrinter {
     guard container.isTrue else { return "" }
     var out = "ContainerSpec:\n Image:\t\t\(container["Image"].printed)\n"
     func appendStringList(title: String, field: String) {
-      let words = container[field].texts
-      if !words.isEmpty { out += title + words.map { $0 + " " }.joined() + "\n" }
+      let arguments = container[field].texts
+      if !arguments.isEmpty { out += title + arguments.map { $0 + " " }.joined() + "\n" }
     }
     appendStringList(title: " Args:\t\t", field: "Args")
     appendStringList(title: " Env:\t\t", field: "Env")

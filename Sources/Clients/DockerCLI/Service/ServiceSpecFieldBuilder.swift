@@ -196,7 +196,7 @@ enum ServiceSpecFieldBuilder {
     _ values: [SecretOrConfigFlagValue], kind: String, in session: CLISession
   ) throws(CLIError) -> [GoValue] {
     if values.isEmpty { return [] }
-    for (place, value) in values.enumerated() where values[..<place].contains(where: { $0.target == value.target }) {
+    for (index, value) in values.enumerated() where values[..<index].contains(where: { $0.target == value.target }) {
       throw CLIError("duplicate \(kind) target for \(value.source) not allowed")
     }
     let isSecret = kind == "secret"

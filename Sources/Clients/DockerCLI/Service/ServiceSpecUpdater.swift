@@ -137,8 +137,8 @@ struct ServiceSpecUpdater {
     for variable in try EnvVariableReader.collectVariables(
       files: [], flags: flags.allValues("env-add"), in: session.host)
     {
-      if let place = variables.firstIndex(where: { variableName($0) == variableName(variable) }) {
-        variables[place] = variable
+      if let index = variables.firstIndex(where: { variableName($0) == variableName(variable) }) {
+        variables[index] = variable
       } else {
         variables.append(variable)
       }
@@ -185,9 +185,9 @@ struct ServiceSpecUpdater {
     let removed = flags.allValues("host-rm").map { $0.splitOnce(":") ?? (before: $0, after: "") }
     var hosts: [String] = []
     for entry in spec["Hosts"].texts {
-      let words = entry.split(separator: " ").map(String.init)
-      guard let address = words.first else { continue }
-      let names = words.dropFirst().filter { name in
+      let fields = entry.split(separator: " ").map(String.init)
+      guard let address = fields.first else { continue }
+      let names = fields.dropFirst().filter { name in
         !removed.contains { $0.before == name && ["", address].contains($0.after) }
       }
       if !names.isEmpty { hosts.append(([address] + names).joined(separator: " ")) }
@@ -238,10 +238,10 @@ struct ServiceSpecUpdater {
     resources.removeAll { added.map(resourceKind).contains(resourceKind($0)) }
     resources += added
     for name in flags.allValues("generic-resource-rm") {
-      guard let place = resources.firstIndex(where: { resourceKind($0) == name }) else {
+      guard let index = resources.firstIndex(where: { resourceKind($0) == name }) else {
         throw CLIError("could not find generic-resource `\(name)` to remove it")
       }
-      resources.remove(at: place)
+      resources.remove(at: index)
     }
     task["Resources"]["Reservations"]["GenericResources"].elements = resources
   }

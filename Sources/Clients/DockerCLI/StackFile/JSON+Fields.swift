@@ -8,10 +8,10 @@ extension JSON {
     get { fields?.first { $0.key == key }?.value }
     set {
       guard var all = fields else { return }
-      let place = all.firstIndex { $0.key == key }
-      switch (place, newValue) {
-      case (let place?, let value?): all[place].value = value
-      case (let place?, nil): all.remove(at: place)
+      let index = all.firstIndex { $0.key == key }
+      switch (index, newValue) {
+      case (let index?, let value?): all[index].value = value
+      case (let index?, nil): all.remove(at: index)
       case (nil, let value?): all.append(Field(key, value))
       case (nil, nil): return
       }

@@ -45,7 +45,7 @@ struct MergedStackFile {
     }
     version = documents[0].version
     let folder = cleanPath(session.host.absolutePath(paths[0]) + "/..")
-    for (place, document) in documents.enumerated() {
+    for (index, document) in documents.enumerated() {
       if document.version != version {
         throw CLIError("version mismatched between two composefiles : \(version) and \(document.version)")
       }
@@ -59,7 +59,7 @@ struct MergedStackFile {
       let decoder = StackFileDecoder(session: session, dates: document.dates)
       try mergeEntries(
         of: root, resolver: StackEntryResolver(folder: folder, minor: minor, decoder: decoder, session: session))
-      if place == 0 { extensions = (root.fields ?? []).filter { $0.key.hasPrefix("x-") } }
+      if index == 0 { extensions = (root.fields ?? []).filter { $0.key.hasPrefix("x-") } }
     }
   }
 

@@ -21,7 +21,9 @@ package struct StackDescription: Sendable {
     }
     self.name = name
     services = SortedMap(file.services.map { (namespace.prefixedName($0.key), $0.value) })
-    (networks, volumes) = (keyedByFullName(file.networks), keyedByFullName(file.volumes))
-    (secrets, configs) = (keyedByFullName(file.secrets), keyedByFullName(file.configs))
+    networks = keyedByFullName(file.networks)
+    volumes = keyedByFullName(file.volumes)
+    secrets = keyedByFullName(file.secrets)
+    configs = keyedByFullName(file.configs)
   }
 }

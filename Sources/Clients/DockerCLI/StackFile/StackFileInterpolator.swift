@@ -135,9 +135,9 @@ struct StackFileInterpolator {
 
   private func evaluateVariable(of expression: Substring) throws(FlagError) -> String {
     for mark in Self.operators {
-      guard let place = expression.firstRange(of: mark) else { continue }
-      let name = String(expression[..<place.lowerBound])
-      let argument = String(expression[place.upperBound...])
+      guard let range = expression.firstRange(of: mark) else { continue }
+      let name = String(expression[..<range.lowerBound])
+      let argument = String(expression[range.upperBound...])
       if let value = host.environmentVariable(name), !value.isEmpty || !mark.hasPrefix(":") { return value }
       if mark.hasSuffix("-") { return argument }
       throw FlagError("required variable \(name) is missing a value: \(argument)")

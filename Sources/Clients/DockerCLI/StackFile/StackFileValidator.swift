@@ -41,14 +41,14 @@ struct StackFileValidator {
         recordError(at: path, message: "Does not match format 'ports'")
       }
     case .notNegative: if value.int ?? 0 < 0 { recordError(at: path, message: "Must be greater than or equal to 0") }
-    case .word(let words):
-      if words.contains(value.string ?? "") { break }
+    case .word(let allowedValues):
+      if allowedValues.contains(value.string ?? "") { break }
       // gojsonschema's message repeats the path.
       recordError(
-        at: path, message: "\(path) must be one of the following: \(words.map(\.goQuoted).joined(separator: ", "))")
+        at: path, message: "\(path) must be one of the following: \(allowedValues.map(\.goQuoted).joined(separator: ", "))")
     case .elements(let element, let areDistinct):
       let elements = value.array ?? []
-      for (place, held) in elements.enumerated() { validate(held, against: element, at: "\(path).\(place)") }
+      for (index, held) in elements.enumerated() { validate(held, against: element, at: "\(path).\(index)") }
       if areDistinct { checkUniqueItems(in: elements, at: path) }
     case .fields(let record): validate(value.fields ?? [], against: record, at: path)
     case .entries(let names, let entry, let refusesOthers):
@@ -81,8 +81,8 @@ struct StackFileValidator {
     }
     for field in fields {
       guard let known = supportedField(field.key) else { continue }
-      let place = path == Self.root ? field.key : "\(path).\(field.key)"
-      validate(field.value, against: known.rule ?? StackValidationRule(for: known.shape), at: place)
+      let childPath = path == Self.root ? field.key : "\(path).\(field.key)"
+      validate(field.value, against: known.rule ?? StackValidationRule(for: known.shape), at: childPath)
     }
   }
 
@@ -101,12 +101,12 @@ struct StackFileValidator {
 
   private mutating func checkUniqueItems(in elements: [JSON], at path: String) {
     var places = SortedMap<String, Int>()
-    for (place, element) in elements.enumerated() {
+    for (index, element) in elements.enumerated() {
       let text = YAMLWriter.withSortedKeys(element).text
       if let earlier = places[text] {
-        recordError(at: path, message: "array items[\(earlier),\(place)] must be unique")
+        recordError(at: path, message: "array items[\(earlier),\(index)] must be unique")
       }
-      places[text] = place
+      places[text] = index
     }
   }
 

@@ -126,9 +126,9 @@ enum SystemDiskUsageCommand {
     ImageListCommand.makeTableRows(image, isTruncated: isTruncated, showsDigest: false, now: now).map { row in
       var row = row
       let isTagged = row.member("Tag", arguments: [])?.string != "<none>"
-      for place in row.fields.indices {
-        if row.fields[place].name == "Digest" { row.fields[place].value = "" }
-        if row.fields[place].name == "Repository", !isTagged { row.fields[place].value = "<none>" }
+      for index in row.fields.indices {
+        if row.fields[index].name == "Digest" { row.fields[index].value = "" }
+        if row.fields[index].name == "Repository", !isTagged { row.fields[index].value = "<none>" }
       }
       return row
     }
@@ -182,9 +182,9 @@ extension TableRow {
   /// Returns the row with a field truncated at `mark`: `0B (virtual 2MB)` becomes `0B`.
   fileprivate func truncatingField(_ name: String, from mark: Character) -> TableRow {
     var row = self
-    for place in row.fields.indices where row.fields[place].name == name {
-      let text = row.fields[place].value.string ?? ""
-      row.fields[place].value = .string(String(text.prefix { $0 != mark }).trimmed())
+    for index in row.fields.indices where row.fields[index].name == name {
+      let text = row.fields[index].value.string ?? ""
+      row.fields[index].value = .string(String(text.prefix { $0 != mark }).trimmed())
     }
     return row
   }

@@ -60,7 +60,7 @@ enum SystemEventsCommand {
     let actor = event["Actor"]
     let attributes = parseLabelMap(actor["Attributes"]).map { "\($0.key)=\($0.value)" }
     let date = Timestamp(unixNanoseconds: nanoseconds).rfc3339Nano
-    let words = [date, event["Type"].string ?? "", event["Action"].string ?? "", actor["ID"].string ?? ""]
-    return words.joined(separator: " ") + (attributes.isEmpty ? "" : " (\(attributes.joined(separator: ", ")))")
+    let columns = [date, event["Type"].string ?? "", event["Action"].string ?? "", actor["ID"].string ?? ""]
+    return columns.joined(separator: " ") + (attributes.isEmpty ? "" : " (\(attributes.joined(separator: ", ")))")
   }
 }

@@ -49,8 +49,8 @@ package func base64Text(_ bytes: [UInt8], urlSafe: Bool = false) -> String {
     let group = bytes[start..<min(start + 3, bytes.count)]
     var bits = group.reduce(0) { $0 << 8 | Int($1) } << (8 * (3 - group.count))
     bits &= 0xFF_FFFF
-    for place in 0..<4 {
-      result.append(place <= group.count ? base64Digits[bits >> (18 - 6 * place) & 63] : UInt8(ascii: "="))
+    for index in 0..<4 {
+      result.append(index <= group.count ? base64Digits[bits >> (18 - 6 * index) & 63] : UInt8(ascii: "="))
     }
   }
   let text = String(decoding: result, as: UTF8.self)
@@ -79,7 +79,7 @@ package func decodedBase64(_ text: String) -> [UInt8] {
 ///
 /// Source: google/shlex as docker/cli uses it (`--entrypoint`, `--args`).
 package func splitShellWords(_ text: String, hasComments: Bool = true) throws(FlagError) -> [String] {
-  var words: [String] = []
+  var fields: [String] = []
   var word = ""
   var isInWord = false
   var quote: Character?
@@ -97,7 +97,7 @@ package func splitShellWords(_ text: String, hasComments: Bool = true) throws(Fl
       isInWord = true
     case ("#", nil) where hasComments && !isInWord: rest = rest.drop { !$0.isNewline }
     case (" ", nil), ("\t", nil), ("\n", nil), ("\r", nil), ("\r\n", nil):
-      if isInWord { words.append(word) }
+      if isInWord { fields.append(word) }
       word = ""
       isInWord = false
     default:
@@ -106,8 +106,8 @@ package func splitShellWords(_ text: String, hasComments: Bool = true) throws(Fl
     }
   }
   if quote != nil { throw FlagError("EOF found when expecting closing quote") }
-  if isInWord { words.append(word) }
-  return words
+  if isInWord { fields.append(word) }
+  return fields
 }
 
 /// Parses one line of CSV into fields. Quotes protect commas, and a doubled quote is a literal quote.

@@ -67,16 +67,16 @@ package struct CLICommand: Sendable {
   /// Returns the subcommand that the arguments select, and the remaining arguments. The subcommand inherits the group's
   /// flags, which, like `--help`, may precede its name.
   func selectSubcommand(from arguments: [String]) -> (command: CLICommand, words: [String])? {
-    var place = 0
-    while place < arguments.count, arguments[place].hasPrefix("-") {
-      let word = arguments[place]
+    var index = 0
+    while index < arguments.count, arguments[index].hasPrefix("-") {
+      let word = arguments[index]
       let own = options.first { "--" + $0.name == word.splitOnce("=")?.before ?? word }
       guard own != nil || ["--help", "-h", "--help=true"].contains(word) else { return nil }
-      place += own?.typeName.isEmpty == false && !word.contains("=") ? 2 : 1
+      index += own?.typeName.isEmpty == false && !word.contains("=") ? 2 : 1
     }
-    guard place < arguments.count, var child = subcommand(arguments[place]) else { return nil }
+    guard index < arguments.count, var child = subcommand(arguments[index]) else { return nil }
     child.options += options
-    return (child, arguments[..<place].map { $0 == "-h" ? "--help" : $0 } + arguments[(place + 1)...])
+    return (child, arguments[..<index].map { $0 == "-h" ? "--help" : $0 } + arguments[(index + 1)...])
   }
 
   /// Returns whether the help shows the command for an engine with this swarm status, which is nil if unknown.

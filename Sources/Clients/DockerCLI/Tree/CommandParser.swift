@@ -17,7 +17,9 @@ package struct CommandParser {
   package let host: any CLIHost
 
   package init(options: [Option], endsAtArgument: Bool, host: any CLIHost) {
-    (self.options, self.endsAtArgument, self.host) = (options, endsAtArgument, host)
+    self.options = options
+    self.endsAtArgument = endsAtArgument
+    self.host = host
   }
 
   package func parse(_ commandLine: [String]) throws(FlagError) -> ParseResult {
@@ -31,8 +33,8 @@ package struct CommandParser {
         break
       }
       if word.hasPrefix("--") {
-        if let asked = try parseLongFlag(String(word.dropFirst(2)), remainingArguments: &rest, into: &flags) {
-          help = asked ? .byName : nil
+        if let helpRequest = try parseLongFlag(String(word.dropFirst(2)), remainingArguments: &rest, into: &flags) {
+          help = helpRequest ? .byName : nil
         }
       } else if word.hasPrefix("-"), word.count > 1 {
         if try parseShortFlags(word.dropFirst(), remainingArguments: &rest, into: &flags) { help = .byShorthand }

@@ -9,9 +9,9 @@ enum PublishFlagParser {
 
   /// Parses one `--publish` value into its port configurations.
   static func parse(_ text: String) throws(FlagError) -> [GoValue] {
-    let isLong = text.firstIndex(of: "=").map { place in
-      let before = text[..<place].last
-      let after = text[text.index(after: place)...].first
+    let isLong = text.firstIndex(of: "=").map { index in
+      let before = text[..<index].last
+      let after = text[text.index(after: index)...].first
       return isWordCharacter(before) && isWordCharacter(after)
     }
     return isLong == true ? [try parseLongSyntax(text)] : try parseShortSyntax(text)
@@ -92,7 +92,8 @@ package struct PortMapping {
     let parts = text.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
     if parts.count == 2 { (host, container) = (parts[0], parts[1]) }
     if parts.count > 2 {
-      (host, container) = (parts[parts.count - 2], parts[parts.count - 1])
+      host = parts[parts.count - 2]
+      container = parts[parts.count - 1]
       address = parts.dropLast(2).joined(separator: ":")
       if address.hasPrefix("["), address.hasSuffix("]") { address = String(address.dropFirst().dropLast()) }
       if !address.isEmpty, DualStackIPAddress(address) == nil { throw FlagError("invalid IP address: \(address)") }

@@ -17,8 +17,8 @@ struct NetworkFlagValue {
 
   init(_ text: String) throws(FlagError) {
     name = text
-    let isLong = text.firstIndex(of: "=").map { place in
-      text[..<place].last?.isWhitespace == false && text[text.index(after: place)...].first?.isWhitespace == false
+    let isLong = text.firstIndex(of: "=").map { index in
+      text[..<index].last?.isWhitespace == false && text[text.index(after: index)...].first?.isWhitespace == false
     }
     guard isLong == true else { return }
     name = ""
@@ -184,10 +184,10 @@ extension Option.ValueKind {
 
 /// Parses `host:address` or `host=address`. The address may contain colons or be enclosed in brackets.
 func parseHostMapping(_ text: String) -> (name: String, address: String)? {
-  guard let place = text.firstIndex(where: { $0 == "=" || $0 == ":" }) else { return nil }
-  var address = String(text[text.index(after: place)...])
+  guard let index = text.firstIndex(where: { $0 == "=" || $0 == ":" }) else { return nil }
+  var address = String(text[text.index(after: index)...])
   if address.hasPrefix("["), address.hasSuffix("]") { address = String(address.dropFirst().dropLast()) }
-  return (String(text[..<place]), address)
+  return (String(text[..<index]), address)
 }
 
 /// Parses a number of CPUs into nano-CPUs.

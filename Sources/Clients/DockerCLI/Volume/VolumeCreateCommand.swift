@@ -85,9 +85,9 @@ enum VolumeCreateCommand {
   /// Converts topologies of the form `region=R1,zone=Z1` into a field of the request.
   private static func makeTopologyField(key: String, topologies topologyTexts: [String]) -> [JSON.Field] {
     if topologyTexts.isEmpty { return [] }
-    let topologies = topologyTexts.map { place in
+    let topologies = topologyTexts.map { topologyText in
       var segments = SortedMap<String, String>()
-      for segment in place.split(separator: ",", omittingEmptySubsequences: false) {
+      for segment in topologyText.split(separator: ",", omittingEmptySubsequences: false) {
         let parts = segment.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
         segments[String(parts[0])] = parts.count > 1 ? String(parts[1]) : ""
       }

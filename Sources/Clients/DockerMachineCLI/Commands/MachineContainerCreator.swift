@@ -73,12 +73,12 @@ struct MachineContainerCreator {
   ///
   /// Source: docker/machine v0.16.2 `libmachine/provision/boot2docker.go` (`GenerateDockerOptions`).
   private var engineFlags: [String] {
-    var words: [String] = []
-    for label in flags.allValues("engine-label") + ["provider=\(driver.name)"] { words += ["--label", label] }
-    for registry in flags.allValues("engine-insecure-registry") { words += ["--insecure-registry", registry] }
-    for mirror in flags.allValues("engine-registry-mirror") { words += ["--registry-mirror", mirror] }
-    for option in flags.allValues("engine-opt") { words.append("--" + option) }
+    var arguments: [String] = []
+    for label in flags.allValues("engine-label") + ["provider=\(driver.name)"] { arguments += ["--label", label] }
+    for registry in flags.allValues("engine-insecure-registry") { arguments += ["--insecure-registry", registry] }
+    for mirror in flags.allValues("engine-registry-mirror") { arguments += ["--registry-mirror", mirror] }
+    for option in flags.allValues("engine-opt") { arguments.append("--" + option) }
     let storage = flags.stringValue("engine-storage-driver")
-    return storage.isEmpty ? words : words + ["--storage-driver", storage]
+    return storage.isEmpty ? arguments : arguments + ["--storage-driver", storage]
   }
 }

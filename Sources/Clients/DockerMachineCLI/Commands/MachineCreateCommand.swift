@@ -29,8 +29,8 @@ enum MachineCreateCommand {
   }
 
   private static func driverName(in arguments: [String]) -> String? {
-    for (place, word) in arguments.enumerated() {
-      if word == "-d" || word == "--driver" { return arguments.dropFirst(place + 1).first }
+    for (index, word) in arguments.enumerated() {
+      if word == "-d" || word == "--driver" { return arguments.dropFirst(index + 1).first }
       for start in ["-d=", "--driver="] where word.hasPrefix(start) { return String(word.dropFirst(start.count)) }
     }
     return nil
@@ -90,8 +90,8 @@ enum MachineCreateCommand {
   /// Returns a machine for an external engine (driver `none`), of which only the URL is recorded.
   private static func makeExternalMachine(_ name: String, _ flags: MachineFlags) -> Machine {
     let url = flags.stringValue("url")
-    let place = url.firstRange(of: "://").map { String(url[$0.upperBound...].prefix { $0 != "/" }) } ?? ""
-    return Machine(name: name, driver: "none", state: .running, address: place, url: url, flags: flags)
+    let address = url.firstRange(of: "://").map { String(url[$0.upperBound...].prefix { $0 != "/" }) } ?? ""
+    return Machine(name: name, driver: "none", state: .running, address: address, url: url, flags: flags)
   }
 
   private static func createAndProvisionMachine(

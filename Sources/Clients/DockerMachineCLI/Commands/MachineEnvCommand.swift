@@ -95,11 +95,11 @@ enum MachineEnvCommand {
     do throws(CLIError) {
       try invocation.inventory.saveConnectionFiles(machine)
     } catch {
-      let place = machine.url.firstRange(of: "://").map { String(machine.url[$0.upperBound...]) } ?? machine.url
+      let address = machine.url.firstRange(of: "://").map { String(machine.url[$0.upperBound...]) } ?? machine.url
       throw CLIError(
         """
         Error checking and/or regenerating the certs: There was an error validating certificates for host \
-        \(place.goQuoted): \(error.message)
+        \(address.goQuoted): \(error.message)
         You can attempt to regenerate them using 'docker-machine regenerate-certs [name]'.
         Be advised that this will trigger a Docker daemon restart which might stop running containers.
 

@@ -30,9 +30,9 @@ enum MachineSSHCommand {
       throw CLIError("Error: Cannot run SSH command: Host \(machine.name.goQuoted) is not running")
     }
     let host = call.session.host
-    let (wantsTerminal, words) = parseSSHOptions(in: Array(call.arguments.dropFirst()))
-    let isShell = words.isEmpty
-    var program = MachineExecCommand(isShell ? ["sh", "-l"] : ["sh", "-c", words.joined(separator: " ")])
+    let (wantsTerminal, arguments) = parseSSHOptions(in: Array(call.arguments.dropFirst()))
+    let isShell = arguments.isEmpty
+    var program = MachineExecCommand(isShell ? ["sh", "-l"] : ["sh", "-c", arguments.joined(separator: " ")])
     program.isTerminal = wantsTerminal ?? (isShell && host.isTerminal(.input))
     program.size = program.isTerminal ? host.terminalSize : nil
     // Without a TTY, terminal input is not attached, so that the command does not wait for the user to send EOF.

@@ -40,11 +40,11 @@ struct MachineAddressAllocator {
 
   /// The lowest free address, or nil if all are in use.
   var next: IPv4Address? {
-    var place: UInt64 = 100
-    while place < subnet.count {
-      let address = subnet.address(at: UInt32(place))
+    var hostNumber: UInt64 = 100
+    while hostNumber < subnet.count {
+      let address = subnet.address(at: UInt32(hostNumber))
       if !taken.contains(address) { return address }
-      place += 1
+      hostNumber += 1
     }
     return nil
   }

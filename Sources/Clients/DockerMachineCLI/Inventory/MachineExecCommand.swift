@@ -13,7 +13,7 @@ struct MachineExecCommand {
   var directory = ""
   var user = ""
 
-  init(_ words: [String]) { self.words = words }
+  init(_ arguments: [String]) { self.words = arguments }
 
   /// Runs the command and returns its exit status. `handleStream` handles the command's streams until they end.
   func run(

@@ -50,9 +50,9 @@ extension ImageConfigEditor {
       let path = "/dev/pipes/" + script.name
       return script.content.hasPrefix("#!") ? (shell + [path], (path, script.content)) : (shell + [script.content], nil)
     }
-    var words = commandArguments(of: command)
-    for document in instruction.documents { words[words.count - 1] += "\n" + document.content + document.name }
-    return (words, nil)
+    var arguments = commandArguments(of: command)
+    for document in instruction.documents { arguments[arguments.count - 1] += "\n" + document.content + document.name }
+    return (arguments, nil)
   }
 }
 

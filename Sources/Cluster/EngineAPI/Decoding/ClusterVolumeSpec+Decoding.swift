@@ -56,9 +56,9 @@ extension ClusterVolumeSpec.TopologySegments {
   {
     var places: [Self] = []
     for fields in try fields.nestedObjects(key, goType: "Topology") {
-      var place = Self()
-      place.segments = try fields.decodeStringMap("Segments")
-      places.append(place)
+      var topology = Self()
+      topology.segments = try fields.decodeStringMap("Segments")
+      places.append(topology)
     }
     return places
   }

@@ -18,7 +18,7 @@ extension ContainerCreateRequest {
           + spec.networks.map(\.network).joined(separator: ", "))
     }
     if version < APIVersion("1.48") {
-      for place in spec.networks.indices { spec.networks[place].settings?.gatewayPriority = 0 }
+      for index in spec.networks.indices { spec.networks[index].settings?.gatewayPriority = 0 }
     }
   }
 
@@ -28,24 +28,24 @@ extension ContainerCreateRequest {
     let isOld = version < APIVersion("1.44")
     if address.isEmpty {
       // Older engines ignored per-network MAC addresses.
-      if isOld { for place in spec.networks.indices { spec.networks[place].settings?.macAddress = nil } }
+      if isOld { for index in spec.networks.indices { spec.networks[index].settings?.macAddress = nil } }
       return nil
     }
     let mode = spec.host.value.effectiveNetworkMode
     let hasOwnAddress = !["host", "none"].contains(mode) && !mode.hasPrefix("container:")
     if isOld, !hasOwnAddress { throw .malformed("conflicting options: mac-address and the network mode") }
     if hasOwnAddress {
-      guard let place = mainNetworkIndex(for: version) else {
+      guard let index = mainNetworkIndex(for: version) else {
         throw .malformed("unable to migrate container-wide MAC address to a specific network: \(Self.noMatch)")
       }
-      var settings = spec.networks[place].settings ?? EndpointSettings()
+      var settings = spec.networks[index].settings ?? EndpointSettings()
       if !isOld, let own = settings.macAddress, own != address {
         throw .malformed(
           "the container-wide MAC address must match the endpoint-specific MAC address for the main network, or be left empty"
         )
       }
       settings.macAddress = address
-      spec.networks[place].settings = settings
+      spec.networks[index].settings = settings
     }
     // No warning for a container that joins another's network namespace: it is rejected or shares that address.
     if isOld || spec.host.value.networkMode.hasPrefix("container:") { return nil }
@@ -75,13 +75,13 @@ extension ContainerCreateRequest {
       moved.append((key, "net.\(parts[1]).\(parts[2]).IFNAME.\(parts[4])=\(value)"))
     }
     guard let first = moved.first else { return nil }
-    guard let place = mainNetworkIndex(for: version) else {
+    guard let index = mainNetworkIndex(for: version) else {
       throw .malformed("unable to find a network for sysctl \(first.key): \(Self.noMatch)")
     }
     let added = moved.map(\.setting).joined(separator: ",")
-    var settings = spec.networks[place].settings ?? EndpointSettings()
+    var settings = spec.networks[index].settings ?? EndpointSettings()
     settings.driverOptions[option] = settings.driverOptions[option].map { "\(added),\($0)" } ?? added
-    spec.networks[place].settings = settings
+    spec.networks[index].settings = settings
     for (key, _) in moved { host.sysctls[key] = nil }
     spec.host = Shared(host)
     let keys = moved.map(\.key).joined(separator: ",")
@@ -92,8 +92,8 @@ extension ContainerCreateRequest {
 
   /// Returns the index of the network that `NetworkMode` names; nil if the request lists only other networks.
   private mutating func mainNetworkIndex(for version: APIVersion) -> Int? {
-    let asked = spec.host.value.networkMode
-    let mode = asked.isEmpty ? "default" : asked
+    let requested = spec.host.value.networkMode
+    let mode = requested.isEmpty ? "default" : requested
     if spec.networks.isEmpty { spec.networks.append(EngineContainerSpec.NetworkRequest(mode)) }
     if version < APIVersion("1.44") { return 0 }
     let isBridge = spec.host.value.effectiveNetworkMode == "bridge"

@@ -156,18 +156,18 @@ extension EndpointSettings {
     let wanted = try ipam?.decodeString("IPv4Address") ?? ""
     if !wanted.isEmpty {
       guard let parsed = IPv4Address(wanted) else {
-        let place = network.map { "invalid config for network \($0): " } ?? ""
+        let location = network.map { "invalid config for network \($0): " } ?? ""
         let refusal = "invalid IPv4 address: \(wanted)"
         if ["bridge", "default"].contains(network) || network == nil && isDefaultBridge {
           throw .malformed(
             """
-            \(place)invalid endpoint settings:
+            \(location)invalid endpoint settings:
             * user specified IP address is supported on user defined networks only
             * \(refusal)
             * user specified IP address is supported only when connecting to networks with user configured subnets
             """)
         }
-        throw .malformed("\(place)invalid endpoint settings:\n\(refusal)")
+        throw .malformed("\(location)invalid endpoint settings:\n\(refusal)")
       }
       address = parsed
     }

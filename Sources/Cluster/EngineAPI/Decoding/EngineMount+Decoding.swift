@@ -77,20 +77,20 @@ extension EngineMount {
     if version < APIVersion("1.48"), kind == "image" {
       throw .malformed("Mount type \"Image\" needs API v1.48 or newer")
     }
-    let place = "invalid mount config for type \(kind.goQuoted): "
+    let location = "invalid mount config for type \(kind.goQuoted): "
     if !["bind", "volume", "tmpfs", "image"].contains(kind) { return }
-    if try fields.decodeString("Target").isEmpty { throw .malformed(place + "field Target must not be empty") }
+    if try fields.decodeString("Target").isEmpty { throw .malformed(location + "field Target must not be empty") }
     let isWithoutSource = try fields.decodeString("Source").isEmpty
     if ["bind", "image"].contains(kind) && isWithoutSource {
-      throw .malformed(place + "field Source must not be empty")
+      throw .malformed(location + "field Source must not be empty")
     }
     for (options, own) in [("BindOptions", "bind"), ("ImageOptions", "image")]
     where own != kind && fields.hasValue(options) {
-      throw .malformed(place + "field \(options) must not be specified")
+      throw .malformed(location + "field \(options) must not be specified")
     }
-    if kind == "tmpfs" && !isWithoutSource { throw .malformed(place + "field Source must not be specified") }
+    if kind == "tmpfs" && !isWithoutSource { throw .malformed(location + "field Source must not be specified") }
     if kind == "volume", isWithoutSource, try fields.decodeBool("ReadOnly") {
-      throw .malformed(place + "must not set ReadOnly mode when using anonymous volumes")
+      throw .malformed(location + "must not set ReadOnly mode when using anonymous volumes")
     }
   }
 

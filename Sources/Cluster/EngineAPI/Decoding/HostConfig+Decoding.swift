@@ -51,17 +51,17 @@ extension HostConfig {
   private mutating func decodePortBindings(_ fields: JSONObjectDecoder) throws(JSONDecodingError) {
     publishesAllPorts = try fields.decodeBool("PublishAllPorts")
     if !fields.hasValue("PortBindings") { return }
-    var asked: [PortBinding] = []
+    var requested: [PortBinding] = []
     for (text, bindings) in fields.sortedEntries(forKey: "PortBindings") {
       let port = try ContainerPort(parsing: text)
       for binding in bindings.array ?? [] {
-        let place = try JSONObjectDecoder(binding, goType: "nat.PortBinding")
-        asked.append(
-          PortBinding(port, hostAddress: try place.decodeString("HostIp"), hostPort: try place.decodeString("HostPort"))
+        let bindingDecoder = try JSONObjectDecoder(binding, goType: "nat.PortBinding")
+        requested.append(
+          PortBinding(port, hostAddress: try bindingDecoder.decodeString("HostIp"), hostPort: try bindingDecoder.decodeString("HostPort"))
         )
       }
     }
-    portBindings = asked
+    portBindings = requested
   }
 
   private mutating func decodeNamespaceAndSecuritySettings(_ fields: JSONObjectDecoder) throws(JSONDecodingError) {
@@ -116,14 +116,14 @@ extension HostConfig {
         permissions: try device.decodeString("CgroupPermissions"))
     }
     deviceRequests = try fields.decodeOptionalList("DeviceRequests", goType: "DeviceRequest") {
-      asked throws(JSONDecodingError) in
+      requested throws(JSONDecodingError) in
       var request = DeviceRequest()
-      request.driver = try asked.decodeString("Driver")
-      request.count = try asked.decodeInt("Count", as: "int")
-      request.deviceIDs = try asked.decodeOptionalStrings("DeviceIDs")
+      request.driver = try requested.decodeString("Driver")
+      request.count = try requested.decodeInt("Count", as: "int")
+      request.deviceIDs = try requested.decodeOptionalStrings("DeviceIDs")
       request.capabilities =
-        asked.rawJSON(forKey: "Capabilities").array?.map { $0.array?.compactMap(\.string) ?? [] } ?? []
-      request.options = try asked.decodeStringMap("Options")
+        requested.rawJSON(forKey: "Capabilities").array?.map { $0.array?.compactMap(\.string) ?? [] } ?? []
+      request.options = try requested.decodeStringMap("Options")
       return request
     }
     blockIO.hasWeights = fields.hasValue("BlkioWeightDevice")

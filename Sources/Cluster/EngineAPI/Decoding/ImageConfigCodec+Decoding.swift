@@ -62,9 +62,15 @@ extension ImageConfig {
   /// Copies the container settings that an image inherits.
   init(_ config: ContainerConfig) {
     self.init()
-    (user, exposedPorts, env) = (config.user, config.exposedPorts, config.env)
-    (entrypoint, command, volumes) = (config.entrypoint, config.command, config.volumes)
-    (workingDirectory, stopSignal, healthCheck) = (config.workingDirectory, config.stopSignal, config.healthCheck)
+    user = config.user
+    exposedPorts = config.exposedPorts
+    env = config.env
+    entrypoint = config.entrypoint
+    command = config.command
+    volumes = config.volumes
+    workingDirectory = config.workingDirectory
+    stopSignal = config.stopSignal
+    healthCheck = config.healthCheck
     labels = config.labels.map { Label($0.key, $0.value) }
   }
 }

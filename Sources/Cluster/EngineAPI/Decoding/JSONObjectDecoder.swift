@@ -216,9 +216,9 @@ struct JSONObjectDecoder {
   private func typeMismatchError(
     key: String, at index: Int? = nil, value: JSON, expectedGoType type: String
   ) -> JSONDecodingError {
-    let place = index.map { "\(path).\(key).\($0)" } ?? "Go struct field \(path).\(key)"
+    let location = index.map { "\(path).\(key).\($0)" } ?? "Go struct field \(path).\(key)"
     return .malformed(
-      "invalid JSON: json: cannot unmarshal \(JSONObjectDecoder.goTypeName(of: value, targetGoType: type)) into \(place) of type \(type)"
+      "invalid JSON: json: cannot unmarshal \(JSONObjectDecoder.goTypeName(of: value, targetGoType: type)) into \(location) of type \(type)"
     )
   }
 

@@ -101,10 +101,10 @@ extension SwarmJoinParameters {
     listenAddress = try SwarmParameterParser.normalizeListenAddress(listen)
     availability = try SwarmParameterParser.parseAvailability(word)
     if remoteAddresses.isEmpty { throw .conversion("at least 1 RemoteAddr is required to join") }
-    for place in remoteAddresses.indices {
-      let address = remoteAddresses[place]
+    for index in remoteAddresses.indices {
+      let address = remoteAddresses[index]
       if address.isEmpty { throw .conversion("invalid remoteAddr \"\": invalid empty address") }
-      remoteAddresses[place] = SwarmParameterParser.addingDefaultPort(address)
+      remoteAddresses[index] = SwarmParameterParser.addingDefaultPort(address)
     }
   }
 }

@@ -172,7 +172,7 @@ extension JSONWriter {
     let id = view.container.id
     if let settings, settings.hasAddresses {
       object("IPAMConfig") { writer in
-        if let asked = settings.address { writer.field("IPv4Address", asked.description) }
+        if let requested = settings.address { writer.field("IPv4Address", requested.description) }
         writer.writeUnlessEmpty("IPv6Address", settings.address6)
         writer.writeUnlessEmpty("LinkLocalIPs", settings.linkLocalAddresses)
       }

@@ -21,9 +21,9 @@ public struct APIVersion: Sendable, Comparable, CustomStringConvertible {
 
   /// Compares two versions component by component.
   public static func < (a: APIVersion, b: APIVersion) -> Bool {
-    for place in 0..<max(a.parts.count, b.parts.count) {
-      let left = a.component(at: place)
-      let right = b.component(at: place)
+    for index in 0..<max(a.parts.count, b.parts.count) {
+      let left = a.component(at: index)
+      let right = b.component(at: index)
       if left != right { return left < right }
     }
     return false

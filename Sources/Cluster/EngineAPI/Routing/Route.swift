@@ -40,27 +40,27 @@ struct Route: Sendable {
   /// Matches a path and returns the values of the pattern's placeholders; nil if the path does not match.
   func matchPath(_ segments: [Substring]) -> [String]? {
     var names: [String] = []
-    var place = 0
+    var position = 0
     for (index, piece) in pieces.enumerated() {
       switch piece {
       case .literal(let text):
-        guard place < segments.count, segments[place] == text else { return nil }
-        place += 1
+        guard position < segments.count, segments[position] == text else { return nil }
+        position += 1
       case .segment:
-        guard place < segments.count, !segments[place].isEmpty else { return nil }
-        names.append(String(segments[place]))
-        place += 1
+        guard position < segments.count, !segments[position].isEmpty else { return nil }
+        names.append(String(segments[position]))
+        position += 1
       case .rest:
         // The remaining pattern has a fixed number of segments, so `{*}` takes everything before them.
         let end = segments.count - (pieces.count - index - 1)
-        guard place < end else { return nil }
-        let name = segments[place..<end].joined(separator: "/")
+        guard position < end else { return nil }
+        let name = segments[position..<end].joined(separator: "/")
         if name.isEmpty { return nil }
         names.append(name)
-        place = end
+        position = end
       }
     }
-    return place == segments.count ? names : nil
+    return position == segments.count ? names : nil
   }
 }
 

@@ -48,7 +48,9 @@ extension EngineSwarmInfo {
     case .locked: state = .locked
     case .error(let text):
       // The node's swarm component is not running, so nothing else is known.
-      (state, error, nodeAddress) = (.error, text, node.advertisedIP)
+      state = .error
+      error = text
+      nodeAddress = node.advertisedIP
       return
     }
     if state == .locked {

@@ -78,10 +78,10 @@ struct SwarmLogsOperation: EngineOperation {
   private func forwardLogs(_ reply: LogReply, _ context: inout OperationContext) {
     switch reply {
     case .lines(let lines): for line in lines { context.sendBody(encodeLogFrame(line)) }
-    case .ended(let complaint):
-      if !complaint.isEmpty {
+    case .ended(let message):
+      if !message.isEmpty {
         context.sendBody(
-          StreamFrameEncoder.encodeSystemError("Error grabbing logs: rpc error: code = Unknown desc = \(complaint)\n"))
+          StreamFrameEncoder.encodeSystemError("Error grabbing logs: rpc error: code = Unknown desc = \(message)\n"))
       }
       context.finishStream()
     }

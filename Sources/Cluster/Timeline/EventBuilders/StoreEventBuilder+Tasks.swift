@@ -39,9 +39,9 @@ extension StoreEventBuilder {
 
   private func makeCreationEvent(for task: SwarmTask, replacing previousTask: SwarmTask?) -> TimelineEvent {
     guard let previousTask else {
-      let words = task.serviceSpec.value.mode.isGlobal ? "wants one on each node" : "needs one more"
+      let message = task.serviceSpec.value.mode.isGlobal ? "wants one on each node" : "needs one more"
       return TimelineEvent(
-        .detail, "The orchestrator makes the task \(shortName(of: task)): the service \(words).",
+        .detail, "The orchestrator makes the task \(shortName(of: task)): the service \(message).",
         because: task.serviceID.map { [.init(.size, $0)] } ?? [])
     }
     let reason = replacementReason(for: new.tasks[previousTask.id]?.value ?? previousTask)

@@ -59,8 +59,8 @@ struct FirewallRule: Equatable {
 extension FileTree {
   func firewallRules(at path: String) -> [FirewallRule]? {
     readText(path)?.split(whereSeparator: \.isNewline).compactMap { line in
-      let words = line.split(separator: " ").map(String.init)
-      return words.count == 3 ? FirewallRule(action: words[0], target: words[1], source: words[2]) : nil
+      let fields = line.split(separator: " ").map(String.init)
+      return fields.count == 3 ? FirewallRule(action: fields[0], target: fields[1], source: fields[2]) : nil
     }
   }
 }

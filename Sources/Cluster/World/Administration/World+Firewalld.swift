@@ -68,21 +68,21 @@ extension World {
   private static func parseFirewalldRule(option: String, value: String, zone: String, command: NodeCommand)
     throws(NodeCommandError) -> FirewallRule
   {
-    let words = option.split(separator: "-")
-    guard words.count == 2, ["add", "remove", "query"].contains(words[0]),
-      zone == "trusted" ? words[1] == "source" : zone == "public" && ["port", "service", "protocol"].contains(words[1])
+    let fields = option.split(separator: "-")
+    guard fields.count == 2, ["add", "remove", "query"].contains(fields[0]),
+      zone == "trusted" ? fields[1] == "source" : zone == "public" && ["port", "service", "protocol"].contains(fields[1])
     else {
       throw command.unsupportedError(
         "\(option) in the zone \(zone)",
         use: "there are the ports and services of `public`, and the sources of `trusted`")
     }
     let rule =
-      words[1] == "source"
+      fields[1] == "source"
       ? FirewallRule(action: "allow", target: "any", source: value) : FirewallRule(action: "allow", target: value)
-    let isRightKind = words[1] == "source" || (words[1] == "port" ? value.contains("/") : rule.isService)
+    let isRightKind = fields[1] == "source" || (fields[1] == "port" ? value.contains("/") : rule.isService)
     if rule.filterRules == nil || !isRightKind || value.contains(" ") {
       throw command.failure(
-        "Error: INVALID_\(words[1] == "source" ? "ADDR" : words[1].uppercased()): \(value)", code: 102)
+        "Error: INVALID_\(fields[1] == "source" ? "ADDR" : fields[1].uppercased()): \(value)", code: 102)
     }
     return rule
   }

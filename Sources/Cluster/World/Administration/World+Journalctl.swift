@@ -67,20 +67,20 @@ private struct JournalQuery {
   var isBare: Bool = false
 
   init(_ command: NodeCommand, at now: Instant) throws(NodeCommandError) {
-    var words = command.arguments.flatMap(Self.splitOptions)[...]
-    while let option = words.popFirst() {
+    var arguments = command.arguments.flatMap(Self.splitOptions)[...]
+    while let option = arguments.popFirst() {
       switch option {
       case "-u", "--unit":
-        if ["docker", "docker.service"].contains(words.popFirst()) { continue }
+        if ["docker", "docker.service"].contains(arguments.popFirst()) { continue }
         throw command.unsupportedError("this unit's log", use: "use `-u docker`")
-      case "-n", "--lines": count = words.first.flatMap { UInt16($0) } == nil ? 10 : Int(words.removeFirst()) ?? 10
+      case "-n", "--lines": count = arguments.first.flatMap { UInt16($0) } == nil ? 10 : Int(arguments.removeFirst()) ?? 10
       case "-S", "--since":
-        guard let instant = Self.parseSinceTime(words.popFirst() ?? "", at: now) else {
+        guard let instant = Self.parseSinceTime(arguments.popFirst() ?? "", at: now) else {
           throw command.unsupportedError("this time", use: "write it as '10 minutes ago'")
         }
         since = instant
-      case "-p", "--priority": wantsErrors = !["info", "debug", "6", "7"].contains(words.popFirst())
-      case "-o" where words.first == "cat": isBare = words.popFirst() != nil
+      case "-p", "--priority": wantsErrors = !["info", "debug", "6", "7"].contains(arguments.popFirst())
+      case "-o" where arguments.first == "cat": isBare = arguments.popFirst() != nil
       case "-f", "--follow": follows = true
       case "-r", "--reverse": isReversed = true
       case "-x", "-e", "-l", "-a", "-q", "-b", "--no-pager", "--full", "--utc": break

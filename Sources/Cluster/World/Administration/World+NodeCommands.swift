@@ -13,9 +13,9 @@ struct NodeCommand: Sendable {
   /// The command's progress when it last had to wait; nil on its first run.
   var progress: Int?
 
-  init(_ words: [String], on host: HostID) {
-    name = words.first ?? ""
-    arguments = Array(words.dropFirst())
+  init(_ tokens: [String], on host: HostID) {
+    name = tokens.first ?? ""
+    arguments = Array(tokens.dropFirst())
     self.host = host
   }
 
@@ -70,12 +70,12 @@ extension World {
   }
 
   private mutating func runShutdownCommand(_ command: NodeCommand) throws(NodeCommandError) {
-    let words = command.arguments
-    let isLater = command.name == "shutdown" && !words.contains { ["now", "0", "+0"].contains($0) }
-    if isLater || !words.allSatisfy(["now", "0", "+0", "-r", "-h", "-P", "-p", "--reboot", "--poweroff"].contains) {
+    let arguments = command.arguments
+    let isLater = command.name == "shutdown" && !arguments.contains { ["now", "0", "+0"].contains($0) }
+    if isLater || !arguments.allSatisfy(["now", "0", "+0", "-r", "-h", "-P", "-p", "--reboot", "--poweroff"].contains) {
       throw command.unsupportedError("this form", use: "use `reboot` or `shutdown -h now`")
     }
-    switchOff(command.host, rebooting: command.name == "reboot" || words.contains("-r") || words.contains("--reboot"))
+    switchOff(command.host, rebooting: command.name == "reboot" || arguments.contains("-r") || arguments.contains("--reboot"))
   }
 
   mutating func switchOff(_ host: HostID, rebooting: Bool) {

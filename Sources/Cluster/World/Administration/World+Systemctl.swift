@@ -27,8 +27,8 @@ extension World {
     if let other = options.first(where: { !["--now", "--no-pager", "-l", "--full", "-q", "--quiet"].contains($0) }) {
       throw command.unsupportedError("the option \(other)", use: "leave it out")
     }
-    let words = command.name == "service" ? Array(plain.reversed()) : plain
-    let verb = words.first ?? ""
+    let arguments = command.name == "service" ? Array(plain.reversed()) : plain
+    let verb = arguments.first ?? ""
     if ["reboot", "poweroff", "halt"].contains(verb) {
       switchOff(command.host, rebooting: verb == "reboot")
       return NodeCommandReply()
@@ -36,17 +36,18 @@ extension World {
     if verb == "daemon-reload" {
       return NodeCommandReply(error: self[command.host].engine.unitFileGap.map { "swarmlab: \($0)\n" } ?? "")
     }
-    if words.count < 2 {
+    if arguments.count < 2 {
       throw command.unsupportedError("this form", use: "name a unit, as in `systemctl status docker`")
     }
     var reply = NodeCommandReply()
-    for name in words.dropFirst() where name != "docker.socket" || words.count == 2 {
+    for name in arguments.dropFirst() where name != "docker.socket" || arguments.count == 2 {
       guard let unit = SystemdUnit(name) else {
         throw command.failure("Unit \(name) not found. A node has docker, firewalld, ufw and nfs-server.", code: 5)
       }
       let one = try runUnitAction(verb, on: unit, hasNowFlag: options.contains("--now"), command: &command)
       if one.code == nil { return one }
-      (reply.output, reply.code) = (reply.output + one.output, one.code == 0 ? reply.code : one.code)
+      reply.output = reply.output + one.output
+      reply.code = one.code == 0 ? reply.code : one.code
     }
     if options.contains("-q") || options.contains("--quiet") { reply.output = "" }
     return reply

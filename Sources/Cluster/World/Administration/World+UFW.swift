@@ -6,35 +6,35 @@ import SimKernel
 extension World {
   mutating func runUFW(_ command: NodeCommand) throws(NodeCommandError) -> NodeCommandReply {
     let host = command.host
-    let words = command.arguments.filter { $0 != "--force" }
+    let arguments = command.arguments.filter { $0 != "--force" }
     let isOn = faults.contains(.firewall(host, .ufw))
     var rules = readFirewallRules(at: FirewallTool.ufw.activePath, on: host)
     let before = rules
     let output: String
-    switch words.first {
+    switch arguments.first {
     case "status":
-      return NodeCommandReply(output: isOn ? Self.formatUFWStatus(of: rules, style: words.last) : "Status: inactive\n")
+      return NodeCommandReply(output: isOn ? Self.formatUFWStatus(of: rules, style: arguments.last) : "Status: inactive\n")
     case "enable":
       setFirewall(.ufw, isOn: true, on: host)
       output = "Firewall is active and enabled on system startup"
     case "disable", "reset":
       setFirewall(.ufw, isOn: false, on: host)
-      if words.first == "reset" { rules = [] }
+      if arguments.first == "reset" { rules = [] }
       output = "Firewall stopped and disabled on system startup"
     case "reload": output = isOn ? "Firewall reloaded" : "Firewall not enabled (skipping reload)"
-    case "default" where words.count > 1 && ["allow", "deny", "reject"].contains(words[1]):
-      let direction = words.count > 2 ? words[2] : "incoming"
+    case "default" where arguments.count > 1 && ["allow", "deny", "reject"].contains(arguments[1]):
+      let direction = arguments.count > 2 ? arguments[2] : "incoming"
       if direction == "incoming" {
-        rules = rules.filter { $0.target != "default" } + [FirewallRule(action: words[1], target: "default")]
-      } else if words[1] != "allow" {
+        rules = rules.filter { $0.target != "default" } + [FirewallRule(action: arguments[1], target: "default")]
+      } else if arguments[1] != "allow" {
         throw command.unsupportedError("stopping \(direction) traffic", use: "use `swarmlab chaos block-one-way`")
       }
-      output = "Default \(direction) policy changed to '\(words[1])'\n(be sure to update your rules accordingly)"
+      output = "Default \(direction) policy changed to '\(arguments[1])'\n(be sure to update your rules accordingly)"
     default:
-      let done = try Self.editUFWRules(&rules, arguments: words, command: command)
+      let done = try Self.editUFWRules(&rules, arguments: arguments, command: command)
       output = isOn || !done.hasPrefix("Rule") ? done : "Rules updated"
     }
-    let named = (try? Self.parseUFWRule(words[...], command: command)).map { [$0] } ?? []
+    let named = (try? Self.parseUFWRule(arguments[...], command: command)).map { [$0] } ?? []
     activateFirewallRules(rules, of: .ufw, on: host, newRules: named + rules.filter { !before.contains($0) })
     return NodeCommandReply(output: output + "\n")
   }
@@ -78,23 +78,23 @@ extension World {
   {
     let refusal = command.unsupportedError(
       "this form", use: "write `ufw allow|deny|reject [from ADDRESS to any port] PORT`")
-    var words = arguments.prefix { $0 != "comment" }
-    guard let action = words.popFirst(), ["allow", "deny", "reject"].contains(action), !words.isEmpty else {
+    var arguments = arguments.prefix { $0 != "comment" }
+    guard let action = arguments.popFirst(), ["allow", "deny", "reject"].contains(action), !arguments.isEmpty else {
       throw refusal
     }
     var rule = FirewallRule(action: action, target: "any")
     var transport = ""
     var hasTarget = false
-    while let word = words.popFirst() {
+    while let word = arguments.popFirst() {
       switch word {
       case "in": break
-      case "on" where words.first == "eth0": words.removeFirst()
-      case "to" where words.first == "any": hasTarget = words.popFirst() != nil
-      case "from": rule.source = words.popFirst() ?? ""
-      case "proto": transport = words.popFirst() ?? ""
-      case "port" where hasTarget, "app" where hasTarget: rule.target = words.popFirst() ?? "-"
+      case "on" where arguments.first == "eth0": arguments.removeFirst()
+      case "to" where arguments.first == "any": hasTarget = arguments.popFirst() != nil
+      case "from": rule.source = arguments.popFirst() ?? ""
+      case "proto": transport = arguments.popFirst() ?? ""
+      case "port" where hasTarget, "app" where hasTarget: rule.target = arguments.popFirst() ?? "-"
       default:
-        if !words.isEmpty { throw refusal }
+        if !arguments.isEmpty { throw refusal }
         rule.target = word
       }
     }

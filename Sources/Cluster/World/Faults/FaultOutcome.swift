@@ -19,8 +19,8 @@ public enum FaultOutcome: Sendable, Equatable {
     } else if let obstacle = lasting.first(where: { active in
       faults.contains { Self.doesFault(active.fault, preventRemedy: $0) }
     }) {
-      let words = FaultParser.commandText(for: obstacle.fault, in: cluster)
-      self = .ineffective("the cause is \(obstacle.id), `\(words)`, which `chaos heal \(obstacle.id)` ends")
+      let commandText = FaultParser.commandText(for: obstacle.fault, in: cluster)
+      self = .ineffective("the cause is \(obstacle.id), `\(commandText)`, which `chaos heal \(obstacle.id)` ends")
     } else if case .restart? = faults.first {
       self = .nothingToHeal("nothing there is down. To reboot a node: `chaos stop NODE --for 5s`")
     } else {

@@ -24,7 +24,9 @@ struct FaultTargetResolver {
   private(set) var selectors: SortedMap<HostID, [String]> = [:]
 
   init(_ cluster: any FaultTargetCluster, forRemedy: Bool = false) {
-    (self.cluster, rng, areForRemedy) = (cluster, cluster.targetRNG, forRemedy)
+    self.cluster = cluster
+    rng = cluster.targetRNG
+    areForRemedy = forRemedy
   }
 
   /// Returns the nodes that a selector matches, in node order. Throws if it matches none.

@@ -66,9 +66,9 @@ struct LoadGenerator: NetProgram {
       }
     case .received(let socket, let bytes): handleReceivedBytes(bytes, on: socket, at: now, into: &out)
     case .finished(let socket):
-      guard case .outgoing(let number) = socket, var shot = pending[number] else { return }
+      guard case .outgoing(let number) = socket, var request = pending[number] else { return }
       finishRequest(
-        on: socket, outcome: shot.reader.finishAtEndOfStream().map { $0.start } ?? "cut off", at: now, into: &out)
+        on: socket, outcome: request.reader.finishAtEndOfStream().map { $0.start } ?? "cut off", at: now, into: &out)
     case .reset(let socket): finishRequest(on: socket, outcome: "connection reset", at: now, into: &out)
     case .failed(let socket, let failure):
       let reason =
@@ -108,7 +108,7 @@ struct LoadGenerator: NetProgram {
     if plan.listsLosses, bytes.starts(with: "HTTP/1.1 200 ".utf8) {
       return finishRequest(on: socket, outcome: "200", at: now, into: &out)
     }
-    let answers = pending.update(number) { shot -> [WebMessage]? in try? shot.reader.parse(bytes) } ?? nil
+    let answers = pending.update(number) { request -> [WebMessage]? in try? request.reader.parse(bytes) } ?? nil
     guard let answers else { return finishRequest(on: socket, outcome: "no HTTP", at: now, into: &out) }
     if let answer = answers.first { finishRequest(on: socket, outcome: answer.start, at: now, into: &out) }
   }
@@ -116,12 +116,12 @@ struct LoadGenerator: NetProgram {
   private mutating func finishRequest(
     on socket: SocketNumber, outcome: String, at now: Instant, into out: inout Outbox<NetAction>
   ) {
-    guard case .outgoing(let number) = socket, let shot = pending.removeValue(number) else { return }
+    guard case .outgoing(let number) = socket, let request = pending.removeValue(number) else { return }
     out.post(.close(socket))
     // Drop the version from a status line such as `HTTP/1.1 200 OK`.
     let status = outcome.hasPrefix("HTTP/") ? String(outcome.drop { $0 != " " }.dropFirst()) : outcome
     if !plan.listsLosses {
-      report.recordOutcome(status, requestNumber: number, responder: shot.answerer, latency: now - shot.began)
+      report.recordOutcome(status, requestNumber: number, responder: request.answerer, latency: now - request.began)
     } else if LoadReport.isLoss(status) || plan.needsSuccess && (status.hasPrefix("3") || status.hasPrefix("4")) {
       out.post(.write(.output, Array("\(number - 1) \(status)\n".utf8)))
     }

@@ -123,7 +123,7 @@ struct TrafficConnection: Sendable {
   let caller: TrafficConnectionEnd
   /// The end that accepted the connection. Nil until then, and for a machine's own port, which discards all data.
   var answerer: TrafficConnectionEnd?
-  /// The listener that the last connection attempt was routed to; `way` is the path to it.
+  /// The listener that the last connection attempt was routed to; `path` leads to it.
   var listener: ConnectionListener?
   var way = NetworkPath()
   var isOpen = false
@@ -187,17 +187,17 @@ struct NetworkPath: Sendable, Equatable {
   var balanced: NetworkPath { NetworkPath(legs: legs, entrance: entrance, isBalanced: true) }
 
   func addingLink(from: HostID, to: HostID, port: UInt16, over transport: TransportProtocol) -> NetworkPath {
-    var way = self
-    if from != to { way.legs.append(PathLink(from: from, to: to, port: port, transport: transport)) }
-    return way
+    var path = self
+    if from != to { path.legs.append(PathLink(from: from, to: to, port: port, transport: transport)) }
+    return path
   }
 
   func addingTunnel(from: HostID, to: HostID, on overlay: EngineNetworkID) -> NetworkPath {
-    var way = self
+    var path = self
     if from != to {
-      way.legs.append(PathLink(from: from, to: to, port: World.overlayPort, transport: .udp, overlay: overlay))
+      path.legs.append(PathLink(from: from, to: to, port: World.overlayPort, transport: .udp, overlay: overlay))
     }
-    return way
+    return path
   }
 }
 

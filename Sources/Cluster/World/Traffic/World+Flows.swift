@@ -67,17 +67,17 @@ extension World {
     traffic.previousBackend = flow.missed?.container
     defer { traffic.previousBackend = nil }
     switch routeConnection(from: flow.origin, to: flow.target, over: flow.transport) {
-    case .reached(let listener, let way):
-      guard isPathOpen(way) else { return handleBlockedSYN(id, on: way) }
+    case .reached(let listener, let path):
+      guard isPathOpen(path) else { return handleBlockedSYN(id, on: path) }
       traffic.flows.update(id) { flow in
-        flow.way = way
+        flow.way = path
         flow.listener = listener
       }
-      traffic.schedule.append((.arrive(id), now + oneWayLatency(of: way)))
-    case .refused(let way):
-      guard isPathOpen(way) else { return handleBlockedSYN(id, on: way) }
+      traffic.schedule.append((.arrive(id), now + oneWayLatency(of: path)))
+    case .refused(let path):
+      guard isPathOpen(path) else { return handleBlockedSYN(id, on: path) }
       recordFailedAttempt(of: id)
-      failConnection(id, with: .refused, at: now + oneWayLatency(of: way) + oneWayLatency(of: way))
+      failConnection(id, with: .refused, at: now + oneWayLatency(of: path) + oneWayLatency(of: path))
     case .silence: scheduleSYNRetry(id)
     case .noRoute: failConnection(id, with: .noRoute, at: now + World.arpTimeout)
     case .outside: failConnection(id, with: .refused, at: now + World.internetRoundTripTime)

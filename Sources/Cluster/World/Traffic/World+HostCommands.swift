@@ -70,11 +70,11 @@ extension World {
     guard let origin = traffic.hostCommands.read(id, { $0.origin }) else { return }
     var actions = Outbox<NetAction>()
     let now = now
-    let place = programContext(of: origin)
-    traffic.hostCommands.update(id) { $0.machine.step(event, in: place, at: now, into: &actions) }
+    let context = programContext(of: origin)
+    traffic.hostCommands.update(id) { $0.machine.step(event, in: context, at: now, into: &actions) }
     for action in actions.drain() {
       switch action {
-      case .write(let way, let bytes): emitOutput(.wrote(id, way == .output ? .output : .error, bytes))
+      case .write(let stream, let bytes): emitOutput(.wrote(id, stream == .output ? .output : .error, bytes))
       case .save(let path, let bytes): emitOutput(.saved(id, path: path, bytes))
       case .exit(let code):
         endHostCommand(id)

@@ -103,14 +103,14 @@ extension World {
     sequenceNumber number: Int, to address: IPv4Address, hops: Int, size: Int,
     for sender: NetworkEventDelivery.Recipient, from origin: TrafficOrigin
   ) {
-    guard let (way, extra) = pingPath(from: origin, to: address), isPathOpen(way), fitsMTU(size + 28, through: way)
+    guard let (path, extra) = pingPath(from: origin, to: address), isPathOpen(path), fitsMTU(size + 28, through: path)
     else {
       return
     }
-    for leg in way.legs where network.losesPacket(from: leg.from, to: leg.to, rng: &traffic.rng) { return }
-    let time = oneWayLatency(of: way) + oneWayLatency(of: way) + extra
+    for leg in path.legs where network.losesPacket(from: leg.from, to: leg.to, rng: &traffic.rng) { return }
+    let time = oneWayLatency(of: path) + oneWayLatency(of: path) + extra
     // Each link on the path counts as one hop, and the internet as three more.
-    let isExpired = hops <= way.legs.count + (extra > .zero ? 3 : 0)
+    let isExpired = hops <= path.legs.count + (extra > .zero ? 3 : 0)
     let router = origin.host.map { self.address(of: $0) } ?? World.outsideAddress
     traffic.scheduleDelivery(
       NetworkEventDelivery(
@@ -139,8 +139,8 @@ extension World {
         if picture.tasks(behind: address) != nil || address == self[host].loadBalancerAddress(on: record.id) {
           return (NetworkPath(), .zero)
         }
-        guard let place = picture.endpoint(at: address), self[place.owner].isUp else { return nil }
-        return (NetworkPath().addingTunnel(from: host, to: place.owner, on: record.id), .zero)
+        guard let endpoint = picture.endpoint(at: address), self[endpoint.owner].isUp else { return nil }
+        return (NetworkPath().addingTunnel(from: host, to: endpoint.owner, on: record.id), .zero)
       }
       if !self[host].engine.hasExternalConnectivity(container) { return nil }
     }

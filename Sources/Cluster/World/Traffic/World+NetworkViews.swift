@@ -84,8 +84,8 @@ extension World {
   public mutating func areBackendsListening(port: UInt16, at host: HostID) -> Bool {
     for record in self[host].engine.networks where record.isIngress {
       guard let mesh = networkView(of: record.id, at: host).tasks(behind: port, over: .tcp) else { continue }
-      return mesh.rotation.endpoints.allSatisfy { place in
-        self[place.owner].engine.isListening(place.record.container, on: ContainerPort(mesh.port))
+      return mesh.rotation.endpoints.allSatisfy { endpoint in
+        self[endpoint.owner].engine.isListening(endpoint.record.container, on: ContainerPort(mesh.port))
       }
     }
     return false

@@ -49,9 +49,9 @@ extension World {
     case .node(let host): return routeFromNode(host, to: target, over: transport)
     case .outside:
       if let host = host(at: target.ip) {
-        let way = NetworkPath(
+        let path = NetworkPath(
           entrance: NetworkPath.PathLink(from: host, to: host, port: target.port, transport: transport))
-        return routeToHostPort(host, at: target, over: transport, from: World.outsideAddress, pathSoFar: way)
+        return routeToHostPort(host, at: target, over: transport, from: World.outsideAddress, pathSoFar: path)
       }
       // An external caller is on the laptop, if the lab has one.
       if hasLaptop { return routeFromNode(laptop, to: target, over: transport) }
@@ -160,15 +160,15 @@ extension World {
   ) -> RouteResult {
     let picture = networkView(of: network, at: host)
     if let rotation = picture.tasks(behind: target.ip) {
-      guard let place = pickBackend(from: rotation, on: network, at: host) else { return .refused(NetworkPath()) }
+      guard let endpoint = pickBackend(from: rotation, on: network, at: host) else { return .refused(NetworkPath()) }
       let source = self[host].loadBalancerAddress(on: network) ?? address
       return routeToOverlayEndpoint(
-        place, port: target.port, over: transport, from: source, on: host, pathSoFar: NetworkPath().balanced)
+        endpoint, port: target.port, over: transport, from: source, on: host, pathSoFar: NetworkPath().balanced)
     }
     if target.ip == self[host].loadBalancerAddress(on: network) { return .refused(NetworkPath()) }
-    guard let place = picture.endpoint(at: target.ip) else { return .noRoute }
+    guard let endpoint = picture.endpoint(at: target.ip) else { return .noRoute }
     return routeToOverlayEndpoint(
-      place, port: target.port, over: transport, from: address, on: host, pathSoFar: NetworkPath())
+      endpoint, port: target.port, over: transport, from: address, on: host, pathSoFar: NetworkPath())
   }
 
   /// Returns the next task of a node's load balancer; nil if no task accepts new connections.
@@ -176,13 +176,13 @@ extension World {
     from rotation: ServiceBackends, on network: EngineNetworkID, at host: HostID
   ) -> NetworkView.KnownEndpoint? {
     if let before = traffic.previousBackend,
-      let place = rotation.endpoints.first(where: { $0.record.container == before })
+      let endpoint = rotation.endpoints.first(where: { $0.record.container == before })
     {
-      return place
+      return endpoint
     }
-    guard let place = traffic.balancer.nextBackend(of: rotation, on: network, at: host) else { return nil }
-    traffic.observations.append(.loadBalanced(by: host, to: place.record.container, on: place.owner))
-    return place
+    guard let endpoint = traffic.balancer.nextBackend(of: rotation, on: network, at: host) else { return nil }
+    traffic.observations.append(.loadBalanced(by: host, to: endpoint.record.container, on: endpoint.owner))
+    return endpoint
   }
 
   /// Routes to a container on an overlay network, tunnelling to its node if necessary.
@@ -236,10 +236,10 @@ extension World {
     if self[host].isUp, let ingress = self[host].engine.ingressNetwork,
       let mesh = networkView(of: ingress, at: host).tasks(behind: target.port, over: transport)
     {
-      guard let place = pickBackend(from: mesh.rotation, on: ingress, at: host) else { return .refused(pathSoFar) }
+      guard let endpoint = pickBackend(from: mesh.rotation, on: ingress, at: host) else { return .refused(pathSoFar) }
       let source = self[host].loadBalancerAddress(on: ingress) ?? source
       return routeToOverlayEndpoint(
-        place, port: mesh.port, over: transport, from: source, on: host, pathSoFar: pathSoFar.balanced)
+        endpoint, port: mesh.port, over: transport, from: source, on: host, pathSoFar: pathSoFar.balanced)
     }
     let published = self[host].engine.publishedPortTarget(of: target.port, over: transport, at: target.ip)
     if let published {

@@ -46,10 +46,10 @@ public struct DaemonFlags: Sendable, Equatable {
   /// Parses `dockerd` arguments, skipping a leading `dockerd`. Unknown flags are ignored if the command is something
   /// else, such as a shell that starts the daemon, or if `isLenient` is set, because labs saved by earlier builds may
   /// have them.
-  public init(arguments words: [String], isLenient: Bool = false) throws(ConfigurationError) {
-    let flags = words.drop { !$0.hasPrefix("-") && $0.includes("dockerd") }
+  public init(arguments: [String], isLenient: Bool = false) throws(ConfigurationError) {
+    let flags = arguments.drop { !$0.hasPrefix("-") && $0.includes("dockerd") }
     try self.init(DaemonSettings(arguments: Array(flags), isLenient: isLenient || flags.first?.hasPrefix("-") == false))
-    self.arguments = words
+    self.arguments = arguments
   }
 
   package init(_ settings: DaemonSettings) throws(ConfigurationError) {
@@ -125,7 +125,7 @@ public struct DaemonFlags: Sendable, Equatable {
 
   /// Splits a command line into arguments at whitespace, honouring single and double quotes.
   public static func splitArguments(_ line: String) -> [String] {
-    var words: [String] = []
+    var arguments: [String] = []
     var word: String?
     var quote: Character?
     for character in line {
@@ -135,14 +135,14 @@ public struct DaemonFlags: Sendable, Equatable {
         quote = character
         word = word ?? ""
       } else if quote == nil, character == " " || character == "\t" || character == "\n" {
-        if let word { words.append(word) }
+        if let word { arguments.append(word) }
         word = nil
       } else {
         word = (word ?? "") + String(character)
       }
     }
-    if let word { words.append(word) }
-    return words
+    if let word { arguments.append(word) }
+    return arguments
   }
 
   private static func parseGenericResource(kind: String, values: [String]) throws(ConfigurationError) -> Resource {

@@ -33,49 +33,49 @@ enum AccountApplets {
   }
 
   static func addGroup(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
-    let words = ParsedArguments(invocation.arguments)
+    let parsed = ParsedArguments(invocation.arguments)
     let groups = AccountFile.readGroupFile(in: invocation.files)
-    guard let name = words.operands.first else { return invocation.fail("missing operand") }
-    if words.operands.count > 1 {
-      return addUserToGroups(name, groupNames: [words.operands[1]], invocation: &invocation)
+    guard let name = parsed.operands.first else { return invocation.fail("missing operand") }
+    if parsed.operands.count > 1 {
+      return addUserToGroups(name, groupNames: [parsed.operands[1]], invocation: &invocation)
     }
     if groups.findEntry(nameOrID: name) != nil {
-      return words["f"] == nil ? invocation.fail("group '\(name)' in use") : .done(0)
+      return parsed["f"] == nil ? invocation.fail("group '\(name)' in use") : .done(0)
     }
-    let number = words["g", "--gid"].flatMap { UInt32($0) } ?? words.firstUnusedID(in: groups)
+    let number = parsed["g", "--gid"].flatMap { UInt32($0) } ?? parsed.firstUnusedID(in: groups)
     return rewriteFileLines(at: "/etc/group", invocation: &invocation) { $0 + ["\(name):x:\(number):"] }
   }
 
   static func addUser(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
-    let words = ParsedArguments(invocation.arguments)
+    let parsed = ParsedArguments(invocation.arguments)
     let isShadows = invocation.name == "useradd"
     let users = AccountFile.readPasswdFile(in: invocation.files)
     let groups = AccountFile.readGroupFile(in: invocation.files)
-    guard let name = words.operands.first else { return invocation.fail("missing operand") }
-    if words.operands.count > 1, users.findEntry(nameOrID: name) != nil {
-      return addUserToGroups(name, groupNames: [words.operands[1]], invocation: &invocation)
+    guard let name = parsed.operands.first else { return invocation.fail("missing operand") }
+    if parsed.operands.count > 1, users.findEntry(nameOrID: name) != nil {
+      return addUserToGroups(name, groupNames: [parsed.operands[1]], invocation: &invocation)
     }
     if users.findEntry(nameOrID: name) != nil { return invocation.fail("user '\(name)' in use") }
-    let number = words["u", "--uid"].flatMap { UInt32($0) } ?? words.firstUnusedID(in: users)
-    let asked = words[isShadows ? "g" : "G", "--gid", "--ingroup"]
-    let known = groups.numericID(of: asked ?? name)
-    if let asked, known == nil { return invocation.fail("unknown group \(asked)") }
-    let group = known ?? (groups.entryForID(Int(number)) == nil ? number : words.firstUnusedID(in: groups))
-    let home = words["d", "h", "--home", "--home-dir"] ?? "/home/\(name)"
+    let number = parsed["u", "--uid"].flatMap { UInt32($0) } ?? parsed.firstUnusedID(in: users)
+    let requested = parsed[isShadows ? "g" : "G", "--gid", "--ingroup"]
+    let known = groups.numericID(of: requested ?? name)
+    if let requested, known == nil { return invocation.fail("unknown group \(requested)") }
+    let group = known ?? (groups.entryForID(Int(number)) == nil ? number : parsed.firstUnusedID(in: groups))
+    let home = parsed["d", "h", "--home", "--home-dir"] ?? "/home/\(name)"
     do throws(FileError) {
-      let line = "\(name):x:\(number):\(group)::\(home):\(words["s", "--shell"] ?? "/bin/sh")\n"
+      let line = "\(name):x:\(number):\(group)::\(home):\(parsed["s", "--shell"] ?? "/bin/sh")\n"
       try invocation.files.append("/etc/passwd", contents: Array(line.utf8), at: invocation.now)
       if known == nil {
         try invocation.files.append("/etc/group", contents: Array("\(name):x:\(group):\n".utf8), at: invocation.now)
       }
-      if isShadows ? words["m", "--create-home"] != nil : words["H", "--no-create-home"] == nil {
+      if isShadows ? parsed["m", "--create-home"] != nil : parsed["H", "--no-create-home"] == nil {
         try invocation.files.makeDirectory(home, parents: true, at: invocation.now)
         try invocation.files.setOwner(of: home, user: number, group: group)
       }
     } catch {
       return invocation.fail("/etc/passwd: \(error.message)")
     }
-    let others = isShadows ? words["G", "--groups"] ?? "" : ""
+    let others = isShadows ? parsed["G", "--groups"] ?? "" : ""
     return addUserToGroups(name, groupNames: others.split(separator: ",").map(String.init), invocation: &invocation)
   }
 
@@ -105,15 +105,15 @@ enum AccountApplets {
     while let letter = reader.nextOption() {
       if letter == "C" { _ = reader.takeOptionValue() } else { letters.append(letter) }
     }
-    let words = reader.operands
-    guard letters.contains("b"), words.count == (letters.contains("n") ? 2 : 3) else {
+    let operands = reader.operands
+    guard letters.contains("b"), operands.count == (letters.contains("n") ? 2 : 3) else {
       return invocation.fail("only `-nb USER PASSWORD` and `[-c] -b FILE USER PASSWORD` are modelled", exitStatus: 2)
     }
-    let user = words[words.count - 2]
-    let line = "\(user):{SHA}\(Base64.encode(SHA1.digest(words[words.count - 1].utf8)))"
+    let user = operands[operands.count - 2]
+    let line = "\(user):{SHA}\(Base64.encode(SHA1.digest(operands[operands.count - 1].utf8)))"
     if letters.contains("n") { return PrintApplets.printTextAndExit(line + "\n", invocation: &invocation) }
     invocation.sink.writeError("Adding password for user \(user)")
-    return rewriteFileLines(at: invocation.absolutePath(of: words[0]), invocation: &invocation) { lines in
+    return rewriteFileLines(at: invocation.absolutePath(of: operands[0]), invocation: &invocation) { lines in
       lines.filter { !letters.contains("c") && !$0.hasPrefix(user + ":") } + [line]
     }
   }

@@ -119,8 +119,8 @@ enum FileApplets {
       if option == "f" { isForced = true }
     }
     guard let source = reader.operands.first else { return invocation.fail("missing operand") }
-    let words = reader.operands.count > 1 ? reader.operands : [source, "."]
-    return forEachSourceAndTarget(words, invocation: &invocation, keepsSourceUnresolved: true) {
+    let operands = reader.operands.count > 1 ? reader.operands : [source, "."]
+    return forEachSourceAndTarget(operands, invocation: &invocation, keepsSourceUnresolved: true) {
       invocation, source, target throws(FileError) in
       if isForced { try? invocation.files.remove(target) }
       if isSymbolic {
@@ -136,11 +136,11 @@ enum FileApplets {
   }
 
   static func runChmod(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
-    var words = invocation.arguments.filter { !recursionFlags.contains($0) }
-    guard words.count > 1 else { return invocation.fail("missing operand") }
-    let mode = words.removeFirst()
+    var arguments = invocation.arguments.filter { !recursionFlags.contains($0) }
+    guard arguments.count > 1 else { return invocation.fail("missing operand") }
+    let mode = arguments.removeFirst()
     if applyingChmodMode(currentMode: 0, modeText: mode) == nil { return invocation.fail("invalid mode '\(mode)'") }
-    return forEachOperand(includingDescendants(words, invocation: invocation), invocation: &invocation) {
+    return forEachOperand(includingDescendants(arguments, invocation: invocation), invocation: &invocation) {
       invocation, word throws(FileError) in
       let path = invocation.absolutePath(of: word)
       guard let entry = invocation.files.entry(path) else { throw .notFound }
@@ -152,9 +152,9 @@ enum FileApplets {
   }
 
   static func runChown(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
-    var words = invocation.arguments.filter { !recursionFlags.contains($0) }
-    guard words.count > 1 else { return invocation.fail("missing operand") }
-    let names = words.removeFirst().split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(
+    var arguments = invocation.arguments.filter { !recursionFlags.contains($0) }
+    guard arguments.count > 1 else { return invocation.fail("missing operand") }
+    let names = arguments.removeFirst().split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(
       String.init)
     var user: UInt32?
     var group: UInt32?
@@ -166,7 +166,7 @@ enum FileApplets {
       group = AccountFile.readGroupFile(in: invocation.files).numericID(of: names[1])
       if group == nil { return invocation.fail("unknown group \(names[1])") }
     }
-    return forEachOperand(includingDescendants(words, invocation: invocation), invocation: &invocation) {
+    return forEachOperand(includingDescendants(arguments, invocation: invocation), invocation: &invocation) {
       invocation, word throws(FileError) in
       let path = invocation.absolutePath(of: word)
       guard let entry = invocation.files.entryWithoutFollowingLink(path) else { throw .notFound }

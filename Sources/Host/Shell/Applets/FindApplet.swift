@@ -3,16 +3,16 @@ import SimBase
 /// The `find` applet, with `-name`, `-path`, `-type`, `-mindepth` and `-maxdepth`.
 enum FindApplet {
   static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
-    var words = invocation.arguments[...]
+    var arguments = invocation.arguments[...]
     var roots: [String] = []
-    while let word = words.first, !word.hasPrefix("-") { _ = (words.removeFirst(), roots.append(word)) }
+    while let word = arguments.first, !word.hasPrefix("-") { _ = (arguments.removeFirst(), roots.append(word)) }
     var name: GlobPattern?
     var path: GlobPattern?
     var kind: String?
     var depths = 0...Int.max
-    while let word = words.popFirst() {
+    while let word = arguments.popFirst() {
       if word == "-print" { continue }
-      guard let value = words.popFirst() else { return invocation.fail("missing argument to '\(word)'") }
+      guard let value = arguments.popFirst() else { return invocation.fail("missing argument to '\(word)'") }
       switch word {
       case "-name": name = GlobPattern(value)
       case "-path": path = GlobPattern(value)

@@ -45,11 +45,11 @@ struct LineComparator: Sendable {
   static func parseKey(_ text: String) -> SortKey? {
     var key = SortKey()
     let ends = text.split(separator: ",", maxSplits: 1)
-    for (place, end) in ends.enumerated() {
+    for (index, end) in ends.enumerated() {
       let digits = end.prefix { $0.isNumber || $0 == "." }
       let numbers = digits.split(separator: ".").map { Int($0) }
-      guard let field = numbers.first ?? nil, field >= 1 || place == 1 else { return nil }
-      if place == 0 {
+      guard let field = numbers.first ?? nil, field >= 1 || index == 1 else { return nil }
+      if index == 0 {
         key.first = field
         if numbers.count > 1, let character = numbers[1] { key.firstCharacter = max(1, character) }
       } else {

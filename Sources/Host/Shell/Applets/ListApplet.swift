@@ -41,11 +41,11 @@ enum ListApplet {
         if !option.hasPrefix("--color") { return invocation.fail("unrecognized option: \(option)") }
       }
     }
-    let words = reader.operands.isEmpty ? ["."] : reader.operands.sorted()
+    let operands = reader.operands.isEmpty ? ["."] : reader.operands.sorted()
     var status = 0
     var files: [String] = []
     var directories: [String] = []
-    for word in words {
+    for word in operands {
       guard
         let entry = invocation.files.entry(invocation.absolutePath(of: word))
           ?? invocation.files.entryWithoutFollowingLink(invocation.absolutePath(of: word))
@@ -64,7 +64,7 @@ enum ListApplet {
       }
     }
     printEntries(files.map { ($0, invocation.absolutePath(of: $0)) }, options: options, invocation: &invocation)
-    let showsNames = words.count > 1 || options.isRecursive
+    let showsNames = operands.count > 1 || options.isRecursive
     var isFirst = files.isEmpty
     for word in directories {
       listDirectory(word, options: options, showsNames: showsNames, isFirstListing: &isFirst, invocation: &invocation)
@@ -113,7 +113,7 @@ enum ListApplet {
     if options.isReversed { sorted.reverse() }
     let sizes = sorted.map { options.isHuman ? humanReadableSize($0.1.size) : String($0.1.size) }
     let width = max(9, sizes.map(\.count).max() ?? 0)
-    for (place, (name, entry)) in sorted.enumerated() {
+    for (index, (name, entry)) in sorted.enumerated() {
       let shown = name + (options.marks && entry.isDirectory ? "/" : "")
       guard options.isLong else {
         invocation.sink.print(shown)
@@ -121,7 +121,7 @@ enum ListApplet {
       }
       var target = ""
       if case .link(let path) = entry.content { target = " -> " + path }
-      let size = String(repeating: " ", count: max(0, width - sizes[place].count)) + sizes[place]
+      let size = String(repeating: " ", count: max(0, width - sizes[index].count)) + sizes[index]
       let links = entry.isDirectory ? 2 : 1
       let owners = [
         (entry.user, AccountFile.readPasswdFile(in: invocation.files)),

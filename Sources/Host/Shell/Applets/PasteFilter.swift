@@ -58,8 +58,8 @@ struct PasteFilter: LineFilter {
   mutating func finishOutput(into output: inout AppletOutput) -> Int? {
     let count = rowCount
     while printedRowCount < count, !output.isOverBudget {
-      for (place, field) in fieldsOfRow(printedRowCount).enumerated() {
-        if place > 0 && !delimiters.isEmpty { output.out.append(delimiters[(place - 1) % delimiters.count]) }
+      for (index, field) in fieldsOfRow(printedRowCount).enumerated() {
+        if index > 0 && !delimiters.isEmpty { output.out.append(delimiters[(index - 1) % delimiters.count]) }
         output.out += field
         output.work += WorkBudget.perLine
       }

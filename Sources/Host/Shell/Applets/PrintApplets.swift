@@ -10,18 +10,18 @@ enum PrintApplets {
   }
 
   static func runEcho(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
-    var words = invocation.arguments[...]
+    var arguments = invocation.arguments[...]
     var endsLine = true
     var resolves = false
-    while let word = words.first, word.count > 1, word.hasPrefix("-"),
+    while let word = arguments.first, word.count > 1, word.hasPrefix("-"),
       word.dropFirst().allSatisfy({ "neE".contains($0) })
     {
-      words.removeFirst()
+      arguments.removeFirst()
       if word.contains("n") { endsLine = false }
       if word.contains("e") { resolves = true }
       if word.contains("E") { resolves = false }
     }
-    var bytes = Array(words.joined(separator: " ").utf8)
+    var bytes = Array(arguments.joined(separator: " ").utf8)
     if resolves {
       let resolved = BackslashEscapes.unescape(bytes, octalNeedsZero: true)
       bytes = resolved.bytes
@@ -42,13 +42,13 @@ enum PrintApplets {
       default: return invocation.fail("invalid option -- '\(option)'", exitStatus: 125)
       }
     }
-    var words = reader.operands[...]
-    while let word = words.first, let value = splitAssignment(word).value {
-      words.removeFirst()
+    var operands = reader.operands[...]
+    while let word = operands.first, let value = splitAssignment(word).value {
+      operands.removeFirst()
       variables.set(splitAssignment(word).name, to: value)
       variables.export(splitAssignment(word).name)
     }
-    if !words.isEmpty { return .run(Array(words), variables) }
+    if !operands.isEmpty { return .run(Array(operands), variables) }
     for (name, value) in variables.environment { invocation.sink.print("\(name)=\(value)") }
     return .done(0)
   }
@@ -67,13 +67,13 @@ enum PrintApplets {
     let users = AccountFile.readPasswdFile(in: invocation.files)
     let groups = AccountFile.readGroupFile(in: invocation.files)
     var user = invocation.user
-    var words = invocation.arguments
-    if let name = words.last, !name.hasPrefix("-") {
+    var arguments = invocation.arguments
+    if let name = arguments.last, !name.hasPrefix("-") {
       guard let known = try? UserIdentity(name, in: invocation.files), users.findEntry(nameOrID: name) != nil else {
         return invocation.fail("unknown user \(name)")
       }
       user = known
-      words.removeLast()
+      arguments.removeLast()
     }
     let all = [user.groupID] + user.groups.filter { $0 != user.groupID }
     func formatIDWithName(_ id: Int, in file: AccountFile) -> String {
@@ -82,7 +82,7 @@ enum PrintApplets {
     func accountName(forID id: Int, in file: AccountFile) -> String {
       file.entryForID(id)?.name ?? String(id)
     }
-    switch words.joined().filter({ $0 != "-" }) {
+    switch arguments.joined().filter({ $0 != "-" }) {
     case "u": invocation.sink.print("\(user.userID)")
     case "g": invocation.sink.print("\(user.groupID)")
     case "G": invocation.sink.print(all.map { "\($0)" }.joined(separator: " "))

@@ -3,29 +3,29 @@ import SimBase
 /// The `printf` applet. The format is reused until all arguments are consumed.
 enum PrintfApplet {
   static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
-    var words = invocation.arguments[...]
-    if words.first == "--" { words.removeFirst() }
-    guard let format = words.popFirst() else {
+    var arguments = invocation.arguments[...]
+    if arguments.first == "--" { arguments.removeFirst() }
+    guard let format = arguments.popFirst() else {
       invocation.sink.writeError("usage: printf FORMAT [ARG]...")
       return .done(2)
     }
     var status = 0
     let pieces = PrintfFormat(format)
     repeat {
-      let before = words.count
+      let before = arguments.count
       for piece in pieces.pieces {
         switch piece {
         case .text(let bytes): invocation.sink.out += bytes
         case .cut: return .done(status)
         case .conversion(let conversion):
-          guard writeConversion(conversion, arguments: &words, invocation: &invocation, exitStatus: &status) else {
+          guard writeConversion(conversion, arguments: &arguments, invocation: &invocation, exitStatus: &status) else {
             return .done(status)
           }
         }
       }
       // A format that consumes no arguments is written once.
-      if words.count == before { break }
-    } while !words.isEmpty
+      if arguments.count == before { break }
+    } while !arguments.isEmpty
     return .done(status)
   }
 

@@ -72,11 +72,11 @@ extension ShellProcess {
       task.frames.append(.filter)
     case .copy(let filter, let source, let target):
       var saved: [SavedDescriptor] = []
-      for (descriptor, place) in [(0, source), (1, target)] {
-        guard let place else { continue }
+      for (descriptor, redirection) in [(0, source), (1, target)] {
+        guard let redirection else { continue }
         let file =
-          openDevice(place.path, task: task)
-          ?? openFiles.addOpenFile(.file(path: place.path, offset: place.offset, appends: false))
+          openDevice(redirection.path, task: task)
+          ?? openFiles.addOpenFile(.file(path: redirection.path, offset: redirection.offset, appends: false))
         replaceDescriptor(descriptor, with: file, task: &task, savingPreviousIn: &saved)
       }
       task.frames.append(.restoreDescriptors(saved))
@@ -213,10 +213,10 @@ extension ShellProcess {
   ) {
     let isFirst = filter.lengths.isEmpty
     if isFirst { filter.lengths = filter.sources.map { $0 == "-" || $0.hasPrefix("/dev/") ? nil : 0 } }
-    for (place, source) in filter.sources.enumerated() {
-      guard let known = filter.lengths[place] else { continue }
+    for (index, source) in filter.sources.enumerated() {
+      guard let known = filter.lengths[index] else { continue }
       let bytes = (try? context.files.read(task.absolutePath(of: source))) ?? []
-      filter.lengths[place] = bytes.count
+      filter.lengths[index] = bytes.count
       if isFirst || bytes.count == known { continue }
       let added = Array(bytes.count < known ? bytes[...] : bytes[known...])
       filter.filter.processAppendedBytes(added, of: source, isDifferentFile: filter.last != source, into: &output)

@@ -238,12 +238,12 @@ struct SedFilter: LineFilter {
       }
       output.work += 20 + unchargedSearchCost
       unchargedSearchCost = 0
-      let place = line.at
+      let position = line.at
       line.at += 1
-      let isChosen = commandApplies(at: place, patternSpace: line.space, isLast: line.isLast)
-      let action = commands[place].action
+      let isChosen = commandApplies(at: position, patternSpace: line.space, isLast: line.isLast)
+      let action = commands[position].action
       guard isChosen else {
-        if case .open = action { line.at = indexAfterBlock(openedAt: place) }
+        if case .open = action { line.at = indexAfterBlock(openedAt: position) }
         continue
       }
       switch action {
@@ -276,7 +276,7 @@ struct SedFilter: LineFilter {
       case .append(let text): appended.append(Array(text.utf8))
       case .insert(let text): output.print(text)
       case .change(let text):
-        if commands[place].second == nil || !commands[place].isInRange { output.print(text) }
+        if commands[position].second == nil || !commands[position].isInRange { output.print(text) }
         shows = false
         break script
       case .next:
@@ -317,12 +317,12 @@ struct SedFilter: LineFilter {
 
   private func indexAfterBlock(openedAt open: Int) -> Int {
     var depth = 0
-    for place in open..<commands.count {
-      switch commands[place].action {
+    for index in open..<commands.count {
+      switch commands[index].action {
       case .open: depth += 1
       case .close:
         depth -= 1
-        if depth == 0 { return place + 1 }
+        if depth == 0 { return index + 1 }
       default: break
       }
     }

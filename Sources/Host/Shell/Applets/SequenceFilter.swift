@@ -11,20 +11,20 @@ struct SequenceFilter: StreamFilter {
   private var hasPrinted = false
 
   static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
-    var words = invocation.arguments
+    var arguments = invocation.arguments
     var separator = "\n"
     var isPadded = false
-    while let first = words.first, first.hasPrefix("-"), Int(first) == nil {
-      words.removeFirst()
+    while let first = arguments.first, first.hasPrefix("-"), Int(first) == nil {
+      arguments.removeFirst()
       if first == "-w" { isPadded = true }
       if first.hasPrefix("-s") {
         separator =
-          if first.count > 2 { String(first.dropFirst(2)) } else if words.isEmpty { "" } else { words.removeFirst() }
+          if first.count > 2 { String(first.dropFirst(2)) } else if arguments.isEmpty { "" } else { arguments.removeFirst() }
       }
     }
-    let numbers = words.compactMap { Int($0) }
-    guard numbers.count == words.count, (1...3).contains(numbers.count) else {
-      let bad = words.first { Int($0) == nil }
+    let numbers = arguments.compactMap { Int($0) }
+    guard numbers.count == arguments.count, (1...3).contains(numbers.count) else {
+      let bad = arguments.first { Int($0) == nil }
       return bad.map { invocation.fail("invalid number '\($0)'") } ?? invocation.fail("missing operand")
     }
     let first = numbers.count > 1 ? numbers[0] : 1

@@ -121,7 +121,7 @@ private struct SortedRunMerger: Sendable {
     self.runs = runs
     self.order = order
     heads = runs.indices.compactMap { runs[$0].isEmpty ? nil : ($0, 0) }
-    for place in heads.indices.reversed() { siftDown(from: place) }
+    for index in heads.indices.reversed() { siftDown(from: index) }
   }
 
   var isEmpty: Bool { heads.isEmpty }
@@ -140,16 +140,16 @@ private struct SortedRunMerger: Sendable {
 
   /// Moves a heap entry down until the heap order is restored.
   private mutating func siftDown(from start: Int) {
-    var place = start
+    var index = start
     while true {
-      var least = place
-      for child in [2 * place + 1, 2 * place + 2] where child < heads.count && isHeapEntryOrdered(child, before: least)
+      var least = index
+      for child in [2 * index + 1, 2 * index + 2] where child < heads.count && isHeapEntryOrdered(child, before: least)
       {
         least = child
       }
-      if least == place { return }
-      heads.swapAt(place, least)
-      place = least
+      if least == index { return }
+      heads.swapAt(index, least)
+      index = least
     }
   }
 

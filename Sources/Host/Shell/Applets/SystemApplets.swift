@@ -43,10 +43,10 @@ enum SystemApplets {
       return invocation.fail("changing a process's user is not modelled: start the shell as root")
     }
     if invocation.arguments.isEmpty { return invocation.fail("usage: sudo COMMAND") }
-    let words = reader.operands
+    let operands = reader.operands
     // `sudo -i` and `sudo su` ask for a root shell, which the current shell already is.
-    if words.isEmpty || words[0] == "su" && words.dropFirst().allSatisfy(["-", "root"].contains) { return .done(0) }
-    return .run(words[0].contains("=") ? ["env"] + words : words, nil)
+    if operands.isEmpty || operands[0] == "su" && operands.dropFirst().allSatisfy(["-", "root"].contains) { return .done(0) }
+    return .run(operands[0].contains("=") ? ["env"] + operands : operands, nil)
   }
 
   /// Runs a command repeatedly, clearing the screen each time.

@@ -18,11 +18,11 @@ struct TailFilter: StreamFilter {
 
   static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = TailFilter()
-    var words = invocation.arguments
-    if let first = words.first, first.hasPrefix("+"), let count = Int(first.dropFirst()) {
-      words[0] = "-n+\(count)"
+    var arguments = invocation.arguments
+    if let first = arguments.first, first.hasPrefix("+"), let count = Int(first.dropFirst()) {
+      arguments[0] = "-n+\(count)"
     }
-    var reader = OptionReader(words)
+    var reader = OptionReader(arguments)
     var digits = ""
     while let option = reader.nextOption() {
       switch option {

@@ -13,16 +13,16 @@ struct TestApplet {
   private let call: Applet.AppletInvocation
 
   static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
-    var words = invocation.arguments
+    var arguments = invocation.arguments
     if invocation.name == "[" {
-      guard words.last == "]" else { return invocation.fail("missing ]", exitStatus: 2) }
-      words.removeLast()
+      guard arguments.last == "]" else { return invocation.fail("missing ]", exitStatus: 2) }
+      arguments.removeLast()
     }
-    if words.isEmpty { return .done(1) }
-    var test = TestApplet(words: words, call: invocation)
+    if arguments.isEmpty { return .done(1) }
+    var test = TestApplet(words: arguments, call: invocation)
     do throws(EvaluationError) {
       let holds = try test.evaluateOr()
-      if test.at < words.count { throw EvaluationError(message: "\(words[test.at]): unknown operand") }
+      if test.at < arguments.count { throw EvaluationError(message: "\(arguments[test.at]): unknown operand") }
       return .done(holds ? 0 : 1)
     } catch {
       invocation.sink.writeError("sh: \(error.message)")

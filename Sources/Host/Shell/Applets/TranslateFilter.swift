@@ -32,7 +32,7 @@ struct TranslateFilter: StreamFilter {
     if deletes {
       for byte in from { filter.deleted[Int(byte)] = true }
     } else if let end = to.last {
-      for (place, byte) in from.enumerated() { filter.map[Int(byte)] = place < to.count ? to[place] : end }
+      for (index, byte) in from.enumerated() { filter.map[Int(byte)] = index < to.count ? to[index] : end }
     } else if !squeezes {
       return invocation.fail("missing operand")
     }

@@ -61,7 +61,7 @@ struct AwkCompiler {
     case .jumpIf: code.operations[jump] = .jumpIf(here)
     case .jumpUnless: code.operations[jump] = .jumpUnless(here)
     case .jumpInRange(let range, _): code.operations[jump] = .jumpInRange(range, to: here)
-    case .advanceIteration(let place, _): code.operations[jump] = .advanceIteration(place, end: here)
+    case .advanceIteration(let variable, _): code.operations[jump] = .advanceIteration(variable, end: here)
     default: preconditionFailure("instruction \(jump) is not a jump")
     }
   }
@@ -195,16 +195,16 @@ struct AwkCompiler {
     case .text(let text): emit(.push(.text(text)))
     case .regex(let regex): emit(.matchRecord(regex))
     case .variable, .element, .field:
-      let place = compileAddress(of: expression)
-      emit(.load(place))
+      let address = compileAddress(of: expression)
+      emit(.load(address))
     case .group(let inner): compile(inner)
     case .assign(let target, let sign, let right):
       compile(right)
-      let place = compileAddress(of: target)
-      emit(AwkOperator(rawValue: sign).map { .update(place, $0) } ?? .store(place))
+      let address = compileAddress(of: target)
+      emit(AwkOperator(rawValue: sign).map { .update(address, $0) } ?? .store(address))
     case .step(let target, let by, let isPrefix):
-      let place = compileAddress(of: target)
-      emit(.step(place, by: by, isPrefix: isPrefix))
+      let address = compileAddress(of: target)
+      emit(.step(address, by: by, isPrefix: isPrefix))
     case .unary(let sign, let inner):
       compile(inner)
       switch sign {
@@ -303,8 +303,8 @@ struct AwkCompiler {
     case ("sub", 2...), ("gsub", 2...):
       let regex = compilePattern(arguments[0])
       compile(arguments[1])
-      let place = compileAddress(of: arguments.count > 2 ? arguments[2] : .field(.number(0)))
-      emit(.substitute(place, regex, isGlobal: name == "gsub"))
+      let address = compileAddress(of: arguments.count > 2 ? arguments[2] : .field(.number(0)))
+      emit(.substitute(address, regex, isGlobal: name == "gsub"))
       return
     case ("match", 2...):
       compile(arguments[0])

@@ -113,8 +113,8 @@ struct AwkFilter: LineFilter {
       machine.run(into: &output)
       if machine.programCounter != nil { return nil }
     }
-    if let complaint = machine.errorMessage {
-      output.writeError("awk: \(complaint)")
+    if let message = machine.errorMessage {
+      output.writeError("awk: \(message)")
       return 2
     }
     return machine.status

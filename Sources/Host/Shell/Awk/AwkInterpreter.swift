@@ -128,11 +128,11 @@ struct AwkInterpreter: Sendable {
 
   /// Executes instructions until the section ends or the work budget is exhausted.
   mutating func run(into output: inout AppletOutput) {
-    while let place = programCounter {
+    while let index = programCounter {
       if output.isOverBudget { return }
       output.work += 40
-      programCounter = place + 1
-      executeInstruction(code.operations[place], into: &output)
+      programCounter = index + 1
+      executeInstruction(code.operations[index], into: &output)
     }
   }
 
@@ -147,23 +147,23 @@ struct AwkInterpreter: Sendable {
       push(
         text: count == 1
           ? stringValue(values[0]) : values.map(stringValue).joined(separator: stringValue(self[.SUBSEP])))
-    case .load(let place):
-      let address = popAddress(of: place)
-      stack.append(loadValue(from: place, address: address))
-    case .store(let place):
-      let address = popAddress(of: place)
-      storeValue(in: place, value: stack.last ?? .unset, address: address)
-    case .update(let place, let sign):
-      let address = popAddress(of: place)
+    case .load(let targetAddress):
+      let address = popAddress(of: targetAddress)
+      stack.append(loadValue(from: targetAddress, address: address))
+    case .store(let targetAddress):
+      let address = popAddress(of: targetAddress)
+      storeValue(in: targetAddress, value: stack.last ?? .unset, address: address)
+    case .update(let targetAddress, let sign):
+      let address = popAddress(of: targetAddress)
       let result = AwkValue.number(
-        AwkInterpreter.applyArithmetic(sign, left: loadValue(from: place, address: address).number, right: pop().number)
+        AwkInterpreter.applyArithmetic(sign, left: loadValue(from: targetAddress, address: address).number, right: pop().number)
       )
-      storeValue(in: place, value: result, address: address)
+      storeValue(in: targetAddress, value: result, address: address)
       stack.append(result)
-    case .step(let place, let by, let isPrefix):
-      let address = popAddress(of: place)
-      let old = loadValue(from: place, address: address).number
-      storeValue(in: place, value: .number(old + by), address: address)
+    case .step(let targetAddress, let by, let isPrefix):
+      let address = popAddress(of: targetAddress)
+      let old = loadValue(from: targetAddress, address: address).number
+      storeValue(in: targetAddress, value: .number(old + by), address: address)
       stack.append(.number(isPrefix ? old + by : old))
     case .binary(let sign):
       let b = pop()
@@ -200,14 +200,14 @@ struct AwkInterpreter: Sendable {
       let keys = arrays[arraySlot(of: array)].keys
       appletOutput.work += keys.count * 20
       walks.append((keys, 0))
-    case .advanceIteration(let place, let end):
+    case .advanceIteration(let variable, let end):
       let (keys, next) = walks[walks.count - 1]
       if next == keys.count {
         walks.removeLast()
         programCounter = end
       } else {
         walks[walks.count - 1].next += 1
-        storeValue(in: place, value: .input(keys[next].text), address: "")
+        storeValue(in: variable, value: .input(keys[next].text), address: "")
       }
     case .endWalk: walks.removeLast()
 
@@ -240,18 +240,18 @@ struct AwkInterpreter: Sendable {
         regex.map { subject.isEmpty ? [] : split(Array(subject.utf8), by: $0) } ?? split(subject, by: separator)
       let number = arraySlot(of: array)
       clearArray(atSlot: number)
-      for (place, part) in parts.enumerated() {
-        setElement(key: AwkArrayKey(String(place + 1)), value: .input(part), inArraySlot: number)
+      for (index, part) in parts.enumerated() {
+        setElement(key: AwkArrayKey(String(index + 1)), value: .input(part), inArraySlot: number)
       }
       stack.append(.number(Double(parts.count)))
-    case .substitute(let place, let regex, let isGlobal):
-      let address = popAddress(of: place)
+    case .substitute(let targetAddress, let regex, let isGlobal):
+      let address = popAddress(of: targetAddress)
       let replacement = Array(stringValue(pop()).utf8)
       let known = regex ?? self.compileCachedRegex(stringValue(pop()))
-      let subject = Array(stringValue(loadValue(from: place, address: address)).utf8)
+      let subject = Array(stringValue(loadValue(from: targetAddress, address: address)).utf8)
       let (result, count) = replaceMatches(in: subject, of: known, with: replacement, isGlobal: isGlobal)
       appletOutput.work += subject.count * 8 + result.count
-      if count > 0 { storeValue(in: place, value: .text(String(decoding: result, as: UTF8.self)), address: address) }
+      if count > 0 { storeValue(in: targetAddress, value: .text(String(decoding: result, as: UTF8.self)), address: address) }
       stack.append(.number(Double(count)))
     case .find(let regex):
       let known = regex ?? self.compileCachedRegex(stringValue(pop()))
@@ -391,9 +391,9 @@ struct AwkInterpreter: Sendable {
     let known = given.map { array in array.map { arraySlot(of: $0) } }
     let call = CallFrame(
       returnsTo: programCounter ?? 0, locals: locals.count, walks: walks.count, temporaries: arrays.count)
-    for place in 0..<function.parameterCount {
-      locals.append(place < values.count ? values[place] : .unset)
-      if place < known.count, let array = known[place] {
+    for index in 0..<function.parameterCount {
+      locals.append(index < values.count ? values[index] : .unset)
+      if index < known.count, let array = known[index] {
         localArrays.append(array)
       } else {
         localArrays.append(arrays.count)

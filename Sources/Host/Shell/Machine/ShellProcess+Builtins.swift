@@ -56,10 +56,10 @@ extension ShellProcess {
       }
     case .umask: if arguments.isEmpty { printLine("0022", task: &task, context: &context) }
     case .jobs:
-      for (place, job) in task.running.enumerated() {
+      for (index, job) in task.running.enumerated() {
         let title = tasks[job]?.title ?? ""
         printLine(
-          "[\(place + 1)]\(job == task.lastBackground ? "+" : " ") Running                 \(title)", task: &task,
+          "[\(index + 1)]\(job == task.lastBackground ? "+" : " ") Running                 \(title)", task: &task,
           context: &context)
       }
     case .exec: return runExec(arguments, savedDescriptors: [], task: &task, context: &context)
@@ -113,10 +113,10 @@ extension ShellProcess {
   private mutating func runLoopControl(_ builtin: ShellBuiltin, arguments: [String], task: inout ShellTask) {
     var levels = max(1, arguments.first.flatMap { Int($0) } ?? 1)
     var target: Int?
-    for place in task.frames.indices.reversed() where levels > 0 {
-      if case .call = task.frames[place] { break }
-      if task.frames[place].isLoop {
-        target = place
+    for index in task.frames.indices.reversed() where levels > 0 {
+      if case .call = task.frames[index] { break }
+      if task.frames[index].isLoop {
+        target = index
         levels -= 1
       }
     }

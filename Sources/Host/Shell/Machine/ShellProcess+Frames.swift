@@ -121,9 +121,9 @@ extension ShellProcess {
   private mutating func beginPipeline(_ stages: [ParsedShellCommand], task: inout ShellTask) {
     var children: [Int] = []
     var reader: Int?
-    for (place, stage) in stages.enumerated() {
+    for (index, stage) in stages.enumerated() {
       var replaced: [(Int, Int)] = []
-      let next = place + 1 < stages.count ? openFiles.makePipe() : nil
+      let next = index + 1 < stages.count ? openFiles.makePipe() : nil
       if let reader { replaced.append((0, reader)) }
       if let next { replaced.append((1, next.writer)) }
       children.append(spawnChildTask(of: &task, frames: [.begin(stage)], replacing: replaced))
@@ -224,9 +224,9 @@ extension ShellProcess {
       task.status = message.hasSuffix("syntax error") ? 2 : 1
       abortCommand(&task, context: &context)
     case .ask(.random, _):
-      var asked = expansion
-      asked.answers.append(String(context.rng.nextBelow(32_768)))
-      task.frames.append(.expand(asked))
+      var requested = expansion
+      requested.answers.append(String(context.rng.nextBelow(32_768)))
+      task.frames.append(.expand(requested))
     case .ask(.output(let command), let variables):
       guard canFork(&task, context: &context) else { return }
       let pipe = openFiles.makePipe(capacity: nil)
@@ -302,9 +302,9 @@ extension ShellProcess {
     _ assignments: [VariableAssignment], fields: [String], variables: ShellVariables, task: inout ShellTask,
     context: inout ShellStepContext
   ) {
-    let words = assignments.map { "\($0.name)=\(variables[$0.name] ?? "")" } + fields.map(quotedForTrace)
+    let arguments = assignments.map { "\($0.name)=\(variables[$0.name] ?? "")" } + fields.map(quotedForTrace)
     write(
-      Array(((task.variables["PS4"] ?? "+ ") + words.joined(separator: " ") + "\n").utf8), to: 2, task: &task,
+      Array(((task.variables["PS4"] ?? "+ ") + arguments.joined(separator: " ") + "\n").utf8), to: 2, task: &task,
       context: &context)
   }
 
@@ -317,8 +317,8 @@ extension ShellProcess {
 
   /// Aborts the current command after a fatal error. A non-interactive shell exits; an interactive shell prompts again.
   private mutating func abortCommand(_ task: inout ShellTask, context: inout ShellStepContext) {
-    if let place = task.frames.lastIndex(where: { if case .interactive = $0 { true } else { false } }) {
-      unwindFrames(&task, toCount: place + 1)
+    if let index = task.frames.lastIndex(where: { if case .interactive = $0 { true } else { false } }) {
+      unwindFrames(&task, toCount: index + 1)
     } else {
       unwindFrames(&task, toCount: 0)
       exitTask(&task, context: &context)
@@ -372,10 +372,10 @@ extension ShellProcess {
   ) {
     guard let file = task.descriptors[0] else { return }
     if configuration.isTerminal && !hasPrompted {
-      let place = task.directory == task.variables["HOME"] ? "~" : task.directory
+      let directory = task.directory == task.variables["HOME"] ? "~" : task.directory
       let first = (task.variables["PS1"] ?? #"\w \$ "#).replacing(
         #"\$"#, with: configuration.user.userID == 0 ? "#" : "$")
-      let prompt = pending.isEmpty ? first.replacing(#"\w"#, with: place) : "> "
+      let prompt = pending.isEmpty ? first.replacing(#"\w"#, with: directory) : "> "
       write(Array(prompt.utf8), to: 1, task: &task, context: &context)
     }
     switch openFiles.readLine(file, files: context.files, rng: &context.rng) {

@@ -111,9 +111,9 @@ extension ShellProcess {
         exitStatus: printCommandLocations(
           for: kind, names: Array(arguments.dropFirst()), task: &task, context: &context), context: &context)
     }
-    let words = first == "-p" || first == "--" ? Array(arguments.dropFirst()) : arguments
-    if words.isEmpty { return completeCommand(&task, exitStatus: 0, context: &context) }
-    dispatchCommand(words, task: &task, context: &context, skippingFunctions: true)
+    let arguments = first == "-p" || first == "--" ? Array(arguments.dropFirst()) : arguments
+    if arguments.isEmpty { return completeCommand(&task, exitStatus: 0, context: &context) }
+    dispatchCommand(arguments, task: &task, context: &context, skippingFunctions: true)
   }
 
   /// Prints where a command would be found, for `type`, `which` and `command -v`.
@@ -161,34 +161,34 @@ extension ShellProcess {
 
   mutating func runGetopts(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) -> Int {
     guard arguments.count >= 2 else { return 2 }
-    let words = arguments.count > 2 ? Array(arguments.dropFirst(2)) : task.positional
+    let tokens = arguments.count > 2 ? Array(arguments.dropFirst(2)) : task.positional
     var index = max(1, task.variables["OPTIND"].flatMap { Int($0) } ?? 1)
     let name = arguments[1]
     task.variables.unset("OPTARG")
-    guard index <= words.count, words[index - 1].hasPrefix("-"), words[index - 1].count > 1, words[index - 1] != "--"
+    guard index <= tokens.count, tokens[index - 1].hasPrefix("-"), tokens[index - 1].count > 1, tokens[index - 1] != "--"
     else {
-      if index <= words.count, words[index - 1] == "--" { index += 1 }
+      if index <= tokens.count, tokens[index - 1] == "--" { index += 1 }
       task.variables.set("OPTIND", to: String(index))
       task.variables.set(name, to: "?")
       task.getoptsLetterIndex = 0
       return 1
     }
-    let word = Array(words[index - 1])
-    let place = (1..<word.count).contains(task.getoptsLetterIndex) ? task.getoptsLetterIndex : 1
-    let letter = word[place]
+    let word = Array(tokens[index - 1])
+    let position = (1..<word.count).contains(task.getoptsLetterIndex) ? task.getoptsLetterIndex : 1
+    let letter = word[position]
     let known = Array(arguments[0])
-    let isLastLetter = place + 1 == word.count
-    task.getoptsLetterIndex = isLastLetter ? 0 : place + 1
+    let isLastLetter = position + 1 == word.count
+    task.getoptsLetterIndex = isLastLetter ? 0 : position + 1
     if isLastLetter { index += 1 }
     let found = known.firstIndex(of: letter)
     if let found, letter != ":" {
       task.variables.set(name, to: String(letter))
       if found + 1 < known.count, known[found + 1] == ":" {
         if !isLastLetter {
-          task.variables.set("OPTARG", to: String(word[(place + 1)...]))
+          task.variables.set("OPTARG", to: String(word[(position + 1)...]))
           index += 1
-        } else if index <= words.count {
-          task.variables.set("OPTARG", to: words[index - 1])
+        } else if index <= tokens.count {
+          task.variables.set("OPTARG", to: tokens[index - 1])
           index += 1
         } else {
           if known.first != ":" {

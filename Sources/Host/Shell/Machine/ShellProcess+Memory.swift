@@ -92,8 +92,8 @@ extension ShellProcess {
   private mutating func oomKillProcess(_ process: ProcessMemory, context: inout ShellStepContext) {
     guard var task = tasks.removeValue(process.task) else { return }
     memory.hasKilled = true
-    if process.isApplet, let place = task.frames.lastIndex(where: { if case .filter = $0 { true } else { false } }) {
-      unwindFrames(&task, toCount: place)
+    if process.isApplet, let index = task.frames.lastIndex(where: { if case .filter = $0 { true } else { false } }) {
+      unwindFrames(&task, toCount: index)
       task.wait = nil
       if !task.frames.allSatisfy(\.isExhausted) { write(Array("Killed\n".utf8), to: 2, task: &task, context: &context) }
       completeCommand(&task, exitStatus: 128 + Signal.kill, context: &context)
@@ -126,7 +126,7 @@ extension ExecutionFrame {
     case .call(let positional, let locals):
       locals.reduce(ShellTask.byteCount(of: positional)) { $0 + ($1.variable?.value?.utf8.count ?? 0) }
     case .restoreVariables(let saved): saved.reduce(0) { $0 + ($1.variable?.value?.utf8.count ?? 0) }
-    case .dispatch(let words): ShellTask.byteCount(of: words)
+    case .dispatch(let arguments): ShellTask.byteCount(of: arguments)
     case .xargs(let run): run.commands[run.next...].reduce(0) { $0 + ShellTask.byteCount(of: $1) }
     case .read(let read): read.text.count
     case .interactive(let pending, _): pending.utf8.count

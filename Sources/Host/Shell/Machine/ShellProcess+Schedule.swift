@@ -206,8 +206,8 @@ extension ShellProcess {
       task.status = 128 + signal
       return
     }
-    if let place = task.frames.firstIndex(where: { if case .interactive = $0 { true } else { false } }) {
-      interruptInteractiveShell(signal: signal, unwindingTo: place, task: &task, context: &context)
+    if let index = task.frames.firstIndex(where: { if case .interactive = $0 { true } else { false } }) {
+      interruptInteractiveShell(signal: signal, unwindingTo: index, task: &task, context: &context)
       return
     }
     let isFirst = configuration.isFirstProcess && task.parent == nil

@@ -70,14 +70,14 @@ extension ShellProcess {
   }
 
   mutating func declareLocal(_ arguments: [String], task: inout ShellTask) {
-    let place = task.frames.lastIndex { if case .call = $0 { true } else { false } }
+    let index = task.frames.lastIndex { if case .call = $0 { true } else { false } }
     for word in arguments {
       let (name, value) = splitAssignment(word)
-      if let place, case .call(let positional, let locals) = task.frames[place] {
+      if let index, case .call(let positional, let locals) = task.frames[index] {
         let saved = SavedVariable(name: name, variable: task.variables.snapshotOfVariable(name))
-        task.frames[place] = .call(positional: positional, locals: [saved] + locals)
+        task.frames[index] = .call(positional: positional, locals: [saved] + locals)
       }
-      if let value { task.variables.set(name, to: value) } else if place != nil { task.variables.unset(name) }
+      if let value { task.variables.set(name, to: value) } else if index != nil { task.variables.unset(name) }
     }
   }
 
@@ -142,10 +142,10 @@ extension ShellProcess {
     let separators = Array((task.variables["IFS"] ?? " \t\n").utf8)
     func isBlank(_ byte: UInt8) -> Bool { separators.contains(byte) && (byte == 32 || byte == 9 || byte == 10) }
     var rest = line[...]
-    for (place, name) in read.names.enumerated() {
+    for (index, name) in read.names.enumerated() {
       rest = rest.drop(while: isBlank)
       var value: [UInt8] = []
-      let isLast = place == read.names.count - 1
+      let isLast = index == read.names.count - 1
       while let byte = rest.first {
         if !read.isRaw, byte == UInt8(ascii: "\\"), rest.count > 1 {
           value.append(rest[rest.startIndex + 1])

@@ -258,8 +258,8 @@ struct WordExpander {
       return [.text(surroundings.positional.joined(separator: separator), isQuoted: true)]
     }
     var found: [ExpandedSegment] = []
-    for (place, value) in surroundings.positional.enumerated() {
-      if place > 0 { found.append(.boundary) }
+    for (index, value) in surroundings.positional.enumerated() {
+      if index > 0 { found.append(.boundary) }
       found.append(isQuoted ? .text(value, isQuoted: true) : .unquoted(value))
     }
     return found
@@ -307,8 +307,8 @@ struct WordExpander {
     case "@", "*": return surroundings.positional.isEmpty ? nil : surroundings.positional.joined(separator: " ")
     case "RANDOM" where variables["RANDOM"] == nil: return try takeRequestedValue(for: .random)
     default:
-      guard let place = Int(name) else { return variables[name] }
-      return place <= surroundings.positional.count ? surroundings.positional[place - 1] : nil
+      guard let index = Int(name) else { return variables[name] }
+      return index <= surroundings.positional.count ? surroundings.positional[index - 1] : nil
     }
   }
 
@@ -372,14 +372,14 @@ struct WordExpander {
     var components: [[TextSegment]] = [[]]
     for piece in pieces {
       let parts = piece.text.split(separator: "/", omittingEmptySubsequences: false)
-      for (place, part) in parts.enumerated() {
-        if place > 0 { components.append([]) }
+      for (index, part) in parts.enumerated() {
+        if index > 0 { components.append([]) }
         components[components.count - 1].append((String(part), piece.isQuoted))
       }
     }
     var found = [""]
-    for (place, component) in components.enumerated() {
-      let isLast = place == components.count - 1
+    for (index, component) in components.enumerated() {
+      let isLast = index == components.count - 1
       let text = component.map(\.text).joined()
       if !component.contains(where: { !$0.isQuoted && GlobPattern.containsWildcard($0.text) }) {
         found = found.map { $0 + text + (isLast ? "" : "/") }

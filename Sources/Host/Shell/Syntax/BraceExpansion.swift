@@ -44,9 +44,9 @@ struct BraceExpansion {
     }
     var ends = [Int?](repeating: nil, count: elements.count)
     var open: [Int] = []
-    for (place, element) in elements.enumerated() {
-      if element.character == "{" { open.append(place) }
-      if element.character == "}", let start = open.popLast() { ends[start] = place }
+    for (index, element) in elements.enumerated() {
+      if element.character == "{" { open.append(index) }
+      if element.character == "}", let start = open.popLast() { ends[start] = index }
     }
     self.elements = elements
     self.ends = ends
@@ -74,8 +74,8 @@ struct BraceExpansion {
       let start = at
       repeat { at += 1 } while at < range.upperBound && elements[at].character != "{"
       let plain = ShellWord(elements[start..<at])
-      for place in words.indices {
-        words[place] = words[place] + plain
+      for index in words.indices {
+        words[index] = words[index] + plain
         try chargeMemory(for: plain)
       }
     }

@@ -26,9 +26,9 @@ enum DecimalFormatter {
 
   private static func multiply(_ digits: inout [UInt8], by factor: Int) {
     var carry = 0
-    for place in digits.indices {
-      let product = Int(digits[place]) * factor + carry
-      digits[place] = UInt8(product % 10)
+    for index in digits.indices {
+      let product = Int(digits[index]) * factor + carry
+      digits[index] = UInt8(product % 10)
       carry = product / 10
     }
     while carry > 0 {
@@ -48,12 +48,12 @@ enum DecimalFormatter {
     let isUp = (rest.first ?? 0) > 5 || (rest.first == 5 && (!isTie || (count > 0 && digits[count - 1] % 2 == 1)))
     digits.removeSubrange(count...)
     if !isUp { return false }
-    for place in digits.indices.reversed() {
-      if digits[place] < 9 {
-        digits[place] += 1
+    for index in digits.indices.reversed() {
+      if digits[index] < 9 {
+        digits[index] += 1
         return false
       }
-      digits[place] = 0
+      digits[index] = 0
     }
     return true
   }

@@ -49,12 +49,12 @@ extension GlobPattern {
     var found: Int?
     for at in start...bytes.count {
       let next = at < bytes.count ? bytes[at] : nil
-      for place in pieces.indices {
-        if inside[place], next.map({ $0 & 0xC0 != 0x80 }) ?? true {
-          inside[place] = false
-          ready[place + 1] = true
+      for index in pieces.indices {
+        if inside[index], next.map({ $0 & 0xC0 != 0x80 }) ?? true {
+          inside[index] = false
+          ready[index + 1] = true
         }
-        if ready[place], case .many = pieces[place] { ready[place + 1] = true }
+        if ready[index], case .many = pieces[index] { ready[index + 1] = true }
       }
       if ready[pieces.count] {
         found = at
@@ -64,20 +64,20 @@ extension GlobPattern {
       var isAlive = false
       // Iterate backwards, so that no state is read after it was written.
       ready[pieces.count] = false
-      for place in pieces.indices.reversed() {
-        guard ready[place] else {
-          isAlive = isAlive || inside[place]
+      for index in pieces.indices.reversed() {
+        guard ready[index] else {
+          isAlive = isAlive || inside[index]
           continue
         }
-        ready[place] = false
+        ready[index] = false
         let isCharacter = next >= 0xC0
-        switch pieces[place] {
-        case .exactly(let byte): if byte == next { ready[place + 1] = true } else { continue }
-        case .many: ready[place] = true
-        case .any: if isCharacter { inside[place] = true } else { ready[place + 1] = true }
+        switch pieces[index] {
+        case .exactly(let byte): if byte == next { ready[index + 1] = true } else { continue }
+        case .many: ready[index] = true
+        case .any: if isCharacter { inside[index] = true } else { ready[index + 1] = true }
         case .oneOf(let ranges, let isNegated):
           if ranges.contains(where: { $0.contains(next) }) == isNegated { continue }
-          if isNegated && isCharacter { inside[place] = true } else { ready[place + 1] = true }
+          if isNegated && isCharacter { inside[index] = true } else { ready[index + 1] = true }
         }
         isAlive = true
       }
@@ -97,23 +97,23 @@ extension GlobPattern {
       let after = fits
       if at == bytes.count || at + 1 == bytes.count || bytes[at + 1] & 0xC0 != 0x80 { beyond = after }
       fits[pieces.count] = at == bytes.count
-      for place in pieces.indices.reversed() {
-        if case .many = pieces[place] {
-          fits[place] = fits[place + 1] || after[place]
+      for index in pieces.indices.reversed() {
+        if case .many = pieces[index] {
+          fits[index] = fits[index + 1] || after[index]
           continue
         }
         guard at < bytes.count else {
-          fits[place] = false
+          fits[index] = false
           continue
         }
         let next = bytes[at]
-        let rest = next >= 0xC0 ? beyond[place + 1] : after[place + 1]
-        switch pieces[place] {
-        case .exactly(let byte): fits[place] = byte == next && after[place + 1]
+        let rest = next >= 0xC0 ? beyond[index + 1] : after[index + 1]
+        switch pieces[index] {
+        case .exactly(let byte): fits[index] = byte == next && after[index + 1]
         case .oneOf(let ranges, let isNegated):
           let isIn = ranges.contains { $0.contains(next) }
-          fits[place] = isIn != isNegated && (isNegated ? rest : after[place + 1])
-        case .any, .many: fits[place] = rest
+          fits[index] = isIn != isNegated && (isNegated ? rest : after[index + 1])
+        case .any, .many: fits[index] = rest
         }
       }
       if fits[0] {

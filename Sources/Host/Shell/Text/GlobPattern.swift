@@ -105,29 +105,29 @@ enum BracketExpression {
   static func parseBracket(
     _ bytes: [UInt8], at offset: inout Int, negationCharacters: [UInt8]
   ) -> (ranges: [ClosedRange<UInt8>], isNegated: Bool)? {
-    var place = offset
+    var position = offset
     var ranges: [ClosedRange<UInt8>] = []
-    let isNegated = place < bytes.count && negationCharacters.contains(bytes[place])
-    if isNegated { place += 1 }
-    let start = place
-    while place < bytes.count, bytes[place] != UInt8(ascii: "]") || place == start {
-      if bytes[place] == UInt8(ascii: "["), place + 1 < bytes.count, bytes[place + 1] == UInt8(ascii: ":"),
-        let end = bytes[place...].firstRange(of: Array(":]".utf8))
+    let isNegated = position < bytes.count && negationCharacters.contains(bytes[position])
+    if isNegated { position += 1 }
+    let start = position
+    while position < bytes.count, bytes[position] != UInt8(ascii: "]") || position == start {
+      if bytes[position] == UInt8(ascii: "["), position + 1 < bytes.count, bytes[position + 1] == UInt8(ascii: ":"),
+        let end = bytes[position...].firstRange(of: Array(":]".utf8))
       {
-        ranges += posixClassRanges(String(decoding: bytes[place + 2..<end.lowerBound], as: UTF8.self))
-        place = end.upperBound
-      } else if place + 2 < bytes.count, bytes[place + 1] == UInt8(ascii: "-"),
-        bytes[place + 2] != UInt8(ascii: "]")
+        ranges += posixClassRanges(String(decoding: bytes[position + 2..<end.lowerBound], as: UTF8.self))
+        position = end.upperBound
+      } else if position + 2 < bytes.count, bytes[position + 1] == UInt8(ascii: "-"),
+        bytes[position + 2] != UInt8(ascii: "]")
       {
-        if bytes[place] <= bytes[place + 2] { ranges.append(bytes[place]...bytes[place + 2]) }
-        place += 3
+        if bytes[position] <= bytes[position + 2] { ranges.append(bytes[position]...bytes[position + 2]) }
+        position += 3
       } else {
-        ranges.append(bytes[place]...bytes[place])
-        place += 1
+        ranges.append(bytes[position]...bytes[position])
+        position += 1
       }
     }
-    if place >= bytes.count { return nil }
-    offset = place + 1
+    if position >= bytes.count { return nil }
+    offset = position + 1
     return (ranges, isNegated)
   }
 

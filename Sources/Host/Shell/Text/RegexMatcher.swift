@@ -71,7 +71,7 @@ struct RegexMatcher {
   /// first match found, or the longest if the expression requires that.
   private mutating func matchByBacktracking(from start: Int, endingAt requiredEnd: Int?) -> MatchResult {
     choices.removeAll(keepingCapacity: true)
-    for place in groups.indices { groups[place] = nil }
+    for index in groups.indices { groups[index] = nil }
     var best: PosixRegex.Match?
     var step = 0
     var at = start
@@ -135,9 +135,9 @@ struct RegexMatcher {
   private mutating func backtrack(instructionIndex step: inout Int, inputOffset offset: inout Int) -> Bool {
     while let choice = choices.popLast() {
       switch choice {
-      case .way(let other, let place):
+      case .way(let other, let position):
         step = other
-        offset = place
+        offset = position
         return true
       case .run(let next, let from, let to):
         // Shorten the repetition by one character.

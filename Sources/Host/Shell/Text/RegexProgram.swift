@@ -84,11 +84,11 @@ struct RegexProgram: Sendable {
     case .sequence(let nodes): for node in nodes { try compileNode(node) }
     case .alternatives(let branches):
       var ends: [Int] = []
-      for (place, branch) in branches.enumerated() {
+      for (index, branch) in branches.enumerated() {
         let split = steps.count
-        if place + 1 < branches.count { steps.append(.split(split + 1, 0)) }
+        if index + 1 < branches.count { steps.append(.split(split + 1, 0)) }
         try compileNode(branch)
-        if place + 1 == branches.count { break }
+        if index + 1 == branches.count { break }
         ends.append(steps.count)
         steps.append(.jump(0))
         steps[split] = .split(split + 1, steps.count)

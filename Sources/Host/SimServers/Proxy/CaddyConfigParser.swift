@@ -68,12 +68,12 @@ struct CaddyConfigParser {
 
   private static func parseBlock(from remainingLines: inout ArraySlice<[String]>, depth: Int) -> [CaddyfileLine] {
     var lines: [CaddyfileLine] = []
-    while let words = remainingLines.popFirst(), words != ["}"] {
-      let opens = words.last == "{" && depth < InputLimits.nesting
+    while let tokens = remainingLines.popFirst(), tokens != ["}"] {
+      let opens = tokens.last == "{" && depth < InputLimits.nesting
       lines.append(
         opens
-          ? CaddyfileLine(words: words.dropLast(), block: parseBlock(from: &remainingLines, depth: depth + 1))
-          : CaddyfileLine(words: words))
+          ? CaddyfileLine(words: tokens.dropLast(), block: parseBlock(from: &remainingLines, depth: depth + 1))
+          : CaddyfileLine(words: tokens))
     }
     return lines
   }
@@ -120,7 +120,7 @@ struct CaddyConfigParser {
     for line in lines.filter({ Self.handlers.contains(directiveName(of: $0)) }).sorted(by: {
       sortKey(for: $0).lexicographicallyPrecedes(sortKey(for: $1))
     }) {
-      let words = line.words.dropFirst(matcherToken(of: line) == nil ? 1 : 2).map(Self.convertingPlaceholders)
+      let arguments = line.words.dropFirst(matcherToken(of: line) == nil ? 1 : 2).map(Self.convertingPlaceholders)
       guard let match = Self.parseMatcher(matcherToken(of: line), in: scope) else {
         return routes + [
           ProxyRoute(port: port, action: .notModelled("the matcher \(matcherToken(of: line) ?? "") in Caddy"))
@@ -130,14 +130,14 @@ struct CaddyConfigParser {
       switch directiveName(of: line) {
       case "redir":
         var status = 302
-        if words.count > 1 { status = words[1] == "permanent" ? 301 : Int(words[1]) ?? 302 }
-        route.action = .redirect(status, to: words.first ?? "")
+        if arguments.count > 1 { status = arguments[1] == "permanent" ? 301 : Int(arguments[1]) ?? 302 }
+        route.action = .redirect(status, to: arguments.first ?? "")
       case "respond":
         route.action = .respond(
-          words.last.flatMap { Int($0) } ?? 200, text: words.first.flatMap { Int($0) == nil ? $0 : nil } ?? "")
+          arguments.last.flatMap { Int($0) } ?? 200, text: arguments.first.flatMap { Int($0) == nil ? $0 : nil } ?? "")
       case "reverse_proxy":
         configureForwarding(
-          &route, to: words + line.block.filter { directiveName(of: $0) == "to" }.flatMap { $0.words.dropFirst() },
+          &route, to: arguments + line.block.filter { directiveName(of: $0) == "to" }.flatMap { $0.words.dropFirst() },
           options: line.block)
       case "file_server":
         let tries =
@@ -195,8 +195,8 @@ struct CaddyConfigParser {
     let kinds: SortedMap<String, @Sendable (String) -> ProxyRoute.Match> = [
       "host": { makeHostMatcher(host: $0) }, "path": { .path($0) }, "method": { .method($0) },
     ]
-    let known = tests.compactMap { words in
-      kinds[words.first ?? ""].map { ProxyRoute.Match.any(words.dropFirst().map($0)) }
+    let known = tests.compactMap { tokens in
+      kinds[tokens.first ?? ""].map { ProxyRoute.Match.any(tokens.dropFirst().map($0)) }
     }
     return known.count == tests.count ? .all(known) : nil
   }

@@ -35,14 +35,14 @@ struct HAProxyConfigParser {
     }
     var reader = HAProxyConfigParser()
     let lines = context.substitutingVariables(in: text).split(separator: "\n")
-    for words in lines.map({ splitConfigLine($0, quotingWithinWords: true) }) where !words.isEmpty {
+    for tokens in lines.map({ splitConfigLine($0, quotingWithinWords: true) }) where !tokens.isEmpty {
       if ["global", "defaults", "frontend", "backend", "listen", "resolvers", "userlist", "peers", "cache"].contains(
-        words[0])
+        tokens[0])
       {
-        let defaults = words[0] == "defaults" ? [] : reader.sections.last { $0.kind == "defaults" }?.lines ?? []
-        reader.sections.append(Section(kind: words[0], name: words.dropFirst().first ?? "", lines: defaults))
+        let defaults = tokens[0] == "defaults" ? [] : reader.sections.last { $0.kind == "defaults" }?.lines ?? []
+        reader.sections.append(Section(kind: tokens[0], name: tokens.dropFirst().first ?? "", lines: defaults))
       } else if !reader.sections.isEmpty {
-        reader.sections[reader.sections.count - 1].lines.append(words)
+        reader.sections[reader.sections.count - 1].lines.append(tokens)
       }
     }
     reader.config.logsRequests = reader.sections.contains {
@@ -68,12 +68,12 @@ struct HAProxyConfigParser {
       let choices =
         frontend.arguments(after: "use_backend") + (frontend.arguments(after: "default_backend").suffix(1))
         + (frontend.kind == "listen" ? [[frontend.name]] : [])
-      for words in choices where !words.isEmpty {
-        guard let match = parseCondition(in: words, of: frontend),
-          let backend = sections.first(where: { $0.name == words[0] && ["backend", "listen"].contains($0.kind) })
+      for tokens in choices where !tokens.isEmpty {
+        guard let match = parseCondition(in: tokens, of: frontend),
+          let backend = sections.first(where: { $0.name == tokens[0] && ["backend", "listen"].contains($0.kind) })
         else {
           routes.append(
-            ProxyRoute(port: port, action: .notModelled("use_backend \(words.joined(separator: " ")) in HAProxy")))
+            ProxyRoute(port: port, action: .notModelled("use_backend \(tokens.joined(separator: " ")) in HAProxy")))
           break
         }
         var route = ProxyRoute(port: port, action: config.makeForwardAction(to: parseUpstream(backend)))
@@ -102,27 +102,27 @@ struct HAProxyConfigParser {
         port: port, match: .path(($0.first ?? "").prefix { $0 != "?" } + "*"),
         action: .notModelled("HAProxy's statistics page"))
     }
-    for words in section.arguments(after: "http-request")
+    for arguments in section.arguments(after: "http-request")
       + section.arguments(after: "redirect").map({ ["redirect"] + $0 })
-    where !words.isEmpty {
+    where !arguments.isEmpty {
       if ["set-header", "add-header", "del-header", "capture", "set-var", "set-log-level"].contains(
-        where: words[0].hasPrefix)
+        where: arguments[0].hasPrefix)
       {
         continue
       }
       func argumentAfter(_ keyword: String) -> String? {
-        words.firstIndex(of: keyword).flatMap { words.dropFirst($0 + 1).first }
+        arguments.firstIndex(of: keyword).flatMap { arguments.dropFirst($0 + 1).first }
       }
-      let match = parseCondition(in: words, of: section)
+      let match = parseCondition(in: arguments, of: section)
       let location =
         argumentAfter("scheme").map { $0 + "://$http_host$request_uri" } ?? argumentAfter("location")
         ?? argumentAfter("prefix").map { $0 + "$request_uri" }
-      var action = ProxyRoute.Action.notModelled("http-request \(words[0]) in HAProxy")
-      if match != nil, words[0] == "redirect", let location {
+      var action = ProxyRoute.Action.notModelled("http-request \(arguments[0]) in HAProxy")
+      if match != nil, arguments[0] == "redirect", let location {
         action = .redirect(argumentAfter("code").flatMap { Int($0) } ?? 302, to: location)
       }
-      if match != nil, words[0] == "deny" { action = .respond(argumentAfter("deny_status").flatMap { Int($0) } ?? 403) }
-      if match != nil, words[0] == "return" {
+      if match != nil, arguments[0] == "deny" { action = .respond(argumentAfter("deny_status").flatMap { Int($0) } ?? 403) }
+      if match != nil, arguments[0] == "return" {
         action = .respond(argumentAfter("status").flatMap { Int($0) } ?? 200, text: argumentAfter("string") ?? "")
       }
       routes.append(ProxyRoute(port: port, match: match ?? .all([]), action: action))
@@ -135,15 +135,15 @@ struct HAProxyConfigParser {
     let lines =
       backend.arguments(after: "server").map { ($0, false) }
       + backend.arguments(after: "server-template").map { (Array($0.dropFirst()), true) }
-    let servers = lines.filter { $0.0.count > 1 && !$0.0.contains("disabled") }.map { words, isTemplate in
-      var server = Upstream.Server(words[1])
-      let options = words + common
+    let servers = lines.filter { $0.0.count > 1 && !$0.0.contains("disabled") }.map { tokens, isTemplate in
+      var server = Upstream.Server(tokens[1])
+      let options = tokens + common
       server.resolvesPerRequest = options.contains("resolvers")
       server.isBackup = options.contains("backup")
       server.usesAllAddresses = isTemplate
       if !options.contains(where: { $0.hasSuffix("none") }) {
         server.unknownNameError =
-          "[ALERT]    (1) : 'server \(backend.name)/\(words[0])' : could not resolve address '\(server.host)'."
+          "[ALERT]    (1) : 'server \(backend.name)/\(tokens[0])' : could not resolve address '\(server.host)'."
       }
       return server
     }

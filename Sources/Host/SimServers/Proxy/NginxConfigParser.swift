@@ -83,7 +83,7 @@ struct NginxConfigParser {
       throw SyntaxError(text: "open() \"\(path)\" failed (2: No such file or directory)")
     }
     var open = [(words: [String], origin: String, body: [Directive])]()
-    var words = [String]()
+    var arguments = [String]()
     var line = 1
     var start = 1
     var body: [Directive] = []
@@ -91,36 +91,36 @@ struct NginxConfigParser {
       switch token.0 {
       case "\n": line += 1
       case let comment where comment.hasPrefix("#"): break
-      case "{" where !words.isEmpty && open.count < InputLimits.nesting:
-        open.append((words, "\(path):\(start)", body))
-        words = []
+      case "{" where !arguments.isEmpty && open.count < InputLimits.nesting:
+        open.append((arguments, "\(path):\(start)", body))
+        arguments = []
         body = []
-      case "}" where words.isEmpty && !open.isEmpty:
+      case "}" where arguments.isEmpty && !open.isEmpty:
         let outer = open.removeLast()
         body =
           outer.body + [
             Directive(
               name: outer.words[0], arguments: Array(outer.words.dropFirst()), block: body, origin: outer.origin)
           ]
-      case ";" where words.first == "include":
-        for file in includedFiles(words.last ?? "") { body += try parseConfigFile(file, depth: depth + 1) }
-        words = []
-      case ";" where !words.isEmpty:
+      case ";" where arguments.first == "include":
+        for file in includedFiles(arguments.last ?? "") { body += try parseConfigFile(file, depth: depth + 1) }
+        arguments = []
+      case ";" where !arguments.isEmpty:
         body.append(
-          Directive(name: words[0], arguments: Array(words.dropFirst()), block: [], origin: "\(path):\(start)"))
-        words = []
+          Directive(name: arguments[0], arguments: Array(arguments.dropFirst()), block: [], origin: "\(path):\(start)"))
+        arguments = []
       case ";", "{", "}": throw SyntaxError(text: "unexpected \"\(token.0)\" in \(path):\(line)")
       default:
-        if words.isEmpty { start = line }
-        words.append(
+        if arguments.isEmpty { start = line }
+        arguments.append(
           (token.1 ?? token.2).map { $0.replacing("\\n", with: "\n").replacing("\\\"", with: "\"").description }
             ?? String(token.0))
         line += token.0.count { $0 == "\n" }
       }
     }
-    if !open.isEmpty || !words.isEmpty {
+    if !open.isEmpty || !arguments.isEmpty {
       throw SyntaxError(
-        text: "unexpected end of file, expecting \(words.isEmpty ? "" : "\";\" or ")\"}\" in \(path):\(line)")
+        text: "unexpected end of file, expecting \(arguments.isEmpty ? "" : "\";\" or ")\"}\" in \(path):\(line)")
     }
     return body
   }
@@ -232,14 +232,14 @@ struct NginxConfigParser {
       ?? tries.first(where: { $0.hasPrefix("@") || $0.includes(".php") }).map({ "try_files " + $0 })
     {
       route.action = .notModelled("\(what) in nginx")
-    } else if let words = own.first(where: { $0.name == "return" })?.arguments, let first = words.first {
+    } else if let arguments = own.first(where: { $0.name == "return" })?.arguments, let first = arguments.first {
       let status = Int(first) ?? 302
-      let text = Int(first) == nil ? first : words.dropFirst().first
+      let text = Int(first) == nil ? first : arguments.dropFirst().first
       route.action = (301...308).contains(status) ? .redirect(status, to: text ?? "") : .respond(status, text: text)
     } else if let pass = own.first(where: { $0.name == "proxy_pass" }), var url = pass.arguments.first {
       let followsName = url.contains("$")
-      for words in levels.joined().filter({ $0.name == "set" && $0.arguments.count == 2 }).map(\.arguments).reversed() {
-        url = url.replacing(words[0], with: words[1]).replacing("${\(words[0].dropFirst())}", with: words[1])
+      for arguments in levels.joined().filter({ $0.name == "set" && $0.arguments.count == 2 }).map(\.arguments).reversed() {
+        url = url.replacing(arguments[0], with: arguments[1]).replacing("${\(arguments[0].dropFirst())}", with: arguments[1])
       }
       url = url.replacing("$request_uri", with: "")
       guard url.hasPrefix("http://"), !url.contains("$"), !url.includes("unix:") else {

@@ -204,8 +204,8 @@ extension ProgramEnvironment {
 /// Splits a line of HAProxy or Caddy configuration into words, honouring quotes and `#` comments.
 /// For HAProxy, quotes may also begin inside a word.
 func splitConfigLine(_ line: some StringProtocol, quotingWithinWords: Bool = false) -> [String] {
-  let words = String(line).matches(of: /"((?:[^"\\]|\\.)*)"|'([^']*)'|`([^`]*)`|(\S+)/)
-  return words.prefix { $0.4?.hasPrefix("#") != true }.map { word in
+  let tokens = String(line).matches(of: /"((?:[^"\\]|\\.)*)"|'([^']*)'|`([^`]*)`|(\S+)/)
+  return tokens.prefix { $0.4?.hasPrefix("#") != true }.map { word in
     word.4.map { $0.filter { !quotingWithinWords || !"\"'".contains($0) } } ?? String(word.1 ?? word.2 ?? word.3 ?? "")
   }
 }
@@ -218,12 +218,12 @@ extension ProgramEnvironment {
 
   /// Returns the arguments of a program's last invocation in the container's command line or entrypoint script.
   func arguments(of program: String) -> [String] {
-    let words = startupScriptsAndArguments.flatMap {
+    let tokens = startupScriptsAndArguments.flatMap {
       $0.replacing("\n", with: "\n;\n").split(separator: "\n").flatMap { splitConfigLine($0) }
     }
-    guard let call = words.lastIndex(where: { $0 == program || $0.hasSuffix("bin/" + program) }) else {
+    guard let call = tokens.lastIndex(where: { $0 == program || $0.hasSuffix("bin/" + program) }) else {
       return arguments.contains { ["sh", "bash", "/bin/sh", "/bin/bash"].contains($0) } ? [] : arguments
     }
-    return Array(words[call...].dropFirst().prefix { !["&&", "||", ";", "&", "|"].contains($0) })
+    return Array(tokens[call...].dropFirst().prefix { !["&&", "||", ";", "&", "|"].contains($0) })
   }
 }

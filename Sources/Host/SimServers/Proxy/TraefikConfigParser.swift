@@ -97,14 +97,14 @@ struct TraefikConfigParser {
 
   /// Reads the static configuration from a file, or else flags, or else environment variables. Sources are not merged.
   private static func staticSettings(in context: ProgramEnvironment) -> TraefikSettings {
-    let words = context.arguments.flatMap { splitConfigLine($0) }
+    let arguments = context.arguments.flatMap { splitConfigLine($0) }
     let flags = TraefikSettings(
-      words.indices.filter { words[$0].hasPrefix("--") }.map { index in
-        let parts = words[index].dropFirst(2).split(separator: "=", maxSplits: 1).map(String.init)
+      arguments.indices.filter { arguments[$0].hasPrefix("--") }.map { index in
+        let parts = arguments[index].dropFirst(2).split(separator: "=", maxSplits: 1).map(String.init)
         return (
           parts.first ?? "",
           parts.count > 1
-            ? parts[1] : words.dropFirst(index + 1).first.flatMap { $0.hasPrefix("-") ? nil : $0 } ?? "true"
+            ? parts[1] : arguments.dropFirst(index + 1).first.flatMap { $0.hasPrefix("-") ? nil : $0 } ?? "true"
         )
       })
     let usual = ["/etc/traefik/traefik", "/traefik"].flatMap { [$0 + ".toml", $0 + ".yaml", $0 + ".yml"] }

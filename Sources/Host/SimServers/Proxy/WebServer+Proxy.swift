@@ -138,9 +138,9 @@ extension WebServer {
     let headers = route.responseHeaders.map {
       WebMessage.Header($0.name, templateContext.expandNginxVariables($0.value, port: port))
     }
-    let asked = route.strippedPrefix.isEmpty ? request.target : normal.target
+    let requestTarget = route.strippedPrefix.isEmpty ? request.target : normal.target
     let rest =
-      route.addedPrefix + asked.dropFirst(asked.hasPrefix(route.strippedPrefix) ? route.strippedPrefix.count : 0)
+      route.addedPrefix + requestTarget.dropFirst(requestTarget.hasPrefix(route.strippedPrefix) ? route.strippedPrefix.count : 0)
     let target = rest.hasPrefix("/") ? rest : "/" + rest
     switch route.action {
     case .respond(444, _) where kind == .nginx: if removeConnection(socket, into: &out) { out.post(.close(socket)) }
@@ -326,24 +326,24 @@ extension WebServer {
     guard let exchange = exchanges.removeValue(forward.client), let connection = connections[forward.client] else {
       return true
     }
-    let filling = TemplateContext(
+    let templateContext = TemplateContext(
       place: context, now: now, request: exchange.request, remote: connection.remote, number: exchange.number)
     if let response, let status = response.status {
       let own =
         ["connection", "content-length", "transfer-encoding", "keep-alive", "date"]
         + (site.style == .nginx ? ["server"] : [])
       let added = forward.route.responseHeaders.map {
-        WebMessage.Header($0.name, filling.expandNginxVariables($0.value, port: connection.port))
+        WebMessage.Header($0.name, templateContext.expandNginxVariables($0.value, port: connection.port))
       }
       var head = WebResponseHead(status: status, type: response.header("Content-Type") ?? "")
       head.routeHeaders = (response.headers + added).filter { !(own + ["content-type"]).contains($0.name.lowercased()) }
         .map {
           ($0.name, Array($0.value.utf8))
         }
-      sendResponse(head, body: response.body, templateContext: filling, on: forward.client, into: &out)
+      sendResponse(head, body: response.body, templateContext: templateContext, on: forward.client, into: &out)
     } else {
       sendProxyResponse(
-        status: status, text: nil, headers: [], templateContext: filling, on: forward.client, into: &out)
+        status: status, text: nil, headers: [], templateContext: templateContext, on: forward.client, into: &out)
     }
     connections.update(forward.client) { $0.isIdleSince = now }
     serveQueuedRequests(on: forward.client, in: context, at: now, into: &out)

@@ -4,11 +4,11 @@ public enum RedisArgumentSplitter {
   ///
   /// Source: redis `src/sds.c` (`sdssplitargs`).
   public static func split(_ line: ArraySlice<UInt8>) -> [[UInt8]]? {
-    var words: [[UInt8]] = []
+    var arguments: [[UInt8]] = []
     var rest = line
     while true {
       rest = rest.drop { $0 <= 32 }
-      if rest.isEmpty { return words }
+      if rest.isEmpty { return arguments }
       var word: [UInt8] = []
       while let byte = rest.first, byte > 32 {
         rest.removeFirst()
@@ -20,7 +20,7 @@ public enum RedisArgumentSplitter {
           return nil
         }
       }
-      words.append(word)
+      arguments.append(word)
     }
   }
 

@@ -56,10 +56,10 @@ public struct RedisProtocolParser: Sendable {
     let mark = line.first ?? 0
     if takesInline, depth == 0, mark != UInt8(ascii: "*") {
       offset = end + 1
-      guard let words = RedisArgumentSplitter.split(line) else {
+      guard let arguments = RedisArgumentSplitter.split(line) else {
         throw RedisProtocolError("ERR Protocol error: unbalanced quotes in request")
       }
-      return .bulkArray(words)
+      return .bulkArray(arguments)
     }
     offset = end + 1
     let rest = line.dropFirst()

@@ -36,8 +36,8 @@ package struct ExplainCommand: ClusterControlSubcommand {
   }
 
   private func formatStepForTerminal(_ step: ExplanationReply.RemedyCommandLine) -> String {
-    let words = (step.node.map { ["exec", $0] } ?? []) + step.arguments
-    return "swarmlab \(words[0])\(lab.nameArgument) \(Self.joinShellQuoted(words.dropFirst()))"
+    let arguments = (step.node.map { ["exec", $0] } ?? []) + step.arguments
+    return "swarmlab \(arguments[0])\(lab.nameArgument) \(Self.joinShellQuoted(arguments.dropFirst()))"
   }
 
   private func formatStepForLabShell(_ step: ExplanationReply.RemedyCommandLine) -> String {

@@ -31,8 +31,8 @@ final class ExperimentCLIHost: CLIHost {
   func runDocker(_ arguments: [String]) throws(ExperimentError) {
     errors = []
     if DockerCommandLine.run(arguments, in: self) == 0 { return }
-    let complaint = String(decoding: errors, as: UTF8.self).split(separator: "\n").last ?? ""
-    throw .cannotTell("`docker \(arguments.prefix(2).joined(separator: " "))` failed: \(complaint)")
+    let message = String(decoding: errors, as: UTF8.self).split(separator: "\n").last ?? ""
+    throw .cannotTell("`docker \(arguments.prefix(2).joined(separator: " "))` failed: \(message)")
   }
 
   func readFile(_ path: String) throws(HostFileError) -> [UInt8] {

@@ -203,15 +203,15 @@ package struct ExperimentFileParser {
   }
 
   private func parseTrigger(_ field: YAMLField) throws(YAMLFileError) -> FaultScenario.Trigger {
-    let words = try field.stringValue().split(separator: " ")
-    if words.count == 3, words[1] == "below", let count = Int(words[2]) {
-      return .below(service: String(words[0]), count: count)
+    let fields = try field.stringValue().split(separator: " ")
+    if fields.count == 3, fields[1] == "below", let count = Int(fields[2]) {
+      return .below(service: String(fields[0]), count: count)
     }
     let named: [(word: String, value: FaultScenario.Trigger)] = [
       ("no leader", .noLeader), ("new leader", .newLeader), ("updating", .updating), ("recovered", .recovered),
       ("requests fail", .requestsFail),
     ]
-    if let known = named.first(where: { $0.word == words.joined(separator: " ") }) { return known.value }
+    if let known = named.first(where: { $0.word == fields.joined(separator: " ") }) { return known.value }
     throw field.validationError("write one of: \(named.map(\.word).joined(separator: ", ")), SERVICE below COUNT.")
   }
 

@@ -84,15 +84,15 @@ package struct ExperimentOptions: ParsableArguments {
     -> [ExperimentPlan]
   {
     var plans: [ExperimentPlan] = []
-    for var design in try file.map({ path throws(ExperimentError) in
+    for var spec in try file.map({ path throws(ExperimentError) in
       try ExperimentFileParser.parseSpecs(inFile: path, using: input)
     }) ?? [
       ExperimentSpec()
     ] {
-      try applyClusterOptions(to: &design)
-      try applyStackOptions(to: &design)
-      try applyScenarioOptions(to: &design)
-      plans.append(try ExperimentPlan(design, input, isReal: isReal))
+      try applyClusterOptions(to: &spec)
+      try applyStackOptions(to: &spec)
+      try applyScenarioOptions(to: &spec)
+      plans.append(try ExperimentPlan(spec, input, isReal: isReal))
     }
     return plans
   }

@@ -80,12 +80,12 @@ extension FaultScenario {
 extension FaultScenario.Action {
   /// Parses a fault's arguments, or `drain NODES`. Only the fault's name is validated, as the swarm does not exist yet.
   init(fault line: String) throws(FaultParser.ParseError) {
-    let words = line.replacing(", ", with: ",").split(whereSeparator: \.isWhitespace).map(String.init)
+    let tokens = line.replacing(", ", with: ",").split(whereSeparator: \.isWhitespace).map(String.init)
     let verbs = FaultParser.verbs.map(\.word)
-    if words.first == "drain", words.count == 2 {
-      self = .drain(words[1])
-    } else if verbs.contains(words.first ?? "") {
-      self = .fault(words)
+    if tokens.first == "drain", tokens.count == 2 {
+      self = .drain(tokens[1])
+    } else if verbs.contains(tokens.first ?? "") {
+      self = .fault(tokens)
     } else {
       throw FaultParser.ParseError(
         reason: "that is not a fault; there are \(verbs.joined(separator: ", ")) and `drain NODES`")

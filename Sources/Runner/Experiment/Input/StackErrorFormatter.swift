@@ -37,12 +37,12 @@ struct StackErrorFormatter {
   /// The file and line of the YAML entry that the error most likely concerns: its key path has the most words in common
   /// with the error message, and its last key occurs in that message.
   private var locationOfBestMatch: String {
-    let words = Set(complaint.split { !($0.isLetter || $0.isNumber || "_-".contains($0)) }.map(String.init))
-    var best = (score: 0, place: files[0].path)
+    let tokens = Set(complaint.split { !($0.isLetter || $0.isNumber || "_-".contains($0)) }.map(String.init))
+    var best = (score: 0, location: files[0].path)
     func searchForBestMatch(in field: YAMLField, score: Int) {
       for (key, value) in (try? field.pairs()) ?? [] {
-        let score = score + (words.contains(key) ? 1 : 0)
-        if words.contains(key), score > best.score { best = (score, "\(field.file):\(field.lineNumber(ofKey: key))") }
+        let score = score + (tokens.contains(key) ? 1 : 0)
+        if tokens.contains(key), score > best.score { best = (score, "\(field.file):\(field.lineNumber(ofKey: key))") }
         searchForBestMatch(in: value, score: score)
       }
       if case .sequence = field.node.content {
@@ -52,7 +52,7 @@ struct StackErrorFormatter {
     for (path, text) in files {
       for root in (try? YAMLField.parseDocuments(of: text, file: path)) ?? [] { searchForBestMatch(in: root, score: 0) }
     }
-    return best.place
+    return best.location
   }
 }
 

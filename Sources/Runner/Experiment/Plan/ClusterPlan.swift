@@ -23,19 +23,19 @@ package struct ClusterPlan: Sendable {
   /// One line for the report about each host name, label or resource that was added to satisfy the stacks.
   private(set) var assumptions: [String] = []
 
-  init(_ design: ExperimentSpec, services: [JSON], supplies: Bool) throws(ExperimentError) {
-    managers = design.managers
+  init(_ spec: ExperimentSpec, services: [JSON], supplies: Bool) throws(ExperimentError) {
+    managers = spec.managers
     nodes =
-      (0..<design.managers).map { Node(name: "manager\($0 + 1)", isManager: true) }
-      + (0..<design.workers).map { Node(name: "worker\($0 + 1)", isManager: false) }
+      (0..<spec.managers).map { Node(name: "manager\($0 + 1)", isManager: true) }
+      + (0..<spec.workers).map { Node(name: "worker\($0 + 1)", isManager: false) }
     sizeFlags =
-      (design.cpus.map { ["--lab-cpus=\($0)"] } ?? []) + (design.memoryBytes.map { ["--lab-memory=\($0)"] } ?? [])
+      (spec.cpus.map { ["--lab-cpus=\($0)"] } ?? []) + (spec.memoryBytes.map { ["--lab-memory=\($0)"] } ?? [])
     let rules = services.map {
       ($0["deploy"]["placement"]["constraints"].array ?? []).compactMap { try? Constraint($0.string ?? "") }
     }
     let firstNames = nodes.map(\.name)
     if supplies { for own in rules { assignRequiredHostname(for: own, allConstraints: rules.flatMap { $0 }) } }
-    for label in design.labels {
+    for label in spec.labels {
       let meant = nodes.indices.filter { index in
         label.nodes.split(separator: ",").contains { pattern in
           [nodes[index].name, firstNames[index]].contains {
@@ -50,7 +50,7 @@ package struct ClusterPlan: Sendable {
       }
       for index in meant { nodes[index].labels[label.key] = label.value }
     }
-    let given = design.labels.map { "node.labels." + $0.key }
+    let given = spec.labels.map { "node.labels." + $0.key }
     // Services with one replica first: a label that pins one of them is usually on one node only.
     for index in services.indices.sorted(by: {
       (Self.replicaCount(services[$0]), $0) < (Self.replicaCount(services[$1]), $1)

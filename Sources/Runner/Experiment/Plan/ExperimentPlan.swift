@@ -22,21 +22,21 @@ package struct ExperimentPlan: Sendable {
   private let files: RecordedExperimentInput
   private let substitutes: SortedMap<String, [UInt8]>
 
-  package init(_ design: ExperimentSpec, _ input: ExperimentInputReader, isReal: Bool = false) throws(ExperimentError) {
-    if design.stacks.allSatisfy(\.files.isEmpty) {
+  package init(_ spec: ExperimentSpec, _ input: ExperimentInputReader, isReal: Bool = false) throws(ExperimentError) {
+    if spec.stacks.allSatisfy(\.files.isEmpty) {
       throw .badInput("there is no stack: add -c stack.yml, or `stacks:` to the experiment's file.")
     }
-    self.design = design
+    self.design = spec
     self.isReal = isReal
-    let host = ExperimentCLIHost(input, variables: design.variables)
+    let host = ExperimentCLIHost(input, variables: spec.variables)
     let update =
-      design.updateFiles.isEmpty ? nil : ExperimentSpec.Stack(name: design.stacks[0].name, files: design.updateFiles)
-    let later = design.scenarios.flatMap(\.steps).compactMap {
+      spec.updateFiles.isEmpty ? nil : ExperimentSpec.Stack(name: spec.stacks[0].name, files: spec.updateFiles)
+    let later = spec.scenarios.flatMap(\.steps).compactMap {
       if case .update(let stack) = $0.action { stack } else { nil }
     }
     var stacks: [(description: StackDescription, folder: String)] = []
     var unset: [String] = []
-    for stack in design.stacks + later + [update].compactMap({ $0 }) {
+    for stack in spec.stacks + later + [update].compactMap({ $0 }) {
       stacks.append(
         (
           try Self.loadStack(stack, in: host, reading: input, unsetVariables: &unset),
@@ -44,29 +44,29 @@ package struct ExperimentPlan: Sendable {
         ))
     }
     let all = stacks.flatMap(\.description.services.values)
-    let first = SortedMap(stacks.prefix(design.stacks.count).flatMap(\.description.services))
-    cluster = try ClusterPlan(design, services: all, supplies: !isReal)
+    let first = SortedMap(stacks.prefix(spec.stacks.count).flatMap(\.description.services))
+    cluster = try ClusterPlan(spec, services: all, supplies: !isReal)
     supplies = StackPrerequisites(for: stacks, input, reachesNodes: !isReal)
     let names = isReal ? [] : all.compactMap { $0["image"].string }
-    images = try SimulatedImagePlan(design, images: names, outsideServers: supplies.servers, input)
+    images = try SimulatedImagePlan(spec, images: names, outsideServers: supplies.servers, input)
     services = first.filter {
       $0.value["deploy"]["mode"].string?.hasSuffix("job") != true && $0.value["deploy"]["replicas"] != 0
     }.map(\.key)
     files = input.recorded
     substitutes = host.substitutes
-    if services.isEmpty { throw .cannotTell("\(design.stacks[0].files[0]) has no service that keeps running.") }
+    if services.isEmpty { throw .cannotTell("\(spec.stacks[0].files[0]) has no service that keeps running.") }
     assumptions =
       supplies.assumptions + host.missingFiles.map { "the file \($0) is missing, and holds a placeholder" }
       + cluster.assumptions + images.assumptions
       + Set(unset).sorted().map { "the variable \($0) is not set, so it has its default or is empty" }
     gaps = first.keys.filter { !services.contains($0) }.map { "\($0) is a job or has no replicas, and is not watched" }
     try chooseProbes(forServices: first.filter { services.contains($0.key) })
-    scenarios = design.scenarios.isEmpty ? standardScenarios(update: update) : design.scenarios
-    if design.scenarios.isEmpty, cluster.zoneKeys.isEmpty {
+    scenarios = spec.scenarios.isEmpty ? standardScenarios(update: update) : spec.scenarios
+    if spec.scenarios.isEmpty, cluster.zoneKeys.isEmpty {
       gaps.append("no zone is lost, as the nodes have none: add --label 'worker1,manager1:zone=a' and so on")
     }
     try validateTriggers()
-    if update != nil, !design.scenarios.isEmpty {
+    if update != nil, !spec.scenarios.isEmpty {
       scenarios.append(FaultScenario(name: "rolling update", steps: [.init(action: .update(update))]))
     }
   }

@@ -27,11 +27,11 @@ package struct SimulatedImagePlan: Sendable {
   private(set) var standIns: [StandInImage] = []
   private(set) var assumptions: [String] = []
 
-  init(_ design: ExperimentSpec, images: [String], outsideServers: [String], _ input: ExperimentInputReader)
+  init(_ spec: ExperimentSpec, images: [String], outsideServers: [String], _ input: ExperimentInputReader)
     throws(ExperimentError)
   {
     var files: [PersonaFile] = []
-    if let path = design.personas {
+    if let path = spec.personas {
       let names = input.listFolder(path)?.filter { $0.hasSuffix(".yml") || $0.hasSuffix(".yaml") }.map {
         path + "/" + $0
       }
@@ -43,7 +43,7 @@ package struct SimulatedImagePlan: Sendable {
     do { catalog = try PersonaCatalog(files) } catch { throw .badInput(error.description) }
     catalog.outsideServers = outsideServers
     let library = catalog.engine.library.value
-    var unused = Set(design.startups.keys).subtracting([""])
+    var unused = Set(spec.startups.keys).subtracting([""])
     for image in Set(images).sorted() {
       guard let reference = try? ImageReference(image), let persona = try? library.persona(for: reference) else {
         continue
@@ -54,8 +54,8 @@ package struct SimulatedImagePlan: Sendable {
       let names = [image, reference.familiarName, reference.lastComponent]
       unused.subtract(names)
       let startup =
-        names.lazy.compactMap { design.startups[$0] }.first
-        ?? (kind == .generic ? design.startups[""] ?? Self.genericStartup : nil)
+        names.lazy.compactMap { spec.startups[$0] }.first
+        ?? (kind == .generic ? spec.startups[""] ?? Self.genericStartup : nil)
       if let startup { catalog.startups[persona.name] = startup }
       standIns.append(StandInImage(image: image, kind: kind, startup: startup ?? persona.startup))
       let host = String(reference.domain.prefix { $0 != ":" })

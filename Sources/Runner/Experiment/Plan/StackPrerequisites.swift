@@ -34,7 +34,8 @@ struct StackPrerequisites: Sendable {
     }
     networks = externalObjects(
       in: \.networks, excluding: ["host", "bridge", "none", "ingress"] + descriptions.map { $0.name + "_default" })
-    (secrets, configs) = (externalObjects(in: \.secrets), externalObjects(in: \.configs))
+    secrets = externalObjects(in: \.secrets)
+    configs = externalObjects(in: \.configs)
     assumptions =
       networks.map { "external network \($0) is an overlay" }
       + secrets.map { "external secret \($0) holds a placeholder" }

@@ -248,7 +248,10 @@ struct Percentiles {
   init(_ values: [Double]) {
     let sorted = values.isEmpty ? [0] : values.sorted()
     func percentile(_ percent: Int) -> Double { sorted[Swift.max(0, (sorted.count * percent + 99) / 100 - 1)] }
-    (min, median, p95, max) = (percentile(0), percentile(50), percentile(95), percentile(100))
+    min = percentile(0)
+    median = percentile(50)
+    p95 = percentile(95)
+    max = percentile(100)
   }
 }
 

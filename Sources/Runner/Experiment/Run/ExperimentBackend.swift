@@ -59,7 +59,7 @@ package struct ReplicaCounts: Equatable {
 final class ExperimentClockWaiter: BlockingWaiter {
   private let testbed: any ExperimentBackend
 
-  init(_ testbed: any ExperimentBackend) { self.testbed = testbed }
+  init(_ backend: any ExperimentBackend) { self.testbed = backend }
 
   var date: Timestamp { testbed.date }
 
@@ -73,9 +73,9 @@ final class ExperimentClockWaiter: BlockingWaiter {
 
 extension ExperimentBackend {
   func makeEngineClient(at host: HostID) -> BlockingEngineClient {
-    let place = CommandMachine.node(firstNodeNames[host.index])
+    let machine = CommandMachine.node(firstNodeNames[host.index])
     return BlockingEngineClient(ExperimentClockWaiter(self)) { request throws(EngineUnreachableError) in
-      try self.startEngineRequest(request, at: place)
+      try self.startEngineRequest(request, at: machine)
     }
   }
 

@@ -11,15 +11,15 @@ extension ExperimentPlan {
   {
     var results: [ScenarioResult] = []
     while results.count < scenarios.count {
-      let testbed = try makeBackend()
+      let backend = try makeBackend()
       let steady: SteadyState
-      do { steady = try SteadyState(of: self, on: testbed, seed: seed) } catch {
+      do { steady = try SteadyState(of: self, on: backend, seed: seed) } catch {
         return results
           + scenarios.dropFirst(results.count).map { _ in ScenarioResult(seed: seed, undecided: error.reason) }
       }
-      let restore = results.count + 1 < scenarios.count ? testbed.makeRestorePoint() : nil
+      let restore = results.count + 1 < scenarios.count ? backend.makeRestorePoint() : nil
       repeat {
-        let run = ScenarioExecutor(scenarios[results.count], of: self, from: steady, on: testbed, seed: seed)
+        let run = ScenarioExecutor(scenarios[results.count], of: self, from: steady, on: backend, seed: seed)
         do { results.append(try run.run()) } catch {
           results.append(ScenarioResult(seed: seed, undecided: error.reason))
         }

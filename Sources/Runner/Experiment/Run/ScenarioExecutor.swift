@@ -38,15 +38,15 @@ final class ScenarioExecutor {
   private static let stablePeriod: Duration = .seconds(15)
 
   init(
-    _ scenario: FaultScenario, of plan: ExperimentPlan, from steady: SteadyState, on testbed: any ExperimentBackend,
+    _ scenario: FaultScenario, of plan: ExperimentPlan, from steady: SteadyState, on backend: any ExperimentBackend,
     seed: UInt64
   ) {
     self.scenario = scenario
     self.plan = plan
     self.steady = steady
-    self.testbed = testbed
+    self.testbed = backend
     self.seed = seed
-    observation = ScenarioMonitor(of: steady, on: testbed)
+    observation = ScenarioMonitor(of: steady, on: backend)
     firstLeader = observation.census.leader
   }
 
@@ -138,7 +138,7 @@ final class ScenarioExecutor {
     firstLeader = observation.census.leader ?? firstLeader
     do throws(ExperimentError) {
       switch step.action {
-      case .fault(let words): try injectFaults(words)
+      case .fault(let arguments): try injectFaults(arguments)
       case .partition: try injectFaults(partition)
       case .drain(let selector): try drainNodes(matching: selector)
       case .update(let stack): try updateStack(to: stack)

@@ -36,15 +36,17 @@ final class ScenarioMonitor {
   private var lastSample: Duration = .zero
   private let names: [String]
 
-  init(of steady: SteadyState, on testbed: any ExperimentBackend) {
-    (self.steady, self.testbed, began) = (steady, testbed, testbed.now)
+  init(of steady: SteadyState, on backend: any ExperimentBackend) {
+    self.steady = steady
+    self.testbed = backend
+    began = backend.now
     names = steady.replicas.keys
     desired = steady.replicas.values
     services = names.map { ScenarioResult.AvailabilityMeasurement(name: $0, service: $0) }
     senders = steady.probes.map { _ in nil }
     losses = steady.probes.map { _ in [] }
     notListeningTimes = names.map { _ in [] }
-    census = testbed.countReplicas(of: names, from: observer)
+    census = backend.countReplicas(of: names, from: observer)
   }
 
   var elapsed: Duration { testbed.now - began }
@@ -92,7 +94,8 @@ final class ScenarioMonitor {
       for (number, outcome) in sender.running.takeLosses() {
         losses[index].append(
           LostRequest(time: sender.began + steady.probes[index].interval * Int64(number), outcome: outcome))
-        (lastDisruption, lastLoss) = (elapsed, elapsed)
+        lastDisruption = elapsed
+        lastLoss = elapsed
       }
     }
   }

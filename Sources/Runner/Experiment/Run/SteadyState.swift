@@ -22,18 +22,18 @@ struct SteadyState {
   private static let traefikPeriod: Duration = .seconds(15)
   private static let manager: HostID = HostID(0)
 
-  init(of plan: ExperimentPlan, on testbed: any ExperimentBackend, seed: UInt64) throws(ExperimentError) {
-    nodeNames = try Self.labelNodes(of: plan, on: testbed)
-    try Self.deployStacks(of: plan, on: testbed)
-    replicas = try Self.awaitReplicas(of: plan.services, on: testbed, nodeNames: nodeNames)
+  init(of plan: ExperimentPlan, on backend: any ExperimentBackend, seed: UInt64) throws(ExperimentError) {
+    nodeNames = try Self.labelNodes(of: plan, on: backend)
+    try Self.deployStacks(of: plan, on: backend)
+    replicas = try Self.awaitReplicas(of: plan.services, on: backend, nodeNames: nodeNames)
     // A random delay makes faults meet every phase of the swarm's timers.
     var rng = SeededRNG(seed: seed, label: "experiment/phase")
     let discovery: Duration = plan.probes.contains(where: \.needsSuccess) ? Self.traefikPeriod : .zero
-    try testbed.advanceTime(until: testbed.now + discovery + rng.duration(in: .zero ..< .seconds(5)))
-    view = try SwarmStateSnapshot(on: testbed, at: Self.manager, nodeNames: nodeNames)
-    (probes, gaps) = try findUsableProbes(among: plan.probes, on: testbed)
+    try backend.advanceTime(until: backend.now + discovery + rng.duration(in: .zero ..< .seconds(5)))
+    view = try SwarmStateSnapshot(on: backend, at: Self.manager, nodeNames: nodeNames)
+    (probes, gaps) = try findUsableProbes(among: plan.probes, on: backend)
     // The report has a section of its own on images.
-    gaps += testbed.unmodelled.filter { !$0.hasSuffix(UnsimulatedFeature.standIn) }
+    gaps += backend.unmodelled.filter { !$0.hasSuffix(UnsimulatedFeature.standIn) }
   }
 
   /// Returns the node to which a probe connects: the first that is not excluded and, for a host-mode port, runs a task.

@@ -46,11 +46,11 @@ public struct LineModeLabPlayer {
   }
 
   private mutating func promptForExercise(_ check: LabCheck) {
-    let place = check.goals[0].command.machine
-    show("Your turn at \(place.prompt.printable) Enter checks, `solve` shows the solution.")
+    let machine = check.goals[0].command.machine
+    show("Your turn at \(machine.prompt.printable) Enter checks, `solve` shows the solution.")
     while let line = readInputLine(), line != "solve" {
       guard line.isEmpty else {
-        performance.runAdHocCommand(line, at: place).forEach(show)
+        performance.runAdHocCommand(line, at: machine).forEach(show)
         continue
       }
       let finding = performance.attemptExercise(check)

@@ -105,9 +105,9 @@ struct MarkdownRenderer {
       } else if let stressed = enclosedText(between: "*", and: "*") {
         found += parseInlineMarkup(stressed, style: .stressed)
       } else if rest.first == "[", rest.drop(while: { $0 != "]" }).hasPrefix("]("),
-        let words = enclosedText(between: "[", and: "](")
+        let linkText = enclosedText(between: "[", and: "](")
       {
-        found += parseInlineMarkup(words, style: style)
+        found += parseInlineMarkup(linkText, style: style)
         rest = rest.drop { $0 != ")" }.dropFirst()
       } else {
         found.append((rest.removeFirst(), style))

@@ -28,11 +28,11 @@ package final class LabShellSession {
   private var stored: ShellSessionState
   private var hasInputEnded: Bool = false
 
-  init(at place: CommandMachine, _ state: ShellSessionState?, among prompts: LabShellSessionPool) {
-    self.place = place
+  init(at machine: CommandMachine, _ state: ShellSessionState?, among prompts: LabShellSessionPool) {
+    self.place = machine
     self.prompts = prompts
     stored = state ?? ShellSessionState()
-    files = MachineFiles(at: place, among: prompts, place == .laptop ? stored.files : nil)
+    files = MachineFiles(at: machine, among: prompts, machine == .laptop ? stored.files : nil)
   }
 
   package var directory: String { shell?.process.directory ?? stored.directory ?? place.firstDirectory }

@@ -33,7 +33,7 @@ package final class LabShellSessionPool {
 
   /// Ends all shells and their background jobs.
   package func close() {
-    for place in sessions.keys.sorted() { sessions[place]?.close() }
+    for machine in sessions.keys.sorted() { sessions[machine]?.close() }
     scheduler.wait(atMost: .seconds(1)) { self.runningPrograms == 0 }
     // Let the tasks that were only waiting for a shell finish too.
     scheduler.wait(atMost: .zero)

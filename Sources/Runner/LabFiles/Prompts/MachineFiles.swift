@@ -17,11 +17,11 @@ package final class MachineFiles {
   private var isView: Bool = false
   private let sizeLimit: Int
 
-  init(at place: CommandMachine, among prompts: LabShellSessionPool, _ tree: FileTree?) {
-    self.place = place
+  init(at machine: CommandMachine, among prompts: LabShellSessionPool, _ tree: FileTree?) {
+    self.place = machine
     backend = prompts.backend
     sizeLimit = prompts.fileSpace
-    self.tree = tree ?? Self.initialTree(at: place, now: backend.now)
+    self.tree = tree ?? Self.initialTree(at: machine, now: backend.now)
     self.tree.freeSpace = sizeLimit - self.tree.diskUsage()
   }
 

@@ -9,10 +9,10 @@ struct NodeExecInvocation {
   var directory: String?
   var takesInput = false
 
-  init?(_ words: [String]) {
-    guard words.count > 2 else { return nil }
-    var rest = words.dropFirst()
-    if words[0] == "docker-machine" {
+  init?(_ arguments: [String]) {
+    guard arguments.count > 2 else { return nil }
+    var rest = arguments.dropFirst()
+    if arguments[0] == "docker-machine" {
       // Options such as --native-ssh affect only the connection, not the command.
       rest = rest.drop { $0.hasPrefix("--") }
       guard rest.popFirst() == "ssh", let name = rest.popFirst(), !rest.isEmpty else { return nil }
@@ -21,7 +21,7 @@ struct NodeExecInvocation {
       directory = "/root"
       return
     }
-    guard words[0] == "docker" else { return nil }
+    guard arguments[0] == "docker" else { return nil }
     if rest.first == "container" { rest.removeFirst() }
     guard rest.popFirst() == "exec" else { return nil }
     while let word = rest.first, word.hasPrefix("-") {

@@ -28,12 +28,12 @@ package final class ShellProcessRunner {
   private static let programLimit: Int = 1_000
 
   init(
-    _ process: ShellProcess, at place: CommandMachine, files: MachineFiles, console: SessionConsole,
+    _ process: ShellProcess, at machine: CommandMachine, files: MachineFiles, console: SessionConsole,
     among prompts: LabShellSessionPool,
     write: @escaping (ShellStream, [UInt8]) -> Void
   ) {
     self.process = process
-    self.place = place
+    self.place = machine
     self.files = files
     self.console = console
     self.prompts = prompts

@@ -58,8 +58,8 @@ package final class DashboardTerminalServer {
   private func handleRequest(_ request: JSON) {
     let name = request["place"].string ?? "laptop"
     let text = request["text"].string ?? ""
-    let place = name == "laptop" ? CommandMachine.laptop : .node(name)
-    let id = DashboardTerminal.ID(place: place, pane: request["pane"] == 1 ? 1 : 0)
+    let machine = name == "laptop" ? CommandMachine.laptop : .node(name)
+    let id = DashboardTerminal.ID(place: machine, pane: request["pane"] == 1 ? 1 : 0)
     switch request["do"].string {
     case "look":
       func clampedTerminalDimension(forKey key: String) -> Int { Int(min(max(request[key].int ?? 0, 24), 500)) }
@@ -73,7 +73,7 @@ package final class DashboardTerminalServer {
     case "end": findOrCreateTerminal(id).endInput()
     case "complete":
       scheduler.startTask { [self] in
-        let (word, choices) = session.completeCommandLine(text, at: place)
+        let (word, choices) = session.completeCommandLine(text, at: machine)
         sendMessage([
           "is": "choices", "place": .string(name), "pane": .int(Int64(id.pane)), "text": .string(text),
           "word": .string(word),
@@ -89,7 +89,7 @@ package final class DashboardTerminalServer {
         request["path"].string ?? ".", from: findOrCreateTerminal(id).promptSession.directory)
       let result =
         request["do"] == "read"
-        ? session.readFile(path, at: place) : session.writeFile(path, at: place, request: request)
+        ? session.readFile(path, at: machine) : session.writeFile(path, at: machine, request: request)
       sendMessage(["is": "reply", "id": request["id"], "result": result])
     case "close": findOrCreateTerminal(id).promptSession.console.editedFile = nil
     case "more": wantsMore = true
@@ -112,7 +112,9 @@ package final class DashboardTerminalServer {
     while scheduler.wait(for: { [self] in
       wantsMore && (shownPause != isPaused || terminals.values.contains(where: \.hasUpdate))
     }) {
-      (wantsMore, shownPause, isPaused) = (false, session.backend.isPaused, session.backend.isPaused)
+      wantsMore = false
+      shownPause = session.backend.isPaused
+      isPaused = session.backend.isPaused
       let news = terminals.values.filter(\.hasUpdate).map { $0.takeUpdate() }
       sendMessage(["is": "terminals", "paused": .bool(shownPause), "terminals": .array(news)])
     }

@@ -34,11 +34,11 @@ extension Lesson {
     var prose = Set(document.prose)
     for case .file(let file) in document.items {
       prose.subtract(file.line...file.line + file.text.utf8.count { $0 == 0x0A } + 1)
-      let place = JSON.string(file.machine.name)
+      let machineName = JSON.string(file.machine.name)
       parts.append(
         (
           file.line,
-          ["line": .int(Int64(file.line)), "file": .string(file.path), "place": place, "text": .string(file.text)]
+          ["line": .int(Int64(file.line)), "file": .string(file.path), "place": machineName, "text": .string(file.text)]
         ))
     }
     for check in document.checks {

@@ -14,13 +14,13 @@ extension LiveLabSession {
   /// Returns the last word of a command line, and its possible completions.
   func completeCommandLine(_ line: String, at location: CommandMachine) -> (word: String, choices: [String]) {
     let command = line.split(omittingEmptySubsequences: false) { "|;&(`\n".contains($0) }.last ?? ""
-    var words = command.split(omittingEmptySubsequences: false) { " <>".contains($0) }.map(String.init)
-    let word = words.removeLast()
+    var tokens = command.split(omittingEmptySubsequences: false) { " <>".contains($0) }.map(String.init)
+    let word = tokens.removeLast()
     let isRedirection = command.dropLast(word.count).last { $0 != " " }.map("<>".contains) ?? false
     let all =
       isRedirection
       ? pathCompletions(for: word, at: location)
-      : completionCandidates(for: word, after: words.filter { !$0.isEmpty }, at: location)
+      : completionCandidates(for: word, after: tokens.filter { !$0.isEmpty }, at: location)
     return (word, Set(all.filter { $0.hasPrefix(word) }).sorted())
   }
 

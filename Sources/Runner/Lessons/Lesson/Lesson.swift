@@ -45,10 +45,10 @@ package struct Lesson: Equatable, Sendable {
 
   /// Loads a lab's current lesson from its file, or from the lab's stored copy if the file is missing or invalid.
   package init?(of folder: LabFolder) {
-    guard let kept = try? JSON.parse(Files.read(folder.lessonPath)), let path = kept["path"].string else { return nil }
+    guard let stored = try? JSON.parse(Files.read(folder.lessonPath)), let path = stored["path"].string else { return nil }
     let isAtHand = path.hasPrefix("/") && FileStamp(path) != nil
     let present = isAtHand ? try? LabDocument(DecodedTextFile(Files.read(path))) : nil
-    guard let document = present ?? Self.parseStoredDocument(in: kept, at: path) else { return nil }
+    guard let document = present ?? Self.parseStoredDocument(in: stored, at: path) else { return nil }
     self.init(document, at: path)
   }
 
@@ -67,10 +67,10 @@ package struct Lesson: Equatable, Sendable {
   /// Stores this lesson as the lab's current lesson.
   package func save(in folder: LabFolder) throws(LabError) {
     let text = document.source.text
-    let kept: JSON = [
+    let stored: JSON = [
       "path": .string(path), "text": .string(text), "checksum": .string(Self.checksum(of: text, at: path)),
     ]
-    try Files.write(Array(kept.text.utf8), to: folder.lessonPath)
+    try Files.write(Array(stored.text.utf8), to: folder.lessonPath)
   }
 
   /// Creates a new lab for this lesson, replacing any existing one. `prepare` runs after the old lab is removed.

@@ -89,7 +89,7 @@ extension LiveLabSession {
   /// The index of the lesson item that the student should do next. Students skip blocks and try later ones, so this
   /// is the index with the most completed items before it and the fewest after it.
   var position: Int {
-    var best = (place: 0, lead: 0)
+    var best = (index: 0, lead: 0)
     var lead = 0
     for (index, item) in items.enumerated() {
       switch item {
@@ -99,7 +99,7 @@ extension LiveLabSession {
       }
       if lead > best.lead { best = (index + 1, lead) }
     }
-    return best.place
+    return best.index
   }
 
   /// Runs a command with the clock fast-forwarded. Returns a message if it fails, and throws if the swarm is unusable.
@@ -118,7 +118,7 @@ extension LiveLabSession {
     if command.acceptsExit(with: status) || outputContains(anyOf: "already", "AlreadyExists", "File exists") {
       return []
     }
-    let words = lines.dropLast().last { !$0.isEmpty } ?? lines.last ?? ""
+    let message = lines.dropLast().last { !$0.isEmpty } ?? lines.last ?? ""
     // Later commands would fail too. Stop before this one, so that the user can continue after repairing the lab.
     if status == nil
       || outputContains(anyOf: "Cannot connect to the Docker daemon", "does not have a leader", "DeadlineExceeded")
@@ -126,9 +126,9 @@ extension LiveLabSession {
       let dead = backend.nodes.filter { !$0.isUp }.map(\.name).joined(separator: " ")
       let cure = dead.isEmpty ? "`swarmlab chaos ls` lists the faults" : "`swarmlab chaos restart \(dead)`"
       throw makeErrorWithResetHint(
-        "The command of line \(command.line) cannot be done: \(words)\nRepair the lab (\(cure)) and try again.")
+        "The command of line \(command.line) cannot be done: \(message)\nRepair the lab (\(cure)) and try again.")
     }
-    return ["  line \(command.line): \(words)"]
+    return ["  line \(command.line): \(message)"]
   }
 
   private func solveExercise(_ check: LabCheck, using runner: LabRunner, reportProgress: (String) -> Void)

@@ -42,8 +42,8 @@ extension LiveLabSession {
   private func joinTokenRole(of token: String) -> String? {
     let source = lesson?.commands.first { $0.expected.contains { $0.includes(token) } }
     return source.map { command in
-      let words = command.script.split { !$0.isLetter && $0 != "-" }
-      return words.drop { $0 != "join-token" }.contains("manager") ? "Manager" : "Worker"
+      let tokens = command.script.split { !$0.isLetter && $0 != "-" }
+      return tokens.drop { $0 != "join-token" }.contains("manager") ? "Manager" : "Worker"
     }
   }
 }

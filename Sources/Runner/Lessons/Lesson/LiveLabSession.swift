@@ -40,7 +40,8 @@ package final class LiveLabSession: LessonProgressStore {
   }
 
   func openLesson(_ lesson: Lesson) {
-    (self.lesson, runner) = (lesson, LabRunner(lesson.document, file: lesson.path, at: prompts, progress: self))
+    runner = LabRunner(lesson.document, file: lesson.path, at: prompts, progress: self)
+    self.lesson = lesson
     openedAt = backend.now
     backend.firstNodeNames = lesson.document.nodes == .bare([]) ? [] : backend.plan.nodes.map(\.name)
   }
@@ -49,13 +50,13 @@ package final class LiveLabSession: LessonProgressStore {
   /// moving them to the node.
   private func moveFilesToNodes() throws(LabError) {
     let before = stored
-    for (place, state) in before.prompts where place != .laptop {
-      guard let own = state.files, let present = backend.files(of: place.name) else { continue }
+    for (machine, state) in before.prompts where machine != .laptop {
+      guard let own = state.files, let present = backend.files(of: machine.name) else { continue }
       var merged = present
-      let first = MachineFiles.initialTree(at: place, now: own.entry("/etc/hostname")?.modified ?? .zero)
+      let first = MachineFiles.initialTree(at: machine, now: own.entry("/etc/hostname")?.modified ?? .zero)
       merged.mergeChangedEntries(from: own, changedSince: first, pristine: Engine.freshMachineFiles)
-      try backend.applyFileChanges(FileChanges(from: present, to: merged), toNode: place.name)
-      stored.prompts[place]?.files = nil
+      try backend.applyFileChanges(FileChanges(from: present, to: merged), toNode: machine.name)
+      stored.prompts[machine]?.files = nil
     }
     if stored != before { try stored.write(to: backend.folder, at: backend.exactNow) }
   }
@@ -115,7 +116,7 @@ package final class LiveLabSession: LessonProgressStore {
     let present = FileStamp(backend.folder.progressPath)
     if present == stamp { return }
     let read = StoredProgress(of: backend.folder)
-    for (place, state) in read.prompts where state != stored.prompts[place] { prompts.sessions[place]?.state = state }
+    for (machine, state) in read.prompts where state != stored.prompts[machine] { prompts.sessions[machine]?.state = state }
     stored = read
     stamp = present
   }
@@ -141,7 +142,7 @@ package final class LiveLabSession: LessonProgressStore {
   func saveProgress(_ progress: StoredProgress.Progress, at instant: Instant? = nil) {
     var next = stored
     if progress != self.progress { next.progress = progress }
-    for (place, session) in prompts.sessions { next.prompts[place] = session.state }
+    for (machine, session) in prompts.sessions { next.prompts[machine] = session.state }
     if next == stored && storeError == nil { return }
     let instant = instant ?? backend.exactNow
     if backend.failure != nil { return }

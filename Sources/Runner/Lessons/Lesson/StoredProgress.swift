@@ -31,14 +31,14 @@ struct StoredProgress: Equatable {
     var archive = Archive(reading: (try? Files.read(folder.progressPath)) ?? [])
     var text = [UInt8]()
     archive.field(&text)
-    guard let kept = try? JSON.parse(text) else { return }
-    progress.lesson = kept["book"].string ?? ""
-    progress.done = Set((kept["done"].array ?? []).compactMap { $0.int.map(Int.init) })
-    for item in kept["printed"].array ?? [] { progress.printed[Int(item[0].int ?? 0)] = item[1].strings }
-    for item in kept["instants"].array ?? [] {
+    guard let stored = try? JSON.parse(text) else { return }
+    progress.lesson = stored["book"].string ?? ""
+    progress.done = Set((stored["done"].array ?? []).compactMap { $0.int.map(Int.init) })
+    for item in stored["printed"].array ?? [] { progress.printed[Int(item[0].int ?? 0)] = item[1].strings }
+    for item in stored["instants"].array ?? [] {
       progress.instants[Int(item[0].int ?? 0)] = Instant(nanoseconds: item[1].int ?? 0)
     }
-    for prompt in kept["seats"].array ?? [] {
+    for prompt in stored["seats"].array ?? [] {
       var files = FileTree()
       files.archive(&archive)
       if !archive.isValid { return }
@@ -54,20 +54,20 @@ struct StoredProgress: Equatable {
   /// Writes the progress file. `instant` must be the lab's current time: rewinds and forks use it (`ProgressFileHistory`).
   func write(to folder: LabFolder, at instant: Instant) throws(LabError) {
     let states = Array(prompts)
-    let prompts = states.map { place, prompt -> JSON in
+    let prompts = states.map { machine, prompt -> JSON in
       [
-        "node": place == .laptop ? .null : .string(place.name), "directory": prompt.directory.map(JSON.string) ?? .null,
+        "node": machine == .laptop ? .null : .string(machine.name), "directory": prompt.directory.map(JSON.string) ?? .null,
         "variables": .string(prompt.variables), "functions": .stringArray(prompt.functions),
       ]
     }
-    let kept: JSON = [
+    let stored: JSON = [
       "book": .string(progress.lesson), "done": .array(progress.done.map { .int(Int64($0)) }),
       "printed": .array(progress.printed.map { [.int(Int64($0)), .stringArray($1)] }), "seats": .array(prompts),
       "instants": .array(progress.instants.map { [.int(Int64($0)), .int($1.nanoseconds)] }),
       ProgressFileHistory.instantKey: .int(instant.nanoseconds),
     ]
     var archive = Archive()
-    var text = Array(kept.text.utf8)
+    var text = Array(stored.text.utf8)
     archive.field(&text)
     for var files in states.map({ $0.value.files ?? FileTree() }) { files.archive(&archive) }
     try Files.write(ProgressChecksum.addingChecksum(to: archive.exactBytes), to: folder.progressPath, synced: false)

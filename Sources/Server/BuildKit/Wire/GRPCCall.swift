@@ -88,6 +88,7 @@ extension PBDate {
   init(_ date: Timestamp) {
     let (whole, rest) = date.unixNanoseconds.quotientAndRemainder(dividingBy: 1_000_000_000)
     self.init()
-    (seconds, nanos) = (whole, Int32(rest))
+    seconds = whole
+    nanos = Int32(rest)
   }
 }

@@ -204,8 +204,8 @@ public struct LabFolder: Sendable {
 
   /// The lab's sockets, at the path that its server chose, even if this process's environment selects another.
   public var sockets: LabSockets {
-    if let kept = try? Files.read(socketsPointerPath) {
-      return LabSockets(folder: String(decoding: kept, as: UTF8.self))
+    if let stored = try? Files.read(socketsPointerPath) {
+      return LabSockets(folder: String(decoding: stored, as: UTF8.self))
     }
     return LabSockets(folder: folders.runtime + "/" + name)
   }

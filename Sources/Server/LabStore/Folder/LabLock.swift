@@ -83,10 +83,10 @@ extension LabFolder {
   public var holder: LabLockOwner? {
     if !FileLock.isHeld(atPath: pidPath) { return nil }
     let text = String(decoding: (try? Files.read(pidPath)) ?? [], as: UTF8.self)
-    let words = text.prefix { $0 != "\n" }.split(separator: " ")
+    let fields = text.prefix { $0 != "\n" }.split(separator: " ")
     // Servers of older builds write only their process ID, whatever their status.
-    let standing = words.dropFirst().first.flatMap { LabStatus(rawValue: String($0)) } ?? .running
-    return LabLockOwner(pid: words.first.flatMap { Int32($0) }, status: standing)
+    let standing = fields.dropFirst().first.flatMap { LabStatus(rawValue: String($0)) } ?? .running
+    return LabLockOwner(pid: fields.first.flatMap { Int32($0) }, status: standing)
   }
 
   public var status: LabStatus { holder?.status ?? .stopped }

@@ -60,7 +60,9 @@ public struct LabSockets: Sendable {
       guard let bytes = try? Files.read(path) else { return nil }
       let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n").map(String.init)
       if lines.count < 2 { return nil }
-      (lab, identity, names) = (lines[0], lines[1], lines.dropFirst(2).filter { !$0.contains("/") })
+      lab = lines[0]
+      identity = lines[1]
+      names = lines.dropFirst(2).filter { !$0.contains("/") }
     }
 
     var bytes: [UInt8] { Array(([lab, identity] + names).joined(separator: "\n").utf8) + [0x0A] }

@@ -35,14 +35,14 @@ package final class BlobStore {
 
   /// Registers a blob that another thread has already written to the folder.
   package func registerStoredBlob(_ body: StoredBody) {
-    if let place = body.baseAddress { known[place] = (body.bytes, body.digest) }
+    if let address = body.baseAddress { known[address] = (body.bytes, body.digest) }
   }
 
   /// Stores a blob and returns its digest.
   func put(_ bytes: [UInt8]) throws(LabError) -> [UInt8] {
-    let place = bytes.withUnsafeBytes { $0.baseAddress }
-    let digest = place.flatMap { known[$0]?.digest } ?? SHA256.digest(bytes)
-    if let place { known[place] = comeAgain ? (bytes, digest) : nil }
+    let address = bytes.withUnsafeBytes { $0.baseAddress }
+    let digest = address.flatMap { known[$0]?.digest } ?? SHA256.digest(bytes)
+    if let address { known[address] = comeAgain ? (bytes, digest) : nil }
     let path = blobPath(forDigest: digest)
     if used.contains(digest) { return digest }
     if collected != nil {
@@ -65,7 +65,7 @@ package final class BlobStore {
     }
     damaged.remove(digest)
     used.insert(digest)
-    if comeAgain, let place = bytes.withUnsafeBytes({ $0.baseAddress }) { known[place] = (bytes, digest) }
+    if comeAgain, let address = bytes.withUnsafeBytes({ $0.baseAddress }) { known[address] = (bytes, digest) }
     return bytes
   }
 

@@ -238,22 +238,22 @@ extension Journal {
       kind = 4
       archive.field(&kind)
       archive.writeRequestID(id)
-    case .fault(var words):
+    case .fault(var arguments):
       kind = 5
       archive.field(&kind)
-      archive.field(&words)
+      archive.field(&arguments)
     case .connect(let id, var port):
       kind = 6
       archive.field(&kind)
       archive.writeRequestID(id)
       archive.field(&port)
-    case .run(let id, let node, var words):
+    case .run(let id, let node, var arguments):
       kind = 7
       archive.field(&kind)
       archive.writeRequestID(id)
-      var place = node.map { $0 + 1 } ?? 0
-      archive.field(&place)
-      archive.field(&words)
+      var index = node.map { $0 + 1 } ?? 0
+      archive.field(&index)
+      archive.field(&arguments)
     case .real(var node, let report):
       kind = 8
       var record = RealEngineReportRecord(report)
@@ -305,25 +305,25 @@ extension Journal {
     case 3: record.input = .closeWriting(id)
     case 4: record.input = .hangUp(id)
     case 5:
-      var words: [String] = []
-      archive.field(&words)
-      record.input = .fault(words)
+      var arguments: [String] = []
+      archive.field(&arguments)
+      record.input = .fault(arguments)
     case 6:
       var port = LabPort()
       archive.field(&port)
       record.input = .connect(id, port)
     case 7:
-      var place = 0
-      var words: [String] = []
-      archive.field(&place)
-      archive.field(&words)
-      record.input = .run(id, node: place == 0 ? nil : place - 1, words)
+      var index = 0
+      var arguments: [String] = []
+      archive.field(&index)
+      archive.field(&arguments)
+      record.input = .run(id, node: index == 0 ? nil : index - 1, arguments)
     case 8:
       var node = 0
-      var kept = RealEngineReportRecord()
+      var reportRecord = RealEngineReportRecord()
       archive.field(&node)
-      archive.field(&kept)
-      if let report = kept.report { record.input = .real(node: node, report) } else { archive.markCorrupt() }
+      archive.field(&reportRecord)
+      if let report = reportRecord.report { record.input = .real(node: node, report) } else { archive.markCorrupt() }
     case 9:
       var node = 0
       archive.field(&node)

@@ -43,8 +43,8 @@ package struct RecordedHistory {
     let start = try StateFile.read(folder + "/start", bodies: blobs)
     if let damage = start.damage { throw .refused(damage) }
     if let lost = start.lost.first { throw .refused("\(lost.path) is damaged or missing.") }
-    let kept = try start.decodeWorld(plan: plan, path: folder + "/start")
-    world = ServedSimulation(plan, from: kept, epoch: start.serverState.epoch)
+    let stored = try start.decodeWorld(plan: plan, path: folder + "/start")
+    world = ServedSimulation(plan, from: stored, epoch: start.serverState.epoch)
     number = start.serverState.epoch
     startBodies = blobs.used
     journal = try Journal.read(path, bodies: bodies, from: start.serverState.journalStart)

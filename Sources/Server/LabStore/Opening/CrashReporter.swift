@@ -62,15 +62,15 @@ package enum CrashReporter {
   /// Stores a description of the latest input, so that a crash report can name it.
   package static func recordInput(_ input: JournalInput) {
     guard path != nil else { return }
-    let words: [String]
+    let arguments: [String]
     switch input {
-    case .request(_, _, let request): words = [request.method, request.target]
-    case .fault(let fault): words = ["chaos"] + fault
-    case .run(_, _, let command): words = command
-    case .files: words = ["a change of a node's files"]
+    case .request(_, _, let request): arguments = [request.method, request.target]
+    case .fault(let fault): arguments = ["chaos"] + fault
+    case .run(_, _, let command): arguments = command
+    case .files: arguments = ["a change of a node's files"]
     case .bytes, .closeWriting, .hangUp, .connect, .real: return
     }
-    strncpy(lastInput, words.joined(separator: " "), capacity - 1)
+    strncpy(lastInput, arguments.joined(separator: " "), capacity - 1)
     lastInput[capacity - 1] = 0
     strchr(lastInput, 0x0A)?.pointee = 0
     if input.isChange { strcpy(lastChange, lastInput) }

@@ -43,8 +43,8 @@ extension JournalInput {
     case .bytes(let id, let bytes): self = .bytes(id, bytes)
     case .closeWriting(let id): self = .closeWriting(id)
     case .hangUp(let id): self = .hangUp(id)
-    case .run(let id, .outside, let words): self = .run(id, node: nil, words)
-    case .run(let id, .node(let node), let words): self = .run(id, node: node.index, words)
+    case .run(let id, .outside, let arguments): self = .run(id, node: nil, arguments)
+    case .run(let id, .node(let node), let arguments): self = .run(id, node: node.index, arguments)
     case .files(let node, let changes): self = .files(node: node.index, changes)
     case .run, .connect, .fault, .daemon, .real: return nil
     }

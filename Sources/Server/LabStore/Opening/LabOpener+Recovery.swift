@@ -74,19 +74,19 @@ extension LabOpener {
     for (content, isLatest) in [(state, state.damage == nil), (try readState(folder.startPath), false)] {
       var usable = content
       usable.changes = Array(content.changes.prefix { !$0.contains([]) })
-      guard !usable.changes.isEmpty, let kept = try? usable.decodeWorld(plan: plan, path: folder.disksPath) else {
+      guard !usable.changes.isEmpty, let stored = try? usable.decodeWorld(plan: plan, path: folder.disksPath) else {
         continue
       }
       remark("\(damage) \(aside)")
       if !isLatest || usable.changes.count < content.changes.count {
-        remark("the lab is as it was after \(kept.now - Instant.zero) of virtual time: what was changed later is lost.")
+        remark("the lab is as it was after \(stored.now - Instant.zero) of virtual time: what was changed later is lost.")
       }
       let users = content.lost.filter { !$0.substitute.isEmpty }.flatMap { lost in
-        let users = kept.itemNames(withContent: lost.substitute, initialNodeNames: plan.nodes.map(\.name))
+        let users = stored.itemNames(withContent: lost.substitute, initialNodeNames: plan.nodes.map(\.name))
         return users.isEmpty ? ["log lines, a pushed image, or data that was removed since"] : users
       }
       for user in Set(users).sorted() { remark("damaged or lost: \(user).") }
-      return try startFromDisks(kept, serverState: content.serverState)
+      return try startFromDisks(stored, serverState: content.serverState)
     }
     throw .refused(
       "\(damage) Neither the journal nor an earlier state can take its place, and nothing was changed. Put the file back "
@@ -118,10 +118,10 @@ extension LabOpener {
     ]
     for (file, end, undone) in candidates {
       guard let state = try? StateFile.read("\(old)/\(file)", bodies: BlobStore(old + "/blobs"), upTo: end),
-        !state.changes.isEmpty, state.lost.isEmpty, let kept = try? state.decodeWorld(plan: plan, path: file)
+        !state.changes.isEmpty, state.lost.isEmpty, let stored = try? state.decodeWorld(plan: plan, path: file)
       else { continue }
       remark("\(last). To open the lab, \(undone) are undone. \(backupNotice)")
-      return try startFromDisks(kept, serverState: state.serverState)
+      return try startFromDisks(stored, serverState: state.serverState)
     }
     return nil
   }

@@ -223,10 +223,10 @@ package struct LabOpener {
 extension StateFile.Content {
   /// Decodes the simulation's persisted state from the records.
   package func decodeWorld(plan: LabPlan, path: String) throws(LabError) -> PersistedWorld {
-    var kept = PersistedWorld(nodeCount: plan.nodes.count)
-    for change in changes where !change.isEmpty && (change.contains([]) || !kept.applyChanges(change)) {
+    var stored = PersistedWorld(nodeCount: plan.nodes.count)
+    for change in changes where !change.isEmpty && (change.contains([]) || !stored.applyChanges(change)) {
       throw .damaged(path, why: "a record is invalid")
     }
-    return kept
+    return stored
   }
 }

@@ -64,8 +64,8 @@ public struct SavedLab {
 
   /// Returns the lesson record with its path reduced to the file name.
   static func removingDirectoryPath(lesson: [UInt8]) -> [UInt8] {
-    let kept = (try? JSON.parse(lesson)) ?? .null
-    let name = kept["path"].string?.split(separator: "/").last ?? "lesson"
-    return Array((["path": .string(String(name)), "text": kept["text"]] as JSON).text.utf8)
+    let stored = (try? JSON.parse(lesson)) ?? .null
+    let name = stored["path"].string?.split(separator: "/").last ?? "lesson"
+    return Array((["path": .string(String(name)), "text": stored["text"]] as JSON).text.utf8)
   }
 }

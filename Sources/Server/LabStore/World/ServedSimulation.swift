@@ -50,7 +50,7 @@ package class ServedSimulation {
   /// Creates a simulation whose nodes have just booted, either new or from their persisted disks.
   ///
   /// Each epoch has its own seed, so that no ID is generated twice.
-  package init(_ plan: LabPlan, from kept: PersistedWorld? = nil, epoch: UInt64 = 0, isFormat1: Bool = false) {
+  package init(_ plan: LabPlan, from stored: PersistedWorld? = nil, epoch: UInt64 = 0, isFormat1: Bool = false) {
     let nodes = plan.nodes.map { WorldPlan.NodePlan(name: $0.name, ip: $0.address, daemon: $0.daemon) }
     var rng = SeededRNG(seed: plan.seed, label: "epoch/\(epoch)")
     var whole = WorldPlan(seed: epoch == 0 ? plan.seed : rng.next(), nodes: nodes)
@@ -63,9 +63,9 @@ package class ServedSimulation {
     whole.engine.real = plan.real?.choice
     // An invariant sweep takes longer in a larger swarm. One per second would double the cost of an idle swarm.
     let simulation = Simulation(
-      World(whole, from: kept), checker: InvariantChecker(sweepLimit: 100, sweepInterval: .seconds(30)))
+      World(whole, from: stored), checker: InvariantChecker(sweepLimit: 100, sweepInterval: .seconds(30)))
     self.simulation = simulation
-    persisted = kept ?? PersistedWorld(nodeCount: simulation.world.hosts.count)
+    persisted = stored ?? PersistedWorld(nodeCount: simulation.world.hosts.count)
   }
 
   // MARK: Running
@@ -222,8 +222,8 @@ package class ServedSimulation {
     case .hangUp(let id): [.hangUp(id)]
     case .real(let node, let report): [.real(HostID(node), report)]
     case .files(let node, let changes): [.files(HostID(node), changes)]
-    case .fault(let words):
-      ((try? FaultParser.parseCommand(words, in: world)) ?? []).map {
+    case .fault(let arguments):
+      ((try? FaultParser.parseCommand(arguments, in: world)) ?? []).map {
         .fault($0.fault, for: $0.duration, selectors: $0.selectors)
       }
     case .connect(let id, let port):
@@ -232,7 +232,7 @@ package class ServedSimulation {
           id, from: port.isLoopbackOnly ? .node(HostID(port.node)) : .outside, to: port.address(in: world),
           over: port.transport)
       ]
-    case .run(let id, let node, let words): [.run(id, at: node.map { .node(HostID($0)) } ?? .outside, words)]
+    case .run(let id, let node, let arguments): [.run(id, at: node.map { .node(HostID($0)) } ?? .outside, arguments)]
     }
   }
 }

@@ -105,8 +105,8 @@ extension EngineRequest {
 
 extension EngineResponse {
   fileprivate var failure: RealEngineError {
-    let words = (try? JSON.parse(body))?["message"].string
-    return RealEngineError(words ?? "the real engine has answered with status \(status)", status: status)
+    let message = (try? JSON.parse(body))?["message"].string
+    return RealEngineError(message ?? "the real engine has answered with status \(status)", status: status)
   }
 }
 

@@ -68,8 +68,8 @@ func runBlocking(_ work: @escaping @RealContainerActor () async throws -> Void) 
     do { try await work() } catch { write(out, "\(error)", "\(error)".utf8.count) }
     close(out)
   }
-  var words = [UInt8](repeating: 0, count: 4_096)
+  var buffer = [UInt8](repeating: 0, count: 4_096)
   var count = 0
-  repeat { count = read(ends[0], &words, words.count) } while count < 0 && errno == EINTR
-  if count > 0 { throw RealEngineError(String(decoding: words[..<count], as: UTF8.self)) }
+  repeat { count = read(ends[0], &buffer, buffer.count) } while count < 0 && errno == EINTR
+  if count > 0 { throw RealEngineError(String(decoding: buffer[..<count], as: UTF8.self)) }
 }

@@ -23,12 +23,12 @@ extension Allocator {
       let index = node.attachments.firstIndex { $0.network.value.id == networkID }
       if let index, networks.isAllocated(node.attachments[index], of: id) { continue }
       if index == nil && existingOnly { continue }
-      let place = index ?? node.attachments.count
+      let position = index ?? node.attachments.count
       if index == nil { node.attachments.append(NetworkAttachment(network: network)) }
-      if existingOnly && node.attachments[place].addresses.isEmpty { continue }
-      node.attachments[place].network = network
+      if existingOnly && node.attachments[position].addresses.isEmpty { continue }
+      node.attachments[position].network = network
       do {
-        try networks.allocate(&node.attachments[place], of: id)
+        try networks.allocate(&node.attachments[position], of: id)
         changed = true
       } catch {
         recordFailure("Failed to allocate network resources for node \(id)", error.description)

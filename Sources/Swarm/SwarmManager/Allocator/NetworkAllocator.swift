@@ -64,7 +64,7 @@ struct NetworkAllocator: Sendable {
     network.driverState = DriverSpec(name: "overlay", options: options)
     network.ipam = ipam
     // Swarmkit fills in what the user's own list leaves open, and shows it.
-    if let asked = network.spec.ipam?.configs, asked.count == ipam.configs.count {
+    if let requested = network.spec.ipam?.configs, requested.count == ipam.configs.count {
       network.spec.ipam?.configs = ipam.configs
     }
     entry.pools = pools

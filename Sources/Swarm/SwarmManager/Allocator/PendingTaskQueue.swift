@@ -30,8 +30,8 @@ struct PendingTaskQueue: Sendable {
   }
 
   mutating func addOrUpdate(_ entry: QueuedTask) {
-    if let place = places[entry.id] {
-      entries[place] = entry
+    if let position = places[entry.id] {
+      entries[position] = entry
       return
     }
     arrivals += 1
@@ -41,8 +41,8 @@ struct PendingTaskQueue: Sendable {
 
   @discardableResult
   mutating func remove(_ id: TaskID) -> QueuedTask? {
-    guard let place = places.removeValue(id) else { return nil }
-    return entries.removeValue(place)
+    guard let position = places.removeValue(id) else { return nil }
+    return entries.removeValue(position)
   }
 
   /// Moves all entries of another queue to the end of this queue, in order.

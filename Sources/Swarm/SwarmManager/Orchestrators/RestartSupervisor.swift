@@ -122,9 +122,9 @@ struct RestartSupervisor: Sendable {
     case .any: if mode.isJob && task.status.state == .complete { return false }
     }
     guard let limit = policy.maxAttempts, limit > 0 else { return true }
-    let place = SlotKey(service: service.id, slot: task.slot, node: mode == .global ? task.nodeID : nil)
+    let slot = SlotKey(service: service.id, slot: task.slot, node: mode == .global ? task.nodeID : nil)
     return histories.update(service.id) { slots in
-      slots.update(place) { $0.allowsRestart(after: task, limit: limit, window: policy.window) } ?? true
+      slots.update(slot) { $0.allowsRestart(after: task, limit: limit, window: policy.window) } ?? true
     } ?? true
   }
 

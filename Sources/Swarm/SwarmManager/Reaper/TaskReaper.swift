@@ -94,14 +94,14 @@ public struct TaskReaper: LeaderComponent {
 
   private mutating func trimTaskHistory(of id: ServiceID, slotKeys: ArraySlice<SlotKey>, in store: Store) {
     guard let service = store.services[id]?.value else {
-      for place in slotKeys { dirtySlots.remove(place) }
+      for slot in slotKeys { dirtySlots.remove(slot) }
       return
     }
     let spec = service.spec.value
     var kept = limit
     if let attempts = spec.task.restart?.maxAttempts, attempts > 0 { kept = Int64(clamping: attempts &+ 1) }
     if kept < 0 || spec.mode.isJob {
-      for place in slotKeys { dirtySlots.remove(place) }
+      for slot in slotKeys { dirtySlots.remove(slot) }
       return
     }
     var slots = SortedMap<SlotKey, SlotTasks>()
@@ -111,8 +111,8 @@ public struct TaskReaper: LeaderComponent {
         service: id, slot: spec.mode.isGlobal ? 0 : task.value.slot, node: spec.mode.isGlobal ? task.value.nodeID : nil)
       slots[key, default: []].append(task)
     }
-    for place in slotKeys {
-      if !trimSlotHistory(slots[place] ?? [], to: Int(clamping: kept)) { dirtySlots.remove(place) }
+    for slot in slotKeys {
+      if !trimSlotHistory(slots[slot] ?? [], to: Int(clamping: kept)) { dirtySlots.remove(slot) }
     }
   }
 

@@ -20,8 +20,8 @@ struct SchedulerNodeSet: Sendable {
   /// Returns a node's index in this set, or nil if the node is unknown.
   func position(of id: NodeID?) -> Int? {
     guard let id else { return nil }
-    let place = insertionIndex(of: id)
-    return place < ids.count && ids[place] == id ? place : nil
+    let index = insertionIndex(of: id)
+    return index < ids.count && ids[index] == id ? index : nil
   }
 
   // MARK: Nodes
@@ -29,35 +29,35 @@ struct SchedulerNodeSet: Sendable {
   /// Adds a node, or updates it and recomputes its unreserved resources.
   mutating func addOrUpdateNode(_ node: Shared<Node>) {
     let id = node.value.id
-    let place = insertionIndex(of: id)
-    if place == ids.count || ids[place] != id {
-      ids.insert(id, at: place)
-      loads.insert(NodeLoad(node.value), at: place)
-      infos.insert(SchedulerNodeState(node), at: place)
+    let index = insertionIndex(of: id)
+    if index == ids.count || ids[index] != id {
+      ids.insert(id, at: index)
+      loads.insert(NodeLoad(node.value), at: index)
+      infos.insert(SchedulerNodeState(node), at: index)
       return
     }
-    let old = loads[place]
-    loads[place] = NodeLoad(node.value)
-    loads[place].active = old.active
-    loads[place].hasFailures = old.hasFailures
-    infos[place].node = node
-    infos[place].generic = node.value.description?.resources.generic ?? []
+    let old = loads[index]
+    loads[index] = NodeLoad(node.value)
+    loads[index].active = old.active
+    loads[index].hasFailures = old.hasFailures
+    infos[index].node = node
+    infos[index].generic = node.value.description?.resources.generic ?? []
     if node.value.description == nil { return }
-    for (_, record) in infos[place].tasks {
-      if let reserved = record.reservations { loads[place].reserve(reserved) }
-      if !record.assigned.isEmpty { infos[place].generic.consume(record.assigned) }
+    for (_, record) in infos[index].tasks {
+      if let reserved = record.reservations { loads[index].reserve(reserved) }
+      if !record.assigned.isEmpty { infos[index].generic.consume(record.assigned) }
     }
   }
 
   /// Removes a node and its task records.
   mutating func removeNode(_ id: NodeID) {
-    guard let place = position(of: id) else { return }
-    for (_, record) in infos[place].tasks where record.isActive {
-      adjustActiveTaskCount(of: record.service, onNodeAt: place, by: -1)
+    guard let index = position(of: id) else { return }
+    for (_, record) in infos[index].tasks where record.isActive {
+      adjustActiveTaskCount(of: record.service, onNodeAt: index, by: -1)
     }
-    ids.remove(at: place)
-    loads.remove(at: place)
-    infos.remove(at: place)
+    ids.remove(at: index)
+    loads.remove(at: index)
+    infos.remove(at: index)
   }
 
   // MARK: Tasks

@@ -15,8 +15,8 @@ extension SimulatedAPIResponse {
     container name: String, path: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> SimulatedAPIResponse {
     let files = try fileTree(ofContainer: name, on: &node, at: now)
-    let place = try resolveArchivePath(path, in: files, containerName: name)
-    return SimulatedAPIResponse(status: 200, headers: [place.header])
+    let resolved = try resolveArchivePath(path, in: files, containerName: name)
+    return SimulatedAPIResponse(status: 200, headers: [resolved.header])
   }
 
   /// Returns a path in a container as a tar archive, recursively for a directory.
@@ -24,12 +24,12 @@ extension SimulatedAPIResponse {
     container name: String, path: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> SimulatedAPIResponse {
     let files = try fileTree(ofContainer: name, on: &node, at: now)
-    let place = try resolveArchivePath(path, in: files, containerName: name)
+    let resolved = try resolveArchivePath(path, in: files, containerName: name)
     var archive = TarArchive()
-    let source = place.entry.isLink ? place.path : files.realPath(place.path) ?? place.path
-    archive.addRecursively(source, in: files, as: place.name == "/" ? "." : place.name)
+    let source = resolved.entry.isLink ? resolved.path : files.realPath(resolved.path) ?? resolved.path
+    archive.addRecursively(source, in: files, as: resolved.name == "/" ? "." : resolved.name)
     try emitEvent("archive-path", forContainer: name, on: &node, at: now)
-    let headers = [HTTPHeader("Content-Type", "application/x-tar"), place.header]
+    let headers = [HTTPHeader("Content-Type", "application/x-tar"), resolved.header]
     return SimulatedAPIResponse(status: 200, headers: headers, body: DatePlaceholderBuffer(archive.bytes))
   }
 
@@ -51,16 +51,16 @@ extension SimulatedAPIResponse {
     _ bytes: [UInt8], intoContainer name: String, path: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> SimulatedAPIResponse {
     let files = try fileTree(ofContainer: name, on: &node, at: now)
-    let place = try resolveArchivePath(path, in: files, containerName: name)
-    if files.entry(place.path)?.isDirectory != true {
+    let resolved = try resolveArchivePath(path, in: files, containerName: name)
+    if files.entry(resolved.path)?.isDirectory != true {
       throw APIError(.invalidParameter, "extraction point is not a directory")
     }
-    try checkWritable(files.realPath(place.path) ?? place.path, inContainer: name, on: node)
+    try checkWritable(files.realPath(resolved.path) ?? resolved.path, inContainer: name, on: node)
     let archive: TarArchive
     do { archive = try TarArchive.unpack(bytes).archive } catch {
       throw APIError(.system, (error == .truncated ? "" : "Error processing tar file(exit status 1): ") + error.message)
     }
-    let root = files.realPath(place.path) ?? place.path
+    let root = files.realPath(resolved.path) ?? resolved.path
     let refusal = node.changeEngine(at: now) { engine, _ in
       unpackArchive(archive, toPath: root, inContainer: name, engine: &engine, at: now)
     }

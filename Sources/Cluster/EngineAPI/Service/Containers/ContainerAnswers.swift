@@ -221,16 +221,16 @@ enum ProcessColumn: String {
 
   /// Returns the columns that `ps` arguments select: `-ef` (the default), `aux`, or an explicit `-o` list.
   static func parseColumns(_ arguments: String) throws(APIError) -> [ProcessColumn] {
-    let words = arguments.split(separator: " ").map(String.init)
+    let arguments = arguments.split(separator: " ").map(String.init)
     // BSD-style options have no dash. One of them is `o`, which takes a list of columns.
-    if let first = words.first, !first.hasPrefix("-"), let place = first.firstIndex(of: "o") {
-      let list = first[first.index(after: place)...].prefix(1)
-      if words.count == 1 && byName[String(list)] == nil {
+    if let first = arguments.first, !first.hasPrefix("-"), let index = first.firstIndex(of: "o") {
+      let list = first[first.index(after: index)...].prefix(1)
+      if arguments.count == 1 && byName[String(list)] == nil {
         throw APIError(.system, "ps: error: unknown user-defined format specifier \("\(list)".goQuoted)")
       }
     }
-    if let place = words.firstIndex(where: { $0.hasPrefix("-") && $0.hasSuffix("o") }), place + 1 < words.count {
-      let columns = try words[place + 1].split(separator: ",").map { name throws(APIError) in
+    if let index = arguments.firstIndex(where: { $0.hasPrefix("-") && $0.hasSuffix("o") }), index + 1 < arguments.count {
+      let columns = try arguments[index + 1].split(separator: ",").map { name throws(APIError) in
         guard let column = byName[String(name)] else {
           throw APIError(.system, "Error running ps: exit status 1: error: unknown user-defined format specifier")
         }
@@ -239,7 +239,7 @@ enum ProcessColumn: String {
       if !columns.contains(.pid) { throw APIError(.system, "Couldn't find PID field in ps output") }
       return columns
     }
-    if words.contains(where: { $0.includes("u") && $0.includes("a") }) {
+    if arguments.contains(where: { $0.includes("u") && $0.includes("a") }) {
       return [
         .user, .pid, .cpu, .memory, .virtualSize, .residentSize, .terminal, .state, .start, .time, .command,
       ]

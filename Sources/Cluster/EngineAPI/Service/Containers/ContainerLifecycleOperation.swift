@@ -141,17 +141,17 @@ extension ContainerLifecycleOperation {
       }
       if let container { node.releaseAttachments(of: container, at: context.now) }
       context.respond(.errorResponse(APIError(error.cause, "failed to set up container networking: \(error.message)")))
-    case .attached(let place, let address):
+    case .attached(let attachment, let address):
       attaching = nil
-      attachedNetworks.append(place.network)
-      node.addAttachment(place)
+      attachedNetworks.append(attachment.network)
+      node.addAttachment(attachment)
       do throws(APIError) {
         try node.callEngine(at: context.now) { engine, _ throws(EngineError) in
-          try engine.assignAddress(address, to: .id(place.container), on: place.network)
+          try engine.assignAddress(address, to: .id(attachment.container), on: attachment.network)
         }
         try attachNetworksThenStart(&context, on: &node)
       } catch {
-        node.releaseAttachments(of: place.container, at: context.now)
+        node.releaseAttachments(of: attachment.container, at: context.now)
         context.respond(.errorResponse(error))
       }
     }

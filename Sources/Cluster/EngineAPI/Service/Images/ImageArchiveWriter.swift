@@ -29,15 +29,15 @@ struct ImageArchiveWriter {
   init(_ names: [String], of engine: Engine) throws(APIError) {
     for name in names {
       let image = try ImageArchiveWriter.findImage(named: name, on: engine)
-      let place = entries.firstIndex { $0.image.id == image.id } ?? entries.count
-      if place == entries.count {
+      let index = entries.firstIndex { $0.image.id == image.id } ?? entries.count
+      if index == entries.count {
         let base = engine.withLayerContents(image)
         entries.append(
           SavedImage(
             image: base, document: base.document?.value ?? ImageConfigCodec.encodeDocument(of: base), names: []))
       }
-      entries[place].names += ImageArchiveWriter.savedReferences(forName: name, image: image, on: engine).filter {
-        !entries[place].names.contains($0)
+      entries[index].names += ImageArchiveWriter.savedReferences(forName: name, image: image, on: engine).filter {
+        !entries[index].names.contains($0)
       }
     }
   }

@@ -63,16 +63,16 @@ struct NetworkConnectOperation: EngineOperation {
     case .pending, nil: return
     // Unlike when a container starts, the error loses its category here.
     case .failed(let error): context.respond(.errorResponse(APIError(.system, error.message)))
-    case .attached(let place, let address):
+    case .attached(let attachment, let address):
       if settings == nil { settings = EndpointSettings() }
       if settings?.address == nil { settings?.isAddressSwarmAssigned = true }
       settings?.address = address
-      node.addAttachment(place)
+      node.addAttachment(attachment)
       do throws(APIError) {
-        try connectContainer(.id(place.container), toNetwork: place.network.description, at: context.now, on: &node)
+        try connectContainer(.id(attachment.container), toNetwork: attachment.network.description, at: context.now, on: &node)
         context.respond(.emptyResponse())
       } catch {
-        node.releaseAttachments(of: place.container, on: place.network, at: context.now)
+        node.releaseAttachments(of: attachment.container, on: attachment.network, at: context.now)
         context.respond(.errorResponse(error))
       }
     }

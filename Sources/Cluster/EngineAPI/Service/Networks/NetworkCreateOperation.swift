@@ -90,13 +90,17 @@ extension EngineNetworkSpec {
     scope = creation.scope
     (hasIPv4, hasIPv6) = (creation.hasIPv4, creation.hasIPv6 ?? false)
     ipamOptions = creation.ipamOptions
-    subnets = creation.subnets.map { asked in
-      var config = SubnetConfig(subnet: asked.subnet, gateway: asked.gateway, range: asked.range)
-      config.auxiliary = asked.auxiliary
+    subnets = creation.subnets.map { requested in
+      var config = SubnetConfig(subnet: requested.subnet, gateway: requested.gateway, range: requested.range)
+      config.auxiliary = requested.auxiliary
       return config
     }
-    (isInternal, isAttachable, isIngress) = (creation.isInternal, creation.isAttachable, creation.isIngress)
-    (configFrom, isConfigOnly) = (creation.configFrom, creation.isConfigOnly)
-    (options, labels) = (creation.options, creation.labels)
+    isInternal = creation.isInternal
+    isAttachable = creation.isAttachable
+    isIngress = creation.isIngress
+    configFrom = creation.configFrom
+    isConfigOnly = creation.isConfigOnly
+    options = creation.options
+    labels = creation.labels
   }
 }

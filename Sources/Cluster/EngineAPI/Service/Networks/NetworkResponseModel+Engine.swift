@@ -26,8 +26,11 @@ extension NetworkResponseModel {
         return subnet
       }
     }
-    (isInternal, isAttachable, isIngress) = (record.isInternal, record.isAttachable, record.isIngress)
-    (configFrom, isConfigOnly) = (record.configFrom, record.isConfigOnly)
+    isInternal = record.isInternal
+    isAttachable = record.isAttachable
+    isIngress = record.isIngress
+    configFrom = record.configFrom
+    isConfigOnly = record.isConfigOnly
     containers = []
     options = record.options
     labels = record.labels

@@ -22,7 +22,7 @@ struct ClassicBuildOperation: EngineOperation {
     /// The pull of a base image or a `COPY --from` image.
     case pull(PullID, PullProgressReporter, ClassicBuildPlan.Step)
     /// The exit of a `RUN` command.
-    case run(ContainerID, DockerfileInstruction.Command, words: [String])
+    case run(ContainerID, DockerfileInstruction.Command, arguments: [String])
   }
 
   private let request: ImageBuildRequest
@@ -61,7 +61,7 @@ struct ClassicBuildOperation: EngineOperation {
     switch wait {
     case .pull(let pull, let story, let step):
       handlePullNotice(notice, of: pull, reporter: story, step: step, &context, on: &node)
-    case .run(let container, let command, let words):
+    case .run(let container, let command, let arguments):
       switch notice {
       case .output(container, let stream, let bytes):
         let text = String(decoding: bytes, as: UTF8.self)
@@ -69,7 +69,7 @@ struct ClassicBuildOperation: EngineOperation {
       case .died(container, let code):
         self.wait = nil
         do throws(BuildError) {
-          try finishRunStep(in: container, command: command, commandLine: words, exitCode: code, &context, on: &node)
+          try finishRunStep(in: container, command: command, commandLine: arguments, exitCode: code, &context, on: &node)
           runRemainingSteps(&context, on: &node)
         } catch {
           failBuild(error, &context, on: &node)
@@ -382,17 +382,17 @@ struct ClassicBuildOperation: EngineOperation {
   private mutating func startRunStep(
     _ command: DockerfileInstruction.Command, _ context: inout OperationContext, on node: inout SwarmNode
   ) throws(BuildError) {
-    var words = change.commandArguments(of: command)
-    if command.arguments.isEmpty { words = change.shell }
+    var tokens = change.commandArguments(of: command)
+    if command.arguments.isEmpty { tokens = change.shell }
     change.arguments = arguments.locals
     let own = Set(change.config.env.map { $0.prefix { $0 != "=" } })
     let given = change.arguments.filter { !own.contains($0.name[...]) }
     let counted = arguments.argumentsAffectingCache(given).map { "\($0.name)=\($0.value ?? "")" }
     // A command's build arguments are part of its cache key and history entry.
-    let noted = counted.isEmpty ? words : ["|\(counted.count)"] + counted + words
+    let noted = counted.isEmpty ? tokens : ["|\(counted.count)"] + counted + tokens
     if reuseCachedImage(forCommand: noted, &context, on: node) { return }
     let environment = change.config.env + given.map { "\($0.name)=\($0.value ?? "")" }
-    let container = try createStepContainer(command: words, environment: environment, &context, on: &node)
+    let container = try createStepContainer(command: tokens, environment: environment, &context, on: &node)
     let now = context.now
     do throws(APIError) {
       try node.callEngine(at: now) { engine, out throws(EngineError) in
@@ -401,10 +401,10 @@ struct ClassicBuildOperation: EngineOperation {
       }
     } catch {
       let isNothing = image == nil
-      let reason = isNothing ? EngineError.launch(.noSuchFile(words.first ?? "")).message : error.message
+      let reason = isNothing ? EngineError.launch(.noSuchFile(tokens.first ?? "")).message : error.message
       throw BuildError(reason, container: isNothing ? nil : container)
     }
-    wait = .run(container, command, words: noted)
+    wait = .run(container, command, arguments: noted)
   }
 
   private mutating func finishRunStep(
@@ -443,9 +443,9 @@ struct ClassicBuildOperation: EngineOperation {
     var after = before
     let digest = try copy.copyFiles(
       from: source, into: &after, workingDirectory: change.config.workingDirectory, at: context.now)
-    let words = change.shell + ["#(nop) \(copy.name) \(digest) in \(copy.target) "]
-    if reuseCachedImage(forCommand: words, &context, on: node) { return }
-    commitImage(adding: Image.Layer(from: before, to: after), command: words, at: context.now, on: &node)
+    let arguments = change.shell + ["#(nop) \(copy.name) \(digest) in \(copy.target) "]
+    if reuseCachedImage(forCommand: arguments, &context, on: node) { return }
+    commitImage(adding: Image.Layer(from: before, to: after), command: arguments, at: context.now, on: &node)
   }
 
   /// Returns the file tree of the stage or image that `COPY --from` names; nil while the image is being pulled. Source

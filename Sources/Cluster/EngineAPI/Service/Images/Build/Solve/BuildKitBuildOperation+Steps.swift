@@ -78,9 +78,9 @@ extension BuildKitBuildOperation {
         files = try sources.sourceFiles(
           of: try graph.resolveSource(from: mount.from, inStage: number), readingPaths: [mount.source], on: node.engine)
       } else if mount.kind == .cache, let record = node.engine.buildCache.records[mount.cacheKey],
-        case .folder(let kept) = record.content, !ignoresCache || record.created > begunAt
+        case .folder(let cached) = record.content, !ignoresCache || record.created > begunAt
       {
-        files = kept
+        files = cached
       }
       try run.addMount(mount, sourceFiles: files, secret: order.secrets[mount.id], at: context.now)
     }

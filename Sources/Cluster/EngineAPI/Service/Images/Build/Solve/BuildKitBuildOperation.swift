@@ -21,8 +21,8 @@ struct BuildKitBuildOperation: EngineOperation {
     case tell([BuildEvent])
     /// Waits for the registry to return an image's manifest.
     case resolve(ImageReference)
-    /// Waits for an image's layers. `told` is the number of layers already reported to the client as complete.
-    case fetch(ImageReference, told: Int)
+    /// Waits for an image's layers. `reportedLayers` counts those already reported to the client as complete.
+    case fetch(ImageReference, reportedLayers: Int)
     case beginStage(Int)
     /// Initialises the stage from its base image, which is present by now.
     case enterStage
@@ -124,8 +124,8 @@ struct BuildKitBuildOperation: EngineOperation {
         return workItem
       }
       context.sendBuildEvents(.done())
-    case .fetch(let reference, let told):
-      return try reportLayerProgress(of: reference, reportedLayers: told, &context, on: node.engine)
+    case .fetch(let reference, let reportedLayers):
+      return try reportLayerProgress(of: reference, reportedLayers: reportedLayers, &context, on: node.engine)
     case .beginStage(let number): try beginStage(index: number, &context, on: node.engine)
     case .enterStage: try initializeStageFromBase(&context, on: &node)
     case .step(let instruction, let isTrigger):
@@ -220,7 +220,7 @@ struct BuildKitBuildOperation: EngineOperation {
     guard case .image(var reference) = source else { return }
     announced.append(source)
     let coming = sources.activePull(of: reference, on: engine)?.image
-    prependWorkItem(coming == nil ? .tell([.done()]) : .fetch(reference, told: 0))
+    prependWorkItem(coming == nil ? .tell([.done()]) : .fetch(reference, reportedLayers: 0))
     reference.digest = reference.digest ?? coming?.digest
     context.sendBuildEvents(.step("\(title) \(reference.canonical)"))
   }
@@ -245,7 +245,7 @@ struct BuildKitBuildOperation: EngineOperation {
         context.sendBuildEvents(.progress(name, current: size, total: size), .progress("extracting " + name))
       }
     }
-    if isOnItsWay { return .fetch(reference, told: reportedLayers) }
+    if isOnItsWay { return .fetch(reference, reportedLayers: reportedLayers) }
     context.sendBuildEvents(.done())
     return nil
   }

@@ -22,20 +22,20 @@ struct BuildKitCopyStep {
   private var documents: [(name: String, text: String)] = []
 
   init(
-    _ instruction: DockerfileInstruction, _ written: [String], to place: String, owner: String?, isAddition: Bool,
+    _ instruction: DockerfileInstruction, _ written: [String], to destination: String, owner: String?, isAddition: Bool,
     _ change: ImageConfigEditor, _ files: FileTree
   ) throws(BuildKitError) {
     self.files = files
-    let place = try change.expandVariablesForBuildKit(in: place, of: instruction)
-    let saysDirectory = place.hasSuffix("/") || place.hasSuffix("/.") || place == "."
-    target = change.absolutePath(place) + (saysDirectory ? "/" : "")
+    let destination = try change.expandVariablesForBuildKit(in: destination, of: instruction)
+    let saysDirectory = destination.hasSuffix("/") || destination.hasSuffix("/.") || destination == "."
+    target = change.absolutePath(destination) + (saysDirectory ? "/" : "")
     keepsParents = instruction.flagValues(of: "parents") == ["true"]
     for path in written { paths.append(try change.expandVariablesForBuildKit(in: path, of: instruction)) }
     for document in instruction.documents {
       documents.append((document.name, try change.expandedContent(of: document)))
     }
-    let words = paths + documents.map { "<<" + $0.name } + [place]
-    history = "\(isAddition ? "ADD" : "COPY") \(words.joined(separator: " ")) # buildkit"
+    let arguments = paths + documents.map { "<<" + $0.name } + [destination]
+    history = "\(isAddition ? "ADD" : "COPY") \(arguments.joined(separator: " ")) # buildkit"
     cacheKeyInputs = [change.progressTitle(of: instruction), target]
 
     copy = BuildFileCopier(from: FileTree(), isFromContext: false, isAddition: isAddition, owner: nil)

@@ -46,7 +46,9 @@ struct BuildKitRunStep: Sendable {
     let config = stage.configEditor.config
     let given = stage.configEditor.arguments.filter { pair in !config.env.contains { $0.hasPrefix(pair.name + "=") } }
     let counted = environmentEntries(arguments.argumentsAffectingCache(given))
-    (self.stage, files, words) = (stage, stage.files, launch.words)
+    self.stage = stage
+    files = stage.files
+    words = launch.words
     network = instruction.flagValues(of: "network").first { $0 != "default" }
     environment = config.env + environmentEntries(given)
     history = (["RUN"] + (counted.isEmpty ? [] : ["|\(counted.count)"] + counted) + words + ["# buildkit"])
