@@ -24,7 +24,7 @@ public struct Dockerfile: Sendable {
   public private(set) var lines: [Line] = []
   /// The parsed instructions, in the same order as `lines`.
   public private(set) var instructions: [DockerfileInstruction] = []
-  /// The frontend requested with `# syntax=`.
+  /// The BuildKit frontend image that the `# syntax=` directive names.
   private(set) var syntax: String?
   /// Warnings about the file's syntax.
   public private(set) var warnings: [String] = []

@@ -110,7 +110,8 @@ public struct ImageConfigEditor: Sendable {
     return "/" + parts.joined(separator: "/")
   }
 
-  /// Applies a `LABEL` instruction without variable expansion, for labels that the client passes with `--label`.
+  /// Applies a `LABEL` instruction without expanding variables, as is done for labels that the client passes with
+  /// `--label`.
   public mutating func applyWithoutExpansion(_ instruction: DockerfileInstruction) -> String? {
     guard case .label(let pairs) = instruction.kind else { return nil }
     return "LABEL " + joinWithSpaces(pairs.map { setLabel($0.name, to: $0.value ?? "") })

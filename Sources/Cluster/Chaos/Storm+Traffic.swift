@@ -5,7 +5,8 @@ import Simulation
 import SwarmNode
 import World
 
-/// Simulates the clients of a storm's services. They send requests during the storm, and must get responses after it.
+/// Simulates the clients of the services in a randomized fault test. The clients send requests while faults are
+/// injected, and must get responses once the faults are healed.
 extension Storm {
   /// Sends a random request to a node's published port, or from a container to a service name. The invariant checker
   /// judges the result.

@@ -24,7 +24,7 @@ public struct Storm: Sendable {
     case cut(HostID)
     /// The two groups of nodes are partitioned from each other.
     case partitioned([HostID], [HostID])
-    /// Any other active fault, which is healed by its ID.
+    /// An active fault that has no case of its own. It lasts until the fault test heals it by its ID.
     case persistent(Fault)
   }
 

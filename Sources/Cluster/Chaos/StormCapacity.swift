@@ -6,8 +6,8 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// The resources that a storm's cluster has for tasks once all faults are healed. Services must fit within them,
-/// because a real swarm leaves any excess tasks pending forever.
+/// The resources that are available to tasks in a storm (a randomized fault test) once all faults are healed. Services
+/// must fit within these resources, because a real swarm leaves any excess tasks pending forever.
 struct StormCapacity {
   static let workerConstraint: String = "node.role==worker"
 

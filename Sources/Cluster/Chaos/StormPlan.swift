@@ -16,11 +16,12 @@ public struct StormPlan: Sendable, Equatable, CustomStringConvertible {
   public var healShare: UInt64
   /// Whether updates mostly start new tasks before they stop old ones.
   public var startsFirst: Bool
-  /// Whether all fault types are used. A narrow storm only crashes nodes, cuts links, and changes services and nodes.
-  /// In a wide storm nodes also freeze, lose their disks, slow down, lose packets or leave, and the cluster's keys,
+  /// Whether the fault test uses all fault types. If false, it only crashes nodes, cuts links, and changes services and
+  /// nodes. If true, nodes also freeze, lose their disks, slow down, lose packets or leave, and the cluster's keys,
   /// certificates and autolock setting change.
   public var isWide: Bool
-  /// The numbers of the steps to take, starting at 1; the other steps only pause. Nil for all steps. Set by shrinking.
+  /// The steps to execute, numbered from 1, or nil for all. Any other step only lets time pass. The list is set when a
+  /// failing run is minimized.
   public var only: [Int]?
 
   /// Draws a plan from the seed.

@@ -33,14 +33,15 @@ public struct StormReport: Sendable, CustomStringConvertible {
   public private(set) var events: UInt64 = 0
   /// The virtual time at which the storm ended.
   public private(set) var end = Instant.zero
-  /// The trace hash, in hexadecimal.
+  /// The hash of the simulation's event trace, in hexadecimal. Identical runs have the same hash.
   public private(set) var traceHex = ""
 
   init(_ plan: StormPlan) { self.plan = plan }
 
   /// Whether no invariant was violated and the swarm recovered.
   public var isClean: Bool { violations.isEmpty && unmet.isEmpty }
-  /// Whether the storm tested anything: it injected faults, wrote Raft entries and completed user requests.
+  /// Whether the fault test exercised the swarm at all: it injected faults, wrote Raft entries and completed user
+  /// requests.
   public var hadEffect: Bool { kills + cuts > 0 && checkCounts.entries > 0 && acknowledged > 0 }
 
   /// The full report, including the log.
@@ -54,8 +55,8 @@ public struct StormReport: Sendable, CustomStringConvertible {
     return lines.isEmpty ? [] : lines + ["again: \(plan.command)"]
   }
 
-  /// A lab file that reruns the storm and fails as long as the storm does. The steps appear only as prose, because as
-  /// commands they would run with different timing and produce a different run.
+  /// The text of a lab file that reruns this fault test, and that fails until the cause is fixed. The file describes
+  /// the steps in prose only, because running them as commands would change their timing and produce a different run.
   public var labFile: String {
     let lines =
       [

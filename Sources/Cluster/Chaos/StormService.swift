@@ -1,7 +1,8 @@
 import EngineTypes
 import SimBase
 
-/// A simplified service spec that a storm's users submit, with its Engine API JSON.
+/// A simplified service spec that simulated users submit during a storm (a randomized fault test). It can be encoded as
+/// Engine API JSON.
 struct StormService: Sendable {
   enum Mode: Sendable, Equatable {
     case replicated(Int64)
@@ -24,7 +25,8 @@ struct StormService: Sendable {
   var forced: Int64 = 0
   var mode: Mode
   var behaviour = ContainerBehaviour.runs
-  /// A counter that changes with each update, so that the update replaces the service's tasks.
+  /// A counter that is included in the service's spec and changes with each update, so that every update replaces the
+  /// service's tasks.
   var edit: Int64 = 0
   var startsFirst = false
   var failureAction = "continue"

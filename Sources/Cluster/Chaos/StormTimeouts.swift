@@ -1,10 +1,11 @@
 import SimBase
 import SwarmModel
 
-/// The virtual-time limits for updates and recovery in a storm. They grow with the number of nodes, because a rolling
-/// update of a global service does too.
+/// The virtual-time limits for service updates and for recovery in a storm (a randomized fault test). The limits grow
+/// with the number of nodes, because a rolling update of a global service takes longer on more nodes.
 enum StormTimeouts {
-  /// The largest number of rolling-update batches in a small cluster. The base timeouts already cover this many.
+  /// The number of rolling-update batches that the base timeouts allow for, which is the most that a small cluster
+  /// needs. Each further batch extends the timeouts.
   private static let baseBatches: Int = 8
   /// The time allowed for one update batch. It is twice the real need: a delay of up to two seconds, plus stopping and
   /// starting a task.

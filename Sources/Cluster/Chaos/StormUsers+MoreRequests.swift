@@ -7,8 +7,8 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// The extra user requests of a storm with `StormPlan.isWide`: changes to a service's dependencies, to cluster settings
-/// and to swarm membership.
+/// The additional user requests that a randomized fault test sends if `StormPlan.isWide` is set. They change a
+/// service's dependencies, the cluster's settings or swarm membership.
 extension StormUsers {
   mutating func sendRandomExtendedRequest(store: Store, at host: HostID, in lab: inout Simulation, rng: inout SeededRNG)
     -> String?

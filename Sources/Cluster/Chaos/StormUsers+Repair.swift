@@ -8,7 +8,8 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// Repairs after a storm: users revert the requests that the swarm cannot fulfil, and wait for the rest.
+/// The repairs that simulated users make after a randomized fault test. They revert the requests that the swarm cannot
+/// fulfil, and wait for the other requests to take effect.
 extension StormUsers {
   /// Sends one round of repair requests. Does nothing while earlier requests are open or there is no leader.
   mutating func sendRepairRequests(in lab: inout Simulation) {

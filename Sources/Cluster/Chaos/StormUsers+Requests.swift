@@ -8,7 +8,7 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// The requests that users send during a storm.
+/// The Engine API requests that simulated users send during a storm (a randomized fault test).
 extension StormUsers {
   /// Sends a random request to a manager and returns its description. Returns nil if no manager is running, or if there
   /// is no object for the chosen request to act on.

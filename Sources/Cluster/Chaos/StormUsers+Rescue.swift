@@ -99,7 +99,8 @@ extension StormUsers {
 
   // MARK: Nodes
 
-  /// Makes nodes that know no current manager, and workers that are still Raft members, leave so that they can rejoin.
+  /// Makes two kinds of node leave the swarm so that they can rejoin: nodes that know no current manager, and workers
+  /// that are still Raft members.
   private mutating func evictUnrecoverableNodes(leader: HostID, in lab: inout Simulation) {
     let members = lab.world[leader].raftMembers
     let nodes = lab.world[leader].store?.nodes ?? [:]
@@ -125,9 +126,9 @@ extension StormUsers {
   /// Returns whether the service has a slot that the orchestrator counts as filled, although none of the slot's tasks
   /// is desired to run and its last task would not be restarted.
   ///
-  /// A slot that was scaled away under the restart policy `none` stays in this state through its task history, even
-  /// after the policy changes. The service then has enough slots but too few running tasks, and each update leaves
-  /// fewer.
+  /// This happens when a service with the restart policy `none` is scaled down: the removed slot's old tasks keep it
+  /// counted as filled, even after the policy changes. The service then has enough slots but too few running tasks, and
+  /// each update leaves fewer running.
   ///
   /// Source: moby/swarmkit `manager/orchestrator/restart/restart.go` (`UpdatableTasksInSlot`).
   func hasFilledSlotWithoutRunnableTask(_ service: Service, in store: Store) -> Bool {

@@ -8,11 +8,12 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// Simulates a swarm's users during a storm. They send requests to any running manager without waiting for responses,
-/// and remember which requests were acknowledged.
+/// Simulates the users of a swarm during a storm (a randomized fault test). The users send requests to any running
+/// manager without waiting for responses, and remember which requests were acknowledged.
 ///
-/// `+Requests` has their requests during the storm, `+Repair` their repairs after it, and `+Rescue` the operator's
-/// manual interventions. Checking that responses are correct is left to the simulation.
+/// Extensions in the files `+Requests`, `+Repair` and `+Rescue` hold the requests sent during the storm, the repairs
+/// made after it, and the operator's manual interventions. The simulation, not this type, checks that responses are
+/// correct.
 struct StormUsers: Sendable {
   /// A request in flight.
   private struct PendingRequest: Sendable {
@@ -32,9 +33,10 @@ struct StormUsers: Sendable {
     case other
   }
 
-  /// Whether updates mostly start new tasks first.
+  /// Whether most service updates use the `start-first` order, which starts a new task before stopping the old one.
   var startsFirst = false
-  /// Whether users also send the additional requests of a wide storm (`StormPlan.isWide`).
+  /// Whether the simulated users also change service dependencies, cluster settings and swarm membership. See
+  /// `StormPlan.isWide`.
   var isWide = false
   /// Every unlock key that the cluster has had, oldest first. A locked manager may need any of them.
   private(set) var unlockKeys: [String] = []
@@ -49,14 +51,14 @@ struct StormUsers: Sendable {
   var configs: [(id: String, name: String)] = []
   /// The last failed request and its error message.
   private(set) var lastRefusal = ""
-  /// A counter for unique object names and spec edits.
+  /// The last number used to make an object name or a spec change unique.
   var lastNumber: Int64 = 0
 
   /// Descriptions of the manual interventions made because Docker does not recover by itself.
   var rescues: [String] = []
   /// Services that were removed and are waiting to be recreated.
   var servicesToRecreate: [StormService] = []
-  /// The time at which each tracked condition began to hold.
+  /// For each condition that the simulated users monitor, by name, the time at which it became true.
   var since = SortedMap<String, Instant>()
 
   private var pending: [PendingRequest] = []

@@ -38,11 +38,11 @@ extension SwarmCheckerState {
     }
   }
 
-  /// Checks that a slot has at most one desired task, or no more than it had before. Only a start-first update may add
-  /// another, once for each spec that was an update's target while the slot had more than one task.
+  /// Checks that a slot has at most one task that is desired to run, or no more than it had before the change.
   ///
-  /// That is all that the updater's order allows: a restart shuts down the task that it replaces, a stop-first update
-  /// too, and an update that finds a task of its own spec makes none.
+  /// The exception is a `start-first` update, which may add one task for each spec version that it rolls out while the
+  /// slot has more than one task. Nothing else may add a task: a restart and a `stop-first` update both shut down the
+  /// task that they replace, and an update creates no task if the slot already has one with the new spec.
   mutating func checkSlotOccupancy(
     _ serviceSlot: ServiceSlot, previousTaskCount before: Int, createdTasks made: [TaskID],
     into findings: inout CheckResults
@@ -95,9 +95,11 @@ extension SwarmCheckerState {
     }
   }
 
-  /// Checks that a task's node passed the scheduler's filters. The scheduler uses the node as it was at the start of
-  /// its pass, so recent versions of the node are accepted too. The task's timestamp is from its own stage of the pass,
-  /// before which the stage for preassigned tasks may have been waiting for its commit.
+  /// Checks that the node assigned to a task passes the scheduler's filters.
+  ///
+  /// The scheduler sees each node as it was when the scheduling pass began, so a recent earlier version of the node may
+  /// pass instead. The pass may have begun before the task's timestamp, because the scheduler first handles preassigned
+  /// tasks and waits for them to be committed.
   ///
   /// Source: moby/swarmkit `manager/scheduler/filter.go`.
   private func checkPlacement(of task: SwarmTask, at now: Instant, into findings: inout CheckResults) {

@@ -6,15 +6,16 @@ import SwarmStore
 public enum AcknowledgedWrite: Sendable, Equatable {
   /// The object was created.
   case created(SwarmObjectID)
-  /// The object was updated from this version.
+  /// The object was updated; `from` is its version before the update.
   case changed(SwarmObjectID, from: UInt64)
-  /// The node was updated from this version.
+  /// The node object was updated; `from` is its version before the update.
   case changedNode(NodeID, from: UInt64)
   /// The object was removed.
   case removed(SwarmObjectID)
 }
 
-/// Checks acknowledged writes against the committed state. A separate invariant checks that committed entries persist.
+/// Checks that each write acknowledged to a client is in the committed state. A separate invariant checks that
+/// committed Raft entries are never lost.
 extension InvariantChecker {
   /// Reports a violation if a write that was acknowledged to a client is not committed.
   public mutating func checkAcknowledgedWrite(_ write: AcknowledgedWrite, in cluster: ClusterID, at now: Instant) {

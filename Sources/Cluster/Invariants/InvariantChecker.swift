@@ -43,10 +43,11 @@ public struct InvariantChecker: Sendable {
   private let sweepLimit: Int
   private let sweepInterval: Duration
   private var forcedClusters: Int = 0
-  /// The swarms that were force-recreated while other managers ran, and whether their histories have diverged since.
+  /// The swarms on which `--force-new-cluster` was run while other managers were still running. The value is true once
+  /// the old and new Raft histories have diverged.
   private var splits: SortedMap<ClusterID, Bool> = SortedMap()
   private var seen = SortedMap<HostID, RaftStatus>()
-  /// The number of each manager's rejected task writes that have been reported.
+  /// For each manager, how many of its rejected task writes the checker has already reported.
   private var refused = SortedMap<HostID, Int>()
   /// The log index at which each manager's store was last compared in full.
   private var compared = SortedMap<HostID, UInt64>()
@@ -61,8 +62,9 @@ public struct InvariantChecker: Sendable {
     case traps
   }
 
-  /// Creates a checker. With `sweepsAlways` it sweeps after every event, which should find no additional violations.
-  /// Automatic sweeps are skipped while there are more nodes and slots than `sweepLimit`.
+  /// Creates an invariant checker. A sweep is a full check of all nodes. With `sweepsAlways`, the checker sweeps after
+  /// every event, which should find no additional violations. Automatic sweeps are skipped while the number of nodes
+  /// and slots exceeds `sweepLimit`.
   public init(
     _ mode: ViolationPolicy = .collects, sweepsAlways: Bool = false, sweepLimit: Int = .max,
     sweepInterval: Duration = .seconds(1)
@@ -303,7 +305,7 @@ public struct InvariantChecker: Sendable {
 public struct InvariantCheckCounts: Sendable, Equatable {
   /// The number of times that a manager was checked because its Raft status changed.
   public var managerChecks = 0
-  /// The number of full sweeps.
+  /// The number of times that the checker ran its full periodic check of all nodes.
   public var sweeps = 0
   /// The number of committed entries whose changes were checked.
   public var entries = 0

@@ -14,11 +14,12 @@ public enum Invariant: String, Sendable, CaseIterable {
   case storesAgree = "state machines agree at equal indexes"
   /// States and desired states only advance, and a task's service, slot and spec never change.
   case taskStates = "task states never go back"
-  /// Each task write is one that its writer is permitted to make (`TaskPermissions`).
+  /// Each change to a task is made by a component that `TaskPermissions` allows to make it.
   case taskMoves = "each move of a task is made by its owner"
   /// A task's node never changes once the task has been assigned.
   case taskNode = "a task's node never changes"
-  /// A slot has one desired task, plus one more for each start-first update.
+  /// A service slot has at most one task that is desired to run, plus one for each `start-first` update that is
+  /// replacing it.
   case slots = "no two live tasks share a slot beyond what the update's order allows"
   /// An address of a network belongs to one service, task or node.
   case addresses = "addresses are unique in their network"
@@ -35,7 +36,7 @@ public enum Invariant: String, Sendable, CaseIterable {
   case secrets = "a secret is only on nodes that need it"
   /// A task that was removed from load balancing gets no new connections once gossip has had time to reach all nodes.
   case rotation = "no connection goes to a task that has left its service's rotation"
-  /// A DNS name resolves only to addresses that have, or recently had, that name.
+  /// A DNS name resolves only to addresses that belong to that name now, or belonged to it recently.
   case names = "a name never leads to another service"
   /// A write that was acknowledged to a client is never lost.
   case acknowledged = "acknowledged writes are never lost"

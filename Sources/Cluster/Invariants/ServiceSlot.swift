@@ -38,10 +38,12 @@ struct SlotOccupancy: Sendable {
   var count = 0
   /// The tasks that are desired to run.
   var tasks: [TaskID] = []
-  /// The updates that have added an extra task since the slot last had at most one.
+  /// The service updates that have each added an extra task to this slot. The list is cleared when at most one of the
+  /// slot's tasks is desired to run.
   var overlaps: [OverlappingUpdate] = []
 
-  /// Identifies an update by its target spec version, and by whether it is a rollback, which may reuse a version.
+  /// Identifies a service update that added an extra task to a slot. The target spec version alone is not enough,
+  /// because a rollback may reuse a version.
   struct OverlappingUpdate: Equatable, Sendable {
     var version: UInt64
     var isRollback: Bool
@@ -57,7 +59,7 @@ public enum SwarmObjectID: Hashable, Comparable, Sendable {
 }
 
 extension SwarmTask {
-  /// Whether the task is desired to run.
+  /// Whether the task's desired state requires it to run.
   var isWanted: Bool { desiredState <= .running }
   /// Whether the task is desired to run and has not ended.
   var isLive: Bool { isWanted && status.state <= .running }

@@ -4,10 +4,11 @@ import SwarmStore
 
 /// Checks the invariants that depend on elapsed time. They are checked periodically instead of after each change.
 extension SwarmCheckerState {
-  /// Describes the slots that exceed the task history limit although the reaper has had time to trim them.
+  /// Describes the slots that exceed the task history limit although the task reaper has had time to trim them.
   ///
-  /// The reaper checks a slot only after a task was created there, and loses its queue with the leadership. So a slot
-  /// counts only if its newest task was created under the current leader and limit, and commits have succeeded since.
+  /// The reaper examines a slot only after a task is created in it, and forgets its pending work when the leader
+  /// changes. A slot is therefore reported only if its newest task was created under the current leader and the current
+  /// limit, and the leader has committed entries since then.
   mutating func taskHistoryViolations(at now: Instant) -> [String] {
     var found: [String] = []
     var present = SortedMap<ServiceSlot, Bool>()

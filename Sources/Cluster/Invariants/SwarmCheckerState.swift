@@ -33,9 +33,9 @@ struct SwarmCheckerState: Sendable {
     var placements = 0
   }
 
-  /// Leaders by term.
+  /// The Raft ID of the leader of each term.
   private(set) var leaders = SortedMap<UInt64, RaftID>()
-  /// The newest entries, by index.
+  /// The most recently committed Raft entries, by log index.
   private(set) var log = SortedMap<UInt64, CommittedEntry>()
   /// The index of the last committed entry.
   private(set) var committed: UInt64
@@ -46,14 +46,16 @@ struct SwarmCheckerState: Sendable {
   var claims = ResourceClaims()
   /// The tasks in each slot of a replicated service, and on each node for a global service.
   var slotOccupancies = SortedMap<ServiceSlot, SlotOccupancy>()
-  /// The recent former versions of each node, which a scheduling pass may still have used.
+  /// The recent earlier versions of each node object, each with the time at which it was replaced. The scheduler may
+  /// have based a placement on one of them.
   private(set) var nodeVersions = SortedMap<NodeID, [(until: Instant, node: Shared<Node>)]>()
-  /// The number of a node's live tasks that use a secret; 0 if one did in the past.
+  /// For each node and secret, the number of the node's unfinished tasks that use the secret. A count of 0 means that a
+  /// task used the secret earlier.
   private var secretUses = SortedMap<NodeSecretKey, Int>()
   var needlessSince = SortedMap<NodeSecretKey, Instant>()
   private var everMade = SortedMap<SwarmObjectID, Bool>()
   private(set) var leadingSince = Instant.zero
-  /// The time at which the task history limit last changed.
+  /// The time at which the cluster's task history retention limit last changed.
   private(set) var limitSince = Instant.zero
   var overlong = SortedMap<ServiceSlot, TaskHistoryOverflow>()
   private(set) var commits = 0
@@ -62,8 +64,9 @@ struct SwarmCheckerState: Sendable {
   static let retainedEntryCount: UInt64 = 20_000
   /// How long a node that can be reached may keep a secret that it no longer needs.
   static let secretGracePeriod = Duration.seconds(60)
-  /// Returns the longest duration of a scheduling pass's first stage, given the time that a commit takes. The stage
-  /// waits for each of the leader's other writers, and then for its own commit.
+  /// Returns an upper bound on the time that the scheduler spends on preassigned tasks at the start of a scheduling
+  /// pass, given the duration of one Raft commit. The scheduler waits for each of the leader's other components to
+  /// commit a write, and then for its own commit.
   static func maxFirstStageDuration(commitTime: Duration) -> Duration { .milliseconds(500) + commitTime * 8 }
   /// How long a node's former version is kept. No scheduling decision waits longer for its commit.
   static let nodeVersionRetention = Duration.seconds(60)

@@ -14,7 +14,8 @@ import SwarmModel
 struct CertificateRequester: Sendable {
   /// The reason for requesting a certificate: joining a swarm, or renewal.
   enum Purpose: Sendable {
-    /// Joining a swarm. Without a token, the root CA is accepted unverified and the CA then rejects the request.
+    /// The certificate is for joining a swarm. If there is no join token, the node accepts the root CA certificate
+    /// unverified, and the CA then rejects the request.
     case join(JoinToken?, text: String, availability: Availability)
     case renew(NodeID)
   }
@@ -162,7 +163,8 @@ struct CertificateRequester: Sendable {
     out.post(.call(.status(node)))
   }
 
-  /// Waits before polling the status again, for a random time below a growing bound: 2 s, 3 s, 5 s … 30 s.
+  /// Delays the next poll of the certificate's issuance status by a random time. The upper bound of the delay grows
+  /// with each poll: 2 s, 3 s, 5 s … 30 s.
   private mutating func backOffStatusPoll(at now: Instant, rng: inout SeededRNG) {
     statusFailures += 1
     let bound = min(

@@ -121,7 +121,7 @@ struct CommitDeliveryVisitor: LeaderComponentVisitor {
   }
 }
 
-/// Wakes the components whose deadline has passed.
+/// Wakes each leader component whose deadline has passed.
 struct ComponentDeadlineVisitor: LeaderComponentVisitor {
   let store: Store
   let now: Instant
@@ -131,7 +131,7 @@ struct ComponentDeadlineVisitor: LeaderComponentVisitor {
   }
 }
 
-/// Lets a component write its pending changes to a transaction.
+/// Lets a leader component, such as the scheduler, write its pending changes to a store transaction.
 struct PendingWriteVisitor: LeaderComponentVisitor {
   var transaction: Transaction
   var rng: SeededRNG

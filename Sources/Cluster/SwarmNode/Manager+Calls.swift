@@ -219,7 +219,7 @@ extension Manager {
     }
   }
 
-  /// Sends a reply to a call's origin.
+  /// Sends a reply to the caller that made the call, whether it is on this node or another.
   mutating func sendReply(to callID: ManagerCallID, reply: ManagerReply, into out: inout Outbox<ManagerAction>) {
     guard let pending = calls[callID] else { return }
     switch pending.origin {
@@ -279,7 +279,7 @@ extension ManagerCall {
 }
 
 extension ControlError {
-  /// The error returned after more than ten ticks without a leader.
+  /// The error that a manager returns once the swarm has had no leader for more than ten Raft ticks.
   public static let noLeader = ControlError.plain(
     "The swarm does not have a leader. It's possible that too few managers are online. "
       + "Make sure more than half of the managers are online.")

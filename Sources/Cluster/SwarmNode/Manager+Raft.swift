@@ -15,14 +15,14 @@ struct RaftPeer: Sendable {
   var isConnected = false
   /// Whether a dial was requested and its connection ID is not known yet.
   var isDialling = false
-  /// Whether messages get through. Managers report this as reachability.
+  /// Whether Raft messages currently reach this peer. Managers report this value as the peer's reachability.
   var isActive = false
   var lastDial: Instant?
-  /// The time of the leader's first message that the peer has not answered.
+  /// When the leader sent the earliest message that this peer has not answered yet.
   var unansweredSince: Instant?
-  /// The messages queued until the connection is established.
+  /// The messages for this peer that are queued until the connection to it is established.
   var held: [NodeMessage] = []
-  /// This peer's vote requests, which are processed only once it proves reachable.
+  /// The Raft vote requests received from this peer that are deferred until a connection to the peer succeeds.
   var heldVotes: [RaftMessage<ManagerLogEntry>] = []
 
   var openConnection: ConnectionID? { isConnected ? connection : nil }
@@ -63,7 +63,7 @@ extension Manager {
     }
   }
 
-  /// Resumes the ready loop once the records of a `persist` action are durable.
+  /// Continues processing Raft's output once the log records of a `persist` action are durable on disk.
   public mutating func resumeAfterPersist(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>)
   {
     guard let ready = unpersisted else { return }
@@ -117,8 +117,8 @@ extension Manager {
     }
   }
 
-  /// Gives the role manager the current Raft membership if any of the events changed a node. The role manager reads the
-  /// membership only after a node change.
+  /// Passes the current Raft membership to the role manager if any of the events changed a node object. Other events
+  /// are ignored, because the role manager reads the membership only after a node changes.
   private mutating func updateRoleManagerMembership(after events: [StoreEvent]) {
     guard events.contains(where: { if case .node = $0 { true } else { false } }) else { return }
     let view = view
@@ -131,10 +131,11 @@ extension Manager {
     store = Store(contents: changes)
   }
 
-  /// Compacts the log into a snapshot, at the cluster's snapshot interval and after a restart with a long log.
+  /// Compacts the Raft log into a snapshot, at the cluster's snapshot interval and also after the manager restarts with
+  /// a long log.
   ///
-  /// **Differs from Docker**, which uses only the interval. Each restart of a lab replaces all tasks in a few large
-  /// entries, so the lab's directory and its load time would otherwise grow for hundreds of restarts.
+  /// **Differs from Docker**, which uses only the interval. Each restart of a lab replaces all tasks in a few large log
+  /// entries. With the interval alone, the saved lab's size and load time would keep growing for hundreds of restarts.
   private mutating func compactLogIfDue(into out: inout Outbox<ManagerAction>) {
     guard let spec = store.cluster?.value.spec else { return }
     let hasReplayedLog = compactionIndex.map { raft.status.applied >= $0 } ?? false
@@ -199,7 +200,8 @@ extension Manager {
     peerConnections[connection] = id
   }
 
-  /// Handles an established peer connection: sends the queued messages and processes the peer's held vote requests.
+  /// Handles an established connection to a Raft peer: sends the messages queued for the peer, and processes the peer's
+  /// vote requests that were deferred until it proved reachable.
   public mutating func handlePeerConnected(
     _ connection: ConnectionID, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
   ) {

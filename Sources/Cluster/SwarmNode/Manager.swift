@@ -28,7 +28,7 @@ public struct Manager: Sendable {
   var raft: RaftNode<ManagerLogEntry>
   /// A copy of the Raft state on disk, used to rewrite the log during compaction.
   var durable: RaftPersistedState<ManagerLogEntry>
-  /// A `Ready` whose records are being written to disk.
+  /// The batch of Raft output (a `Ready`) whose log records are still being written to disk.
   var unpersisted: RaftReady<ManagerLogEntry>?
   var components: CopyOnWriteBox<LeaderComponents>?
   /// Whether this manager has been elected and has proposed its initial (bootstrap) entry, which is not committed yet.
@@ -37,7 +37,8 @@ public struct Manager: Sendable {
   var bootstrap: SwarmBootstrap
   var pendingProposal: PendingProposal?
   var lastPart = LeaderComponents.count - 1
-  /// The first illegal task state transitions that this manager's components attempted, for invariant checkers.
+  /// The illegal task state transitions that this manager's components have attempted, for the invariant checker. Only
+  /// the earliest are kept.
   public internal(set) var rejectedTaskWrites: [RejectedTaskWrite] = []
   var peers = SortedMap<RaftID, RaftPeer>()
   var peerConnections = SortedMap<ConnectionID, RaftID>()
@@ -51,7 +52,8 @@ public struct Manager: Sendable {
   var lastNumber: UInt64 = 0
   var waitingForLeader: [ManagerCallID] = []
   var leaderPoll: Instant?
-  /// The earliest timeout of a forwarded control API request. That request may already have been answered.
+  /// The earliest time at which a control API request that was forwarded to the leader times out. The value can be
+  /// stale, if that request has been answered since.
   var forwardDeadline: Instant?
   var joinsInFlight = SortedMap<UInt64, ManagerCallID>()
   var probes = SortedMap<ManagerCallID, Instant>()
@@ -59,10 +61,11 @@ public struct Manager: Sendable {
   var removedNodes = SortedMap<RaftID, NodeID>()
   /// Whether this member has been removed from Raft and is waiting to be stopped.
   public internal(set) var isRemoved = false
-  /// The variant of the rolling update algorithm that this manager uses as leader.
+  /// Which variant of the rolling update algorithm this manager runs while it is the leader.
   var updateBehavior = RollingUpdateFidelity.lifelike
   var taskLimit: Int = InputLimits.tasks
-  /// A snapshot is due once the log is applied up to this index; nil unless the manager has restarted with a long log.
+  /// The Raft log index at which to take a snapshot, once entries have been applied that far. It is set only when the
+  /// manager restarts with a long log.
   var compactionIndex: UInt64?
 
   /// The approximate maximum length of `rejectedTaskWrites`.
@@ -72,7 +75,8 @@ public struct Manager: Sendable {
   struct PendingProposal: Sendable {
     var index: UInt64
     var term: UInt64
-    /// The index of the leader component that made the proposal; nil for the bootstrap.
+    /// The index of the leader component that made the proposal; nil for the initial entry that a newly elected leader
+    /// proposes.
     var componentIndex: Int?
   }
 
@@ -138,7 +142,7 @@ public struct Manager: Sendable {
     isLeading || raft.status.leader.flatMap { peers[$0]?.openConnection } != nil
   }
 
-  /// Raft's membership as this manager sees it.
+  /// The Raft cluster's membership as this manager currently knows it.
   public var view: RaftMembershipView {
     RaftMembershipView(
       memberList.map { id, node, addr, isReachable in
@@ -325,7 +329,8 @@ public struct Manager: Sendable {
 public enum ManagerAction: Sendable {
   /// Send a message on a connection.
   case send(ConnectionID, NodeMessage)
-  /// Connect to a Raft peer, also for call forwarding; `handlePeerConnected` or `handlePeerDisconnected` follows.
+  /// Connect to a Raft peer. The connection carries Raft messages and forwarded calls. The node reports the result by
+  /// calling `handlePeerConnected` or `handlePeerDisconnected`.
   case dialPeer(RaftID, addr: String)
   /// Connect to a joining manager to check that it is reachable; `handleProbeResult` follows.
   case probe(ManagerCallID, addr: String)

@@ -6,7 +6,7 @@ import SwarmModel
 public struct SwarmInitRequest: Sendable {
   /// The port on which the manager listens.
   public var listenPort = SwarmNode.managerPort
-  /// The IP address to listen on, for nodes that share a machine; nil for the node's own.
+  /// The IP address to listen on when several nodes run on one machine; nil to use the node's own address.
   public var listenIP: String?
   /// The address advertised to other nodes; nil for the node's own.
   public var advertiseAddr: NetAddress?
@@ -35,7 +35,7 @@ public struct SwarmJoinRequest: Sendable {
   public var token: String
   /// The port on which this node listens if it becomes a manager.
   public var listenPort = SwarmNode.managerPort
-  /// The IP address to listen on, for nodes that share a machine; nil for the node's own.
+  /// The IP address to listen on when several nodes run on one machine; nil to use the node's own address.
   public var listenIP: String?
   /// The address advertised to other nodes; nil for the node's own.
   public var advertiseAddr: NetAddress?

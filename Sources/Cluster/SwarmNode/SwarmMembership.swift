@@ -23,7 +23,7 @@ struct SwarmMembership: Sendable {
   /// The state of a new manager's attempt to join the Raft cluster.
   struct RaftJoinAttempt: Sendable {
     var connection: ConnectionID?
-    /// When to retry, or when the current attempt times out.
+    /// When to retry joining the Raft cluster, or when the current attempt times out.
     var deadline: Instant?
     /// The messages that other managers sent before Raft started; they are delivered once it has.
     var early: [(connection: ConnectionID, wire: NodeMessage)] = []
@@ -33,7 +33,7 @@ struct SwarmMembership: Sendable {
   static let renewalBackoff = Duration.seconds(5)
   static let maxRenewalBackoff = Duration.hours(1)
   static let joinTimeout = Duration.seconds(20)
-  /// How long the engine of a new swarm's first node ignores store events after the node becomes active.
+  /// How long the node that created a swarm omits store changes from its event stream after becoming active.
   static let foundingEventDelay = Duration.milliseconds(1)
   static let raftJoinTimeout = Duration.seconds(25)
   static let raftJoinPause = Duration.seconds(1)
@@ -48,15 +48,15 @@ struct SwarmMembership: Sendable {
   var raftJoin: RaftJoinAttempt?
 
   var agentChannel: AgentChannel?
-  /// The error that is about to end the agent's session; nil if the session simply times out.
+  /// The error to log when the agent's dispatcher session ends; nil if the session simply times out.
   var sessionError: String?
   /// The number of times that the agent has tried to connect since the node started.
   var agentAttempts = 0
-  /// Whether the agent should connect to another manager because its own manager gave it no session at startup. That
-  /// happens if the node was demoted while it was down.
+  /// Whether the agent should connect to a remote manager, because the manager on its own node did not grant it a
+  /// session at startup. That happens if the node was demoted while it was down.
   var triesOtherManager = false
   var agentCalls = SortedMap<UInt64, AgentSession.CallKind>()
-  /// The agent's status report that is being sent, and the next one.
+  /// The agent's queued task status reports: the one being sent, followed by the next one.
   var statusReports: [DispatcherCall] = []
   /// The Engine API requests that await a manager's reply over the agent's connection, by call number.
   var requestCalls = SortedMap<UInt64, RequestID>()
@@ -64,10 +64,12 @@ struct SwarmMembership: Sendable {
   var certificateChannel: CertificateChannel?
   var lastCall: UInt64 = 0
 
-  /// When the certificate is next renewed. `renewalFailures` counts renewals that failed or gave the wrong role.
+  /// When the node's certificate is next renewed. The related `renewalFailures` counts the renewals that failed or
+  /// returned a certificate for the wrong role.
   var renewAt: Instant?
   var renewalFailures: Int64 = 0
-  /// When a manager removed from Raft stops waiting for a worker certificate. It requests one halfway through the wait.
+  /// The time at which a manager that was removed from Raft stops waiting for a worker certificate. The node requests
+  /// that certificate halfway through the wait.
   ///
   /// Source: moby/swarmkit `node/node.go` (`superviseManager`).
   var demotionDeadline: Instant?
@@ -75,8 +77,8 @@ struct SwarmMembership: Sendable {
   /// The role that the node's spec asks for, according to the dispatcher's last session message.
   var desiredRole: NodeRole?
 
-  /// The time until which the engine of a new swarm's first node ignores store events. Docker starts watching the store
-  /// only once the node is active.
+  /// The time until which the node that created the swarm omits store changes from its event stream. This imitates
+  /// Docker, which starts watching the store only once the node is active.
   var ignoresStoreEventsUntil: Instant?
 
   /// The time until which a restarted engine waits for its swarm before serving requests; nil afterwards.
@@ -91,7 +93,8 @@ struct SwarmMembership: Sendable {
   var joinAdvertise = ""
   var joinListen = ""
   var advertisedIP = ""
-  /// Whether the node was in the swarm before its engine started.
+  /// Whether this membership was restored from disk when the engine started, instead of being created by `init` or
+  /// `join`.
   var isFromDisk = false
   var wantsSync = false
   /// The node's private keys; empty while it is locked.

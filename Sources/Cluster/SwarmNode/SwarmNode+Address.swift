@@ -4,7 +4,8 @@ import SimKernel
 
 /// Manages the addresses on which a manager listens, and changes of the machine's IP address.
 extension SwarmNode {
-  /// The disk file that stores the address of a machine that has moved or received another machine's swarm directory.
+  /// The name of the file on the simulated disk that stores the machine's IP address. It is written when the address
+  /// changes, or when the machine receives another machine's swarm directory.
   static let addressFile: String = "address"
 
   mutating func startListening() { for address in listenAddresses { uplink.listen(at: address) } }
@@ -42,7 +43,8 @@ extension SwarmNode {
 }
 
 extension PersistedNode {
-  /// The machine's stored address, if it may differ from the one in the lab's plan.
+  /// The IP address saved on the machine's disk, which may differ from the address first assigned to it; nil if none
+  /// was saved.
   public var address: String? {
     files.records(inFile: SwarmNode.addressFile).first.map { String(decoding: $0, as: UTF8.self) }
   }

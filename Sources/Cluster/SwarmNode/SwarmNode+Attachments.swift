@@ -11,7 +11,7 @@ public struct StandaloneAttachment: Sendable, Equatable {
   public private(set) var container = ContainerID()
   /// The swarm network.
   public private(set) var network = EngineNetworkID()
-  /// The attachment task that holds the container's address.
+  /// The ID of the network attachment task, which reserves the container's IP address on the network.
   public private(set) var attachment = TaskID(raw: 0)
 
   public init(container: ContainerID, network: EngineNetworkID, attachment: TaskID) {
@@ -40,7 +40,7 @@ extension StandaloneAttachment: Archivable {
 ///
 /// Source: moby/moby `daemon/cluster/networks.go` (`WaitForDetachment`).
 extension SwarmNode {
-  /// The request ID used for releases, whose replies are ignored.
+  /// The request ID used when asking a manager to release a network attachment. Replies with this ID are ignored.
   private static let releaseRequestID = RequestID(.max)
 
   /// Records a container's attachment, which is released when the container stops.

@@ -8,7 +8,7 @@ import SwarmStore
 import SwarmWorker
 import Workloads
 
-/// Gives Engine API requests access to the node's engine.
+/// Lets the handlers of Engine API requests call the node's Docker engine.
 extension SwarmNode {
   /// Runs a change on the engine, and delivers the resulting engine events to the agent and to pending requests.
   ///
@@ -30,8 +30,8 @@ extension SwarmNode {
   /// The node's own network attachments, as last reported to its agent.
   public var ownAttachments: [NetworkAttachment] { swarm?.agent?.attachments ?? [] }
 
-  /// Sends a control API request on behalf of a standalone container. On a worker, it travels over the agent's
-  /// connection. The reply arrives as a completion.
+  /// Sends a control API request on behalf of a standalone container. On a worker, the request travels over the agent's
+  /// connection. The reply is queued later as a `SwarmRequestResult`.
   ///
   /// Source: moby/swarmkit `agent/resource.go`, `manager/resourceapi/allocator.go`.
   public mutating func sendControlRequestAsNode(

@@ -11,11 +11,12 @@ public enum HostedDaemonEvent: Sendable {
   case reloaded(DaemonFlags)
   /// The manager's port could not be bound, for this reason.
   case cannotListen(String)
-  /// A real placeholder process with this PID has started, and will serve as the next container's process.
+  /// An idle placeholder process with this PID has started on the host. It will stand in for the main process of the
+  /// next container.
   case spareProcess(Int)
   /// A container's process has received the named signal.
   case signal(String, process: Int)
-  /// A legacy plugin has been discovered.
+  /// The daemon has discovered a legacy Docker plugin on the host.
   case found(LegacyPlugin)
 }
 
@@ -33,7 +34,7 @@ public struct NodeCredentials: Sendable, Equatable {
 
 /// Support for a node that runs as a `dockerd` process on the user's machine.
 extension SwarmNode {
-  /// The hosted daemon's settings; nil for a machine in a lab.
+  /// The settings of a node that runs as a `dockerd` process on the user's machine; nil for a simulated machine.
   public var hosted: HostedDaemonSettings? { engine.config.daemon.hosted }
 
   /// The address on which the node's manager listens; nil if it is not listening.

@@ -38,7 +38,7 @@ extension SwarmNode {
     performManagerActions(&out, at: now)
   }
 
-  /// Cancels the pending calls of an Engine API request and discards its completions.
+  /// Cancels the pending manager calls of an Engine API request, and discards any results queued for it.
   public mutating func cancelRequest(_ id: RequestID, at now: Instant) {
     if swarm?.waiting == id { swarm?.waiting = nil }
     completions.removeAll { $0.request == id }

@@ -41,7 +41,8 @@ public struct SwarmNode: Sendable {
   public let hostname: String
   /// The machine's IP address.
   public internal(set) var ip: String
-  /// The Docker engine. It is copy-on-write, because most events do not touch it and copies of the node can share it.
+  /// The node's Docker engine. It is stored copy-on-write, so that copies of the node share it; most simulation events
+  /// do not modify it.
   var docker: CopyOnWriteBox<Engine>
   /// Whether the machine is running; false after it has been killed.
   public internal(set) var isUp = true
@@ -50,7 +51,7 @@ public struct SwarmNode: Sendable {
 
   public var journal: EngineJournal = EngineJournal.ofFirstStart
 
-  /// The node's pending network operations, which the enclosing `World` simulation performs.
+  /// The node's queued network operations, which the simulated network (`World`) has yet to perform.
   public var uplink = HostNetworkQueue<NodeMessage>()
 
   /// The node's swarm membership; nil if it is not in a swarm.
@@ -59,9 +60,11 @@ public struct SwarmNode: Sendable {
   var pendingLeave: PendingLeave?
   var connectionPurposes = SortedMap<ConnectionID, ConnectionPurpose>()
   var rng: SeededRNG
-  /// The bytes left in the Raft log's preallocated space, which is used up while the disk is full.
+  /// The number of unused bytes in the space preallocated for the Raft log. While the disk is full, log writes consume
+  /// this space.
   var raftReserve: Int = SwarmNode.raftSegmentSize
-  /// The results that this node's Engine API requests were waiting for, until `drainCompletions()` removes them.
+  /// The results of swarm operations that this node's Engine API requests are waiting for. They stay queued here until
+  /// the Engine API collects them.
   public internal(set) var completions: [(request: RequestID, completion: SwarmRequestResult)] = []
   /// The engine events that have occurred since the last call of `drainEngineNotices()`.
   public internal(set) var notices: [EngineNotice] = []
@@ -129,7 +132,7 @@ public struct SwarmNode: Sendable {
   }
   /// The node's swarm state, as `docker info` shows it.
   public var localState: LocalNodeState { swarm?.state ?? .inactive }
-  /// The node's swarm ID; nil outside a swarm or before one is assigned.
+  /// The node's ID within its swarm; nil outside a swarm or before an ID is assigned.
   public var nodeID: NodeID? { swarm?.identity?.node }
   /// The node's manager; nil on a worker.
   public var manager: Manager? { swarm?.manager?.value }
@@ -238,10 +241,11 @@ public struct SwarmNode: Sendable {
 
   // MARK: Events
 
-  /// Whether completions, engine events or store changes are pending for this node's Engine API.
+  /// Whether swarm request results, engine events or store changes are waiting to be delivered to this node's Engine
+  /// API.
   public var hasPendingEvents: Bool { !completions.isEmpty || !notices.isEmpty || !storeEvents.isEmpty }
 
-  /// Removes and returns the pending completions, oldest first.
+  /// Removes and returns the queued results of swarm requests, oldest first.
   public mutating func drainCompletions() -> [(request: RequestID, completion: SwarmRequestResult)] {
     defer { completions = [] }
     return completions
@@ -253,7 +257,8 @@ public struct SwarmNode: Sendable {
     return notices
   }
 
-  /// Whether the restarted engine is still waiting for its swarm, during which it serves no requests.
+  /// Whether the engine has restarted and is still waiting for its swarm component to come up. It serves no requests
+  /// until then.
   public var isStarting: Bool { swarm?.startupDeadline != nil }
 
   /// Removes and returns the pending cluster store changes, oldest first.

@@ -21,7 +21,8 @@ public struct BuildKitRequest: Sendable {
   /// The secrets that the Dockerfile mounts and the client has provided.
   public var secrets = SortedMap<String, [UInt8]>()
 
-  /// The route that the request is posted to. It is not part of Docker's API.
+  /// The HTTP path to which a build request is posted. The path is specific to swarmlab and is not part of Docker's
+  /// API.
   public static let route = "/lab/build"
   /// The key of the main build context in `folders`.
   public static let context = "context"

@@ -16,7 +16,8 @@ public struct BuildStageGraph: Sendable {
     case image(ImageReference)
     /// A build context from the client, by name.
     case folder(String)
-    /// The image that another build produced, by its ID. One `bake` target uses this to build on another.
+    /// The image that another build produced, identified by its ID. `docker buildx bake` uses this when one target
+    /// builds on another.
     case result(String)
   }
 

@@ -98,7 +98,8 @@ extension EngineMount {
 }
 
 extension JSONObjectDecoder {
-  /// The extra tmpfs options, which arrive as a list of names with optional values.
+  /// The `Options` field of a tmpfs mount, with each entry converted from `[name]` or `[name, value]` to `name` or
+  /// `name=value`.
   var tmpfsOptions: [String] {
     (rawJSON(forKey: "Options").array ?? []).map { ($0.array ?? []).compactMap(\.string).joined(separator: "=") }
   }

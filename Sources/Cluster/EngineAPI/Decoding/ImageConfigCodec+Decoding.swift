@@ -10,7 +10,7 @@ extension ImageConfigCodec {
     var tag: String?
     /// The image's registry digest, if it came from a registry.
     var digest: String?
-    /// The base layers, with their registry digests and sizes.
+    /// The layers of the base image, each with its registry digest, its size and its download size.
     var layers: [(digest: String, size: UInt64, wire: UInt64)]
 
     init?(_ document: JSON) {

@@ -6,7 +6,7 @@ import SwarmModel
 enum JSONDecodingError: Error, Equatable {
   /// The JSON type does not match the field. Rejected before any other check.
   case malformed(String)
-  /// The value is invalid. Rejected only by a manager, after its own checks.
+  /// A field has an invalid value. Only a manager reports this error, after its own checks have passed.
   case conversion(String)
   /// The value is invalid, and Docker gives the error no category, so a manager responds with status 500.
   case unspecific(String)
@@ -18,7 +18,8 @@ struct JSONObjectDecoder {
   private let json: JSON
   /// The Go root struct and the field path, for error messages: `ServiceSpec.TaskTemplate`.
   private let path: String
-  /// The Go package of the root struct, and by default of its fields' types: `swarm`.
+  /// The Go package, such as `swarm`, that error messages name for the top-level struct and for field types that have
+  /// no package of their own.
   private let package: String
 
   /// Wraps a JSON document. `type` is the name of the Go struct that Docker decodes it into.
@@ -42,7 +43,8 @@ struct JSONObjectDecoder {
     self.package = package
   }
 
-  /// A decoder for the same fields that treats them as a Go embedded struct, so error messages omit the root's name.
+  /// A decoder for the same JSON object whose error messages omit the name of the top-level struct, as Go's do for the
+  /// fields of an embedded struct.
   var embedded: JSONObjectDecoder { JSONObjectDecoder(json: json, path: "", package: package) }
 
   /// Returns whether a field is present, even if it is `null`.

@@ -31,7 +31,7 @@ public struct NetworkCreateRequest: Sendable, Equatable {
   public var hasIPv4 = true
   /// Whether IPv6 is on; nil where absent.
   public var hasIPv6: Bool?
-  /// The IPAM driver; nil where no address management was given at all.
+  /// The IPAM driver's name; nil if the request has no IPAM settings.
   public var ipamDriver: String?
   /// The IPAM driver's options; nil where absent.
   public var ipamOptions: Labels?
@@ -39,7 +39,7 @@ public struct NetworkCreateRequest: Sendable, Equatable {
   public var subnets: [Subnet] = []
   /// Whether the network has no external connectivity.
   public var isInternal = false
-  /// Whether plain containers may join a swarm network.
+  /// Whether standalone containers may attach to this swarm network.
   public var isAttachable = false
   /// Whether this is the ingress network of the routing mesh.
   public var isIngress = false

@@ -1,6 +1,7 @@
 import EngineTypes
 
-/// The build information that every simulated engine reports: that of the Docker release whose behaviour it copies.
+/// The version and build details that every simulated engine reports. They are those of the Docker release that the
+/// simulation imitates.
 public enum EngineBuildInfo {
   /// The engine's version.
   public static let version = "28.5.2"

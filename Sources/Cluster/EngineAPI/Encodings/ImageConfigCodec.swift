@@ -64,7 +64,8 @@ extension Image {
 }
 
 extension JSONWriter {
-  /// Writes the `config` object of an image config. It has a container's fields, most of which are unused.
+  /// Writes the `config` object of an image's config document. The object has the same fields as a container's config,
+  /// although images use few of them.
   fileprivate mutating func writeDocumentConfig(_ config: ImageConfig) {
     for key in ["Hostname", "Domainname"] as [StaticString] { field(key, "") }
     field("User", config.user)

@@ -42,7 +42,8 @@ struct ImageResponseModel {
 }
 
 extension Image {
-  /// The creation date of an image made by a real engine, from its config. This date is independent of the lab's clock.
+  /// The creation date recorded in the config of an image that a real Docker engine built; nil for other images. The
+  /// date is independent of the simulated clock.
   fileprivate var foreignDate: String? {
     guard parent == nil, let bytes = document?.value, let json = try? JSON.parse(bytes),
       ImageConfigCodec.PersonaMetadata(json) == nil

@@ -68,13 +68,13 @@ public struct NetworkResponseModel: Sendable, Equatable {
   public var created = Instant.zero
   /// The network's scope: `swarm` or `local`.
   public var scope = "local"
-  /// The driver; empty while a swarm network has no addresses.
+  /// The network driver's name; empty until the swarm has allocated the network's addresses.
   public var driver = ""
   /// Whether IPv4 is on.
   public var hasIPv4 = true
   /// Whether IPv6 is on.
   public var hasIPv6 = false
-  /// The IPAM driver; empty while a swarm network has no addresses.
+  /// The IPAM driver's name; empty until the swarm has allocated the network's addresses.
   public var ipamDriver = "default"
   /// The IPAM driver's options; nil shows as `null`.
   public var ipamOptions: Labels?
@@ -82,7 +82,7 @@ public struct NetworkResponseModel: Sendable, Equatable {
   public var subnets: [Subnet]?
   /// Whether the network has no external connectivity.
   public var isInternal = false
-  /// Whether plain containers may join a swarm network.
+  /// Whether standalone containers may attach to this swarm network.
   public var isAttachable = false
   /// Whether this is the ingress network of the routing mesh.
   public var isIngress = false
@@ -90,13 +90,13 @@ public struct NetworkResponseModel: Sendable, Equatable {
   public var configFrom = ""
   /// Whether the network only holds configuration for other networks.
   public var isConfigOnly = false
-  /// Endpoints on this node, in order of their keys; nil shows as `null`.
+  /// The network's endpoints on this node, sorted by key; nil is encoded as `null`.
   public var containers: [Endpoint]?
   /// The network's driver options; nil is encoded as `null`.
   public var options: Labels?
   /// The network's labels; nil is encoded as `null`.
   public var labels: Labels?
-  /// Other nodes that have the network; left out where there are none.
+  /// The other nodes that are connected to this network. The JSON field is omitted if there are none.
   public var peers: [Peer] = []
   /// The services on the network, by name; left out where there are none.
   var services: [NetworkServiceResponseModel] = []

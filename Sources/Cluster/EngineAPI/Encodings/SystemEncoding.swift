@@ -54,7 +54,7 @@ public struct EngineInfo: Sendable, Equatable {
 
 /// The `Swarm` part of `GET /info`. Source: moby/moby `daemon/cluster/swarm.go` (`Info`).
 public struct EngineSwarmInfo: Sendable, Equatable {
-  /// The JSON of Go's zero value for a cluster.
+  /// The JSON that Docker writes when there is no cluster information: a Go struct with every field at its zero value.
   static let noCluster =
     #"{"ID":"","Version":{},"CreatedAt":"0001-01-01T00:00:00Z","UpdatedAt":"0001-01-01T00:00:00Z","#
     + #""Spec":{"Labels":null,"Orchestration":{},"Raft":{"ElectionTick":0,"HeartbeatTick":0},"Dispatcher":{},"#
@@ -111,7 +111,8 @@ public struct EngineSwarmInfo: Sendable, Equatable {
     state == .active ? "active/\(isManager ? "manager" : "worker")" : state.rawValue
   }
 
-  /// The warnings to report: a two-manager swarm is less fault-tolerant than one with a single manager.
+  /// The swarm warnings that `docker info` shows. The only one is for a swarm with exactly two managers, which
+  /// tolerates no manager failure.
   public var warnings: [String] {
     guard summary?.managers == 2, state == .active || state == .pending else { return [] }
     return [

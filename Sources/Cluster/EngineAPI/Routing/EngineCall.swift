@@ -196,7 +196,7 @@ public enum ImageCall: Sendable {
   case distribution(String, registryAuth: String)
   /// Builds an image from the build context in the body.
   case build(ImageBuildRequest)
-  /// Builds an image as BuildKit does, from the solve request in the body.
+  /// Builds an image as BuildKit does. The bytes are the request body, an encoded `BuildKitRequest`.
   case solve([UInt8])
   /// Creates an image from a container.
   case commit(ImageCommitRequest)

@@ -5,9 +5,10 @@ import SimBase
 struct Route: Sendable {
   private enum PatternPart: Sendable {
     case literal(String)
-    /// `{}`: one segment.
+    /// The placeholder `{}`, which matches exactly one path segment.
     case segment
-    /// `{*}`: any non-empty part of the path, including slashes, which image names contain.
+    /// The placeholder `{*}`, which matches any non-empty part of the path. It can span slashes, because image names
+    /// contain them.
     case rest
   }
 
@@ -80,7 +81,7 @@ struct MatchedRequest {
   let request: EngineRequest
   let version: APIVersion
 
-  /// The value of the first placeholder.
+  /// The value of the first placeholder in the route's path pattern, such as a container's name.
   var name: String { names[0] }
 
   /// Parses the body as JSON.
@@ -88,8 +89,8 @@ struct MatchedRequest {
     do { return try RequestBodyParser.parseJSON(of: request, isRequired: isNeeded) } catch { throw .refused(error) }
   }
 
-  /// Decodes the JSON body. An invalid field value is reported only by managers; other nodes reply that they are not
-  /// one.
+  /// Decodes the JSON request body. Only a manager reports an invalid field value; any other node replies that it is
+  /// not a manager.
   func decodeBody<Value>(_ decode: (JSON) throws(JSONDecodingError) -> Value) throws(RouteError) -> Value {
     let json = try parseJSONBody()
     do { return try decode(json) } catch {

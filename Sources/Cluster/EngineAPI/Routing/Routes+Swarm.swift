@@ -202,7 +202,8 @@ extension MatchedRequest {
 }
 
 extension URLQuery {
-  /// Parses the version of a secret or config. The error message omits the invalid value.
+  /// Parses the `version` parameter of a secret or config update. Unlike for other objects, the error message omits the
+  /// invalid value.
   fileprivate func parseSecretOrConfigVersion(objectType kind: String) throws(APIError) -> UInt64 {
     if case .success(let number) = GoNumberParser.parseUInt(self["version"]) { return number }
     throw APIError(.invalidParameter, "invalid \(kind) version")

@@ -1,7 +1,8 @@
 import EngineTypes
 import SimBase
 
-/// An Engine API response inside the simulation: status, headers and a body whose dates are still simulated instants.
+/// An Engine API response before it leaves the simulation: a status, headers and a body. Timestamps in the body are
+/// simulated times that have not yet been converted to calendar dates.
 public struct SimulatedAPIResponse: Sendable, Equatable {
   /// The HTTP status.
   public var status: Int

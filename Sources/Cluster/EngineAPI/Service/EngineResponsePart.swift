@@ -3,7 +3,8 @@ import SimBase
 import SwarmNode
 import Workloads
 
-/// A part of an engine's response to a request, as it leaves the simulation.
+/// One piece of the output that an engine sends from the simulation to a client, such as response headers or a chunk of
+/// the body.
 public enum EngineResponsePart: Sendable {
   /// A complete response.
   case answer(RequestID, EngineResponse, DatePlaceholderBuffer)
@@ -19,7 +20,7 @@ public enum EngineResponsePart: Sendable {
   case wrote(RequestID, OutputStream, [UInt8])
   /// A file that a command on a simulated machine, such as `wget`, has produced for its caller to save.
   case saved(RequestID, path: String, [UInt8])
-  /// The exit code of a command on a machine.
+  /// A command that ran directly on a simulated machine has exited with this code.
   case exited(RequestID, Int32)
 
   /// The request that this output belongs to.

@@ -95,7 +95,8 @@ public struct EngineService: Sendable {
     }
   }
 
-  /// Delivers the node's pending completions, engine events and store changes to the operations.
+  /// Delivers the node's queued swarm request results, engine events and store changes to the API operations in
+  /// progress.
   public mutating func deliverNodeEvents(
     on node: inout SwarmNode, at now: Instant,
     into out: inout Outbox<EngineResponsePart>

@@ -22,7 +22,7 @@ enum SwarmDirectoryLayout {
     root + "/worker/tasks.db": SwarmNode.tasksFile,
   ]
   static let files: [String] = recordFiles.keys + [settings, managers, rootCertificate]
-  /// The subdirectories, innermost first.
+  /// The subdirectories of `/var/lib/docker/swarm`, each listed before its parent.
   static let folders: [String] = ["/raft/wal-v3-encrypted", "/raft", "/certificates", "/worker"].map { root + $0 }
 
   private static let header: String = "swarmlab records 1"
@@ -51,7 +51,8 @@ enum SwarmDirectoryLayout {
 /// Shows the node's swarm state as files in `/var/lib/docker/swarm`. A file that a shell writes or removes there
 /// becomes an ordinary machine file, and replaces the stored state at the engine's next start.
 extension SwarmNode {
-  /// The disk file that lists the paths that were written or removed.
+  /// The name of the file on the simulated disk that lists the paths in `/var/lib/docker/swarm` that a user has written
+  /// or removed.
   private static let editsFile: String = "folder-edits"
 
   var editedPaths: [String] { disk.records(inFile: Self.editsFile).map { String(decoding: $0, as: UTF8.self) } }

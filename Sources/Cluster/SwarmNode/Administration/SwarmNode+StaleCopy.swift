@@ -2,11 +2,13 @@ import Engine
 import Shell
 import SimBase
 
-/// Migration from lab format 5, which could mistake an outdated copy of the data root for edits to the swarm directory.
+/// Repairs a node loaded from a lab saved in format version 5. That version could record an outdated copy of Docker's
+/// data root as if the user had edited `/var/lib/docker/swarm`.
 extension SwarmNode {
-  /// Discards the pending edits to the swarm directory if they came from this copy of the data root.
+  /// Discards the pending edits to `/var/lib/docker/swarm` if they merely reproduce `dataRoot`, an outdated copy of
+  /// Docker's data root.
   ///
-  /// Returns the directory where the copy is saved, in case it was a backup that the user meant to restore.
+  /// Returns the directory in which that copy is saved, in case it was a backup that the user meant to restore.
   public mutating func setAsideStaleSwarmState(_ dataRoot: FileTree, at now: Instant) -> String? {
     guard hasFolderEdits, let identity = storedIdentity else { return nil }
     let edited = editedPaths

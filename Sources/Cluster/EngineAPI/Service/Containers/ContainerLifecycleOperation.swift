@@ -159,6 +159,7 @@ extension ContainerLifecycleOperation {
 }
 
 extension Int? {
-  /// The stop timeout before SIGKILL: negative for no limit, nil for the container's own timeout.
+  /// This number of seconds as the time to wait before sending SIGKILL. A negative value means no limit, and nil
+  /// selects the container's own stop timeout.
   fileprivate var timeout: Duration? { map { .seconds(Int64($0)) } }
 }

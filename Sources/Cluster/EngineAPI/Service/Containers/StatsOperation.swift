@@ -74,7 +74,7 @@ struct StatsOperation: EngineOperation {
 
 /// The data of one `docker stats` sample.
 struct ContainerStatsSample {
-  /// The container; nil omits its name and ID, as in a one-shot response.
+  /// The container whose name and ID the response includes; nil to omit both, as a one-shot response does.
   let name: Container?
   /// The time of the sample.
   let at: Instant

@@ -17,8 +17,8 @@ struct ImageArchiveWriter {
     var document: [UInt8]
     var names: [ImageReference]
 
-    /// The path of the image config. Clients derive the image ID from it, and a pulled image's ID is not its config's
-    /// digest.
+    /// The path of the image's config file within the archive. Clients derive the image ID from this path. A pulled
+    /// image's ID is not the digest of its config, so its config is stored as `ID.json` instead of as a blob.
     var documentPath: String { image.isLocallyCreated ? "blobs/sha256/\(image.id)" : "\(image.id).json" }
   }
 

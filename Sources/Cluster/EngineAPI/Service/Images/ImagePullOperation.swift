@@ -14,7 +14,7 @@ import Workloads
 struct ImagePullOperation: EngineOperation {
   private let requestedReference: ImageReference
   private let login: String
-  /// The registry request for the repository's tags.
+  /// The pending registry request that lists the repository's tags.
   private var call: RegistryCallID?
   private var waiting: [ImageReference]
   private var pull: PullID?

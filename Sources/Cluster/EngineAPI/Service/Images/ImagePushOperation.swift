@@ -87,7 +87,7 @@ struct ImagePushOperation: EngineOperation {
     pushNextTag(&context, on: &node)
   }
 
-  /// The layers' short names, topmost first, as pushes list them.
+  /// The short name and digest of each layer, topmost first, which is the order that `docker push` shows.
   private var layers: [(name: String, digest: String)] {
     (image?.layers ?? []).reversed().map { (String($0.digest.prefix(12)), $0.digest) }
   }

@@ -19,9 +19,9 @@ import Workloads
 struct ClassicBuildOperation: EngineOperation {
   /// The image pull or `RUN` command that the build is waiting for.
   private enum PendingWork: Sendable {
-    /// The pull of a base image or a `COPY --from` image.
+    /// The build is waiting for the pull of a base image or of a `COPY --from` image.
     case pull(PullID, PullProgressReporter, ClassicBuildPlan.Step)
-    /// The exit of a `RUN` command.
+    /// The build is waiting for the command of a `RUN` step to exit.
     case run(ContainerID, DockerfileInstruction.Command, words: [String])
   }
 
@@ -31,7 +31,8 @@ struct ClassicBuildOperation: EngineOperation {
   private var arguments: BuildArguments
   /// The number of steps started so far.
   private var startedStepCount = 0
-  /// The remaining work of the current step: the step itself, or the `ONBUILD` triggers of its base image.
+  /// The instructions still to execute for the current step: the step's own, or the `ONBUILD` triggers of the base
+  /// image that it names.
   private var work: [ClassicBuildPlan.Step] = []
   /// The stages started so far, each with its latest image.
   private var stages: [(name: String?, image: Image?)] = []

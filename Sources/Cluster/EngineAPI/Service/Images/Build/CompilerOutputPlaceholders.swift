@@ -2,8 +2,9 @@ import Engine
 import Shell
 import SimBase
 
-/// Placeholders for files that a build stage's compilers would have produced. Compilers do nothing in the simulation,
-/// but later stages copy their output. The same applies to unmodelled programs in a published image such as `composer`.
+/// Creates placeholders for the files that a compiler would have produced in a build stage. Compilers do nothing in the
+/// simulation, but later stages still copy their output. Placeholders also stand in for the programs of a published
+/// image, such as `composer`, that the simulation does not model.
 struct CompilerOutputPlaceholders {
   /// Whether the output is a directory, as from npm and dotnet, rather than one executable.
   private let isFolder: Bool

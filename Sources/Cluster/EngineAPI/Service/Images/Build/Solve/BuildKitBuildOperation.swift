@@ -40,7 +40,7 @@ struct BuildKitBuildOperation: EngineOperation {
   let graph: BuildStageGraph
   var sources: BuildKitSources
   var arguments: BuildArguments
-  /// The current stage; `number` is its index.
+  /// The state of the stage that is being built. The stage's index is stored in `number`.
   var stage = BuildKitStage(on: .scratch(at: .zero))
   private(set) var number = 0
   /// The `RUN` step in progress.
@@ -213,7 +213,7 @@ struct BuildKitBuildOperation: EngineOperation {
     if case .image = source { !announced.contains(source) } else { false }
   }
 
-  /// Starts the progress step that reports an image's pull.
+  /// Reports to the client that a build step which pulls an image has begun.
   private mutating func beginPullProgressStep(
     for source: BuildStageGraph.StageInput, title: String, _ context: inout OperationContext, on engine: Engine
   ) {

@@ -9,7 +9,7 @@ import SimBase
 struct BuildKitCopyStep {
   /// The source paths, with variables expanded.
   private(set) var paths: [String] = []
-  /// The files of the stage.
+  /// The file tree of the build stage that this step copies into.
   private(set) var files: FileTree
   /// The inputs of the step's cache key.
   private(set) var cacheKeyInputs: [String]

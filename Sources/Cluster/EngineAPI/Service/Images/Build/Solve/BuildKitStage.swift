@@ -9,15 +9,18 @@ import Workloads
 struct BuildKitStage: Sendable {
   /// The stage's image config.
   var configEditor: ImageConfigEditor
-  /// A digest of all inputs of the stage's files. Settings that no step depends on are excluded.
+  /// The stage's cache key: a digest of every input that has affected its files. Settings that no step depends on are
+  /// excluded.
   private(set) var key: String
   private let base: Image
   private var layers: [Image.Layer]
   private var history: [Image.HistoryEntry]
-  /// When the last layer was made. Config changes use this date too, so a fully cached build gets the same image ID.
+  /// When the stage's most recent layer was created. Steps that only change the config use this date too, so that a
+  /// fully cached build gets the same image ID.
   private var changedAt: Instant
 
-  /// Creates a stage on a base image, whose layers must have their content.
+  /// Creates a build stage that starts from a base image. The file contents of the image's layers must already be
+  /// loaded.
   init(on base: Image) {
     self.base = base
     layers = base.layers
