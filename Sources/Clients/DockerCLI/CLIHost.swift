@@ -30,9 +30,10 @@ public protocol CLIHost: AnyObject {
   func fileExists(_ path: String) -> Bool
   /// Returns whether `path` is a directory or a symbolic link to one.
   func isFolder(_ path: String) -> Bool
-  /// Removes a file, or a directory recursively. A host that cannot delete truncates the files instead.
+  /// Removes a file, or a directory with its contents. A `CLIHost` that cannot delete files empties them instead.
   func remove(_ path: String) throws(HostFileError)
-  /// Whether the host has printed a message outside the command's output, which progress bars must not draw over.
+  /// Whether a message that is not part of the command's output has been printed on the terminal. Progress bars must
+  /// not overwrite such a message when they are redrawn.
   var hasPrintedNotice: Bool { get }
   /// Returns the sorted names in a directory, or an empty array if it does not exist.
   func listDirectory(_ folder: String) -> [String]
@@ -61,20 +62,24 @@ public protocol CLIHost: AnyObject {
 }
 
 extension CLIHost {
-  /// Returns a client that ignores the TLS credentials, because a simulated network does not need TLS.
+  /// The default implementation, which returns a client that ignores the TLS credentials, because a simulated network
+  /// does not need TLS.
   public func makeEngineClient(
     for host: String?, credentials: DockerCredentials, verifying: Bool
   ) throws(EngineUnreachableError) -> any EngineClient { try makeEngineClient(for: host) }
 
-  /// Writes the file in place, for hosts whose writes cannot fail halfway.
+  /// The default implementation, which overwrites the file directly. It suits hosts on which a write cannot fail
+  /// halfway.
   public func replaceFile(_ path: String, contents bytes: [UInt8]) throws(HostFileError) {
     try writeFile(path, contents: bytes)
   }
 
-  /// Returns `path` unchanged, for hosts whose writes follow symbolic links anyway.
+  /// The default implementation, which returns `path` unchanged. It suits hosts that follow symbolic links by
+  /// themselves when they write a file.
   public func resolvingSymlinks(_ path: String) -> String { path }
 
-  /// Returns nil, for hosts that do not distinguish symbolic links from their targets.
+  /// The default implementation, which always returns nil. It suits hosts that do not distinguish symbolic links from
+  /// their targets.
   public func linkTarget(_ path: String) -> String? { nil }
 
   /// Reads a file that the user named. Errors use the wording of Go's `os.ReadFile`.
@@ -86,7 +91,8 @@ extension CLIHost {
 
   public var hasPrintedNotice: Bool { false }
 
-  /// Truncates a file, or all files in a directory. Readers treat an empty file as missing.
+  /// The default implementation, which empties the file, or all files in the directory, instead of deleting them. Code
+  /// that reads these files treats an empty file as missing.
   public func remove(_ path: String) throws(HostFileError) {
     if isFolder(path) {
       for name in listDirectory(path) { try remove(path + "/" + name) }
@@ -100,7 +106,8 @@ extension CLIHost {
     stream.closeWriting()
   }
 
-  /// Sends all of standard input, then prints the stream's output.
+  /// The default implementation, which first sends all of standard input to the stream and then prints the stream's
+  /// output.
   public func relayTerminal(with stream: any EngineStream) {
     sendInput(to: stream)
     while let more = stream.read() { write(more, to: .output) }

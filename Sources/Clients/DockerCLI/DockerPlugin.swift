@@ -8,7 +8,8 @@ public struct DockerPlugin: Sendable {
   public let summary: String
   /// The version that `docker info` shows.
   public let version: String
-  /// Runs the plugin with the arguments after its name and returns the exit status. The session has the global flags.
+  /// Runs the plugin and returns its exit status. The closure receives the arguments after the plugin's name, and the
+  /// CLI session, which holds the global `docker` flags.
   package let run: @Sendable ([String], CLISession) -> Int32
 
   package init(

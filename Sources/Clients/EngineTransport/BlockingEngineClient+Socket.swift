@@ -19,7 +19,7 @@ extension BlockingEngineClient {
 private final class WallClockWaiter: BlockingWaiter {
   let wakeup: BinarySemaphore = BinarySemaphore()
   private let observer: WaitObserver?
-  /// How long the client has slept since the observer was last notified.
+  /// The time that the client has spent sleeping since its `WaitObserver` was last called.
   private var slept: Duration = .zero
 
   init(observer: WaitObserver?) { self.observer = observer }

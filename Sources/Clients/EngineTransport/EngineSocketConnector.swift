@@ -46,7 +46,8 @@ package final class EngineSocketConnector: @unchecked Sendable {
 
   deinit { idle?.channel.close(promise: nil) }
 
-  /// Sends a request. `wakeup` is signalled whenever the exchange has changed.
+  /// Sends a request. `wakeup` is signalled whenever the request's state changes, such as when more of the response
+  /// arrives.
   package func startExchange(_ request: EngineRequest, signalling wakeup: BinarySemaphore)
     throws(EngineUnreachableError)
     -> any EngineHTTPExchange
@@ -120,7 +121,8 @@ package final class EngineSocketConnector: @unchecked Sendable {
   }
 }
 
-/// Turns a closed connection into an error with the helper program's last stderr line, as in ssh's `Permission denied`.
+/// Watches a connection that runs through a subprocess such as `ssh`. When the connection closes, reports the
+/// subprocess's last line of standard error, such as `Permission denied`, as the error.
 private final class HelperProcessErrorHandler: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
 

@@ -117,7 +117,8 @@ final class SocketHTTPExchange: EngineHTTPExchange, @unchecked Sendable {
   }
 }
 
-/// The last channel handler of a connection. It forwards data and errors to the exchange currently using it.
+/// The last NIO channel handler of a connection to an engine. It forwards received data and errors to the HTTP request
+/// that is currently using the connection.
 final class ClientConnection: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
 

@@ -18,7 +18,7 @@ final class ReplayingCLIHost: CLIHost {
   var isAbandoned = false
   /// Passes control between the command's thread and the simulation.
   var handoff = ThreadHandoff()
-  /// The actions that the command has performed, in order.
+  /// The network actions that the command has requested from the simulation, in order.
   private(set) var actions: [NetAction] = []
 
   /// Bytes received on each socket that the command has not read yet.
@@ -62,7 +62,8 @@ final class ReplayingCLIHost: CLIHost {
     return replies[replayPosition - 1]
   }
 
-  /// Returns the result of a non-blocking lookup. The first result is recorded, so that replays see the same value.
+  /// Returns the result of a non-blocking lookup, such as a socket poll. `lookUp` runs only the first time; when the
+  /// command is replayed, the recorded result is returned, so that it is the same.
   fileprivate func recordedLookup(_ lookUp: () -> RecordedReply) -> RecordedReply? {
     if isAbandoned { return nil }
     if replayPosition == replies.count { replies.append(lookUp()) }

@@ -31,7 +31,8 @@ struct SimulatedCLIProgram: NetProgram {
   private var replyCountAtInterrupt: Int?
   /// The time at which the command's current sleep ends.
   private(set) var nextDeadline: Instant?
-  /// The suspended thread that runs the command. Copies of the simulation may share it and may have advanced it.
+  /// The suspended thread that runs the command. Copies of the simulation share this thread, so another copy may
+  /// already have run the command further than this one has.
   private var thread: CommandThread?
 
   init(_ command: ExternalCommand, hasTerminal: Bool, _ body: @escaping CommandImplementation) {
@@ -170,7 +171,8 @@ struct ReceiveBuffer: Sendable {
 
 /// A reply to a request of a simulated CLI command, recorded so that the command can be replayed.
 enum RecordedReply: Sendable {
-  /// An engine's response, or just its head; nil if the engine is unreachable.
+  /// An engine's whole response, or only its status and headers if the body is streamed; nil if the engine is
+  /// unreachable.
   case response(EngineResponse?)
   /// Bytes that were read; nil at the end of a stream, or for a missing file.
   case bytes([UInt8]?)
@@ -178,7 +180,7 @@ enum RecordedReply: Sendable {
   case names([String]?)
   /// The current time.
   case date(Timestamp)
-  /// The end of a sleep.
+  /// The reply to a sleep request once the sleep has ended. It carries no data.
   case nothing
 }
 

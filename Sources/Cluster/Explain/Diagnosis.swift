@@ -16,7 +16,7 @@ struct Diagnosis {
   private(set) var causes: [String] = []
   private(set) var remedies: [[RemedyStep]] = []
   let world: World
-  /// The node on which docker commands are to run.
+  /// The name of the manager node on which the suggested `docker` commands should be run.
   private var manager: String?
 
   init(of subject: ExplanationSubject, in world: World) {

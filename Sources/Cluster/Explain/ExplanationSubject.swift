@@ -52,8 +52,8 @@ enum ExplanationSubject {
     self = found
   }
 
-  /// Returns the IDs of the service's running tasks (none for a node), or nil if the service or node is unhealthy.
-  /// Comparing two results detects a restart.
+  /// Returns the IDs of the service's running tasks, or an empty array for a node. Returns nil if the service or node
+  /// is unhealthy. If two calls return different IDs, tasks were started or replaced in between.
   func runningTasksIfHealthy(in world: World) -> [TaskID]? {
     let stores = world.machines.filter { world[$0].isLeading && !world.isFrozen($0) }.compactMap { world[$0].store }
     switch self {

@@ -9,7 +9,8 @@ enum RemedyStep: Equatable {
   case command(on: String, [String])
   case wait(Duration)
 
-  /// The step as JSON: a command's arguments and its node, or a null node for a swarmlab subcommand.
+  /// The step as a JSON object: `words` is the command line, and `node` is the node to run it on, or `null` if the step
+  /// is a swarmlab subcommand.
   var json: JSON {
     let (node, words): (JSON, [String]) =
       switch self {
@@ -26,8 +27,8 @@ enum RemedyStep: Equatable {
 struct RemedyTester {
   private let subject: ExplanationSubject
   private let start: Simulation
-  /// How many more simulation events the trials may run. The number is limited because the lab server cannot respond to
-  /// clients during a trial.
+  /// How many more simulation events may be handled while remedies are tested. The number is limited because the lab
+  /// server cannot respond to clients during a test.
   private var eventsLeft: Int = 1_500_000
   private var trialsLeft: Int = 16
 
@@ -41,7 +42,8 @@ struct RemedyTester {
 
   var isExhausted: Bool { eventsLeft <= 0 }
 
-  /// Returns the first remedy that works. If a remedy uncovers another cause, that cause's remedies are tried after it.
+  /// Returns the first remedy that works. If a remedy reveals a further cause of the problem, it is tried again
+  /// followed by each remedy for that cause.
   mutating func findWorkingRemedy(among remedies: [[RemedyStep]]) -> (steps: [RemedyStep], recovery: Duration)? {
     var queue = remedies
     var seen = remedies

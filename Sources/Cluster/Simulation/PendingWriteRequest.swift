@@ -4,7 +4,8 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// A write request in flight, whose successful response the invariant checker will verify against the Raft log.
+/// An API request that changes the swarm and has not been answered yet. If it succeeds, the invariant checker verifies
+/// that the change is in the Raft log.
 struct PendingWriteRequest: Sendable {
   private enum Kind: Sendable {
     case make(collection: String)
@@ -14,8 +15,9 @@ struct PendingWriteRequest: Sendable {
   let cluster: ClusterID
   private let kind: Kind
 
-  /// Recognizes a create, update or delete request; nil for requests that cannot be verified against the log.
-  /// Object names are resolved against the store at the time of the request.
+  /// Creates the record for a request that creates, updates or deletes a swarm object. Returns nil for a request whose
+  /// effect cannot be verified in the Raft log. Object names are resolved to IDs with `store`, the state at the time of
+  /// the request.
   init?(_ request: EngineRequest, in cluster: ClusterID, store: Store) {
     self.cluster = cluster
     var path = Substring(request.target)
@@ -44,7 +46,8 @@ struct PendingWriteRequest: Sendable {
     }
   }
 
-  /// Returns the write that a successful response with this body acknowledges.
+  /// Returns the change to the swarm's store that the engine confirmed by answering this request successfully with
+  /// `body`.
   func acknowledgedWrite(answeredBy body: [UInt8]) -> AcknowledgedWrite? {
     switch kind {
     case .given(let promise): return promise
@@ -54,7 +57,8 @@ struct PendingWriteRequest: Sendable {
     }
   }
 
-  /// Parses an object ID. Node-local networks have longer IDs and yield nil, as they are not in the swarm's store.
+  /// Parses the ID of a swarm object. Returns nil for the ID of a node-local network, which is longer than a swarm ID:
+  /// such networks are not in the swarm's store.
   private static func parseObjectID(collection: String, id: String) -> SwarmObjectID? {
     switch collection {
     case "services": ServiceID(id).map(SwarmObjectID.service)

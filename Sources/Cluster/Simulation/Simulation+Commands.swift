@@ -23,7 +23,7 @@ public struct NetworkCommandResult: Sendable {
   }
 }
 
-/// Runs network commands on the simulated machines, or on a machine outside them.
+/// Runs network commands such as `curl` and `ping`, either on a simulated machine or from outside the cluster.
 extension Simulation {
   /// Runs a network command such as `curl` or `ping` until it exits. It is stopped if it still runs at `limit`.
   public mutating func runCommand(
@@ -42,7 +42,8 @@ extension Simulation {
     return id
   }
 
-  /// Returns whether every task that this node balances a published port to is listening on its target port.
+  /// Returns whether all tasks to which this node's load balancer forwards the published port are listening on their
+  /// target port.
   public mutating func isPortServed(_ port: UInt16, at host: HostID) -> Bool {
     world.areBackendsListening(port: port, at: host)
   }

@@ -35,6 +35,7 @@ extension Simulation {
     JSONResponse(try send(Simulation.makeRequest(method, path, body), to: host, timeout: timeout))
   }
 
-  /// The swarm's current leader; the first leader, if there are several swarms.
+  /// The machine that is the swarm's current Raft leader. If several machines are leading, as with several swarms, this
+  /// is the first of them.
   public var leader: HostID? { world.hosts.first { world[$0].isLeading } }
 }

@@ -11,7 +11,8 @@ extension Simulation {
   /// Stops all machines and restarts them from their encoded disks, as when the user's computer reboots. With
   /// `gracefully`, containers shut down first. Open client connections are lost.
   ///
-  /// `persisted` is the previously saved state, and is updated with the later changes. Returns their size in bytes.
+  /// `persisted` is the previously saved state. It is updated with the disk changes made since then, and the size of
+  /// those changes in bytes is returned.
   @discardableResult
   public mutating func restart(from persisted: inout PersistedWorld, gracefully inGoodOrder: Bool = false) -> Int {
     if inGoodOrder { world.shutDown() }

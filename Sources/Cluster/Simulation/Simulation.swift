@@ -10,15 +10,16 @@ import World
 /// A running simulation: the simulated machines and network (`World`), plus the invariant checker and the recorders
 /// that observe every event.
 ///
-/// A server calls `accept`, `run` and `drainOutputs`. In process, the caller drives the clock instead: it sends a
-/// request, and the world runs until the response arrives. This is a value type, so a copy behaves the same given the
-/// same inputs.
+/// The lab server calls `acceptInput` and `run`, and then takes the pending response parts. Code that uses a simulation
+/// directly sends a request instead, and the simulation runs until the response arrives. This is a value type, so a
+/// copy behaves the same given the same inputs.
 public struct Simulation: Sendable {
   public package(set) var world: World
-  /// The invariant checker, which runs after every event and input without affecting the world; nil to disable it.
+  /// The invariant checker, which runs after every event and input without changing the simulation; nil disables
+  /// checking.
   ///
-  /// The default checker traps, so that tests need not query it. Use a collecting checker to continue after a
-  /// violation.
+  /// The default checker crashes the process at the first violation, so that tests need not ask it for violations. Use
+  /// `collectingChecker` to continue after a violation.
   public var checker: InvariantChecker?
   /// The recorder of every event and input; nil if no trace is needed.
   public var recorder: TraceRecorder?
@@ -30,7 +31,7 @@ public struct Simulation: Sendable {
   /// The write requests in flight, whose responses the checker will verify.
   private var pendingWrites = SortedMap<RequestID, PendingWriteRequest>()
 
-  /// How long a request may go unanswered before it counts as hung: no Docker command takes longer.
+  /// How long a request may go unanswered before it is considered hung. No Docker command should take longer than this.
   public static let timeout = Duration.seconds(120)
 
   /// Creates a simulation of an existing world.
@@ -44,12 +45,13 @@ public struct Simulation: Sendable {
     self.init(World(plan), checker: checker)
   }
 
-  /// An invariant checker that collects violations instead of trapping.
+  /// An invariant checker that collects violations instead of crashing the process at the first one.
   public static var collectingChecker: InvariantChecker { InvariantChecker() }
   /// The descriptions of the invariant violations found so far.
   public var violations: [String] { checker?.violations.map(\.description) ?? [] }
 
-  /// A copy for experiments, without observers, whose request IDs cannot collide with those of clients.
+  /// A copy of the simulation for trying things out. It has no invariant checker and no recorders, and its request IDs
+  /// cannot collide with those of clients.
   public var scratchCopy: Simulation {
     var copy = Simulation(world, checker: nil)
     copy.lastRequest = 1 << 61
@@ -108,11 +110,11 @@ public struct Simulation: Sendable {
     while run(until: limit, atMost: 1) > 0, !collectOutputs() {}
   }
 
-  /// Runs a full sweep of the invariant checker now.
+  /// Checks all of the simulation's invariants against its current state.
   public mutating func checkAllInvariants() { checker?.checkAllNodes(in: world) }
 
-  /// Passes an external input to the simulation. All events due at the current instant are handled first, so that a
-  /// replay needs to know only the input's instant.
+  /// Passes an external input, such as a request or a fault, to the simulation. All events due at the current instant
+  /// are handled first, so that the input's time alone determines its position in a replay.
   public mutating func acceptInput(_ input: SimulationInput) {
     if world.nextEventAt == now { run(until: now) }
     recorder?.recordInput(input, into: world)
@@ -267,7 +269,7 @@ public struct Simulation: Sendable {
     pendingWrites[id] = PendingWriteRequest(request, in: cluster, store: store)
   }
 
-  /// If the response reports a successful write, has the invariant checker verify that the write was committed.
+  /// If the response reports a successful write, asks the invariant checker to verify that the write was committed.
   private mutating func verifyAcknowledgement(_ output: EngineResponsePart) {
     guard output.isLast, let pending = pendingWrites.removeValue(output.request) else { return }
     guard case .answer(_, let response, let bytes) = output, response.status < 300 else { return }

@@ -5,21 +5,22 @@ import World
 ///
 /// Recording has no effect on the simulation.
 public struct TraceRecorder: Sendable {
-  /// An event, with the trace hash after it.
+  /// One line of a trace: a simulation event, and the running hash of all events up to and including it.
   public struct EventLine: Sendable, Equatable, CustomStringConvertible {
     public var instant: Instant
     /// The number of events handled so far.
     public var number: UInt64
     /// A description of the event and its node.
     public var event: String
-    /// The trace hash after the event.
+    /// The running hash of all simulation events up to and including this one.
     public var hash: UInt64
 
     /// The line as text, such as `12.000050000  1034  wake 2  9f3c…`.
     public var description: String { "\(instant)  \(number)  \(event)  \(String(hash, radix: 16))" }
   }
 
-  /// An input, with its position among the events, because several events may share an instant.
+  /// An input to the simulation, with its time and the number of events handled before it. The time alone is not enough
+  /// for a replay, because several events may happen at the same instant.
   public struct RecordedInput: Sendable {
     /// The number of events handled before the input.
     public var number: UInt64
@@ -36,7 +37,7 @@ public struct TraceRecorder: Sendable {
   /// Creates an empty recorder. With `keepsLines` false, it keeps only the inputs that a replay needs.
   public init(keepsLines: Bool = true) { self.keepsLines = keepsLines }
 
-  /// Records an input, before it is passed to the world.
+  /// Records an input to the simulation. Call this before passing the input to `world`.
   public mutating func recordInput(_ input: SimulationInput, into world: World) {
     inputs.append(RecordedInput(number: world.handledEvents, instant: world.now, input: input))
   }

@@ -29,7 +29,8 @@ struct CommittedSwarmState: Sendable {
 }
 
 extension SortedMap {
-  /// Returns the objects that differ from another table, each with its old (`other`) and new value.
+  /// Compares this table with `other`, and returns a pair for each object that differs: `old` is its value in `other`,
+  /// and `new` is its value in this table.
   func differences<Object: StoreObject>(from other: SortedMap) -> [(old: Object?, new: Object?)]
   where Value == Shared<Object> {
     var found: [(old: Object?, new: Object?)] = []

@@ -10,7 +10,8 @@ struct DashboardSnapshot: Sendable {
     static func < (a: RowKind, b: RowKind) -> Bool { a.rawValue < b.rawValue }
   }
 
-  /// Rows by kind and name. In a set of changes, null marks a removed row.
+  /// Dashboard rows by kind and name. When the value lists only changed rows, a JSON `null` stands for a row that was
+  /// removed.
   typealias Rows = SortedMap<RowKind, SortedMap<String, JSON>>
 
   private(set) var rows = Rows()
@@ -36,7 +37,7 @@ struct DashboardSnapshot: Sendable {
   }
 }
 
-/// Shorthand for converting row values to JSON.
+/// Short constructors that convert values to JSON for the dashboard's rows.
 extension JSON {
   static func of(_ text: String?) -> JSON { text.map(JSON.string) ?? .null }
   static func of(_ texts: [String]) -> JSON { .array(texts.map(JSON.string)) }

@@ -14,7 +14,7 @@ struct NodeFingerprint: Sendable, Equatable {
   let member: NodeID?
   let raft: RaftStatus?
   private let reachableManagers: Int
-  /// The engine's event count, which covers every change of a container.
+  /// The number of events that the node's Docker engine has emitted. It increases whenever a container changes.
   private let engineEvents: Int
 
   init(of host: HostID, in world: World) {

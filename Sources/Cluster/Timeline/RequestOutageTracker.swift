@@ -8,13 +8,16 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// The path and outcome of a request, used to group request counts. Unknown fields are empty.
+/// The sender, target, network path and outcome of a simulated request. The dashboard counts together the requests for
+/// which all of these are equal. A field whose value is unknown is empty.
 struct RequestRoute: Sendable, Comparable {
-  /// The caller and the target: a service, a container, a node, `outside`, or an address.
+  /// The sender of the request: a service, a container, a node, `outside`, or an address. `to` names the request's
+  /// target in the same way.
   var from = "outside"
   var to = ""
   var network = ""
-  /// The nodes on the path: the caller's node, the node whose port was contacted, and the responder's node.
+  /// The node from which the request was sent. The next two properties name the node whose port was contacted and the
+  /// node that responded.
   var fromNode = ""
   var via = ""
   var toNode = ""
@@ -44,7 +47,7 @@ struct RequestOutageTracker: Sendable {
   private var counts: [RequestRoute: Int] = [:]
   /// The current outages by request target.
   private var outages: SortedMap<String, Outage> = SortedMap()
-  /// The earliest time at which an outage can end.
+  /// The earliest time at which any of the current request outages can be considered over.
   private var nextRecovery: Instant = .distantFuture
 
   /// Failures that are closer together than this belong to one outage.
@@ -52,7 +55,7 @@ struct RequestOutageTracker: Sendable {
   /// An outage ends once a request has succeeded and no request has failed for this duration.
   private static let recoveryDelay: Duration = .seconds(5)
 
-  /// Returns and resets the request counts.
+  /// Returns the number of requests counted for each route since the last call, and resets the counts.
   mutating func takeCounts() -> SortedMap<RequestRoute, Int> {
     defer { counts = [:] }
     return SortedMap(counts.map { ($0.key, $0.value) })  // unordered: the table sorts them

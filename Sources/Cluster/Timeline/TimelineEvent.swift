@@ -1,27 +1,30 @@
 import EngineTypes
 import SimBase
 
-/// An event on the dashboard's timeline: a sentence, with references to its causes.
+/// An event on the dashboard's timeline: a sentence that says what happened, and references to the events that caused
+/// it.
 ///
-/// A cause is a key that refers to the latest earlier event with that key. So a recording that starts midway can refer
-/// to causes that it has not seen, and they resolve once the earlier events are prepended.
+/// Each reference is a key, which stands for the latest earlier event that has the same key. A recording that starts in
+/// the middle of a run can therefore refer to causes that it does not contain; they are found once the earlier events
+/// are prepended.
 struct TimelineEvent: Sendable {
-  /// The event's category. The first four cases get a marker on the dashboard's timeline. A detail event is shown only
-  /// in the history of the object that it concerns.
+  /// The category of a timeline event. Events of the first four categories get a marker on the dashboard's timeline. An
+  /// event of the category `detail` appears only in the history of the node, service or task that it concerns.
   enum Category: String, Sendable {
     case election, failure, deploy, repair, news, detail
   }
 
-  /// A key by which later events refer to an event as their cause.
+  /// A key that identifies a timeline event, so that later timeline events can name that event as their cause.
   struct CauseKey: Sendable, Equatable {
     enum Topic: String, Sendable {
       /// An injected fault.
       case fault
-      /// Changes of a node.
+      /// A node went off or left the swarm, stood in a Raft election, was marked Down, or had its
+      /// availability or labels changed.
       case off, candidacy, down, availability, labels
       /// A swarm's leader election.
       case leader
-      /// Changes of a service.
+      /// A change to a service's spec (`spec`) or to its number of replicas (`size`).
       case spec, size
       /// The end of a task.
       case end
@@ -57,7 +60,7 @@ struct TimelineEvent: Sendable {
 }
 
 extension [TimelineEvent] {
-  /// Returns the events with these objects (node names, service IDs or task IDs) added to the `about` list of each.
+  /// Returns these timeline events, each marked as also concerning `subjects`: node names, service IDs or task IDs.
   func addingSubjects(_ subjects: [String]) -> [TimelineEvent] {
     map { happening in
       var happening = happening

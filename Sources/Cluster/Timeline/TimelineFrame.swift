@@ -3,7 +3,7 @@ import SimBase
 
 /// The row changes, timeline events and request counts of a short interval of the simulation.
 public struct TimelineFrame: Sendable {
-  /// The start of the interval; `at` is its end.
+  /// The time at which the interval covered by this frame begins. The property `at` is the time at which it ends.
   var since: Instant
   var at: Instant
   var rows: DashboardSnapshot.Rows

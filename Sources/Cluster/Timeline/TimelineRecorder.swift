@@ -25,7 +25,7 @@ public struct TimelineRecorder: Sendable {
   private var roster = MembershipCache()
   private var tally = RequestOutageTracker()
 
-  /// The frame being recorded. The fields below track the nodes and stores that it must still describe.
+  /// The timeline frame that is currently being recorded and has not been finished yet.
   private var open: TimelineFrame?
   private var staleNodes: Set<HostID> = []
   private var shownStores = SortedMap<ClusterID, Store>()
@@ -44,7 +44,8 @@ public struct TimelineRecorder: Sendable {
     _ = finishAndTakeFrames(of: world)
   }
 
-  /// Loads the swarm's state when all managers are down, by booting them from their disks in a copy of the simulation.
+  /// Loads the swarm's state when all managers are down. The managers are booted from their disks in a copy of the
+  /// simulation, and the state is read from that copy.
   private mutating func loadStateFromStoppedManagers(in world: World) {
     var copy = world
     for host in world.machines where !world[host].isUp {
@@ -54,7 +55,8 @@ public struct TimelineRecorder: Sendable {
     }
   }
 
-  /// Returns a frame that contains every dashboard row, with the values that the rows had in the last finished frame.
+  /// Returns a timeline frame that contains all dashboard rows rather than only the changed ones. The rows have their
+  /// values as of the last finished frame.
   public func fullFrame(at now: Instant) -> TimelineFrame { TimelineFrame(since: now, at: now, rows: scene.rows) }
 
   /// Returns a row builder for the committed state of each swarm.

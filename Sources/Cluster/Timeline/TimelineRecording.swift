@@ -1,11 +1,11 @@
 import EngineTypes
 import SimBase
 
-/// A recorded timeline that the dashboard can scrub through: an initial frame with all rows, followed by frames of
-/// changes.
+/// A recorded timeline that the dashboard can show at any past moment: an initial frame with all dashboard rows,
+/// followed by frames that hold only changes.
 ///
-/// Its size is bounded. Frames without timeline events are merged first, so that hours of request traffic do not evict
-/// earlier events. Only then are the oldest frames dropped.
+/// The recording has a size limit. When it is exceeded, frames without timeline events are merged first, so that hours
+/// of request traffic do not evict earlier events. Only then are the oldest frames dropped.
 public struct TimelineRecording: Sendable {
   private var opening: TimelineFrame
   private var frames: [TimelineFrame] = []
@@ -30,7 +30,8 @@ public struct TimelineRecording: Sendable {
     dropOldestFrames(downToSize: room)
   }
 
-  /// Merges adjacent pairs of frames without events. Returns whether any were merged.
+  /// Merges adjacent timeline frames in pairs, where neither frame contains a timeline event. Returns whether any
+  /// frames were merged.
   private mutating func mergeEventlessFrames() -> Bool {
     var joined: [TimelineFrame] = []
     var isOpen = false

@@ -20,7 +20,8 @@ struct ComposeContainer: Sendable {
   var number: Int { Int(labelValue(ComposeLabel.number)) ?? 0 }
   var isOneOff: Bool { labelValue(ComposeLabel.oneOff) == "True" }
 
-  /// The container's name. Names with a second slash are link aliases and are skipped.
+  /// The container's name. The engine also lists link aliases, such as `/web/db`, among a container's names; those are
+  /// ignored.
   var name: String {
     let names = (json["Names"].array ?? []).compactMap(\.string)
     let own = names.first { $0.lastIndex(of: "/") == $0.startIndex } ?? names.first ?? ""
@@ -49,7 +50,8 @@ struct ComposeContainerQuery {
   var includesStopped = true
   var services: [String] = []
   var number = 0
-  /// Whether only containers with a config-hash label match. Compose omits this filter when starting services.
+  /// Whether a container must have Compose's config-hash label to match the query. Compose does not require the label
+  /// when it starts services.
   var requiresConfigHash = true
 
   var query: URLQueryParameters {

@@ -14,7 +14,7 @@ struct ComposeContainerCreateRequest {
   let name: String
   /// The ID of the container's image, stored in a label so that a newer image can be detected later.
   var imageID = ""
-  /// Labels that only this container has.
+  /// The labels that this container gets in addition to the labels of its service.
   var labels: [(String, String)] = []
   /// Mounts inherited from the container that this one replaces.
   var inheritedMounts: [JSON] = []

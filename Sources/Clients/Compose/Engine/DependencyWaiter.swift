@@ -11,7 +11,8 @@ struct DependencyWaiter {
   let progress: ComposeProgressDisplay
   var onPoll: () throws(CLIError) -> Void = {}
   var timeout: Duration?
-  /// Whether the wait is for the whole project (`--wait`). This selects the timeout message.
+  /// Whether this waits for all of the project's services (`--wait`) rather than for one service's dependencies. The
+  /// two cases have different timeout messages.
   var isForAll = false
 
   private struct PendingDependency {

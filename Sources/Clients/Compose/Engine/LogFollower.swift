@@ -73,7 +73,7 @@ final class LogFollower {
     attached.insert(replica.id)
   }
 
-  /// Reads a container's logs.
+  /// Opens a container's log stream and adds it to the streams that are followed.
   func openLogStream(containerID id: String, named name: String, query: URLQueryParameters) throws(CLIError) {
     let isTerminal = try engine.get("/containers/\(id)/json")["Config"]["Tty"].bool == true
     addStream(

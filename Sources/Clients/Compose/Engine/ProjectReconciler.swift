@@ -8,9 +8,9 @@ struct ComposeCreateOptions {
 
   /// The services named on the command line; empty means all.
   var services: [String] = []
-  /// When the containers of the named services are recreated.
+  /// The policy that decides whether the containers of the services named on the command line are recreated.
   var recreation = RecreatePolicy.changed
-  /// When the containers of dependencies are recreated.
+  /// The policy that decides whether containers are recreated for services that are included only as dependencies.
   var dependencyRecreation = RecreatePolicy.changed
   /// Whether a recreated container inherits the anonymous volumes of the one it replaces.
   var inheritsAnonymousVolumes = true
@@ -187,7 +187,8 @@ final class ProjectReconciler {
     }
   }
 
-  /// Returns a container's anonymous volumes: those of its image, and those that the service gives no source for.
+  /// Returns a container's anonymous volumes: the volumes that its image declares, and the service's volumes that have
+  /// no source.
   private func anonymousVolumes(of old: ComposeContainer, service: ComposeProjectService) throws(CLIError) -> [JSON] {
     let mounts = (old.json["Mounts"].array ?? []).filter { $0["Type"].string == "volume" }
     if mounts.isEmpty { return [] }

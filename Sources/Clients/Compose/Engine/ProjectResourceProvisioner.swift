@@ -27,8 +27,8 @@ struct ProjectResourceProvisioner {
 
   // MARK: Networks
 
-  /// Creates the project's missing networks, and returns all network IDs by their key in the Compose file. The ID is
-  /// the placeholder `swarm` for a swarm network that is not visible on this node until a container here uses it.
+  /// Creates the project's missing networks, and returns all network IDs by their key in the Compose file. A swarm
+  /// network is not visible on a node until a container there uses it; such a network gets the placeholder ID `swarm`.
   func ensureNetworks() throws(CLIError) -> SortedMap<String, String> {
     var result = SortedMap<String, String>()
     for (key, network) in project.networks {

@@ -75,7 +75,8 @@ struct ServiceMountConverter {
     return mount
   }
 
-  /// Returns bind mounts for file-based secrets or configs. Others are copied into the container before it starts.
+  /// Returns bind mounts for the secrets or configs that come from a file. Secrets and configs from other sources are
+  /// not mounted, but copied into the container before it starts.
   private func fileMounts(section key: String, definitions known: SortedMap<String, JSON>, defaultFolder folder: String)
     throws(CLIError) -> [JSON]
   {

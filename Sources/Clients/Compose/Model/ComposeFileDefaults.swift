@@ -92,7 +92,8 @@ struct ComposePathResolver {
     }
   }
 
-  /// Resolves `device` in a `local` volume that binds a host directory.
+  /// Returns a volume definition with its `driver_opts.device` path made absolute, if the volume uses the `local`
+  /// driver to bind a host directory.
   private func resolvingVolumePaths(_ json: JSON) -> JSON {
     let options = json["driver_opts"]
     guard json["driver"].string == "local", options["o"].string == "bind", options["device"].string != nil else {

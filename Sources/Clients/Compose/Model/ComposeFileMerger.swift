@@ -237,10 +237,11 @@ struct ComposeFileMerger {
 /// Returns the parent directory of an absolute path.
 func parentFolder(_ path: String) -> String { "/" + path.split(separator: "/").dropLast().joined(separator: "/") }
 
-/// Collects a file's merge tags: `!reset` removes a value of earlier files, and `!override` replaces it.
+/// Collects the `!reset` and `!override` YAML tags of a Compose file. `!reset` removes the value that earlier files
+/// set, and `!override` replaces that value instead of merging with it.
 struct ComposeResetTagCollector {
   private(set) var paths: [ComposeKeyPath] = []
-  /// The error message for the first mapping key that is not a string.
+  /// The error message for the first mapping key in the file that is not a string; nil if all keys are strings.
   private(set) var failure: String?
 
   /// Returns the node without `!reset` and `!override` tags, and records their paths.

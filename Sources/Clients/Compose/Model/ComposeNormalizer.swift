@@ -79,7 +79,8 @@ struct ComposeNormalizer {
     return result
   }
 
-  /// Fills variables that have no value from the project's environment.
+  /// Gives each variable that is listed without a value its value from the project's environment. A variable that is
+  /// unset there too is removed, unless `keepsEmpty` is true.
   private func resolvingUnsetVariables(_ json: JSON, keepsEmpty: Bool) -> JSON {
     var result: [JSON.Field] = []
     for field in ComposeValueNormalizer.toObject(json).fields ?? [] {

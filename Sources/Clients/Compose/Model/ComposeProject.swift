@@ -7,7 +7,7 @@ struct ComposeProject: Sendable {
   var name: String
   /// The project directory, against which relative paths are resolved.
   var folder = ""
-  /// The files' absolute paths.
+  /// The absolute paths of the project's Compose files.
   var files: [String] = []
   /// The `--env-file` paths as given.
   var environmentFiles: [String] = []
@@ -49,7 +49,8 @@ struct ComposeProject: Sendable {
     return names.isEmpty ? self : withProfiles(wanted)
   }
 
-  /// Returns the project with only those services enabled that have one of these profiles, or no profile.
+  /// Returns a copy of the project in which a service is enabled only if it has one of these profiles or has no profile
+  /// at all.
   func withProfiles(_ profiles: [String]) -> ComposeProject {
     var result = self
     result.profiles = profiles
@@ -64,10 +65,11 @@ struct ComposeProject: Sendable {
     return result
   }
 
-  /// Which related services are added to a selection.
+  /// Which other services, such as dependencies, are included when some of a project's services are selected.
   enum SelectionScope { case dependencies, dependents, none }
 
-  /// Returns the names of `roots` and their related services, related ones first. Empty `roots` means all services.
+  /// Returns the names of the services in `roots` and of the related services that `reach` includes, such as their
+  /// dependencies. Related services come first. An empty `roots` means all services.
   func serviceNames(from roots: [String], including reach: SelectionScope = .dependencies) throws(CLIError) -> [String]
   {
     var seen: Set<String> = []
@@ -95,7 +97,8 @@ struct ComposeProject: Sendable {
     return order
   }
 
-  /// Returns the project with only `roots` and their related services enabled.
+  /// Returns a copy of the project in which only the services in `roots` are enabled, together with the related
+  /// services that `reach` includes, such as their dependencies.
   func selectingServices(_ roots: [String], including reach: SelectionScope = .dependencies) throws(CLIError)
     -> ComposeProject
   {
@@ -143,8 +146,8 @@ struct ComposeProject: Sendable {
 
   // MARK: Order
 
-  /// The services in groups, each depending only on earlier groups. Real Compose handles the services of one group
-  /// concurrently.
+  /// The services grouped by dependency level: a service depends only on services in earlier groups. Real Compose
+  /// handles the services of one group concurrently.
   var dependencyLevels: [[String]] {
     var done: Set<String> = []
     var left = services.keys

@@ -50,7 +50,8 @@ struct ComposeProjectService: Sendable {
     (json["volumes"].array ?? []).compactMap { $0["type"].string == "volume" ? $0["source"].string : nil }
   }
 
-  /// Sets a field and keeps the fields in schema order, on which `hash` depends.
+  /// Sets a field of the service's definition. The fields stay in the order of the Compose schema, because the
+  /// service's configuration hash depends on their order.
   mutating func setField(_ key: String, to value: JSON?) {
     json[field: key] = value
     let order = ComposeSpecSchema.compose["Service"].map(\.name)

@@ -6,7 +6,7 @@
 ///
 /// Source: compose-spec/compose-go `schema/compose-spec.json`, `types/types.go`.
 struct ComposeSpecSchema: Sendable {
-  /// A field of a structure.
+  /// A field of one of the structures, such as a service or a network, that the Compose schema defines.
   struct Field: Sendable {
     var name: String
     var kind: String
@@ -18,7 +18,7 @@ struct ComposeSpecSchema: Sendable {
 
   private var structures: [String: [Field]] = [:]
 
-  /// The fields of a structure.
+  /// The fields of the Compose schema's structure with this name.
   subscript(name: String) -> [Field] {
     guard let fields = structures[name] else { preconditionFailure("no structure \(name) in the model") }
     return fields

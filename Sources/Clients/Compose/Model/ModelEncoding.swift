@@ -9,7 +9,8 @@ struct CanonicalComposeEncoder {
   /// Whether the output is JSON, which has `null` or `{}` for some fields that YAML omits.
   var isJSON: Bool
 
-  /// Returns the canonical form of a schema structure, omitting empty fields. Errors name the field's path.
+  /// Returns `value` in the canonical form of the Compose schema's structure `name`, omitting empty fields. A thrown
+  /// error includes the path of the invalid field.
   func encodeStructure(named name: String, value: JSON, at keyPath: String = "") throws(CLIError) -> JSON {
     var result: [JSON.Field] = []
     for field in ComposeSpecSchema.compose[name] {
@@ -29,7 +30,8 @@ struct CanonicalComposeEncoder {
     return .object(result)
   }
 
-  /// Returns whether Go's `omitempty` keeps the value. A pointer field keeps its zero value.
+  /// Returns whether Go's JSON encoder would write this value for a field tagged `omitempty`. Zero values are omitted,
+  /// except in fields that are pointers in Go.
   private func survivesOmitEmpty(_ value: JSON, field: ComposeSpecSchema.Field) -> Bool {
     switch value {
     case .null: return false
@@ -65,7 +67,8 @@ struct CanonicalComposeEncoder {
     }
   }
 
-  /// Returns a mapping of `fields`, which must be sorted bytewise by key. JSON keeps that order; YAML uses its own.
+  /// Returns a mapping of `fields`, which the caller must have sorted bytewise by key. JSON output keeps that order;
+  /// for YAML output the keys are sorted as go-yaml sorts them.
   private func makeOrderedMapping(_ fields: [JSON.Field]) -> JSON {
     isJSON ? .object(fields) : YAMLWriter.sortedMapping(fields)
   }

@@ -7,7 +7,8 @@ struct ProjectEnvironment {
   let host: any CLIHost
   /// Variables from env files. The process environment overrides them.
   var fromFiles = SortedMap<String, String>()
-  /// Variables that override all others: the project's name, once it is known.
+  /// Variables that take precedence over the process environment and env files. This holds the project's name, once
+  /// that is known.
   var fixed = SortedMap<String, String>()
 
   subscript(name: String) -> String? { fixed[name] ?? host.environmentVariable(name) ?? fromFiles[name] }
@@ -87,7 +88,8 @@ struct DotEnvParser {
     return false
   }
 
-  /// Parses the name before `=` or `:`. A name without a value inherits it from the environment.
+  /// Parses a variable's name, which ends at `=` or `:`. `isInherited` is true if no value follows the name, in which
+  /// case the variable takes its value from the environment.
   private mutating func parseName() throws(CLIError) -> (String, isInherited: Bool) {
     if rest.hasPrefix("export "), let word = rest.dropFirst(7).first(where: { $0 != " " }), word != "=" {
       rest = rest.dropFirst(6).drop { $0 == " " || $0 == "\t" }

@@ -7,7 +7,7 @@ enum InterpolationError: Error, Equatable {
   case malformed(String)
   /// `${A:?why}` where `A` is unset or empty.
   case missing(String, why: String)
-  /// One of `InputLimits` was exceeded.
+  /// The text exceeded one of the limits in `InputLimits`, such as the maximum nesting depth.
   case limit(String)
 
   var message: String {

@@ -84,12 +84,12 @@ class ComposeProgressDisplay {
     for name in names { reportProgress(of: "Container \(name)", status: status) }
   }
 
-  /// Prints a message. On a terminal it is deferred until `finish()`.
+  /// Prints a message. On a terminal, the message is held until `finish()`, which prints it after the progress rows.
   func printMessage(_ line: String) {
     if mode == .terminal { deferredLines.append(line) } else if mode == .plain { session.warn(line) }
   }
 
-  /// Redraws the block to update the elapsed times of unfinished entries.
+  /// Redraws the progress rows on the terminal, to update the elapsed time of each unfinished row.
   func refresh() { if mode == .terminal, entries.contains(where: { $0.state == .working }) { draw() } }
 
   /// Ends the display and prints the deferred messages.

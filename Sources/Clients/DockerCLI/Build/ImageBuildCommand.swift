@@ -117,7 +117,7 @@ enum BuildOptions {
 }
 
 extension Option.ValueKind {
-  /// An image reference.
+  /// The flag value type for an image reference, such as the value of `docker build --tag`.
   static let tag = Option.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
     _ = try ImageReference(flag: text)
   }

@@ -177,7 +177,8 @@ package enum ContainerCopyCommand {
     }
   }
 
-  /// Returns the path that Docker names in its `lstat` error: directory and name joined, which doubles a root slash.
+  /// Returns the path as Docker shows it in an `lstat` error. Docker joins the parent directory and the name with a
+  /// slash, so `/a` is shown as `//a`.
   ///
   /// Source: moby/go-archive `copy.go` (`CopyInfoSourcePath`).
   private static func lstatErrorPath(_ path: String) -> String {

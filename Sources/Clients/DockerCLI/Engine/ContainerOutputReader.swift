@@ -78,7 +78,7 @@ package struct ContainerOutputReader {
 package struct LogFrameDecoder {
   private let isFramed: Bool
   private var pending: [UInt8] = []
-  /// The error from an error frame in the output, if one was received.
+  /// The error that the engine sent as an error frame in the multiplexed output; nil if it sent none.
   package private(set) var failure: CLIError?
 
   package init(isFramed: Bool) { self.isFramed = isFramed }

@@ -200,7 +200,7 @@ package struct URLQueryParameters: ExpressibleByDictionaryLiteral {
     set { fields[key] = newValue }
   }
 
-  /// Adds a field once for each value.
+  /// Adds the query parameter `key` once for each of the values.
   package mutating func append(_ key: String, values: [String]) {
     if !values.isEmpty { repeated[key, default: []] += values }
   }

@@ -5,7 +5,8 @@ import SimBase
 ///
 /// Source: docker/cli `templates/templates.go` (`basicFunctions`, `HeaderFunctions`).
 struct DockerTemplateFunctions: TemplateFunctions {
-  /// Whether a table header is being rendered. String functions other than `pad` then return their first argument.
+  /// Whether a table's header line is being rendered. In a header, all string functions except `pad` return their first
+  /// argument unchanged.
   let isForHeaders: Bool
 
   static let rows = DockerTemplateFunctions(isForHeaders: false)
@@ -67,9 +68,10 @@ extension Template {
     try self.init(text, name: name, functions: DockerTemplateFunctions.rows)
   }
 
-  /// Renders the template as a table header, for which string functions leave their argument unchanged.
+  /// Renders a `--format` template as a table's header line. In a header, the template's string functions return their
+  /// argument unchanged.
   ///
-  /// An error truncates the line at that point, because the real CLI ignores it.
+  /// If the template fails, the text rendered before the error is returned, because the real CLI ignores that error.
   func renderHeader(on value: GoValue) -> String {
     partialOutput(on: value, functions: DockerTemplateFunctions.headers)
   }

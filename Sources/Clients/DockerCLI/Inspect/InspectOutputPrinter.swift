@@ -85,8 +85,8 @@ struct InspectOutputPrinter {
 }
 
 extension InspectOutputPrinter.InspectedObject {
-  /// Creates the object from an engine's JSON response. `--format` templates are first run against the response decoded
-  /// as the Go struct named `type`.
+  /// Creates the object from an engine's JSON response. A `--format` template is tried on the response decoded as the
+  /// Go struct named `type`, and on the raw JSON if that fails.
   init(document: [UInt8], as type: String) {
     self.init(typed: (try? JSON.parse(document)).map { GoValue($0, as: type) }, raw: document)
   }

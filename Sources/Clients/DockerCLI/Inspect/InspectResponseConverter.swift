@@ -1,10 +1,12 @@
 import EngineTypes
 import SimBase
 
-/// Converts the engine's JSON for a container or image into a Go value for templates, keeping the field order.
+/// Converts the engine's JSON for a container or image into a Go value for `--format` templates, keeping the field
+/// order.
 ///
-/// The engine writes struct fields in declaration order and maps sorted by key, so the JSON in its original order
-/// prints as the decoded struct would. Maps are distinguished from structs by field name.
+/// The engine writes struct fields in declaration order and map entries sorted by key. Keeping that order therefore
+/// gives the same output as decoding into the real Go struct. A field's name determines whether its value is a map or a
+/// struct.
 enum InspectResponseConverter {
   /// The names of the response fields that hold Go maps rather than structs.
   private static let maps: Set<String> = [
@@ -24,7 +26,8 @@ enum InspectResponseConverter {
     "Ulimits", "Devices", "DeviceRequests", "Mounts", "Log", "RemoteManagers", "GenericResources",
     "SecondaryIPAddresses",
   ]
-  /// Fields that the engine omits when empty but a template may still access, with their zero values.
+  /// The response fields that the engine omits when they are empty, each with the zero value that a `--format` template
+  /// gets when it accesses the omitted field.
   private static let optional: [String: [(key: String, zero: GoValue)]] = [
     "State": [("Health", nothing)],
     "Config": [
@@ -43,7 +46,8 @@ enum InspectResponseConverter {
     "system.dockerInfo": [("ProductLicense", .string("")), ("ServerErrors", .strings([String]?.none))],
   ]
   private static let nothing = GoValue.pointer(.any, nil)
-  /// Go type names, used in error messages, for structs whose type differs from their field name.
+  /// The Go type names that template errors show, by field name, for the structs whose type is not named after their
+  /// field.
   private static let types = ["Client": "system.clientVersion", "Server": "*types.Version"]
   /// Go field names that differ from their JSON keys.
   private static let names = [

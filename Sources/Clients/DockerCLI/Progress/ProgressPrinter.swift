@@ -28,10 +28,10 @@ package struct ProgressPrinter {
   private let width: Int
   /// The last image ID that a build reported.
   private(set) var builtID: String?
-  /// The buffered output when `holdsBack` is set; otherwise nil.
+  /// The output that has been collected instead of printed; nil if this printer prints its output immediately.
   private(set) var bufferedOutput: String?
-  /// The screen line of each message ID in the current block of redrawn lines. A message without an ID or without
-  /// progress ends the block.
+  /// The terminal line that shows each message ID, among the progress lines that are currently redrawn in place. A
+  /// message without an ID or without progress makes those lines final, so that later progress starts below them.
   private var lines: [String: Int] = [:]
   private var isBelowNotice: Bool = false
 
@@ -59,7 +59,8 @@ package struct ProgressPrinter {
   /// Prints a message on a new line, without progress.
   package mutating func printLine(id: String, status: String) { showMessage(id: id, status: status, detail: nil) }
 
-  /// Prints one message. A nil `detail` means no progress, and ends the current block of redrawn lines.
+  /// Prints one message. If `detail` is nil, the message has no progress, and the progress lines above it are no longer
+  /// redrawn.
   package mutating func showMessage(id: String, status: String, detail: ProgressAmounts?) {
     if isQuiet { return }
     if session.host.hasPrintedNotice, !isBelowNotice {
@@ -90,7 +91,7 @@ package struct ProgressPrinter {
     writeOrBuffer(text)
   }
 
-  /// Prints text unchanged, and ends the current block of redrawn lines.
+  /// Prints text unchanged. The progress lines above it are no longer redrawn.
   package mutating func printRaw(_ text: String) {
     lines = [:]
     if !isQuiet { writeOrBuffer(text) }

@@ -93,7 +93,8 @@ struct ServiceConvergenceWaiter {
       service: object, tasks: states, activeNodes: activeNodes, isRollingBack: isRollingBack, printer: &printer) ?? true
   }
 
-  /// Shows the remaining verification time, or reports that a task failed during verification.
+  /// Shows how much longer the service's tasks must keep running to count as stable, or reports that a task failed
+  /// during that period.
   private mutating func showVerificationCountdown() {
     guard isConverged else {
       if convergedAt != nil { printer.showStatus(id: "verify", status: "Detected task failure") }

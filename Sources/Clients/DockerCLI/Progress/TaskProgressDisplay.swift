@@ -39,7 +39,7 @@ struct TaskProgressSnapshot {
     iteration = task["JobIteration"].isNull ? nil : task["JobIteration"]["Index"].int ?? 0
   }
 
-  /// Creates a placeholder for an empty job slot, which the real CLI counts as a task.
+  /// Creates a placeholder for a replicated job's slot that has no task yet. The real CLI counts such a slot as a task.
   init(missingSlot slot: Int64) {
     self.slot = slot
     node = ""
@@ -53,7 +53,8 @@ struct TaskProgressSnapshot {
     "shutdown", "failed", "rejected",
   ]
 
-  /// Returns a state's position in the task lifecycle, from 1, or 0 for a state that progress ignores.
+  /// Returns a task state's position in the task lifecycle, counting from 1. Returns 0 for a state that the progress
+  /// display ignores.
   static func stateRank(_ state: String) -> Int { (order.firstIndex(of: state) ?? -1) + 1 }
 
   var isKnown: Bool { Self.stateRank(state) > 0 && Self.stateRank(desired) > 0 }
@@ -61,8 +62,9 @@ struct TaskProgressSnapshot {
   var isMeantToEnd: Bool { Self.stateRank(desired) > 9 }
   var isRunning: Bool { !isMeantToEnd && state == "running" }
 
-  /// Returns whether this task should be shown for its slot instead of `other`. The task with the lower desired state
-  /// wins, and after that the task with the lower current state.
+  /// Returns whether the progress display should show this task rather than `other`, which has the same slot. The task
+  /// whose desired state comes earlier in the task lifecycle is shown; if those are equal, the task whose current state
+  /// comes earlier.
   func supersedes(_ other: TaskProgressSnapshot) -> Bool {
     let mine = Self.stateRank(desired)
     let theirs = Self.stateRank(other.desired)

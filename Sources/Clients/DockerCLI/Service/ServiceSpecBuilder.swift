@@ -115,8 +115,8 @@ struct ServiceSpecBuilder {
     return spec
   }
 
-  /// Returns the environment variables in order. If a name occurs again, its earlier entry is removed and the new entry
-  /// is appended at the end.
+  /// Returns the service's environment variables in the order given. A variable that is given more than once appears
+  /// only at its last position, with its last value.
   private func environmentVariables() throws(CLIError) -> [String] {
     let given = try EnvVariableReader.collectVariables(
       files: flags.allValues("env-file"), flags: flags.allValues("env"), in: session.host)

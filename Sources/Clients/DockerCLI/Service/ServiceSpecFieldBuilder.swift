@@ -79,7 +79,7 @@ enum ServiceSpecFieldBuilder {
     if flags.isSet("health-retries") { health["Retries"] = .int(flags.intValue("health-retries")) }
   }
 
-  /// Returns whether any health check flag that `service update` applies is set.
+  /// Returns whether at least one of the health check flags that affect `service update` was given.
   static func hasHealthFlags(_ flags: ParsedFlags) -> Bool {
     flags.isSet("no-healthcheck") || healthFlags.contains { $0 != "health-start-interval" && flags.isSet($0) }
   }
@@ -117,7 +117,8 @@ enum ServiceSpecFieldBuilder {
     container["Configs"] = makeReferenceSlice(kept + [reference], kind: "config")
   }
 
-  /// Looks up a config on the engine and returns a runtime reference to it, which mounts no file.
+  /// Looks up a config on the engine and returns a reference to it whose target is the container runtime, so that the
+  /// config is not mounted as a file.
   static func makeRuntimeConfigReference(_ name: String, in session: CLISession) throws(CLIError) -> GoValue {
     var filters = APIListFilters()
     filters.add(key: "name", value: name)

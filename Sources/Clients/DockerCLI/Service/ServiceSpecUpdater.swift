@@ -179,8 +179,8 @@ struct ServiceSpecUpdater {
     spec["Ulimits"].elements = limits.values
   }
 
-  /// Applies `--host-rm` (`name` or `name:ip`) and `--host-add`. Removing one name keeps the other names of its
-  /// address.
+  /// Applies `--host-rm` (`name` or `name:ip`) and `--host-add`. If an entry maps several host names to one address,
+  /// removing one of the names keeps the others.
   private func updateExtraHosts(_ spec: inout GoValue) {
     let removed = flags.allValues("host-rm").map { $0.splitOnce(":") ?? (before: $0, after: "") }
     var hosts: [String] = []
@@ -213,8 +213,9 @@ struct ServiceSpecUpdater {
     spec["Healthcheck"] = health
   }
 
-  /// Applies `--cap-add` and `--cap-drop`. Adding wins over dropping, and `RESET` first empties a list. A capability in
-  /// the opposite list is only removed from that list, so an added capability must be dropped twice to be dropped.
+  /// Applies `--cap-add` and `--cap-drop`. A capability given to both flags is added, and the value `RESET` first
+  /// empties that flag's list. Dropping a capability that the service currently adds only removes it from the added
+  /// list, and vice versa; a second update is needed to put it in the dropped list.
   private func updateCapabilities(_ spec: inout GoValue) {
     var adds = Set(spec["CapabilityAdd"].texts)
     var drops = Set(spec["CapabilityDrop"].texts)

@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// Conversion of a service's container spec.
+/// Builds the Engine API container spec of a stack's service.
 extension StackServiceConverter {
   /// Returns a service's container spec, without its mounts, health check and privileges.
   func makeContainerSpec(_ service: JSON) throws(CLIError) -> GoValue {

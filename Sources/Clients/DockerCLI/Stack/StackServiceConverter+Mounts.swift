@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// Conversion of a service's mounts.
+/// Converts the mounts of a stack's service into their Engine API form.
 extension StackServiceConverter {
   /// For each mount type, the options that are incompatible with it, in the order in which Docker checks them.
   private static let incompatibleOptions = [

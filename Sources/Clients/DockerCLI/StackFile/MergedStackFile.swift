@@ -22,7 +22,7 @@ struct MergedStackFile {
   private(set) var volumes = SortedMap<String, JSON>()
   private(set) var secrets = SortedMap<String, JSON>()
   private(set) var configs = SortedMap<String, JSON>()
-  /// The `x-` entries of the first file.
+  /// The top-level `x-` extension fields of the first stack file.
   private(set) var extensions: [JSON.Field] = []
   private(set) var unsupportedKeys = UnsupportedStackKeyChecker()
 
@@ -75,7 +75,8 @@ struct MergedStackFile {
     }
   }
 
-  /// Merges a file's services over the earlier ones. Other objects replace any earlier object of the same name.
+  /// Adds one stack file to the result. Each service is merged over its definition from earlier files, whereas a
+  /// network, volume, secret or config replaces the earlier one of the same name.
   private mutating func mergeEntries(of root: JSON, resolver: StackEntryResolver) throws(CLIError) {
     for entry in root["services"].fields ?? [] {
       let service = try resolver.resolveService(entry.value)

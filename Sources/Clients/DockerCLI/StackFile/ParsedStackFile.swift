@@ -28,7 +28,8 @@ struct ParsedStackFile {
     return text.isEmpty || text == "3" ? "3.13" : text
   }
 
-  /// Records dates and rejects non-finite numbers, neither of which JSON can represent.
+  /// Walks the YAML node, records the scalars that are dates, and throws for an infinite or NaN number. JSON can
+  /// represent neither dates nor such numbers.
   private mutating func scanScalars(in node: YAMLNode) throws(CLIError) {
     switch node.content {
     case .sequence(let elements): for element in elements { try scanScalars(in: element) }

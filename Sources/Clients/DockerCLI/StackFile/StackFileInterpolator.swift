@@ -121,7 +121,8 @@ struct StackFileInterpolator {
   /// `${A:?no-go}` is read as having the default value `go`.
   private static let operators = [":-", "-", ":?", "?"]
 
-  /// Consumes the expression after a `$` and returns it without braces, or nil if it is not a variable.
+  /// Consumes the variable reference that follows a `$`, such as `NAME` or `{NAME:-default}`, and returns it without
+  /// braces. Returns nil if no variable reference follows.
   private static func parseExpression(from rest: inout Substring) -> Substring? {
     let isBraced = rest.first == "{"
     let body = rest.dropFirst(isBraced ? 1 : 0)

@@ -16,7 +16,8 @@ struct StackValidationRule: Sendable {
     /// `refusesOthers` is true, and otherwise ignored.
     case entries(KeyPattern, StackValidationRule, refusesOthers: Bool)
     case oneOf([StackValidationRule])
-    /// One rule from the given minor format version onward, and another for earlier versions.
+    /// A rule that depends on the stack file's format `3.x`: the first rule applies if `x` is at least the given
+    /// number, and `before` applies otherwise.
     case since(Int, StackValidationRule, before: StackValidationRule)
   }
 

@@ -29,9 +29,9 @@ indirect enum StackValueType: Sendable {
   case hosts
   case ports
   case mounts
-  /// A service's secrets or configs.
+  /// A service's references to secrets or configs.
   case references
-  /// A service's networks.
+  /// The networks that a service is attached to.
   case attachments
   case ulimits
   case build
@@ -44,9 +44,10 @@ indirect enum StackValueType: Sendable {
 /// The schema of a mapping in a stack file: its known keys, in the order in which docker writes them.
 struct StackSchemaRecord: Sendable {
   let fields: [StackSchemaField]
-  /// The minor format version from which unknown keys are ignored.
+  /// The first stack file format, given as the `x` of `3.x`, in which unknown keys of this mapping are ignored.
   let ignoresUnknownKeysSince: Int
-  /// The minor format version from which `x-` keys are allowed and kept.
+  /// The first stack file format, given as the `x` of `3.x`, in which this mapping may have `x-` extension keys, which
+  /// are then kept.
   let allowsExtensionsSince: Int
   let required: [String]
 
@@ -59,7 +60,7 @@ struct StackSchemaRecord: Sendable {
 
   subscript(key: String) -> StackSchemaField? { fields.first { $0.key == key } }
 
-  /// Returns the `x-` extension fields of `value`, if this record allows them.
+  /// Returns the `x-` extension fields of the mapping `value`, or no fields if this schema does not allow extensions.
   func extensionFields(of value: JSON) -> [JSON.Field] {
     allowsExtensionsSince == .max ? [] : (value.fields ?? []).filter { $0.key.hasPrefix("x-") && self[$0.key] == nil }
   }
@@ -67,11 +68,11 @@ struct StackSchemaRecord: Sendable {
 
 /// A field of a `StackSchemaRecord`.
 struct StackSchemaField: Sendable {
-  /// Whether the field's value is kept after decoding.
+  /// The condition under which a field of a stack file is kept in the decoded result.
   enum ValueRetention {
-    /// Zero, false and empty values count as absent.
+    /// The field is kept unless its value is zero, false or empty, in which case it is treated as absent.
     case unlessZero
-    /// Zero values are meaningful, as in `replicas: 0`.
+    /// The field is kept even if its value is zero, because zero is meaningful, as in `replicas: 0`.
     case always
     /// The value is discarded, because Docker accepts the key but never reads it.
     case never
@@ -80,7 +81,7 @@ struct StackSchemaField: Sendable {
   let key: String
   let shape: StackValueType
   let keeping: ValueRetention
-  /// The minor format version that introduced the field.
+  /// The stack file format that introduced the field, given as the `x` of `3.x`.
   let since: Int
   /// A validation rule that overrides the default rule of the field's type.
   let rule: StackValidationRule?

@@ -5,7 +5,7 @@ import SimBase
 ///
 /// Source: docker/cli `cli/compose/types/types.go`, `cli/command/stack/loader/loader.go`.
 struct UnsupportedStackKeyChecker {
-  /// The keys that have been seen in any service so far.
+  /// The keys, such as `build` or `restart`, that have appeared in any service definition so far.
   private var keys = Set<String>()
 
   private static let forbidden = [
@@ -40,7 +40,7 @@ struct UnsupportedStackKeyChecker {
         ? "Compose file contains unsupported options:\n\n\(found)" : "Configuration contains forbidden properties")
   }
 
-  /// The warnings to print about ignored keys.
+  /// The warnings to print about the service keys that `docker stack deploy` ignores.
   var warnings: [String] {
     let ignored = keys.intersection(Self.unsupported).sorted().joined(separator: ", ")
     var paragraphs = ignored.isEmpty ? [] : ["Ignoring unsupported options: \(ignored)\n"]

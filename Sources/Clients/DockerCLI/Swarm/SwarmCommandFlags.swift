@@ -31,7 +31,8 @@ enum SwarmCommandFlags {
   static let availability = Option(
     "availability", nil, default: "active", "Availability of the node (\"active\", \"pause\", \"drain\")")
 
-  /// Applies the flags to a `swarm.Spec`. An external CA without `cacert` gets `rootCertificate` as its certificate.
+  /// Applies the swarm flags to a `swarm.Spec`. If an `--external-ca` value has no `cacert` option, `rootCertificate`
+  /// is used as that CA's certificate.
   static func applyFlags(
     _ flags: ParsedFlags, to spec: inout GoValue, rootCertificate root: String = "", in host: any CLIHost
   ) {

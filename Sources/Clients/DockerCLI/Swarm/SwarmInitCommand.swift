@@ -63,7 +63,7 @@ enum SwarmInitCommand {
     if IPv4Subnet.parse(text) == nil { throw FlagError("invalid string being converted to CIDR: \(text)") }
   }
 
-  /// Returns an address pool without its host bits, as Go prints a network.
+  /// Returns an address pool in CIDR notation with its host bits cleared, as Go prints a network.
   private static func normalizeAddressPool(_ pool: String) -> String {
     IPv4Subnet.parse(pool)?.subnet.description ?? pool
   }

@@ -28,7 +28,7 @@ struct DockerContextStore {
     return try? JSON.parse(bytes)
   }
 
-  /// The metadata of all contexts, not sorted by name.
+  /// The `meta.json` contents of all Docker contexts. Callers that need them in name order must sort them.
   var records: [JSON] {
     let folder = session.configFolder + "/contexts/meta"
     return session.host.listDirectory(folder).compactMap { id in
@@ -43,8 +43,8 @@ struct DockerContextStore {
     do throws(HostFileError) { try session.save(settings: settings) } catch { throw CLIError(error.reason) }
   }
 
-  /// Removes a context and its certificates. The user's real Docker CLI reads these files too, so no reference to the
-  /// context may remain, including in `config.json`.
+  /// Removes a context and its certificates, and any reference to it in `config.json`. A leftover reference would
+  /// affect the user's real Docker CLI, which reads the same files.
   func removeContext(named name: String) throws(CLIError) {
     if session.settings["currentContext"].string == name { try setCurrentContext("default") }
     for kind in ["meta", "tls"] {

@@ -121,7 +121,8 @@ enum SystemDiskUsageCommand {
     session.print("{\(lists.joined(separator: ","))}")
   }
 
-  /// Returns an image's rows without digests. An untagged image shows `<none>` as its repository.
+  /// Returns an image's table rows for `docker system df -v`, with the digest left empty. An untagged image shows
+  /// `<none>` as its repository.
   private static func makeImageRows(_ image: JSON, isTruncated: Bool, now: Timestamp) -> [TableRow] {
     ImageListCommand.makeTableRows(image, isTruncated: isTruncated, showsDigest: false, now: now).map { row in
       var row = row
@@ -179,7 +180,8 @@ enum SystemDiskUsageCommand {
 }
 
 extension TableRow {
-  /// Returns the row with a field truncated at `mark`: `0B (virtual 2MB)` becomes `0B`.
+  /// Returns the row with the text of the field `name` cut off before the first `mark`. With the mark `(`, `0B (virtual
+  /// 2MB)` becomes `0B`.
   fileprivate func truncatingField(_ name: String, from mark: Character) -> TableRow {
     var row = self
     for place in row.fields.indices where row.fields[place].name == name {

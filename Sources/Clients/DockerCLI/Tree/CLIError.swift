@@ -22,7 +22,7 @@ package struct FlagError: Error, Sendable, Equatable {
   package var reason: String
   package init(_ reason: String) { self.reason = reason }
 
-  /// The reason as an error that ends the command, without the `invalid argument` prefix.
+  /// This flag error as a `CLIError`, whose message is the reason alone, without the `invalid argument` prefix.
   package var failure: CLIError { CLIError(reason) }
 }
 

@@ -13,8 +13,8 @@ package struct TableRow: GoObject {
   package var fields: [Field]
   /// The labels that `.Label "key"` looks up; nil if the row type has no labels.
   package var labels: SortedMap<String, String>?
-  /// Whether this is the header row. There, `.Label "a.b"` gives the last part of the key as a column title, and
-  /// unknown fields have no value.
+  /// Whether this is the table's header row. In the header row, `.Label "a.b"` returns the last part of the label's key
+  /// as a column title, and an unknown field has no value.
   package var isHeader = false
 
   package init(_ type: String, _ fields: [(String, GoValue)], labels: SortedMap<String, String>? = nil) {

@@ -19,7 +19,8 @@ package struct Option: Sendable {
     case list
     /// A flag that may be repeated; each value is also split at commas.
     case strings
-    /// A value with its own syntax and type name for the help. `check` may read files that the value names.
+    /// A flag value with its own syntax. The string is the type name that the help shows. `check` validates a value,
+    /// and may read files that the value names.
     case custom(String, Repeatability, check: @Sendable (String, any CLIHost) throws(FlagError) -> Void)
 
     package enum Repeatability: Sendable { case once, many }
@@ -31,7 +32,7 @@ package struct Option: Sendable {
   package var usage: String
   /// The default value, used when the flag is not given.
   package var defaultValue: String
-  /// The default as shown in the help; nil shows `defaultValue`.
+  /// The text that the help shows as the flag's default. If it is nil, the help shows `defaultValue`.
   package var shownDefault: String?
   package var isHidden: Bool
   /// The name of the flag that this flag is an alias for.
@@ -61,7 +62,7 @@ package struct Option: Sendable {
     self.init(name, short, .string, default: initial, hidden: isHidden, usage)
   }
 
-  /// Returns the flag as an alias whose values are stored under the flag `name`.
+  /// Returns a copy of this flag that is an alias of the flag `name`: its values are stored as values of that flag.
   package func asAlias(for name: String) -> Option {
     var option = self
     option.aliasedFlagName = name

@@ -35,7 +35,8 @@ struct MachineListRow {
     ])
   }
 
-  /// The table's column headers by field name. An unknown field has no value.
+  /// The column headers of `docker-machine ls` by field name, as the Go map from which a template renders the header
+  /// line.
   static let headers = GoValue.strings(
     SortedMap([
       ("Name", "NAME"), ("Active", "ACTIVE"), ("ActiveHost", "ACTIVE_HOST"), ("ActiveSwarm", "ACTIVE_SWARM"),
@@ -56,7 +57,8 @@ struct MachineListRow {
     return .pointer(.structure(type), .record(type, fields.map { GoValue(untyped: $0.value) }))
   }
 
-  /// Returns the name of the standalone Swarm master that shares a machine's discovery URL.
+  /// Returns the name of the machine that is the master of this machine's standalone (pre-swarm-mode) Swarm cluster.
+  /// The master is recognized by having the same discovery URL.
   private static func swarmMasterName(of machine: Machine, among all: [Machine]) -> String {
     let discovery = machine.flags.stringValue("swarm-discovery")
     if discovery.isEmpty { return "" }

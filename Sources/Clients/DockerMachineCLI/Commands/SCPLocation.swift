@@ -53,7 +53,8 @@ enum SCPLocation {
     }
   }
 
-  /// Returns the directory and name that a file or directory gets when it is copied to this path.
+  /// Returns the parent directory and the name that the file or directory `name` will have after it is copied to this
+  /// location.
   func destination(of name: String, isFolder isCopyFolder: Bool) throws(CLIError) -> (folder: String, name: String) {
     var whole = path
     if case .here(let host, _) = self { whole = host.absolutePath(path) }

@@ -20,7 +20,8 @@ struct MachineDriver: Sendable {
   var stopMessages: [String] = []
   /// The driver's required flags, each group with the error to report if one is missing.
   var requiredFlags: [(flags: [String], complaint: String)] = []
-  /// Returns the error for a power operation such as `start`; nil if the driver supports these operations.
+  /// A closure that returns the error message for an unsupported power operation such as `start`. It is nil if the
+  /// driver supports power operations.
   var unsupportedMessage: (@Sendable (_ verb: String) -> String)?
 
   /// Whether the machine boots from the boot2docker image that docker-machine caches.

@@ -23,7 +23,7 @@ struct Machine: Sendable {
     static let flags = "swarmlab.machine.flags"
   }
 
-  /// The network on the host engine that connects the machines.
+  /// The name of the Docker network that connects the machines, on the engine that runs their containers.
   static let network = "lab"
 
   var name: String
@@ -74,7 +74,7 @@ extension Machine {
     url = Machine.engineURL(address: address, portBinding: document["NetworkSettings"]["Ports"]["2376/tcp"][0])
   }
 
-  /// The machine state for each container status.
+  /// Maps the status of a machine's container to the machine's power state.
   private static let states: [String: PowerState] = [
     "running": .running, "paused": .paused, "restarting": .starting, "removing": .stopping, "created": .stopped,
     "exited": .stopped, "dead": .stopped,

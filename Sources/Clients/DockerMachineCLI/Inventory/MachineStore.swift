@@ -15,7 +15,7 @@ struct MachineStore {
   var certificates: String { root + "/certs" }
   func machineFolder(of name: String) -> String { root + "/machines/" + name }
 
-  /// Whether the CA certificate exists.
+  /// Whether the CA certificate `ca.pem` exists in docker-machine's storage directory.
   var hasAuthority: Bool { host.fileExists(certificates + "/ca.pem") }
 
   /// Writes a machine's `config.json` into the storage directory.
@@ -55,7 +55,7 @@ struct MachineStore {
   /// The external machines that were recorded with the driver `none`.
   var externalMachines: [Machine] { host.listDirectory(root + "/machines").compactMap(externalMachine) }
 
-  /// Returns the named external machine, or nil if there is none.
+  /// Returns the named machine if it was recorded with the driver `none`, as an engine outside the lab; otherwise nil.
   func externalMachine(_ name: String) -> Machine? {
     guard let bytes = try? host.readFile(machineFolder(of: name) + "/config.json"),
       let document = try? JSON.parse(bytes),

@@ -9,7 +9,8 @@ struct GoFlagParser {
   /// An invalid command line. The help is shown together with the reason.
   struct UsageError: Error {
     var reason: String
-    /// Whether one flag was given under two names. The reason then replaces `Incorrect Usage.` above the help.
+    /// Whether the error is that one flag was given under two of its names. In that case the error's reason is printed
+    /// above the help, instead of `Incorrect Usage.`.
     var isDuplicateFlag = false
   }
 

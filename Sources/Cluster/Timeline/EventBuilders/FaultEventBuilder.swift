@@ -74,7 +74,8 @@ struct FaultEventBuilder {
 }
 
 extension World {
-  /// Returns the timeline keys of the most severe active faults that may make a machine unreachable on these ports.
+  /// Returns references to the timeline events of the active faults that may make a machine unreachable on these ports.
+  /// Only the most severe of those faults are included.
   func unreachabilityCauses(of host: HostID, on ports: [UInt16] = [SwarmNode.managerPort]) -> [TimelineEvent.CauseKey] {
     func severity(of fault: Fault) -> Int {
       switch fault {

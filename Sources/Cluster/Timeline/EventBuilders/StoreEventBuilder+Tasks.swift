@@ -26,8 +26,8 @@ extension StoreEventBuilder {
 
   private func shortName(of task: SwarmTask) -> String { task.shortName(onNode: task.nodeID.map(nodeName)) }
 
-  /// For the services of the given new tasks, returns the task that previously occupied each slot, keyed by its short
-  /// name.
+  /// Returns the task that previously occupied each slot of the services that `newTasks` belong to. The keys are short
+  /// task names such as `web.2`.
   private func previousSlotOccupants(forNewTasks newTasks: [SwarmTask]) -> SortedMap<String, SwarmTask> {
     var holders = SortedMap<String, SwarmTask>()
     for service in Set(newTasks.compactMap(\.serviceID)).sorted() {

@@ -133,8 +133,8 @@ extension Availability {
 }
 
 extension UpdateStatus {
-  /// The timeline key of the task failure that stopped this update, if any. The task's ID is parsed from the end of
-  /// Docker's status message.
+  /// A reference to the timeline event of the failed task that stopped this update; empty if no task stopped it. The
+  /// task's ID is the last word of Docker's status message.
   fileprivate var failedTaskKeys: [TimelineEvent.CauseKey] {
     message.split(separator: " ").suffix(1).compactMap { TaskID(String($0)) }.map { .init(.end, $0) }
   }

@@ -53,7 +53,8 @@ extension SwarmRowBuilder {
     }
   }
 
-  /// Describes why a node fails a filter: the singular verb, the plural verb, and the rest of the sentence.
+  /// Describes why a node fails a scheduler filter, in three parts: the verb to use for one node, the verb to use for
+  /// several nodes, and the rest of the sentence.
   private func failurePhrase(of node: Node, filter: PlacementFilter, for task: SwarmTask) -> (String, String, String) {
     switch filter {
     case .ready where node.status.state == .ready:
@@ -71,7 +72,8 @@ extension SwarmRowBuilder {
     }
   }
 
-  /// Returns a node's unreserved CPU and memory, ignoring the reservations of one service.
+  /// Returns the CPU and memory of a node that its tasks have not reserved. Reservations by the tasks of `service`
+  /// count as free.
   package func unreservedResources(on node: Node, excludingService service: ServiceID? = nil) -> Resources {
     var free = node.description?.resources ?? Resources()
     for task in store.tasks(on: node.id).map(\.value) where !task.status.state.isTerminal {

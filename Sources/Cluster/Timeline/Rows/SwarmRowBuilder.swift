@@ -14,7 +14,8 @@ package struct SwarmRowBuilder {
   package let world: World
   let roster: MembershipCache
 
-  /// Calls `set` with the row of each object that differs from another store, or with nil for a removed object.
+  /// Compares this store with `other`, and calls `set` for each object that differs: with the object's new dashboard
+  /// row, or with nil if the object was removed.
   func forEachChangedRow(since other: Store, _ set: (DashboardSnapshot.RowKind, String, JSON?) -> Void) {
     func reportChangedRows<Key, Object: StoreObject>(
       kind: DashboardSnapshot.RowKind, table: (Store) -> SortedMap<Key, Shared<Object>>, makeRow row: (Object) -> JSON?
@@ -29,8 +30,8 @@ package struct SwarmRowBuilder {
     reportChangedRows(kind: .networks, table: \.networks, makeRow: makeRow)
   }
 
-  /// Adds a dashboard row for each object whose state in this manager's own store differs from the swarm's committed
-  /// state.
+  /// Adds a dashboard row for each object that differs between the local store of the manager `host` and the swarm's
+  /// committed state.
   func addDivergentRows(of host: HostID, to divergentRows: inout SortedMap<String, JSON>) {
     guard let own = world[host].store else { return }
     let manager = world.name(of: host)
@@ -114,7 +115,8 @@ extension TaskSpec {
   /// The image without its digest.
   package var image: String { String((container?.image ?? "").prefix { $0 != "@" }) }
 
-  /// A hash of the spec without its placement. It is short, so that it cannot be used to guess a password.
+  /// A hash of the task spec, ignoring its placement. The hash has only two bytes, so that it cannot be used to guess a
+  /// password that the spec contains.
   var fingerprint: String {
     var spec = self
     spec.placement = nil
