@@ -13,7 +13,8 @@ struct LatencyHistogram {
     sum += microseconds
   }
 
-  /// The recorded time in microseconds at this index, with all times sorted from shortest to longest.
+  /// The recorded time, in microseconds, that is at index `place` when all recorded times are sorted from shortest to
+  /// longest.
   subscript(place: Int) -> Int64 {
     var rest = min(place, count - 1)
     for (time, count) in counts {
@@ -25,7 +26,7 @@ struct LatencyHistogram {
 
   var mean: Int64 { count == 0 ? 0 : sum / Int64(count) }
 
-  /// The median as `ab` computes it: for an odd count, the mean of the middle value and the next.
+  /// The median as `ab` computes it. For an odd number of values, `ab` averages the middle value and the one after it.
   var median: Int64 { count > 1 && count % 2 == 1 ? (self[count / 2] + self[count / 2 + 1]) / 2 : self[count / 2] }
 
   /// The sample standard deviation of the recorded times, in microseconds.

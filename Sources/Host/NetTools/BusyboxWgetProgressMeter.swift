@@ -11,7 +11,7 @@ struct BusyboxWgetProgressMeter {
   private var lastSecond: Int64
   /// The number of bytes received.
   var receivedBytes = 0
-  /// Whether a body is being read.
+  /// Whether a response body is currently being downloaded.
   let isRunning: Bool
 
   init() {

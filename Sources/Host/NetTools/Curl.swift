@@ -15,7 +15,7 @@ struct Curl: NetProgram {
   /// The current phase of a transfer.
   enum TransferPhase: Equatable {
     case readingInput
-    /// The next transfer is about to start.
+    /// The previous transfer has ended, and the next has not started yet.
     case between
     case resolving
     case connecting
@@ -67,7 +67,7 @@ struct Curl: NetProgram {
   var reader = WebMessageReader(isAnswer: true)
   var isKept = false
 
-  /// The time of the next retry or of the next batch of URLs.
+  /// The time at which curl starts its next retry, or continues with the next batch of URLs.
   var wakeTime: Instant?
   var connectDeadline: Instant?
   var deadline: Instant?

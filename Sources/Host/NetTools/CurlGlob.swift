@@ -86,7 +86,8 @@ struct CurlGlob {
     if !text.isEmpty || parts.isEmpty { parts.append(.text(text)) }
   }
 
-  /// The expanded URL at this index, and the value that each `[…]` or `{…}` has in it. The last of them varies fastest.
+  /// The URL at this index among all the URLs that the pattern expands to, and the text that each `[…]` or `{…}` glob
+  /// stands for in that URL. As the index increases, the rightmost glob changes fastest.
   subscript(index: Int) -> (url: String, words: [String]) {
     var rest = index
     var url = ""

@@ -20,12 +20,13 @@ struct Netcat: NetProgram {
   private let halfClosesAtEOF: Bool
 
   private var address: IPv4Address?
-  /// The index in `ports` of the current port, which is also its socket number.
+  /// The index in `ports` of the port that is being tried. The index also serves as the number of that connection's
+  /// socket.
   private var index = 0
   private var isUp = false
   private var hasSucceeded = false
   private var deadline: Instant?
-  /// The number of idle timeouts so far; busybox exits at the second.
+  /// How many times the idle timeout has expired. Busybox `nc` exits the second time it expires.
   private var idleTimeouts = 0
   private var early: [UInt8] = []
   private var isInputOver = false

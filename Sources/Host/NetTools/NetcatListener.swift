@@ -27,7 +27,8 @@ struct NetcatListener: NetProgram {
     var isOver = false
   }
 
-  /// The fixed port that simulates the kernel-chosen port on which busybox `nc` listens when `-p` is not given.
+  /// The port that busybox `nc -l` listens on when `-p` is not given. A real kernel would choose a free port; the
+  /// simulation always uses this one.
   private static let ephemeralPort: UInt16 = 40_961
 
   init(_ options: ToolOptions, flavor: NetTool.Flavor) throws(ToolUsageError) {

@@ -28,7 +28,8 @@ struct Ping: NetProgram {
   /// The time at which `ping` stops waiting for missing replies.
   private var replyDeadline: Instant?
   private var deadline: Instant?
-  /// The host name of the responder. iputils looks it up at the first reply, and buffers output until then.
+  /// The host name of the machine that replies. The iputils `ping` looks up this name when the first reply arrives, and
+  /// holds back its output until the lookup finishes.
   private var peer: String?
   private var heldLines: [String] = []
 

@@ -20,8 +20,8 @@ struct RedisCLI: NetProgram {
   /// The interval between repetitions of the command (`-i`).
   private var pause: Duration? { isInteractive ? nil : options["i"].flatMap { Duration(seconds: $0) } }
 
-  /// The commands to send. The first `greetings` entries are the `AUTH` and `SELECT` commands that `-a` and `-n`
-  /// require; their replies are not printed.
+  /// The commands waiting to be sent. The queue starts with the `AUTH` and `SELECT` commands that `-a` and `-n`
+  /// require. `greetings` is the number of those commands, and their replies are not printed.
   private var queue: [[[UInt8]]] = []
   private var greetings = 0
   private var isWaiting = false

@@ -10,12 +10,14 @@ extension Outbox<NetAction> {
   mutating func print(_ line: String) { write(line + "\n") }
   /// Writes a line on standard error.
   mutating func writeError(_ line: String) { post(.write(.error, Array((line + "\n").utf8))) }
-  /// Exits with 128 plus the signal number, which is how a shell reports death by signal.
+  /// Posts an action that exits the program with code 128 plus the signal number, which is how a shell reports that a
+  /// signal killed a process.
   mutating func exitFromSignal(_ signal: Int) { post(.exit(Int32(truncatingIfNeeded: 128 + signal))) }
 }
 
 extension IPv4Address {
-  /// Parses a host that is an address literal and needs no DNS lookup. The only IPv6 address in a lab is loopback.
+  /// Parses a host that is written as an IP address and so needs no DNS lookup. The IPv6 loopback address `::1` becomes
+  /// `127.0.0.1`; no other IPv6 address is supported.
   init?(typed host: String) {
     if host == "::1" || host == "[::1]" {
       self = .loopback

@@ -107,7 +107,7 @@ struct Traceroute: NetProgram {
     out.print("traceroute to \(host) (\(address)), \(hops) hops max, \(flavor == .busybox ? 46 : 60) byte packets")
   }
 
-  /// Prints the completed hops and sends as many probes as the window allows.
+  /// Prints the hops whose probes have all finished, then sends more probes, up to the limit on probes in flight.
   private mutating func printHopsAndSendProbes(at now: Instant, into out: inout Outbox<NetAction>) {
     guard let address else { return }
     while probes.count >= (printedHopCount + 1) * probesPerHop {

@@ -17,7 +17,8 @@ public struct PersonaCatalog: Sendable, Equatable {
   public var startups: SortedMap<String, Duration> = [:]
   /// Additional images that every node has from the start.
   public var preloaded: [String] = []
-  /// File servers and log collectors outside the lab, as `HOST` or `HOST:PORT`.
+  /// The addresses of simulated file servers and log collectors that are not among the lab's machines, each as `HOST`
+  /// or `HOST:PORT`.
   public var outsideServers: [String] = []
 
   /// Creates a catalog of the built-in images. Unless `isStrict` is set, any other name gets a generic image.
@@ -35,7 +36,7 @@ public struct PersonaCatalog: Sendable, Equatable {
     entries = try PersonaFile.parseEntries(of: files)
   }
 
-  /// The default engine configuration, with this catalog's images and outside servers.
+  /// The default Docker engine configuration, set up with this catalog's images and with its `outsideServers`.
   public var engine: EngineConfig {
     var engine = EngineConfig()
     var library = PersonaLibrary(userPersonas: entries.map(\.persona), isStrict: isStrict)

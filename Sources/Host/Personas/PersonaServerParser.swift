@@ -39,7 +39,8 @@ struct PersonaServerParser {
     return .site(site)
   }
 
-  /// Parses the short forms `visits-in` and `page`. Without either, returns an empty site.
+  /// Parses a server that a persona file defines with the shorthand key `visits-in` or `page`. If neither key is
+  /// present, returns a site with no content.
   private func parseShorthandServer(_ values: [String: YAMLField]) throws(YAMLFileError) -> ServerDescription {
     if let host = values["visits-in"] { return .visitCounter(in: try host.stringValue()) }
     if let page = values["page"] {

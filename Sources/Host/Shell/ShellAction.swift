@@ -25,7 +25,8 @@ public struct ExternalCommand: Sendable, Equatable {
   public var environment: SortedMap<String, String>
   /// The program's working directory.
   public var directory: String
-  /// Whether the shell has nothing to run after this command: an entrypoint's last command, or a background job.
+  /// Whether the shell has nothing left to run after this command, as for the last command of an entrypoint script or
+  /// of a background job.
   public var isLast: Bool
 
   public init(
@@ -55,13 +56,15 @@ public enum ShellInput: Sendable {
   /// An external program wants to read standard input. Input is sent only on request, because most programs never read
   /// it and unread input must remain for the shell's next command.
   case wantsInput(ExternalProcessID)
-  /// An external program has stopped reading input until it sends `wantsInput` again, so writers to its pipe block.
+  /// An external program has stopped reading its standard input. Processes that write to its pipe block until the
+  /// program sends `wantsInput` again.
   case pausesInput(ExternalProcessID)
   /// An external program exited with this status.
   case ended(ExternalProcessID, status: Int)
   /// The host has no program with the requested name.
   case notFound(ExternalProcessID)
-  /// The host is out of memory and this shell uses the most, so its largest process is killed.
+  /// The container or node has run out of memory, and this shell is its largest consumer. The shell must kill its
+  /// largest process.
   case outOfMemory
 }
 

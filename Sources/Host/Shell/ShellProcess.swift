@@ -39,7 +39,8 @@ public struct ShellProcess: Sendable {
     public var startUnixSeconds: Int64
     /// The user that the shell runs as.
     public var user: UserIdentity
-    /// The names of the external programs of the container or node. They override applets, and `which` finds them.
+    /// The names of the external programs that the container or node provides. Such a program takes precedence over an
+    /// applet with the same name, and `which` reports it.
     public var programs: [String]
     /// Whether `timeout` exits with 128 plus the signal number, as busybox's does, instead of GNU's 124.
     public var hasBusybox = false
@@ -55,7 +56,8 @@ public struct ShellProcess: Sendable {
     public var limits = SortedMap<String, ProcessLimit>()
     /// The maximum estimated CPU time that the shell uses at one simulated instant, in nanoseconds (see `WorkBudget`).
     var work = WorkBudget.work
-    /// The external programs that handle signals, and so exit on a fatal signal even as PID 1 of a container.
+    /// The names of the external programs that install signal handlers. Unlike other programs, they exit on a
+    /// terminating signal even when they are PID 1 of a container.
     public var signalHandlingPrograms: [String]
 
     public init(
@@ -97,11 +99,12 @@ public struct ShellProcess: Sendable {
   var externals = SortedMap<Int, ExternalProcess>()
   var lastProcessID: Int
   var lastExternal = 0
-  /// The number of consecutive preemptions for exhausting the work budget.
+  /// How many times in a row the shell has had to yield because it exhausted its CPU budget.
   var consecutivePreemptions = 0
-  /// The time of the last step, and how much of the work budget was used at that simulated instant.
+  /// The simulated time of the shell's most recent step, and how much of its CPU budget the shell has used at that
+  /// time.
   var budgetUsage = WorkBudgetUsage(at: .zero)
-  /// The process ID at which scheduling resumes after a preemption.
+  /// The process ID of the task that runs first when the shell resumes after exhausting its CPU budget.
   var nextToRun: Int?
   /// The memory accounting for the shell's processes.
   var memory = MemoryAccounting()
@@ -203,7 +206,8 @@ public struct ShellProcess: Sendable {
 /// The time, files, random number generator and outbox that a shell uses during one step.
 struct ShellStepContext {
   let now: Instant
-  /// The estimated CPU time in nanoseconds, excluding frame execution, that is not yet charged to the work budget.
+  /// The real CPU time, in estimated nanoseconds, that has been used but not yet added to the shell's work budget. It
+  /// excludes the cost of executing stack frames.
   var work = 0
   var files: FileTree
   var rng: SeededRNG

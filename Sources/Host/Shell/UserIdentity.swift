@@ -98,7 +98,8 @@ struct AccountFile {
       ?? (text == "root" ? 0 : nil)
   }
 
-  /// Returns the entry for an ID. Root exists even without account files.
+  /// Returns the entry with this user or group ID. An entry for root (ID 0) is returned even if the account file is
+  /// missing.
   func entryForID(_ id: Int) -> AccountRecord? {
     entries.first { $0.field(2) == String(id) }
       ?? (id == 0 ? AccountRecord(fields: ["root", "x", "0", "0", "root", "/root"]) : nil)

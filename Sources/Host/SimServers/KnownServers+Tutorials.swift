@@ -74,7 +74,8 @@ extension KnownServers {
       .spring, routes: ["/health", "/actuator/health"].map { WebRoute("GET", URLPathPattern($0), health) })
   }
 
-  /// An empty Eureka service registry; the simulated tutorial services never register.
+  /// A Eureka service registry that always lists no services, because the simulated tutorial services never register
+  /// with it.
   static let eureka: WebSite = {
     var site = makeSpringBootSite()
     let apps: Template =

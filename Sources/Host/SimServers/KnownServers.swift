@@ -46,7 +46,8 @@ public enum KnownServers {
     return all
   }()
 
-  /// Returns the server for a reverse proxy image that is recognised only by its name, or nil for other images.
+  /// Returns the simulated server for a reverse proxy image that is identified only by its image name. Returns nil for
+  /// any other image.
   public static func proxyServer(of image: String) -> ServerDescription? {
     if image == "caddy" { return makeProxyServer(.caddy) }
     if image == "haproxy" || image.hasPrefix("haproxytech/haproxy") { return makeProxyServer(.haproxy) }

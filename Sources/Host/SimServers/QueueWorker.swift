@@ -82,7 +82,8 @@ struct QueueWorkerProgram: Sendable {
     TemplateContext(place: context, now: now, number: number, results: results)
   }
 
-  /// Starts the current stage's call, unless a call is in flight or the worker is pausing.
+  /// Starts the service call for the worker's current phase, unless a call is already in flight or the worker is
+  /// pausing.
   private mutating func startNextCall(
     in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {

@@ -121,7 +121,8 @@ struct RedisRequest {
     return pattern[place...].allSatisfy { $0 == UInt8(ascii: "*") }
   }
 
-  /// Matches one byte against the pattern element at this index. Returns the index of the next element, or nil.
+  /// Matches one byte against the glob pattern element at `position`. Returns the index of the next pattern element, or
+  /// nil if the byte does not match.
   private static func matchElement(_ byte: UInt8, pattern: [UInt8], at position: Int) -> Int? {
     guard position < pattern.count else { return nil }
     switch pattern[position] {

@@ -28,7 +28,8 @@ struct RedisPersistenceSettings: Sendable {
     return numbers.count == arguments.count && numbers.count % 2 == 0 ? numbers : nil
   }
 
-  /// Returns the delay between the last snapshot and the next, given the number of changes; nil if no rule applies.
+  /// Returns how long after the last snapshot the next one is due, given the number of changes since then; nil if no
+  /// `save` rule applies.
   func dumpDelay(afterChanges changes: Int) -> Duration? {
     if changes == 0 { return nil }
     return stride(from: 0, to: saveRules.count, by: 2).filter { saveRules[$0 + 1] <= changes }

@@ -27,7 +27,8 @@ struct RedisStore: Sendable {
   var changes = 0
   /// The memory limit in bytes.
   static let limit = 64 << 20
-  /// An upper bound on memory use. Writes add to it, and it is recomputed only when it exceeds the limit.
+  /// An upper bound on the memory use in bytes. Each write increases the estimate, and the real use is computed only
+  /// when the estimate exceeds the memory limit.
   private var estimatedMemory = 0
   /// When memory was last found to be full. Memory use is not recomputed until a key is removed or a second has passed.
   private var isFullSince: Instant?

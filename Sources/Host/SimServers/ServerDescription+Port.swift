@@ -34,7 +34,8 @@ extension ProgramEnvironment {
     arguments.flatMap { $0.includes(" ") ? $0.split(separator: " ").map(String.init) : [$0] }
   }
 
-  /// Returns the value of the first of these options that is present. A short option may be joined to it: `-p7000`.
+  /// Returns the value of the first of these options that is on the command line. The value may directly follow a short
+  /// option, as in `-p7000`.
   fileprivate func optionValue(forAnyOf names: [String]) -> String? {
     let words = commandWords
     for name in names {

@@ -15,7 +15,8 @@ public struct ServiceCall: Hashable, Sendable {
   public var name: String
   /// The fallback result if the call fails; nil if the whole request should fail instead.
   public var fallbackResult: Template?
-  /// A template that wraps a non-empty result, and refers to the raw result by the call's name: `, "quote": {quote}`.
+  /// A template that adds text around the call's result if the result is not empty. In the template, the call's name
+  /// stands for the original result, as in `, "quote": {quote}`.
   public var resultTemplate: Template?
   /// The time after which the call fails.
   public var timeout = Duration.seconds(5)

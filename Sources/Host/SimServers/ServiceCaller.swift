@@ -9,8 +9,8 @@ struct ServiceCaller: Sendable {
   /// A response parser for the call's protocol.
   private enum ResponseParser: Sendable {
     case web(WebMessageReader)
-    /// Parses a Redis reply. With `takesLast`, the result is only the element of a `BLPOP` reply, without the list
-    /// name.
+    /// Parses a Redis reply. `takesLast` is for `BLPOP`, which replies with a list name and an element: only the
+    /// element becomes the result.
     case redis(RedisProtocolParser, takesLast: Bool)
     case line([UInt8])
   }

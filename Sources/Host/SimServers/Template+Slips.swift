@@ -5,7 +5,8 @@ extension Template {
   public struct Scope: Sendable {
     /// The names of path parameters and service call results.
     public var names: [String]
-    /// Whether request placeholders are available. They are not in a queue worker, which handles no HTTP request.
+    /// Whether placeholders that refer to the HTTP request may be used. False for a queue worker's templates, because a
+    /// worker handles no HTTP requests.
     public var hasRequest: Bool
 
     public init(names: [String] = [], hasRequest: Bool = true) {

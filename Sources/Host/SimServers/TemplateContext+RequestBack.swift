@@ -4,7 +4,8 @@ import SimSockets
 // The responses of traefik/whoami. Source: traefik/whoami `app.go`; Go `net/http/request.go` (`Request.Write`).
 
 extension TemplateContext {
-  /// Writes the host name, the IP addresses and the request as Go serializes it, with sorted headers and CRLF.
+  /// Writes the response body of traefik/whoami: the host name, the IP addresses, and the HTTP request in Go's format,
+  /// with sorted headers and CRLF line endings.
   func writeWhoami(to bytes: inout [UInt8]) {
     if let name = place.commandLineOption("name") ?? place.environmentVariable("WHOAMI_NAME"), !name.isEmpty {
       bytes.append(contentsOf: "Name: \(name)\n".utf8)

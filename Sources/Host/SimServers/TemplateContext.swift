@@ -7,7 +7,7 @@ struct TemplateContext {
   var now: Instant
   var request: WebMessage?
   var remote: SocketAddress?
-  /// The number of requests or jobs so far, including this one.
+  /// The number of HTTP requests or queue jobs that the program has handled, including the current one.
   var number = 0
   /// The path parameters and service call results. If a name occurs twice, the last value wins.
   var results: [NamedBytes] = []

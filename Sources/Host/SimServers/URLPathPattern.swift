@@ -7,7 +7,8 @@ public struct URLPathPattern: Hashable, Sendable, ExpressibleByStringLiteral {
     case any(String)
   }
 
-  /// The whole path if it has no wildcards; otherwise nil. Most patterns have no wildcards and are compared directly.
+  /// The pattern's literal path if the pattern has no wildcards; otherwise nil. It lets most patterns be matched with a
+  /// plain comparison.
   private let plain: [UInt8]?
   private let parts: [PathSegment]
   private let isOpen: Bool

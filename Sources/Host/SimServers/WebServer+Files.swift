@@ -89,7 +89,8 @@ extension WebServer {
       + (isFolder ? "/" : "")
   }
 
-  /// Hashes a file's contents, eight bytes at a time because pages are requested often.
+  /// Returns a hash of a file's contents. It processes eight bytes at a time for speed, because files are requested
+  /// often.
   private static func contentHash(of bytes: [UInt8]) -> UInt64 {
     bytes.withUnsafeBytes { raw in
       var hash = UInt64(raw.count)

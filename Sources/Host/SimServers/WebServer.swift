@@ -28,7 +28,7 @@ struct WebServer: Sendable {
   var exchanges: SortedMap<SocketNumber, PendingHTTPExchange> = [:]
   var sockets: SortedMap<SocketNumber, WebSocketReader> = [:]
   private var caller = ServiceCaller()
-  /// The client connection for each service call in flight.
+  /// Maps the ID of each service call in flight to the client connection whose request is waiting for that call.
   private var callers: SortedMap<Int, SocketNumber> = [:]
   private var deadlines = DeadlineHeap<SocketNumber>()
   /// The number of requests received so far.
@@ -89,7 +89,8 @@ struct WebServer: Sendable {
     return connections.removeValue(socket) != nil || isSocket
   }
 
-  /// Sets a connection's timer, unless an earlier timer is already set. When that timer fires, it schedules the next.
+  /// Sets a connection's timer, unless the connection already has one that fires earlier. In that case the later timer
+  /// is scheduled when the earlier one fires.
   private mutating func scheduleTimer(for socket: SocketNumber, at instant: Instant) {
     if let armed = deadlines[socket], armed <= instant { return }
     deadlines.set(socket, to: instant)
@@ -208,7 +209,7 @@ struct WebServer: Sendable {
 
   // MARK: Exchanges
 
-  /// Starts the next service call of an exchange, or sends its response if none is left.
+  /// Starts the next service call that a pending HTTP request needs, or sends the response if no calls remain.
   private mutating func advanceExchange(
     on socket: SocketNumber, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {
@@ -231,7 +232,8 @@ struct WebServer: Sendable {
     }
   }
 
-  /// Resumes a waiting exchange, then the requests queued behind it. The wait does not count as idle time.
+  /// Continues a request that was waiting for a delay or a service call, then serves the requests queued behind it. The
+  /// time spent waiting does not count toward the connection's idle timeout.
   private mutating func resumeExchange(
     on socket: SocketNumber, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) {

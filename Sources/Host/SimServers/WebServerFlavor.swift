@@ -21,7 +21,8 @@ public enum WebServerFlavor: UInt8, Hashable, Sendable {
   /// Busybox's `httpd` with a script.
   case busybox
 
-  /// A response header, for defining the order of headers.
+  /// Identifies one HTTP response header, so that each imitated server can list the order in which it sends its
+  /// headers.
   enum HeaderField: Sendable {
     case server, date, type, length, modified, connection, tag, ranges
     /// The headers that the route adds.

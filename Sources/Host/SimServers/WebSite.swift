@@ -27,7 +27,8 @@ public struct WebSite: Hashable, Sendable {
   /// The kind of reverse proxy that this site is, if any. When `proxy` is set, `routes` and `folder` are ignored.
   public var proxyKind: ProxyKind?
   public var proxy: ProxyConfig?
-  /// Whether this site comes from a configuration reload. If so, an invalid configuration does not stop the container.
+  /// Whether this site was created by reloading the configuration of a running proxy. If so, an invalid configuration
+  /// does not stop the container.
   public var isReloaded: Bool = false
 
   public init(
@@ -43,7 +44,7 @@ public struct WebSite: Hashable, Sendable {
 
   /// A crash of the server after a fixed number of requests.
   public struct Crash: Hashable, Sendable {
-    /// The number of the last request that is answered.
+    /// The number of requests that the server answers before it crashes.
     public var requests: Int
     /// The exit code.
     public var code: Int32
@@ -144,7 +145,7 @@ public struct StaticFileDirectory: Hashable, Sendable {
   public var path: String
   /// The name of the file that is served for a directory.
   public var index = "index.html"
-  /// The base date for `Last-Modified`: the date of the image's files.
+  /// The date of the image's files, from which each file's `Last-Modified` header is derived.
   public var date: Timestamp
 
   public init(

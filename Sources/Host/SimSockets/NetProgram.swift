@@ -8,7 +8,8 @@ import SimBase
 public protocol NetProgram: Sendable {
   /// When the program must next be woken; nil if it has no timer.
   var nextDeadline: Instant? { get }
-  /// The port that the program listens on; nil for most commands, and for servers whose ports the engine tracks.
+  /// The port that the program listens on. It is nil for commands that do not listen, and also for container servers,
+  /// because the engine keeps track of their ports.
   var openPort: ListeningPort? { get }
   /// Advances the program's state machine by one event, and posts the resulting actions to `out`.
   mutating func step(

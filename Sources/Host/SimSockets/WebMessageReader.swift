@@ -111,8 +111,8 @@ public struct WebMessageReader: Sendable {
     return parts
   }
 
-  /// Marks the connection as closed. Returns the current response if closing the connection ends its body. Returns nil
-  /// if there is no such response or it was truncated.
+  /// Tells the reader that the connection has closed. If the current response has a body that extends to the end of the
+  /// connection, returns that response. Otherwise, including for a truncated response, returns nil.
   public mutating func finishAtEndOfStream() -> WebMessage? {
     defer { stage = .over }
     return stage == .untilEnd ? message : nil
@@ -130,7 +130,7 @@ public struct WebMessageReader: Sendable {
   /// Whether the connection can end now without truncating a response.
   public var mayEnd: Bool { stage == .untilEnd || stage == .over || (isBetweenMessages && status > 0 && !isInterim) }
 
-  /// The number of outstanding bytes in a body of known length; nil in any other state.
+  /// The number of body bytes still to arrive; nil unless the reader is in the middle of a body of known length.
   public var missingBodyBytes: Int? { if case .body(let missing) = stage { missing } else { nil } }
 
   /// The unparsed bytes. After an error, these are the bytes that caused it.
@@ -246,7 +246,8 @@ public struct WebMessageReader: Sendable {
     return buffer[readOffset..<(end > readOffset && buffer[end - 1] == 13 ? end - 1 : end)]
   }
 
-  /// Returns the state for reading a message's body, according to its framing.
+  /// Returns the parse phase in which to read a message's body, depending on whether the body has a content length, is
+  /// chunked or extends to the end of the connection.
   private mutating func bodyStage(of head: WebMessage) throws(WebMessageError) -> ParsePhase {
     if isResponse, let status = head.status {
       let isBare = answersHead || (100..<200).contains(status) || status == 204 || status == 304

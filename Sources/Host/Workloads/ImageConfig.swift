@@ -109,7 +109,8 @@ extension HealthCheck: Archivable {
   }
 }
 
-/// An image's defaults for the containers created from it. A nil list represents JSON null.
+/// The default settings that an image gives to the containers created from it. A list that is nil appears as `null` in
+/// the image's JSON.
 public struct ImageConfig: Hashable, Sendable {
   /// The user that containers run as; empty for root.
   public var user = ""

@@ -31,7 +31,7 @@ struct InformationalCommand {
       onStop: .none)
   }
 
-  /// The version and informational commands of one program.
+  /// Describes one known program: its version, and the invocations that only print information and exit.
   private struct KnownProgram {
     /// The program's official image.
     var image: String

@@ -14,7 +14,8 @@ struct LineEditor: Sendable {
   private var draft: [[UInt8]] = []
 
   private static let historyLimit: Int = 500
-  /// The control key equivalent to each escape sequence.
+  /// Maps each terminal escape sequence, such as that of an arrow key, to the control key that has the same editing
+  /// effect.
   private static let sequences: [String: UInt8] = [
     "A": 16, "B": 14, "C": 6, "D": 2, "H": 1, "1~": 1, "7~": 1, "F": 5, "4~": 5, "8~": 5, "3~": 4,
   ]

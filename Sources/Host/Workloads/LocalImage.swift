@@ -20,7 +20,7 @@ public struct LocalImage: Sendable {
   public enum BehaviourOrigin: Hashable, Sendable {
     /// The image's command is a known program with this name.
     case command(String)
-    /// The image contains a program file that was recognized as the program of the known image `like`.
+    /// The image contains a program file that was recognized as the program of a known image, whose name is in `like`.
     case program(String, like: String)
     /// The image's name resembles that of a known image.
     case name(like: String)
@@ -148,8 +148,8 @@ extension Persona {
     }
   }
 
-  /// Copies the main program and services of another persona. Interpreters such as `python` then run that program too,
-  /// because scripts in their languages are not simulated.
+  /// Copies the main program and services of another persona. Interpreters such as `python` also run the copied
+  /// program, because the simulator cannot execute their scripts.
   private mutating func adoptBehaviour(from other: Persona) {
     if let program = other.binaries.first?.program { fallbackProgram = program }
     addServices(other.services)

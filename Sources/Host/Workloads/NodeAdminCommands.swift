@@ -2,13 +2,14 @@ import SimBase
 
 /// The administration commands that a simulated node supports, and the hints printed for commands that it lacks.
 public enum NodeAdminCommands {
-  /// The commands that are forwarded to `World`, the simulation of the whole lab, because they affect more than the
-  /// node.
+  /// The names of the commands whose effects reach beyond one node. They are passed to the lab-wide simulation
+  /// (`World`) to run.
   static let names: [String] = [
     "exportfs", "firewall-cmd", "halt", "journalctl", "poweroff", "reboot", "service", "shutdown", "systemctl", "ufw",
   ]
 
-  /// Returns the normalized command line to forward to `World`; nil if it is not a node administration command.
+  /// Returns a node administration command in normalized form, ready to be passed to the lab-wide simulation (`World`).
+  /// Returns nil for any other command.
   public static func parseAdminCommand(_ commandLine: [String]) -> [String]? {
     guard let path = commandLine.first else { return nil }
     let name = LocalImage.baseName(path)

@@ -7,7 +7,8 @@ import SimBase
 ///
 /// Source: Docker Hub, 2025.
 enum OfficialImageTags {
-  /// Returns whether an official image plausibly has this tag. An image that is not in the table has every tag.
+  /// Returns whether the official image `name` is likely to have this tag on Docker Hub. Returns true for any tag if
+  /// the image's versions are not known.
   static func isPlausibleTag(_ tag: String, of name: String) -> Bool {
     guard let newest = newest[name] else { return true }
     // Traefik names each release after a cheese.
@@ -36,7 +37,8 @@ enum OfficialImageTags {
     return variants.contains(String(word)) || (word.isEmpty && !text.isEmpty)
   }
 
-  /// The newest version of each image, with headroom for future releases. Further components are not checked.
+  /// The highest version accepted in each official image's tags, set somewhat above the latest release to allow for
+  /// future ones. Version components beyond those listed are not checked.
   private static let newest: SortedMap<String, [Int]> = [
     "alpine": [3, 25], "bash": [5, 4], "busybox": [1, 39], "centos": [8], "debian": [14], "docker": [30],
     "hello-world": [], "httpd": [2, 4], "mariadb": [13], "memcached": [1, 6], "mongo": [9], "mysql": [10],

@@ -14,7 +14,8 @@ extension Persona {
     }
   }
 
-  /// A variant of this persona for build steps, in which servers, package managers and compilers exit at once with 0.
+  /// A copy of this persona for running image build steps. In the copy, servers, package managers and compilers exit
+  /// immediately with code 0.
   public var forBuilding: Persona {
     var persona = self
     let nothing = SimulatedProgram(ending: .exit(0))

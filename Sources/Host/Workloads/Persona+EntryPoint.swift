@@ -8,10 +8,11 @@ extension Persona {
   public struct EntryPoint: Equatable, Sendable {
     /// The program that the script prepends.
     public var program: String
-    /// The non-option arguments that also make the script prepend the program: subcommands such as `serve`, and file
-    /// suffixes such as `.conf`.
+    /// The first arguments, other than options, that make the entrypoint script prepend the main program. An element is
+    /// either a subcommand such as `serve` or a file suffix such as `.conf`.
     public var triggerArguments: [String]
-    /// Whether the script prepends the program for any first argument that is not a command, such as a URL for curl.
+    /// Whether the entrypoint script prepends the main program whenever the first argument is not itself a command. For
+    /// example, the curl image prepends `curl` to a URL.
     public var acceptsAnyArgument: Bool
 
     public init(_ program: String, words: [String] = [], takesAnyWord: Bool = false) {
@@ -21,7 +22,8 @@ extension Persona {
     }
   }
 
-  /// Returns the command line that finally runs, after removing wrapper scripts and applying the entrypoint's rule.
+  /// Returns the command line that actually runs: entrypoint wrapper scripts are removed, and the image's main program
+  /// is prepended if the entrypoint script would prepend it.
   func applyingEntryPoint(_ commandLine: [String]) -> [String] {
     var rest = commandLine[...]
     // A wrapper ends in `exec "$@"`. Without arguments, or with only options, it runs the image's main program.

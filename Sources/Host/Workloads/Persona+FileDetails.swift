@@ -2,7 +2,8 @@ import Shell
 import SimBase
 
 extension Persona {
-  /// The accounts that official images have for their programs. Source: their Dockerfiles.
+  /// The user ID and home directory of the account that each official image creates for its server. Source: the images'
+  /// Dockerfiles.
   static let accounts: SortedMap<String, (number: Int, home: String)> = [
     "mysql": (999, "/var/lib/mysql"), "nginx": (101, "/var/cache/nginx"), "node": (1_000, "/home/node"),
     "postgres": (999, "/var/lib/postgresql"), "rabbitmq": (999, "/var/lib/rabbitmq"), "redis": (999, "/data"),

@@ -2,7 +2,8 @@ import Shell
 import SimBase
 
 extension Persona {
-  /// Returns the initial file system of this image's containers, which has only the commonly inspected files.
+  /// Returns the file system that this image's containers start with. It contains only the files that users commonly
+  /// look at, not the whole image.
   public func initialFiles() -> FileTree {
     var tree = FileTree()
     let directories = [

@@ -32,8 +32,8 @@ extension Persona {
     return .traefik(major: major)
   }
 
-  /// Returns the services of a reverse proxy with this configuration: the same server on each port, and once more
-  /// without a port, so that the proxy starts before it receives a request.
+  /// Returns the services of a reverse proxy with this configuration. There is one service for each port, plus one
+  /// without a port, which makes the proxy start before its first request arrives. All run the same server.
   public func services(for config: ProxyConfig, isReloaded: Bool) -> [PersonaService] {
     guard var site = proxySite else { return [] }
     (site.proxy, site.isReloaded, site.log) = (config, isReloaded, config.logsRequests ? site.log : nil)

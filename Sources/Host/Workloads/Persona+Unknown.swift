@@ -59,7 +59,7 @@ extension Persona {
     return persona
   }
 
-  /// Returns the simulation of a binary file that was added to the image and is invoked by its path.
+  /// Returns the simulated program for a command that invokes, by its path, a binary file that was added to the image.
   func program(forBinaryInvokedBy command: ExternalCommand, files: FileTree) -> Shared<SimulatedProgram>? {
     guard let word = command.arguments.first, word.includes("/"),
       case .file(let bytes)? = files.entry(FileTree.absolutePath(word, from: command.directory))?.content,
@@ -68,8 +68,8 @@ extension Persona {
     return command.isLast ? fallbackProgram : Shared(SimulatedProgram(ending: .exit(0), onStop: .none))
   }
 
-  /// Returns the simulation of an arbitrary command in an unknown image; nil if the image is fully modelled. A
-  /// container's main command is assumed to serve, and any other command to succeed and exit.
+  /// Returns a simulated program for any command in an image that the simulator does not know; nil for a known image.
+  /// The program acts as a server if it is the container's main command, and otherwise exits successfully.
   func programForUnknownImage(_ commandLine: [String], isMain: Bool) -> Shared<SimulatedProgram>? {
     guard runsAnything, let main = binaries.first, let first = commandLine.first else { return nil }
     let questions = ["--help", "--version", "-h", "help", "version"]

@@ -49,7 +49,7 @@ public struct Persona: Equatable, Sendable {
 
   /// The set of standard command-line tools that an image has.
   public enum Toolbox: UInt8, Hashable, Sendable {
-    /// None at all: a single binary in an empty file system.
+    /// The image has no standard tools, only a single binary in an otherwise empty file system.
     case none
     /// Busybox and all its applets.
     case busybox
@@ -71,9 +71,10 @@ public struct Persona: Equatable, Sendable {
   public var config = ImageConfig()
   /// Entrypoint scripts that execute their arguments, such as `/docker-entrypoint.sh`.
   public var wrappers: [String] = []
-  /// The rule by which entrypoint scripts prepend the image's main program; nil if they never do.
+  /// Describes when the image's entrypoint script puts the main program's name in front of the command; nil if the
+  /// script never does.
   public var entryPoint: EntryPoint?
-  /// The version in the image's tag, if any.
+  /// The version number that the image's tag contains, such as `1.27` in `nginx:1.27`; nil if the tag has none.
   public var release: String?
   /// Whether the tag marks the image as Alpine-based, regardless of its layers.
   var isAlpine = false
@@ -84,7 +85,8 @@ public struct Persona: Equatable, Sendable {
   public var toolbox = Toolbox.debian
   /// Tools in addition to the toolbox, such as `curl`.
   public var extraTools: [String] = []
-  /// Whether the image accepts every command and runs it like its first binary. This is true for unknown images.
+  /// Whether any command is accepted and behaves like the first entry of `binaries`. True for images that the simulator
+  /// does not know.
   public var runsAnything = false
   /// Whether the persona is used for a build step.
   var isForBuilding: Bool = false
@@ -94,7 +96,7 @@ public struct Persona: Equatable, Sendable {
   public var files: [File] = []
   /// The image's servers and background workers.
   public var services: [PersonaService] = []
-  /// The behaviour of an unrecognized executable that was added to the image as a file.
+  /// The simulated program that runs for an executable file that was added to the image and is not recognized.
   public var fallbackProgram = Shared(SimulatedProgram(prologue: [.pause(.milliseconds(200)), .print("started")]))
 
   public init(_ name: String, layers: [Layer]) {

@@ -119,7 +119,7 @@ extension PersonaLibrary {
     return persona
   }
 
-  /// Alternative command names for an image's main program.
+  /// The other command names by which each image's main program can be invoked.
   private static let otherNames: SortedMap<String, [String]> = [
     "config.yml": ["registry"], "httpd-foreground": ["httpd"], "mariadbd": ["mysqld"],
   ]

@@ -23,7 +23,8 @@ public struct PersonaLibrary: Sendable {
   public var userPersonas: [Persona]
   /// Whether unknown repositories are rejected, as Docker Hub would reject them.
   public var isStrict: Bool
-  /// Whether images have detailed file systems. False for labs saved before format 4, whose images have minimal files.
+  /// Whether images get realistic file owners, modes and configuration files. It is false for labs loaded from a save
+  /// file format older than version 4; their images have only a minimal set of files.
   public var hasDetailedFiles = true
 
   /// Overrides of the server startup time, by persona name.

@@ -107,7 +107,8 @@ public struct RecognizedServerCommand: Sendable {
 }
 
 extension RecognizedServerCommand {
-  /// Returns the program and services of a server that was installed as a package, taken from its official image.
+  /// Returns the simulated program and services of a server that was installed with a package manager. They are copied
+  /// from the persona of that server's official image.
   static func installedPackageServer(named name: String, in image: LocalImage, basePersona base: Persona) -> (
     SimulatedProgram, [PersonaService]
   )? {

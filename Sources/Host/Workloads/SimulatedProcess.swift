@@ -26,7 +26,8 @@ public enum ProcessInput: Sendable {
   case ended(ExternalProcessID, Int32)
   /// An external command does not exist.
   case notFound(ExternalProcessID)
-  /// The container is out of memory and this process uses the most, so its largest subprocess is killed.
+  /// The container has run out of memory, and this process is its largest consumer. The process must kill its largest
+  /// subprocess.
   case outOfMemory
 }
 
@@ -36,15 +37,17 @@ public enum ProcessAction: Sendable, Equatable {
   case write(OutputStream, [UInt8])
   /// Reports that the process or one of its subprocesses was OOM-killed.
   case ranOutOfMemory
-  /// Checks and optionally reloads the container's reverse proxy configuration. An invalid one ends the process.
+  /// Validates the configuration of the container's reverse proxy, and applies it if `reloads` is true. An invalid
+  /// configuration makes the process exit.
   case checkProxy(reloads: Bool)
   /// Exits with this code.
   case exit(Int32)
-  /// Runs an external command that needs more than the process and its files, such as `ping` or `ps`.
+  /// Asks the engine to run a command, such as `ping` or `ps`, that needs the network or other state outside this
+  /// process and its files.
   case run(ExternalProcessID, ExternalCommand)
   /// Sends stdin data to an external command that requested it.
   case feed(ExternalProcessID, [UInt8])
-  /// Closes an external command's stdin.
+  /// Closes the standard input of an external command that the process started.
   case endFeed(ExternalProcessID)
   /// Sends a signal to an external command.
   case signal(ExternalProcessID, Signal)
@@ -60,15 +63,18 @@ public struct ProcessStartOptions: Sendable {
   public var processID = 1
   /// Whether the process is PID 1, which the kernel protects from signals that it does not handle.
   public var isInit = true
-  /// Whether this is the container's main command, even if an init process is PID 1.
+  /// Whether this process runs the container's main command. It is true even when a separate init process (`--init`) is
+  /// PID 1.
   public var isMain = true
   /// Whether the process is interactive, with stdin open on a terminal.
   public var isTerminal = false
   /// Whether the standard file descriptors are attached to a terminal.
   public var hasTerminal = false
-  /// The container's stop signal, which requests a shutdown in addition to SIGTERM, SIGINT and SIGQUIT.
+  /// The container's configured stop signal. The program treats this signal as a request to shut down, as it does
+  /// SIGTERM, SIGINT and SIGQUIT.
   public var stopSignal = Signal.terminate
-  /// Whether a server that a script started with `exec` receives the script's signals. False in labs saved in format 1.
+  /// Whether signals sent to a shell script go to the server that the script started with `exec`. It is false only for
+  /// labs loaded from version 1 of the save file format.
   public var signalsSuccessor = true
   /// Whether the process runs in a node container.
   public var isMachine: Bool = false
@@ -113,7 +119,8 @@ public struct SimulatedProcess: Sendable {
   }
 
   private var program: ProgramExecution?
-  /// The state of the process's shell; empty if it has no shell. An array stores the large value out of line.
+  /// The state of the process's shell, as an array of zero or one element. The array keeps this large value on the
+  /// heap, so that processes without a shell stay small.
   private var commands: [EmbeddedShell] = []
   private let isInit: Bool
   private let isMain: Bool
@@ -178,7 +185,8 @@ public struct SimulatedProcess: Sendable {
   /// The shell and its subprocesses, with their command lines; empty for a persona's program.
   public var processes: [(processID: Int, command: String)] { commands.first?.shell.processes ?? [] }
 
-  /// The memory usage in bytes at the last measurement, which follows each large increase. It is 0 without a shell.
+  /// The memory usage in bytes when it was last measured. A measurement is taken after each large increase. The value
+  /// is 0 for a process that has no shell.
   public var lastMeasuredMemory: Int { commands.first?.shell.lastMeasuredMemory ?? 0 }
   /// The current memory usage in bytes, measured on each access.
   public var currentMemory: Int { commands.first?.shell.currentMemory ?? 0 }

@@ -27,8 +27,8 @@ public struct SimulatedProgram: Hashable, Sendable {
   public enum StopReaction: Hashable, Sendable {
     /// The program exits with this code after a shutdown delay.
     case exits(Int32, after: Duration)
-    /// The program has no signal handler. As PID 1 it keeps running, because the kernel ignores the signal; otherwise
-    /// it is terminated.
+    /// The program has no handler for the stop signal. If it is PID 1, the kernel ignores the signal and the program
+    /// keeps running; otherwise the signal terminates it.
     case none
   }
 
@@ -36,12 +36,12 @@ public struct SimulatedProgram: Hashable, Sendable {
   public var prologue: [ProgramStep]
   /// The steps that repeat forever; empty for none.
   public var rounds: [ProgramStep]
-  /// What happens after the prologue if there are no rounds.
+  /// What the program does after its startup steps (`prologue`), if it has no repeating steps (`rounds`).
   public var ending: Ending
   /// The response to a stop signal.
   public var onStop: StopReaction
 
-  /// Creates a program. One without steps starts serving immediately.
+  /// Creates a simulated program. A program that has no steps starts serving immediately.
   public init(
     prologue: [ProgramStep] = [], rounds: [ProgramStep] = [], ending: Ending = .serve,
     onStop: StopReaction = .exits(0, after: .milliseconds(5))
@@ -54,11 +54,11 @@ public struct SimulatedProgram: Hashable, Sendable {
 }
 
 extension SimulatedProgram {
-  /// Creates the program for a trivial command that needs no shell, optionally wrapped in `sh -c`: `sleep 10`,
-  /// `tail -f /dev/null`, `true` or `false`. Returns nil for any other command.
+  /// Creates the program for a trivial command that needs no shell, optionally wrapped in `sh -c`: `sleep 10`, `tail -f
+  /// /dev/null`, `true` or `false`. Returns nil for any other command.
   ///
-  /// Sleeping containers and trivial health probes make up most of a storm, and a shell for each would use a hundred
-  /// times the memory.
+  /// Most processes in a load test are sleeping containers and trivial health probes. Running a shell for each would
+  /// use a hundred times as much memory.
   public init?(plainCommand commandLine: [String]) {
     var commandLine = commandLine
     commandLine[0] = String(commandLine[0].split(separator: "/").last ?? "")
@@ -96,7 +96,8 @@ extension SimulatedProgram {
 /// otherwise.
 public struct ProgramExecution: Sendable {
   private let program: Shared<SimulatedProgram>
-  /// The index of the next step in the prologue followed by the rounds.
+  /// The index of the next step to run, counting the startup steps (`prologue`) first and the repeating steps
+  /// (`rounds`) after them.
   private var stepIndex: UInt32 = 0
   private var round: UInt32 = 1
   private var stopCode: Int32 = 0

@@ -5,7 +5,7 @@ import SimBase
 /// It buffers a line until Enter, echoes input and supports line editing. ^C sends a signal, and ^D on an empty line
 /// signals end of file. On output, each line feed is preceded by a carriage return.
 public struct Terminal: Sendable {
-  /// A result of keyboard input.
+  /// An effect of typing at the terminal: bytes to echo, input for the process, a signal or the end of input.
   public enum InputEffect: Sendable, Equatable {
     /// Bytes to echo to the user.
     case echo([UInt8])

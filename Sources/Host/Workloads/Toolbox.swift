@@ -27,7 +27,8 @@ extension Persona.Toolbox {
     "rabbitmq": ["rabbitmq-diagnostics", "rabbitmqctl"],
   ]
 
-  /// The tools that are neither shell builtins nor applets, and that the engine therefore runs.
+  /// The names of the tools that the container engine runs on the shell's behalf, because they are neither shell
+  /// builtins nor applets.
   static let hosted: [String] =
     [
       "ab", "apachectl", "apk", "apt", "apt-get", "arp", "clear", "curl", "df", "dig", "docker", "free", "getent",

@@ -11,15 +11,16 @@ enum TutorialProgramMatcher {
     var behaviour: LocalImage.BehaviourOrigin
   }
 
-  /// Strings that identify one tutorial's program, with the persona of that tutorial's image.
+  /// For each known tutorial, the strings that identify its program, and the name of the persona that simulates it.
   private static let texts: [(words: [String], persona: String)] = [
     (["redis", "Hello World! I have been seen"], "stackdemo"), (["redis", "cannot connect to Redis"], "get-started"),
     (["voter_id", "rpush"], "vote"), (["FROM votes GROUP BY vote"], "result"),
     (["Processing vote for"], "worker"), (["Starting accountservice"], "accountservice"),
   ]
 
-  /// Matches an image to a persona: first a user-defined persona by name, then by the program that the command runs,
-  /// then a built-in persona by name. Returns nil if nothing matches.
+  /// Finds the persona for a locally built image. Tries, in order: a user-defined persona that matches the image's
+  /// name, a persona that matches the program that the command runs, and a built-in persona that matches the image's
+  /// name. Returns nil if none matches.
   static func matchPersona(for commandLine: [String], of image: LocalImage, in library: PersonaLibrary) -> PersonaMatch?
   {
     for name in image.names {
@@ -67,7 +68,8 @@ enum TutorialProgramMatcher {
     return [stem] + ["-linux", "-jar"].compactMap { stem.firstRange(of: $0).map { String(stem[..<$0.lowerBound]) } }
   }
 
-  /// Returns the source file that an argument implies: `app.py` for gunicorn's `app:app`, or flask's or npm's default.
+  /// Returns the source file that a command argument implies, such as `app.py` for gunicorn's `app:app`. For `flask`
+  /// and `npm`, returns the file that they run by default.
   private static func impliedSourceFile(of argument: String) -> String? {
     switch argument {
     case "flask": "app.py"
@@ -78,7 +80,8 @@ enum TutorialProgramMatcher {
 
   // MARK: Ports and hosts
 
-  /// Adapts a persona to the port that the source, command or image specifies, and to a hit counter's page and Redis.
+  /// Adapts a persona to listen on the port that the program's source code, the command line or the image specifies. If
+  /// the program is a hit counter, also adopts its page text and Redis settings.
   private static func adaptPersona(_ persona: Persona, toSource text: String, commandLine: [String], image: LocalImage)
     -> Persona
   {

@@ -1,7 +1,8 @@
 import Crypto
 import SimBase
 
-/// Applets that create users and groups. They accept busybox, Debian and shadow options, since Dockerfiles use all.
+/// Applets that create users and groups. They accept the options of the busybox, Debian and shadow-utils versions,
+/// because Dockerfiles use all three.
 enum AccountApplets {
   /// A command's parsed options, keyed by letter or long name, and its operands.
   private struct ParsedArguments {

@@ -43,7 +43,8 @@ enum Applet: String, CaseIterable, Sendable {
     /// The applet has finished with this exit status.
     case done(Int)
     case filter(any StreamFilter, [String])
-    /// The applet opens its own input and output files, as `dd` does.
+    /// The applet is `dd`, which reads from `from` and writes to `to` instead of standard input and output where those
+    /// are given.
     case copy(BlockCopyFilter, from: BlockCopyFilter.FileLocation?, to: BlockCopyFilter.FileLocation?)
     case sleep(Duration)
     case yes([UInt8])

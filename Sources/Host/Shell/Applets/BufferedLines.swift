@@ -28,10 +28,11 @@ struct TailBuffer: Sendable {
   let count: Int
   let countsBytes: Bool
   private(set) var bytes: [UInt8] = []
-  /// The size of `bytes` at which older data is next dropped.
+  /// When `bytes` grows to this size, the data that is no longer needed is dropped from its front.
   private var limit = TailBuffer.block
 
-  /// The block size in bytes. Smaller inputs are buffered whole, like a real program's block-buffered output.
+  /// The number of bytes up to which input is buffered without dropping any. This imitates a real program, which
+  /// buffers its output in blocks.
   static var block: Int { 65_536 }
 
   init(count: Int, countsBytes: Bool) {

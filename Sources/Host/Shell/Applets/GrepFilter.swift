@@ -136,7 +136,8 @@ struct GrepFilter: LineFilter {
     printLine(number: number, bytes: bytes, separator: ":", into: &output)
   }
 
-  /// Returns the ranges that match in a line. If the options need no positions, a match is one empty range.
+  /// Returns the byte ranges of the matches in a line. If the `grep` options do not need the positions of matches,
+  /// returns a single empty range for a line that matches.
   private func matchingRanges(in bytes: [UInt8]) -> [Range<Int>] {
     var found: [Range<Int>] = []
     for pattern in patterns {

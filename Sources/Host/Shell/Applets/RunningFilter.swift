@@ -20,7 +20,7 @@ struct RunningFilter: Sendable {
   var openedSourceCount = 0
   /// The number of bytes read from each source, in order; nil for a source that is not a regular file.
   var lengths: [Int?] = []
-  /// The source that most recently supplied bytes.
+  /// The name of the input file that bytes were most recently read from.
   var last = ""
 
   init(name: String, _ filter: any StreamFilter, sources: [String]) {

@@ -64,20 +64,23 @@ struct SedFilter: LineFilter {
   private var appended: [[UInt8]] = []
   private var hasQuit = false
   private var status = 0
-  /// The line read last. It is processed when the next line arrives, so that `$` can recognise the last line.
+  /// The most recently read line. It is not processed until the next line arrives or the input ends, so that the
+  /// address `$` can tell whether it is the last line.
   private var lookaheadLine: (bytes: [UInt8], hasEnd: Bool)?
-  /// Where the script resumes after `n` or `N` has read the next line: the command's index and, for `N`, the pattern
-  /// space to append to.
+  /// Where the `sed` script continues once the `n` or `N` command has read the next line. `at` is the index of the
+  /// command to resume at. For `N`, `space` is the pattern space that the new line is appended to.
   private var resumption: (space: [UInt8]?, at: Int)?
   /// The line that the script is currently processing.
   private var currentLineState: LineState?
-  /// With `-i`, the initial state of the commands, which is restored for each file.
+  /// The state of the script's commands before any input was read. It is saved only for in-place editing (`-i`), which
+  /// restores it at the start of each file.
   private var initialCommands: [Command]?
   private let directory: String
   private var file = ""
   private var edited: [UInt8] = []
 
-  /// The cost of the regular expression searches that has not yet been charged to the work budget.
+  /// The CPU cost of regular expression searches that has accumulated since it was last added to the shell's work
+  /// budget.
   private var unchargedSearchCost = 0
 
   private struct LineState: Sendable {

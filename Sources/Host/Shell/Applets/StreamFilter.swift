@@ -36,7 +36,8 @@ struct FileWrite: Sendable {
 protocol StreamFilter: Sendable {
   /// Whether the filter needs no more input, as when `head` has printed its lines.
   var needsNoMoreInput: Bool { get }
-  /// Whether the filter has unprocessed input. If so, `resumePendingInput` is called before the filter gets more.
+  /// Whether the filter still holds input that it has not processed. If so, the shell calls `resumePendingInput` before
+  /// passing it more input.
   var hasPendingInput: Bool { get }
   /// The number of bytes that the filter holds in memory.
   var bufferedByteCount: Int { get }

@@ -56,7 +56,8 @@ struct WordCountFilter: StreamFilter {
     total.bytes += current.bytes
   }
 
-  /// Prints the counts as GNU `wc` does: columns fit the largest number, or are 7 wide if standard input is a source.
+  /// Prints the counts as GNU `wc` does. Each column is as wide as the largest number, or 7 characters wide if one of
+  /// the inputs is standard input.
   mutating func finishOutput(into output: inout AppletOutput) -> Int? {
     if rows.count > 1 { rows.append((total, "total")) }
     let isBare = columns.count == 1 && rows.count == 1

@@ -37,7 +37,7 @@ struct XargsFilter: StreamFilter {
     return .filter(filter, [])
   }
 
-  /// Whether a batch is ready to run: enough arguments for one long command line or for many short ones.
+  /// Whether `xargs` has collected enough arguments to run a batch: either one long command line, or many short ones.
   private var isBatchReady: Bool { size >= 131_072 || most < words.count / 1_024 }
 
   var hasPendingInput: Bool { !unread.isEmpty && !isBatchReady }

@@ -29,7 +29,8 @@ enum AwkLValue: Sendable {
   case field
 }
 
-/// A reference to an `awk` array by variable slot. A local refers to the array that the caller passed.
+/// A reference to an `awk` array by the slot number of its variable. For a function parameter, the reference leads to
+/// the array that the caller passed.
 enum AwkArrayReference: Sendable {
   case global(Int)
   case local(Int)
@@ -46,13 +47,17 @@ enum AwkInstruction: Sendable {
   case drop
   /// Joins the given number of values into one array subscript.
   case subscriptOf(Int)
-  /// Pops the target's address and pushes the target's value.
+  /// Pushes the value of a variable, array element or field. For an element or a field, first pops the subscript or
+  /// field number.
   case load(AwkLValue)
-  /// Pops an address and a value, stores the value in the target, and pushes the value again.
+  /// Assigns a value. Pops the target's subscript or field number (if it has one) and the value, stores the value in
+  /// the target, and pushes the value again.
   case store(AwkLValue)
-  /// Runs a compound assignment such as `+=`: pops an address and the right operand, and pushes the new value.
+  /// Runs a compound assignment such as `+=`. Pops the target's subscript or field number (if it has one) and the right
+  /// operand, and pushes the new value.
   case update(AwkLValue, AwkOperator)
-  /// Runs `++` or `--`: pops an address, and pushes the new value if `isPrefix` is true, otherwise the old value.
+  /// Runs awk's `++` or `--`. Pops the target's subscript or field number (if it has one), and pushes the new value if
+  /// `isPrefix` is true, otherwise the old value.
   case step(AwkLValue, by: Double, isPrefix: Bool)
   case binary(AwkOperator)
   case join
@@ -62,7 +67,8 @@ enum AwkInstruction: Sendable {
   case truth
   /// Pushes whether the current record matches the regular expression.
   case matchRecord(PosixRegex)
-  /// Runs `~` or `!~` on a popped string. The regular expression is popped first if the instruction holds none.
+  /// Runs awk's `~` or `!~` operator. Pops the regular expression unless the instruction already holds one, then pops
+  /// the string to test.
   case match(PosixRegex?, isNegated: Bool)
   /// Pops a subscript and pushes whether the array contains it.
   case contains(AwkArrayReference)
@@ -89,14 +95,18 @@ enum AwkInstruction: Sendable {
 
   /// Pops the given number of arguments, calls a built-in function and pushes the result.
   case builtin(AwkBuiltin, Int)
-  /// Runs `split` on a popped string. A separator is popped first, unless it is absent or a literal regular expression.
+  /// Runs awk's `split`: pops the separator, then pops the string to split. No separator is popped if the call has none
+  /// or if it is a regular expression literal.
   case split(AwkArrayReference, PosixRegex?, hasSeparator: Bool)
-  /// Runs `sub` or `gsub`: pops an address, the replacement and, unless the instruction holds it, the expression.
+  /// Runs awk's `sub` or `gsub`. Pops the target's subscript or field number, then the replacement text, and then the
+  /// regular expression unless the instruction already holds one.
   case substitute(AwkLValue, PosixRegex?, isGlobal: Bool)
-  /// Runs `match` on a popped string. The regular expression is popped first if the instruction holds none.
+  /// Runs awk's `match` function. Pops the regular expression unless the instruction already holds one, then pops the
+  /// string to search.
   case find(PosixRegex?)
   case length(AwkArrayReference)
-  /// Pops the arguments and calls a user-defined function. The list holds the array, if any, that each argument names.
+  /// Pops the arguments and calls a user-defined awk function. The list has one element for each argument: the array
+  /// that the argument names, or nil if it names none.
   case call(Int, [AwkArrayReference?])
   case giveBack
   case fail(String)

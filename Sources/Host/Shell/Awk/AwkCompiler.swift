@@ -275,8 +275,8 @@ struct AwkCompiler {
     emit(.subscriptOf(subscripts.count))
   }
 
-  /// Returns the regular expression if it is a literal. For any other expression, emits code to push it and returns
-  /// nil.
+  /// If `expression` is a regular expression literal, returns the compiled regular expression and emits no code.
+  /// Otherwise emits code that pushes the value of `expression`, and returns nil.
   private mutating func compilePattern(_ expression: AwkExpression) -> PosixRegex? {
     if case .regex(let regex) = expression { return regex }
     compile(expression)

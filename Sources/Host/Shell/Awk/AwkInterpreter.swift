@@ -92,7 +92,8 @@ struct AwkInterpreter: Sendable {
     dropArrays(fromSlot: code.names.count)
   }
 
-  /// Starts a section even after `exit`, which is needed to run `END`.
+  /// Starts running the awk section at this instruction even if the program has called `exit`, because the `END` block
+  /// must still run then.
   mutating func startSectionAfterExit(at instructionIndex: Int) {
     hasExited = false
     startSection(at: instructionIndex)
@@ -384,8 +385,9 @@ struct AwkInterpreter: Sendable {
 
   // MARK: Calls
 
-  /// Calls a user-defined function. Each parameter gets both a value and an array, because its type is not known yet.
-  /// The array is the caller's if the argument is a variable, and otherwise a new array.
+  /// Calls a user-defined awk function. Each parameter is given both a scalar value and an array, because it is not yet
+  /// known which of the two the function uses. If the argument is a variable, the array is the caller's; otherwise it
+  /// is a new, empty array.
   private mutating func callFunction(_ function: AwkBytecode.Function, arrayArguments given: [AwkArrayReference?]) {
     let values = popValues(given.count)
     let known = given.map { array in array.map { arraySlot(of: $0) } }

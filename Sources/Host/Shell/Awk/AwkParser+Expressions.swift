@@ -96,7 +96,7 @@ extension AwkParser {
     return left
   }
 
-  /// Whether the token can begin the right side of a concatenation.
+  /// Whether the current token can start an operand, and so continues an awk string concatenation.
   private var beginsOperand: Bool {
     switch token {
     case .number, .text, .callName: true

@@ -7,7 +7,8 @@ struct AwkParser {
 
   var lexer: AwkLexer
   var token: AwkLexer.Token { lexer.token }
-  /// Whether `in` must not be parsed as an operator at this position, as in a `for (…)` header.
+  /// Whether the keyword `in` must not be parsed as the array membership operator here, as in the header of a `for (…)`
+  /// loop.
   var forbidsIn = false
   var forbidsGreater = false
   /// The current nesting depth. It is limited because each level deepens a syntax tree that is walked recursively.

@@ -4,7 +4,7 @@ import SimBase
 public struct FileChanges: Sendable, Equatable, Archivable {
   /// The new entries by path; nil marks a removed path.
   var entries: SortedMap<String, FileEntry?> = [:]
-  /// Attribute changes by path, which leave the entry's content untouched.
+  /// Changes of mode, owner or modification time, by path. They leave the content of the file or directory unchanged.
   var attributes: SortedMap<String, FileAttributes> = [:]
 
   public init() {}
@@ -16,7 +16,7 @@ public struct FileChanges: Sendable, Equatable, Archivable {
     }
   }
 
-  /// Computes the writes that add to `tree` the entries that exist only in `other`.
+  /// Computes the changes that copy into `tree` every entry that `other` has and `tree` lacks.
   public init(adding other: FileTree, to tree: FileTree) {
     for (path, entry) in other.entries where tree.entries[path] == nil { entries[path] = entry }
   }
@@ -70,8 +70,8 @@ extension FileTree {
     return first == "/" || second == "/" || (first + "/").hasPrefix(second + "/") || second.hasPrefix(first + "/")
   }
 
-  /// Copies into this tree the entries of `other` that differ from `base`. An entry that is overwritten is saved as
-  /// `PATH.orig`, unless it is identical to the entry in `pristine`.
+  /// Copies into this tree the entries of `other` that differ from `base`. When that overwrites an entry with different
+  /// content, the old entry is kept as `PATH.orig`, unless the old entry equals the one in `pristine`.
   public mutating func mergeChangedEntries(from other: FileTree, changedSince base: FileTree, pristine: FileTree) {
     var changes = FileChanges()
     for case (let path, let entry?) in FileChanges(from: base, to: other).entries {

@@ -47,7 +47,8 @@ extension FileTree {
     return entry.user == user.userID
   }
 
-  /// Returns whether the current user may set this owner and group. Owners may only choose among their own groups.
+  /// Returns whether the current user may give a file this owner and group. An unprivileged owner may only change the
+  /// group, to one that the owner belongs to.
   func mayChangeOwner(of resolvedPath: String, to owner: UInt32, group: UInt32) -> Bool {
     guard let user, !user.capabilities.contains(.changeOwner), let entry = entryWithoutFollowingLink(resolvedPath)
     else {

@@ -9,7 +9,8 @@ import SimBase
 public struct FileTree: Sendable, Equatable {
   /// The entries by absolute path. Invariant: the root exists, and every entry's parent is a directory in this map.
   var entries: SortedMap<String, FileEntry>
-  /// The read-only mount points. A path with a `!` prefix is a writable exception below one of them. Not archived.
+  /// The paths of the read-only mount points. A path that starts with `!` instead marks a writable location below a
+  /// read-only mount point. This property is not archived.
   public var readOnly: [String] = []
   /// The free disk space in bytes; nil if unlimited. Not archived, and ignored by `==`.
   public var freeSpace: Int?
@@ -25,7 +26,8 @@ public struct FileTree: Sendable, Equatable {
     entries = SortedMap([("/", FileEntry(.directory, mode: 0o755, modified: .zero))])
   }
 
-  /// An empty tree that fills a variable while its real tree is temporarily moved out.
+  /// An empty placeholder tree. It is assigned to a variable while the variable's real tree is temporarily moved
+  /// elsewhere.
   static let none = FileTree(entries: SortedMap())
 
   private init(entries: SortedMap<String, FileEntry>) { self.entries = entries }
@@ -232,7 +234,8 @@ public struct FileTree: Sendable, Equatable {
 
   /// The overhead of each entry in bytes (its inode), so that many small files also fill a disk.
   private static var entrySize: Int { 512 }
-  /// The bytes reserved for new entries, so that an empty file can still be created on a full disk.
+  /// The number of bytes of disk space that are reserved for creating entries, so that an empty file can still be
+  /// created on a full disk.
   private static var reservedForEntries: Int { 65_536 }
   /// The maximum length of a path in bytes. Source: Linux `include/uapi/linux/limits.h` (`PATH_MAX`).
   private static var longestPath: Int { 4_095 }
@@ -303,7 +306,8 @@ public struct FileTree: Sendable, Equatable {
     return "/" + parts.joined(separator: "/")
   }
 
-  /// Returns true if a path is certainly normalized. This fast check avoids splitting, which costs more than a lookup.
+  /// Returns true if a path is certainly normalized already. This quick check lets callers skip splitting the path into
+  /// components, which is slower than looking up the file.
   private static func isNormalizedPath(_ path: String) -> Bool {
     let slash = UInt8(ascii: "/")
     let dot = UInt8(ascii: ".")
@@ -394,7 +398,8 @@ extension FileTree: Archivable {
     archiveChanges(&a, since: FileTree.none)
   }
 
-  /// Encodes the entries that were removed, added or changed since `old`. When reading, applies those changes.
+  /// When the archive is being written, encodes the entries that were removed, added or changed since `old`. When the
+  /// archive is being read, applies those changes to this tree.
   public mutating func archiveChanges(_ a: inout Archive, since old: FileTree) {
     a.mapChanges(
       of: &entries, since: old.entries, blankKey: "", blankValue: FileEntry(.directory, mode: 0, modified: .zero),

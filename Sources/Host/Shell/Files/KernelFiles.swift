@@ -3,7 +3,8 @@ public struct KernelFiles: Sendable {
   let isWritable: Bool
   let make: @Sendable () -> FileTree
 
-  /// Creates virtual files that `make` generates. `isWritable` should be true only for a privileged container.
+  /// Creates the virtual `/proc` and `/sys` files, whose contents the closure `make` generates on demand. `isWritable`
+  /// should be true only for a privileged container.
   public init(isWritable: Bool, _ make: @escaping @Sendable () -> FileTree) {
     self.isWritable = isWritable
     self.make = make

@@ -13,7 +13,8 @@ struct ArithmeticEvaluator {
   private(set) var variables: ShellVariables
   /// The current nesting depth of operators and parentheses, including those of variables being evaluated.
   private var depth: Int
-  /// The number of expressions that may still be evaluated. Variables can hold expressions that name other variables.
+  /// How many more expressions may be evaluated. The limit is needed because a variable's value is itself evaluated as
+  /// an expression, which can name further variables.
   private var expressionsLeft: Int
 
   private init(_ text: String, _ variables: ShellVariables, depth: Int, expressionsLeft: Int) {

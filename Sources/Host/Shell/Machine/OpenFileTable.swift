@@ -182,7 +182,8 @@ struct OpenFileTable: Sendable {
     return !target.hasReader || target.capacity.map { target.bytes.count < $0 } ?? true
   }
 
-  /// Writes all the bytes. A pipe accepts them even beyond its capacity, and the writer blocks afterwards.
+  /// Writes all the bytes to an open file. A pipe accepts all of them even if that exceeds its capacity; the writer
+  /// then blocks until the pipe has room again.
   mutating func write(
     _ bytes: [UInt8], to openFileID: Int, at now: Instant, files: inout FileTree, into out: inout Outbox<ShellAction>
   ) -> WriteResult {

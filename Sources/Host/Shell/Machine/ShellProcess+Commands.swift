@@ -70,7 +70,8 @@ extension ShellProcess {
     task.wait = .external(id)
   }
 
-  /// Returns whether the task is running its last command, and no waiting parent task has further commands to run.
+  /// Returns whether nothing remains to run after the task's current command, either in this task or in a parent task
+  /// that is waiting for it.
   private func isRunningLastCommand(_ task: ShellTask) -> Bool {
     guard task.frames.allSatisfy(\.isCleanupOnly) else { return false }
     guard let parent = task.parent.flatMap({ tasks[$0] }) else { return true }
@@ -135,7 +136,8 @@ extension ShellProcess {
     startNewShell(script, name: name, arguments: arguments, options: options, task: &task, context: &context)
   }
 
-  /// Starts a new shell: in the current task if that has nothing else to run, otherwise in a child.
+  /// Starts a new shell. The new shell replaces the current task if that task has nothing else to run, and otherwise
+  /// runs in a child task.
   private mutating func startNewShell(
     _ script: String?, name: String, arguments: [String], options: ShellTask.Options, task: inout ShellTask,
     context: inout ShellStepContext

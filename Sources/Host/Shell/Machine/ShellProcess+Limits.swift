@@ -22,7 +22,8 @@ extension ShellProcess {
     let letter: String
     let name: String
     let title: String
-    /// The number of kernel units (such as bytes) in one unit of the value that `ulimit` displays.
+    /// The scale of the value that `ulimit` displays: how many of the kernel's units, such as bytes, one displayed unit
+    /// stands for.
     let unit: Int64
     let usual: ProcessLimit
 

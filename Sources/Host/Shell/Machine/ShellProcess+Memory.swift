@@ -22,13 +22,14 @@ extension ShellProcess {
   struct MemoryAccounting: Sendable {
     /// The total memory use in bytes at the last measurement.
     var measuredBytes = 0
-    /// The amount of work, in the units of `WorkBudget`, that may be done before memory is measured again.
+    /// How much more CPU work, in estimated nanoseconds, the shell may do before its memory use is measured again.
     var workLeft = 65_536
     /// Whether a process was OOM-killed since the last call of `takeOOMKillFlag`.
     var hasKilled = false
   }
 
-  /// The memory use in bytes at the last measurement. Cheap to read, and accurate when usage is low.
+  /// The memory use in bytes when it was last measured. Reading it takes no new measurement, and it is accurate while
+  /// memory use is low.
   public var lastMeasuredMemory: Int { memory.measuredBytes }
   /// The current memory use of the shell's processes in bytes, measured on each access.
   public var currentMemory: Int { measureMemory().held }
@@ -136,7 +137,8 @@ extension ExecutionFrame {
 }
 
 extension OpenFileTable {
-  /// Returns the bytes buffered for a task in unbounded pipes: command substitution output and here-documents.
+  /// Returns the number of bytes that are buffered for a task in pipes without a capacity limit. Such pipes hold
+  /// command substitution output and here-documents.
   func bufferedByteCount(for task: ShellTask) -> Int {
     var readers = task.frames.compactMap { if case .collect(let reader, _, _) = $0 { reader } else { nil } }
     if task.parent == nil, let input = task.descriptors[0] { readers.append(input) }

@@ -215,8 +215,8 @@ extension ShellProcess {
     terminateTask(withSignal: signal, task: &task, context: &context)
   }
 
-  /// Returns the external program that should receive this signal instead of the shell, because the program replaced
-  /// the shell through `exec` or as its last command.
+  /// Returns the external program that should receive this signal instead of the shell, if any. That is a program that
+  /// replaced the shell, either through `exec` or by being the script's last command.
   public func signalRecipient(for signal: Int) -> ExternalProcessID? {
     guard let task = tasks[configuration.processID], case .external(let id)? = task.wait,
       task.frames.allSatisfy(\.isExhausted), task.traps[signal] == nil
@@ -224,8 +224,8 @@ extension ShellProcess {
     return id
   }
 
-  /// Returns whether the task was replaced by a program that handles signals: as its initial command, by `exec`, or as
-  /// a script's last command.
+  /// Returns whether the task is now running a program that handles signals in place of the shell. A program replaces
+  /// the shell when it is the initial command, is run by `exec`, or is a script's last command.
   private func runsSignalHandlingProgram(_ task: ShellTask) -> Bool {
     guard case .external? = task.wait else { return false }
     let program = task.title.prefix { $0 != " " }.split(separator: "/").last.map(String.init) ?? ""

@@ -12,12 +12,13 @@ struct ShellTask: Sendable {
     /// Waits until an open file accepts more data.
     case writable(Int)
     case children([Int])
-    /// Waits for children in the `wait` builtin, which a trapped signal interrupts.
+    /// The task is in the `wait` builtin, waiting for these child processes. A signal that has a trap interrupts the
+    /// wait.
     case waitBuiltin([Int], isForAll: Bool)
     case external(ExternalProcessID)
     /// Waits for a child, with a deadline.
     case child(Int, until: Instant)
-    /// The task has ended. Only the shell's main task stays in the table in this state.
+    /// The task has ended. Only the shell's main task remains in the task table after ending; other tasks are removed.
     case ended
   }
 
@@ -46,13 +47,14 @@ struct ShellTask: Sendable {
   /// The command line that `ps` shows.
   var title: String
   var frames: [ExecutionFrame] = []
-  /// The running filter applet. It is stored here instead of in its frame, so that its buffers are mutated in place.
+  /// The stream-processing applet, such as `grep`, that the task is running. It is stored here instead of in a stack
+  /// frame so that its buffers can be mutated without being copied.
   var filter: RunningFilter?
   var wait: TaskWaitCondition?
   var variables: ShellVariables
   var functions = SortedMap<String, ParsedShellCommand>()
   var positional: [String] = [] { didSet { hasOwnPositional = true } }
-  /// Whether the positional parameters were set by this task instead of inherited.
+  /// Whether this task set its own positional parameters (`$1`, `$2`, …) instead of inheriting them from its parent.
   private(set) var hasOwnPositional = true
   var directory: String
   var descriptors = SortedMap<Int, Int>()
@@ -72,7 +74,7 @@ struct ShellTask: Sendable {
   var startedInCondition = false
   /// The status of the last command substitution, which becomes the status of an assignment-only command.
   var substitutionStatus: Int?
-  /// The position of `getopts` within a group of option letters.
+  /// The index of the next letter that `getopts` reads within a combined option argument such as `-abc`.
   var getoptsLetterIndex = 0
 
   init(processID: Int, parent: Int?, name: String, title: String, variables: ShellVariables, directory: String) {
@@ -124,7 +126,7 @@ enum ExecutionFrame: Sendable {
   case script([ParsedShellCommand], next: Int, error: ShellSyntaxError?)
   case sequence([ParsedShellCommand], next: Int)
   case expand(PendingExpansion)
-  /// Waits for a command substitution and reads its output from `reader`.
+  /// Waits for the child process of a command substitution, then reads the child's output from the open file `reader`.
   case collect(reader: Int, child: Int, PendingExpansion)
   case negate
   /// Runs the right side of `&&` or `||`, depending on the exit status of the left side.
@@ -135,14 +137,15 @@ enum ExecutionFrame: Sendable {
   case loopBody(WhileLoop)
   case forEach(ForLoop, values: [String], next: Int)
   case children([Int])
-  /// Waits for the child of `timeout` and signals it at the deadline.
+  /// Waits for the command that `timeout` started, and sends it `signal` if it is still running at the time `until`.
   case awaitTimeoutChild(child: Int, until: Instant, signal: Int)
   case call(positional: [String], locals: [SavedVariable])
-  /// Marks the end of a sourced file, which is where `return` unwinds to.
+  /// Marks where a file run with `source` or `.` ends on the stack. A `return` in that file pops frames down to this
+  /// one.
   case sourced(positional: [String]?)
   case restoreDescriptors([SavedDescriptor])
   case restoreVariables([SavedVariable])
-  /// Continues the task's filter applet.
+  /// Continues running the task's stream-processing applet, such as `grep` or `sed`.
   case filter
   /// Runs `yes`, which prints these bytes repeatedly.
   case yes([UInt8])
@@ -151,7 +154,7 @@ enum ExecutionFrame: Sendable {
   case xargs(XargsBatch)
   case read(PendingReadBuiltin)
   case interactive(pending: String, hasPrompted: Bool)
-  /// Sets `$?` to this status, after a trap handler or before the task ends.
+  /// Sets `$?` to this status. This frame runs after a trap handler, or just before the task ends.
   case status(Int)
   /// Ends the task with the status in `$?`.
   case leave
@@ -164,7 +167,7 @@ enum ExecutionFrame: Sendable {
     }
   }
 
-  /// Whether this frame has no commands left to run once the frames above it on the stack have finished.
+  /// Whether this stack frame has no commands of its own left to run after the frames above it have finished.
   var isExhausted: Bool {
     switch self {
     case .leave: true
@@ -174,7 +177,8 @@ enum ExecutionFrame: Sendable {
     }
   }
 
-  /// Whether this frame has no more commands to run, or only restores descriptors or variables.
+  /// Whether this stack frame will run no further commands: it has either finished, or only restores file descriptors
+  /// or variables.
   var isCleanupOnly: Bool {
     switch self {
     case .restoreDescriptors, .restoreVariables: true
@@ -208,7 +212,8 @@ struct SavedVariable: Sendable {
   var variable: ShellVariables.Variable?
 }
 
-/// A file descriptor's open file before a redirection; `file` is nil if the descriptor was closed.
+/// Records which open file a file descriptor referred to before a redirection, so that it can be restored. `file` is
+/// nil if the descriptor was closed.
 struct SavedDescriptor: Sendable {
   var descriptor: Int
   var file: Int?

@@ -7,7 +7,8 @@ struct ShellVariables: Sendable {
     var value: String?
     var isExported = false
     var isReadOnly = false
-    /// The subshell depth of the process that set the value.
+    /// How many subshells deep the process that set this value was. It distinguishes a process's own values from
+    /// inherited ones.
     fileprivate var generation: Int32 = 0
 
     /// Sets the value and returns the change in this process's memory use, in bytes.
@@ -27,7 +28,8 @@ struct ShellVariables: Sendable {
 
   private var table = SortedMap<String, Variable>()
   private var generation: Int32 = 0
-  /// The total size in bytes of the values set in this process. Inherited values count towards the parent.
+  /// The total size in bytes of the variable values that this process set. Values inherited from the parent process are
+  /// counted in the parent's total instead.
   private(set) var memoryUsage = 0
 
   init() {}

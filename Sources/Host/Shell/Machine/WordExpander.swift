@@ -16,7 +16,8 @@ struct WordExpander {
 
   /// Why an expansion stopped.
   enum ExpansionError: Error {
-    /// The expansion needs a value from the shell. Includes the variables assigned so far, for `${x:=1}$(echo $x)`.
+    /// The expansion cannot continue until the shell supplies a value, such as a command's output. Carries the
+    /// variables assigned so far, so that the command in `${x:=1}$(echo $x)` sees `x`.
     case ask(ValueRequest, ShellVariables)
     case failure(String)
     /// The result would exceed the memory limit.
@@ -49,7 +50,8 @@ struct WordExpander {
   private typealias TextSegment = (text: String, isQuoted: Bool)
 
   let surroundings: ShellState
-  /// The file tree for globbing. It is released after expansion, so that later writes do not copy it.
+  /// The file tree that glob patterns are matched against. The reference is dropped after expansion, so that later file
+  /// writes do not trigger a copy-on-write of the tree.
   private(set) var files: FileTree
   let answers: [String]
   private(set) var variables: ShellVariables
@@ -105,7 +107,8 @@ struct WordExpander {
     }
   }
 
-  /// Splits text at blanks. This is the fast path for most expansions, which may yield a million fields.
+  /// Splits text into fields at blanks. Most expansions take this fast path, which matters because one expansion may
+  /// produce a million fields.
   private mutating func appendSplitFields(
     of text: String, separatedBy blanks: [UInt8], to fields: inout [String]
   ) throws(ExpansionError) {

@@ -7,9 +7,10 @@
 /// Memory is limited as the kernel would: by the container's limit, capped at `ShellProcess.maxMemory`. The process
 /// that holds the most is killed.
 enum WorkBudget {
-  /// The maximum number of frames that a shell executes at one instant.
+  /// The maximum number of stack frames that a shell executes at one instant of simulated time before it must yield.
   static let frames = 20_000
-  /// The maximum estimated CPU time in nanoseconds that a shell uses at one instant, excluding frame execution.
+  /// The maximum real CPU time, in estimated nanoseconds, that a shell may use at one instant of simulated time.
+  /// Executing stack frames is limited separately and is not counted here.
   static let work = 20_000_000
   /// The maximum estimated CPU time in nanoseconds that an applet uses before other processes run.
   static let timeSlice = 4_000_000
@@ -22,6 +23,7 @@ enum WorkBudget {
   /// Returns the CPU cost of copying `count` bytes, in estimated nanoseconds.
   static func copyCost(byteCount count: Int) -> Int { count / 4 }
 
-  /// The maximum depth of the frame stack, which limits recursion. A real process's 8 MiB stack overflows sooner.
+  /// The maximum number of frames on a shell task's stack, which limits recursion in scripts. A real shell would
+  /// overflow its 8 MiB stack before reaching this depth.
   static let depth = 50_000
 }

@@ -183,7 +183,7 @@ extension ShellWord {
   /// Creates a word with one unquoted text part.
   fileprivate init(text: String) { parts = [.text(text, isQuoted: false)] }
 
-  /// The word as if in double quotes, so that its expansion is not split.
+  /// This word as if it were written in double quotes, so that its expansion is not split into fields.
   fileprivate var quoted: ShellWord {
     ShellWord(
       parts: parts.map { part in

@@ -12,11 +12,12 @@ import SimBase
 struct ShellParser {
   let bytes: [UInt8]
   var at: Int
-  /// The offset at which parsing resumes after the current line, if here-documents follow that line.
+  /// If the current line is followed by here-document bodies, the offset just after them, at which parsing continues
+  /// once the line ends; otherwise nil.
   var resumeAfterLine: Int?
   /// The current nesting depth of commands and expansions.
   private var depth = 0
-  /// Whether the last here-document met the end of the text before its delimiter.
+  /// Whether the script ended before the closing delimiter of the most recent here-document.
   var hasOpenHereDocument = false
 
   init(_ text: String) { self.init(Array(text.utf8)) }

@@ -86,8 +86,8 @@ extension GlobPattern {
     return found
   }
 
-  /// Returns, for each offset including the end, whether the suffix from there matches. With `stopsAtFirst`, only the
-  /// shortest matching suffix is marked.
+  /// Returns one flag for each offset in `bytes`, including the end offset: whether the bytes from that offset to the
+  /// end match the pattern. With `stopsAtFirst`, only the flag of the shortest matching suffix is set.
   private func matchingSuffixes(in bytes: [UInt8], stopsAtFirst: Bool) -> [Bool] {
     var starts = [Bool](repeating: false, count: bytes.count + 1)
     // `fits[i]`: the pieces from i on match the rest of the text. `beyond` is `fits` after the current character.

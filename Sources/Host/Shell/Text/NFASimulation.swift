@@ -5,9 +5,11 @@
 struct NFASimulation {
   private let program: RegexProgram
   private let bytes: [UInt8]
-  /// For each instruction, the earliest start of a match that has reached it; `Int.max` if none has.
+  /// For each instruction of the compiled regular expression, the earliest input offset at which a partial match that
+  /// is now at that instruction began; `Int.max` if no partial match is there.
   private var activeStarts: [Int]
-  /// Like `activeStarts`, but for the instructions that will be reached after the current multi-byte character.
+  /// For each instruction that will be reached once the current multi-byte character has been consumed, the earliest
+  /// input offset at which a partial match leading there began.
   private var pendingStarts: [Int]
   private var open: [(step: Int, start: Int)] = []
 
@@ -59,7 +61,8 @@ struct NFASimulation {
     }
   }
 
-  /// Consumes one byte. Returns whether a match that starts no later than `limit` is still possible.
+  /// Advances all active NFA states over the input byte at `offset`. Returns whether a match that starts at or before
+  /// `limit` is still possible.
   private mutating func advanceStates(overByteAt offset: Int, latestMatchStart limit: Int) -> Bool {
     var isAlive = false
     let before = activeStarts

@@ -4,7 +4,8 @@
 /// step limit is exceeded, it falls back to NFA simulation, which takes bounded time but finds only the range of the
 /// match.
 struct RegexMatcher {
-  /// A backtracking point: an alternative, a shorter repetition, or a saved value to restore.
+  /// An entry on the backtracking stack: another alternative to try, a repetition to retry with fewer characters, or a
+  /// saved value to restore.
   private enum BacktrackPoint {
     case way(step: Int, at: Int)
     case run(step: Int, from: Int, to: Int)
@@ -52,7 +53,8 @@ struct RegexMatcher {
     return nil
   }
 
-  /// Finds the match by NFA simulation, then finds its groups by backtracking between the known ends.
+  /// Finds the start and end of a match by NFA simulation, then backtracks within that range to find the capture
+  /// groups.
   private mutating func searchWithNFA(from start: Int) -> PosixRegex.Match? {
     // An NFA cannot match back-references.
     if program.hasBackReferences { return nil }
@@ -67,8 +69,8 @@ struct RegexMatcher {
     return PosixRegex.Match(range: range, groups: Array(repeating: nil, count: program.groupCount))
   }
 
-  /// Returns a match that begins at `start`. The match must end at `requiredEnd` if that is given; otherwise it is the
-  /// first match found, or the longest if the expression requires that.
+  /// Finds a match that begins at `start`, by backtracking. If `requiredEnd` is given, the match must end there.
+  /// Otherwise the result is the first match found, or the longest match if the regular expression has alternatives.
   private mutating func matchByBacktracking(from start: Int, endingAt requiredEnd: Int?) -> MatchResult {
     choices.removeAll(keepingCapacity: true)
     for place in groups.indices { groups[place] = nil }
@@ -91,7 +93,8 @@ struct RegexMatcher {
     return best.map { .match($0) } ?? .none
   }
 
-  /// Executes one instruction. Returns false if it fails or is the end of the program.
+  /// Executes one instruction of the compiled regular expression. Returns false if the instruction does not match the
+  /// input, or if it is the final instruction.
   private mutating func executeInstruction(instructionIndex step: inout Int, inputOffset offset: inout Int) -> Bool {
     switch program.steps[step] {
     case .single(let single):

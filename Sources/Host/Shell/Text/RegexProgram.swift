@@ -17,11 +17,11 @@ struct RegexProgram: Sendable {
     case open(Int)
     case close(Int)
     case again(Int)
-    /// Tries the first target, and backtracks to the second.
+    /// Continues at the first instruction index and, if matching fails there, backtracks to the second.
     case split(Int, Int)
     case jump(Int)
-    /// Records where a loop iteration starts, so that the `moved` instruction can reject an iteration that consumed no
-    /// input and would loop forever.
+    /// Records the input offset at which a loop iteration starts. The `moved` instruction later rejects the iteration
+    /// if it consumed no input, because such a loop would never end.
     case mark(Int)
     case moved(Int)
     case end

@@ -15,7 +15,8 @@ struct NginxConfigParser {
 
   private struct SyntaxError: Error { let text: String }
 
-  /// Directives that affect responses but are not modelled. Any other unknown directive is ignored as tuning.
+  /// The nginx directives that affect responses but are not simulated. Any other unrecognized directive is assumed to
+  /// affect only performance, and is ignored.
   private static let unmodelled: [String] = [
     "rewrite", "if", "auth_basic", "auth_request", "deny", "limit_except", "limit_req", "internal", "autoindex",
     "stub_status",
@@ -24,7 +25,8 @@ struct NginxConfigParser {
   ]
 
   private let place: ProgramEnvironment
-  /// Whether the image's default entrypoint runs, which expands the templates.
+  /// Whether the container runs the nginx image's default entrypoint script, which generates configuration files from
+  /// templates.
   private let fillsTemplates: Bool
   private var config: ProxyConfig = ProxyConfig(.nginx)
   private var http: [Directive] = []
@@ -59,7 +61,8 @@ struct NginxConfigParser {
 
   // MARK: Syntax
 
-  /// Returns a configuration file's text. Like the image's entrypoint, it expands a template into conf.d.
+  /// Returns the text of an nginx configuration file. A file in `conf.d` may be generated from a template, as the nginx
+  /// image's entrypoint script would do.
   private func readConfigFile(_ path: String) -> String? {
     if !fillsTemplates { return place.readTextFile(path) }
     let template = place.readTextFile(path.replacing("/etc/nginx/conf.d/", with: "/etc/nginx/templates/") + ".template")

@@ -43,7 +43,8 @@ public struct ProxyConfig: Hashable, Sendable {
   /// The routes in priority order; the first match handles a request.
   var routes: [ProxyRoute] = []
   var upstreams: [Upstream] = []
-  /// Traefik's provider, which discovers more routes at run time.
+  /// Traefik's swarm provider, which discovers additional routes from service labels while the proxy runs; nil if it is
+  /// not used.
   var discovery: TraefikSwarmProvider?
   public internal(set) var logsRequests: Bool = false
   /// The error message with which the proxy refuses to start, if any.
@@ -54,8 +55,8 @@ public struct ProxyConfig: Hashable, Sendable {
     self.error = error
   }
 
-  /// Creates a configuration for a proxy setup that the lab does not model. The proxy's ports are unknown, so the
-  /// configuration listens on port 0, which matches any port.
+  /// Creates the configuration of a proxy that uses a feature that is not simulated. Because the proxy's ports are
+  /// unknown, the configuration lists port 0, which stands for every port.
   init(_ kind: ProxyKind, notModelling feature: String) {
     self.init(kind)
     addRoute(ProxyRoute(port: 0, action: .notModelled(feature)))
@@ -129,7 +130,7 @@ struct ProxyRoute: Hashable, Sendable {
   var port: UInt16
   var match: Match = .all([])
   var action: Action
-  /// The prefix that is removed from the path; `addedPrefix` replaces it.
+  /// The prefix that is removed from the request path before forwarding. `addedPrefix` is put in its place.
   var strippedPrefix: String = ""
   var addedPrefix: String = ""
   /// Headers to set on the upstream request; an empty value removes the header. Values may use nginx variables.
@@ -211,7 +212,8 @@ func splitConfigLine(_ line: some StringProtocol, quotingWithinWords: Bool = fal
 }
 
 extension ProgramEnvironment {
-  /// The text of the entrypoint scripts that the container's command line names, followed by that command line.
+  /// The text of each entrypoint script that the container's command line refers to, followed by the command line
+  /// itself.
   var startupScriptsAndArguments: [String] {
     arguments.prefix(3).filter { $0.hasSuffix(".sh") }.compactMap(readTextFile) + arguments
   }

@@ -2,7 +2,8 @@ import SimBase
 import SimSockets
 import YAML
 
-/// Traefik settings by lower-case dotted key: the common form of flags, environment variables, labels and files.
+/// Traefik settings, keyed by lower-case dotted names. Flags, environment variables, labels and configuration files are
+/// all converted to this form.
 struct TraefikSettings: Hashable, Sendable {
   struct Setting: Hashable, Sendable {
     let key: String
@@ -95,7 +96,8 @@ struct TraefikConfigParser {
     return discovery.buildConfig(labels: TraefikSettings(), upstreams: [])
   }
 
-  /// Reads the static configuration from a file, or else flags, or else environment variables. Sources are not merged.
+  /// Reads Traefik's static configuration from the first of these that is present: a configuration file, command-line
+  /// flags, environment variables. They are not merged.
   private static func staticSettings(in context: ProgramEnvironment) -> TraefikSettings {
     let words = context.arguments.flatMap { splitConfigLine($0) }
     let flags = TraefikSettings(

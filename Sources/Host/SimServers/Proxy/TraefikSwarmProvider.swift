@@ -49,7 +49,8 @@ struct TraefikSwarmProvider: Hashable, Sendable {
     out.post(.ask(.outgoing(0), EngineRequest("GET", "/services"), streams: false))
   }
 
-  /// Processes the Docker API's list of services or tasks. Returns the new configuration once both have arrived.
+  /// Handles the Docker API's response to the request for services or for tasks. Returns the new proxy configuration
+  /// once both responses have arrived.
   fileprivate mutating func handleResponse(
     _ response: EngineResponse?, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   ) -> ProxyConfig? {

@@ -32,7 +32,8 @@ struct ProxyState: Sendable {
 }
 
 extension WebServer {
-  /// Advances the reverse proxy on a DNS, upstream or timer event. Returns false if the web server needs the event too.
+  /// Lets the reverse proxy handle a DNS, upstream connection or timer event. Returns true if the event is fully
+  /// handled, and false if the web server must also process it.
   mutating func stepProxy(
     _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
   )
