@@ -2,7 +2,7 @@ import SimBase
 
 /// A failure to decompress data.
 public struct DecompressionError: Error, Equatable {
-  /// The cause, with the format's name.
+  /// The error message, which names the compression format and the cause of the failure.
   public let message: String
 }
 

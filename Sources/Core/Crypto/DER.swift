@@ -72,7 +72,7 @@ public enum DER {
 public struct DERValue {
   /// The ASN.1 tag.
   public let tag: UInt8
-  /// The value without tag and length.
+  /// The content bytes of the DER value, without its tag and length.
   public let content: ArraySlice<UInt8>
   /// The value with its tag and length.
   public let encoding: ArraySlice<UInt8>

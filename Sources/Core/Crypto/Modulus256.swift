@@ -78,9 +78,9 @@ private func subtractWithBorrow(_ a: UInt64, _ b: UInt64, borrow: Bool) -> (UInt
 /// Comparing Montgomery Multiplication Algorithms* (1996), CIOS.
 struct Modulus256: Sendable {
   let value: UInt256
-  /// One, in Montgomery's form.
+  /// The number 1 in Montgomery form, which is 2^256 mod m.
   let one: UInt256
-  /// -1 / m mod 2^64.
+  /// The negated inverse of the modulus, -m⁻¹ mod 2^64, which Montgomery reduction uses.
   private let inverse: UInt64
   /// The constant 2^512 mod m. Multiplying by it converts a number to Montgomery form.
   private let square: UInt256
@@ -128,7 +128,8 @@ struct Modulus256: Sendable {
     return t.4 != 0 || !borrow ? less : result
   }
 
-  /// Performs one Montgomery multiplication step: `t = (t + a · digit + q · m) / 2^64`, with `q` making it exact.
+  /// Performs one step of Montgomery multiplication: `t = (t + a · digit + q · m) / 2^64`, where `q` is chosen so that
+  /// the division has no remainder.
   @inline(__always)
   private func accumulateProduct(
     into t: inout (UInt64, UInt64, UInt64, UInt64, UInt64), multiplicand a: UInt256, digit: UInt64

@@ -11,7 +11,7 @@ public enum P256 {
   public struct PrivateKey: Sendable, Equatable {
     /// The private scalar as 32 big-endian bytes.
     public let bytes: [UInt8]
-    /// The public key, uncompressed: 4, then both coordinates.
+    /// The public key in uncompressed form: the byte 4, followed by the x and y coordinates.
     public let publicKey: [UInt8]
     private let number: UInt256
 

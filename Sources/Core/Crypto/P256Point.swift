@@ -105,7 +105,8 @@ extension P256 {
 
     // MARK: The generator's multiples
 
-    /// Parameters of the comb method: one addition handles `teeth` bits of the scalar, `spacing` bits apart.
+    /// The number of scalar bits that each point addition handles in the comb method of scalar multiplication. Those
+    /// bits are `spacing` positions apart.
     private static let teeth = 6
     private static let spacing = 43
 

@@ -14,7 +14,7 @@ public struct UnsignedCertificate {
   public var notBefore: Timestamp
   /// The end of the validity period.
   public var notAfter: Timestamp
-  /// The subject's public key, a point of P-256 as `P256.PrivateKey` gives it.
+  /// The subject's P-256 public key, as an uncompressed curve point.
   public var publicKey: [UInt8]
   /// The X.509 extensions in order, DER-encoded.
   public var extensions: [[UInt8]]

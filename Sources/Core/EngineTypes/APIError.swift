@@ -8,7 +8,7 @@
 public struct APIError: Error, Sendable, Equatable {
   /// The origin and category of the error.
   public enum Cause: Sendable, Equatable {
-    /// The control API, with a gRPC code.
+    /// The error came from Swarm's control API, with this gRPC status code.
     case control(ControlError.Code)
     /// Nothing to do: the container is already started or already stopped.
     case notModified
@@ -16,7 +16,7 @@ public struct APIError: Error, Sendable, Equatable {
     case invalidParameter
     /// Wrong credentials or key.
     case unauthorized
-    /// Not allowed.
+    /// The operation is not permitted.
     case forbidden
     /// The object does not exist.
     case notFound

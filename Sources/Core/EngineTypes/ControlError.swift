@@ -19,7 +19,7 @@ public struct ControlError: Error, Sendable, Equatable {
     case failedPrecondition = "FailedPrecondition"
     /// The operation was aborted and may be retried.
     case aborted = "Aborted"
-    /// Outside the valid range.
+    /// A value in the request is outside the valid range.
     case outOfRange = "OutOfRange"
     /// Docker does not implement the operation.
     case unimplemented = "Unimplemented"

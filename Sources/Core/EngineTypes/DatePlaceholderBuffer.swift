@@ -7,9 +7,9 @@ import SimBase
 public struct DatePlaceholderBuffer: Sendable, Equatable {
   /// How a date is written.
   public enum DateFormat: UInt8, Sendable {
-    /// RFC 3339, trailing zeros cut, in quotes: JSON.
+    /// A quoted RFC 3339 date without trailing zeros in the fraction, as used in JSON.
     case quoted
-    /// RFC 3339 with nine decimals: log lines.
+    /// An unquoted RFC 3339 date with nine decimal places, as used in log lines.
     case plain
     /// Whole seconds since 1970.
     case unixSeconds
@@ -17,7 +17,7 @@ public struct DatePlaceholderBuffer: Sendable, Equatable {
     case unixNanoseconds
     /// RFC 3339 without decimals, in quotes.
     case quotedSeconds
-    /// Hour and minute, in quotes: `"10:29"`.
+    /// The hour and minute as a quoted string, such as `"10:29"`.
     case quotedClock
     /// As Go prints a date in UTC, in quotes: `"2026-11-21 03:06:55.18226918 +0000 UTC"`.
     case quotedGo
@@ -55,7 +55,8 @@ public struct DatePlaceholderBuffer: Sendable, Equatable {
     bytes.append(contentsOf: other.bytes)
   }
 
-  /// Returns the bytes with each date formatted relative to the epoch.
+  /// Returns the bytes with each date placeholder replaced by a formatted calendar date. `epoch` converts virtual time
+  /// to dates.
   public func rendered(with epoch: Epoch) -> [UInt8] {
     if holes.isEmpty { return bytes }
     var result: [UInt8] = []

@@ -6,7 +6,7 @@ extension DockerCertificateAuthority {
   public struct File: Sendable, Equatable {
     /// The path below `DOCKER_TLS_CERTDIR`: `client/ca.pem`.
     public let path: String
-    /// Its permission bits.
+    /// The file's permission bits.
     public let mode: UInt16
     /// The file's contents.
     public let text: String

@@ -6,9 +6,9 @@ public struct EngineRequest: Sendable, Equatable {
   public var method: String
   /// Path and query, as on the request line: `/v1.51/nodes?filters=…`.
   public var target: String
-  /// Header fields in order; names in any case.
+  /// The HTTP header fields in order. Their names may be in upper or lower case.
   public var headers: [HTTPHeader]
-  /// The whole body.
+  /// The complete request body.
   public var body: [UInt8]
 
   public init(_ method: String, _ target: String, headers: [HTTPHeader] = [], body: [UInt8] = []) {
@@ -111,6 +111,7 @@ public protocol EngineStream: AnyObject {
 }
 
 extension EngineStream {
-  /// Blocks like `read()`. This default is suitable only for streams that end without the client closing them.
+  /// A default implementation that calls `read()` and therefore does block. It is suitable only for streams that the
+  /// server ends on its own.
   public func readWithoutBlocking() -> [UInt8]? { read() }
 }

@@ -64,7 +64,7 @@ public struct ImageReference: Hashable, Sendable {
     guard ImageReference.isValidPath(path), ImageReference.isDomain(domain) else { throw .malformed }
   }
 
-  /// The empty `scratch` image, also used as a placeholder when decoding an archive.
+  /// The reference of the empty `scratch` image. It also serves as the initial value when a saved reference is decoded.
   public static let scratch = ImageReference(domain: "docker.io", path: "library/scratch")
 
   private init(domain: String, path: String) {
@@ -98,7 +98,7 @@ public struct ImageReference: Hashable, Sendable {
     name + (tag.map { ":" + $0 } ?? "") + (digest.map { "@" + $0 } ?? "")
   }
 
-  /// The repository's last part: `http-echo`.
+  /// The last path component of the repository name, such as `http-echo` in `hashicorp/http-echo`.
   public var lastComponent: String { String(path.split(separator: "/").last ?? "") }
 
   private static func isDigest(_ text: String) -> Bool {

@@ -2,17 +2,17 @@ import SimBase
 
 /// A JSON document as a value. Objects keep the order of their fields, because `docker inspect` shows it.
 public indirect enum JSON: Sendable, Equatable {
-  /// `null`.
+  /// The JSON value `null`.
   case null
-  /// `true` or `false`.
+  /// A JSON Boolean.
   case bool(Bool)
   /// A whole number that fits 64 signed bits.
   case int(Int64)
-  /// Any other number.
+  /// A number that is fractional or does not fit in 64 signed bits.
   case double(Double)
   case string(String)
   case array([JSON])
-  /// Fields in the order in which they were written.
+  /// A JSON object, with its fields in the order in which they were written.
   case object([Field])
 
   /// One field of an object.
@@ -53,16 +53,16 @@ public indirect enum JSON: Sendable, Equatable {
   /// Whether this is `null`, which is also how an absent field reads.
   public var isNull: Bool { self == .null }
 
-  /// The text, or nil for anything else.
+  /// The string value, or nil if this value is not a string.
   public var string: String? { if case .string(let text) = self { text } else { nil } }
   /// The Boolean value, or nil for anything else.
   public var bool: Bool? { if case .bool(let value) = self { value } else { nil } }
-  /// The elements, or nil for anything else.
+  /// The array's elements, or nil if this value is not an array.
   public var array: [JSON]? { if case .array(let elements) = self { elements } else { nil } }
-  /// The fields, or nil for anything else.
+  /// The object's fields, or nil if this value is not an object.
   public var fields: [Field]? { if case .object(let fields) = self { fields } else { nil } }
 
-  /// The number if it is whole, or nil.
+  /// The integer value, or nil if this value is not a whole number.
   public var int: Int64? {
     switch self {
     case .int(let value): value
@@ -71,7 +71,7 @@ public indirect enum JSON: Sendable, Equatable {
     }
   }
 
-  /// The number, or nil for anything else.
+  /// The numeric value, or nil if this value is not a number.
   public var double: Double? {
     switch self {
     case .int(let value): Double(value)
@@ -80,7 +80,7 @@ public indirect enum JSON: Sendable, Equatable {
     }
   }
 
-  /// The document on one line, as Go's encoder writes it without HTML escapes.
+  /// The value as single-line JSON, formatted as Go's encoder does with HTML escaping turned off.
   public var text: String {
     var writer = JSONWriter()
     writer.writeValue(self)

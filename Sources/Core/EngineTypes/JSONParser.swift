@@ -6,7 +6,7 @@ public enum JSONError: Error, Sendable, Equatable {
   case unexpectedEnd
   /// An unexpected character, with a description of what the parser was reading.
   case invalidCharacter(String, context: String)
-  /// Something follows the first value.
+  /// Extra data follows the first JSON value.
   case trailing
 
   /// The error message as Go words it.

@@ -7,7 +7,7 @@ import SimBase
 ///
 /// Source: moby/moby `api/types/time/timestamp.go` (`GetTimestamp`, `ParseTimestamps`).
 public enum RequestDateRewriter {
-  /// The request with its dates as seconds of virtual time.
+  /// Returns the request with its absolute dates converted to seconds of virtual time.
   public static func rewrite(_ request: EngineRequest, with epoch: Epoch) -> EngineRequest {
     guard let mark = request.target.firstIndex(of: "?") else { return request }
     let query = request.target[request.target.index(after: mark)...]

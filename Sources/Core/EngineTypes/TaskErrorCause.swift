@@ -1,15 +1,17 @@
 import SimBase
 
-/// A cause that Docker names in a task's error message. The Engine API gives only that text, so it is parsed here.
+/// A known cause of a task failure. The Engine API reports only an error message, so the cause is recognized from that
+/// text.
 ///
-/// The cases are in order of precedence: a caller that suggests one remedy takes the first cause that has one.
+/// The cases are in order of precedence. A caller that suggests a single fix uses the first cause for which it knows
+/// one.
 package enum TaskErrorCause: CaseIterable, Sendable {
   case insufficientResources
   case maxReplicasPerNode
   case hostPortInUse
   case missingPlugin
   case unsatisfiedConstraints
-  /// The scheduler found no node. The cases above are its reasons.
+  /// The scheduler found no node that can run the task. The preceding cases give the specific reasons.
   case noSuitableNode
   case missingImage
   case diskFull
@@ -20,7 +22,8 @@ package enum TaskErrorCause: CaseIterable, Sendable {
   case killed
   case nonZeroExit
 
-  /// Returns every cause that a message names, in order of precedence. The scheduler names one for each group of nodes.
+  /// Returns every cause that a task's error message mentions, in order of precedence. A scheduler error can mention
+  /// several, one for each group of rejected nodes.
   package static func parseAll(in message: String) -> [TaskErrorCause] {
     allCases.filter { $0.isNamed(in: message) }
   }

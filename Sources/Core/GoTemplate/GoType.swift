@@ -14,9 +14,9 @@ public indirect enum GoType: Sendable {
   case bytes
   case time
   case duration
-  /// `os.FileMode`.
+  /// Go's `os.FileMode` type.
   case fileMode
-  /// `any`: whatever the JSON holds.
+  /// Go's `any` type, which can hold any JSON value.
   case any
   case pointer(GoType)
   case slice(GoType)
@@ -47,7 +47,7 @@ public indirect enum GoType: Sendable {
     }
   }
 
-  /// The zero value.
+  /// The Go zero value of this type.
   public var zero: GoValue {
     switch self {
     case .bool: .bool(false)
@@ -73,14 +73,14 @@ public indirect enum GoType: Sendable {
 public final class GoStruct: Sendable {
   /// One field of a struct.
   public struct Field: Sendable {
-    /// The name in templates.
+    /// The field's Go name, which templates use to refer to it.
     public var name: String
-    /// The key in JSON; empty for an embedded struct.
+    /// The field's JSON key; empty for an embedded struct.
     public var key: String
     public var type: GoType
     /// Whether the field is tagged `omitempty`.
     public var omitsEmpty: Bool
-    /// Whether the field is a struct whose fields read as this struct's own.
+    /// Whether this is an embedded struct, whose fields are promoted to the enclosing struct.
     public var isEmbedded: Bool
 
     /// Creates a field. The JSON key defaults to the name.
@@ -95,9 +95,9 @@ public final class GoStruct: Sendable {
     }
   }
 
-  /// The name with its package.
+  /// The struct's package-qualified Go name, such as `swarm.Node`.
   public let name: String
-  /// The fields as declared.
+  /// The struct's fields, in declaration order.
   public let fields: [Field]
 
   public init(name: String, fields: [Field]) {

@@ -2,7 +2,7 @@ import SimBase
 
 /// A Go value that a template can evaluate.
 public indirect enum GoValue: Sendable {
-  /// A nil interface; also what a missing map entry reads as.
+  /// Go's nil interface value. Reading a missing map key also gives this value.
   case none
   case bool(Bool)
   case int(Int64)
@@ -21,9 +21,9 @@ public indirect enum GoValue: Sendable {
   case map(GoType, SortedMap<String, GoValue>?)
   case record(GoStruct, [GoValue])
   case pointer(GoType, GoValue?)
-  /// A value of a type with a name of its own, such as `swarm.NodeState`, which is a string but not `string`.
+  /// A value of a named Go type, such as `swarm.NodeState`, with the type's name and the underlying value.
   case named(String, GoValue)
-  /// A value that computes its own fields, such as a row of a listing.
+  /// An object whose fields are computed on access, such as a row of `docker ps` output.
   case object(any GoObject)
 }
 
@@ -80,16 +80,16 @@ extension GoValue {
   /// Whether Go's `omitempty` omits the value from JSON: it is zero or empty, and is not a struct.
   public var isEmpty: Bool { !isTrue }
 
-  /// The target of a pointer, or the value itself if it is not a pointer.
+  /// The value that this pointer points to, or the value itself if it is not a pointer.
   public var target: GoValue? { if case .pointer(_, let target) = self { target } else { self } }
 
   /// The underlying value of a named type, or the value itself.
   public var plain: GoValue { if case .named(_, let value) = self { value } else { self } }
 
-  /// The text, or nil for anything else.
+  /// The string value, or nil if this value is not a string.
   public var string: String? { if case .string(let text) = plain { text } else { nil } }
 
-  /// The number if it is whole, or nil.
+  /// The integer value, or nil if this value is not a whole number.
   public var integer: Int64? {
     switch self {
     case .int(let value): value
@@ -107,7 +107,7 @@ extension GoValue {
     if case .slice(_, let elements?) = self { elements.compactMap(\.string) } else { [] }
   }
 
-  /// The elements of a list; empty for anything else.
+  /// The elements of a slice; empty if this value is not a slice.
   public var elements: [GoValue] {
     get { if case .slice(_, let elements?) = self { elements } else { [] } }
     set {
@@ -132,7 +132,7 @@ extension GoValue {
     set { precondition(setMember(name, to: newValue), "no field \(name) in \(typeName)") }
   }
 
-  /// A field of a struct, or nil where the struct has none of this name.
+  /// Returns the value of the struct field with this name, or nil if there is no such field.
   public func member(_ name: String) -> GoValue? {
     switch self {
     case .record(let type, let values):

@@ -30,7 +30,8 @@ public struct Template: Sendable {
     return run.output
   }
 
-  /// Executes the template with substitute functions and returns the output up to the first error.
+  /// Executes the template with the given implementations of its functions, and returns the output produced before the
+  /// first error. The error is discarded.
   public func partialOutput(on value: GoValue, functions: any TemplateFunctions) -> String {
     var run = TemplateExecutor(
       source: text, title: name, name: name, missingKeyIsError: false, functions: functions,
@@ -52,7 +53,7 @@ private struct TemplateExecutor {
   let definitions: SortedMap<String, [TemplateNode]>
   var variables: [(name: String, value: GoValue)]
   var output = ""
-  /// The expression being evaluated and its offset, for error messages.
+  /// The text and byte offset of the template expression that is currently being evaluated, for error messages.
   var errorLocation = (text: "", offset: 0)
   var depth: Int = 0
   var steps: Int = 0
@@ -164,7 +165,7 @@ private struct TemplateExecutor {
     return .on
   }
 
-  /// Evaluates a pipeline; nil stands for no value, like a nil interface.
+  /// Evaluates a pipeline and returns its result; nil if it produces no value, like Go's nil interface.
   private mutating func evaluate(
     _ pipeline: TemplateNode.Pipeline, dot: GoValue
   ) throws(TemplateError) -> GoValue? {

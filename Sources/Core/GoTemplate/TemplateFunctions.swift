@@ -3,7 +3,7 @@ import SimBase
 /// The functions that a template may call beside Go's own.
 public protocol TemplateFunctions: Sendable {
   var names: [String] { get }
-  /// Calls one of the functions and returns its result.
+  /// Calls the template function that `call` names and returns its result.
   func result(of call: TemplateFunctionCall) throws(TemplateFunctionError) -> GoValue
 }
 
@@ -15,7 +15,7 @@ public struct TemplateFunctionError: Error {
   public var isCallError: Bool
   /// The index of the invalid argument; nil if the error concerns the whole call.
   public var argument: Int?
-  /// The kind of literal that was expected for that argument, as Go's parser names it.
+  /// The kind of literal that the invalid argument should have been, as Go's parser names it.
   public var expectedLiteral: String?
 
   public init(message: String, isCallError: Bool = true, argument: Int? = nil, wanted: String? = nil) {
@@ -43,7 +43,7 @@ public struct TemplateFunctionCall: Sendable {
     self.argumentTexts = words
   }
 
-  /// The only argument.
+  /// Returns the call's only argument. Throws unless there is exactly one.
   public func singleArgument() throws(TemplateFunctionError) -> GoValue { try requireArguments(count: 1)[0] }
 
   /// Returns the arguments, or throws unless there are exactly `n`.

@@ -99,7 +99,8 @@ struct TemplateLexer: Sendable {
     return token
   }
 
-  /// Returns nil unless an action ends here; otherwise, whether it trims the following whitespace.
+  /// Returns whether the closing `}}` at the current position has a `-` marker that trims the following whitespace; nil
+  /// if there is no closing delimiter here.
   private func peekRightDelimiter() -> Bool? {
     if offset + 1 < bytes.count, isSpace(bytes[offset]), bytes[offset + 1] == UInt8(ascii: "-"),
       bytes[min(offset + 2, bytes.count)...].starts(with: "}}".utf8)

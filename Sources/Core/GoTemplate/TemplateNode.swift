@@ -15,7 +15,7 @@ indirect enum TemplateNode: Sendable {
   /// Commands joined by `|`, and the variables to which the result is assigned.
   struct Pipeline: Sendable {
     var variables: [String] = []
-    /// Whether the variables exist already: `=`, not `:=`.
+    /// Whether the pipeline assigns to existing variables (`=`) instead of declaring new ones (`:=`).
     var assigns = false
     var commands: [Command] = []
     var offset = 0
@@ -60,7 +60,7 @@ indirect enum TemplateNode: Sendable {
       }
     }
 
-    /// The operand as errors quote it.
+    /// The operand's text as error messages show it.
     var text: String {
       switch self {
       case .dot: "."

@@ -315,7 +315,8 @@ struct TemplateParser {
     }
   }
 
-  /// Parses a term and the fields that follow it; nil if no term starts here.
+  /// Parses an operand: a term such as a variable or constant, followed by any field accesses. Returns nil if no term
+  /// starts here.
   private mutating func parseOperand() throws(TemplateError) -> TemplateNode.Operand? {
     guard let term = try parseTerm() else { return nil }
     guard peek().kind == .field else { return term }

@@ -1,8 +1,10 @@
 extension Archive {
-  /// Writes a map's changes since an earlier copy or, when reading, applies those changes to the map.
+  /// Encodes the changes to a map since the earlier copy `old` or, when reading, applies the decoded changes to the
+  /// map.
   ///
-  /// This lets a store on disk be a snapshot plus deltas; a whole map is its delta from an empty one. `value` writes an
-  /// entry's difference from its old value (or `blankValue`), and reads it into the existing entry (or a blank one).
+  /// This lets data be stored as a snapshot followed by deltas; a whole map is stored as its delta from an empty map.
+  /// When writing, the `value` closure encodes how an entry differs from its old value, or from `blankValue` if it is
+  /// new. When reading, it applies that difference to the existing entry, or to `blankValue`.
   public mutating func mapChanges<K, V>(
     of table: inout SortedMap<K, V>, since old: SortedMap<K, V>, blankKey: K, blankValue blank: V,
     isSame: (V, V) -> Bool, key: (inout Archive, inout K) -> Void, value: (inout Archive, inout V, V) -> Void

@@ -10,8 +10,8 @@
 public struct Archive: Sendable {
   /// The chunk being read, or the bytes written since the last finished chunk.
   private var bytes: [UInt8]
-  /// When writing, the finished chunks, including byte arrays shared without copying. When reading, the remaining
-  /// chunks, with the next one last.
+  /// The byte chunks other than the current one. When writing, these are the completed chunks, including large arrays
+  /// that are shared rather than copied. When reading, they are the unread chunks in reverse order.
   private var sealed: [[UInt8]] = []
   private var sealedCount: Int = 0
   /// Whether the archive is decoding (filling fields from its bytes) rather than encoding.
@@ -19,20 +19,20 @@ public struct Archive: Sendable {
   private var offset = 0
   private var isBroken = false
 
-  /// An archive to write into.
+  /// Creates an empty archive for encoding values.
   public init() {
     bytes = []
     isReading = false
   }
 
-  /// An archive to read from.
+  /// Creates an archive that decodes values from `bytes`.
   public init(reading bytes: [UInt8]) {
     self.bytes = bytes
     isReading = true
   }
 
-  /// Creates an archive that decodes the `exactPieces` of an earlier archive. Byte arrays that were shared when
-  /// writing are shared again.
+  /// Creates an archive that decodes the chunks that another archive produced as `exactPieces`. Byte arrays that were
+  /// written without copying are also read without copying.
   public init(readingPieces pieces: [[UInt8]]) {
     self.init(reading: [])
     sealed = pieces.reversed()
@@ -64,7 +64,8 @@ public struct Archive: Sendable {
     return exact
   }
 
-  /// The written bytes in chunks. Shared byte arrays are separate chunks and are not copied.
+  /// The encoded output as a list of chunks. Each large byte array that was written by sharing is its own chunk and is
+  /// not copied.
   public var exactPieces: [[UInt8]] { bytes.isEmpty ? sealed : sealed + [openPiece] }
 
   private var openPiece: [UInt8] {
@@ -157,7 +158,8 @@ public struct Archive: Sendable {
     bytes.removeAll(keepingCapacity: true)
   }
 
-  /// The minimum size of a shared array. Below it, a separate chunk costs more memory than it saves.
+  /// The minimum size, in bytes, at which an array is shared as its own chunk instead of copied. For smaller arrays, a
+  /// separate chunk costs more memory than it saves.
   private static var minimumSharedBytes: Int { 512 }
 
   /// Archives a string as length-prefixed UTF-8.
@@ -317,7 +319,8 @@ public struct Archive: Sendable {
 public protocol Archivable: Sendable {
   /// Creates a blank value whose fields an archive then fills in while decoding.
   init()
-  /// Passes every field to the archive, in an order that never changes within a version.
+  /// Passes every field to the archive to be encoded or decoded. The order of the fields must not change within a
+  /// format version.
   mutating func archive(_ a: inout Archive)
 }
 

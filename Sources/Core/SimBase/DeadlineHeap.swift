@@ -51,7 +51,7 @@ public struct DeadlineHeap<Key: Hashable & Comparable & Sendable>: Sendable {
     return (top.instant, top.key)
   }
 
-  /// Removes stale entries from the top, so that `first` is always a live deadline.
+  /// Removes cancelled and superseded entries from the top of the heap, so that `first` is always a current deadline.
   private mutating func dropStale() {
     while let top = heap.first, live[top.key]?.generation != top.generation {
       let last = heap.removeLast()

@@ -18,7 +18,8 @@ public struct DecodedTextFile: Sendable, Equatable {
   public let encoding: TextEncoding
   /// The file's lines. A trailing line ending does not add an empty line.
   public private(set) var lines: [Line] = []
-  /// The 1-based number of the first line that is not valid Unicode; nil if all lines are valid.
+  /// The 1-based number of the first line that is not valid Unicode and was therefore decoded by guessing; nil if all
+  /// lines are valid.
   public private(set) var firstGuessedLine: Int?
   private let mark: [UInt8]
 

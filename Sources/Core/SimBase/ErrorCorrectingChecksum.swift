@@ -1,7 +1,8 @@
-/// Two sums from which a single damaged byte can be found and corrected.
+/// A checksum that can locate and correct a single corrupt byte. It consists of the sum of the bytes and their
+/// position-weighted sum.
 ///
-/// If byte `i` changes by `d`, the plain sum changes by `d` and the sum weighted by position by `i * d`. Other damage
-/// can look the same, so the caller checks the result against a digest.
+/// If byte `i` changes by `d`, the plain sum changes by `d` and the weighted sum by `i * d`. Corruption of several
+/// bytes can have the same effect, so the caller must verify the corrected bytes against a digest.
 public struct ErrorCorrectingChecksum: Archivable, Equatable {
   private var sum: Int = 0
   private var weightedSum: Int = 0

@@ -45,7 +45,7 @@ public struct TraceHasher: Hashable, Sendable {
     mix(FNV.hash(bytes))
   }
 
-  /// The digest so far.
+  /// The hash of everything that has been added so far.
   public var digest: UInt64 { state ^ (count &* 0x9E37_79B9_7F4A_7C15) }
 
   /// The digest as sixteen hexadecimal digits.

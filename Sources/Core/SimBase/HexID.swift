@@ -15,7 +15,7 @@ public struct HexID<Tag>: Hashable, Comparable, Sendable {
     self.d = d
   }
 
-  /// The first sixteen digits as a number, which is enough to distinguish IDs.
+  /// The ID's first sixteen hexadecimal digits as a number, which is enough to distinguish IDs.
   public var leadingNumber: UInt64 { a }
 
   /// Creates the all-zero ID, a placeholder for decoding.

@@ -5,7 +5,8 @@
 /// Source: `control-plane.md` §1.1 (moby/swarmkit `identity/randomid.go`). **Differs from Docker:** the last character is
 /// one of `0…e`, so that an ID fits 128 bits; nothing reads meaning into it.
 public struct ID<Tag>: Hashable, Comparable, Sendable {
-  /// The ID as a number: its text read in base 36, except for the last character, which is in base 15.
+  /// The ID as a number. The characters of the ID's text are its base-36 digits, except that the last character is a
+  /// base-15 digit.
   public let raw: UInt128
 
   /// Creates an ID from its numeric form, when decoding.

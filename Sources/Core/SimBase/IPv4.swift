@@ -1,6 +1,6 @@
 /// An IPv4 address as a number.
 public struct IPv4Address: Hashable, Comparable, Sendable {
-  /// The four octets, the first one highest.
+  /// The address as a 32-bit number, with the first octet in the most significant byte.
   public var raw: UInt32
 
   public init(raw: UInt32) { self.raw = raw }

@@ -9,7 +9,7 @@ public struct Instant: Hashable, Comparable, Sendable, CustomStringConvertible {
 
   /// The start of the simulation.
   public static let zero = Instant(nanoseconds: 0)
-  /// Later than anything that can happen.
+  /// An instant later than any event in a simulation.
   public static let distantFuture = Instant(nanoseconds: .max)
 
   public static func < (a: Instant, b: Instant) -> Bool { a.nanoseconds < b.nanoseconds }
@@ -27,7 +27,7 @@ public struct Instant: Hashable, Comparable, Sendable, CustomStringConvertible {
   }
   public static func += (a: inout Instant, d: Duration) { a = a + d }
 
-  /// Seconds with nine decimals, as trace lines show it: `12.000050000`.
+  /// The instant as seconds with nine decimal places, such as `12.000050000`, as shown in traces.
   public var description: String {
     let fraction = String(nanoseconds % 1_000_000_000)
     return "\(nanoseconds / 1_000_000_000).\(String(repeating: "0", count: max(0, 9 - fraction.count)))\(fraction)"

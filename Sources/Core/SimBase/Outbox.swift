@@ -1,6 +1,7 @@
-/// Collects the actions that state machines emit, in the order in which they must be performed.
+/// A queue of the actions that a state machine emits, in the order in which they must be performed.
 ///
-/// A nested state machine writes into its owner's outbox. A drained outbox is reused.
+/// A nested state machine appends to the outbox of the state machine that contains it. An outbox can be reused after it
+/// is drained.
 public struct Outbox<Order: Sendable>: Sendable {
   /// The pending actions, oldest first.
   public private(set) var actions: [Order] = []

@@ -1,4 +1,5 @@
-/// Arithmetic that stops at a type's bounds instead of trapping, for numbers that come from outside.
+/// Saturating arithmetic, which clamps to the type's bounds instead of trapping on overflow. Used for numbers from user
+/// input.
 extension FixedWidthInteger {
   /// Adds, clamping the result to the type's range.
   @inlinable public func saturatingAdd(_ other: Self) -> Self {

@@ -4,9 +4,9 @@
 /// stream does not affect another. It uses SplitMix64's finaliser over the counter rather than the standard library,
 /// whose algorithms may change between versions.
 public struct SeededRNG: Hashable, Sendable {
-  /// The stream's identity, derived from the seed and label.
+  /// The value that selects this generator's random sequence, derived from the seed and the label.
   public let stream: UInt64
-  /// How many draws have been made.
+  /// The number of random values generated so far.
   public private(set) var drawn: UInt64 = 0
 
   /// Creates the stream for a seed and a readable label, such as `network` or `raft/m3`.
@@ -16,7 +16,7 @@ public struct SeededRNG: Hashable, Sendable {
 
   private init(stream: UInt64) { self.stream = stream }
 
-  /// Derives an independent child stream without advancing this one.
+  /// Returns a new, independent generator derived from this one and `label`. This generator's state does not change.
   public func forked(_ label: String) -> SeededRNG {
     SeededRNG(stream: SeededRNG.splitMix64(stream &+ FNV.hash(label)))
   }

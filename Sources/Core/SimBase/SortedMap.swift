@@ -1,7 +1,8 @@
 /// A map sorted by key. The simulation uses it where a `Dictionary`'s iteration order would be nondeterministic.
 ///
-/// It is kept in sorted chunks of at most 32 entries, so a copy is cheap to take, the first write after a copy
-/// copies one chunk and the list of chunks, and iteration is as fast as an array's. Look-up is by binary search.
+/// Entries are stored in sorted chunks of at most 32. Copying the map is cheap, and the first write to a copy
+/// duplicates only one chunk and the list of chunks. Iteration is as fast as for an array, and lookups use binary
+/// search.
 public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
   /// A key and its value. They are stored together so that a chunk is one array, and copying it retains one reference.
   fileprivate typealias Entry = (key: Key, value: Value)
@@ -188,8 +189,9 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
 }
 
 extension SortedMap {
-  /// Calls `body` for every entry that may differ from an earlier copy: first for removed entries (with a nil new
-  /// value), then for new and changed ones. Some unchanged neighbours are reported too.
+  /// Calls `body` for every entry that may differ from the earlier copy `old`. Removed entries come first, with a nil
+  /// new value, followed by added and changed entries. Unchanged entries that are stored in the same chunk as a change
+  /// may also be reported.
   ///
   /// Chunks that both maps still share are skipped, so the cost depends on how much changed.
   public func forEachChange(since old: SortedMap, _ body: (_ key: Key, _ old: Value?, _ new: Value?) -> Void) {

@@ -8,11 +8,12 @@ import SimBase
 public struct Disk: Sendable {
   private struct File: Sendable {
     var records = ChunkedList<[UInt8]>()
-    /// Changes whenever the file is replaced or truncated. Within one edition, records are only appended.
+    /// The file's version number, which changes whenever the file is replaced or truncated. While it stays the same,
+    /// records have only been appended.
     var edition: UInt64
     /// How many records would survive a power cut.
     var synced = 0
-    /// The contents that a power loss restores if the file was replaced and not yet synced.
+    /// The file's previous contents, kept while a replacement has not been synced. A power loss restores them.
     var before: ChunkedList<[UInt8]>?
   }
 
@@ -21,7 +22,7 @@ public struct Disk: Sendable {
   /// How long a sync takes.
   public var syncTime: Duration
 
-  /// An empty disk.
+  /// Creates an empty disk on which each sync takes `syncTime`.
   public init(syncTime: Duration) { self.syncTime = syncTime }
 
   /// Returns all records of a file, including unsynced ones; empty if the file does not exist.
@@ -44,10 +45,12 @@ public struct Disk: Sendable {
   /// Removes a file immediately and durably.
   public mutating func remove(_ name: String) { files[name] = nil }
 
-  /// Makes all of a file's records durable. Also used for small files whose writers do not wait for a sync.
+  /// Makes all of a file's records durable immediately. This is also used for small files whose writers do not wait for
+  /// a simulated sync delay.
   public mutating func sync(_ name: String) { sync(name, upTo: .max) }
 
-  /// Makes the first `count` records durable, completing a sync that began when the file had that many.
+  /// Makes the first `count` records of a file durable. `count` is the number of records that the file had when the
+  /// sync began.
   public mutating func sync(_ name: String, upTo count: Int) {
     files.update(name) { file in
       file.synced = Swift.max(file.synced, Swift.min(count, file.records.count))
@@ -66,7 +69,8 @@ public struct Disk: Sendable {
     }
   }
 
-  /// Returns whether any file contains this record. Up to storage format 4, large records were stored separately.
+  /// Returns whether any file on the disk contains this record. It is needed for labs saved in storage format 4 or
+  /// earlier, which stored large records separately.
   public func hasRecord(_ record: [UInt8]) -> Bool { files.keys.contains { records(inFile: $0).contains(record) } }
 
   private mutating func nextEdition() -> UInt64 {

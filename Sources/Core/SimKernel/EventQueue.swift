@@ -16,7 +16,7 @@ public struct EventQueue<Event: BitwiseCopyable & Sendable>: Sendable {
     public var event: Event
   }
 
-  /// A heap with four children per node: shallower than a binary one, and its children share a cache line.
+  /// A 4-ary min-heap of events. It is shallower than a binary heap, and the children of a node share a cache line.
   private var heap: [Entry] = []
   private var lastSequence: UInt64 = 0
 

@@ -16,7 +16,7 @@ public struct HostNetworkQueue<Message: Sendable>: Sendable {
   }
 
   fileprivate var actions: [Action] = []
-  /// The most recent connection number. Numbers are unique across the simulation.
+  /// The number assigned to the most recently opened connection. Connection numbers are unique across the simulation.
   fileprivate var lastConnection: UInt64 = 0
 
   public init() {}
@@ -48,8 +48,8 @@ public struct HostNetworkQueue<Message: Sendable>: Sendable {
 }
 
 extension SimNetwork {
-  /// Copies the network's connection counter to a host's queue before the host handles an event, so that new
-  /// connection IDs are unique.
+  /// Copies the network's connection counter into a host's queue. Call this before the host handles an event, so that
+  /// the connections that it opens get unique IDs.
   public func prepareHostQueue(_ uplink: inout HostNetworkQueue<Message>) { uplink.lastConnection = lastConnection }
 
   /// Performs the network actions that a host has queued.

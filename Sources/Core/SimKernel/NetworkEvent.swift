@@ -1,6 +1,6 @@
 /// The reason why a connection attempt failed.
 public enum DialFailure: Sendable {
-  /// The host is there but nothing listens.
+  /// The host is reachable, but nothing listens on the port.
   case refused
   /// No host has the address.
   case noRoute

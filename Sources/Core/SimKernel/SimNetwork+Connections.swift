@@ -21,11 +21,12 @@ extension SimNetwork {
     /// Whether the listener has accepted the connection. After a link heals, the request may arrive twice.
     var isAccepted = false
     var isEstablished = false
-    /// Incremented on progress, so that stale timeouts can be recognized.
+    /// A counter that increases whenever the connection makes progress. A timeout event that carries an older value is
+    /// stale.
     var generation: UInt32 = 0
     var hasTimer = false
 
-    /// The end of the connection that initiated it if `isDialler` is true, or else the end that accepted it.
+    /// Accesses one end of the connection: the client's end if `isDialler` is true, and the server's end otherwise.
     subscript(isDialler: Bool) -> ConnectionEnd {
       _read { if isDialler { yield dialler } else { yield acceptor } }
       _modify { if isDialler { yield &dialler } else { yield &acceptor } }

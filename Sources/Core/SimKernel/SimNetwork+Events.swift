@@ -2,7 +2,8 @@ import SimBase
 
 /// Handles the network's scheduled events when the kernel delivers them.
 extension SimNetwork {
-  /// Clears `schedule` after the kernel has queued its events, keeping the capacity to avoid reallocation.
+  /// Empties the list of events to schedule once the simulation has added them to its event queue. The array keeps its
+  /// capacity to avoid reallocation.
   public mutating func clearSchedule() { transport.schedule.removeAll(keepingCapacity: true) }
 
   /// Handles a network event. Returns the host to notify and the notification, if any.
@@ -58,9 +59,11 @@ extension SimNetwork {
     return (acceptor, .accepted(id, from: dialler))
   }
 
-  /// Delivers a message and returns the receiving host; nil if the link is down or the receiver has closed.
+  /// Delivers a message and returns the receiving host; nil if the link is down or the receiver has closed the
+  /// connection.
   ///
-  /// The method is static so that the connection is looked up once and passed `inout` with the network's other parts.
+  /// The method is static so that the caller can look up the connection once and pass it `inout` alongside other
+  /// properties of the network.
   private static func deliverMessage(
     _ message: Message, on id: ConnectionID, connection: inout Connection, toDialler: Bool,
     connectivity: inout Connectivity, transport: inout Transport, poweredOffHosts: SortedMap<HostID, Bool>,

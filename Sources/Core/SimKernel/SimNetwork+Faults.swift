@@ -9,7 +9,8 @@ extension SimNetwork {
     /// The ordered pairs of hosts in which the first host cannot open a connection to the second.
     var blockedOneWay: SortedMap<UInt64, Bool> = [:]
     var blockedPorts = SortedMap<UInt64, Bool>()
-    /// The blocked ports at which a firewall answers that the host is prohibited.
+    /// The blocked ports at which a firewall rejects connections with "host prohibited" instead of dropping them
+    /// silently.
     var rejectingPorts: SortedMap<UInt64, Bool> = [:]
     /// Ports with UDP blocked. Swarm's own control messages are not affected.
     var blockedDatagrams = SortedMap<UInt64, Bool>()
@@ -55,7 +56,8 @@ extension SimNetwork {
     }
   }
 
-  /// The added latency and packet loss of a link that still delivers eventually.
+  /// The extra latency and packet loss injected into a link. Lost messages are retransmitted, so they still arrive
+  /// eventually.
   struct LinkImpairment: Sendable, Equatable {
     /// The added latency in each direction.
     var addedLatency = Duration.zero

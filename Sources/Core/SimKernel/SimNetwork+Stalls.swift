@@ -1,9 +1,10 @@
 import SimBase
 
-/// Models why managers reconnect slowly after a long partition.
+/// Models the slow reconnection of swarm managers after a long network partition.
 ///
-/// Their real connections have no keep-alive. They survive the partition and resume at TCP's next retransmission, which
-/// backs off as the partition lasts. Here such a connection times out, and the next connection is delayed instead.
+/// Real connections between managers have no keep-alive, so they survive a partition and resume at TCP's next
+/// retransmission. The longer the partition lasts, the later that retransmission is. The simulation instead lets the
+/// connection time out and delays the next connection attempt.
 ///
 /// Source: Linux `TCP_RTO_MIN`; TCP gives up after a quarter of an hour (`tcp_retries2`).
 extension SimNetwork {
@@ -11,7 +12,7 @@ extension SimNetwork {
     let dialler: HostID
     let acceptor: HostID
     let since: Instant
-    /// The time of the first retransmission after the partition heals; nil until it heals.
+    /// The time of the connection's first TCP retransmission after the partition heals; nil while the partition lasts.
     var end: Instant?
   }
 
@@ -32,7 +33,7 @@ extension SimNetwork {
       dialler: a.host, acceptor: b.host, since: now - Self.timeout)
   }
 
-  /// Sets the next retransmission time of each stalled connection whose link has healed.
+  /// Schedules the next TCP retransmission of each connection that was stalled by a partition that has since healed.
   mutating func scheduleRetransmissions(at now: Instant) {
     for (key, stall) in stalls where stall.end == nil && connectivity.isConnected(stall.dialler, stall.acceptor) {
       var next = stall.since
@@ -47,7 +48,8 @@ extension SimNetwork {
     }
   }
 
-  /// Returns when a connection request reaches the listener. A request that was blocked is retried at 1, 3, 7 and 15 s.
+  /// Returns the time at which a connection request reaches the listening host. A blocked request is retried 1, 3, 7
+  /// and 15 seconds after the first attempt.
   mutating func connectArrivalTime(on connection: Connection, at now: Instant) -> Instant {
     let key = connectivity.directedPairKey(from: connection.dialler.host, to: connection.acceptor.host)
     if let stall = stalls[key], stall.end ?? now <= now { stalls[key] = nil }

@@ -1,6 +1,7 @@
 import SimBase
 
-/// Reachability and latency for traffic other than Swarm's control messages, over the same links.
+/// Computes reachability and latency for traffic other than Swarm's control messages, such as container traffic. Both
+/// kinds of traffic use the same simulated links.
 extension SimNetwork {
   /// Returns whether TCP or UDP traffic from `a` reaches a port of `b`. A blocked port applies in both directions, so
   /// blocking it on either host stops the traffic.
@@ -24,8 +25,8 @@ extension SimNetwork {
   /// Returns the packet loss percentage of a host's link.
   public func lossPercent(at host: HostID) -> Int { Int(transport.impairments[host]?.lossPercent ?? 0) }
 
-  /// Returns the one-way delay between two hosts, with retransmissions. It uses the caller's RNG so that the timing
-  /// of Swarm's control messages is unaffected.
+  /// Returns the one-way delay of a packet between two hosts, including retransmissions. It draws from the caller's
+  /// random generator rather than the network's, so that the timing of Swarm's control messages is unaffected.
   public mutating func travelTime(from a: HostID, to b: HostID, rng: inout SeededRNG) -> Duration {
     swap(&transport.rng, &rng)
     defer { swap(&transport.rng, &rng) }

@@ -13,7 +13,7 @@ import SimBase
 ///
 /// **Differs from Docker:** no bytes, no segments, no slow start; a message is the unit.
 public struct SimNetwork<Message: Sendable>: Sendable {
-  /// Latency of a link.
+  /// The mean latency and the jitter of a network link.
   public struct Link: Sendable {
     /// The mean one-way latency.
     public var latency: Duration
@@ -26,7 +26,7 @@ public struct SimNetwork<Message: Sendable>: Sendable {
     }
   }
 
-  /// One scheduled event with its instant, for the kernel's queue.
+  /// A network event and the time at which the simulation must deliver it.
   public typealias ScheduledEvent = (event: NetworkEvent, at: Instant)
 
   var connections = SortedMap<ConnectionID, Connection>()
@@ -39,10 +39,12 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   var connectivity = Connectivity()
   var stalls: SortedMap<UInt64, StalledConnection> = [:]
   var transport: Transport
-  /// The machine's addresses if all hosts are processes on one machine; nil if each host is its own machine.
+  /// The IP addresses of the single machine on which all hosts run as processes; nil if each host is a separate
+  /// machine.
   public var sharedAddresses: [String]?
 
-  /// The events to schedule. The kernel reads them after each call and then calls `clearSchedule`.
+  /// The network events that are waiting to be added to the simulation's event queue. The simulation reads them after
+  /// each call into the network, and then clears the list.
   public var schedule: [ScheduledEvent] { _read { yield transport.schedule } }
   /// The maximum number of messages in flight in one direction.
   public static var window: Int { 256 }
@@ -52,17 +54,19 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   static var noRouteDelay: Duration { .milliseconds(3_060) }
   /// TCP's initial retransmission timeout. Source: Linux `TCP_RTO_MIN`.
   static var resendDelay: Duration { .milliseconds(200) }
-  /// The retransmission timeout at which a message is no longer dropped. Connections time out by then anyway.
+  /// The retransmission timeout at which the simulation stops dropping a message on a lossy link. The connection would
+  /// have timed out by then anyway.
   static var resendLimit: Duration { .seconds(12) }
 
-  /// A network without hosts.
+  /// Creates a network with no hosts.
   public init(link: Link, rng: SeededRNG) {
     transport = Transport(link: link, rng: rng)
   }
 
   // MARK: Socket operations
 
-  /// Assigns an IP address to a host. The first host with an address refuses connections to its closed ports.
+  /// Assigns an IP address to a host. If several hosts share the address, the first one is the host that refuses
+  /// connections to ports on which nothing listens.
   public mutating func attach(_ host: HostID, ip: String) {
     connectivity.addresses[host] = IPv4Address(ip)
     if hosts.contains(ip) { return }
@@ -73,7 +77,8 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   /// Releases the address of a host that was permanently removed.
   public mutating func detach(_ host: HostID, ip: String) { if hosts[ip] == host { hosts[ip] = nil } }
 
-  /// Listens on an address unless it belongs to another host. On a shared machine, the first listener wins.
+  /// Makes a host listen on an address. Does nothing if the IP address belongs to another host or, when all hosts share
+  /// one machine, if another listener already has the address.
   public mutating func listen(_ host: HostID, at address: NetAddress) {
     let isFree = sharedAddresses == nil ? hosts[address.ip] ?? host == host : !listeners.contains(address)
     if isFree { listeners[address] = host }
@@ -118,8 +123,8 @@ public struct SimNetwork<Message: Sendable>: Sendable {
     return id
   }
 
-  /// Returns the address that accepts connections to `address` when all hosts share one machine: the address itself
-  /// if a host listens on it, or else the wildcard address.
+  /// Returns the listening address that receives connections to `address` when all hosts share one machine. That is
+  /// `address` itself if some host listens on it, and otherwise the wildcard address.
   private func listenAddress(for address: NetAddress) -> NetAddress {
     guard let sharedAddresses, address.isLocal || sharedAddresses.contains(address.ip) else { return address }
     let meant = address.ip == NetAddress.anyIP ? NetAddress(ip: NetAddress.loopbackIP, port: address.port) : address

@@ -1,4 +1,5 @@
-/// Holds messages in reusable numbered slots while their events are in the queue.
+/// A pool of reusable numbered slots. It stores the payloads of network messages while their delivery events wait in
+/// the event queue.
 public struct Slab<Element: Sendable>: Sendable {
   private var places: [Element?] = []
   private var free: [UInt32] = []
@@ -17,7 +18,7 @@ public struct Slab<Element: Sendable>: Sendable {
     return UInt32(places.count - 1)
   }
 
-  /// Removes and returns the element in a slot. Traps if the slot is empty, because each event owns its message.
+  /// Removes and returns the element in a slot. Traps if the slot is empty: each slot must be removed exactly once.
   public mutating func remove(at slot: UInt32) -> Element {
     guard let element = places[Int(slot)].take() else { preconditionFailure("slab place \(slot) is empty") }
     free.append(slot)

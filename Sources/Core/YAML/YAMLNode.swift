@@ -24,7 +24,8 @@ public struct YAMLNode: Sendable, Equatable {
   public var tag: String?
   /// The 1-based line number at which the node begins.
   public var line: Int
-  /// The number of nodes in this subtree, which is the cost of expanding an alias to it.
+  /// The number of nodes in this subtree. An alias to this node counts that many nodes towards the limit on alias
+  /// expansion.
   let weight: Int
   /// The depth of this subtree.
   let height: Int

@@ -6,15 +6,15 @@ import SimBase
 public enum YAMLScalar: Sendable, Equatable {
   /// `null`, `~` or nothing.
   case null
-  /// `true` or `false`.
+  /// A YAML Boolean: `true` or `false`.
   case bool(Bool)
   /// A whole number that fits 64 signed bits.
   case int(Int64)
-  /// Any other number.
+  /// A number that is fractional or does not fit in 64 signed bits.
   case double(Double)
   /// A date, formatted as Go prints it.
   case date(String)
-  /// Anything else.
+  /// A string: any scalar that is not null, a Boolean, a number or a date.
   case text(String)
 
   /// Resolves the type of an unquoted scalar.

@@ -196,7 +196,8 @@ extension YAMLScanner {
     return (chomping, depth)
   }
 
-  /// Skips indentation and empty lines. If `column` is nil, the first non-empty line sets it.
+  /// Skips the indentation and empty lines in a block scalar. If the indentation `column` is nil, it is set from the
+  /// first non-empty line.
   private mutating func scanBlockBreaks(
     column: inout Int?, since start: YAMLPosition
   ) throws(YAMLError) -> (breaks: [UInt8], end: YAMLPosition) {

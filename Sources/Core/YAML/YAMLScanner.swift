@@ -232,7 +232,7 @@ struct YAMLScanner {
     consumeToken(.key)
   }
 
-  /// Scans a `:`, turning the preceding candidate into a key.
+  /// Scans a `:` and marks the preceding token as a mapping key.
   private mutating func scanValueIndicator() throws(YAMLError) {
     let place = possibleKeys.count - 1
     if try isKeyStillPossible(atFlowLevel: place) {

@@ -40,7 +40,7 @@ extension IPAMError: CustomStringConvertible {
 
 /// A default address pool: a large block that is divided into subnets of one size.
 public struct PredefinedPool: Sendable, Equatable {
-  /// The whole block.
+  /// The address block that is divided into subnets.
   public var block: IPv4Subnet
   /// The prefix length of the subnets.
   public var subnetLength: Int

@@ -44,7 +44,7 @@ public struct IntegerAllocator: Sendable {
     return (words[number >> 6] ?? 0) & (1 << UInt64(number & 63)) != 0
   }
 
-  /// Reserves a specific number without moving the cursor.
+  /// Reserves a specific number. The position from which serial allocation continues does not change.
   public mutating func reserve(_ number: UInt32) throws(ReservationError) {
     if !range.contains(number) { throw .outside(number) }
     if contains(number) { throw .taken(number) }

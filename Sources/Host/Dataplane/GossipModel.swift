@@ -15,13 +15,15 @@ import SimKernel
 /// Source: hashicorp/memberlist `config.go`, `suspicion.go`, `state.go`; moby/moby
 /// `daemon/libnetwork/networkdb/cluster.go`; times measured on a real 28.5.2 swarm.
 public struct GossipModel: Sendable {
-  /// The state of disrupted gossip from one node to an observer.
+  /// The state of gossip from one node to another node (the observer) while it is disrupted.
   enum PeerState: Sendable, Equatable {
-    /// The observer has received nothing from the peer since `since`, and drops the peer at the instant `forgets`.
+    /// The observing node has received no gossip from the peer since `since`. It will declare the peer dead at the time
+    /// `forgets`.
     case silent(since: Instant, forgets: Instant)
-    /// The observer had dropped the peer, and receives its full state again at this instant.
+    /// The observing node had declared the peer dead. It will receive the peer's full state again at the given instant.
     case returning(Instant)
-    /// UDP is lost, so updates arrive only through the TCP bulk sync every 30 seconds.
+    /// UDP packets are blocked, so the node receives gossip updates only through the full state exchange over TCP every
+    /// 30 seconds.
     case inBulk(since: Instant)
   }
 
@@ -33,7 +35,8 @@ public struct GossipModel: Sendable {
 
   /// The state of each pair of nodes whose gossip is disrupted. Usually empty.
   private var peerStates = SortedMap<NodePair, PeerState>()
-  /// The nodes that cannot bulk-sync because their gossip port accepts only UDP, with the time at which that began.
+  /// The nodes that cannot exchange full gossip state over TCP because their gossip port accepts only UDP, each with
+  /// the time at which this began.
   private(set) var withoutBulk = SortedMap<HostID, Instant>()
   /// The packet loss percentage of each node whose link loses packets.
   private var losses: SortedMap<HostID, Int> = [:]
@@ -43,8 +46,8 @@ public struct GossipModel: Sendable {
 
   /// The maximum propagation delay between connected nodes.
   public static let longestDelay = Duration.milliseconds(200)
-  /// The packet loss, in percent, at which a node fails probes and cannot refute suspicion. Real nodes do so at 90; the
-  /// threshold of 80 is an estimate.
+  /// The packet loss, in percent, at which a node fails gossip probes and cannot refute its peers' suspicion that it is
+  /// dead. Real nodes fail at 90 %; the threshold of 80 % is an estimate.
   public static let fatalLoss: Int = 80
   private static let bulkInterval = Duration.seconds(30)
 
@@ -100,7 +103,8 @@ public struct GossipModel: Sendable {
     }
   }
 
-  /// Sets whether a node can bulk-sync a network's table when it joins. Returns whether the setting changed.
+  /// Sets whether a node can download a network's whole endpoint table over TCP (a bulk sync) when it joins the
+  /// network. Returns true if the setting changed.
   public mutating func setBulkSync(of host: HostID, isEnabled getsBulk: Bool, at now: Instant) -> Bool {
     if getsBulk != withoutBulk.contains(host) { return false }
     withoutBulk[host] = getsBulk ? nil : now
@@ -140,7 +144,8 @@ public struct GossipModel: Sendable {
       && !losses.contains(owner)
   }
 
-  /// Returns whether every node's view of the table has stopped changing, assuming no further events.
+  /// Returns whether, by `now`, gossip has finished propagating the endpoint table to every node, so that no node's
+  /// view will change without a new event.
   public func hasConverged(_ table: EndpointTable, by now: Instant) -> Bool {
     losses.isEmpty && now - table.lastChange > GossipModel.longestDelay
       && peerStates.allSatisfy { _, hearing in
@@ -151,8 +156,8 @@ public struct GossipModel: Sendable {
       }
   }
 
-  /// Returns the instant up to which node `observer` has received the changes to node `owner`'s endpoint records; nil
-  /// if it knows none of those records. `salt` gives each update its own propagation delay.
+  /// Returns the time up to which node `observer` has received the changes to node `owner`'s endpoint records, or nil
+  /// if `observer` has none of those records. `salt` varies the propagation delay from one update to another.
   func knowledgeCutoff(of observer: HostID, on owner: HostID, salt: UInt64, at now: Instant) -> Instant? {
     if observer == owner { return now }
     if !peerStates.isEmpty, let hearing = peerStates[NodePair(observer: observer, owner: owner)] {

@@ -91,7 +91,7 @@ public struct NetworkView: Sendable {
   /// Returns the known endpoint that has this address, if any.
   public func endpoint(at address: IPv4Address) -> KnownEndpoint? { endpoints.first { $0.record.address == address } }
 
-  /// Returns the tasks behind a virtual IP; nil if the virtual IP is unknown.
+  /// Returns the tasks to which a service's virtual IP load-balances; nil if the virtual IP is unknown.
   public func tasks(behind address: IPv4Address) -> ServiceBackends? {
     let tasks = endpoints.filter { $0.record.service?.virtualAddress == address }
     return tasks.first?.record.service.map { ServiceBackends(service: $0.id, endpoints: tasks) }

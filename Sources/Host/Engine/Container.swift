@@ -150,12 +150,14 @@ public struct Container: Sendable {
   public internal(set) var boundPorts: [BoundPort] = []
   /// The health check results; nil if the container has no health check or has never run.
   public internal(set) var health: Health?
-  /// Storage for `files`, as an array of at most one element: a tree is large, and most containers have none.
+  /// The backing storage of `files`. It is an array of at most one element, so that containers without a file tree
+  /// (most of them) do not pay for the tree's large inline size.
   var storedFiles: [FileTree] = []
   /// The container's stdout and stderr log.
   public internal(set) var log = ContainerLog()
 
-  /// The container's file system; nil until it is first accessed. Until then it is identical to the image's.
+  /// The container's file system; nil until it is first accessed, which means that it still equals the image's file
+  /// system.
   var files: FileTree? {
     get { storedFiles.first }
     _modify {

@@ -11,7 +11,7 @@ public struct ContainerLog: Sendable {
 
   private var packed: [Shared<PackedLogLines>] = []
   private var open: [LogLine] = []
-  /// How many chunks were dropped.
+  /// The number of chunks of old lines that have been dropped from the start of the log.
   private var dropped = 0
   /// The number of the oldest retained line.
   public private(set) var firstNumber = 0
@@ -31,7 +31,7 @@ public struct ContainerLog: Sendable {
   public var count: Int { endNumber - firstNumber }
   /// The line number that the next appended line will get.
   public var endNumber: Int { openNumber + open.count }
-  /// The line number of the first line that has not been packed into a chunk yet.
+  /// The number of the first log line that is still stored individually rather than packed into a chunk.
   private var openNumber: Int { (dropped + packed.count) * ContainerLog.chunk }
 
   public mutating func append(_ line: LogLine) {

@@ -10,7 +10,7 @@ public struct EndpointSettings: Equatable, Sendable {
   public var isAddressSwarmAssigned = false
   /// The requested MAC address.
   public var macAddress: String?
-  /// `--link` options.
+  /// The `--link` options given for this endpoint.
   public var links: [String] = []
   /// Driver options.
   public var driverOptions: SortedMap<String, String> = [:]
@@ -63,13 +63,15 @@ public struct Endpoint: Equatable, Sendable {
   public internal(set) var settings: Shared<EndpointSettings>?
   /// The IPv4 address while the container runs; always nil on the `host` and `none` networks.
   public internal(set) var address: IPv4Address?
-  /// How many times the endpoint has been brought up. Its ID and MAC address are derived from this instead of stored.
+  /// The number of times that the endpoint has been brought up. The endpoint's ID and MAC address are computed from
+  /// this number, so they need not be stored.
   public internal(set) var generation: UInt64 = 0
   /// Whether the endpoint is up, which it is while the container is starting or running.
   public internal(set) var isUp = false
   /// Whether the endpoint has DNS names, which it gets at the first start or from `docker network connect`.
   public internal(set) var hasDNSNames = false
-  /// The offset of the endpoint's address in the network's IPv6 subnet, unless one was requested. Not archived.
+  /// The offset of the endpoint's IPv6 address within the network's subnet. Unused if a specific address was requested.
+  /// It is not saved to disk.
   var ipv6Offset: UInt16 = 0
 
   /// Creates an endpoint that is not up yet.
@@ -129,8 +131,8 @@ extension Endpoint: Archivable {
 }
 
 extension EndpointID {
-  /// Creates the ID that a container's endpoint has when first brought up. A task's container starts only once, so
-  /// other nodes can compute the same ID.
+  /// Creates the ID that a container's endpoint has the first time that it is brought up. A task's container starts
+  /// only once, so other nodes can compute a task's endpoint ID with this initializer.
   public init(of container: ContainerID, on network: EngineNetworkID) {
     var endpoint = Endpoint(network)
     endpoint.generation = 1

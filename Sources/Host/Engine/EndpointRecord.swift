@@ -27,14 +27,16 @@ public struct EndpointRecord: Sendable, Equatable {
   }
 }
 
-/// A service on one network, as described in the endpoint records of its tasks.
+/// A swarm service's ID, DNS names, virtual IP and ports on one network. The gossiped endpoint record of each of its
+/// tasks includes this.
 public struct ServiceRecord: Sendable, Equatable {
   public var id: String
   /// The service's DNS names on the network: its name, then its aliases.
   public var names: [String]
   /// The service's virtual IP on the network; nil in DNS round-robin mode.
   public var virtualAddress: IPv4Address?
-  /// The ports that the service publishes on the routing mesh. Set only on the ingress network.
+  /// The ports that the service publishes on the routing mesh. Set only in the service's record for the ingress
+  /// network.
   public var ports: [MeshPort]
 
   public init(id: String, names: [String], virtualAddress: IPv4Address?, ports: [MeshPort] = []) {
@@ -47,9 +49,9 @@ public struct ServiceRecord: Sendable, Equatable {
 
 /// A service port that the routing mesh publishes on every node.
 public struct MeshPort: Sendable, Hashable {
-  /// The nodes' port.
+  /// The port that is published on every node.
   public var published: UInt16
-  /// The containers' port.
+  /// The container port to which the published port forwards.
   public var target: UInt16
   public var transport: TransportProtocol
 
@@ -70,9 +72,9 @@ public enum EndpointEvent: Sendable, Equatable {
   case left(ContainerID, EngineNetworkID?)
 }
 
-/// Announcing container endpoints to other nodes.
+/// Announces containers' network endpoints to the other nodes of the swarm.
 extension Engine {
-  /// Whether there are endpoint events that have not been drained yet.
+  /// Whether any endpoint events are waiting to be collected by `drainEndpointEvents`.
   public var hasEndpointEvents: Bool { !memory.endpointEvents.isEmpty }
 
   /// Removes and returns the pending endpoint events, oldest first.
@@ -118,7 +120,8 @@ extension Engine {
           network: record.id, container: container.id, address: address, names: names, service: service)))
   }
 
-  /// Queues an endpoint event for other nodes. An engine outside a lab has no peers and discards it.
+  /// Queues an endpoint change to be gossiped to other nodes. A standalone engine that is not part of a lab has no
+  /// peers and discards the change.
   mutating func queueEndpointEvent(_ event: EndpointEvent) {
     if config.isConnectedToLab { memory.endpointEvents.append(event) }
   }

@@ -26,8 +26,8 @@ extension Engine {
     return base
   }
 
-  /// Returns the registry image of a persona (a simulated image behaviour) with this digest; nil if the persona is
-  /// unknown.
+  /// Returns the image that a public registry would serve for a built-in image definition (persona), with the given
+  /// digest; nil if no definition has this name.
   public func image(ofPersona name: String, tag: String?, digest: String) -> Image? {
     let text = tag.map { "\(name):\($0)" } ?? name
     guard let reference = try? ImageReference(text), let persona = try? config.library.value.persona(for: reference)
@@ -37,7 +37,8 @@ extension Engine {
     return persona.name == name ? image : nil
   }
 
-  /// Infers the persona of an imported image from its names, or else from its files.
+  /// Chooses the built-in image definition (persona) that will simulate an imported image, based on the image's names
+  /// or else on its files.
   public func inferPersona(ofNames names: [ImageReference], files: FileTree) -> (name: String, tag: String?) {
     for name in names {
       if let known = config.library.value.matchingPersona(of: name) {

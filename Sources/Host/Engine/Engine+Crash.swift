@@ -69,7 +69,8 @@ extension Engine {
     if memory.running.isEmpty { out.post(.shutDown) }
   }
 
-  /// Removes task containers, running ones once they exit, as a swarm agent does on graceful shutdown.
+  /// Removes all swarm task containers, as a swarm agent does on graceful shutdown. Running containers are removed once
+  /// they exit.
   ///
   /// Source: moby/swarmkit `agent/task.go`; measured on a real 28.5.2 engine.
   public mutating func removeTaskContainers(at now: Instant, into out: inout Outbox<EngineNotice>) {

@@ -1,11 +1,12 @@
 import Shell
 import SimBase
 
-/// Migrates labs saved in storage format 5. In that format, the volume at a node container's `/var/lib/docker` held a
-/// copy of the files that a shell had last seen in that directory.
+/// Migrates labs saved in storage format 5. That format kept a copy of a node's `/var/lib/docker`, as a shell had last
+/// seen it, in the volume mounted at that path in the node's container.
 extension Engine {
-  /// Returns the legacy copy of `/var/lib/docker` if it may have overwritten the node's files, which happened when the
-  /// container was restarted. Empties the volume if it is anonymous.
+  /// Returns the copy of `/var/lib/docker` that a lab saved in storage format 5 kept in a node container's volume, if
+  /// that copy may have overwritten the node's files. That could happen when the container was restarted. An anonymous
+  /// volume is also emptied.
   public mutating func extractLegacyDataRootCopy(of id: ContainerID) -> FileTree? {
     guard let container = self.container(id),
       let mount = container.mounts.first(where: { $0.kind == .volume && $0.target == Engine.dataRoot }),

@@ -38,7 +38,7 @@ public struct Exec: Sendable {
   /// Whether the exec was started detached, so that no client reads its output.
   public internal(set) var isDetached = false
   let host: ContainerNumber
-  /// When the process starts, while the start is pending.
+  /// The time at which the exec's process is scheduled to start; nil unless a start is pending.
   var beginsAt: Instant?
   var process: SimulatedProcess?
   var earlyInput = BufferedStdin()

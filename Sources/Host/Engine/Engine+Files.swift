@@ -109,7 +109,8 @@ extension Engine {
     return made
   }
 
-  /// Returns a container's own file tree (for a node container, the node's); nil if it has never been accessed.
+  /// Returns the file tree that a container writes to, or nil if it has never been accessed. For a container that
+  /// represents a node, this is the node's file tree.
   func writableLayerFiles(of containerNumber: ContainerNumber) -> FileTree? {
     let container = disk.containers[existing: containerNumber]
     return memory.nodeViews[container.id]?.files ?? container.files
@@ -216,7 +217,8 @@ extension Engine {
     return files
   }
 
-  /// Stores a checked-out file tree again, and copies changes under mounts back to their volumes or host paths.
+  /// Gives a container's file tree back to the engine after editing, and copies the changes under its mount points to
+  /// the volumes or host paths that they come from.
   mutating func checkInFiles(_ checkedOutFiles: FileTree, of containerNumber: ContainerNumber, at now: Instant) {
     var files = checkedOutFiles
     let isDiskFull = machineFaults(in: disk.containers[existing: containerNumber].id).isDiskFull
@@ -257,7 +259,8 @@ extension Engine {
     return use
   }
 
-  /// Invalidates the cached disk usage after a deletion, but only if the disk is more than half full.
+  /// Discards the cached disk usage after files are deleted, so that it is recomputed. If the disk is at most half
+  /// full, the cached value is kept as an upper bound.
   mutating func invalidateCachedDiskUsage() {
     if let use = memory.fileUse, use > config.fileSpace / 2 { memory.fileUse = nil }
   }

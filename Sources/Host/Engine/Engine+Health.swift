@@ -9,7 +9,7 @@ struct HealthProbe: Sendable {
   let command: [String]
   /// When the command starts, after containerd's simulated exec delay.
   let runsAt: Instant
-  /// When the probe times out, measured from `runsAt`.
+  /// The time at which the probe times out: `runsAt` plus the health check's timeout.
   let timeoutAt: Instant
   var process: SimulatedProcess?
   var output: [UInt8] = []

@@ -26,7 +26,7 @@ public struct LogSelection: Sendable, Hashable {
 }
 
 extension Engine {
-  /// The available log drivers. `gcplogs` is missing, as in a distribution's build of Docker.
+  /// The names of the available log drivers. `gcplogs` is left out, as it is in a Linux distribution's build of Docker.
   public static let logDrivers = ["awslogs", "fluentd", "gelf", "journald", "json-file", "local", "splunk", "syslog"]
 
   /// Returns the selected log lines, oldest first, and the line number at which a follower continues.

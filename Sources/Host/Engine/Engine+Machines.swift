@@ -24,10 +24,11 @@ public enum MachineEvent: Sendable, Equatable {
   case command(ContainerID, id: Int, [String])
 }
 
-/// Node containers. On the simulated client machine's engine, each `docker:dind` container represents a lab node. This
-/// engine runs the container's main process like any other, while `World` simulates the node's machine.
+/// Handles the containers that represent lab nodes. They are the `docker:dind` containers on the engine of the user's
+/// simulated machine. The engine runs such a container's main process like any other, while `World` simulates the node
+/// itself.
 extension Engine {
-  /// Whether there are machine events that have not been drained yet.
+  /// Whether any machine events are waiting to be collected by `drainMachineEvents`.
   public var hasMachineEvents: Bool { !memory.machineEvents.isEmpty }
 
   /// Removes and returns the pending machine events, oldest first.
@@ -47,7 +48,8 @@ extension Engine {
     return lookUpPersona(of: containerNumber).dockerdFlags(of: container.config.value.commandLine)
   }
 
-  /// Throws if the lab is at its machine limit. Every privileged container counts, since any of them can be a machine.
+  /// Throws if creating this container would exceed the lab's limit on machines. Every privileged container counts as a
+  /// machine, because any of them could run `dockerd`.
   func checkMachineLimit(for spec: ContainerSpec) throws(EngineError) {
     guard config.hostsMachines, spec.host.value.isPrivileged, disk.containers.count >= config.machineLimit,
       disk.containers.values.count(where: \.host.value.isPrivileged) >= config.machineLimit
@@ -180,7 +182,7 @@ extension Engine {
     return adopted
   }
 
-  /// The image of node containers.
+  /// The image of the containers that represent lab nodes.
   public static let machineImage = "docker:dind"
 }
 

@@ -21,7 +21,8 @@ struct NodeCommandCaller: Sendable, Equatable {
   let external: ExternalProcessID
 }
 
-/// Administration commands such as `systemctl` and `ufw` in a node container. They reach `World` as a `MachineEvent`.
+/// Handles administration commands, such as `systemctl` and `ufw`, that run in a node's container. Each is forwarded as
+/// a `MachineEvent` to `World`, which simulates the node's machine.
 extension Engine {
   /// Forwards a node administration command, such as `systemctl`, to `World`. Returns false for any other command.
   mutating func startNodeCommand(
@@ -40,7 +41,8 @@ extension Engine {
     return true
   }
 
-  /// Cancels a node command whose process received a signal. Returns false if no such command is pending.
+  /// Cancels a pending node administration command, such as `systemctl`, because the process waiting for it received a
+  /// signal. Returns false if no such command is pending.
   mutating func cancelNodeCommand(_ external: ExternalProcessID, of owner: ProcessOwner) -> Bool {
     let caller = NodeCommandCaller(owner: owner, external: external)
     return memory.nodeCommands.first { $0.value == caller }.flatMap { memory.nodeCommands.removeValue($0.key) } != nil

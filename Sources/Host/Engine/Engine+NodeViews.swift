@@ -1,13 +1,16 @@
 import Shell
 import SimBase
 
-/// A node's file system as seen inside its container. The view is never persisted or copied back as a whole.
+/// A node's file system as it appears inside the container that represents the node. This view is never saved, and only
+/// individual writes to it are copied back to the node.
 struct NodeFileView: Sendable {
   /// The node's files when the view was created.
   let source: FileTree
-  /// `source` plus the container's generated files and later writes through the container.
+  /// The files that the container sees: the node's files (`source`), the files that the engine generates, and any later
+  /// writes made in the container.
   var files: FileTree
-  /// The image's programs and certificates, which are in `files` but not on the node. Nil until first accessed.
+  /// The programs and certificates that come from the container's image. They appear in `files` but do not exist on the
+  /// node. Nil until first accessed.
   var imageFiles: FileChanges?
 
   init(_ source: FileTree) {
@@ -15,13 +18,15 @@ struct NodeFileView: Sendable {
     files = source
   }
 
-  /// Returns whether the node has changed a file that the engine would otherwise generate for the container.
+  /// Returns whether the node has its own modified version of a file, such as `/etc/hosts`, that the engine would
+  /// otherwise generate for the container.
   func overridesSystemFile(_ path: String) -> Bool { source.readText(path) != EngineDisk.freshMachine.readText(path) }
 }
 
-/// The file systems of node containers.
+/// Manages the file systems of the containers that represent nodes.
 ///
-/// The node owns the files. Its container gets a view, and writes to the view are recorded and sent to the node.
+/// The files belong to the node. Its container works on a copy, and the writes to that copy are recorded and then
+/// applied to the node.
 extension Engine {
   /// Replaces the files that a node container sees with a fresh view of its node's file system.
   public mutating func setNodeFileView(to files: FileTree, in id: ContainerID) {
@@ -31,7 +36,8 @@ extension Engine {
     if isFirst { migrateFilesToNode(of: number) }
   }
 
-  /// Returns whether a node container's view of its node's file system was created from exactly these files.
+  /// Returns whether the files that a node's container sees were created from exactly this version of the node's file
+  /// system.
   public func isNodeFileView(basedOn files: FileTree, in id: ContainerID) -> Bool {
     memory.nodeViews[id]?.source.isCopy(of: files) == true
   }
@@ -46,7 +52,7 @@ extension Engine {
     return memory.nodeWrites
   }
 
-  /// Synchronizes a node's files with its container's mounts, even if no process is accessing them.
+  /// Synchronizes the mounts of a node's container with that node's files, even if no process is accessing them.
   public mutating func syncNodeMounts(of id: ContainerID, at now: Instant) {
     guard memory.nodeViews.contains(id), let number = disk.numbers[id], !activeMounts(of: number).isEmpty else {
       return
@@ -54,15 +60,16 @@ extension Engine {
     checkInFiles(checkOutFiles(of: number, at: now), of: number, at: now)
   }
 
-  /// Returns the mounts that a container's processes see. In a node container, mounts over the data root are ignored.
+  /// Returns the mounts that a container's processes see. In a container that represents a node, mounts over Docker's
+  /// data directory (`/var/lib/docker`) are left out.
   func activeMounts(of containerNumber: ContainerNumber) -> [Mount] {
     let container = disk.containers[existing: containerNumber]
     guard memory.nodeViews.contains(container.id) else { return container.mounts }
     return container.mounts.filter { !Engine.overlapsDataRoot($0.target) }
   }
 
-  /// Takes out a node container's view of its node's files for one process step, and starts recording writes to it.
-  /// Returns nil if the container is not a node.
+  /// Removes and returns the node's files as its container sees them, so that a process can modify them, and starts
+  /// recording the writes. Returns nil if the container does not represent a node.
   mutating func checkOutNodeView(of containerNumber: ContainerNumber) -> FileTree? {
     let container = disk.containers[existing: containerNumber]
     guard var view = memory.nodeViews[container.id] else { return nil }
@@ -81,7 +88,8 @@ extension Engine {
     return view.files
   }
 
-  /// Stores the view after a process step and queues the step's writes for the node.
+  /// Stores a node container's files again after a process has modified them, and queues the recorded writes to be
+  /// applied to the node.
   mutating func checkInNodeView(_ checkedOutFiles: FileTree, of id: ContainerID) {
     var files = checkedOutFiles
     let writes = files.takeWrites()
@@ -95,7 +103,8 @@ extension Engine {
     memory.nodeViews[id]?.imageFiles = FileChanges()
   }
 
-  /// Sends a node the files that were copied into its container before the node existed, or before lab format 5.
+  /// Moves files from a node container's own file tree to the node that it represents. Such files exist if they were
+  /// copied in before the node was created, or if the lab was saved before storage format 5.
   private mutating func migrateFilesToNode(of containerNumber: ContainerNumber) {
     memory.seenMounts[containerNumber] = nil
     let container = disk.containers[existing: containerNumber]

@@ -2,7 +2,7 @@ import SimBase
 import SimSockets
 import Workloads
 
-/// Binding containers' published ports on the host.
+/// Binds containers' published ports to ports on the host.
 extension Engine {
   /// Reserves the routing mesh's ports so that no container can publish them.
   public mutating func reserveMeshPorts(_ ports: [MeshPort]) {

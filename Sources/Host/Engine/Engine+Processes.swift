@@ -11,9 +11,9 @@ enum ProcessOwner: Hashable, Sendable {
   case probe(ContainerNumber)
 }
 
-/// Stepping simulated processes and performing the actions that they request.
+/// Runs simulated processes step by step and performs the actions that they request.
 extension Engine {
-  /// Steps a process and performs its actions, repeating until the process blocks.
+  /// Runs a simulated process and performs the actions that it requests, until the process blocks.
   mutating func stepProcess(
     _ owner: ProcessOwner, input: ProcessInput, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {
@@ -39,8 +39,8 @@ extension Engine {
     enforceMemoryLimit(owner, at: now, into: &out)
   }
 
-  /// OOM-kills the largest process if a container's processes together exceed its memory limit. Each process checks its
-  /// own usage against the limit separately.
+  /// Kills a container's largest process if the total memory use of its processes exceeds its limit, as the OOM killer
+  /// does. A single process that exceeds the limit by itself is detected by that process's own check.
   private mutating func enforceMemoryLimit(_ owner: ProcessOwner, at now: Instant, into out: inout Outbox<EngineNotice>)
   {
     // Skip the check for processes that use at most 1 MiB, which is most of them.

@@ -27,13 +27,14 @@ public enum NetworkCall: Sendable {
 /// the container's own server.
 struct RunningNetworkProgram: Sendable {
   enum Role: Sendable, Equatable {
-    /// A command whose parent process waits for its output and exit.
+    /// A foreground command. The process that started it waits for its output and exit code.
     case command(ProcessOwner, ExternalProcessID)
-    /// A server for one of the image's services, identified by its index.
+    /// The simulated server for one of the image's services. The value is the index of that service in the container's
+    /// service list.
     case server(Int)
     /// A background process that outlives the command that started it.
     case daemon
-    /// A placeholder that forwards network events to a real container.
+    /// A placeholder that forwards network events to a container running on the real Docker engine.
     case real(RealProcessID)
   }
 
@@ -44,12 +45,12 @@ struct RunningNetworkProgram: Sendable {
   var directory: String = "/"
 }
 
-/// Runs simulated network clients and servers ("programs"). The engine steps them, and the code that drives the engine
-/// carries their traffic.
+/// Runs the simulated network clients and servers, such as `curl` and nginx, in containers.
 ///
-/// That code collects requests with `drainNetworkCalls` and delivers the results with `handleNetworkEvent`.
+/// The engine does not carry their traffic. Its caller collects their network requests and delivers the results with
+/// `handleNetworkEvent`.
 extension Engine {
-  /// Whether there are network calls that have not been drained yet.
+  /// Whether any network requests from simulated clients or servers are waiting to be collected.
   public var hasNetworkCalls: Bool { !memory.networkCalls.isEmpty }
 
   /// Removes and returns the pending network calls, oldest first.
@@ -189,12 +190,14 @@ extension Engine {
   /// Network commands that read their standard input.
   private static let stdinCommands = ["nc", "redis-cli", "telnet"]
 
-  /// Returns the network program that a process started under this external command ID.
+  /// Returns the ID of the simulated network client or server that a process started, given the ID by which the process
+  /// knows that command.
   func networkCommandID(_ external: ExternalProcessID, of owner: ProcessOwner) -> NetworkProgramID? {
     memory.programs.first { $0.value.role == .command(owner, external) }?.key
   }
 
-  /// Ends the network and node commands of a process that has exited.
+  /// Ends the network commands (such as `curl`) and node administration commands (such as `systemctl`) that an exited
+  /// process had started.
   mutating func endChildCommands(of owner: ProcessOwner) {
     endRealProcess(of: owner)
     for (id, caller) in memory.nodeCommands where caller.owner == owner { memory.nodeCommands[id] = nil }
@@ -222,7 +225,7 @@ extension Engine {
 
   // MARK: Steps
 
-  /// Wakes a program whose deadline has passed.
+  /// Runs a simulated network client or server whose timer has expired.
   mutating func wakeProgram(_ id: NetworkProgramID, at now: Instant, into out: inout Outbox<EngineNotice>) {
     handleNetworkEvent(.due, for: id, at: now, into: &out)
   }
@@ -234,8 +237,8 @@ extension Engine {
     return id
   }
 
-  /// Delivers an event to a simulated network client or server and performs its actions. Returns the inputs for the
-  /// process that started it.
+  /// Delivers an event to a simulated network client or server and performs the actions that it requests. Returns the
+  /// inputs to deliver to the process that started that client or server.
   mutating func stepProgram(
     _ id: NetworkProgramID, event: NetEvent, at now: Instant, into out: inout Outbox<EngineNotice>
   ) -> [ProcessInput] {
@@ -311,16 +314,16 @@ extension Engine {
     return []
   }
 
-  /// Returns the environment in which a container's simulated clients and servers run. It captures a copy of the
-  /// engine, so the caller may retain it.
+  /// Returns the context that a container's simulated network clients and servers run in. The context holds its own
+  /// copy of the engine, so the caller may keep it.
   func programEnvironment(of containerNumber: ContainerNumber) -> ProgramEnvironment {
     programEnvironment(
       of: containerNumber, readFile: { [self] in readFileForProgram($0, in: containerNumber) },
       listDirectory: { [self] in listDirectory(in: $0, of: containerNumber) })
   }
 
-  /// Calls `body` with the environment of a container's simulated clients and servers, which must not escape. This
-  /// avoids copying the engine, which would take longer than serving a request.
+  /// Calls `body` with the context that a container's simulated network clients and servers run in. `body` must not
+  /// keep the context. This avoids copying the engine, which would take longer than serving a request.
   private mutating func withProgramEnvironment(
     of containerNumber: ContainerNumber, _ body: (ProgramEnvironment) -> Void
   ) {
@@ -353,7 +356,8 @@ extension Engine {
   }
 }
 
-/// A program that does nothing. It fills the slot of a program that is being stepped, or of a real container.
+/// A network program that does nothing. It temporarily replaces a program that has been taken out to be run, and it
+/// stands in for a container that runs on the real Docker engine.
 struct PlaceholderProgram: NetProgram {
   var nextDeadline: Instant? { nil }
   mutating func step(

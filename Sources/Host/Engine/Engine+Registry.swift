@@ -28,11 +28,11 @@ public struct RegistryCall: Sendable {
 
 /// The outcome of a `RegistryCall`.
 public enum RegistryReply: Sendable, Equatable {
-  /// The registry is outside the lab, so its images are generated from personas (simulated image behaviours).
+  /// The registry is not part of the simulation, so the engine generates the image from its built-in definition.
   case outsideLab
   /// The connection was refused.
   case refused
-  /// The registry does not support TLS, which Docker requires of registries on other machines.
+  /// The registry serves only plain HTTP, but Docker requires TLS for registries on other machines.
   case plainText
   /// The image was stored. The value lists the layers that the registry already had.
   case stored(known: [String])
@@ -104,7 +104,7 @@ extension RegistryCatalog {
 /// Registry traffic is not simulated as packets. `World` drains the calls from the requesting engine and passes them to
 /// the engine that runs the registry's container, which stores the pushed images.
 extension Engine {
-  /// Whether there are registry calls that have not been drained yet.
+  /// Whether any registry requests are waiting to be collected by `drainRegistryCalls`.
   public var hasRegistryCalls: Bool { !memory.registryCalls.isEmpty }
 
   /// Removes and returns the pending registry calls.
@@ -164,7 +164,8 @@ extension Engine {
     }
   }
 
-  /// The fixed result of every registry request on an engine that has no lab network to send it over; nil in a lab.
+  /// The reply to assume for every registry request when the engine is not connected to a lab and so cannot send one.
+  /// Nil if the engine is in a lab.
   var replyWithoutCall: RegistryReply? { config.isConnectedToLab ? nil : .outsideLab }
 
   // MARK: The registry's side

@@ -30,8 +30,10 @@ extension Engine {
     mode.hasPrefix("container:") ? try? container(.typed(String(mode.dropFirst("container:".count)))) : nil
   }
 
-  /// Returns the capabilities of a user's processes in a container. File permissions are not enforced where the real
-  /// owners are unknown: in an unknown image, and with bind mounts from the simulated client machine.
+  /// Returns the Linux capabilities of a user's processes in a container.
+  ///
+  /// Capabilities that bypass file permissions are added when the real file owners are unknown. That is the case for an
+  /// unknown image, and for a container with bind mounts from the simulated client machine.
   func capabilities(of user: UserIdentity, in container: Container, persona: Persona) -> Capabilities {
     let own = user.userID == 0 ? container.host.value.capabilities : []
     let showsLaptop = config.hostsMachines && container.mounts.contains { $0.kind == .bind }
@@ -86,7 +88,8 @@ extension Engine {
     }
   }
 
-  /// Resolves a command line in a container, first through the image's persona and then through the container's files.
+  /// Resolves a command line to the program to run, looking first at the image's built-in simulated commands and then
+  /// at the container's files.
   mutating func resolveCommandLine(
     _ commandLine: [String], in containerNumber: ContainerNumber, directory: String, isMain: Bool = false,
     at now: Instant

@@ -10,7 +10,8 @@ public struct StartDependencies: Sendable {
 extension Engine {
   public var hasStartDependencies: Bool { !memory.startDependencies.isEmpty }
 
-  /// Removes and returns the pending start dependencies. The caller must call `resolveStart` for each.
+  /// Removes and returns the log collectors and network shares that starting containers are waiting for. The caller
+  /// must check each container's dependencies and report the result to the engine.
   public mutating func drainStartDependencies() -> [StartDependencies] {
     defer { memory.startDependencies = [] }
     return memory.startDependencies

@@ -10,15 +10,17 @@ import Workloads
 /// default ports. An unknown program gets a generic server on every port declared by its image, `--expose`, `-p`, its
 /// health check or its service, or on all ports if none is declared. A command can also listen on a port while it runs.
 extension Engine {
-  /// A wildcard that matches every TCP port that no command has opened.
+  /// A wildcard port. A server on this port accepts connections to every TCP port on which no command in the container
+  /// is listening.
   static let anyPort: ContainerPort = ContainerPort(0)
 
-  /// Returns the servers that a running container provides while its main process is up.
+  /// Returns the simulated servers, such as an HTTP server, that a container runs while its main process is up.
   func services(of containerNumber: ContainerNumber) -> [PersonaService] {
     memory.running.read(containerNumber) { $0.services } ?? []
   }
 
-  /// Determines and records the servers that a container provides, when its process starts or reloads.
+  /// Determines which simulated servers a container runs and records them. Called when its main process starts or
+  /// reloads.
   mutating func configureServices(of containerNumber: ContainerNumber, isReloading: Bool = false, at now: Instant) {
     let persona = persona(of: containerNumber).value
     if persona.services.isEmpty, !persona.usesGenericServer { return }
@@ -79,7 +81,7 @@ extension Engine {
       ? nil : "open() \"/run/nginx.pid\" failed (30: Read-only file system)"
   }
 
-  /// Returns the configuration that a container's reverse proxy is running with.
+  /// Returns the configuration that a container's reverse proxy has currently loaded.
   func runningProxyConfig(of containerNumber: ContainerNumber) -> ProxyConfig? {
     if case .site(let site)? = services(of: containerNumber).first?.server { site.proxy } else { nil }
   }
@@ -99,7 +101,8 @@ extension Engine {
     startWorkers(of: containerNumber, isReloading: true, at: now, into: &out)
   }
 
-  /// Makes the stand-in server of an unknown image listen on the target ports that its swarm service publishes.
+  /// Makes the generic server that simulates an unknown image listen on the target ports of the container's swarm
+  /// service.
   mutating func listenOnTargetPorts(_ ports: [MeshPort], of containerNumber: ContainerNumber) {
     if ports.isEmpty || !lookUpPersona(of: containerNumber).usesGenericServer { return }
     memory.running.update(containerNumber) { run in

@@ -103,7 +103,7 @@ extension Container {
     return texts
   }
 
-  /// The settings of a node container that are not simulated.
+  /// Descriptions of the settings of this node container that have no effect in the simulation.
   fileprivate var nodeGaps: [String] {
     var texts: [String] = []
     if limitsSpeed || host.value.memory > 0 { texts.append("the limits of a node's container have no effect") }

@@ -245,7 +245,7 @@ extension Engine {
     }
   }
 
-  /// Returns the persona that simulates a container, including any packages installed in it.
+  /// Returns the persona (simulated behaviour) of a container, including the effects of any packages installed in it.
   mutating func persona(of containerNumber: ContainerNumber) -> Shared<Persona> {
     let id = disk.containers[existing: containerNumber].image
     if memory.buildSteps.contains(containerNumber) { return Shared(persona(ofImage: id).value.forBuilding) }
@@ -262,7 +262,7 @@ extension Engine {
     return shared
   }
 
-  /// Computes an image's persona without caching it.
+  /// Builds the persona (simulated behaviour) of an image, without reading or updating the cache.
   func computePersona(ofImage id: ImageID) -> Persona {
     let image = disk.images[id]
     var persona = config.library.value.persona(named: image?.persona ?? "", tag: image?.personaTag)
@@ -270,7 +270,8 @@ extension Engine {
     return persona
   }
 
-  /// Returns how containers of a locally built image with these names will be simulated; nil if it has no command.
+  /// Returns the origin of the simulated behaviour that containers of a locally built image will have; nil if the image
+  /// has no command. `names` are the image's tags.
   public func simulatedBehaviour(of image: Image, named names: [ImageReference]) -> LocalImage.BehaviourOrigin? {
     var persona = config.library.value.persona(named: image.persona, tag: image.personaTag)
     return adaptPersona(&persona, of: image, named: names)

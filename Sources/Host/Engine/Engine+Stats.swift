@@ -44,7 +44,7 @@ public struct DiskUsage: Sendable {
   public var layers: UInt64 = 0
   /// Each image, with the number of bytes that it shares with other images and the number of containers that use it.
   public var images: [(image: Image, shared: UInt64, containers: Int)] = []
-  /// Each container with the bytes of its own files and of its image, newest first.
+  /// The disk usage of each container, newest first: the size of its writable layer (`own`) and of its image, in bytes.
   public var containers: [(container: Container, own: UInt64, image: UInt64)] = []
   /// Each volume with its bytes and how many containers use it.
   public var volumes: [(volume: Volume, size: UInt64, users: Int)] = []

@@ -170,7 +170,8 @@ extension Engine {
       into: &out)
   }
 
-  /// Delivers a signal to a container's main process, or queues it while the container starts. Unpauses the container.
+  /// Delivers a signal to a container's main process, or queues the signal if the container is still starting. A paused
+  /// container is unpaused.
   mutating func deliverSignal(
     _ signal: Signal, to containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
   ) {

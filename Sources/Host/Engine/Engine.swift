@@ -135,7 +135,7 @@ struct EngineVolatileState: Sendable {
   var pulls: SortedMap<PullID, ActiveImagePull> = [:]
   var nextPull = 0
   var pushes: SortedMap<PushID, ActiveImagePush> = [:]
-  /// Registry calls that have not been drained yet.
+  /// Registry requests that are waiting to be collected by `drainRegistryCalls`.
   var registryCalls: [RegistryCall] = []
   var nextRegistryCall = 0
   var hostPorts: SortedMap<HostPort, [HostPortOwner]> = [:]
@@ -145,9 +145,10 @@ struct EngineVolatileState: Sendable {
   var events = ChunkedList<EngineEvent>()
   var watches: SortedMap<ContainerNumber, AttachedClientCounts> = [:]
   var eventFollowers = 0
-  /// The most recent config merged with an image's defaults, cached so that a service's tasks share it.
+  /// Caches the result of the last merge of a container config with its image's defaults, so that all tasks of a
+  /// service share one merged config.
   var lastFill: (given: Shared<ContainerConfig>, image: ImageID, filled: Shared<ContainerConfig>)?
-  /// The most recent host config, cached so that a service's tasks share it.
+  /// Caches the most recently used host config, so that all tasks of a service share one instance.
   var lastHost: Shared<HostConfig>?
   var nextPID = 2_000
   var sparePID: Int?
@@ -157,20 +158,22 @@ struct EngineVolatileState: Sendable {
   var nextProgram = 0
   var networkCalls: [NetworkCall] = []
   var endpointEvents: [EndpointEvent] = []
-  /// Machine events that have not been drained yet.
+  /// Machine lifecycle events that are waiting to be collected by `drainMachineEvents`.
   var machineEvents: [MachineEvent] = []
   /// The processes that are waiting for node administration commands, by command ID.
   var nodeCommands: SortedMap<Int, NodeCommandCaller> = [:]
   /// Each node container's view of its node's files.
   var nodeViews: SortedMap<ContainerID, NodeFileView> = [:]
   var nodeConditions: SortedMap<ContainerID, MachineFaultState> = [:]
-  /// Writes made through node containers that have not been sent to their nodes yet.
+  /// File changes made inside node containers that have not yet been applied to the nodes that those containers
+  /// represent.
   var nodeWrites: [(container: ContainerID, changes: FileChanges)] = []
-  /// Each mount's contents when the container's process last ran, used to detect which side has changed since.
+  /// The contents of each container's mounts when its process last ran. Comparing with them shows whether the container
+  /// or the mount's source has changed since.
   var seenMounts: SortedMap<ContainerNumber, [FileTree]> = [:]
   /// Each container's secret and config files, which are never written to disk.
   var injectedFiles: SortedMap<ContainerNumber, [InjectedFile]> = [:]
-  /// A cache of each image's persona, because the lookup by name is slow.
+  /// Caches each image's persona (its simulated behaviour), because looking one up by name is slow.
   var personas: SortedMap<ImageID, Shared<Persona>> = [:]
   /// The containers that run a build step.
   var buildSteps: SortedMap<ContainerNumber, Bool> = [:]
@@ -192,7 +195,7 @@ struct AttachedClientCounts: Sendable {
   var logs = 0
 }
 
-/// Identifies the owner of an entry in the engine's deadline heap.
+/// Identifies the container, exec, pull, push or network program that one of the engine's timers belongs to.
 enum DeadlineKey: Hashable, Comparable, Sendable {
   case container(ContainerNumber)
   case exec(Int)

@@ -18,20 +18,22 @@ public struct EngineConfig: Sendable {
   public var library = Shared(PersonaLibrary())
   /// The images that are preinstalled on a new machine.
   public var preinstalledImages: [ImageReference] = []
-  /// Whether the engine is part of a lab, which delivers its registry calls and endpoint events. If not, every pulled
-  /// image is generated from a persona.
+  /// Whether the engine is part of a simulated cluster (a lab), which delivers its registry requests and endpoint
+  /// events. If not, every pulled image is generated from a built-in image definition.
   public var isConnectedToLab = false
   /// The subnets of the machine's own network, which the engine avoids when allocating subnets.
   public var hostSubnets: [IPv4Subnet] = []
   /// File servers and log collectors that are assumed to be reachable, as `HOST` or `HOST:PORT`.
   public var outsideServers: [String] = []
-  /// Whether this engine's `docker:dind` containers represent lab nodes. True on the simulated client machine.
+  /// Whether each `docker:dind` container on this engine represents a node of the lab. True for the engine of the
+  /// simulated machine on which the user's Docker CLI runs.
   public var hostsMachines = false
   /// The maximum number of node containers.
   public var machineLimit: Int = InputLimits.nodes
   /// The maximum total number of replicas of the swarm's services.
   public var taskLimit: Int = InputLimits.tasks
-  /// The key source for the client certificates that node containers generate; nil if they generate none.
+  /// The value from which the containers that represent nodes derive their TLS client certificates; nil if they
+  /// generate no certificates.
   public var machineAuthority: DockerCertificateAuthority.KeySource?
   /// Extra commands available in containers, such as `docker`.
   public var commands = CommandCatalog()
@@ -39,8 +41,9 @@ public struct EngineConfig: Sendable {
   public var real: RealContainerSelector?
   /// The `docker stop` timeout when neither the request nor the container specifies one.
   public var stopTimeout = Duration.seconds(10)
-  /// Whether to behave as in lab format 1, so that such labs replay identically: tasks stop without their runner's
-  /// delay, stop immediately when unhealthy and leave their networks behind, and updates proceed in slot order.
+  /// Whether to use the legacy behaviour that labs saved in storage format 1 need in order to replay identically. In
+  /// that mode, tasks stop without the task runner's delay, unhealthy tasks stop immediately, stopped tasks do not
+  /// release their networks, and updates proceed in slot order.
   public var behavesAsInFormat1 = false
   /// The maximum total size of all container logs, in bytes. Beyond it, the largest log loses its oldest lines.
   public var logSpace = 128 << 20
@@ -53,8 +56,8 @@ public struct EngineConfig: Sendable {
   /// Creates the config of a small machine with the built-in images.
   public init() {}
 
-  /// Switches to the minimal image file systems of storage format 3 and earlier. Labs saved in those formats stored
-  /// their file changes relative to the minimal file systems.
+  /// Makes images use minimal file systems instead of detailed ones. This is needed to load labs saved in storage
+  /// format 3 or earlier, whose file changes are recorded relative to the minimal file systems.
   public mutating func useMinimalImageFiles() {
     var sparse = library.value
     sparse.hasDetailedFiles = false
@@ -67,7 +70,7 @@ public struct CommandCatalog: Sendable {
   /// Returns the program that a command line invokes, or nil if it is not in the catalog.
   public var program: @Sendable (ExternalCommand, _ hasTerminal: Bool) -> (any NetProgram)?
 
-  /// Creates a catalog from a lookup function. The default catalog is empty.
+  /// Creates a catalog from a function that looks up the program for a command line. By default, no program is found.
   public init(
     _ program: @escaping @Sendable (ExternalCommand, _ hasTerminal: Bool) -> (any NetProgram)? = { _, _ in nil }
   ) {

@@ -7,7 +7,8 @@ import Workloads
 /// Labs persist this encoding, so the field order must never change. Append new fields at the end, and use the lab's
 /// format version to decide whether to read them.
 extension EngineDisk: Archivable {
-  /// A completely empty disk. It lacks the default machine files, because those can differ between builds.
+  /// A disk with no contents at all. It omits even the default host files, because those can differ between versions of
+  /// swarmlab.
   public static let blank = {
     var disk = EngineDisk()
     disk.machineFiles = FileTree()
@@ -132,7 +133,8 @@ extension Container {
       mounts: mounts)
   }
 
-  /// Archives the container's file tree, if it has one, as a delta from its previous tree or else in full.
+  /// Encodes or decodes the container's file tree, if it has one. The tree is stored as a delta if `old` also had a
+  /// tree, and in full otherwise.
   private mutating func archiveFiles(_ a: inout Archive, since old: Container) {
     var hasOwn = files != nil
     var continues = old.files != nil

@@ -24,7 +24,7 @@ extension EngineDisk {
     return named.subtree(at: path)
   }
 
-  /// Adds the standard host files to a disk that was saved by an earlier build without them.
+  /// Adds the standard files of a Linux host to a disk that an earlier version of swarmlab saved without them.
   mutating func addMissingHostFiles() {
     if machineFiles.exists("/proc") { return }
     let fresh = EngineDisk.freshMachine

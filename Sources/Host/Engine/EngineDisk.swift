@@ -8,7 +8,7 @@ import Workloads
 /// rebuilt on reading.
 public struct EngineDisk: Sendable {
   var images: SortedMap<ImageID, Image> = [:]
-  /// Names of images: `nginx:alpine`, `nginx@sha256:…`.
+  /// Maps each image reference, such as `nginx:alpine` or `nginx@sha256:…`, to its image ID.
   var imageNames: SortedMap<String, ImageID> = [:]
   /// When each image was last tagged.
   var tagged: SortedMap<ImageID, Instant> = [:]

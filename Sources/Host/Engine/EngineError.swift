@@ -28,7 +28,7 @@ public enum EngineError: Error, Sendable, Hashable {
   case noSuchSubpath(String)
   /// The container whose `PID` or `IPC` namespace is to be joined is not running.
   case sharesWithStopped(namespace: String, ContainerID)
-  /// The name given for link removal is a container's own name rather than a link.
+  /// A request to remove a link named a container itself instead of one of its links.
   case defaultLink
   /// Neither the image nor the request specifies a command.
   case noCommand
@@ -91,7 +91,7 @@ public enum EngineError: Error, Sendable, Hashable {
   // Execs.
   /// An exec cannot run in a paused container.
   case execInPaused(String)
-  /// No command was given.
+  /// The exec request specifies no command.
   case noExecCommand
   /// The exec has already run.
   case execHasRun(ExecID)
@@ -158,7 +158,7 @@ public enum EngineError: Error, Sendable, Hashable {
 
   /// An invalid container setting.
   public enum ConfigError: Sendable, Hashable {
-    /// A duration of a health check is under a millisecond.
+    /// A health check's interval, timeout or other duration is less than one millisecond.
     case shortHealthDuration(String)
     /// A health check's retries are negative.
     case negativeRetries
@@ -186,13 +186,13 @@ public enum EngineError: Error, Sendable, Hashable {
     case relativeBindTarget(bind: String, String)
     /// The target of a tmpfs mount is relative.
     case relativeTmpfsTarget(String)
-    /// A `-v` option that has too many parts.
+    /// A `-v` option has too many colon-separated parts.
     case badBind(String)
     /// A bind mount's source does not exist.
     case missingBindSource(String)
     /// The mount type is not supported on Linux.
     case unknownMountType(String)
-    /// A mount over the root of the file system.
+    /// A mount's target is `/`, which is not allowed.
     case mountOverRoot(String)
     /// A log driver has no such option.
     case unknownLogOption(String, driver: String)
@@ -204,7 +204,7 @@ public enum EngineError: Error, Sendable, Hashable {
     case namespaceMode(kind: String, String)
     /// An isolation mode was requested, which Linux does not support.
     case isolation(String)
-    /// An entry of `--add-host` without a colon.
+    /// An `--add-host` entry has no colon between the host name and the address.
     case extraHost(String)
     /// The container runtime is unknown.
     case runtime(String)

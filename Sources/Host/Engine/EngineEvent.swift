@@ -39,7 +39,8 @@ public struct EngineEvent: Sendable, Equatable {
   /// Whether the event has swarm scope rather than local scope.
   public var isSwarm: Bool
   private var own: [Attribute]
-  /// The container's config, from which labels and image are read lazily, because most events are never read.
+  /// The container's config, kept so that the event's labels and image can be computed on demand. Most events are never
+  /// read.
   private var config: Shared<ContainerConfig>?
   private var task: Shared<TaskIdentity>?
 

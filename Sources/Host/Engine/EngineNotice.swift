@@ -10,9 +10,10 @@ public struct PullID: Hashable, Comparable, Sendable {
   public static func < (a: PullID, b: PullID) -> Bool { a.number < b.number }
 }
 
-/// A notification from an engine to its waiting clients, such as API requests and the swarm agent.
+/// A notification from an engine to a client that is waiting on it, such as an API request or the swarm agent.
 ///
-/// The engine posts notices in chronological order, and its driver dispatches them after every call.
+/// The engine posts notifications in chronological order. The code that calls the engine delivers them after every
+/// call.
 public enum EngineNotice: Sendable, Equatable {
   /// A pull made progress.
   case pullProgressed(PullID)

@@ -2,7 +2,8 @@ import Shell
 import SimBase
 
 extension FileTree {
-  /// The reserved path at which a subtree stores its content when the subtree is a single file.
+  /// The reserved path under which a `FileTree` stores its content when the tree represents a single file instead of a
+  /// directory.
   static var singleFilePath: String { "/\u{1}" }
 
   /// Returns a copy of the file or directory at `path` as a separate tree; an empty tree if the path does not exist.

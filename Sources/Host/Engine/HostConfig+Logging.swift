@@ -9,7 +9,8 @@ extension HostConfig {
   private static let commonLogOptions: String = """
     cache-compress cache-disabled cache-max-file cache-max-size env env-regex labels labels-regex max-buffer-size mode tag
     """
-  /// The driver-specific options. A name that ends in a dash is a prefix.
+  /// The log options that each log driver accepts in addition to the common ones. An option name that ends in a dash
+  /// matches any option with that prefix.
   private static let ownLogOptions: SortedMap<String, String> = [
     "awslogs": "awslogs-", "journald": "", "json-file": "compress max-file max-size",
     "local": "compress max-file max-size",

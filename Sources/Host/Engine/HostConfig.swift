@@ -136,7 +136,7 @@ public struct HostConfig: Equatable, Sendable {
   public var nanoCPUs: Int64 = 0
   /// Memory reservation in bytes.
   public var memoryReservation: Int64 = 0
-  /// Memory and swap together; -1 for no limit.
+  /// The limit on memory plus swap, in bytes; -1 for no limit.
   public var memorySwap: Int64 = 0
   /// The kernel's swappiness for the container, from 0 to 100.
   public var memorySwappiness: Int64?
@@ -163,9 +163,9 @@ public struct HostConfig: Equatable, Sendable {
   public var devices: [DeviceMapping]?
   /// Requests for devices from drivers, such as `--gpus`.
   public var deviceRequests: [DeviceRequest]?
-  /// `--mount` options.
+  /// The mounts requested with `--mount`.
   public var mounts: [Mount]?
-  /// `--tmpfs` options: path to options.
+  /// The `--tmpfs` mounts, as a map from each mount path to its options.
   public var tmpfs: SortedMap<String, String> = [:]
   public var sysctls: SortedMap<String, String> = [:]
   /// Device cgroup rules, such as `c 7:128 rwm`; nil represents JSON null.

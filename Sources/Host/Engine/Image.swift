@@ -32,7 +32,7 @@ public struct Image: Sendable, Equatable {
   public internal(set) var id: ImageID
   /// The manifest digest, including `sha256:`, by which services pin the image.
   public internal(set) var digest: String
-  /// The name of the persona that simulates the image.
+  /// The name of the built-in definition (persona) that determines the image's simulated files and behaviour.
   public internal(set) var persona: String
   /// The tag that selects a variant of the image's persona (its simulated behaviour); nil if there are no variants.
   public internal(set) var personaTag: String?
@@ -54,7 +54,8 @@ public struct Image: Sendable, Equatable {
   /// The image config as JSON; nil for a pulled image.
   public internal(set) var document: Shared<[UInt8]>?
 
-  /// Creates the image that a public registry has for a persona under `reference`.
+  /// Creates the image that a public registry would serve under `reference`, from a built-in image definition
+  /// (persona).
   public init(of persona: Persona, as reference: ImageReference) {
     let name = "\(persona.name):\(reference.tag ?? persona.tags.first ?? "latest")"
     id = ImageID(hashOf: "config \(name)")
@@ -81,7 +82,8 @@ public struct Image: Sendable, Equatable {
   /// The unpacked size, in bytes.
   public var size: UInt64 { layers.reduce(0) { $0 + $1.size } }
 
-  /// Whether the image was created in the lab, and so has real files and a config document.
+  /// Whether the image was created by commit, build, import or load, and therefore has actual layer contents and a
+  /// config JSON.
   public var isLocallyCreated: Bool { document != nil }
 
   /// The comment of the image's last history entry.

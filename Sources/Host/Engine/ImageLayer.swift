@@ -153,7 +153,8 @@ extension TarArchive {
 }
 
 extension Persona {
-  /// Returns `layers` with content added: the persona's files in the top layer, and empty archives below.
+  /// Returns `layers` with a tar archive attached to each. The top layer gets all files of this image definition, and
+  /// the lower layers get empty archives.
   func addingContent(to layers: [Image.Layer]) -> [Image.Layer] {
     var archive = TarArchive()
     let tree = initialFiles()

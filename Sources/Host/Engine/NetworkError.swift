@@ -20,7 +20,7 @@ public enum NetworkError: Sendable, Hashable {
   case noSuchDriver(String)
   /// The driver allows only one network, which already exists.
   case onlyOne(driver: String)
-  /// A config-only network has ingress, internal, attachable or scope set.
+  /// A config-only network sets the ingress, internal, attachable or scope option, none of which it may have.
   case operatorFields
   /// A config-only network uses `--config-from`.
   case nestedConfiguration
@@ -70,7 +70,8 @@ public enum NetworkError: Sendable, Hashable {
   case portNotBound(endpoint: String, EndpointID, BoundPort, container: IPv4Address, reason: String)
   /// Neither the engine nor its swarm has a network of this name.
   case couldNotAttach(String)
-  /// Renaming a container failed because its endpoint was already announced on a swarm network.
+  /// A container could not be renamed because its endpoint's name had already been gossiped to the other nodes of a
+  /// swarm network.
   case endpointAnnounced(newName: String, network: String, EndpointID)
   /// The container named in a `container:` network mode does not exist.
   case joinMissing(String)

@@ -74,7 +74,8 @@ public struct NetworkRecord: Equatable, Sendable {
 
   /// Whether the network has swarm scope.
   public var isSwarm: Bool { if case .swarm = id { true } else { false } }
-  /// Whether the swarm allocates the addresses. On a swarm network with a node-local driver, each engine does instead.
+  /// Whether the swarm allocates this network's IP addresses. False for a swarm network with a node-local driver, where
+  /// each engine allocates its own.
   public var hasSwarmAddresses: Bool { isSwarm && driver == "overlay" }
 
   /// Copies the settings of a config-only network.

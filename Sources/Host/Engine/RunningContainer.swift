@@ -2,10 +2,10 @@ import SimBase
 import SimSockets
 import Workloads
 
-/// The volatile state of a starting, running or exiting container, which is lost in a crash.
+/// The in-memory state of a container that is starting, running or exiting. It is lost if the engine crashes.
 ///
-/// The phase is *starting* until the process runs, then *running*, then *ending* from the exit until it is reported.
-/// Signals sent during the starting phase are queued in `pendingSignals`.
+/// The phase is *starting* until the main process runs, then *running*, and then *ending* from the process's exit until
+/// the engine reports that exit. Signals sent during the starting phase are queued in `pendingSignals`.
 struct RunningContainer: Sendable {
   enum Phase: Sendable, Hashable {
     case starting(Instant)
@@ -26,7 +26,7 @@ struct RunningContainer: Sendable {
   var isStopRequested = false
   /// Whether the container starts again right after it exits, as for `docker restart`.
   var restartsAfter = false
-  /// Whether this start completes a restart request, so that `.restarted` must be posted.
+  /// Whether the container is starting because of a restart request. If so, the engine posts `.restarted` once it runs.
   var isRestart = false
   /// Set if the container must be removed after it exits.
   var removal: Removal?

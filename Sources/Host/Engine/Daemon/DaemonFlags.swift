@@ -43,9 +43,11 @@ public struct DaemonFlags: Sendable, Equatable {
 
   public init() {}
 
-  /// Parses `dockerd` arguments, skipping a leading `dockerd`. Unknown flags are ignored if the command is something
-  /// else, such as a shell that starts the daemon, or if `isLenient` is set, because labs saved by earlier builds may
-  /// have them.
+  /// Parses `dockerd` arguments, skipping a leading `dockerd`.
+  ///
+  /// Unknown flags are ignored in two cases: if the command is not `dockerd` (for example, a shell that starts the
+  /// daemon), and if `isLenient` is set. Leniency lets labs saved by earlier versions load even if they contain unknown
+  /// flags.
   public init(arguments words: [String], isLenient: Bool = false) throws(ConfigurationError) {
     let flags = words.drop { !$0.hasPrefix("-") && $0.includes("dockerd") }
     try self.init(DaemonSettings(arguments: Array(flags), isLenient: isLenient || flags.first?.hasPrefix("-") == false))

@@ -32,7 +32,8 @@ extension Engine {
   /// The offset added to simulated PIDs so that they never match a real process on the user's machine.
   var pidOffset: Int { config.daemon.hosted == nil ? 0 : Engine.lastRealPID }
 
-  /// The PID of a real process that the next started container adopts; nil once a container has taken it.
+  /// The PID of an existing operating system process, which the next container to start reports as its own PID; nil
+  /// once a container has used it.
   public var sparePID: Int? {
     get { memory.sparePID }
     set { memory.sparePID = newValue }

@@ -18,10 +18,10 @@ struct RealProcessState: Sendable {
 /// `RealEngineReport` is handled as if it came from the placeholder. SIGKILL ends the placeholder at once, without
 /// waiting for a report, so a hung real engine cannot block a node.
 extension Engine {
-  /// The idle placeholder program that represents a real process.
+  /// The idle simulated program that takes the place of a process running on the real Docker engine.
   static let standIn = ResolvedCommand.program(Shared(SimulatedProgram(onStop: .none)))
 
-  /// Whether there are actions for the real engine that have not been drained yet.
+  /// Whether any requests for the real Docker engine are waiting to be collected.
   public var hasRealActions: Bool { !memory.real.actions.isEmpty }
 
   /// Removes and returns the pending actions for the real engine, oldest first.
@@ -91,7 +91,8 @@ extension Engine {
     memory.real.actions.append(.exec(id, disk.containers[existing: containerNumber].id, spec))
   }
 
-  /// Forwards an input to a real process. Returns false if the simulated process should handle it instead.
+  /// Forwards a signal or stdin data to a process on the real Docker engine. Returns false if the input was not
+  /// forwarded and the simulated process must handle it.
   mutating func forwardToRealProcess(_ input: ProcessInput, to owner: ProcessOwner) -> Bool {
     guard let id = memory.real.process(of: owner) else { return false }
     if case .wake = input { return false }
@@ -107,7 +108,8 @@ extension Engine {
     memory.real.actions.append(.end(id))
   }
 
-  /// Returns the placeholder program that represents all network activity of a real container.
+  /// Returns the ID of the placeholder program that carries the simulated network traffic of a container running on the
+  /// real Docker engine.
   func realPlaceholderProgram(of containerNumber: ContainerNumber) -> NetworkProgramID? {
     memory.real.process(of: .main(containerNumber)).flatMap { id in
       memory.programs.first { $0.value.role == .real(id) }?.key

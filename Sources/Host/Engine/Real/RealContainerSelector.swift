@@ -9,12 +9,13 @@ public struct RealContainerSelector: Sendable, Equatable {
 
   /// The label that makes a container of any image run on the real engine.
   public static let label = "swarmlab.real"
-  /// Selects every image that can run on the real engine.
+  /// A selector that matches every image that can run on the real Docker engine.
   public static let all = RealContainerSelector(patterns: ["**"])
 
   public init(patterns: [String]) { self.patterns = patterns }
 
-  /// Returns whether an image comes from the real engine. `registry`, `docker` and `lab/*` are always simulated.
+  /// Returns whether an image should run on the real Docker engine. The images `registry`, `docker` and `lab/*` are
+  /// always simulated.
   public func includes(_ reference: ImageReference) -> Bool {
     let name = reference.familiarName
     if name.hasPrefix("lab/") || ["registry", "docker"].contains(name) { return false }
@@ -35,6 +36,6 @@ extension Image {
     layers = [Layer(digest: id.description, size: size, downloadSize: 0)]
   }
 
-  /// Whether the image is stored on the real engine.
+  /// Whether the image is stored on the real Docker engine instead of being simulated.
   public var isReal: Bool { personaTag == Image.realTag && persona == PersonaLibrary.scratch.name && !isLocallyCreated }
 }

@@ -6,12 +6,13 @@ import Workloads
 /// Identifies a real process: the exec ID of an exec or probe, or a random ID for each run of a container.
 public typealias RealProcessID = ExecID
 
-/// A one-time request from a simulated engine to the real Docker engine. Lasting state (pause, limits, removal) is in
-/// `RealContainerDesiredState`.
+/// A one-time request, such as start or exec, from a simulated engine to the real Docker engine. Persistent settings
+/// (paused state, limits and removal) are conveyed by `RealContainerDesiredState` instead.
 public enum RealEngineAction: Sendable {
-  /// Finds or pulls an image. The reply is `.fetched` or `.notFetched`.
+  /// Looks up an image on the real Docker engine, pulling it if needed. The engine replies with `.fetched` or
+  /// `.notFetched`.
   case fetch(call: Int, ImageReference, login: String)
-  /// Starts a container. The reply is `.started` or `.failed`.
+  /// Starts a container on the real Docker engine, which replies with `.started` or `.failed`.
   case start(RealProcessID, ContainerID)
   /// Runs a command in a container.
   case exec(RealProcessID, ContainerID, ExecSpec)
@@ -21,7 +22,8 @@ public enum RealEngineAction: Sendable {
   case deliverNetworkEvent(RealProcessID, NetEvent)
   /// Offers an incoming connection to a container.
   case offerConnection(RealProcessID, RealIncomingConnection)
-  /// Releases a process that has ended in the lab, killing its container if it is still running.
+  /// Discards a process that the simulation considers ended, killing its container on the real Docker engine if it is
+  /// still running.
   case end(RealProcessID)
 }
 
@@ -57,8 +59,8 @@ public enum RealEngineReport: Sendable, Equatable {
   case wrote(RealProcessID, OutputStream, [UInt8])
   /// A process has ended.
   case exited(RealProcessID, code: Int32, isOutOfMemory: Bool)
-  /// A container performed a network action. It accepts a connection by sending zero bytes, and refuses one with a
-  /// reset.
+  /// A container on the real Docker engine performed a network action. Sending zero bytes means that it accepted an
+  /// incoming connection, and a reset means that it refused one.
   case performedNetworkAction(RealProcessID, NetAction)
 }
 
@@ -76,7 +78,7 @@ public struct RealContainerDesiredState: Sendable {
   public var image: String
   /// The container's secret and config files.
   public var files: [InjectedFile]
-  /// The container that owns the network namespace, which is usually this container.
+  /// The ID of the container whose network namespace this container uses. Usually this is the container's own ID.
   public var namespace: ContainerID
   /// The network interfaces. The last one carries outbound traffic.
   public var interfaces: [Interface]
@@ -84,6 +86,6 @@ public struct RealContainerDesiredState: Sendable {
   public var hasExternalConnectivity: Bool
   /// The contents of the container's `/etc/hosts`.
   public var hosts: String
-  /// The ID of the current run; nil if the container should not be running.
+  /// The ID of the container's current main process; nil if the container should not be running.
   public var run: RealProcessID?
 }
