@@ -29,7 +29,7 @@ enum BenchmarkClock {
     return words.count > 1 ? Int(String(decoding: words[1], as: UTF8.self)).map { $0 * Int(getpagesize()) } : nil
   }
 
-  /// The number of code sections that `time` has measured so far.
+  /// The number of calls to `time` so far.
   nonisolated(unsafe) private(set) static var sections: Int = 0
 
   /// Runs `body` and returns its result with the wall and CPU seconds that it took.

@@ -17,9 +17,10 @@ enum BenchmarkRunner {
 
   enum InstructionCounting {
     case none
-    /// The mean instructions per `BenchmarkClock.time` section, divided by the operations in a section.
+    /// Counts the mean number of CPU instructions in each call to `BenchmarkClock.time`, and divides it by `per`, the
+    /// number of operations in one call.
     case timedSections(per: Double)
-    /// The instructions of `swarmlab` run with these arguments, divided by `per`.
+    /// Counts the CPU instructions that `swarmlab` executes with these arguments, and divides the count by `per`.
     case command(String, per: Double)
   }
 

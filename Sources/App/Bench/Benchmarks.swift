@@ -255,7 +255,8 @@ enum Benchmarks {
     }
   }
 
-  /// The median seconds to compute and encode the changes to the nodes' disks after creating one more service.
+  /// Measures the median time, in seconds, to compute and encode the changes to the nodes' simulated disks after one
+  /// more service is created.
   private static var checkpoint: Double {
     get throws {
       var lab = try makeSwarmWithReplicas(100, workers: 3)

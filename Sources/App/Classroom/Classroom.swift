@@ -13,7 +13,8 @@ final class Classroom {
   let loop: any EventLoop
   private(set) var record: ClassroomRecord
   private(set) var labs: [Int: StudentLab] = [:]
-  /// Labs indexed by the SHA-256 of their key, so that lookup timing reveals nothing about the keys.
+  /// The students' labs, keyed by the SHA-256 digest of each access key, so that the duration of a lookup reveals
+  /// nothing about the keys.
   private var byKey: [[UInt8]: StudentLab] = [:]
   private var bySiteKey: [[UInt8]: StudentLab] = [:]
 
@@ -35,7 +36,8 @@ final class Classroom {
     return result
   }
 
-  /// Writes the record again if its files were damaged or removed while the class runs.
+  /// Writes the classroom's settings and student list to disk again if their files were damaged or deleted while the
+  /// class is running.
   func restoreRecord() {
     guard let reading = try? folder.recordFile.read(), reading.content == nil || reading.damagedPath != nil,
       Files.isFolder(folder.server.absolutePath)
@@ -118,7 +120,7 @@ final class Classroom {
     lesson(withID: StudentResults(of: lab.folder).lessonID) ?? lesson(withID: record.lesson) ?? lessons[0]
   }
 
-  /// The lesson after the class's current one, in the same language if possible.
+  /// The lesson that follows the class's current lesson, in the same language if possible.
   var nextLesson: ClassroomLesson? {
     let rest = lessons.drop { $0.lesson.id != record.lesson }
     guard let present = rest.first?.lesson else { return nil }

@@ -11,7 +11,7 @@ import OSSupport
 
 /// The files of a classroom: its `class.json`, and a folder of student labs that other `swarmlab` commands do not list.
 package struct ClassroomFolder: Sendable {
-  /// The folder that holds the class server's lock and log, laid out like a lab's folder.
+  /// The folder that holds the class server's lock file and log. It has the same layout as a lab's folder.
   package let server: LabFolder
   let labs: LabFolders
 
@@ -24,7 +24,7 @@ package struct ClassroomFolder: Sendable {
   /// Whether the classroom exists on disk. Student labs or results count, even if `class.json` has been lost.
   package var exists: Bool { recordFile.exists || !storedNumbers.isEmpty }
 
-  /// The numbers of the students who have a lab or results on disk.
+  /// The student numbers for which a lab or results exist on disk.
   var storedNumbers: Set<Int> {
     let names = Files.visibleEntryNames(in: labs.state).filter { $0.hasPrefix("student") }
     return Set(names.compactMap { Int($0.dropFirst("student".count).prefix { $0 != "." }) })

@@ -46,7 +46,8 @@ extension ClassroomGateway {
     }
   }
 
-  /// Forwards a service's response, rewriting its links and redirects from `/` to `root`.
+  /// Forwards a response from a student's published port to the browser. Links and redirects that start with `/` are
+  /// rewritten to start with `root`.
   private static func forwardResponse(
     _ answer: EngineResponse, fromHost host: String, linkRoot root: String, to client: HTTPConnection
   ) {

@@ -5,7 +5,8 @@ import LabStore
 import Lessons
 import NIOCore
 
-/// The HTTP routes for a student: the routes of the lab's dashboard, plus two that work even when the lab is down.
+/// The HTTP routes for a student. They are the routes of the lab's dashboard, plus two routes that work even when the
+/// student's lab is not running.
 extension ClassroomGateway {
   private static let maxConcurrentRequests: Int = 24
   private static let maxOpenPages: Int = 4
@@ -88,7 +89,7 @@ extension ClassroomGateway {
 }
 
 extension HTTPConnection {
-  /// Responds with `{}` when the work succeeds, or with its error.
+  /// Waits for the future, then responds with `{}` if it succeeded, or with its error if it failed.
   func respond(after work: EventLoopFuture<Void>) {
     work.assumeIsolated().whenComplete { [self] result in
       if case .failure(let error) = result { respondWithError(error) } else { respond(json: [:]) }

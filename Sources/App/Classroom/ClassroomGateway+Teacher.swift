@@ -95,8 +95,8 @@ extension ClassroomGateway {
     }
   }
 
-  /// Runs `work` on every student's lab. The JSON response has the number of successes in `done`, and lists the other
-  /// students in `skipped`, each with a reason.
+  /// Runs `work` on every student's lab, and responds with JSON. The field `done` counts the labs where the work
+  /// succeeded, and `skipped` lists the other students, each with a reason.
   private func runOnAllLabs(
     respondingTo client: HTTPConnection, failsIfNone: Bool = false, _ work: (StudentLab) -> EventLoopFuture<Void>
   ) {

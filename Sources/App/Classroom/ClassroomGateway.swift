@@ -72,8 +72,8 @@ final class ClassroomGateway: HTTPService {
     return ["/join/", "/lab/", "/site/", "/teacher/"].contains(where: rest.hasPrefix) ? rest : path
   }
 
-  /// Throws for a cross-site request, unless it is a navigation through a link. Pages served by a student's services
-  /// are sandboxed, so their origin is `null`.
+  /// Throws for a cross-site request, unless the user is following a link. Pages that a student's services serve are
+  /// sandboxed, so requests from those pages have the origin `null`.
   private func checkOrigin(of request: EngineRequest, isDocument: Bool, isSite: Bool) throws(ClassroomRequestError) {
     let site = request.header("Sec-Fetch-Site")
     let isAllowed: Bool

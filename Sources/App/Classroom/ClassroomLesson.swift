@@ -4,7 +4,8 @@ import LabStore
 import Lessons
 import OSSupport
 
-/// A lesson that a classroom offers, together with the setup of the restricted lab that each student gets for it.
+/// A lesson that a classroom offers, together with the configuration of the restricted lab in which each student works
+/// through that lesson.
 package struct ClassroomLesson: Sendable {
   package let lesson: Lesson
   private(set) var plan: LabPlan

@@ -28,7 +28,8 @@ package struct ClassroomProgressReport: Sendable {
     return ofRecord + ofStudents + ownerless
   }
 
-  /// Encodes the report. `extra` adds fields for a student; `startFailure` says why a student's lab did not start.
+  /// Returns the progress report as JSON. `extra` supplies additional fields for a student, and `startFailure` supplies
+  /// the reason why a student's lab did not start.
   package func json(
     extra: (ClassroomRecord.Student) -> JSON = { _ in [:] },
     startFailure: (ClassroomRecord.Student) -> String? = { _ in nil }
@@ -66,7 +67,8 @@ package struct ClassroomProgressReport: Sendable {
 }
 
 extension StudentResults {
-  /// Returns the lab's start failure and the student's file problems as one JSON string, or null if there are none.
+  /// Returns one JSON string that describes why the lab failed to start and which of the student's files are damaged or
+  /// lost. Returns JSON null if there are no problems.
   func problemJSON(after startFailure: String?) -> JSON {
     let messages = (startFailure.map { [$0] } ?? []) + problems
     return messages.isEmpty ? .null : .string(messages.joined(separator: " "))

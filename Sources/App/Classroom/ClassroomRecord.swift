@@ -14,8 +14,8 @@ package struct ClassroomRecord: Sendable {
     package var name: String
     var key: String
 
-    /// A key that gives access only to the student's published ports. It is separate from `key` because pages served on
-    /// those ports can read their own URL.
+    /// An access key that opens only the student's published ports. It differs from the student's main `key`, because
+    /// pages served on those ports can read the key in their own URL.
     var siteKey: String { String(hexText(SHA256.digest(("site " + key).utf8)).prefix(32)) }
   }
 
@@ -27,7 +27,7 @@ package struct ClassroomRecord: Sendable {
   package var seats: Int = 30
   /// The lesson files given with `--lab`, which are offered before the built-in lessons.
   package var lessonPaths: [String] = []
-  /// The `Lesson.id` that a new student gets.
+  /// The ID of the lesson that is assigned to each newly joined student.
   package var lesson: String = ""
   package var isOpen: Bool = true
   package var students: [Student] = []

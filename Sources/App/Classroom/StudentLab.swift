@@ -20,9 +20,10 @@ final class StudentLab {
   let student: ClassroomRecord.Student
   let folder: LabFolder
   var requestLimit: TokenBucketRateLimiter = TokenBucketRateLimiter(burst: 200, perSecond: 40)
-  /// Limits the bytes of request bodies, terminal input and responses from published ports.
+  /// Limits the rate, in bytes, of the student's request bodies, terminal input and responses from published ports.
   var byteLimit: TokenBucketRateLimiter = TokenBucketRateLimiter(burst: Double(32 << 20), perSecond: Double(512 << 10))
-  /// The number of requests in progress. `pageCount` counts those that are a dashboard page's terminal connection.
+  /// The number of this student's requests in progress, including the dashboard terminal connections that `pageCount`
+  /// counts.
   var requestCount: Int = 0
   var pageCount: Int = 0
   // Process starts are rate-limited, because each may use a burst of CPU: page helpers, new labs and resumed labs.
@@ -35,7 +36,7 @@ final class StudentLab {
   private var isRemoved: Bool = false
   /// The reason why the lab failed to start, shown to the student and the teacher.
   private(set) var startFailure: String?
-  /// Returns the lesson to use if the lab has to be created.
+  /// A callback that returns the student's current lesson, which is used when the student's lab has to be created.
   private let currentLesson: (StudentLab) -> ClassroomLesson
 
   init(
@@ -46,7 +47,8 @@ final class StudentLab {
     (self.currentLesson, lastJob) = (presentLesson, loop.makeSucceededVoidFuture())
   }
 
-  /// A future that succeeds once the queued jobs have finished.
+  /// A future that succeeds once all queued operations on the student's lab, such as starting or replacing it, have
+  /// finished.
   var idle: EventLoopFuture<Void> { lastJob.recover { _ in } }
 
   // MARK: Requests

@@ -8,10 +8,10 @@ import OSSupport
   import Glibc
 #endif
 
-/// Checks and repairs a student's lab before it is resumed. It covers damage that the lab's own server does not detect
-/// or cannot repair.
+/// Checks and repairs a student's lab before the lab is resumed. It handles damage that the lab's own server does not
+/// detect or cannot repair.
 ///
-/// Repairs without data loss are only logged. Any loss becomes a notice for the student and the teacher.
+/// A repair that loses no data is only logged. If data is lost, the student and the teacher are both shown a notice.
 struct StudentLabRepairer {
   let folder: LabFolder
   /// The student's current lesson, according to the class's records.
@@ -64,8 +64,8 @@ struct StudentLabRepairer {
     }
   }
 
-  /// Repairs `lab.json`, which has no checksum. If the file and its backup differ, the version that matches the lesson
-  /// is kept.
+  /// Repairs the lab's configuration file, `lab.json`. That file has no checksum, so if it differs from its backup, the
+  /// copy that matches the student's lesson is kept.
   private func repairPlan() throws {
     let paths = [folder.planPath, folder.planPath + ".copy"]
     let readable = paths.compactMap { path in (try? LabPlan.read(path)).map { (path: path, plan: $0) } }

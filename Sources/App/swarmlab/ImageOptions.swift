@@ -3,7 +3,8 @@ import OSSupport
 import Personas
 import YAML
 
-/// The options that add personas (YAML descriptions of simulated images), and declare servers outside the lab.
+/// The command-line options that add YAML descriptions of simulated images ("personas"), and that declare servers
+/// outside the lab.
 struct ImageOptions: ParsableArguments {
   @Option(
     help: ArgumentHelp(

@@ -11,9 +11,11 @@ struct LabNodeAdder {
   private let folder: LabFolder
   private let laptop: BlockingEngineClient
   private let status: JSON
-  /// The tokens of the `freeze` rows of `chaos ls`. They include the names of frozen nodes, which would never respond.
+  /// The words in the `freeze` rows of the output of `swarmlab chaos ls`. A node whose name is among these words is
+  /// frozen, and would never respond to a request.
   private let frozen: [Substring]
-  /// A header that groups all these requests as one command, so that `clock rewind` undoes them together.
+  /// An HTTP header that marks all requests for adding nodes as one command, so that `swarmlab clock rewind` undoes
+  /// them together.
   private let commandHeader: HTTPHeader = HTTPHeader(EngineRequest.commandHeader, "up \(CurrentProcess.pid)")
 
   init(_ folder: LabFolder) throws {

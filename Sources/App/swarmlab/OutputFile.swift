@@ -6,7 +6,8 @@ import OSSupport
   import Glibc
 #endif
 
-/// A file that a command writes for the user. Unlike `Files.write`, which is for a lab's own files, it creates no temporary file.
+/// An output file that a command writes for the user. It is written directly, whereas `Files.write` writes a lab's
+/// internal files through a temporary file.
 struct OutputFile {
   let path: String
 
@@ -22,7 +23,8 @@ struct OutputFile {
     return [STDOUT_FILENO, STDERR_FILENO].first { FileIdentity(of: $0) == identity }
   }
 
-  /// Writes as a shell's `>` does: through links and into pipes. A new file gets its mode from the umask.
+  /// Writes the bytes as a shell's `>` redirection does, following symbolic links and writing into pipes. A new file
+  /// gets its permissions from the umask.
   func write(_ bytes: [UInt8]) throws(OutputFileError) {
     // Opening it again would truncate what has been printed there.
     if let stream = standardStream {

@@ -19,7 +19,8 @@ final class PausedClockNotice {
   private static let printed: Atomic<Bool> = Atomic(false)
 
   private let findLab: () -> LabFolder?
-  /// The observed lab's folder, looked up at the first wait. It is locked because two threads may wait on one stream.
+  /// The cached folder of the observed lab, which is looked up when a client first waits. A mutex protects it, because
+  /// two threads may wait on the same stream.
   private let lab: Mutex<LabFolder??> = Mutex(nil)
 
   private init(findLab: @escaping () -> LabFolder?) { self.findLab = findLab }

@@ -14,7 +14,7 @@ final class ProcessCLIHost: CLIHost {
   private static let defaultHost: String = "unix:///var/run/docker.sock"
 
   private let variables: [String: String?]
-  /// File contents by path. Reading one of these paths returns the contents here instead of the file on disk.
+  /// In-memory file contents, keyed by path, that the CLI reads instead of the files on disk.
   var substitutes: [String: [UInt8]] = [:]
 
   /// Creates a host with this process's environment, overridden by `variables`. A nil value unsets a variable.

@@ -5,8 +5,8 @@ import OSSupport
 enum ShellDialect: String, CaseIterable, ExpressibleByArgument {
   case sh, bash, zsh, fish
 
-  /// The syntax of the parent process's shell. `$SHELL` is not used, because it names the login shell, which may be
-  /// fish even when the caller is an sh script.
+  /// The syntax of the shell that started this process. It is detected from the parent process rather than from
+  /// `$SHELL`, because the login shell may be fish even when the caller is an sh script.
   static var ofCaller: ShellDialect { CurrentProcess.parentName == "fish" ? .fish : .sh }
 
   func exportStatement(_ name: String, to value: String) -> String {

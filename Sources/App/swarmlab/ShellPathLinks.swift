@@ -9,7 +9,8 @@ import OSSupport
 
 /// Creates the links to built-in programs in the folder that `swarmlab shell` adds to the PATH.
 enum ShellPathLinks {
-  /// The folder of this binary. It comes last in the PATH, so that `swarmlab` is found after `down` has removed the lab's links.
+  /// The folder that contains the swarmlab executable. It is put last in the PATH, so that the shell still finds
+  /// `swarmlab` after `swarmlab down` has deleted the lab's symbolic links.
   static let ownFolder: String = Files.parentFolder(of: Terminal.executable)
 
   /// Links the built-in docker and docker-compose into the lab's folder if the user lacks them. docker-machine is always linked,

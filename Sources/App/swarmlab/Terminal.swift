@@ -9,7 +9,7 @@ import SimBase
   import Glibc
 #endif
 
-/// Output and environment helpers for the commands.
+/// Helpers with which the CLI commands print output, read environment variables and find programs.
 enum Terminal {
   /// Prints a line on standard output.
   static func printLine(_ text: String) { write(text + "\n", toDescriptor: 1) }
@@ -25,7 +25,8 @@ enum Terminal {
 
   private static func write(_ text: String, toDescriptor file: Int32) { write(Array(text.utf8), toDescriptor: file) }
 
-  /// Writes all bytes to a file descriptor, and remembers a failure of standard output other than a closed pipe.
+  /// Writes all bytes to a file descriptor. If writing to standard output fails for a reason other than a closed pipe,
+  /// the error is saved so that it can be reported later.
   static func write(_ bytes: [UInt8], toDescriptor file: Int32) {
     if Files.writeAll(toDescriptor: file, bytes: bytes) { return }
     let code = errno

@@ -88,7 +88,8 @@ package final class AcceptedConnectionCounter: ChannelInboundHandler {
   private let limiter: ConnectionLimiter
   private let staysOpen: Bool
 
-  /// Creates the handler. With `staysOpen`, reaching the connection limit does not pause this listener.
+  /// Creates the handler. If `staysOpen` is true, the listener keeps accepting connections even when the connection
+  /// limit is reached.
   package init(_ limiter: ConnectionLimiter, staysOpen: Bool) {
     self.limiter = limiter
     self.staysOpen = staysOpen

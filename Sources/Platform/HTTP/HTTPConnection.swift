@@ -26,10 +26,10 @@ package final class HTTPConnection: ChannelInboundHandler {
 
   /// The policy of the listener that accepted this connection.
   package let endpoint: ListenerPolicy
-  /// The service's ID for the request in progress.
+  /// The ID that the `HTTPService` assigned to the request in progress.
   package var request: RequestID?
-  /// The callbacks that get a hijacked connection's bytes when BuildKit or a real Docker engine serves the connection.
-  /// Nil when the simulation serves it.
+  /// The callbacks that receive a hijacked connection's bytes and its closing, when BuildKit or a real Docker engine
+  /// serves the connection. Nil when a simulated engine serves the connection.
   package var receiver: (receive: ([UInt8]) -> Void, close: () -> Void)?
 
   private let service: any HTTPService
@@ -44,7 +44,8 @@ package final class HTTPConnection: ChannelInboundHandler {
   private var peerClosed = false
   /// Whether the connection has been hijacked and no longer carries HTTP.
   private var isPipe = false
-  /// Output that is held back until the client has had time to read the hijack response's headers; otherwise nil.
+  /// Output that is held back after a connection is hijacked, until the client has had time to read the response
+  /// headers. Nil when no output is being held back.
   private var delayedOutput: [UInt8]?
   private var isBehind = false
   private var isListening = true
@@ -377,8 +378,9 @@ package final class HTTPConnection: ChannelInboundHandler {
     context.pipeline.syncOperations.removeHandler(decoder).whenComplete { _ in gate.value.forwardBufferedInput() }
   }
 
-  /// The delay between a hijack response's head and its first bytes. A real engine takes at least as long, and Python
-  /// clients rely on it: they read the head through a buffer and then read the raw socket.
+  /// The delay between the headers of a hijack response and the first bytes of the raw stream. A real engine takes at
+  /// least this long. Python clients rely on the delay, because they read the headers through a buffer and then read
+  /// the raw socket, which would lose any bytes already buffered.
   private static let pauseAfterHijack = TimeAmount.milliseconds(60)
 
   private func flushDelayedOutput() {
@@ -396,7 +398,7 @@ package final class HTTPConnection: ChannelInboundHandler {
     if context != nil { performWrite { () throws(LabError) in try output.write(bytes) } }
   }
 
-  /// Runs a write. If it fails, logs the reason and closes the connection.
+  /// Runs a closure that writes to the client. If the closure throws, logs the error and closes the connection.
   private func performWrite(_ writeOperation: () throws(LabError) -> Void) {
     do throws(LabError) {
       try writeOperation()

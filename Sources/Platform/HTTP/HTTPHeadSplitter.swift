@@ -9,7 +9,7 @@ package final class HTTPHeadSplitter: ChannelInboundHandler {
   package typealias InboundOut = ByteBuffer
 
   package var feedsLines: Bool = true
-  /// When set, receives all further bytes instead of the decoder.
+  /// If set, this closure receives all further bytes, and the HTTP decoder receives none.
   package var bypass: ((ByteBuffer) -> Void)?
 
   package init() {}

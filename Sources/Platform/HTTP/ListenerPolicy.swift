@@ -4,11 +4,12 @@ import NIOCore
 package struct ListenerPolicy: Sendable {
   /// The number of the node that the listener serves; nil for the control socket.
   package let node: Int?
-  /// Blocks requests from web pages. Nil for a node's Unix socket: browsers cannot reach it, and `Host` is arbitrary.
+  /// The filter that blocks requests from web pages. It is nil for a node's Unix socket, because browsers cannot reach
+  /// such a socket and its clients send arbitrary `Host` headers.
   package let originGuard: OriginGuard?
   /// The directory in which output for slow clients is buffered.
   package let folder: String
-  /// Whether connections of other users of this machine are refused.
+  /// Whether the listener refuses connections from other user accounts on this machine.
   package var isOwnerOnly: Bool = false
   /// The maximum request body size, for a listener that untrusted clients can reach.
   package var bodyLimit: Int?
@@ -27,7 +28,7 @@ package struct ListenerPolicy: Sendable {
     "this system cannot tell who connects to a port: use the node's unix socket, or start it with --allow-other-users"
 }
 
-/// The settings shared by a lab's listeners, from which each listener's policy is derived.
+/// The settings that all of a lab's HTTP listeners share. Each listener's access policy is derived from them.
 package struct ListenerPolicies: Sendable {
   /// Blocks requests from web pages.
   package let originGuard: OriginGuard

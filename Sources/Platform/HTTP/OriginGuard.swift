@@ -13,7 +13,8 @@ import NIOHTTP1
 /// Source: RFC 6454 (Origin); W3C Fetch Metadata Request Headers; docker/cli `cli/connhelper` (`docker.example.com`, behind
 /// `ssh://`), moby/moby `client/client.go` (`api.moby.localhost`).
 package struct OriginGuard: Sendable {
-  /// The lab's node names, which users may map to the listeners' addresses.
+  /// The names of the lab's nodes. They are accepted as host names, because users may map them to the listeners'
+  /// addresses.
   package let nodes: Set<String>
 
   private static let names: Set<String> = [

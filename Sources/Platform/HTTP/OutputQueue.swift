@@ -7,13 +7,14 @@ import OSSupport
 /// does not fit in the socket and the channel's 1 MB buffer is buffered on disk. A client that leaves more than
 /// `LabServer.unreadLimit` there is disconnected.
 package final class OutputQueue {
-  /// The number of buffered output bytes above which reading from the client pauses. If the container echoes its input,
-  /// as `cat` does, more input would only add to the buffer.
+  /// The number of buffered output bytes above which the server stops reading from the client. A container such as
+  /// `cat` echoes its input, so reading more input would only make the buffer grow.
   private static let readPauseThresholdBytes = 16 << 20
   private static let chunkBytes = 256 << 10
 
   private let channel: any Channel
-  /// The pipeline position to write from; nil for its end. Later handlers, such as a WebSocket's, may not accept bytes.
+  /// The position in the channel pipeline from which output is written, or nil to write from the pipeline's end.
+  /// Writing from an earlier position bypasses handlers that do not accept raw bytes, such as a WebSocket encoder.
   var origin: ChannelHandlerContext?
   private let folder: String
   private let limit: Int

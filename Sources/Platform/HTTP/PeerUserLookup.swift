@@ -11,8 +11,8 @@ import OSSupport
 ///
 /// Source: sock_diag(7), `linux/inet_diag.h`.
 enum PeerUserLookup {
-  /// Whether this system can tell which user is at the other end of a connection. It is tested on a socket of this
-  /// process.
+  /// Whether this system can identify the user at the other end of a connection. Support is detected by looking up one
+  /// of this process's own sockets.
   static let isSupported: Bool = {
     guard let probe = try? ListeningSocket(on: LoopbackAddresses.localhost, port: 0, isUDP: false) else { return false }
     defer { close(probe.file) }

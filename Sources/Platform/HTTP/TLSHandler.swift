@@ -19,7 +19,7 @@ package final class TLSHandler: ChannelDuplexHandler {
   private var beginning: ByteBuffer? = ByteBuffer()
   /// Whether further input is discarded.
   private var isDiscardingInput = false
-  /// Whether later handlers have been notified that the peer's input ended.
+  /// Whether the later handlers in the pipeline have been told that the peer has finished sending.
   private var hasPassedEnd = false
   private var isClient: Bool = false
   private var handshake: EventLoopPromise<Void>?

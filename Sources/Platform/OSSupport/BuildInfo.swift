@@ -13,7 +13,8 @@ public enum BuildInfo {
   /// The version of the lab folder format that this build writes; `LabFormat` lists the versions.
   public static let folderFormat: Int = 6
 
-  /// Identifies this build by its version and the binary's size and date. A journal records the build that wrote it.
+  /// Identifies this build of swarmlab by its version and by the executable's size and date. A lab's journal of
+  /// recorded inputs stores this value.
   public static let identity: String = {
     var facts = stat()
     if stat(CurrentProcess.executable, &facts) != 0 { return version }

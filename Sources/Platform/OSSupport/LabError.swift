@@ -26,7 +26,7 @@ public enum LabError: Error, Sendable, Equatable {
   case addressInUse(String)
   /// Binding the address failed for a reason other than it being in use.
   case cannotListen(String, reason: String)
-  /// A system call failed: the operation, its object, and `errno`.
+  /// A system call failed. The values are the operation that was attempted, what it was applied to, and `errno`.
   case system(doing: String, String, Int32)
   /// One of the lab's files is corrupt.
   case damaged(String, why: String)
@@ -42,7 +42,8 @@ public enum LabError: Error, Sendable, Equatable {
   case refused(String)
   /// A command-line value is invalid.
   case malformed(String)
-  /// The run was inconclusive: for example, a lab file has no commands, or a fault was already active.
+  /// The run neither passed nor failed, for example because a lab file has no commands or because the fault to inject
+  /// was already active.
   case undecided(String)
 
   /// The process exit code: 64 for a usage error, 2 for an inconclusive run, 130 after ^C, and otherwise 1.

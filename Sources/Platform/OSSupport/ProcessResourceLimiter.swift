@@ -15,10 +15,11 @@ package enum ProcessResourceLimiter {
   private static let memoryLimit: Atomic<Int> = Atomic(.max)
   /// The PID of the parent process, if this process must exit when that parent does; otherwise 0.
   private static let parent: Atomic<Int32> = Atomic(0)
-  /// The wall-clock nanoseconds that must pass for each slice of CPU time, so that the process keeps to its CPU limit.
+  /// The nanoseconds of wall-clock time that must pass for each slice of CPU time that the process uses, so that it
+  /// stays within its CPU limit.
   private static let slicePeriod: Atomic<Int64> = Atomic(0)
   private static let allowedLead: Atomic<Int64> = Atomic(0)
-  /// The monotonic time by which enough wall-clock time will have passed to cover all CPU slices used so far.
+  /// The earliest monotonic time at which the CPU time used so far is within the CPU limit.
   private static let earnedAt: Atomic<Int64> = Atomic(0)
 
   /// Starts enforcing the memory and CPU limits. The first `burstSeconds` of CPU time may be used at full speed.

@@ -121,7 +121,7 @@ package final class TLSSession {
 
   // MARK: Failures
 
-  /// The last OpenSSL error, worded like Go's for the errors that users commonly meet.
+  /// The last OpenSSL error. Common errors get the message that Go's TLS library would give.
   private var lastError: TLSError {
     let code = library.nextError()
     let reason = Int(code & 0xFFF)

@@ -92,8 +92,9 @@ struct RaftLog<Payload: Sendable>: Sendable {
     return found
   }
 
-  /// Returns the highest index up to `index` whose term is at most `term`. No later entry can match a log that has
-  /// `term` at `index`. The returned term is 0 if that entry was compacted.
+  /// Returns the index and term of the last entry at or before `index` whose term is at most `term`. This is the last
+  /// entry that can match another log whose entry at `index` has that term. The returned term is 0 if the entry was
+  /// compacted.
   func findConflictByTerm(upTo index: UInt64, termAtMost term: UInt64) -> (index: UInt64, term: UInt64) {
     var index = index
     while index > 0 {

@@ -39,7 +39,7 @@ extension RaftNode {
 
   // MARK: Checking a message before it reaches Raft
 
-  /// Decides whether an incoming message is passed to Raft, dropped or rejected.
+  /// Decides whether an incoming Raft message is processed, silently dropped, or rejected with a reply.
   ///
   /// Source: moby/swarmkit `manager/state/raft/raft.go` (`ProcessRaftMessage`).
   public func disposition(of message: RaftMessage<Payload>) -> RaftMessageDisposition {
@@ -74,6 +74,7 @@ public enum RaftMessageDisposition: Hashable, Sendable {
   case misaddressed
   /// Drop the message, because it is a vote request from a non-member.
   case unknownCandidate
-  /// Process the vote request only if the candidate is reachable; otherwise a vote would prolong the election.
+  /// Process the vote request only if the candidate is reachable, because voting for an unreachable candidate would
+  /// prolong the election.
   case checkCandidateFirst
 }

@@ -75,11 +75,12 @@ public struct RaftNode<Payload: Sendable>: Sendable {
 
   struct SelfAcknowledgement: Sendable {
     let term: UInt64
-    /// The last entry that is acknowledged; nil for a vote.
+    /// The index of the last log entry that this member acknowledges, or nil if this value represents a vote.
     let index: UInt64?
   }
 
-  /// A record of the `RaftReady` that the caller has taken and for which it has not called `advance` yet.
+  /// The parts of a `RaftReady` that the node remembers after the caller has taken it, until the caller calls
+  /// `advance`.
   struct PendingReady: Sendable {
     let ownPromises: [SelfAcknowledgement]
     let lastIndex: UInt64
@@ -238,7 +239,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     }
   }
 
-  /// Whether the leader was in contact so recently that vote requests are ignored.
+  /// Whether this member has heard from the leader so recently that it ignores vote requests (the leader lease).
   private var isInLease: Bool { leader != nil && electionElapsedTicks < config.electionTicks }
 
   /// Replies to an append or heartbeat from an earlier term, so that the stale leader learns the current term. That

@@ -56,7 +56,7 @@ public struct RaftPersistedState<Payload: Sendable>: Sendable {
   /// The index of the last log entry, or of the snapshot if there are no entries.
   public var lastIndex: UInt64 { entries.last?.index ?? snapshot?.index ?? 0 }
 
-  /// The commit index, limited to the entries that survived a crash.
+  /// The commit index, capped at the index of the last stored entry, because a crash may have lost later entries.
   public var commit: UInt64 { max(min(hardState.commit, lastIndex), snapshot?.index ?? 0) }
 
   /// Applies a record. Returns false and changes nothing if the record cannot follow the previous records.

@@ -29,9 +29,10 @@ public struct RaftReady<Payload: Sendable>: Sendable {
   public let committed: [RaftEntry<Payload>]
   /// Whether the committed entries remove this follower's current leader from the cluster.
   ///
-  /// Swarmkit then asks the follower to campaign while it is still applying the entries. Raft refuses, because the
-  /// change is not applied yet, so the followers wait for their election timeouts. A campaign requested after `advance`
-  /// does start, but the other members ignore it until their leader leases expire.
+  /// In that case swarmkit asks the follower to start an election while the entries are still being applied. Raft
+  /// refuses, because the membership change is not applied yet, so the followers wait for their election timeouts. An
+  /// election that is requested after `advance` does start, but the other members ignore its vote requests until their
+  /// leader leases expire.
   public let removesLeader: Bool
   /// Whether the committed entries remove this member itself. The caller must then stop it and erase its Raft data.
   public let removesSelf: Bool

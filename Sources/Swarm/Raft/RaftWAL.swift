@@ -20,8 +20,8 @@ public enum RaftWAL {
 
   /// An error in reading a write-ahead log file.
   public enum ReadError: Error, Hashable, Sendable {
-    /// The file is empty, or was cut off before the end of its first record, which names the owner. It counts as
-    /// missing.
+    /// The file is empty, or ends before its first record is complete. That record identifies the member that owns the
+    /// log, so the file is treated as missing.
     case noOwner
     /// The magic bytes are missing, or the version is unknown.
     case notAWAL
@@ -62,8 +62,8 @@ public enum RaftWAL {
     return file.exactPieces
   }
 
-  /// Replays a WAL file. Also returns the length of its intact part, where a torn tail must be truncated before
-  /// appending.
+  /// Replays a write-ahead log file, and returns the resulting state and the length in bytes of the file's intact part.
+  /// If a crash left a partial last record, the caller must truncate the file to that length before appending.
   public static func replay<Payload: Archivable>(
     _ bytes: [UInt8], payloadType payload: Payload.Type = Payload.self
   ) throws(ReadError) -> (durable: RaftPersistedState<Payload>, wholeBytes: Int) {

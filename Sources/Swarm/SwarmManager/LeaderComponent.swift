@@ -27,17 +27,18 @@ public protocol LeaderComponent: Sendable {
   var wantsToWrite: Bool { get }
   /// Reads the store and writes the component's changes in one transaction.
   mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG)
-  /// Called when the changes from `writeChanges` have been committed, before the commit's events.
+  /// Called when the changes from `writeChanges` have been committed, before the store events of that commit are
+  /// delivered.
   mutating func didCommitWrite(in store: Store, at now: Instant)
 }
 
 extension LeaderComponent {
-  /// Does nothing, for components without deadlines.
+  /// The default implementation, which does nothing because the component has no deadlines.
   public mutating func handleDeadline(in store: Store, at now: Instant, rng: inout SeededRNG) {}
   /// Does nothing by default, for components that handle each store event individually.
   public mutating func didObserveCommit(in store: Store, at now: Instant, rng: inout SeededRNG) {}
   /// Does nothing by default, for components that see their own writes only as store events.
   public mutating func didCommitWrite(in store: Store, at now: Instant) {}
-  /// Nil, for components without deadlines.
+  /// The default implementation, which returns nil because the component has no deadlines.
   public var nextDeadline: Instant? { nil }
 }

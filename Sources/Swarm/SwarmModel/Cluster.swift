@@ -50,7 +50,7 @@ public struct ClusterSpec: Sendable, Equatable, Archivable {
   public var snapshotInterval: UInt64 = 10_000
   /// The number of older Raft snapshots to keep.
   public var keepOldSnapshots: UInt64 = 0
-  /// The number of log entries to keep before a snapshot, for slow followers.
+  /// The number of older Raft log entries that are kept after a snapshot, so that slow followers can catch up.
   public var logEntriesForSlowFollowers: UInt64 = 500
   /// The Raft heartbeat interval in ticks; checked only when a manager starts.
   public var heartbeatTick: UInt64 = 1

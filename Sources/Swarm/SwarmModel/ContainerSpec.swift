@@ -8,9 +8,9 @@ public struct ContainerSpec: Sendable, Equatable, Archivable {
   public var image = ""
   /// The container's labels.
   public var labels = Labels()
-  /// Replaces the image's entrypoint.
+  /// The command that replaces the image's `ENTRYPOINT`.
   public var command: [String] = []
-  /// Replaces the image's command.
+  /// The arguments that replace the image's `CMD`.
   public var args: [String] = []
   /// The container's hostname, which may be a template.
   public var hostname = ""
@@ -39,7 +39,7 @@ public struct ContainerSpec: Sendable, Equatable, Archivable {
   public var stopGracePeriod: Duration?
   /// The health check; nil means the image's.
   public var healthcheck: HealthConfig?
-  /// Lines for `/etc/hosts`, address first.
+  /// The extra lines for `/etc/hosts`, each an IP address followed by host names.
   public var hosts: [String] = []
   /// Name servers, search domains and options; nil if absent.
   public var dns: DNSConfig?

@@ -116,7 +116,7 @@ public enum DispatcherReply: Sendable {
   case subscription(LogSubscription)
   /// The end of a log subscription; the stream stays open.
   case unsubscription(UInt64)
-  /// An error, which also ends a stream.
+  /// The call failed with this error. If the call opened a stream, the stream ends.
   case refused(ControlError)
 }
 

@@ -2,7 +2,7 @@ import SimBase
 
 /// The file in a container at which a secret or config is mounted.
 public struct SecretOrConfigFileTarget: Sendable, Equatable, Archivable {
-  /// A name below `/run/secrets`, or a path.
+  /// The file's path, or a file name relative to `/run/secrets`.
   public var name = ""
   /// The file's owner.
   public var uid = ""
@@ -21,7 +21,7 @@ public struct SecretOrConfigFileTarget: Sendable, Equatable, Archivable {
   }
 }
 
-/// A task's use of a secret.
+/// A reference from a container spec to a secret that the container uses.
 public struct SecretReference: Sendable, Equatable, Archivable {
   /// The secret's ID. It is a string because a client may send an ID that does not exist.
   public var secretID = ""
@@ -39,7 +39,7 @@ public struct SecretReference: Sendable, Equatable, Archivable {
   }
 }
 
-/// A task's use of a config.
+/// A reference from a container spec to a config that the container uses.
 public struct ConfigReference: Sendable, Equatable, Archivable {
   /// The config's ID. It is a string because a client may send an ID that does not exist.
   public var configID = ""

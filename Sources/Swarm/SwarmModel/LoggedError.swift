@@ -2,7 +2,7 @@
 public struct LoggedError: Sendable, Equatable {
   public let message: String
   public let cause: String
-  /// Extra log fields between the message and the cause, with a leading space: ` backoff=8s`.
+  /// Extra fields that are logged between the message and the cause. The text starts with a space, as in ` backoff=8s`.
   public let fields: String
 
   public init(_ message: String, cause: String, fields: String = "") {

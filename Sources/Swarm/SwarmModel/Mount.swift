@@ -37,9 +37,9 @@ public struct Mount: Sendable, Equatable, Archivable {
   public var volumeOptions: VolumeOptions?
   /// Size in bytes of a temporary file system; nil where no options were given.
   public var tmpfsSize: Int64?
-  /// Mode of a temporary file system.
+  /// The permission bits of a tmpfs mount.
   public var tmpfsMode: Int64 = 0
-  /// Further options of a temporary file system.
+  /// Additional options of a tmpfs mount.
   public var details = AdvancedMountOptions()
 
   /// A volume's options.
@@ -50,7 +50,7 @@ public struct Mount: Sendable, Equatable, Archivable {
     public var labels = Labels()
     /// The volume's driver; nil for `local`.
     public var driver: DriverSpec?
-    /// A path below the volume's root.
+    /// The path inside the volume that is mounted instead of the volume's root.
     public var subpath = ""
 
     public init() {}

@@ -64,7 +64,7 @@ public struct NetworkSpec: Sendable, Equatable, Archivable {
   public var ipv6Enabled = false
   /// Whether the network has no external connectivity.
   public var isInternal = false
-  /// Address management; nil means defaults.
+  /// The IP address management (IPAM) settings; nil means the defaults.
   public var ipam: IPAMOptions?
   /// Whether standalone containers may attach to the network.
   public var isAttachable = false

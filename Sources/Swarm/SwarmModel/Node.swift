@@ -13,11 +13,11 @@ public enum NodeRole: UInt8, Sendable {
 
 /// A node's availability for scheduling: active, paused or drained.
 public enum Availability: UInt8, Sendable {
-  /// Takes new tasks.
+  /// The node can be assigned new tasks.
   case active = 0
-  /// Keeps its tasks, takes no new ones.
+  /// The node keeps its existing tasks but gets no new ones.
   case pause = 1
-  /// Takes no new tasks, and its existing tasks are shut down.
+  /// The node gets no new tasks, and its existing tasks are shut down.
   case drain = 2
 
   /// The availability's name in the Engine API.
@@ -30,9 +30,11 @@ public enum Availability: UInt8, Sendable {
   }
 }
 
-/// Whether a node has been accepted into the swarm. Only the `membership` filter and pending certificates use it.
+/// Whether a node has been accepted into the swarm. The value matters only for the `membership` filter of node lists
+/// and for pending certificate requests.
 public enum NodeMembership: UInt8, Sendable {
-  /// Not accepted yet. Any node update through the Engine API also resets the membership to this value.
+  /// The node has not been accepted into the swarm yet. Any node update through the Engine API also resets a node's
+  /// membership to this value.
   case pending = 0
   /// The node has been accepted.
   case accepted = 1

@@ -18,7 +18,7 @@ public struct NodeTLSInfo: Sendable, Equatable, Archivable {
     issuerPublicKey = issuer.publicKey
   }
 
-  /// Whether the certificate comes from this authority.
+  /// Returns whether the node's certificate was issued by the given root CA.
   public func isIssued(by authority: RootCA) -> Bool {
     issuerSubject == authority.subject && issuerPublicKey == authority.publicKey
   }

@@ -123,7 +123,8 @@ public struct Service: StoreObject {
   public var meta = ObjectMeta()
   /// The service's spec, which is shared with every task created from it.
   public var spec = Shared(ServiceSpec())
-  /// The spec's version: the service version in the update request that set it, or 0 after creation.
+  /// The version of the current spec. It is the service version that the last update request carried, or 0 if the
+  /// service was never updated.
   public var specVersion: UInt64 = 0
   /// The previous spec, for a rollback.
   public var previousSpec: Shared<ServiceSpec>?

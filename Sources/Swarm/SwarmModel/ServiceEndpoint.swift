@@ -21,9 +21,9 @@ public enum PortProtocol: UInt8, Sendable, Comparable {
 
 /// Whether a port is published through the routing mesh or directly on the task's node.
 public enum PublishMode: UInt8, Sendable {
-  /// On every node, by the routing mesh.
+  /// The port is published on every node, through the routing mesh.
   case ingress = 0
-  /// On the node of each task.
+  /// The port is published only on the node that runs the task.
   case host = 1
 
   /// The publish mode's name in the Engine API.

@@ -14,7 +14,7 @@ public struct TaskStatus: Sendable, Equatable, Archivable {
   public var container: ContainerStatus?
   /// The host-mode ports that the task has opened on its node.
   public var hostPorts: [PortConfig] = []
-  /// The leader that stored this status.
+  /// The node ID of the leader that wrote this status to the store.
   public var appliedBy: NodeID?
   /// The time at which the leader stored this status.
   public var appliedAt: Instant?
@@ -96,12 +96,14 @@ public struct SwarmTask: StoreObject {
 
   public init() {}
 
-  /// The task's spec. It is borrowed with `_read`, because copying it costs more than most uses.
+  /// The task's spec. The `_read` accessor lends it without copying, because a copy would cost more than most callers'
+  /// use of it.
   public var spec: TaskSpec {
     _read { if let attachmentSpec { yield attachmentSpec.value } else { yield serviceSpec.value.task } }
   }
 
-  /// The time at which the task's status was last stored. History trimming and restart windows use it.
+  /// The time at which the task's status was last stored. The task reaper uses this time to find the oldest tasks, and
+  /// restart policies use it to count attempts within their window.
   ///
   /// Source: moby/swarmkit `manager/orchestrator/task.go` (`TaskTimestamp`).
   public var timestamp: Instant { status.appliedAt ?? status.timestamp }

@@ -16,7 +16,7 @@ public enum TaskWriter: UInt8, Sendable, CaseIterable {
   case enforcer
   /// The task reaper.
   case reaper
-  /// The control API: node removal, attachments, task removal.
+  /// The control API, which writes tasks when it removes a node, attaches a container to a network, or removes a task.
   case controlAPI
 
   /// The task changes that this component is allowed to make.
@@ -47,9 +47,9 @@ public struct TaskPermissions: Sendable {
   /// Which tasks may be deleted.
   enum DeletionPermission: Sendable {
     case none
-    /// Tasks that have ended, and those that are desired to stop.
+    /// The component may delete tasks that have ended, and tasks whose desired state is to stop.
     case ended
-    /// Tasks that are desired to stop, and those whose service or node is gone.
+    /// The component may delete tasks whose desired state is to stop, and tasks whose service or node no longer exists.
     case unwanted
     case any
   }

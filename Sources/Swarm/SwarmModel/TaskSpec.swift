@@ -2,11 +2,11 @@ import SimBase
 
 /// The condition under which an ended task is replaced.
 public enum RestartCondition: UInt8, Sendable {
-  /// Never.
+  /// A task is never restarted.
   case none = 0
-  /// Only after an error.
+  /// A task is restarted only if it failed.
   case onFailure = 1
-  /// Always.
+  /// A task is restarted whenever it ends.
   case any = 2
 
   /// The condition's name in the Engine API.
@@ -67,7 +67,7 @@ public struct Placement: Sendable, Equatable, Archivable {
   public var preferences: [String] = []
   /// The maximum number of the service's tasks per node; 0 means no limit.
   public var maxReplicas: UInt64 = 0
-  /// Platforms of the image.
+  /// The platforms on which the service's image can run.
   public var platforms: [Platform] = []
 
   public init() {}
@@ -155,7 +155,7 @@ public struct TaskSpec: Sendable, Equatable, Archivable {
   public var resources: ResourceRequirements?
   /// The restart policy; nil means always restarting after 5 s.
   public var restart: RestartPolicy?
-  /// Placement; nil means anywhere.
+  /// The rules for choosing the task's node; nil allows any node.
   public var placement: Placement?
   /// The task's log driver; nil means the cluster's default, or else the engine's default.
   public var logDriver: DriverSpec?

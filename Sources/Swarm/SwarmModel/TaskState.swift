@@ -4,13 +4,13 @@ import SimBase
 ///
 /// The raw values define the order that comparisons rely on. Source: moby/swarmkit `api/types.proto`.
 public enum TaskState: UInt16, Sendable, Comparable, CaseIterable {
-  /// Created by an orchestrator; has no addresses yet.
+  /// An orchestrator has created the task, which has no addresses yet.
   case new = 0
-  /// Has its addresses and waits for a node.
+  /// The task has its addresses, and waits for the scheduler to assign a node.
   case pending = 64
-  /// Assigned to a node by the scheduler.
+  /// The scheduler has assigned the task to a node.
   case assigned = 192
-  /// Accepted by the node's agent.
+  /// The agent on the task's node has accepted the task.
   case accepted = 256
   /// The agent pulls the image and makes the container.
   case preparing = 320
@@ -20,13 +20,13 @@ public enum TaskState: UInt16, Sendable, Comparable, CaseIterable {
   case starting = 448
   /// The container is running.
   case running = 512
-  /// Ended with exit code 0.
+  /// The task's container exited with code 0.
   case complete = 576
   /// The task was stopped because its desired state required it.
   case shutdown = 640
-  /// Ended with an error.
+  /// The task ended with an error.
   case failed = 704
-  /// Could not be started on its node.
+  /// The task could not be started on its node.
   case rejected = 768
   /// Used only as a desired state: stop the task, then delete it.
   case remove = 800

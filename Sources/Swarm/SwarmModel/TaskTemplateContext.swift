@@ -170,11 +170,12 @@ private struct TaskTemplateFunctions: TemplateFunctions {
   }
 }
 
-/// The task's secrets, configs and environment, as functions for the template of a secret or config.
+/// The template functions with which a templated secret or config can read the task's secrets, configs and environment
+/// variables.
 public struct SecretTemplateFunctions: TemplateFunctions {
-  /// The data of the task's secrets by their file's name.
+  /// The data of each secret that the task uses, with the name of the file at which it is mounted.
   public var secrets: [(target: String, data: [UInt8])] = []
-  /// The data of the task's configs by their file's name.
+  /// The data of each config that the task uses, with the name of the file at which it is mounted.
   public var configs: [(target: String, data: [UInt8])] = []
   /// The environment variables of the task's spec, as `NAME=value`.
   public var environment: [String]

@@ -15,7 +15,7 @@ public struct Transaction: Sendable {
   public private(set) var changes: [StoreChange] = []
   /// The task writes that were rejected for lack of permission. Each is a bug in swarmlab and an invariant violation.
   public private(set) var refused: [RejectedTaskWrite] = []
-  /// The version that written objects get.
+  /// The version number given to every object that this transaction writes.
   public let version: UInt64
   /// The time of the transaction, by the leader's clock.
   public let now: Instant

@@ -259,7 +259,7 @@ extension NetworkRecord {
 }
 
 extension TaskContainerSpec {
-  /// The error for a credential spec, which becomes a security option that only Windows engines accept; nil if none.
+  /// The error to report if the container has a credential spec, which only Windows engines accept; nil if it has none.
   ///
   /// Source: moby/moby `daemon/cluster/executor/container/container.go` (`applyPrivileges`), `daemon/daemon_unix.go`.
   var credentialSpecError: String? {

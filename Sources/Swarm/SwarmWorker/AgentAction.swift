@@ -14,13 +14,13 @@ public enum AgentAction: Sendable {
   case registered
   /// A session message with the node object, the managers and the trust root.
   case message(SessionMessage)
-  /// Append this record to the agent's task file.
+  /// Asks the node to append this encoded record to the file in which the agent persists its tasks.
   case record([UInt8])
-  /// Replace the agent's task file with these records.
+  /// Asks the node to replace the file in which the agent persists its tasks with these encoded records.
   case rewriteRecords([[UInt8]])
-  /// Forward an engine notification that resulted from the agent's own engine call, because API clients may wait for
-  /// it.
+  /// Asks the node to forward an engine notification that one of the agent's own engine calls caused. API clients may
+  /// be waiting for that notification.
   case forwardEngineNotice(EngineNotice)
-  /// Write this to the engine's log.
+  /// Asks the node to write this error to the Docker daemon's log.
   case log(LoggedError)
 }

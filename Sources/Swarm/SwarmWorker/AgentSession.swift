@@ -23,9 +23,9 @@ public struct AgentSession: Sendable {
     case assignments
     /// A status report.
     case status
-    /// The stream of subscriptions to logs.
+    /// The stream on which the agent receives log subscriptions.
     case subscriptions
-    /// A call that publishes log lines.
+    /// The call that sends a task's log lines to the leader.
     case publication
 
     /// Orders the call kinds in the sequence in which a session first makes them.

@@ -9,7 +9,7 @@ import SwarmModel
 ///
 /// Source: moby/swarmkit `agent/exec/controller.go` (`Do`), `agent/task.go`.
 struct TaskRunner: Sendable {
-  /// The step in progress.
+  /// The lifecycle operation that the agent is currently performing or waiting on for a task.
   enum ActiveStep: Sendable, Equatable {
     /// No step is in progress, so the next step may start.
     case idle
@@ -29,7 +29,7 @@ struct TaskRunner: Sendable {
     case retrying
   }
 
-  /// The next step to take for a task.
+  /// The next lifecycle step that the agent must perform for a task.
   enum LifecycleStep: Sendable, Equatable {
     case none
     case shutdown
@@ -53,7 +53,7 @@ struct TaskRunner: Sendable {
 
   var desired: TaskState { isRemoved ? .remove : task.value.desiredState }
 
-  /// The next step, derived from the observed and desired state.
+  /// The task's next lifecycle step, derived from its observed state and its desired state.
   ///
   /// Source: moby/swarmkit `agent/exec/controller.go` (`Do`).
   var nextStep: LifecycleStep {

@@ -12,8 +12,8 @@ struct FuzzCaseGenerator {
 
   /// Each sample split at its `«»` markers. The parts at odd indices may be varied.
   private let samples: [[String]]
-  /// The systematic fuzz cases, in shuffled order. Each replaces one marked part of a sample: a number by a boundary
-  /// value, and any other text by repetitions of itself.
+  /// The systematic fuzz cases, in shuffled order. Each case replaces one marked part of a sample input. A number is
+  /// replaced by a boundary value, and other text is replaced by several copies of that text.
   private var sweep: [(sample: Int, part: Int, value: String)] = []
   private let seed: UInt64
 
@@ -41,8 +41,8 @@ struct FuzzCaseGenerator {
 
   var originals: [String] { samples.map { $0.joined() } }
 
-  /// Returns the fuzz input with this number. Even numbers step through the boundary values in `sweep`; the others
-  /// combine those values or are random mutations.
+  /// Returns the fuzz input with this number. Even numbers select the boundary-value cases in `sweep` one after
+  /// another. Odd numbers give combinations of those cases, or random mutations.
   subscript(number: Int) -> String {
     if number % 2 == 0, number / 2 < sweep.count {
       let (sample, part, value) = sweep[number / 2]

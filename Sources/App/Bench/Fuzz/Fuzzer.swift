@@ -14,7 +14,8 @@ import World
   import Glibc
 #endif
 
-/// Runs fuzz inputs on copies of a small swarm. A trap or hang ends the process; `scripts/fuzz` reports and continues.
+/// Runs fuzz inputs on copies of a small simulated swarm. An input that crashes or hangs ends this process; the wrapper
+/// `scripts/fuzz` then reports that input and continues with the next.
 struct Fuzzer {
   private let cluster: InProcessBackend
   private var snapshot: Simulation
@@ -46,7 +47,8 @@ struct Fuzzer {
     }
   }
 
-  /// Runs an input, advances time and lists the resulting objects. Returns the error message if the input is rejected.
+  /// Runs one fuzz input, advances the simulated clock and lists the resulting objects. Returns the error message if
+  /// the swarm rejects the input, and nil otherwise.
   private func runInput(_ input: String) -> String? {
     cluster.reset(to: snapshot)
     let refusal: String?

@@ -35,7 +35,8 @@ struct BuiltInDockerCommand: ParsableCommand {
     return (Array(rest), lab)
   }
 
-  /// Runs the built-in docker CLI. This is reached only if `splitCommandLine` did not recognise the command line.
+  /// Runs the built-in docker CLI. Normally `splitCommandLine` intercepts `swarmlab docker …` before argument parsing,
+  /// so this method runs only for command lines that it does not recognise.
   func run() throws {
     throw BuiltInDockerRunner.run(
       arguments, dockerHost: try BuiltInDockerCommand.resolveDockerHost(ofLab: lab.name, arguments: arguments))

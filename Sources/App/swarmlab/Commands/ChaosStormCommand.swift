@@ -3,7 +3,8 @@ import Chaos
 import InProcessBackend
 import OSSupport
 
-/// Runs random faults and requests against in-process swarms, and checks the swarm's invariants.
+/// Runs "storms", which are random sequences of faults and requests, against in-process swarms, and checks the swarm's
+/// invariants.
 ///
 /// Exits with 0 if all invariants held and every swarm recovered, with 1 if not, and with 2 if a storm had no effect.
 struct ChaosStormCommand: ParsableCommand {

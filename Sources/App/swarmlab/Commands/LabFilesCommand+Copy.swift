@@ -3,7 +3,7 @@ import EmbeddedFiles
 import OSSupport
 
 extension LabFilesCommand {
-  /// Writes built-in files to disk.
+  /// Copies lab files that are embedded in the swarmlab binary to disk.
   struct CopyLabFileCommand: ParsableCommand {
     static let configuration: CommandConfiguration = CommandConfiguration(
       commandName: "copy", abstract: "Write an editable copy of a built-in lab file or example.",

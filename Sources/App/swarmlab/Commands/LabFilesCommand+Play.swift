@@ -59,7 +59,8 @@ extension LabFilesCommand {
       }
     }
 
-    /// Prepares a presentation at its starting step. The files are read once, so they can be edited during the talk.
+    /// Prepares to present a lab file, beginning at the chosen step. The files are read only once, so editing them does
+    /// not disturb the presentation.
     private func preparePlayback(of document: LabDocument, in file: String) throws -> (LabPlayback, LiveLabSession?) {
       var start: LabSection?
       do throws(UnknownStepError) { if let from { start = try document.findSection(matching: from) } } catch {

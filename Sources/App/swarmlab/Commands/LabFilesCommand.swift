@@ -210,7 +210,7 @@ enum LabFileLoader {
     Lesson(try readDocument(file), at: BuiltInLabs.fallbackFileName(for: file) ?? Terminal.resolvingSymlinks(file))
   }
 
-  /// The seed with which a lab file's expected outputs were written.
+  /// Returns the random seed that was used when the lab file's expected outputs were recorded.
   static func transcriptSeed(of document: LabDocument) -> UInt64 { document.seed ?? 7 }
 
   /// Creates a simulated cluster for a lab file.
@@ -226,7 +226,8 @@ enum LabFileLoader {
 }
 
 extension ImageOptions {
-  /// Returns the personas for a lab file. A relative path in the file is relative to the file's folder.
+  /// Returns the descriptions of simulated images that a lab file uses. A relative path in the lab file is resolved
+  /// against that file's folder.
   func loadPersonaCatalog(of document: LabDocument, in file: String) throws -> PersonaCatalog {
     let folder = file.lastIndex(of: "/").map { String(file[...$0]) } ?? ""
     let own = document.personas.map { $0.hasPrefix("/") ? $0 : folder + $0 }

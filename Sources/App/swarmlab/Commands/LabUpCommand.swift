@@ -229,7 +229,8 @@ struct LabUpCommand: ParsableCommand {
     }
   }
 
-  /// Whether the options ask only for at least as many nodes as the lab has, in which case the lab grows.
+  /// Returns whether the options specify nothing but node counts, and those counts are at least the lab's current
+  /// counts. In that case `up` adds any missing nodes to the existing lab.
   private func onlyRequestsMoreNodes(than plan: LabPlan) -> Bool {
     let asksForMore = (managers ?? plan.managers) >= plan.managers && (workers ?? plan.workers) >= plan.workers
     return !plan.isBare && !bare && !empty && file == nil && subnet == nil && dockerd.isEmpty && !images.areGiven
@@ -259,7 +260,7 @@ struct LabUpCommand: ParsableCommand {
       && existing.real == requested.real
   }
 
-  /// Builds the plan of a new lab from the options, a Compose file or a lesson.
+  /// Builds a new lab's configuration from the command-line options, a Compose file or a lesson.
   func makeLabPlan(_ folder: LabFolder, for lessonFile: Lesson?, addressBlock block: Int, seed: UInt64) throws
     -> LabPlan
   {
@@ -358,6 +359,7 @@ struct LabUpCommand: ParsableCommand {
 }
 
 extension String {
-  /// Returns this subnet, or a larger one if it has too few addresses for this many nodes.
+  /// Treats this string as a subnet in CIDR notation. Returns it unchanged for up to 150 nodes, and returns
+  /// `10.99.0.0/16` for more.
   fileprivate func subnetLargeEnough(forNodeCount count: Int) -> String { count <= 150 ? self : "10.99.0.0/16" }
 }

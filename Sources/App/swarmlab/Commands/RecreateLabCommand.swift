@@ -10,7 +10,8 @@ import RealContainers
   import Glibc
 #endif
 
-/// The hidden command that a lab's server runs when the dashboard switches lessons. Its working directory is the lab's folder.
+/// A hidden command that recreates a lab for another lesson. The lab's server runs it, in the lab's folder, when the
+/// user switches lessons in the dashboard.
 struct RecreateLabCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "renew", abstract: "Recreate a lab for a lesson. The lab's server runs this.", shouldDisplay: false)
@@ -27,7 +28,7 @@ struct RecreateLabCommand: ParsableCommand {
     try RecreateLabCommand.recreateLab(folder, for: lesson)
   }
 
-  /// Replaces the lab by a new one with the lesson's machines. The dashboard keeps its address.
+  /// Replaces the lab with a new lab that has the nodes that the lesson requires. The dashboard's URL stays the same.
   static func recreateLab(_ folder: LabFolder, for lesson: Lesson) throws {
     try folder.folders.createDirectories()
     let old = try? folder.readPlan()

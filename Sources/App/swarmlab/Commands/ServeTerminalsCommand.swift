@@ -3,7 +3,7 @@ import LabStore
 import Lessons
 import OSSupport
 
-/// The hidden command that a lab's server runs for a dashboard's terminals. Its working directory is the lab's folder.
+/// A hidden command that serves the terminals of the web dashboard. The lab's server runs it in the lab's folder.
 struct ServeTerminalsCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "desk", abstract: "Serve the terminals of a dashboard. The lab's server runs this.",
@@ -17,8 +17,8 @@ struct ServeTerminalsCommand: ParsableCommand {
 }
 
 extension LabFolder {
-  /// Returns the lab whose folder is the current working directory. A lab server's child processes use this, because a
-  /// relative SWARMLAB_HOME would resolve to the wrong place for them.
+  /// Returns the lab whose folder is the current working directory. Child processes of a lab server find their lab this
+  /// way, because a relative `SWARMLAB_HOME` would resolve to the wrong folder for them.
   static func ofWorkingDirectory() throws -> LabFolder {
     let path = Terminal.resolvingSymlinks(".")
     let folders = LabFolders(state: Files.parentFolder(of: path), runtime: try LabFolders.current().runtime)

@@ -3,7 +3,7 @@ import ClusterControl
 import EngineTypes
 import LabClient
 
-/// Prints the hash of all events that a lab has simulated, with which two runs can be compared.
+/// Prints a hash of all events that a lab has simulated. Two runs can be compared by their hashes.
 struct TraceHashCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "trace", abstract: "Print the hash of a lab's history.",

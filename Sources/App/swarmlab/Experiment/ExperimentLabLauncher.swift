@@ -9,8 +9,8 @@ import SimBase
 import Simulation
 import World
 
-/// Implements `experiment --open`: repeats one run of an experiment in this process up to the moment of its fault, and
-/// creates a lab in that state.
+/// Implements `swarmlab experiment --open`. It repeats one run of an experiment in this process, stops at the moment
+/// when the fault is injected, and creates a lab from that state.
 struct ExperimentLabLauncher {
   let plans: [ExperimentPlan]
   let lab: LabNameOption

@@ -12,7 +12,7 @@ struct ExperimentShardCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "experiment-shard", shouldDisplay: false)
 
-  /// The input that all tasks of one job receive.
+  /// The input that every swarm task of one experiment job receives: the command line, the input files and the seeds.
   struct JobInput: Archivable {
     var words: [String] = []
     var files: RecordedExperimentInput = RecordedExperimentInput()
@@ -27,8 +27,8 @@ struct ExperimentShardCommand: ParsableCommand {
     }
   }
 
-  /// Identifies the swarmlab build, because a seed is reproducible only within one build. Unlike `Build.identity`, the
-  /// value is equal for all copies of a binary.
+  /// Identifies the swarmlab build, because a random seed reproduces a run only with the same build. Unlike
+  /// `BuildInfo.identity`, this value is the same for all copies of one executable.
   private static let build: String = "\(BuildInfo.version)+\(Files.size(of: CurrentProcess.executable))"
   private static let rounds: Int = 3
 
@@ -49,7 +49,7 @@ struct ExperimentShardCommand: ParsableCommand {
     }
   }
 
-  /// Runs seeds as jobs on a real swarm, until each has a result.
+  /// Runs an experiment's random seeds as jobs on a real Docker swarm, and reruns the seeds that have no result yet.
   static func runSeedsAsJobs(
     _ whole: JobInput, on job: ExperimentShardJob, image: String, shards: Int?, progress: () -> Void
   ) throws(LabError) -> [SeedResult] {

@@ -10,7 +10,8 @@ extension Allocator {
     if allocateNetwork(id, in: &tx) && network.spec.isIngress { ingress = id }
   }
 
-  /// Allocates a network when a leader starts. The `existingOnly` pass restores only networks that have a subnet.
+  /// Allocates a network when a new leader starts. If `existingOnly` is true, a network that has no subnet yet is
+  /// skipped.
   mutating func restoreNetwork(_ id: NetworkID, existingOnly: Bool, in tx: inout Transaction) {
     guard let network = tx.store.networks[id]?.value, !networks.isAllocated(id) else { return }
     // Unallocated networks wait for the second pass, so that they cannot get a subnet that is already in use.
@@ -44,7 +45,8 @@ extension Allocator {
     unallocatedNetworks[network.id] = nil
   }
 
-  /// Retries the first network after `id` whose allocation failed earlier, and queues a retry of the remaining ones.
+  /// Retries the allocation of the first network after `id` that failed to allocate earlier, and queues a retry for the
+  /// remaining failed networks.
   mutating func retryNetworks(after id: NetworkID?, in tx: inout Transaction) {
     for (candidate, _) in unallocatedNetworks.entries(from: id ?? NetworkID(raw: 0)) where candidate != id {
       if !networks.isAllocated(candidate) { allocateNetwork(candidate, in: &tx) }

@@ -29,7 +29,8 @@ extension Allocator {
     }
   }
 
-  /// Allocates a service when a leader starts. The `existingOnly` pass restores only services that have virtual IPs.
+  /// Allocates a service's ports and virtual IPs when a new leader starts. If `existingOnly` is true, a service that
+  /// has no virtual IPs yet is skipped.
   mutating func restoreService(_ id: ServiceID, existingOnly: Bool, in tx: inout Transaction) {
     guard let service = tx.store.services[id]?.value, !isAllocated(service, atLeaderStart: true) else { return }
     if existingOnly && (service.endpoint?.virtualIPs.isEmpty ?? true) { return }
@@ -48,7 +49,8 @@ extension Allocator {
     ports.releasePorts(of: &service)
   }
 
-  /// Retries the first service after `id` whose allocation failed earlier, and queues a retry of the remaining ones.
+  /// Retries the allocation of the first service after `id` that failed to allocate earlier, and queues a retry for the
+  /// remaining failed services.
   mutating func retryServices(after id: ServiceID?, in tx: inout Transaction) {
     for (candidate, failed) in unallocatedServices.entries(from: id ?? ServiceID(raw: 0)) where candidate != id {
       if !isAllocated(failed.service) { allocateService(failed.service, existingOnly: false, in: &tx) }

@@ -28,7 +28,8 @@ extension Allocator {
     removeFromQueues(task.id)
   }
 
-  /// Allocates a task when a leader starts. The `existingOnly` pass restores the tasks that have addresses.
+  /// Allocates a task's addresses when a new leader starts. If `existingOnly` is true, only a task that already has
+  /// addresses is handled, and those addresses are reserved again.
   mutating func restoreTask(_ id: TaskID, existingOnly: Bool, in tx: inout Transaction) {
     guard var task = tx.store.tasks[id]?.value, task.status.state <= .running else { return }
     let service = task.serviceID.flatMap { tx.store.services[$0]?.value }
@@ -94,7 +95,7 @@ extension Allocator {
     }
   }
 
-  /// Ends the allocation work for one store commit, and queues the tasks whose allocation failed for the next retry.
+  /// Ends the allocation work for one store commit. Tasks whose allocation failed are queued to be retried later.
   mutating func finishAllocationRound(didRetryFailures retried: Bool, at now: Instant) {
     if retried {
       lastRetry = now

@@ -40,7 +40,8 @@ import SwarmStore
 ///
 /// Source: moby/swarmkit `manager/allocator/network.go`, `allocator.go`.
 public struct Allocator: LeaderComponent {
-  /// The time after which the next commit retries failed allocations. Source: `retryInterval`.
+  /// How long the allocator waits before it retries failed allocations; the retry happens at the next store commit
+  /// after that. Source: swarmkit's `retryInterval`.
   public static let retryInterval = Duration.minutes(5)
   /// The status message of a fully allocated task. Source: swarmkit's `allocatedStatusMessage`.
   public static let allocatedMessage = "pending task scheduling"
@@ -48,7 +49,7 @@ public struct Allocator: LeaderComponent {
   /// A queued unit of allocator work. Objects that no longer exist when it runs are skipped.
   enum AllocationWork: Sendable {
     case adoptIngress
-    /// Ends the current transaction.
+    /// Ends the current store transaction, so that the following work is committed separately.
     case boundary
     case network(NetworkID, existingOnly: Bool)
     case node(NodeID, existingOnly: Bool)
@@ -84,16 +85,16 @@ public struct Allocator: LeaderComponent {
   /// The tasks whose allocation failed earlier and will be retried.
   var unallocated = PendingTaskQueue()
   var unallocatedNetworks = SortedMap<NetworkID, AllocationError>()
-  /// The services whose allocation failed, each with its error. The service is kept as the failed attempt left it,
-  /// because the attempt may have released its earlier allocations.
+  /// The services whose allocation failed, each with its error. Each service is stored as it was after the failed
+  /// attempt, because that attempt may have released ports or addresses that the service held before.
   var unallocatedServices = SortedMap<ServiceID, (service: Service, reason: AllocationError)>()
   var lastRetry = Instant.zero
   var somethingWasFreed = false
 
   /// How many live tasks a node has on each overlay network.
   private var taskCountsByNodeAndNetwork = SortedMap<NodeNetworkKey, Int>()
-  /// Nodes that may have a missing or surplus address, and are checked at the next change of any of their tasks.
-  /// Other nodes are checked only when they or their networks change.
+  /// The nodes that may lack a network address or hold one that they no longer need. Each is checked the next time that
+  /// any of its tasks changes. Other nodes are checked only when the node or its set of networks changes.
   var nodesToCheck = SortedMap<NodeID, EmptyMapValue>()
   private var queue: [AllocationWork] = []
   private var queueHead = 0
@@ -113,7 +114,8 @@ public struct Allocator: LeaderComponent {
 
   // MARK: LeaderComponent
 
-  /// Queues all objects in the store twice: first to restore existing allocations, then to allocate the rest.
+  /// Queues two passes over all objects in the store. The first pass reserves the existing allocations again, and the
+  /// second allocates whatever is missing.
   public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
     networks = NetworkAllocator(pools: Allocator.addressPools(of: store.cluster?.value))
     lastRetry = now
@@ -184,7 +186,8 @@ public struct Allocator: LeaderComponent {
 
   func isRetryDue(at now: Instant) -> Bool { somethingWasFreed || now - lastRetry > Allocator.retryInterval }
 
-  /// Adds work to a stack that runs before the rest of the queue. The work that was pushed last runs first.
+  /// Pushes follow-up allocation work onto a stack that is processed before the main queue. The work that was pushed
+  /// last runs first.
   mutating func pushWork(_ work: AllocationWork) { next.append(work) }
 
   private mutating func dequeueWork() -> AllocationWork? {
@@ -276,7 +279,8 @@ public struct Allocator: LeaderComponent {
     }
   }
 
-  /// Adjusts the node's task count for each of a task's networks. Returns whether the set of needed networks changed.
+  /// Adds `delta` to the number of tasks that the task's node has on each of the task's overlay networks. Returns
+  /// whether the set of networks that the node needs has changed.
   private mutating func adjustNetworkCounts(for task: SwarmTask, by delta: Int) -> Bool {
     guard let node = task.nodeID, task.status.state <= .running else { return false }
     var changed = false

@@ -183,11 +183,11 @@ struct NetworkAllocator: Sendable {
     service.endpoint = endpoint
   }
 
-  /// If a service needs additional virtual IPs, reserves only its existing ones and returns true. Otherwise returns
-  /// false.
+  /// If a service has only some of the virtual IPs that it needs, reserves the ones that it has and returns true.
+  /// Otherwise returns false.
   ///
-  /// New addresses are deferred while a leader starts, because they could collide with addresses of a service that has
-  /// not been restored yet.
+  /// A leader that is starting does not allocate new addresses yet, because they could collide with the addresses of a
+  /// service that has not been restored.
   mutating func restoreVirtualIPsIfIncomplete(of service: Service) -> Bool {
     let held = service.endpoint?.virtualIPs ?? []
     let spec = service.spec.value
@@ -346,10 +346,10 @@ struct NetworkAllocator: Sendable {
   }
 }
 
-/// The empty value of a `SortedMap` that is used as a set.
+/// A placeholder value with no content, for using a `SortedMap` as a set of its keys.
 struct EmptyMapValue: Sendable, Equatable {}
 
-/// A map key made of a node ID and a network ID.
+/// A pair of a node ID and a network ID, used as a dictionary key.
 struct NodeNetworkKey: Comparable, Sendable {
   let node: NodeID
   let network: NetworkID

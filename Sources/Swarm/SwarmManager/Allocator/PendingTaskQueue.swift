@@ -45,7 +45,7 @@ struct PendingTaskQueue: Sendable {
     return entries.removeValue(place)
   }
 
-  /// Moves all entries of another queue to the end of this queue, in order.
+  /// Moves all entries of `other` to the end of this queue, keeping their order and leaving `other` empty.
   mutating func moveEntries(from other: inout PendingTaskQueue) {
     for (_, entry) in other.entries { addOrUpdate(entry) }
     other = PendingTaskQueue()

@@ -87,10 +87,11 @@ struct PortAllocator: Sendable {
     service.endpoint?.ports = []
   }
 
-  /// Returns the ports to allocate: those of the spec, with the published numbers that the service may keep.
+  /// Returns the ports in the service's spec, with any published port numbers that the service already holds and may
+  /// keep.
   ///
-  /// A port keeps its number while name, protocol and target stay the same. Host-mode ports and those with numbers come
-  /// first, then those without.
+  /// A port keeps its number as long as its name, protocol and target port stay the same. Host-mode ports and ports
+  /// with a published number come first, followed by those that still need a number.
   static func portsToAllocate(for service: Service) -> [PortConfig] {
     let wanted = service.spec.value.endpoint?.ports ?? []
     guard let endpoint = service.endpoint, endpoint.ports.count == wanted.count else { return wanted }
@@ -121,7 +122,8 @@ private struct AllocatedPortSet {
     }
   }
 
-  /// Removes and returns the port matching a request: the same number, or the lowest one for a dynamic request.
+  /// Removes and returns the allocated port that matches a requested port. If the request has a published number, the
+  /// numbers must be equal; otherwise the matching port with the lowest number is chosen.
   mutating func removePort(matching request: PortConfig) -> PortConfig? {
     let ports = portsByTarget[request.targetPort] ?? []
     let fits = ports.indices.filter { index in

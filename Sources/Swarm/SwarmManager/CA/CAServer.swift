@@ -18,7 +18,7 @@ public enum CARequest: Sendable {
 public enum CAReply: Sendable {
   /// The root CA.
   case root(RootCA)
-  /// The certificate request was stored for this node.
+  /// The CA has stored the certificate request under this node ID. The certificate may not be signed yet.
   case issued(NodeID)
   /// The finished certificate request, with the trust root and the issuer.
   case status(NodeCertificate, NodeTLSInfo)
@@ -57,11 +57,11 @@ public struct CAServer: LeaderComponent {
 
   private var requests: [IssueCertificateRequest] = []
   private var answered: [(ref: ManagerCallID, node: NodeID)] = []
-  /// The certificate requests being signed, with their completion times, earliest first. A request whose node changes
-  /// meanwhile is signed again.
+  /// The certificate requests being signed, each with the time at which signing completes, earliest first. If a node
+  /// object changes during signing, its request is signed again.
   private var signing: [(node: NodeID, done: Instant)] = []
   private var waiting: [(ref: ManagerCallID, node: NodeID)] = []
-  /// Whether the first request in `signing` has reached its completion time.
+  /// Whether the simulated signing time of the oldest certificate request in progress has elapsed.
   private var hasSigned = false
   /// The nodes whose certificate requests stay pending because only an external CA may sign them.
   private var unsigned = SortedMap<NodeID, Bool>()
@@ -205,7 +205,7 @@ public struct CAServer: LeaderComponent {
   /// Whether there is a request to store or to sign.
   public var wantsToWrite: Bool { !requests.isEmpty || hasSigned || rotation.wantsToWrite }
 
-  /// Signs the stored requests that are due, advances a rotation, and stores new requests.
+  /// Signs the stored certificate requests that are due, advances any root CA rotation, and stores new requests.
   public mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG) {
     let done = signing.prefix { $0.done <= tx.now }
     var signed = SortedMap<NodeID, Bool>()
@@ -224,7 +224,8 @@ public struct CAServer: LeaderComponent {
     }
   }
 
-  /// Replies to the nodes whose certificate requests were just committed. They may then ask for the request's status.
+  /// Tells each node whose certificate request was just committed that the request is stored. The node can then ask for
+  /// the request's status.
   public mutating func didCommitWrite(in store: Store, at now: Instant) {
     for call in answered { replies.append((call.ref, .issued(call.node))) }
     answered = []

@@ -10,11 +10,11 @@ import SwarmModel
 ///
 /// Source: moby/swarmkit `manager/constraint/constraint.go`.
 public struct Constraint: Sendable, Equatable {
-  /// How the two sides are compared.
+  /// The comparison operator of a placement constraint: `==` or `!=`.
   public enum Operator: Sendable {
-    /// `==`.
+    /// The `==` operator: the node's attribute must equal the value.
     case equal
-    /// `!=`.
+    /// The `!=` operator: the node's attribute must differ from the value.
     case notEqual
   }
 

@@ -27,11 +27,13 @@ public struct ControlAPI: LeaderComponent {
 
   /// The queued writes, oldest first.
   private var queue: [QueuedCall] = []
-  /// The response to the write that is being committed. The store accepts only one proposal at a time.
+  /// The response that will be sent once the write in progress is committed. There is at most one, because the store
+  /// accepts only one proposal at a time.
   private var written: ControlCallResult?
   private var answers: [ControlCallResult] = []
-  /// Whether a cluster without configured address pools is shown with the default pool. A leader that initialized the
-  /// swarm with an empty list shows that empty list, for as long as it stays the leader.
+  /// Whether `docker info` and cluster inspection show the default address pool when the cluster has no configured
+  /// pools. It is false on a leader that initialized the swarm with an empty list of pools; that leader shows the empty
+  /// list until it loses leadership.
   ///
   /// Source: moby/swarmkit `manager/controlapi/cluster.go` (`redactClusters`); measured, a real 28.5.2 engine.
   public var showsDefaultPool = true
@@ -73,7 +75,8 @@ public struct ControlAPI: LeaderComponent {
   /// Whether a write is queued and no other write is being committed.
   public var wantsToWrite: Bool { !queue.isEmpty && written == nil }
 
-  /// Performs the oldest queued write. Earlier calls that fail or change nothing are answered immediately.
+  /// Performs the oldest queued write request. A request that fails or changes nothing is answered immediately, and the
+  /// next request is tried.
   public mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG) {
     while written == nil, !queue.isEmpty {
       let call = queue.removeFirst()
@@ -89,7 +92,7 @@ public struct ControlAPI: LeaderComponent {
     }
   }
 
-  /// Releases the response to the write that was just committed.
+  /// Makes the response to the write that was just committed available from `takeResponses()`.
   public mutating func didCommitWrite(in store: Store, at now: Instant) {
     if let written { answers.append(written) }
     written = nil

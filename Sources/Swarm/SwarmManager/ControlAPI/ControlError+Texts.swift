@@ -31,7 +31,8 @@ extension ControlError {
   static func networkNotFound(_ nameOrID: String) -> ControlError {
     ControlError(.notFound, "network \(nameOrID) not found")
   }
-  /// The error for a missing volume, or for updating a missing secret or config. Removal has a different message.
+  /// Returns the "not found" error for a volume, or for a secret or config that a client tries to update. Removing a
+  /// missing secret or config gives a different message.
   static func notFound(objectKind kind: String, id: String) -> ControlError {
     ControlError(.notFound, "\(kind) \(id) not found")
   }

@@ -59,14 +59,14 @@ public struct TaskFilter: Sendable, Equatable {
   public var idPrefixes: [String] = []
   /// Task name prefixes, such as `web.1.`.
   public var namePrefixes: [String] = []
-  /// Labels of the owning service, as of the task's creation.
+  /// The labels that a task's service must have had when the task was created.
   public var labels = Labels()
   /// Services, by ID, name or ID prefix; each must exist.
   public var services: [String] = []
   /// Nodes, by ID, hostname or ID prefix; each must exist.
   public var nodes: [String] = []
   public var desiredStates: [TaskState] = []
-  /// Task runtimes, `container` by default. An empty string matches nothing.
+  /// The task runtimes to list, `container` by default. An empty string in this list matches no task.
   public var runtimes = ["container", ""]
   /// Whether to list only tasks that match their service's current spec.
   public var isUpToDate = false

@@ -88,7 +88,8 @@ struct ControlReadHandler {
     return SortedMap(lists.joined().map { ($0.value.id, $0) }).values
   }
 
-  /// Returns the objects to filter: a range of the table if there is exactly one ID prefix, otherwise all objects.
+  /// Returns the objects that a list filter has to examine. If there is exactly one ID prefix, these are the objects
+  /// with that prefix; otherwise they are all objects in the table.
   private func candidateObjects<Object: StoreObject>(
     in table: SortedMap<ID<Object.Tag>, Shared<Object>>, idPrefixes prefixes: [String]
   ) -> [Shared<Object>] {

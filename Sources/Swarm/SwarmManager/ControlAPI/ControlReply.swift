@@ -8,7 +8,7 @@ public enum ControlReply: Sendable {
   case done
   /// An object was created, with this ID and these warnings.
   case created(id: String, warnings: [String])
-  /// A service was changed, with warnings.
+  /// A service was updated. The value holds any warnings for the client.
   case serviceUpdated(warnings: [String])
   /// One node.
   case node(NodeReport)

@@ -79,7 +79,7 @@ public enum ControlRequest: Sendable {
   case getCluster
   /// Replaces the cluster's spec and rotates the requested tokens and keys.
   case updateCluster(version: UInt64, ClusterSettings, KeyRotationOptions)
-  /// Merges settings into the cluster's spec: the last step of `swarm init`.
+  /// Merges the given settings into the cluster's spec. This is the last step of `docker swarm init`.
   case initializeCluster(ClusterSettings)
   /// Returns the key that unlocks managers.
   case getUnlockKey
@@ -108,7 +108,7 @@ extension ControlRequest {
   }
 }
 
-/// A service spec as an engine submits it to the leader.
+/// A service spec as a Docker engine sends it to the leader, together with that engine's local networks.
 public struct ServiceSubmission: Sendable, Equatable {
   /// A network that exists locally on the engine that submits the service, as opposed to a swarm network.
   public struct LocalNetwork: Sendable, Equatable {
@@ -144,7 +144,7 @@ public struct ServiceUpdate: Sendable, Equatable {
   /// The spec from which registry credentials are copied if the request has none: `spec` (or empty) for the current
   /// spec, or `previous-spec`.
   public var registryAuthFrom = ""
-  /// `previous` to roll back; empty or `none` otherwise.
+  /// The `rollback` parameter of the update request: `previous` to restore the previous spec, or else empty or `none`.
   public var rollback = ""
 
   public init(version: UInt64, _ submission: ServiceSubmission) {
@@ -179,7 +179,8 @@ public struct ClusterSettings: Sendable, Equatable {
   public var snapshotInterval: UInt64 = 0
   /// The number of older Raft snapshots to keep; nil if absent.
   public var keepOldSnapshots: UInt64?
-  /// The number of Raft log entries to keep before a snapshot, for slow followers; 0 if absent.
+  /// The number of older Raft log entries that are kept after a snapshot, so that slow followers can catch up; 0 if
+  /// absent.
   public var logEntriesForSlowFollowers: UInt64 = 0
   /// The number of ticks between Raft heartbeats; 0 if absent.
   public var heartbeatTick: UInt64 = 0
@@ -189,7 +190,8 @@ public struct ClusterSettings: Sendable, Equatable {
   public var heartbeatPeriod = Duration.zero
   /// The validity period of node certificates; zero if absent.
   public var nodeCertExpiry = Duration.zero
-  /// A counter whose change forces a rotation of the root CA. Unlike other fields, it is applied even if it is zero.
+  /// A counter; changing it forces a rotation of the root CA. A zero in other fields means "absent", but a zero here is
+  /// applied to the cluster.
   public var forceRotate: UInt64 = 0
   /// External authorities as compact JSON; empty if absent.
   public var externalCAs = ""
@@ -199,7 +201,8 @@ public struct ClusterSettings: Sendable, Equatable {
   public var signingCACert = ""
   /// The PEM key for `signingCACert`; empty if absent.
   public var signingCAKey = ""
-  /// Whether managers need the unlock key after a restart. Unlike other fields, it is applied even if it is false.
+  /// Whether managers need the unlock key after a restart. A zero or empty value in other fields means "absent", but
+  /// `false` here is applied to the cluster.
   public var autoLockManagers = false
 
   public init() {}
@@ -227,8 +230,8 @@ public struct ClusterSettings: Sendable, Equatable {
     return spec
   }
 
-  /// The cluster spec that these settings produce in an update. Absent fields become zero, because an update replaces
-  /// the whole spec.
+  /// The complete cluster spec that an update with these settings stores. Absent fields become zero, because an update
+  /// replaces the whole spec.
   var replacement: ClusterSpec {
     var blank = ClusterSpec()
     blank.taskHistoryRetentionLimit = 0

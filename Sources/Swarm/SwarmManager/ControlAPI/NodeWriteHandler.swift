@@ -54,7 +54,8 @@ enum NodeWriteHandler {
     blacklist.removeAll { entry in entry.expiry.map { $0 + expiredCertificateGrace < now } ?? false }
   }
 
-  /// Orphans a removed node's tasks. This must be part of the removal, because no dispatcher will update them later.
+  /// Marks a removed node's tasks as ORPHANED. This must happen in the transaction that removes the node, because no
+  /// dispatcher will update those tasks later.
   private static func orphanTasks(of id: NodeID, in tx: inout Transaction) {
     for task in tx.store.tasks(on: id) where task.value.status.state < .complete {
       let now = tx.now

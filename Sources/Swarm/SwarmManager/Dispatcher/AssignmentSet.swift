@@ -85,8 +85,8 @@ struct AssignmentSet: Sendable {
     return AssignmentsMessage(isComplete: false, changes: changes, appliesTo: number - 1, resultsIn: number)
   }
 
-  /// Appends changes that send the agent the secrets and configs that its unfinished tasks need and it lacks, and
-  /// changes that remove those that are no longer needed.
+  /// Appends two kinds of assignment changes. The first kind sends the agent each secret or config that its unfinished
+  /// tasks need and that it does not have yet. The second kind removes those that it no longer needs.
   private mutating func appendSecretAndConfigChanges(in store: Store, to changes: inout [AssignmentChange]) {
     var neededSecrets = SortedMap<SecretID, Bool>()
     var neededConfigs = SortedMap<ConfigID, Bool>()

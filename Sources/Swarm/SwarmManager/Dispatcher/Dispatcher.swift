@@ -243,7 +243,7 @@ public struct Dispatcher: LeaderComponent {
     }
   }
 
-  /// Sends session messages for the nodes that changed, and completes the registrations of this commit.
+  /// Sends a session message to each agent whose node changed in this commit, or whose registration this commit stored.
   public mutating func didObserveCommit(in store: Store, at now: Instant, rng: inout SeededRNG) {
     for registration in batch.takeWrittenRegistrations() {
       sessionsToNotify[registration.node] = nil

@@ -5,7 +5,7 @@ import SwarmStore
 /// An agent's registration, pending until its node is written to the store as READY.
 struct NodeRegistration: Sendable {
   var node: NodeID
-  /// The session stream that waits for this registration to be written.
+  /// The ID of the agent's session call, which is answered once this registration has been written to the store.
   var ref: ManagerCallID
   var addr: String
   var description: NodeDescription
@@ -21,7 +21,8 @@ struct NodeRegistration: Sendable {
 struct DispatcherWriteBatch: Sendable {
   static let interval = Duration.milliseconds(100)
 
-  /// The UNKNOWN node statuses that a new leader writes first, in a separate transaction.
+  /// The UNKNOWN statuses that a new leader gives to nodes. They are written in their own transaction, before any other
+  /// pending write.
   private var unknownStatuses = SortedMap<NodeID, NodeStatus>()
   private var registrations: [NodeRegistration] = []
   private var written: [NodeRegistration] = []
@@ -61,7 +62,8 @@ struct DispatcherWriteBatch: Sendable {
     scheduleFlush(at: now)
   }
 
-  /// Queues a new leader's UNKNOWN status for a node. It is written immediately, before all other pending writes.
+  /// Queues the UNKNOWN status that a new leader gives to a node. The status is written immediately, before all other
+  /// pending writes.
   mutating func addUnknownStatus(_ status: NodeStatus, of node: NodeID) { unknownStatuses[node] = status }
 
   mutating func addTaskStatuses(_ reports: [TaskStatusReport], at now: Instant) {
@@ -69,7 +71,8 @@ struct DispatcherWriteBatch: Sendable {
     scheduleFlush(at: now)
   }
 
-  /// Queues the orphaning of the tasks of a node that has been down for too long. It is written immediately.
+  /// Queues a write that marks a node's tasks as ORPHANED, because the node has been down for too long. This write does
+  /// not wait for the next flush interval.
   mutating func orphanTasks(of node: NodeID) {
     orphanedNodes.append(node)
     isDue = true
@@ -87,7 +90,7 @@ struct DispatcherWriteBatch: Sendable {
     isDue = true
   }
 
-  /// Cancels the registrations of a stream that has ended.
+  /// Cancels the pending node registrations that arrived on a session stream that has since ended.
   mutating func cancelRegistrations(forCall callID: ManagerCallID) {
     registrations.removeAll { $0.ref == callID }
     written.removeAll { $0.ref == callID }

@@ -17,7 +17,8 @@ public struct LogBroker: LeaderComponent {
     /// The nodes to which the subscription was sent.
     var notifiedNodes = SortedMap<NodeID, Bool>()
     var warnings: [String] = []
-    /// The warnings about unscheduled tasks, which are reported last.
+    /// The warnings about selected tasks that have no node yet. They are sent to the client at the end of the log
+    /// stream.
     var unscheduled: [String] = []
   }
 
@@ -103,7 +104,8 @@ public struct LogBroker: LeaderComponent {
     }
   }
 
-  /// Returns the tasks that match a selector. Without `follow`, a service's tasks count only once they have started.
+  /// Returns the tasks that match a log selector. Unless the client follows the logs, a selected service contributes
+  /// only the tasks that have started.
   private func matchingTasks(_ selector: LogSelector, in store: Store) -> [SwarmTask] {
     var tasks = selector.tasks.compactMap { store.tasks[$0]?.value }
     for service in selector.services {

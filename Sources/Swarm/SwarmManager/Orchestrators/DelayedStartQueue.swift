@@ -80,7 +80,7 @@ struct DelayedStartQueue: Sendable {
     }
   }
 
-  /// If this task has stopped, stops its replacements from waiting for it.
+  /// If the given task has stopped, unblocks the replacement tasks that were waiting for it to stop.
   mutating func handleTaskChanged(_ task: SwarmTask) {
     if task.status.state > .running { releaseReplacements(waitingFor: task.id) }
   }
@@ -129,9 +129,9 @@ struct DelayedStartQueue: Sendable {
     due.append(replacement)
   }
 
-  /// Removes a replacement from the list of tasks that wait for `old` to stop.
+  /// Removes a replacement task from the list of tasks that wait for the task `old` to stop.
   ///
-  /// Invariant: `awaiting` lists a replacement exactly while its start has an `old`.
+  /// Invariant: `awaiting` lists a replacement if and only if its pending start names an old task to wait for.
   private mutating func stopWaiting(forOldTask old: TaskID, replacement: TaskID) {
     let isEmpty = awaiting.update(old) { replacements in
       replacements.removeAll { $0 == replacement }

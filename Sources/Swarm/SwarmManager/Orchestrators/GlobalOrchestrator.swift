@@ -31,7 +31,7 @@ import SwarmStore
 ///
 /// Source: moby/swarmkit `manager/orchestrator/global/global.go`.
 public struct GlobalOrchestrator: LeaderComponent {
-  /// An event that still has to be handled.
+  /// A change to a service, node or task that the global orchestrator has queued and not handled yet.
   private enum PendingEvent: Hashable, Sendable {
     case serviceChanged(ServiceID)
     case serviceDeleted(ServiceID)

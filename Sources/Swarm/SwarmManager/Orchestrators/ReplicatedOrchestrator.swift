@@ -180,7 +180,7 @@ public struct ReplicatedOrchestrator: LeaderComponent {
   }
 }
 
-/// Whether a task that is meant to run has ended or lost its node.
+/// Returns whether a task that is desired to run has ended, or is on a node that is down, drained or removed.
 private func mustRestart(_ task: SwarmTask, in store: Store) -> Bool {
   if task.desiredState > .running { return false }
   if task.status.state > .running { return true }

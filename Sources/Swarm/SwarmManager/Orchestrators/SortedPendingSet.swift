@@ -1,6 +1,6 @@
 import SimBase
 
-/// A set of keys that wait to be processed, in ascending order.
+/// A set of keys of objects that still have to be processed, which are taken in ascending order.
 ///
 /// Swarmkit keeps such sets in Go maps, whose order is random. Here they are sorted, so that runs are reproducible.
 struct SortedPendingSet<Key: Comparable & Sendable>: Sendable {

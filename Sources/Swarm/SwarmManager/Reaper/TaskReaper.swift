@@ -43,7 +43,7 @@ public struct TaskReaper: LeaderComponent {
     if !stopped.isEmpty { selectTasksToDelete(in: store) }
   }
 
-  /// Queues the slots of created tasks, and the tasks that have stopped.
+  /// Queues a slot for history trimming when a task is created in it, and queues stopped tasks for possible deletion.
   public mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
     switch event {
     case .task(nil, let new?):
@@ -116,7 +116,8 @@ public struct TaskReaper: LeaderComponent {
     }
   }
 
-  /// Marks the oldest tasks beyond the limit for deletion. Returns whether the slot must be checked again.
+  /// Marks a slot's oldest tasks for deletion if the slot has more tasks than `limit`. Returns true if the slot must be
+  /// checked again later.
   private mutating func trimSlotHistory(_ slot: SlotTasks, to limit: Int) -> Bool {
     var excess = slot.count - limit
     var others = 0

@@ -13,7 +13,7 @@ import SwarmStore
 public struct RoleManager: LeaderComponent {
   /// A Raft membership operation that the role manager asks its node to perform.
   public enum RaftAction: Sendable, Equatable {
-    /// Propose the removal of this node's member.
+    /// Asks the manager to propose that this node be removed from the Raft group.
     case removeMember(NodeID)
     /// Hand leadership to another member.
     case transferLeadership
@@ -21,8 +21,8 @@ public struct RoleManager: LeaderComponent {
 
   static let reconcileInterval = Duration.seconds(5)
 
-  /// The nodes whose role differs from the desired role, and whether their Raft removal was requested since the last
-  /// retry.
+  /// The nodes whose current role differs from their desired role. Each value is true if the node's removal from the
+  /// Raft group has been requested since the last retry.
   private var pending = SortedMap<NodeID, Bool>()
   private var removed = SortedMap<NodeID, Bool>()
   private var toWrite = SortedMap<NodeID, NodeRole>()

@@ -20,8 +20,8 @@ extension [GenericResource] {
     }
   }
 
-  /// Removes and returns the resources that satisfy the reservations: a count for a discrete kind, or the first free
-  /// names for a named kind. Claims nothing if a kind is missing.
+  /// Removes and returns the generic resources that satisfy the reservations. For a counted kind it takes the requested
+  /// amount, and for a named kind it takes the first free names. It takes nothing if any requested kind is missing.
   mutating func claim(_ reservations: [GenericResource]) -> [GenericResource] {
     var claimed: [GenericResource] = []
     for request in reservations {
@@ -56,7 +56,8 @@ extension [GenericResource] {
     self = rest
   }
 
-  /// Adds resources back, then reconciles the list with the node's description, which may have changed meanwhile.
+  /// Adds released generic resources back to this list of free resources. Then corrects the list against what the node
+  /// advertises, which may have changed since the resources were claimed.
   mutating func reclaim(_ releasedResources: [GenericResource], advertisedByNode node: [GenericResource]) {
     for piece in releasedResources {
       switch piece {
@@ -73,8 +74,8 @@ extension [GenericResource] {
     resetInconsistentKinds(to: node)
   }
 
-  /// Replaces each resource kind that no longer matches the node's description with the node's values, at the end of
-  /// the list.
+  /// Finds each kind of generic resource whose free units no longer match what the node advertises, removes those
+  /// units, and appends the node's advertised values for that kind.
   private mutating func resetInconsistentKinds(to advertisedResources: [GenericResource]) {
     var kept: [GenericResource] = []
     var reset: [GenericResource] = []
@@ -108,7 +109,7 @@ extension GenericResource {
     }
   }
 
-  /// Returns whether this named resource is missing from a node that still has other names of its kind.
+  /// Returns true if this is a named resource, and the node advertises other names of the same kind but not this name.
   fileprivate func isNameMissing(from advertisedResources: [GenericResource]) -> Bool {
     guard case .named = self, !advertisedResources.isEmpty else { return false }
     return advertisedResources.allSatisfy { if case .named = $0 { true } else { false } }

@@ -12,7 +12,7 @@ public enum PlacementFilter: Int, Sendable, CaseIterable {
   case constraint
   /// The node's platform can run the image.
   case platform
-  /// Ports in host mode are free.
+  /// The node has all of the task's host-mode ports free.
   case hostPort
   /// The node has fewer tasks of the service than the per-node limit.
   case maxReplicas

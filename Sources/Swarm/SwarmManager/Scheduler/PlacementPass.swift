@@ -14,12 +14,13 @@ struct PlacementPass {
   private struct TaskGroup {
     var service: ServiceID
     var specVersion: UInt64
-    /// The tasks' indexes in the pass, ascending; the first `placed` of them have a node.
+    /// The ascending indexes of this group's tasks in the scheduling pass's task list. The first `placed` of these
+    /// tasks have been given a node.
     var members: [Int] = []
     var placed = 0
   }
 
-  /// The scheduler's nodes, moved here for the duration of the pass.
+  /// The scheduler's set of nodes, which this scheduling pass owns until it ends.
   var nodes = SchedulerNodeSet()
   /// The tasks for which no node was found, and which must be retried.
   private(set) var requeued: [Shared<SwarmTask>] = []
@@ -197,8 +198,9 @@ struct PlacementPass {
     return placed
   }
 
-  /// Removes the candidates that no longer pass the filters. The last one is swapped into the gap, as in swarmkit,
-  /// because the order of the checks affects the failure counts.
+  /// Removes the candidate nodes that no longer pass the scheduling filters. As in swarmkit, the last candidate takes
+  /// the place of each removed one; this matters because the order of the checks affects the failure counts that users
+  /// see.
   private mutating func removeUnsuitableNodes(_ candidates: inout [NodeCandidate]) {
     var index = 0
     while index < candidates.count {
@@ -239,7 +241,8 @@ struct PlacementPass {
   }
 }
 
-/// A spread preference over a node or engine label, such as `node.labels.zone`. Other descriptors are ignored.
+/// A placement preference that spreads tasks over the values of a node or engine label, such as `node.labels.zone`.
+/// Preferences that name anything other than a label are ignored.
 ///
 /// Source: moby/swarmkit `manager/scheduler/nodeset.go` (`tree`).
 private struct SpreadPreference {

@@ -27,7 +27,7 @@ import SwarmStore
 public struct Scheduler: LeaderComponent {
   /// How long the scheduler waits after the last commit before it starts a pass. Source: `commitDebounceGap`.
   public static let debounceGap = Duration.milliseconds(50)
-  /// The longest time for which further commits can postpone a pass. Source: `maxLatency`.
+  /// The longest time by which new store commits can postpone a scheduling pass. Source: swarmkit's `maxLatency`.
   public static let maxLatency = Duration.seconds(1)
   /// The status message of a task that was given a node.
   public static let assignedMessage = "scheduler assigned task to node"
@@ -41,13 +41,13 @@ public struct Scheduler: LeaderComponent {
       case assign([GenericResource])
       /// The task stays pending, with this error message.
       case explain(String)
-      /// The task keeps its status, and is written only if the stored status differs.
+      /// The task's status is left as it is. The task is written only if the status in the store differs from it.
       case leave
       /// The task is no longer desired, and is marked as shut down.
       case shutDown
     }
 
-    /// The task as it was when the pass decided, with the node that it has or was given.
+    /// The task as it was when the scheduler made this decision, together with its existing or newly chosen node.
     var record: SchedulerTaskRecord
     var outcome: DecisionAction
   }
@@ -115,7 +115,8 @@ public struct Scheduler: LeaderComponent {
     }
   }
 
-  /// Postpones the next scheduling pass by 50 ms, unless it has already been postponed for more than a second.
+  /// Postpones the next scheduling pass by 50 ms after a store commit, unless the pass has already been postponed for
+  /// more than a second.
   public mutating func didObserveCommit(in store: Store, at now: Instant, rng: inout SeededRNG) {
     if stage != .idle {
       holdsCommit = true
@@ -137,7 +138,7 @@ public struct Scheduler: LeaderComponent {
     beginSchedulingPass(in: store, at: now)
   }
 
-  /// When the next pass begins, if no further commit comes.
+  /// The time at which the next scheduling pass begins, unless another store commit postpones it.
   public var nextDeadline: Instant? { timer }
 
   /// Whether a pass has decisions to write.
@@ -161,8 +162,8 @@ public struct Scheduler: LeaderComponent {
     }
   }
 
-  /// Once all decisions of the current stage are committed, moves on from preassigned tasks to queued tasks, or ends
-  /// the scheduling pass.
+  /// Continues the scheduling pass once all decisions of its current stage are committed. After the tasks that already
+  /// had a node, it schedules the queued tasks; after the queued tasks, it ends the pass.
   public mutating func didCommitWrite(in store: Store, at now: Instant) {
     if stage != .idle && written == decisions.count { finishSchedulingStage(in: store, at: now) }
   }
@@ -269,7 +270,7 @@ public struct Scheduler: LeaderComponent {
     return status
   }
 
-  /// Undoes the decisions for tasks that changed in the store during the pass.
+  /// Undoes the scheduling decisions for tasks that changed in the store during the scheduling pass.
   private mutating func rollBackFailedDecisions() {
     for decision in failed {
       let id = decision.record.id
@@ -293,7 +294,7 @@ public struct Scheduler: LeaderComponent {
     }
   }
 
-  /// Handles a created or updated task, and returns whether the queue needs another pass.
+  /// Handles a created or updated task. Returns whether another scheduling pass is needed for the queued tasks.
   private mutating func handleTaskChanged(from old: Shared<SwarmTask>?, to new: Shared<SwarmTask>, at now: Instant)
     -> Bool
   {
@@ -310,8 +311,8 @@ public struct Scheduler: LeaderComponent {
     return trackTask(id: new.value.id, task: new)
   }
 
-  /// Queues a task for scheduling if it has no node, and otherwise records it on its node. Returns whether it was
-  /// queued.
+  /// Queues a task for scheduling if it has no node; otherwise records the task as belonging to its node. Returns true
+  /// if the task was queued.
   private mutating func trackTask(id: TaskID, task sharedTask: Shared<SwarmTask>) -> Bool {
     guard let node = sharedTask.value.nodeID else {
       queue[id] = sharedTask
@@ -333,7 +334,8 @@ public struct Scheduler: LeaderComponent {
       of: task.serviceID ?? ServiceID(raw: 0), specVersion: task.specVersion ?? 0, onNodeAt: position, at: now)
   }
 
-  /// Removes a task from its node, and returns whether it was on one. A queued task stays until the next pass.
+  /// Removes a task from the scheduler's record of its node, and returns whether the task was recorded there. A task in
+  /// the scheduling queue stays queued until the next scheduling pass.
   @discardableResult
   private mutating func untrackTask(_ sharedTask: Shared<SwarmTask>) -> Bool {
     untrackTask(sharedTask.value.id, on: sharedTask.value.nodeID)

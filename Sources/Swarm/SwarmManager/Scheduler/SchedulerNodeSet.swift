@@ -134,7 +134,8 @@ struct SchedulerNodeSet: Sendable {
 }
 
 extension SortedMap<NodeID, Int32> {
-  /// Adds to a node's count, and removes it at zero. Returns whether the map became empty.
+  /// Adds `delta` to a node's count, and removes the node's entry if the count drops to zero. Returns true if that
+  /// removal left the map empty.
   fileprivate mutating func adjustCount(by delta: Int32, for node: NodeID) -> Bool {
     self[node, default: 0] += delta
     if delta < 0 && self[node] == 0 {

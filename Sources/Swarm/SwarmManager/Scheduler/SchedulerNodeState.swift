@@ -4,7 +4,7 @@ import SwarmModel
 /// A node's readiness, task count and unreserved CPU and memory, which the scheduler reads for every placement. These
 /// fields are stored apart from `SchedulerNodeState`, so that scanning thousands of nodes touches little memory.
 struct NodeLoad: Sendable {
-  /// Whether the node is Ready and active, so that it accepts new tasks.
+  /// Whether the node's state is READY and its availability is active, so that it accepts new tasks.
   var isReady: Bool
   /// Whether tasks have failed on the node recently.
   var hasFailures = false

@@ -13,8 +13,11 @@ struct NodeCandidate: Comparable, Sendable {
     a.rank != b.rank ? a.rank < b.rank : a.position < b.position
   }
 
-  /// Ranks a node: by recent failures of the service and spec (from five on), then by the service's tasks, then by
-  /// all tasks. Source: moby/swarmkit `scheduler.go` (`nodeLess`).
+  /// Computes a node's rank for placing a task; lower is better. Nodes are compared first by recent failures of this
+  /// service and spec version (counted only if there are at least five), then by their number of this service's tasks,
+  /// then by their total number of tasks.
+  ///
+  /// Source: moby/swarmkit `scheduler.go` (`nodeLess`).
   static func computeRank(recentFailures failures: Int, serviceTaskCount ofService: Int32, totalTaskCount all: Int32)
     -> UInt64
   {
@@ -37,9 +40,10 @@ struct SpreadDecisionTree {
     var tasks = 0
     /// The child subtrees by label value; empty for a leaf.
     var branches = SortedMap<String, Int>()
-    /// The best nodes of a leaf; a heap with the worst on top once it is full.
+    /// The best-ranked nodes of a leaf. Once the leaf is full, the array is a heap whose first element is the worst
+    /// node.
     var candidates: [NodeCandidate] = []
-    /// Whether tasks have been placed on the leaf's nodes before.
+    /// Whether the scheduler has already placed tasks on this leaf's nodes.
     var isUsed = false
   }
 
@@ -92,7 +96,7 @@ struct SpreadDecisionTree {
     return lent
   }
 
-  /// Puts a leaf's candidates back, and marks the leaf as used.
+  /// Puts back the candidate nodes that `takeCandidates` removed from a leaf, and marks the leaf as used.
   mutating func returnCandidates(_ candidates: [NodeCandidate], toLeaf leaf: Int) {
     subtrees[leaf].candidates = candidates
     subtrees[leaf].isUsed = true

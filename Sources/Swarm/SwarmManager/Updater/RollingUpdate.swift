@@ -56,7 +56,7 @@ struct RollingUpdate: Sendable {
 
   /// The progress of a slot's replacement task, which determines whether the rolling update still waits for that task.
   private enum NewTaskProgress: Sendable {
-    /// The slot already had an up-to-date task, so the update does not wait for it.
+    /// The slot already had an up-to-date task, so the rolling update has no new task to wait for.
     case notAwaited
     /// The replacement task has not reached RUNNING yet.
     case awaited
@@ -66,7 +66,8 @@ struct RollingUpdate: Sendable {
 
   /// The result of shutting down a slot's old tasks.
   private enum ShutdownResult {
-    /// The last task that was shut down; nil if none was desired to run when the update began.
+    /// The old tasks are stopping. The value is the last task that was shut down, or nil if no task had a desired state
+    /// of RUNNING or earlier when the update began.
     case stopping(SwarmTask?)
     /// Every task that was desired to run has already been shut down or deleted by another component.
     case tooLate
@@ -91,15 +92,16 @@ struct RollingUpdate: Sendable {
   /// The indexes of the update workers that have a store write pending.
   private var writers = FIFOQueue<Int>()
   private var sleepers = DeadlineHeap<Int>()
-  /// The indexes of the update workers that wait for a task to start, keyed by that task.
+  /// Maps each task that has yet to start to the index of the update worker that waits for it.
   private var awaiting = SortedMap<TaskID, Int>()
 
-  /// The tasks that this update created, each with the time at which it was seen in RUNNING or a later state.
+  /// The tasks that this rolling update created. Each value is the time at which the task was seen in RUNNING or a
+  /// later state, or nil if it has not been yet.
   private var createdTasks = SortedMap<TaskID, Instant?>()
   private var failed = SortedPendingSet<TaskID>()
   private var deferredFailures = FIFOQueue<TaskID>()
 
-  /// The duration of a rollback that has no tasks to replace.
+  /// How long a rollback takes when it has no tasks to replace.
   private static let emptyRollbackDuration = Duration.milliseconds(50)
 
   /// Starts a rolling update of the given out-of-date slots.
@@ -147,7 +149,7 @@ struct RollingUpdate: Sendable {
     }
   }
 
-  /// Advances the worker that was waiting for this task's start delay to end.
+  /// Continues the slot update that was waiting for this task's start delay to end.
   mutating func handleDelayedStart(_ task: TaskID, at now: Instant) {
     guard let worker = awaiting[task], case .starting(let slot, let arrival) = workers[worker] else { return }
     switch arrival {

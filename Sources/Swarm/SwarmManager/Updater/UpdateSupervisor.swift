@@ -62,7 +62,7 @@ struct UpdateSupervisor: Sendable {
     rescheduleUpdate(of: id)
   }
 
-  /// Notifies a service's update that the delayed start of a replacement task has ended.
+  /// Tells a service's rolling update that a replacement task is no longer waiting for its start delay.
   mutating func handleDelayedStart(_ replacement: TaskID, of service: ServiceID?, at now: Instant) {
     guard let service, updates.contains(service) else { return }
     updates[existing: service].handleDelayedStart(replacement, at: now)
@@ -86,7 +86,8 @@ struct UpdateSupervisor: Sendable {
     }
   }
 
-  /// Removes a finished update, or else refreshes its deadline and whether it has writes pending.
+  /// Removes a service's rolling update if it has finished. Otherwise records the update's next deadline, and queues
+  /// the update if it has changes to write.
   private mutating func rescheduleUpdate(of id: ServiceID) {
     guard let (isOver, wantsToWrite, deadline) = updates.update(id, { ($0.isOver, $0.wantsToWrite, $0.nextDeadline) })
     else { return }
@@ -105,7 +106,8 @@ struct UpdateSupervisor: Sendable {
 }
 
 extension [SlotTasks] {
-  /// Mimics Go's map iteration: up to eight entries are rotated from a random offset, and more are shuffled.
+  /// Reorders the array as Go's map iteration would. An array of up to eight elements is rotated by a random offset,
+  /// and a longer array is shuffled.
   fileprivate mutating func shuffleLikeGoMap(rng: inout SeededRNG) {
     if count > 8 { return rng.shuffle(&self) }
     let start = rng.int(in: 0..<8)
