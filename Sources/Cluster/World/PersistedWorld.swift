@@ -26,7 +26,8 @@ public struct PersistedWorld: Sendable {
   /// Returns a machine's persisted disk; nil if the machine is new.
   func persistedNode(at index: Int) -> PersistedNode? { nodes.indices.contains(index) ? nodes[index] : nil }
 
-  /// Returns the world's persistent state, and its full encoding for `applyChanges`.
+  /// Captures the world's persistent state. Returns that state together with its complete binary encoding, in the same
+  /// format as a delta.
   public static func capture(of world: inout World) -> (PersistedWorld, [[UInt8]]) {
     var kept = PersistedWorld(nodeCount: world.plan.nodes.count)
     world.markAllHostsModified()
@@ -43,7 +44,7 @@ public struct PersistedWorld: Sendable {
       externalFiles: world.outsideFiles, disks: touched)
   }
 
-  /// The full state, encoded for `applyChanges`.
+  /// The complete persisted state, encoded in the same format as a delta.
   public var fullEncoding: [[UInt8]] {
     var blank = PersistedWorld(nodeCount: nodes.count)
     return blank.updateAndEncodeDelta(

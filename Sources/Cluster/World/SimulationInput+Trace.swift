@@ -8,7 +8,7 @@ import Workloads
 
 /// Hashes inputs into the trace. `mixPayload` and `mixDetails` together cover the whole input.
 extension SimulationInput {
-  /// Headers that depend on how the request was sent, and that no engine reads.
+  /// The HTTP headers whose values depend on how a client sent the request. No simulated engine reads these headers.
   private static let transportHeaders: [String] = ["host", "user-agent"]
 
   /// Hashes the part of the input that `World.replayHash` covers. Journals on disk store that hash, so the algorithm

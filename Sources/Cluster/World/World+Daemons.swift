@@ -19,7 +19,8 @@ public enum DaemonEvent: Sendable {
 /// Supports simulations whose nodes are `dockerd` processes on the user's machine. Those nodes share the machine's IP
 /// addresses, so their managers listen on different ports.
 extension World {
-  /// The base of the per-daemon addresses, which only container-to-container traffic uses. Source: RFC 6598.
+  /// The start of the address range from which each daemon gets a simulated IP address. Only traffic between containers
+  /// uses these addresses. Source: RFC 6598.
   private static let firstDaemonAddress = IPv4Address(100, 64, 0, 0)
 
   /// Creates a world without nodes, which daemons can join. Its clock starts at `now`.

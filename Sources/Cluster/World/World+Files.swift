@@ -61,7 +61,8 @@ extension World {
     nodeSlots[laptop].node.changeFiles { $0.setNodeFileView(to: files, in: container) }
   }
 
-  /// Calls `exposeDataRoot(in:)` for the container that a `docker cp` or `docker export` request refers to.
+  /// Makes the contents of `/var/lib/docker` visible in the node container that a `docker cp` or `docker export`
+  /// request reads from.
   mutating func exposeDataRoot(copiedBy call: EngineCall) {
     guard case .container(let call) = call else { return }
     switch call {
@@ -71,7 +72,8 @@ extension World {
     }
   }
 
-  /// Moves aside a stale copy of the swarm state that lab format 5 may have left. See `SwarmNode.setAsideStaleSwarmState`.
+  /// Moves aside an outdated copy of the node's swarm state, which labs with folder format 5 may have in the node
+  /// container's volume. See `SwarmNode.setAsideStaleSwarmState`.
   mutating func setAsideStaleSwarmState(of host: HostID, in container: ContainerID) {
     guard let copy = nodeSlots[laptop].node.changeFiles({ $0.extractLegacyDataRootCopy(of: container) }),
       let path = nodeSlots[host].node.setAsideStaleSwarmState(copy, at: now)

@@ -121,7 +121,8 @@ extension World {
     resumeNodeCommand(id: id)
   }
 
-  /// Runs a change to the set of running machines, then updates gossip and the network schedule.
+  /// Calls `change`, which starts or stops machines, and then updates the gossip links and the scheduled network
+  /// events.
   mutating func changeRunningMachines(_ change: (inout World) -> Void) {
     fleetRevision += 1
     recordClusterMembership()

@@ -41,7 +41,8 @@ extension World {
     closeRequests(at: host)
   }
 
-  /// Starts a node's graceful stop. Its tasks first leave the load balancers, and the change is given time to spread.
+  /// Starts a node's graceful stop. The node's tasks are first removed from the load balancers, and the stop then waits
+  /// for other nodes to learn of the removal.
   mutating func beginStop(of host: HostID) {
     _ = faults.remove { $0.fault == .freeze(host) }
     thaw(host)

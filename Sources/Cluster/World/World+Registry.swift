@@ -71,8 +71,9 @@ extension World {
     return nil
   }
 
-  /// Answers a call to a registry outside the lab. The simulation stores a pushed image for such a registry only if the
-  /// image was built in the lab or comes from a real engine; other images are looked up elsewhere.
+  /// Answers a call to a registry outside the lab. For such a registry, the simulation stores a pushed image only if
+  /// the image was built in the lab or came from a real engine. Other images are not stored in the registry, and are
+  /// looked up separately.
   private mutating func callExternalRegistry(_ call: RegistryCall, from host: HostID) -> RegistryReply {
     if faults.contains(.cut(host)) {
       return .unavailable(

@@ -8,7 +8,7 @@ import SwarmNode
 extension World {
   /// Where a file server or log collector runs.
   enum ServerLocation: Sendable, Equatable {
-    /// Outside the lab, as declared with `up --outside-server`.
+    /// The server runs outside the lab, and was declared with `up --outside-server`.
     case outside
     case node(HostID)
     case container(HostID, ContainerID)

@@ -18,7 +18,8 @@ public struct World: Sendable {
     case wake(HostID)
     /// An event of the simulated network between nodes.
     case network(NetworkEvent)
-    /// A sync of a node's log completes and makes `records` records durable, unless the node has died since.
+    /// A node finishes syncing its log to disk, which makes `records` records durable. The event is ignored if the node
+    /// has died since the sync began.
     case synced(HostID, records: UInt32, boot: UInt32)
     /// A fault's duration expires.
     case faultEnds(FaultID)
@@ -26,7 +27,8 @@ public struct World: Sendable {
     case stopping(HostID, boot: UInt32)
     /// An application traffic event.
     case traffic(TrafficEvent)
-    /// A container that represents a node on the simulated client machine has changed.
+    /// The state of a container that represents a lab machine has changed on the simulated client machine's Docker
+    /// engine.
     case machine
     /// A waiting node administration command resumes.
     case nodeCommand(Int)
@@ -43,9 +45,8 @@ public struct World: Sendable {
   /// All nodes, indexed by host ID. Each is boxed, so that snapshots share the nodes that have not changed.
   struct NodeSlots: Sendable {
     private var places: [CopyOnWriteBox<NodeSlot>] = []
-    /// The nodes modified since `drainModifiedHosts()`, in order of first modification. `isTouched` indexes the same
-    /// set by
-    /// host.
+    /// The nodes modified since the last call of `drainModifiedHosts()`, in the order of their first modification.
+    /// `isTouched` holds the same information as one flag per node.
     private var touched: [HostID] = []
     private var isTouched: [Bool] = []
 
@@ -82,7 +83,8 @@ public struct World: Sendable {
   struct NodeSlot: Sendable {
     var node: SwarmNode
     var service: EngineService
-    /// The time of the node's earliest scheduled wake-up. Only an earlier deadline schedules another one.
+    /// The time of the node's earliest scheduled wake-up. Another wake-up is scheduled only if the node needs to wake
+    /// before this time.
     var scheduledWakeTime: Instant?
     /// The boot count, used to ignore disk syncs that began before a crash.
     var boot: UInt32 = 0
@@ -92,11 +94,14 @@ public struct World: Sendable {
     var isStopping: Bool = false
     /// The events that arrived while the node was frozen.
     var deferredEvents: [DeferredEvent] = []
-    /// Whether the machine is on while its engine is down, or is to stay on after its engine stops.
+    /// Whether the machine keeps running without its Docker engine: either the engine is already down, or the machine
+    /// will stay on once the engine stops.
     var runsWithoutEngine: Bool = false
-    /// Whether the networks of the node's container changed while the node was off.
+    /// Whether the container that represents this node was connected to or disconnected from a network while the node
+    /// was off.
     var isRewired: Bool = false
-    /// The node's stored files when its container on the laptop's Docker last got a view; nil without such a container.
+    /// The node's files as they were when last copied into the container that represents the node on the simulated
+    /// client machine. Nil if there is no such container.
     var filesInView: FileTree?
   }
 
@@ -104,9 +109,10 @@ public struct World: Sendable {
   public internal(set) var now = Instant.zero
   /// How many events have been handled.
   public private(set) var handledEvents: UInt64 = 0
-  /// The node that was stepped last. An event or input touches at most one node.
+  /// The node that handled the most recent event or input. Each event or input affects at most one node.
   public private(set) var touchedHost: HostID?
-  /// How often a manager ran `--force-new-cluster` or was restored from a backup; either may lose committed entries.
+  /// The number of times that a manager ran `--force-new-cluster` or was restored from a backup. Either action may lose
+  /// committed Raft entries.
   public internal(set) var forcedClusters: Int = 0
   private var last: SimulationEvent?
 
@@ -118,9 +124,10 @@ public struct World: Sendable {
   /// valid once `hasLaptop` is true.
   public let laptop: HostID
   var fleet: LabMachineRoster
-  /// A revision number that changes whenever machines are added, removed, or switched on or off on the laptop.
+  /// A revision number that changes whenever a lab machine is added, removed, or switched on or off through the
+  /// simulated client machine's Docker engine.
   public internal(set) var fleetRevision = 0
-  /// Node container events from the laptop's engine that have not been handled yet.
+  /// The unhandled events of the containers that represent lab machines on the simulated client machine.
   var machineEvents: [MachineEvent] = []
   var nodeCommands: SortedMap<Int, NodeCommand> = [:]
   /// The cached file view of each node, with the disk that it was built from.
@@ -130,10 +137,11 @@ public struct World: Sendable {
   var isShuttingDown = false
   /// The active faults.
   public internal(set) var faults = FaultTable()
-  /// The number of messages that each active fault has affected. If the network keeps that count, this holds the
-  /// negated count at the fault's start.
+  /// The number of messages that each active fault has affected. For a fault whose messages the network counts, the
+  /// value is instead the negative of the network's count when the fault began, so that adding the current count gives
+  /// the result.
   var faultHits: SortedMap<FaultID, Int> = [:]
-  /// How many of the healed faults had an effect.
+  /// The number of faults that had an effect on the cluster before they were healed.
   public internal(set) var effectiveFaults: Int = 0
   var queue = EventQueue<SimulationEvent>()
   var network: SimNetwork<NodeMessage>
@@ -152,7 +160,7 @@ public struct World: Sendable {
   private var outputs: [EngineResponsePart] = []
   var realActions: [(host: HostID, order: RealEngineAction)] = []
   private var hasher = TraceHasher()
-  /// Hashes the parts of the inputs that `hasher` omits.
+  /// A second trace hasher, which covers the parts of each input that `hasher` omits.
   private var inputHasher: TraceHasher = TraceHasher()
 
   /// Creates a world of freshly booted machines: new ones that are in no swarm, or those of a persisted world.
@@ -233,7 +241,8 @@ public struct World: Sendable {
   public var nextEventAt: Instant? { queue.nextInstant }
   /// The hash of the run so far: every input, event and output.
   public var traceHash: UInt64 { wholeHasher.digest }
-  /// The partial trace hash that journals record, to detect when a replay of the same inputs diverges.
+  /// A hash of part of the simulation's event trace. The journal records this hash with each input, so that a replay
+  /// can detect when it diverges.
   public var replayHash: UInt64 { hasher.digest }
   /// The trace hash as sixteen hexadecimal digits.
   public var traceHex: String { wholeHasher.hex }
@@ -480,7 +489,8 @@ public struct World: Sendable {
     scheduleWakeUp(of: host, cause: cause)
   }
 
-  /// Runs `body` on a node with its uplink attached, then performs the network operations that the node requested.
+  /// Runs `body` on a node while the node is able to queue network operations, and then performs the operations that
+  /// the node queued.
   @discardableResult
   mutating func withUplink<Result>(_ host: HostID, _ body: (inout NodeSlot) -> Result) -> Result {
     network.prepareHostQueue(&nodeSlots[host].node.uplink)
@@ -519,7 +529,8 @@ public struct World: Sendable {
     if output.request.isGuest { forwardToGuest(output) } else { outputs.append(output) }
   }
 
-  /// Emits an output that does not belong to an Engine API request.
+  /// Queues an output for an external client, such as the output of a network command, that is not a response to an
+  /// Engine API request.
   mutating func emitOutput(_ output: EngineResponsePart) {
     output.mix(into: &hasher)
     outputs.append(output)

@@ -26,7 +26,8 @@ public struct WorldPlan: Sendable {
 
   /// The seed of all RNGs in the world.
   public var seed: UInt64
-  /// The key source for the engines' certificates, which survive a reset of the lab; nil to derive them from the seed.
+  /// The source of the keys for the engines' TLS certificates, which stay the same when the lab is reset. If nil, the
+  /// keys are derived from the seed.
   public var authority: DockerCertificateAuthority.KeySource?
   /// The nodes, in order of host ID.
   public var nodes: [NodePlan]

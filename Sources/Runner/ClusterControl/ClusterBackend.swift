@@ -33,7 +33,8 @@ package protocol ClusterBackend: SchedulerClock {
   func files(of node: String) -> FileTree?
   func applyFileChanges(_ changes: FileChanges, toNode node: String) throws(LabError)
 
-  /// Runs `body`. After `delay` of wall time, a clock that follows wall time skips ahead whenever `body` waits.
+  /// Runs `body`. Once `delay` of wall time has passed, the cluster's clock skips ahead whenever `body` waits, instead
+  /// of running in real time.
   func fastForwarding<Result>(after delay: Duration, _ body: () -> Result) -> Result
   /// Releases the backend's resources, and removes anything that the run must not leave behind.
   func close()
@@ -72,7 +73,7 @@ package struct RunSummary: Sendable, Equatable {
   package var seed: UInt64
   /// The hash of the simulation's event trace; nil if the run is not reproducible.
   package var traceHash: String?
-  /// Invariants that did not hold: bugs of the simulator.
+  /// The simulation invariants that were violated. Each violation is a bug in the simulator.
   package var violations: [String] = []
   /// The commands that the backend does not support and has skipped, oldest first.
   package var skips: [SkippedCommand] = []
@@ -105,7 +106,8 @@ package enum ControlCommand: Equatable {
   case wait(Duration)
   /// Runs a network tool such as `curl`, `ping` or `load`, which writes to the calling program's streams.
   case tool([String], at: CommandMachine)
-  /// Runs an experiment on separate swarms, reading the calling program's files.
+  /// Runs `swarmlab experiment` with these arguments. The experiment uses its own simulated swarms, and reads its input
+  /// files through the calling program.
   case experiment([String])
   /// Runs `swarmlab chaos storm` on separate swarms.
   case storm([String])

@@ -46,7 +46,7 @@ package struct ClockStatus {
     self.json = json
   }
 
-  /// Creates the status of a clock that is not advancing and has not fallen behind.
+  /// Creates a clock status with no `clock advance` in progress and no lag behind the requested speed.
   package init(now: String, date: String, speed: Double = 1, isPaused: Bool = false) {
     let json: JSON = [
       "now": .string(now), "date": .string(date), "speed": .double(speed), "paused": .bool(isPaused), "slipped": "0s",

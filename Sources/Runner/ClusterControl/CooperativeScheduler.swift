@@ -2,7 +2,8 @@ import NIOConcurrencyHelpers
 import OSSupport
 import SimBase
 
-/// The two clocks on which a scheduler's tasks wait: the cluster's clock, and a clock for timeouts that never pauses.
+/// Provides the two clocks on which a scheduler's tasks can wait: the cluster's clock, which can be paused, and a clock
+/// for timeouts, which never pauses.
 package protocol SchedulerClock: AnyObject {
   /// The current time on the cluster's clock.
   var now: Instant { get }

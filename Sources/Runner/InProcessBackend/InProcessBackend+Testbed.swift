@@ -11,7 +11,8 @@ import SwarmStore
 import World
 
 extension InProcessBackend: ExperimentBackend {
-  /// Creates the swarm of an experiment. Invariants are not checked, since the user's stack is what is being tested.
+  /// Creates the simulated swarm for an experiment. The simulator's invariants are not checked, because an experiment
+  /// tests the user's stack rather than the simulator.
   package convenience init(_ plan: ExperimentPlan, seed: UInt64, recorder: TraceRecorder? = nil) throws(SwarmSetupError)
   {
     try self.init(

@@ -16,7 +16,8 @@ public struct LabDocument: Sendable, Equatable {
   public var hasStrictImages = false
   /// Whether each exercise can be skipped, and stays passed once it is solved: `exercises: independent`.
   public var hasIndependentExercises = false
-  /// The path of the lab's persona files, relative to the lab file: `personas:`. Nil if it has none.
+  /// The value of the `personas:` key: the path, relative to the lab file, of the files that describe how the lab's
+  /// simulated images behave. Nil if the key is absent.
   public var personas: String?
   /// The dockerd flags of each node, by node name: `dockerd:`.
   public var daemons = SortedMap<String, DaemonFlags>()

@@ -37,7 +37,7 @@ public struct LabCommandResult: Sendable, Equatable {
         && !OutputMatcher.normalize(actualWithoutOptionalLines).isEmpty
   }
 
-  /// The step as text for a report: its location, its command, and a diff if it failed.
+  /// The result formatted for a report: the file and line, the command, and a diff of the output if the command failed.
   public var text: String {
     let head = "\(file):\(line): \(machine.prompt) \(script)"
     if verdict == .passed { return head }

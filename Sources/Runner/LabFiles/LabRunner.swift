@@ -34,7 +34,8 @@ package final class LabRunner {
   private var unifier: OutputMatcher = OutputMatcher()
   private var next: Int = 0
   private var steps: [LabCommandResult] = []
-  /// The backend's summary, saved by `close`. Nil before then, and always nil if the runner shares its shell sessions.
+  /// The backend's summary of the run, saved when the runner is closed. Nil before then, and always nil if the runner
+  /// uses shell sessions that it does not own.
   private var finalSummary: RunSummary?
   private var ownsPrompts: Bool = false
 

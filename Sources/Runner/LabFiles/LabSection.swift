@@ -11,7 +11,7 @@ public struct LabSection: Sendable, Equatable {
   public var firstItem: Int
 }
 
-/// A STEP argument that matches no section of a lab, or several.
+/// The error thrown when a command's STEP argument matches no section of the lab file, or matches more than one.
 public struct UnknownStepError: Error, Sendable, Equatable {
   /// The error message, followed by a list of the valid steps.
   public var message: String

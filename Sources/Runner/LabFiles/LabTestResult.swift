@@ -52,7 +52,7 @@ public struct LabTestResult: Sendable, Equatable {
 
   /// The path of the lab file.
   public var file: String
-  /// The transcript's run on the lab's own seed.
+  /// The report from running the lab file's commands with the seed that the lab file specifies.
   public var transcript: LabReport
   /// A message for each defective check or broken invariant, with its file, line and seed.
   public var problems: [String]
@@ -62,10 +62,12 @@ public struct LabTestResult: Sendable, Equatable {
   /// A message for each check that the backend cannot evaluate.
   public var skippedChecks: [String] = []
 
-  /// A message for each solution that does not work after a wrong solution. Warnings do not fail the lab.
+  /// A warning for each correct solution that fails when it is run after a deliberately wrong solution. Warnings do not
+  /// make the test fail.
   public var warnings: [String] = []
 
-  /// Whether the transcript matches, all checks are sound, and every `# always` command matches on all seeds.
+  /// Whether the lab passed its test: the output matches the lab file, every exercise check behaves correctly, and
+  /// every command marked `# always` matches on all seeds.
   public var isPassed: Bool {
     transcript.failed == 0 && problems.isEmpty
       && agreements.allSatisfy { !$0.command.isRequired || $0.differing.isEmpty }
@@ -160,7 +162,7 @@ public struct LabTestResult: Sendable, Equatable {
     }
   }
 
-  /// Runs a fresh lab up to the item at `index`, solving the earlier exercises.
+  /// Runs a new lab up to the item at `index`, and runs the solution of every exercise before that item.
   private static func runWithSolutions(_ document: LabDocument, before index: Int, on runner: LabRunner) {
     for (position, item) in document.items[..<index].enumerated() {
       guard case .check(let check) = item, let solution = document.solution(of: check) else { continue }

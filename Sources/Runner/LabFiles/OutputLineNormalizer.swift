@@ -101,7 +101,7 @@ enum GeneratedIDScanner {
 
 /// Recognises the parts of an output line that comparisons ignore: progress, ages, timestamps and column widths.
 enum OutputLineNormalizer {
-  /// The suffix that Debian's package adds to the engine's version.
+  /// The suffix that Debian's Docker package adds to the engine's version number.
   private static let packageMark = "+dfsg4"
 
   /// Returns whether a line is progress output or blank.

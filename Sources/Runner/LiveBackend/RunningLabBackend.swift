@@ -16,7 +16,7 @@ package final class RunningLabBackend: ClusterBackend {
   /// The names of the lab's initial nodes; empty if the lab file creates its own machines.
   package var firstNodeNames: [String]
   package private(set) var failure: LabError?
-  /// Notified when the session waits on a paused clock and does not fast-forward it.
+  /// The observer to notify when the session waits while the lab's clock is paused and is not being fast-forwarded.
   package var waitObserver: WaitObserver?
 
   private let control: ControlClient
@@ -25,7 +25,8 @@ package final class RunningLabBackend: ClusterBackend {
   private var knownNodes: [ClusterNode] = []
   private var knownFiles: [String: (mark: String, tree: FileTree)] = [:]
   private var exchanges: [any EngineHTTPExchange] = []
-  /// While fast-forwarding: the wall time at which it starts, and the virtual time skipped so far.
+  /// The state of fast-forwarding: the wall time at which skipping begins, and the virtual time skipped so far. Nil
+  /// when the clock is not being fast-forwarded.
   private var fastForward: (from: Instant, jumped: Duration)?
   private var jumped: Duration = .zero
   /// The number of `clock` commands in progress on the server.

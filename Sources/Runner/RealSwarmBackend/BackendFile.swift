@@ -147,7 +147,8 @@ package struct BackendFile {
 }
 
 extension FaultVerb {
-  /// The placeholders of the verb's commands besides `{node}` and `{address}`; nil if a backend file has no key for it.
+  /// The placeholders, other than `{node}` and `{address}`, that a `--backend` file may use in the shell commands for
+  /// this verb. Nil if a `--backend` file cannot define commands for this verb.
   fileprivate var backendPlaceholders: [String]? {
     switch self {
     case .kill, .powerCut, .stop, .freeze, .wipe, .cut, .fillDisk: []

@@ -8,7 +8,7 @@ final class EngineObjectTracker {
   private struct CreatedObject {
     let engine: RemoteEngine
     let kind: EngineObjectInventory.ObjectType
-    /// The object's name; nil if it comes from the response.
+    /// The created object's name, or nil if the name must be read from the engine's response.
     var name: String?
     var exchange: NameTranslatingExchange?
   }
@@ -19,10 +19,11 @@ final class EngineObjectTracker {
   private var creations: [CreatedObject] = []
   /// The unfinished requests that may still make an engine join a swarm.
   private var joins: [NameTranslatingExchange] = []
-  /// For each engine that has left a pre-existing swarm, the node ID that it had there, by engine name.
+  /// Maps the name of each engine that has left a swarm which existed before the run to the node ID that the engine had
+  /// in that swarm.
   private var departed: [String: String] = [:]
   private var updatedNodes: Set<String> = []
-  /// The engines that the run has put into a swarm, or tried to.
+  /// The names of the engines that this run has added to a swarm, or has tried to add.
   var joined: Set<String> = []
 
   init(_ engines: [RemoteEngine], allowsHostAccess: Bool) throws(EngineUnreachableError) {

@@ -7,8 +7,9 @@ import YAML
 
 /// Runs the shards of an experiment as a replicated job on a real swarm.
 ///
-/// The job's input is a secret, since it holds the user's files. Its output is what its tasks log. A task that fails is
-/// restarted by the swarm; the caller runs another job for what was lost with a node.
+/// The job receives its input as a Docker secret, because the input contains the user's files. The job's output is read
+/// from its tasks' logs. The swarm restarts a task that fails. If results are lost because a node fails, the caller
+/// runs another job to repeat that work.
 package final class ExperimentShardJob {
   package static let inputPath: String = "/run/secrets/experiment"
   /// The maximum size of the job's input, in bytes. The input is passed as a secret, and Docker refuses larger secrets.

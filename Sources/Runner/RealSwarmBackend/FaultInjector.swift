@@ -7,9 +7,10 @@ import SimKernel
 import SimSockets
 import World
 
-/// Injects and undoes faults with the commands of a backend file.
+/// Injects and undoes faults on a real swarm by running the shell commands that the `--backend` file defines.
 ///
-/// A lab file only selects among those commands and supplies numbers and addresses. No other text reaches the shell.
+/// A lab file can only choose among those commands and supply numbers and addresses. No other text from a lab file
+/// reaches the shell.
 final class FaultInjector {
   private unowned let backend: RealSwarmBackend
   private(set) var active: [ActiveFault] = []
@@ -168,7 +169,8 @@ final class FaultInjector {
     for host in wereStopped where !stoppedHosts.contains(host) { try awaitEngine(of: host, timeout: .seconds(60)) }
   }
 
-  /// Waits until a node's engine responds. Lab files contain no such wait, since a simulated engine responds at once.
+  /// Waits until a node's real engine responds. Lab files do not wait for this themselves, because a simulated engine
+  /// responds immediately.
   private func awaitEngine(of host: HostID, timeout limit: Duration) throws(LabError) {
     let engine = backend.members[host.index].engine
     let deadline = backend.now + limit

@@ -24,7 +24,8 @@ struct HostNameTranslator {
     return request
   }
 
-  /// Translates the names and addresses in JSON. Host names change only in node fields, since `manager` is also a role.
+  /// Translates the host names and addresses in a JSON value. Host names are translated only in fields that identify
+  /// nodes, because a name such as `manager` can also be a role.
   func translate(_ json: JSON, key: String = "", parent: JSON = .null) -> JSON {
     switch json {
     case .array(let elements): return .array(elements.map { translate($0, key: key) })
@@ -48,7 +49,8 @@ struct HostNameTranslator {
 final class NameTranslatingExchange: EngineHTTPExchange {
   private let inner: any EngineHTTPExchange
   private let map: HostNameTranslator
-  /// Whether the request continues after its client closes it, so that cleanup can learn what it created.
+  /// Whether the request keeps running after its client disconnects, so that the backend can learn which objects the
+  /// request created and remove them later.
   private let outlivesClient: Bool
   private var partial: [UInt8] = []
   private var ready: [UInt8] = []

@@ -66,7 +66,8 @@ extension RealSwarmBackend {
     return unknown.map { "\($0.engine.name) is in a swarm whose services cannot be listed" }
   }
 
-  /// Finds the engines' addresses, and forms the swarm if the lab begins with one. `close` must follow, also after an error.
+  /// Discovers the engines' addresses, and creates the swarm if the lab file starts with one. The caller must call
+  /// `close` afterwards, even if this method throws.
   package func prepareSwarm(managers: Int) throws(LabError) {
     for index in members.indices where members[index].realAddress.isEmpty && !members[index].engine.wasInSwarm {
       if let failure { throw failure }

@@ -26,7 +26,8 @@ package final class RealSwarmBackend: ClusterBackend {
   private(set) lazy var faults: FaultInjector = FaultInjector(self)
   private let start: Int64 = WallClock.system.monotonic()
 
-  /// The longest wait on real engines. Labs may wait for days of virtual time, which is skipped here.
+  /// The maximum time that a `wait` lasts on real engines. Lab files may wait for days of virtual time, and such waits
+  /// are skipped on a real swarm.
   private static let longestWait: Duration = .seconds(900)
 
   init(_ file: BackendFile, seed: UInt64) {

@@ -42,8 +42,8 @@ final class RemoteEngine {
     return try endpoint.startExchange(request, signalling: scheduler.wakeup)
   }
 
-  /// Sends a request on the backend's own behalf and waits for the response. It ignores Ctrl+C, so that
-  /// cleanup can run.
+  /// Sends a request that the backend itself needs, rather than one from a lab command, and waits for the response. The
+  /// wait ignores Ctrl+C, so that cleanup can finish.
   func send(_ request: EngineRequest, limit: Duration = .seconds(30)) throws(EngineUnreachableError) -> EngineResponse {
     let exchange = try startRequest(request)
     defer { exchange.close() }
@@ -87,7 +87,8 @@ final class RemoteEngine {
     return address
   }
 
-  /// Leaves the swarm, after waiting for the ingress network: an engine that leaves earlier keeps it until a restart.
+  /// Makes the engine leave the swarm. It first waits for the ingress network to be set up, because an engine that
+  /// leaves too early keeps that network until the engine restarts.
   func leaveSwarm() throws(EngineUnreachableError) {
     for _ in 0..<30 {
       let isSetUp = try !sendJSONRequest(method: "GET", path: "/networks/docker_gwbridge")["Containers"]["ingress-sbox"]

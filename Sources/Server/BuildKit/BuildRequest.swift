@@ -14,13 +14,15 @@ import SwiftProtobuf
 ///
 /// Source: moby/buildkit `frontend/dockerui/config.go`; docker/buildx `build/opt.go`, `build/build.go`.
 struct BuildRequest {
-  /// The build's options and image names. The files are added later.
+  /// The build request for the engine, with the build options and image names. The context files are added after they
+  /// have been fetched.
   let order: BuildKitRequest
   /// The ID of the session that provides the files.
   let session: String
   /// The Dockerfile's name.
   let filename: String
-  /// The session's path for a context that is uploaded as an archive, as in `docker build - < context.tar`.
+  /// The URL path from which the client's session serves a build context that is uploaded as an archive, as in `docker
+  /// build - < context.tar`.
   private(set) var upload: String?
 
   /// The build options that affect the image. Other options hold paths and random names, and are not journaled.
@@ -28,8 +30,8 @@ struct BuildRequest {
     "add-hosts", "build-arg", "context", "force-network-mode", "image-resolve-mode", "label", "no-cache", "platform",
     "target",
   ]
-  /// The metadata key for a result's image config. Clients pass the value back unread, so it stores the
-  /// image's ID here.
+  /// The metadata key under which a build result carries its image config. Clients return the value without reading it,
+  /// so this implementation stores the image's ID there instead.
   private static let configKey = "containerimage.config"
 
   /// Parses a `BuildKitControlService.Solve` request and the options for its frontend.
@@ -79,7 +81,8 @@ struct BuildRequest {
     return exporters.isEmpty ? nil : names
   }
 
-  /// Returns the gateway's response for a built image. `bake` may pass it to another build as a context.
+  /// Returns the BuildKit gateway's response for a built image. `docker buildx bake` may pass this response to another
+  /// build as a build context.
   static func gatewayResponse(imageID id: String) -> PBGatewayResponse {
     // The smallest operation graph that clients accept: a source with empty metadata, and a final node pointing to it.
     let source = PBOperation.with { $0.source.name = "docker-image://" + id }.bytes

@@ -17,20 +17,22 @@ final class FolderTransfer {
   private enum GoFileMode {
     static let directory = 1 << 31
     static let link = 1 << 27
-    /// Devices, pipes, sockets and the like.
+    /// The file mode bits that mark special files, such as devices, pipes and sockets.
     static let special = 0x0728_0000
-    /// The set-user-ID, set-group-ID and sticky bits, with their Unix values.
+    /// The set-user-ID, set-group-ID and sticky bits, each as a pair of its value in Go and its value in Unix.
     static let others: [(go: Int, unix: UInt16)] = [(1 << 23, 0o4000), (1 << 22, 0o2000), (1 << 20, 0o1000)]
   }
 
-  /// The listed entries by index, with nil for special files, which are skipped.
+  /// The entries that the client has listed, by index. An element is nil for a special file, such as a device, which is
+  /// skipped.
   private var items: [TarArchive.Item?] = []
   /// The content received so far for each incomplete file, by index.
   private var incompleteFiles: [Int: [UInt8]] = [:]
   private var listedBytes = 0
   private(set) var contentBytes = 0
 
-  /// The estimated size of the archive. The listing comes first, so an oversized folder is rejected before it is sent.
+  /// The estimated size of the folder's archive, in bytes. The client lists its files before sending them, so an
+  /// oversized folder can be rejected before any content is transferred.
   var expectedBytes: Int { max(listedBytes, contentBytes) + 512 * items.count }
 
   var archive: TarArchive {

@@ -12,7 +12,8 @@ package struct DashboardAddress {
   package let socket: ListeningSocket
   private let key: String
 
-  /// Binds the lab's previous port, or a new port with a new key if that one is taken.
+  /// Listens on the port that the lab's dashboard used before. If that port is in use, chooses a new port and generates
+  /// a new secret key.
   init(of folder: LabFolder) throws(LabError) {
     let kept = String(decoding: (try? Files.read(folder.dashboardPath)) ?? [], as: UTF8.self).split { $0.isWhitespace }
     let isKept = kept.count == 2 && kept[1].count == 24 && kept[1].allSatisfy(\.isHexDigit)

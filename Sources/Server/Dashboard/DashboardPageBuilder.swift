@@ -58,7 +58,8 @@ public enum DashboardPageBuilder {
     }
   }
 
-  /// Concatenates files without their imports. Line ends become LF, because browsers hash the text in that form.
+  /// Concatenates the dashboard's source files, omitting their import statements. Line endings are converted to LF,
+  /// because browsers compute Content Security Policy hashes from that form.
   private static func concatenateFiles(_ files: [String]) -> [UInt8] {
     let lines = files.flatMap { embeddedFile($0).split { $0 == 0x0A || $0 == 0x0D } }
     return Array(lines.filter { !$0.starts(with: "import ".utf8) }.joined(separator: [0x0A]))

@@ -49,7 +49,8 @@ public struct TimelineReplay {
     self.remarks = remarks
   }
 
-  /// Returns the instant in the stored state, or zero if that is unreadable. The replay then ends at the last input.
+  /// Returns the virtual time recorded in the lab's state file. Returns zero if that file is unreadable, which makes
+  /// the replay end at the last journaled input.
   private static func storedInstant(in folder: String, plan: LabPlan) -> Instant {
     let path = folder + "/disks"
     return (try? StateFile.read(path, bodies: BlobStore(folder + "/blobs")).decodeWorld(plan: plan, path: path).now)

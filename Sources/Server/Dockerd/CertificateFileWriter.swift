@@ -18,8 +18,9 @@ struct CertificateFileWriter {
   private static let unit = DER.oid(0x55, 4, 11)
   private static let serverAuthentication = DER.oid(0x2B, 6, 1, 5, 5, 7, 3, 1)
 
-  /// Writes the node's key and certificates. A simulated certificate is unsigned, so it is signed here with the CA key.
-  /// If no manager is running, the certificate cannot be new, and its file is left unchanged.
+  /// Writes the node's private key and certificates to files. Simulated certificates have no signature, so this method
+  /// signs the node's certificate with the CA key. If no manager is running, no new certificate can have been issued,
+  /// so the certificate file is left unchanged.
   func write(_ credentials: NodeCredentials, in world: World) throws(LabError) {
     guard let key = P256.PrivateKey(credentials.key) else { return }
     var keyFile = DockerCertificateAuthority.encodePrivateKey(key)

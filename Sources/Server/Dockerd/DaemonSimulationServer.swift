@@ -174,7 +174,8 @@ extension DaemonSimulationServer: HTTPService {
   package func backpressureDidChange(on connection: HTTPConnection, isClientBehind isBehind: Bool) {}
 }
 
-/// Provides nodes with real ports and processes after each event, and persists the nodes before each response.
+/// Gives the simulated nodes the real ports and placeholder processes that they need after each event, and saves the
+/// nodes to disk before each response is sent.
 extension DaemonSimulationServer: ServedSimulationDelegate {
   package func intercept(_ input: JournalInput, accept: @escaping () -> Void) {
     guard case .request(let id, let number, let request) = input, let node = nodes[HostID(number)] else {

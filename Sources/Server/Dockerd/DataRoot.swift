@@ -20,7 +20,8 @@ final class DataRoot {
 
   private let path: String
   private var lock: FileLock?
-  /// The open state file of each part of the disk, to which changes are appended. Other parts are written in full.
+  /// The open state file for each section of the node's disk, to which changes are appended. A section without an open
+  /// file is written in full.
   private var files: [PersistedNode.DiskSection: StateFile] = [:]
   private var credentials: NodeCredentials?
 

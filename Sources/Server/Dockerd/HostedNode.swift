@@ -21,7 +21,8 @@ import World
 /// stand-in processes for its containers.
 final class HostedNode {
   let host: HostID
-  /// The connection to the node's `dockerd`, or nil after that exits. With `--live-restore`, containers outlive it.
+  /// The connection to the node's `dockerd` process, or nil after that process exits. With `--live-restore`, the node's
+  /// containers keep running after the exit.
   private(set) var daemon: HTTPConnection?
   /// The client for the legacy Docker plugins that are installed on the real machine.
   let plugins: LegacyPluginClient
@@ -143,7 +144,8 @@ final class HostedNode {
     if node.engine.sparePID == nil { addSpareProcess() }
   }
 
-  /// Binds the real manager port. It carries no traffic, but is reserved, and a port conflict is reported as in Docker.
+  /// Binds the manager's port on the real machine. No traffic uses the port, but binding reserves it and lets a port
+  /// conflict be reported as Docker would report it.
   private func holdManagerPort() {
     guard let address = node.managerAddress else {
       if let port = managerPort.take() { close(port.file) }

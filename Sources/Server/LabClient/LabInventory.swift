@@ -22,7 +22,8 @@ package struct LabInventory {
   private static let kinds: [String] = [
     "node", "service", "task", "fault", "network", "volume", "config", "secret", "swarm",
   ]
-  /// The spec path behind each summary field. A difference at that path is omitted if the field is already listed.
+  /// Maps each summary field to the path in the spec from which it is derived. A difference at that path is not
+  /// reported separately if the summary field's difference is already listed.
   private static let summarisedPaths: [String: String] = [
     "role": "Spec.Role", "availability": "Spec.Availability", "labels": "Spec.Labels.",
     "replicas": "Spec.Mode.Replicated.Replicas", "image": "Spec.TaskTemplate.ContainerSpec.Image",

@@ -92,7 +92,8 @@ public struct ServerLauncher {
       + "`swarmlab down\(name)` ends it."
   }
 
-  /// Reaps the exited server and returns whether a signal ended it, from `down`, `stop` or the user.
+  /// Reaps the exited server process, and returns whether it was terminated by a signal, such as one sent by `swarmlab
+  /// down`, `swarmlab stop` or the user.
   private func wasTerminatedBySignal(_ child: pid_t) -> Bool {
     var status: Int32 = 0
     while waitpid(child, &status, 0) < 0 && errno == EINTR {}

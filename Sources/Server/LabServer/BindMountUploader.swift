@@ -25,7 +25,7 @@ final class BindMountUploader {
   /// The mount sources that have already been logged as too large.
   private var loggedAsTooLarge: Set<String> = []
 
-  /// The mount sources that the user's own requests have named.
+  /// The host paths that the user has specified as bind-mount sources in Docker API requests.
   private lazy var named = Set(
     (folder.flatMap { try? JSON.parse(Files.read($0.mountsPath)).array } ?? []).compactMap(\.string))
 
@@ -47,7 +47,8 @@ final class BindMountUploader {
     return sources.sorted().compactMap(makeUploadRequest)
   }
 
-  /// Sets the lab's folder. Existing mounts are trusted as the user's own unless a lesson terminal has used the lab.
+  /// Tells the uploader which lab it serves. The existing bind mounts are trusted as created by the user, unless a
+  /// lesson terminal has ever used the lab.
   func attachToLab(_ folder: LabFolder, binds: [String]) {
     self.folder = folder
     if !hasPrompts { rememberSources(Set(binds.filter(BindMountUploader.isUserPath))) }
@@ -56,7 +57,8 @@ final class BindMountUploader {
   /// Forgets what was uploaded. Call it after a rewind, since the restored simulation may have other files.
   func forgetUploads() { uploadedDigests = [:] }
 
-  /// Whether a lab file or dashboard terminal has used the lab, so that containers may have an untrusted origin.
+  /// Whether a lab file or a dashboard terminal has ever sent requests to the lab. If so, existing containers may have
+  /// been created by untrusted commands.
   private var hasPrompts: Bool { folder.map { Files.exists($0.progressPath) } ?? false }
 
   private func rememberSources(_ sources: Set<String>) {

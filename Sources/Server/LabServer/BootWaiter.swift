@@ -11,10 +11,12 @@ struct BootWaiter {
   let server: LabServer
   let plan: LabPlan
   let remark: (String) -> Void
-  /// The wall-clock deadline after which a slow lab opens anyway and finishes booting while it serves clients.
+  /// The wall-clock deadline for waiting. If the lab has not finished booting by then, it starts serving clients anyway
+  /// and finishes booting in the meantime.
   private let wallLimit: Int64 = WallClock.system.monotonic() + 10_000_000_000
 
-  /// How long to wait for the nodes, and then again for the tasks. Engines themselves wait up to 20 s for their swarm.
+  /// How long to wait for the nodes to become ready. The same limit then applies to waiting for the tasks. Each engine
+  /// itself waits up to 20 s for its swarm.
   private static let timeout = Duration.seconds(30)
   private static let pollInterval = Duration.milliseconds(250)
 

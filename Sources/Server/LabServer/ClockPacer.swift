@@ -21,7 +21,8 @@ struct ClockPacer: Sendable {
   private var wallAnchor: Int64
   private var virtualAnchor: Instant
   private var zero: Timestamp
-  /// The calendar time minus the monotonic time at the anchor. It changes when the system sleeps or its date is set.
+  /// The difference between the calendar clock and the monotonic clock when virtual time was last aligned with wall
+  /// time. The difference changes when the system sleeps or its date is set.
   private var dateOffset: Int64
 
   private static let lagLimit: Int64 = 250_000_000
@@ -59,7 +60,8 @@ struct ClockPacer: Sendable {
     return wallAnchor + (wait < 9e17 ? Int64(wait.rounded(.up)) : 900_000_000_000_000_000)
   }
 
-  /// Records the instant that the simulation has reached. If it lags too far behind, the lost time is written off.
+  /// Records the virtual time that the simulation has reached. If the simulation lags too far behind the wall clock,
+  /// the pacer gives up the lost time instead of trying to catch up.
   mutating func recordProgress(reached now: Instant, clock: WallClock) {
     if isPaused { return }
     let lag = Double((dueInstant(clock: clock) - now).nanoseconds) / speed

@@ -26,7 +26,7 @@ extension LabServer {
   }
 }
 
-/// Connects BuildKit to a node's engine. Its requests are journaled like any others.
+/// Sends BuildKit's requests to a node's Docker engine. The server journals these requests like those of any client.
 private struct NodeBuildEngine: BuildEngine {
   unowned let server: LabServer
   let node: Int

@@ -11,7 +11,8 @@ import Simulation
 import Timeline
 import World
 
-/// The routes of the control API that work on copies of the simulation: rewind, save, scene, specs and explain.
+/// Handles the control API requests that work on a copy of the simulation: rewinding, saving, reading the current
+/// timeline frame, exporting specs, and explaining an object's state.
 extension LabServer {
   /// Starts taking snapshots for rewinds, unless the lab has real containers, which cannot be rewound.
   func enableRewind(in folder: LabFolder) {
@@ -104,7 +105,8 @@ extension LabServer {
     return rewinder
   }
 
-  /// Builds the warning for an unsaved journal. It omits the error's advice to retry, which would rewind further.
+  /// Returns the warning shown when the journal could not be saved after a rewind. The warning omits the error's advice
+  /// to retry, because repeating the command would rewind the lab further.
   private static func unsavedJournalWarning(for error: LabError) -> String {
     let reason = if case .system(_, _, let code) = error { LabError.systemMessage(of: code) } else { error.description }
     return

@@ -24,7 +24,8 @@ extension LabServer {
     syncListeners()
   }
 
-  /// Updates the listeners after a rewind, when the simulation may have fewer machines or others at the same indices.
+  /// Updates the Engine API listeners after a rewind. The restored simulation may have fewer machines, or different
+  /// machines at the same indices.
   func syncMachinesAfterRewind() {
     let same = max(plan.machines.count, zip(machines, world.machines()).prefix { $0.name == $1.name }.count)
     for number in machines.indices.dropFirst(same) { _ = endpoints?.setListeners(ofNode: number, isOpen: false) }

@@ -43,7 +43,7 @@ package final class LabServer {
   package var ports: PublishedPorts?
   /// The dashboard's HTTP server, or nil until the listeners are bound.
   var dashboard: DashboardServer?
-  /// Restores earlier states. It is nil if the lab cannot be rewound.
+  /// The rewinder that restores earlier states of the lab, or nil if the lab cannot be rewound.
   var rewinder: Rewinder?
   /// The open requests that the rewinder has recorded as changes.
   var pendingChanges: [RequestID: CommandLog.PendingChange] = [:]
@@ -151,7 +151,8 @@ package final class LabServer {
   /// Whether any client's output is queued because the client is not reading. Virtual time continues regardless.
   var hasSlowReaders: Bool { slowReaderCount > 0 }
 
-  /// How many clients' requests wait for virtual time to pass. Those that wait for the disk do not count.
+  /// The number of client requests that are waiting for virtual time to pass. Requests that are waiting for a disk
+  /// write are not counted.
   var waitingRequestCount: Int {
     waiting.count
       + replies.count { id, reply in
@@ -306,7 +307,8 @@ package final class LabServer {
     }
   }
 
-  /// Opens newly published ports first, because a client may connect as soon as it learns that a container started.
+  /// Opens newly published ports before these responses are sent, because a client may connect as soon as it learns
+  /// that a container has started.
   private func refreshPorts(of outputs: [EngineResponsePart]) {
     guard let ports else { return }
     for output in outputs {

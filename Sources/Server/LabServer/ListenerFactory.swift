@@ -143,7 +143,8 @@ package final class NodeListeners {
   private var isOpen: [Bool]
   /// The TLS listener of each node that has one.
   private var tlsListeners: [Int: TLSListener] = [:]
-  /// Whether the TLS keys are derived from the lab's public seed, so that a client certificate proves nothing.
+  /// Whether the TLS keys are derived from the lab's seed. The seed is not secret, so anyone could then forge a client
+  /// certificate.
   private var hasGuessableKeys: Bool = false
 
   init(_ bound: ListenerFactory.BoundSockets, _ listeners: ListenerFactory) {

@@ -7,7 +7,7 @@ import SimKernel
 import SwarmNode
 import World
 
-/// The parts of the simulation that the runtime for real containers needs.
+/// Gives the runtime for real containers access to the simulated nodes' state.
 extension ServedSimulation {
   /// A value that changes whenever a node or one of its containers may have changed.
   var realNodesVersion: UInt64 {

@@ -24,7 +24,7 @@ package protocol PortForwardingHost: AnyObject {
   var ports: PublishedPorts? { get }
   var limiter: ConnectionLimiter { get }
   var log: (String) -> Void { get }
-  /// The maximum number of bytes buffered for one client.
+  /// The maximum number of output bytes to buffer for a client that is not reading.
   var unreadLimit: Int { get }
   /// The number of clients whose output is queued because they read too slowly.
   var slowReaderCount: Int { get set }
@@ -39,5 +39,5 @@ package protocol PortForwardingHost: AnyObject {
   func waitForDelivery(from client: any PortClient, connectionID id: RequestID)
 }
 
-/// The maximum number of bytes that a client may have in flight.
+/// The maximum number of bytes from one client that may be in transit on the simulated network.
 let sendWindow: Int = 256 << 10

@@ -10,13 +10,13 @@ import OSSupport
   import Glibc
 #endif
 
-/// Opens the lab's published ports on the user's machine: on each node's loopback address, and on 127.0.0.1 for the
-/// first running node that has the port.
+/// Opens the lab's published ports on the user's machine. Each port is opened on its node's loopback address, and also
+/// on 127.0.0.1 for the first running node that has the port.
 ///
-/// A listener opens and closes with its port in the lab; existing connections continue. The nodes are rescanned when
-/// `publishedPortsRevision` changes, at most 50 times a second and for 1 ms at a time, so that a thousand nodes do not
-/// delay clients. A node is also scanned before a change on it is acknowledged (`refresh`). If a port number is
-/// unavailable on the user's machine, another is used, and this is logged once.
+/// A real listener opens and closes when the port does in the lab; existing connections continue. The nodes are
+/// rescanned when `publishedPortsRevision` changes, at most 50 times a second and for 1 ms at a time, so that a
+/// thousand nodes do not delay clients. A node is also scanned before a change on that node is acknowledged. If a port
+/// number is unavailable on the user's machine, another number is used, and this is logged once.
 package final class PublishedPorts {
   /// Identifies a listener: a port of one node or, if `node` is nil, the port on 127.0.0.1 that all nodes share.
   private struct ListenerKey: Hashable {
@@ -47,7 +47,7 @@ package final class PublishedPorts {
   /// The entries of `ports`, indexed by listener key.
   private var portsByKey: [ListenerKey: LabPort] = [:]
   private var listeners: [ListenerKey: Listener] = [:]
-  /// For each shared port, the number of nodes on which it is open.
+  /// For each port that is forwarded from 127.0.0.1, the number of nodes on which that port is open.
   private var holders: [ListenerKey: Int] = [:]
   /// The ports that have already been logged as moved or unavailable.
   private var loggedPorts: Set<ListenerKey> = []
@@ -64,7 +64,8 @@ package final class PublishedPorts {
   package static let scanInterval = TimeAmount.milliseconds(20)
   private static let slice = TimeAmount.milliseconds(1)
 
-  /// Creates the port table for nodes whose Engine API listens on these TCP addresses. No port is opened yet.
+  /// Creates the published-port table for a lab. `endpoints` are the TCP addresses of the nodes' Engine APIs. No port
+  /// is opened yet.
   package init(_ lab: any PortForwardingHost, beside endpoints: [String], folder: String) {
     self.lab = lab
     self.folder = folder
@@ -92,7 +93,7 @@ package final class PublishedPorts {
     isScanPending = nodesLeft > 0
   }
 
-  /// Scans all nodes whose ports may have changed.
+  /// Rescans the open ports of every node whose ports may have changed.
   package func refresh() { refresh(until: .distantFuture) }
 
   /// Scans all nodes unconditionally, as is needed after a rewind.
@@ -101,7 +102,7 @@ package final class PublishedPorts {
     refresh()
   }
 
-  /// Scans one node's ports.
+  /// Rescans one node's open ports, and updates the listeners for them.
   package func refreshPorts(ofNode node: Int) { updatePorts(ofNode: node, to: lab.world.beginPortScan()(node)) }
 
   private func refresh(until end: NIODeadline) {
@@ -180,7 +181,8 @@ package final class PublishedPorts {
     }
   }
 
-  /// Binds the port's own number. If that is taken or privileged, tries the number plus 20000 and then any free port.
+  /// Binds a real socket to the same port number as the published port. If that number is in use or privileged, tries
+  /// the number plus 20000, and then any free port.
   private func bindWithFallback(for listenerKey: ListenerKey, on address: String) throws(IOError) -> (
     ListeningSocket, failure: String?
   ) {
@@ -293,8 +295,8 @@ package final class PublishedPorts {
 
   // MARK: Queries
 
-  /// The lowest 20 published TCP ports, each on the first node that has it. `place` is its address on
-  /// the user's machine.
+  /// The 20 published TCP ports with the lowest numbers, each listed for the first node on which it is open. `place` is
+  /// the address at which the port can be reached on the user's machine.
   package var firstHolders: [(port: LabPort, place: String?)] {
     holders.keys.filter { !$0.isUDP }.sorted { $0.number < $1.number }.prefix(20).compactMap { spot in
       destination(of: spot).map { ($0, listeners[spot]?.place) }

@@ -16,7 +16,7 @@ public struct BindMountPolicy: Sendable {
   /// The reason why a path may not be bind-mounted into a real container.
   struct Refusal {
     let message: String
-    /// Whether the path is refused even if it is shared with `--share`.
+    /// Whether the path would be refused even if the user shared it with `--share`.
     let isFinal: Bool
   }
 

@@ -90,7 +90,8 @@ import SimBase
     return connection
   }
 
-  /// Kills the container and its sidecar. The next start looks them up again, since the engine may have lost them.
+  /// Kills the container and its network sidecar. The next start looks both up again, because they may no longer exist
+  /// on the real engine.
   func killWithSidecar() async {
     plug?.close()
     for id in [realID, plugID].compactMap(\.self) { await killContainer(id) }

@@ -42,7 +42,8 @@ public struct RealNodeSnapshot: Sendable {
   private(set) var nodes: [RealNodeSnapshot] = []
   private(set) var containers: [ContainerID: RealContainer] = [:]
   private(set) var processes: [RealProcessID: RealProcess] = [:]
-  /// Whether the real engine may have containers or volumes that the node snapshot lacks.
+  /// Whether a cleanup is needed, because the real engine may have containers or volumes that no longer exist on any
+  /// simulated node.
   var needsSweep = true
   /// The pending image pulls, by node and call number.
   private var fetching: [Int: [Int: ImageReference]] = [:]

@@ -15,7 +15,8 @@ public struct RealEngineRequest: Sendable {
     case pass(RealEngineRequest)
     /// The simulated node answers the request.
     case simulate
-    /// The simulated node answers the request, after this image has been pinned on the real engine.
+    /// The real engine first adds a tag to this image so that it cannot be deleted, and then the simulated node answers
+    /// the request.
     case hold(String)
     /// The request is rejected with this message.
     case refuse(String)
@@ -37,10 +38,11 @@ public struct RealEngineRequest: Sendable {
   }
 
   fileprivate let subject: TargetResource
-  /// The request to forward. Its target is relative to the subject's path.
+  /// The request to forward to the real engine. Its target is relative to the API path of the resource that the request
+  /// concerns.
   fileprivate let request: EngineRequest
   fileprivate let upgrade: String?
-  /// The names of the node's real images that the request may use, with their IDs.
+  /// Maps the name of each real image that the request may use on this node to the image's ID.
   fileprivate var idsByName: [String: String] = [:]
   /// The names of the images that the request creates, or nil if its query names none.
   fileprivate var madeNames: [String]?
@@ -183,7 +185,8 @@ extension RealContainerRuntime {
     }
   }
 
-  /// Reports tags that refer to a different image on the real engine, where the wrong image would be used.
+  /// Reports the image tags that refer to one image in the lab and to another on the real engine. With such a tag, the
+  /// request would use the wrong image.
   private func reportTagConflicts(_ conflicts: [String], for request: EngineRequest) throws {
     for name in conflicts {
       let words =

@@ -34,13 +34,15 @@ import Workloads
     held.insert(id)
   }
 
-  /// Makes the next report include these newly built or loaded names, even if the node had removed them.
+  /// Includes these newly built or loaded image names in the next report to the node, even if the node had removed
+  /// images with those names.
   func markForNextReport(_ names: [String], on node: Int) {
     let names = Set(names.compactMap { try? ImageReference($0).withDefaultTag.familiar })
     reportedIDs[node] = reportedIDs[node]?.filter { names.isEmpty ? $0.key != $0.value : !names.contains($0.key) }
   }
 
-  /// Runs a build or save with a node's tags added to the real engine. `body` gets the tags that conflict there.
+  /// Temporarily adds a node's image tags to the real engine while `body` runs a build or save. `body` receives the
+  /// tags that already refer to other images on the real engine.
   func withAliases(
     _ idsByName: [String: String], _ body: @RealContainerActor (_ conflicts: [String]) async throws -> Void
   ) async throws {

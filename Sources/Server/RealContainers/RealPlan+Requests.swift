@@ -6,7 +6,8 @@ import SimBase
 /// Builds the create requests for the real engine. Only the settings listed here are passed on, so that a stack file
 /// written for a disposable node cannot gain access to the user's machine.
 extension RealContainerDesiredState {
-  /// The capabilities that affect only the container: Docker's defaults and three more.
+  /// The Linux capabilities that a real container may have: Docker's default set, plus three others. None of them
+  /// affects anything outside the container.
   private static let allowedCapabilities = [
     "AUDIT_WRITE", "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "MKNOD", "NET_BIND_SERVICE", "NET_RAW",
     "SETFCAP", "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT", "IPC_LOCK", "NET_ADMIN", "SYS_PTRACE",

@@ -14,7 +14,8 @@ public enum FirewallTool: String, Sendable, CaseIterable {
 struct FirewallRule: Equatable {
   /// `allow`, `deny` or `reject`.
   var action: String
-  /// `2377/tcp`, `8000:8010/udp`, `80,443/tcp`, a service name, `any`, or `default` for the fallback policy.
+  /// The traffic that the rule matches: ports such as `2377/tcp`, `8000:8010/udp` or `80,443/tcp`, a service name,
+  /// `any`, or `default` for the fallback policy.
   var target: String
   /// An address, a subnet or `any`.
   var source: String = "any"

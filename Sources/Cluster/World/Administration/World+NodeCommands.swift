@@ -10,7 +10,7 @@ struct NodeCommand: Sendable {
   let name: String
   let arguments: [String]
   let host: HostID
-  /// The command's progress when it last had to wait; nil on its first run.
+  /// How far the command had progressed when it last paused to wait. Nil when the command runs for the first time.
   var progress: Int?
 
   init(_ words: [String], on host: HostID) {

@@ -50,7 +50,7 @@ public enum FaultOutcome: Sendable, Equatable {
     }
   }
 
-  /// Returns whether an active fault would keep the remedy from working, because that fault breaks the same thing.
+  /// Returns whether a remedy would have no effect because another active fault causes the same failure.
   private static func doesFault(_ activeFault: Fault, preventRemedy remedy: Fault) -> Bool {
     switch remedy {
     case .unblock(let a, let b):

@@ -11,7 +11,7 @@ public struct FaultID: Hashable, Comparable, BitwiseCopyable, Sendable, CustomSt
   public static func < (a: FaultID, b: FaultID) -> Bool { a.number < b.number }
 }
 
-/// An injected fault that stays in effect until it is healed.
+/// A fault that has been injected and remains in effect until it is healed.
 public struct ActiveFault: Sendable, Equatable {
   public let id: FaultID
   public let fault: Fault
@@ -19,8 +19,8 @@ public struct ActiveFault: Sendable, Equatable {
   public let since: Instant
   /// When the fault ends automatically; nil if it lasts until it is healed.
   public let until: Instant?
-  /// The selectors that chose the fault's nodes, such as `leader`. A remedy with the same selector targets the same
-  /// nodes. Not persisted.
+  /// The selectors, such as `leader`, that chose the fault's nodes. A healing command that uses the same selector
+  /// targets the same nodes. The selectors are not saved to disk.
   public let selectors: [String]
 
   public init(id: FaultID, fault: Fault, since: Instant, until: Instant?, selectors: [String] = []) {

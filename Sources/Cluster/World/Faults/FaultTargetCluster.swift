@@ -50,7 +50,8 @@ public struct TaskTarget: Sendable {
 extension World: FaultTargetCluster {
   public var activeFaults: [ActiveFault] { faults.active }
 
-  /// Derived from the seed, the event count and the time, so that a replay selects the same targets.
+  /// The random number generator for choosing fault targets. It is derived from the seed, the event count and the time,
+  /// so that a replay selects the same targets.
   public var targetRNG: SeededRNG { SeededRNG(seed: plan.seed, label: "fault/\(handledEvents)/\(now.nanoseconds)") }
 
   public func hostname(of host: HostID) -> String { self[host].hostname }

@@ -18,9 +18,10 @@ struct FaultTargetResolver {
   private let cluster: any FaultTargetCluster
   private var rng: SeededRNG
 
-  /// Whether the selectors belong to a remedy. Roles and labels then also match nodes that are down.
+  /// Whether the selectors are arguments of a command that heals faults. If so, role and label selectors also match
+  /// nodes that are down.
   private let areForRemedy: Bool
-  /// The selectors that chose each node.
+  /// For each selected node, the selectors (such as `leader`) that matched the node.
   private(set) var selectors: SortedMap<HostID, [String]> = [:]
 
   init(_ cluster: any FaultTargetCluster, forRemedy: Bool = false) {

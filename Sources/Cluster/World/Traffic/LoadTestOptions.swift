@@ -17,11 +17,13 @@ public struct LoadTestOptions: Sendable, Equatable {
   public var isJSON = false
   /// The `Host` header; nil to derive it from the URL.
   public var hostHeader: String?
-  /// Whether a successful connection counts as a response and no request is sent, as for `tcp://` URLs.
+  /// Whether the load test only opens connections and sends no requests, as for `tcp://` URLs. A successful connection
+  /// then counts as a response.
   public var onlyConnects: Bool = false
   /// Whether to print the number and failure reason of each lost request instead of a report.
   public var listsLosses: Bool = false
-  /// Whether the list of losses includes 3xx and 4xx responses, which a proxy can send without the application.
+  /// Whether 3xx and 4xx responses are listed as lost requests. A proxy can send such responses even when the
+  /// application is down.
   public var needsSuccess: Bool = false
   public var thresholds: AvailabilityThresholds = AvailabilityThresholds()
 

@@ -18,7 +18,8 @@ extension World {
   /// The traffic observations made while handling the last event or input.
   public var trafficObservations: [TrafficObservation] { traffic.observations }
 
-  /// Returns whether a container left its service's load balancer so long ago that gossip must have reached the node.
+  /// Returns whether enough time has passed since a container was removed from its service's load balancer that gossip
+  /// must have told `node` about the removal.
   public func shouldHaveLearnedOfRemoval(node: HostID, container: ContainerID, containerHost owner: HostID) -> Bool {
     guard traffic.gossip.isGossipHealthy(observer: node, owner: owner),
       let gone = traffic.endpoints.departureTime(of: container)
@@ -28,8 +29,8 @@ extension World {
     return now - gone > GossipModel.longestDelay
   }
 
-  /// Returns whether the address is recorded as ever having had this name. Addresses on the node's local networks are
-  /// not tracked, and always count as known.
+  /// Returns whether this DNS name has ever belonged to the address. Names on the asking node's local networks are not
+  /// tracked, so the result is always true for addresses on those networks.
   public func hasAddressEverHadName(_ address: IPv4Address, name: String, askedBy node: HostID) -> Bool {
     traffic.endpoints.isKnown(address, as: name)
       || self[node].engine.networks.contains { !$0.isSwarm && $0.subnet?.contains(address) ?? false }

@@ -23,7 +23,8 @@ struct TrafficState: Sendable {
   var balancer = RoundRobinBalancer()
   /// The ports that services currently publish on the routing mesh.
   var meshPorts: [MeshPort] = []
-  /// The container chosen for the previous connection attempt. Set only while a retry is being routed.
+  /// The container that the load balancer chose for the previous connection attempt. The value is set only while a
+  /// retry is being routed.
   var previousBackend: ContainerID?
   /// The open and opening connections.
   var flows = SortedMap<FlowID, TrafficConnection>()
@@ -75,7 +76,8 @@ enum TrafficEvent: BitwiseCopyable, Sendable {
   case resend(FlowID, fromCaller: Bool)
   /// A timer of a program running directly on a machine fires.
   case hostCommandDue(RequestID)
-  /// A program's Engine API request, or more data for it, reaches its machine's engine.
+  /// An Engine API request from a program inside the lab, or further data for that request, arrives at the machine's
+  /// Docker engine.
   case guestInputArrives(RequestID)
 }
 
@@ -121,9 +123,11 @@ struct TrafficConnection: Sendable {
   let transport: TransportProtocol
   /// The end that opened the connection.
   let caller: TrafficConnectionEnd
-  /// The end that accepted the connection. Nil until then, and for a machine's own port, which discards all data.
+  /// The end that accepted the connection. Nil before the connection is accepted. Also nil if the port belongs to the
+  /// machine itself, which discards all data.
   var answerer: TrafficConnectionEnd?
-  /// The listener that the last connection attempt was routed to; `way` is the path to it.
+  /// The container or machine that the last connection attempt was routed to. `way` is the network path to that
+  /// destination.
   var listener: ConnectionListener?
   var way = NetworkPath()
   var isOpen = false
@@ -135,9 +139,10 @@ struct TrafficConnection: Sendable {
   var synCount = 0
   /// The container that the load balancer chose for the last failed connection attempt.
   var missed: (host: HostID, container: ContainerID)?
-  /// Whether the caller has sent data and awaits a response. Used only to record exchanges.
+  /// Whether the side that opened the connection has sent data and is waiting for a response. The flag is used only to
+  /// record the outcomes of requests.
   var awaitsAnswer = false
-  /// The stream from the caller; `inbound` is the stream to the caller.
+  /// The data stream from the side that opened the connection. `inbound` is the stream in the opposite direction.
   var outbound = Stream()
   var inbound = Stream()
 
@@ -151,7 +156,7 @@ struct TrafficConnection: Sendable {
 struct Stream: Sendable {
   /// Segments that wait for a blocked link or for the connection to be established.
   var waiting: [Segment] = []
-  /// When the last segment arrives. The next segment must not overtake it.
+  /// The arrival time of the most recently sent segment. Later segments must not arrive before this time.
   var lastArrival = Instant.zero
   /// How many times the first waiting segment has been retransmitted.
   var resends = 0
@@ -179,7 +184,8 @@ struct NetworkPath: Sendable, Equatable {
   }
 
   var legs: [PathLink] = []
-  /// The link through which an external client enters; its `from` and `to` are both the entry node.
+  /// The link through which an external client's traffic enters the cluster. Both `from` and `to` of this link are the
+  /// node that the client connects to.
   var entrance: PathLink?
   /// Whether the path goes through a node's load balancer, which drops idle connections.
   var isBalanced: Bool = false
@@ -203,11 +209,11 @@ struct NetworkPath: Sendable, Equatable {
 
 /// The container, node or external machine from which a connection is opened or a DNS query is sent.
 public enum TrafficOrigin: Sendable, Hashable {
-  /// In a container.
+  /// The traffic comes from a container on the given node.
   case container(HostID, ContainerID)
-  /// Directly on a node.
+  /// The traffic comes from a program that runs directly on a node, outside any container.
   case node(HostID)
-  /// On a machine that is not one of the nodes.
+  /// The traffic comes from a machine that is not one of the lab's nodes.
   case outside
 }
 

@@ -86,8 +86,8 @@ extension World {
     }
   }
 
-  /// Delivers the oldest in-transit input of an Engine API request that a program inside the lab has made to its
-  /// engine.
+  /// Delivers the next in-transit part of an Engine API request to the Docker engine. The request comes from a program
+  /// that runs inside the lab.
   mutating func deliverGuestInput(_ id: RequestID) {
     guard let input = traffic.guestRequests[id]?.inTransit.first else { return }
     traffic.guestRequests.update(id) { $0.inTransit.removeFirst() }

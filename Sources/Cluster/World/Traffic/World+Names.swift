@@ -159,8 +159,8 @@ extension World {
 }
 
 extension World {
-  /// Returns whether the address belongs to a container or gateway on one of the simulated client machine's Docker
-  /// networks that this machine is attached to.
+  /// Returns whether the address is on a Docker network that this machine shares with containers on the simulated
+  /// client machine, and belongs to a container or to the gateway of that network.
   private func sharesNetwork(_ host: HostID, withAddress address: IPv4Address) -> Bool {
     sharedNetworks(of: host).contains { record in
       record.gateway == address || self[laptop].engine.container(at: address, on: record.id) != nil

@@ -38,7 +38,7 @@ extension World {
     }
   }
 
-  /// Records each running node's swarm, because a node cannot be asked once it is down.
+  /// Records which swarm each running node belongs to, so that the membership is still known after the node goes down.
   mutating func recordClusterMembership() {
     for host in hosts where self[host].isUp { traffic.clusters[host] = self[host].clusterID }
   }
@@ -80,7 +80,8 @@ extension World {
     }
   }
 
-  /// Returns whether all tasks behind a routing mesh port, in this node's view, are listening.
+  /// Returns whether every task that this node's load balancer lists for a routing mesh port is listening for
+  /// connections.
   public mutating func areBackendsListening(port: UInt16, at host: HostID) -> Bool {
     for record in self[host].engine.networks where record.isIngress {
       guard let mesh = networkView(of: record.id, at: host).tasks(behind: port, over: .tcp) else { continue }

@@ -21,11 +21,13 @@ public struct NodePort: Hashable, Comparable, Sendable {
   }
 }
 
-/// Queries for the proxy that exposes the lab's ports on the real host. They do not affect the trace.
+/// Answers queries from the code that exposes the lab's ports on the user's machine. These queries do not change the
+/// simulation's trace hash.
 extension World {
   /// A revision number that changes whenever a node may have opened or closed a port for a container.
   ///
-  /// It also changes ten times a second while gossip about a port is spreading, or some nodes cannot gossip.
+  /// The number also changes ten times a second while gossip about a port is still spreading, and while some nodes
+  /// cannot gossip with each other.
   public var portsRevision: UInt64 {
     var mark = traffic.endpoints.revision &* 31 &+ traffic.gossip.revision
     for host in hosts {

@@ -24,7 +24,8 @@ enum RouteResult: Sendable {
 /// The container or machine that accepts a connection, and the source address that it sees.
 struct ConnectionListener: Sendable {
   var host: HostID
-  /// Nil for a machine's own port, which accepts connections and never replies.
+  /// The container that accepts the connection. Nil if the port belongs to the machine itself, which accepts
+  /// connections but never replies.
   var container: ContainerID?
   var port: ContainerPort
   /// The caller's address as the listener sees it.
@@ -36,7 +37,7 @@ struct ConnectionListener: Sendable {
 /// Source: moby/moby `daemon/libnetwork/service_linux.go`, `daemon/libnetwork/drivers/bridge`; measured on a real
 /// 28.5.2 swarm.
 extension World {
-  /// The address of the external machine from which the lab's own commands connect.
+  /// The IP address of the simulated machine outside the swarm from which `swarmlab` commands connect to the nodes.
   static let outsideAddress = IPv4Address(10, 99, 0, 1)
   /// The VXLAN port that carries overlay traffic between nodes.
   static let overlayPort: UInt16 = 4789
@@ -59,8 +60,8 @@ extension World {
     }
   }
 
-  /// Returns the node if the origin is the container that represents that node on the simulated client machine. Returns
-  /// any other origin unchanged.
+  /// Returns the node itself as the origin if the given origin is the container that represents that node on the
+  /// simulated client machine. Returns any other origin unchanged.
   func effectiveOrigin(_ origin: TrafficOrigin) -> TrafficOrigin {
     if case .container(let host, let container) = origin, let machine = representedNode(container, on: host) {
       return .node(machine)

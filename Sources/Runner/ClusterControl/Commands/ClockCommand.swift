@@ -16,7 +16,7 @@ package struct ClockCommand: ParsableCommand {
 
   package init() {}
 
-  /// The labels with which the lines of `statusText(of:)` begin.
+  /// The prefixes of the lines that `statusText(of:)` returns.
   package static let lineLabels: [String] = ["virtual time  ", "pace          ", "slipped       "]
 
   package static func statusText(of clock: ClockStatus) -> String {

@@ -13,7 +13,8 @@ public final class LabPlayback {
     var lines: [String] = []
     /// A description of how the output differs from the lab file; nil if it matches.
     var difference: String?
-    /// Whether the presenter's ad hoc commands had to be undone to get the same output as in the trial run.
+    /// Whether the commands that the presenter improvised had to be undone, so that this step would print the same
+    /// output as in the rehearsal.
     var isRecovered = false
   }
 
@@ -27,7 +28,8 @@ public final class LabPlayback {
   /// Rewinds the running lab to before the given line of the lab file.
   public var rewindLive: ((_ line: Int) throws -> Void)?
   private let live: LabRunner?
-  /// The runner of the simulated cluster. It does not advance when a running lab is used.
+  /// The runner for the playback's own simulated cluster. This runner stays at the start when the steps are played on a
+  /// running lab instead.
   private var runner: LabRunner
   private let fresh: () throws -> LabRunner
   /// The outcome of each playback step in the silent trial run of `rehearse`; empty before that run.
@@ -44,14 +46,16 @@ public final class LabPlayback {
     cues = runner.document.playbackSteps
   }
 
-  /// Plays all steps silently on a separate cluster, and returns the differences from the lab file.
+  /// Plays all steps on a separate cluster without showing them, and returns a description of each place where the
+  /// output differs from the lab file.
   public func rehearse() throws -> [String] {
     let rehearsal = try fresh()
     rehearsed = cues.map { Self.playStep($0, on: rehearsal) }
     return rehearsed.compactMap(\.difference?.printable)
   }
 
-  /// Silently plays all steps before a section. A running lab must already have been advanced to that section.
+  /// Plays all steps before a section without showing them. When presenting on a running lab, the caller must first
+  /// advance that lab to the section.
   public func skip(to step: LabSection) { skip(toStepAt: cues.firstIndex { $0.line >= step.line } ?? cues.count) }
 
   /// Returns the next step, or nil at the end. Calls `showNotes` if the step begins a new section.

@@ -2,14 +2,15 @@ import ClusterControl
 import OSSupport
 import SimBase
 
-/// Presents a lab to an audience on a terminal. Whichever keys the presenter presses, the prepared command is typed.
+/// Presents a lab to an audience in a terminal. Whatever keys the presenter presses, the characters of the prepared
+/// command appear.
 ///
-/// Nothing runs or scrolls without a key press. Prose waits too, since it often explains output that the audience is
-/// still reading.
+/// Nothing runs or scrolls without a key press. Explanatory text also waits for a key, because it often explains output
+/// that the audience is still reading.
 public struct LabPresenter {
   /// How a presentation ended.
   public enum ExitReason: Sendable {
-    /// The lab was played through.
+    /// The presentation reached the end of the lab file.
     case finished
     /// The presenter pressed Ctrl+D or typed `quit`.
     case quit
@@ -158,7 +159,8 @@ public struct LabPresenter {
     return ending != nil
   }
 
-  /// Reads an ad hoc command up to Enter. While the line is empty, any non-editing key also ends the read.
+  /// Reads a command that the presenter types, until Enter is pressed. While the line is empty, any key that does not
+  /// edit text also ends the read.
   private mutating func readLine() -> (line: String, last: PresenterKey) {
     var line = ""
     var earlier = ownLines

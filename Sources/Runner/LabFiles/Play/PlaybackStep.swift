@@ -8,7 +8,7 @@ struct PlaybackStep {
     case passage([String])
     /// A command of the transcript.
     case command(LabCommand)
-    /// Writes a file, whose contents the preceding passage has shown.
+    /// Writes a file. The preceding prose step has already shown the file's contents.
     case file(LabFileBlock)
     /// Starts an exercise. It is followed by the commands of the exercise's solution, and then by a `verdict` step.
     case exercise(LabCheck)
@@ -22,7 +22,7 @@ struct PlaybackStep {
   /// The step's line in the lab file. All steps of an exercise have the line of its check.
   var line: Int
 
-  /// Whether the presenter acts at this step, which makes it a target for stepping back.
+  /// Whether the presentation waits for the presenter at this step. Stepping back returns only to such steps.
   var isStop: Bool {
     switch kind {
     case .command, .exercise, .solution: true

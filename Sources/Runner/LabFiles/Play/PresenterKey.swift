@@ -10,13 +10,13 @@ enum PresenterKey: Equatable {
   case back
   /// Up Arrow: recalls an earlier ad hoc command.
   case recall
-  /// Ctrl+U.
+  /// Ctrl+U, which clears the line that is being typed.
   case clear
-  /// Escape.
+  /// The Escape key.
   case cancel
   /// Ctrl+N: shows the presenter notes.
   case notes
-  /// Ctrl+C.
+  /// Ctrl+C, which interrupts the presentation.
   case interrupt
   /// Ctrl+D, or the terminal has closed.
   case quit
@@ -27,7 +27,8 @@ enum PresenterKey: Equatable {
 /// Decodes a terminal's input bytes into key presses, one at a time.
 struct PresenterKeyReader {
   private let read: (_ waits: Bool) -> UInt8?
-  /// A byte that was read after Escape but began no escape sequence. It is the next key.
+  /// A byte that was read after Escape but turned out not to start an escape sequence. The byte is decoded as the next
+  /// key press.
   private var held: UInt8?
 
   init(read: @escaping (_ waits: Bool) -> UInt8?) { self.read = read }

@@ -128,8 +128,8 @@ final class BuiltInProgramProcess {
 
   // MARK: Interrupts
 
-  /// Whether the program may still change the cluster after Ctrl+C, as `compose up` does to stop its containers. Other
-  /// programs get one second for final read-only requests and output.
+  /// Whether the program may still change the cluster after Ctrl+C, as `compose up` does when it stops its containers.
+  /// Programs that may not do so get one second to finish read-only requests and print output.
   private var cleansUpAfterInterrupt: Bool { words.contains("up") && words.contains { $0.hasSuffix("compose") } }
 
   func interrupt() {

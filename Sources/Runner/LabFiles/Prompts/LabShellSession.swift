@@ -10,7 +10,7 @@ package struct ShellSessionState: Equatable {
   package var directory: String?
   /// A shell script that restores the session's variables.
   package var variables: String = ""
-  /// The commands that have defined functions.
+  /// The shell commands that defined functions in this session.
   package var functions: [String] = []
 
   package init() {}
@@ -21,7 +21,8 @@ package final class LabShellSession {
   package let place: CommandMachine
   package let console: SessionConsole = SessionConsole()
   package private(set) var files: MachineFiles
-  /// The session's shell. Nil before the first command, and after Ctrl+D, because a shell's input can end only once.
+  /// The session's shell. Nil before the first command. It is also nil after Ctrl+D, because a shell whose input has
+  /// ended cannot be reused.
   package private(set) var shell: ShellProcessRunner?
   package private(set) var isBusy: Bool = false
   private let prompts: LabShellSessionPool

@@ -15,7 +15,8 @@ package final class LabShellSessionPool {
   var runningPrograms: Int = 0
   var startedPrograms: Int = 0
 
-  /// The virtual time that it takes to start a command, and each further program in it. It models a CLI's start-up.
+  /// The virtual time that a shell takes to start a command, and to start each additional program in that command. The
+  /// delay models the start-up time of a CLI.
   package static let startTime: Duration = .milliseconds(40)
 
   package init(on backend: any ClusterBackend, labName: String? = nil) {

@@ -13,7 +13,7 @@ package final class MachineFiles {
   var error: LabError?
   private let place: CommandMachine
   private let backend: any ClusterBackend
-  /// Whether `tree` is a view of a node's files.
+  /// Whether `tree` is a local copy of a node's files, rather than the only copy.
   private var isView: Bool = false
   private let sizeLimit: Int
 

@@ -13,7 +13,8 @@ package final class ShellProcessRunner {
   private let write: (ShellStream, [UInt8]) -> Void
   private var programs: [ExternalProcessID: BuiltInProgramProcess] = [:]
   private var rng: SeededRNG = SeededRNG(seed: 1, label: "labbook")
-  /// How far the shell's clock is ahead of the cluster's. The shell keeps running while the cluster is paused.
+  /// How far the shell's clock is ahead of the cluster's clock. The difference arises because the shell keeps running
+  /// while the cluster is paused.
   private var lead: Duration = .zero
   private var lastClusterTime: Instant = .zero
   private var isTicking: Bool = false
@@ -21,8 +22,8 @@ package final class ShellProcessRunner {
   /// The time at which a `swarmlab` command last ended, on the backend's `elapsed` clock, which never pauses.
   private var lastVerbEnd: Instant = .zero
 
-  /// The longest wait that counts as a pause of a busy shell. A longer wait is a sleep, and follows the
-  /// cluster's clock.
+  /// The longest wait that is treated as a short pause in a busy shell script. A longer wait is treated as a sleep, and
+  /// is measured on the cluster's clock.
   private static let longestRest: Duration = .milliseconds(128)
   /// The maximum number of running programs. Each is a thread, and a loop could start them without end.
   private static let programLimit: Int = 1_000

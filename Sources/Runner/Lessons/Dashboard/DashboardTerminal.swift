@@ -29,7 +29,8 @@ final class DashboardTerminal {
   /// How often Ctrl+C was pressed during the current command.
   private var interrupts = 0
 
-  /// The limit on buffered output, in bytes. Beyond twice this amount, only the end is sent to the browser.
+  /// The limit on buffered output, in bytes. When more than twice this amount has accumulated, only the most recent
+  /// output is sent to the browser.
   private static let outputBufferLimit = 128 << 10
 
   init(_ id: ID, at session: LiveLabSession) {

@@ -177,7 +177,8 @@ package final class DashboardTerminalServer {
     sendLessonChanges()
   }
 
-  /// Queues a clicked lesson part, which runs after the earlier ones. Ctrl+C drops the rest of the queue.
+  /// Queues the lesson block that the user clicked, to run after the blocks clicked earlier. Ctrl+C discards the queued
+  /// blocks.
   private func queueClickedBlock(atLine line: Int) {
     clicks.append(line)
     if clicks.count > 1 { return }

@@ -52,8 +52,8 @@ package struct Lesson: Equatable, Sendable {
     self.init(document, at: path)
   }
 
-  /// Parses the lab's stored copy of the lesson, or returns nil if it is corrupt. A copy from an earlier swarmlab
-  /// version or from a saved lab has no checksum.
+  /// Parses the copy of the lesson that is stored in the lab's folder, or returns nil if the copy is corrupt. Copies
+  /// written by earlier swarmlab versions, or restored from a saved lab, have no checksum to verify.
   private static func parseStoredDocument(in storedJSON: JSON, at path: String) -> LabDocument? {
     guard let text = storedJSON["text"].string else { return nil }
     if let stored = storedJSON["checksum"].string, stored != checksum(of: text, at: path) { return nil }

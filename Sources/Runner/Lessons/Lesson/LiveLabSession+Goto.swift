@@ -51,7 +51,8 @@ extension LiveLabSession {
     _ = try goBack(beforeItemAt: items.firstIndex { $0.firstLine >= line } ?? items.count)
   }
 
-  /// Rewinds the lab to the last instant at which some lesson item before `index` was complete and no later item was.
+  /// Rewinds the lab to the last time at which a lesson item before `index` had been completed but no item from `index`
+  /// on had been.
   private func goBack(beforeItemAt index: Int) throws(LabError) -> Instant {
     var progress = progress
     let limit = progress.instants.filter { $0.key >= index }.values.min() ?? .distantFuture
@@ -86,8 +87,8 @@ extension LiveLabSession {
     return nil
   }
 
-  /// The index of the lesson item that the student should do next. Students skip blocks and try later ones, so this
-  /// is the index with the most completed items before it and the fewest after it.
+  /// The index of the lesson item that the student should do next. Students may skip blocks and try later ones, so the
+  /// index is chosen to have the most completed items before it and the fewest completed items after it.
   var position: Int {
     var best = (place: 0, lead: 0)
     var lead = 0

@@ -6,8 +6,8 @@ import SimBase
 
 /// Maps the IDs and tokens in a lesson's text to those of the running lab.
 extension LiveLabSession {
-  /// A matcher that maps the lesson's IDs to the lab's IDs, derived from the most recent output of the
-  /// lesson's commands.
+  /// A matcher that maps the IDs written in the lesson to the IDs in the running lab. The mapping comes from the most
+  /// recent output of the lesson's commands.
   var bound: OutputMatcher {
     var unifier = OutputMatcher()
     for (index, command) in (lesson?.commands ?? []).enumerated() {
@@ -37,8 +37,8 @@ extension LiveLabSession {
     return unifier
   }
 
-  /// Returns the role of a join token, from the first command that prints it. Returns nil if no command does: such a
-  /// token is deliberately invalid.
+  /// Returns whether a join token in the lesson is for managers or workers, based on the first lesson command that
+  /// prints the token. Returns nil if no command prints the token, which means that it is deliberately invalid.
   private func joinTokenRole(of token: String) -> String? {
     let source = lesson?.commands.first { $0.expected.contains { $0.includes(token) } }
     return source.map { command in

@@ -17,7 +17,7 @@ package final class LiveLabSession: LessonProgressStore {
   let backend: RunningLabBackend
   let prompts: LabShellSessionPool
   private(set) var lesson: Lesson?
-  /// Runs the lesson's commands and checks.
+  /// The runner that executes the lesson's commands and checks.
   package private(set) var runner: LabRunner?
   private var stored: StoredProgress = StoredProgress()
   private var stamp: FileStamp?
@@ -45,8 +45,8 @@ package final class LiveLabSession: LessonProgressStore {
     backend.firstNodeNames = lesson.document.nodes == .bare([]) ? [] : backend.plan.nodes.map(\.name)
   }
 
-  /// Migrates a lab of format 4 or earlier, which stored a node's files with its shell session, by
-  /// moving them to the node.
+  /// Moves each node's files out of its stored shell session and into the node. Only labs with folder format 4 or older
+  /// stored the files with the session.
   private func moveFilesToNodes() throws(LabError) {
     let before = stored
     for (place, state) in before.prompts where place != .laptop {
@@ -74,7 +74,8 @@ package final class LiveLabSession: LessonProgressStore {
       ?? (isOthers ? "Another file's commands have run in lab \(backend.plan.name)." : nil)
   }
 
-  /// A reason why a check may fail even though the student has solved the exercise.
+  /// An explanation of why an exercise's check may fail even though the student has solved the exercise, or nil if
+  /// there is no such reason.
   var checkObstacle: String? {
     if backend.isPaused {
       return "The lab's clock is paused, so nothing starts or moves: `swarmlab clock resume` lets it go on."

@@ -9,7 +9,7 @@ import SimBase
 /// neither checksum nor copy.
 package struct MirroredFile: Sendable {
   package struct VerifiedContents: Sendable {
-    /// Nil if neither the file nor its copy can be read.
+    /// The file's JSON content, or nil if neither the file nor its backup copy can be read.
     package var content: JSON?
     /// The path of the file or its copy, if one of them is damaged or missing and the other is intact.
     package var damagedPath: String?

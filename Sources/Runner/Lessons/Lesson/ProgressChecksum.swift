@@ -3,9 +3,11 @@ import LabStore
 import OSSupport
 import SimBase
 
-/// Adds and verifies the checksum of a `StoredProgress` file. Earlier swarmlab versions write none, and ignore it.
+/// Adds and verifies the checksum of a `StoredProgress` file. Earlier swarmlab versions neither write nor verify the
+/// checksum.
 ///
-/// The checksum is the last field of the file's JSON header, so the rest changes only when the shells' files change.
+/// The checksum is the last field of the file's JSON header, so the bytes after the header change only when the shells'
+/// files change.
 package enum ProgressChecksum {
   private static let key: String = "checksum"
 

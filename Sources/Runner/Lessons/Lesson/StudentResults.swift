@@ -17,7 +17,7 @@ package struct StudentResults: Equatable, Sendable {
     package var checkCount: Int = 0
     /// Whether the student ran the solution before passing the check.
     package var usedSolution: Bool = false
-    /// The hints of the goals that the last check missed; empty if it passed.
+    /// The hints for the goals that were not met when the exercise was last checked. Empty if that check passed.
     package var failure: String = ""
 
     package var result: String {
@@ -31,7 +31,8 @@ package struct StudentResults: Equatable, Sendable {
   /// The heading of the section that contains the student's next command.
   package var section: String = ""
   package var lastCommand: String = ""
-  /// The exercise whose check failed last, unless it has passed since.
+  /// The name of the exercise whose check failed most recently. Empty if that check has passed since, or if no check
+  /// has failed.
   package var failingExercise: String = ""
   /// When the student last ran a command or a check, in seconds since 1970.
   package var activeAt: Int64?
@@ -52,7 +53,8 @@ package struct StudentResults: Equatable, Sendable {
     MirroredFile(path: folder.absolutePath + ".results")
   }
 
-  /// Writes empty results for a new student. From then on, a missing file means that results were lost.
+  /// Writes an empty results file for a new student. If the file is missing later, the student's results are known to
+  /// have been lost.
   package static func create(for folder: LabFolder) throws(LabError) {
     try resultsFile(of: folder).write(StudentResults().stored)
   }
@@ -83,7 +85,8 @@ package struct StudentResults: Equatable, Sendable {
     }
   }
 
-  /// Returns whether all required fields are present. Format 1 has no checksum, so this is its only check.
+  /// Returns whether the stored results have all required fields. Files in the oldest format have no checksum, so this
+  /// is the only way to validate them.
   private static func hasAllFields(_ stored: JSON) -> Bool {
     guard let exercises = stored["exercises"].array, stored["lessonID"].string != nil, stored["lesson"].string != nil
     else { return false }
@@ -113,7 +116,8 @@ package struct StudentResults: Equatable, Sendable {
     ]
   }
 
-  /// Updates the results file, repairing it if needed. It takes a lock, since each open dashboard page has a process.
+  /// Updates the student's results file, repairing the file if needed. The update holds a file lock, because each open
+  /// dashboard page runs in a separate process.
   package static func updateStoredResults(in folder: LabFolder, using change: (inout StudentResults) -> Void)
     throws(LabError)
   {

@@ -2,10 +2,12 @@ import OSSupport
 
 /// Atomically creates a lab from a recorded run, for `fork`, `up --from` and `experiment --open`.
 ///
-/// The file `copied` is written first and `formed` last. An unlocked folder that has only `copied` is not a lab, and
-/// the next process that takes the `LabFolders` lock removes it.
+/// The marker file `copied` is written first, and the marker file `formed` is written last. An unlocked folder that has
+/// `copied` but not `formed` is an abandoned copy. The next process that takes the `LabFolders` lock removes such a
+/// folder.
 extension LabFolder {
-  /// The content of the marker file `copied`. It is verified so that an unrelated folder is never removed.
+  /// The expected content of the marker file `copied`. The content is checked before an abandoned copy is removed, so
+  /// that an unrelated folder is never deleted.
   private static let copyMarker: [UInt8] = Array("swarmlab copy\n".utf8)
 
   /// Whether the folder holds only the leftovers of a copy whose process was killed.
@@ -17,7 +19,8 @@ extension LabFolder {
     return holder == nil && !Files.exists(formedPath)
   }
 
-  /// Creates and locks the folder for a copy with this plan. Returns nil if the lab exists already.
+  /// Creates and locks the folder of a new lab that will be a copy of another lab. Returns nil if a lab with that name
+  /// already exists.
   public func beginCopy(_ plan: LabPlan, under lock: FileLock) throws(LabError) -> LabLock? {
     if exists { return nil }
     try removeIfAbandonedCopy(under: lock)

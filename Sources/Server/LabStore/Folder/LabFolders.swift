@@ -89,8 +89,8 @@ public struct LabFolders: Sendable {
     return lock
   }
 
-  /// Returns the first loopback block, from 127.99.0.0/16 up, that is not in `tried`, belongs to no lab and has no
-  /// listener.
+  /// Returns the first /16 block of loopback addresses, starting at 127.99.0.0/16, that is not in `tried`, is not
+  /// assigned to a lab, and has no listening socket.
   public func findFreeLoopbackBlock(excluding tried: Set<Int> = []) throws(LabError) -> Int {
     let taken = tried.union(labs.compactMap { try? $0.readPlan().block })
     for block in 99..<255 where !taken.contains(block) && LoopbackAddresses.isAddressBlockFree(secondOctet: block) {
@@ -114,7 +114,7 @@ public struct LabFolder: Sendable {
     path = folders.state + "/" + name
   }
 
-  /// The folder's full path as of the start of the lab's server.
+  /// The absolute path that the lab's folder had when the lab's server started.
   public var absolutePath: String { folders.state + "/" + name }
   /// The file that stores the `LabPlan`.
   public var planPath: String { path + "/lab.json" }
@@ -126,48 +126,56 @@ public struct LabFolder: Sendable {
   public var journalPath: String { path + "/journal" }
   /// The folder of request bodies that are too large for the journal, named by digest.
   var bodiesPath: String { path + "/bodies" }
-  /// The folder of programs and prompt texts for shells that are connected to the lab.
+  /// The path of the folder that holds helper programs and prompt texts for the user's shells that are connected to
+  /// this lab.
   public var shellPath: String { path + "/shell" }
   /// The lab file (lesson) that the user is working through.
   public var lessonPath: String { path + "/book" }
   /// The lesson's progress, and the files and variables of the dashboard's terminals.
   public var progressPath: String { path + "/desk" }
-  /// The file that lists the folders of the user's machine that the user's own requests have bind-mounted.
+  /// The path of the file that lists which of the user's real folders the user has bind-mounted into containers.
   package var mountsPath: String { path + "/mounts" }
   /// A backup of `lab.json`, used if that file is damaged.
   var planCopyPath: String { planPath + ".copy" }
-  /// A marker that exists while the lab is being created or removed. Only then may `up` discard the folder's content.
+  /// The path of a marker file that exists while the lab is being created or removed. `up` may discard the folder's
+  /// contents only while this file exists.
   package var unfinishedPath: String { path + "/unfinished" }
   /// The file with one line for each crash of the server since the lab last opened.
   package var crashesPath: String { path + "/crashes" }
-  /// The folder that backs up the lab's files from before the last recovery from a crash or from damage.
+  /// The path of the folder that holds a backup of the lab's files, made before the last recovery from a crash or from
+  /// corruption.
   var recoveryPath: String { path + "/recovery" }
-  /// The folder that backs up the lab's files from before the current start, in case that start crashes.
+  /// The path of the folder that holds a backup of the lab's files, made before the current start in case the server
+  /// crashes while starting.
   package var beforeStartPath: String { recoveryPath + ".new" }
-  /// A marker that exists from the beginning of a copy until the copy's first start.
+  /// The path of a marker file that exists from the time that copying a lab begins until the copied lab first starts.
   package var copiedPath: String { path + "/copied" }
-  /// A temporary folder that an interrupted `save` of an older build may have left.
+  /// The path of a temporary folder that older swarmlab versions used during `save`, and left behind if they were
+  /// interrupted.
   private var draftPath: String { path + "/draft" }
   /// A marker that exists once the lab has been created completely.
   public var formedPath: String { path + "/formed" }
-  /// The lab's state: the nodes' disks, the active faults and the clock's settings.
+  /// The path of the state file, which stores the nodes' disks, the active faults and the clock's settings.
   package var disksPath: String { path + "/disks" }
   /// The folder of blobs that are too large for the state file, named by digest.
   var blobsPath: String { path + "/blobs" }
-  /// The file with the lab's state when its machines last booted. It is absent until the first restart.
+  /// The path of the file that stores the lab's state from when its machines last booted. The file does not exist until
+  /// the lab is restarted for the first time.
   var startPath: String { path + "/start" }
-  /// The file with the virtual time that a lab of format 1 had reached.
+  /// The path of the file in which labs with the oldest folder format (version 1) stored their current virtual time.
   private var reachedPath: String { path + "/reached" }
-  /// The files that an incompletely created lab may have left.
+  /// The paths of the files that may be left behind if the creation of a lab is interrupted.
   var historyPaths: [String] { [journalPath, bodiesPath, disksPath, blobsPath, startPath] }
-  /// The virtual time that a lab of folder format 1 had reached, read from `reachedPath`.
+  /// The virtual time stored in the file at `reachedPath`. Only labs with the oldest folder format (version 1) have
+  /// that file.
   var reachedInFormat1: Instant {
     guard let bytes = try? Files.read(reachedPath) else { return .zero }
     return Instant(nanoseconds: Int64(String(decoding: bytes, as: UTF8.self).trimmed()) ?? 0)
   }
   /// The file with the dashboard's port and key.
   public var dashboardPath: String { path + "/page" }
-  /// The file with the path of the lab's socket folder, for sessions whose environment selects a different one.
+  /// The path of a file that records where the lab's socket folder is. Processes whose environment variables would
+  /// select a different socket folder read this file to find the sockets.
   var socketsPointerPath: String { path + "/sockets" }
 
   /// The plain files in a lab's folder, in the order in which `down` removes them. It removes no unknown files.

@@ -103,9 +103,10 @@ extension LabFolder {
     }
   }
 
-  /// Returns whether the process has the lab's lock file open.
+  /// Returns whether the process with this ID has the lab's lock file open.
   ///
-  /// The ID in the file is not enough: containers that share the folder have separate PID namespaces.
+  /// Comparing with the process ID written in the lock file is not enough, because containers that share the lab's
+  /// folder have separate PID namespaces.
   package func isHeld(by pid: Int32) -> Bool {
     #if canImport(Darwin)
       return kill(pid, 0) == 0

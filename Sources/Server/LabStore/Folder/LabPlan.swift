@@ -33,19 +33,21 @@ public struct LabPlan: Sendable, Equatable {
   public var managers: Int
   /// The clock's speed, in virtual seconds per second of wall time.
   public var speed: Double
-  /// The second byte, k, of the lab's loopback address block 127.k.0.0/16.
+  /// The second byte of the lab's block of loopback addresses. For example, 99 means 127.99.0.0/16.
   public var block: Int
   /// The images that are available in the lab.
   public var catalog: PersonaCatalog
   /// The settings for real containers, or nil if all containers are simulated.
   public var real: RealContainerSettings?
-  /// Whether the lab is for an untrusted user: it opens no host ports, reads no host files and has `StudentLimits`.
+  /// Whether the lab is sandboxed for an untrusted user. A sandboxed lab opens no ports on the host, reads no host
+  /// files, and is subject to `StudentLimits`.
   package var isConfined: Bool = false
   /// The folder format in which the lab was created.
   var firstFormat = LabFormat.current
-  /// The folder format at the time this plan was read.
+  /// The version of the lab folder's format when this configuration was read from it.
   var format: Int = LabFormat.current
-  /// The secret from which TLS keys are derived. Labs created before format 5 have none and use their seed.
+  /// The secret from which the lab's TLS keys are derived. Nil for a lab with a folder format older than 5, whose keys
+  /// are derived from its seed.
   public var tlsSecret: String? = LabPlan.newSecret()
 
   static func newSecret() -> String { hexText((0..<32).map { _ in UInt8.random(in: 0...255) }) }
@@ -192,7 +194,8 @@ public struct NodeAddressAllocator: Sendable {
   private let subnet: IPv4Subnet
   private let text: String
 
-  /// Parses a subnet such as `10.0.0.0/24`. In a /24 or larger, the first 100 addresses are left to the user.
+  /// Parses a subnet such as `10.0.0.0/24`. In a /24 or larger subnet, the first 100 addresses are not given to nodes,
+  /// so that the user can assign them.
   public init(subnet text: String) throws(LabError) {
     guard let (_, subnet) = IPv4Subnet.parse(text), (8...30).contains(subnet.prefixLength) else {
       throw .malformed("'\(text)' is not a subnet: write it as 192.168.99.0/24.")

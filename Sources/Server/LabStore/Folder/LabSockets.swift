@@ -65,7 +65,8 @@ public struct LabSockets: Sendable {
 
     var bytes: [UInt8] { Array(([lab, identity] + names).joined(separator: "\n").utf8) + [0x0A] }
 
-    /// Returns whether the marker names this lab, even if its folder was renamed or restored from a copy.
+    /// Returns whether this marker file identifies the given lab as the owner, even if the lab's folder was renamed or
+    /// restored from a copy.
     func identifiesLab(_ folder: LabFolder) -> Bool {
       lab == folder.absolutePath || FileIdentity(at: folder.path)?.description == identity
     }
@@ -91,9 +92,10 @@ public struct LabSockets: Sendable {
   /// Whether a server is listening on the control socket in this folder.
   private var isServed: Bool { UnixSocketChecker.isListening(control) }
 
-  /// Claims the folder for this lab and removes stale sockets.
+  /// Claims the socket folder for this lab and removes stale sockets.
   ///
-  /// Returns false if a lab of the same name in another home owns the folder, or if other files use the socket names.
+  /// Returns false if the folder belongs to a lab with the same name in another state directory, or if other files
+  /// already have the sockets' names.
   package func claimFolder(for lab: LabFolder, plan: LabPlan) throws(LabError) -> Bool {
     let names = LabSockets.socketNames(plan)
     if Files.exists(folder) {
@@ -112,7 +114,8 @@ public struct LabSockets: Sendable {
     return true
   }
 
-  /// Removes the sockets left by this lab's killed server. Returns the remaining files, unless another lab owns them.
+  /// Removes the sockets that this lab's server left behind when it was killed. Returns the other files that remain in
+  /// the socket folder, unless another lab owns the folder.
   func removeStaleSockets(for lab: LabFolder) throws(LabError) -> LeftoverFolder? {
     if !Files.exists(folder) || isServed { return nil }
     if let mark = OwnerMarker(at: markPath) {

@@ -17,7 +17,7 @@ public struct RealContainerSettings: Sendable, Equatable {
   public var choice: RealContainerSelector
   /// The folders on the engine's host that containers may bind-mount.
   public var shared: [String]
-  /// An ID that distinguishes this lab from labs of the same name that others run on the same engine.
+  /// An ID that distinguishes this lab from other users' labs with the same name on the same Docker engine.
   public var owner: String
 
   public init(host: String, choice: RealContainerSelector, shared: [String], owner: String) {
@@ -27,7 +27,8 @@ public struct RealContainerSettings: Sendable, Equatable {
     self.owner = owner
   }
 
-  /// Derives the owner ID from the hostname and folder, so that a later lab there finds any leftover containers.
+  /// Returns an ID for the lab's owner, derived from this machine's hostname and the lab's folder. A later lab in the
+  /// same folder gets the same ID, so it can find containers that were left behind.
   public static func ownerID(of folder: String) -> String {
     var machine = [UInt8](repeating: 0, count: 256)
     gethostname(&machine, 255)

@@ -7,7 +7,8 @@ import SimBase
 /// The store retains known blobs and recognises them by their memory address, to avoid hashing them again. It releases
 /// a blob after writing it or, with `retainsWhileInUse`, once nothing else uses it.
 package final class BlobStore {
-  /// The size from which data is stored as a blob, with only its digest in the record.
+  /// The minimum size, in bytes, of data that is stored as a separate blob. The record that refers to a blob contains
+  /// only the blob's digest.
   package static let minimumSize = 4_097
 
   static let copySuffix: String = ".copy"
@@ -15,7 +16,7 @@ package final class BlobStore {
   package let folder: String
   private let comeAgain: Bool
   private var known: [UnsafeRawPointer: (bytes: [UInt8], digest: [UInt8])] = [:]
-  /// The addresses of the blobs that were in use at the last `releaseUnshared`.
+  /// The memory addresses of the blobs that were still in use the last time that unreferenced blobs were freed.
   private var lasting: Set<UnsafeRawPointer> = []
   /// The digests that were read or written since `resetUsage`.
   private(set) var used: Set<[UInt8]> = []
@@ -82,10 +83,10 @@ package final class BlobStore {
     return code
   }
 
-  /// Releases the blobs that nothing else references in memory.
+  /// Frees the cached blobs that nothing else references in memory.
   ///
-  /// Returns the total size of the released blobs that were still in use at the previous call. That counts deleted
-  /// content, but not bytes that were only encoded for writing.
+  /// Returns the total size of the freed blobs that were still in use at the previous call. The total therefore counts
+  /// content that was deleted, but not temporary bytes that were only encoded for writing.
   @discardableResult
   func releaseUnshared() -> Int {
     var removedBytes = 0
@@ -108,7 +109,7 @@ package final class BlobStore {
     bytes.withUnsafeBytes { $0.baseAddress }.flatMap { known[$0] } != nil
   }
 
-  /// Clears the set of used digests.
+  /// Forgets which blobs have been read or written, so that all blobs count as unused until they are accessed again.
   func resetUsage() {
     used = []
     codes = [:]
@@ -133,12 +134,13 @@ package final class BlobStore {
   package func blobPath(forDigest digest: [UInt8]) -> String { folder + "/" + hexText(digest) }
 }
 
-/// A placeholder type for testing whether an array's storage is uniquely referenced. `AnyObject` does not work,
-/// because an unoptimised build copies the reference before testing it.
+/// A class used only as the type of an array's storage reference, to test whether that storage is uniquely referenced.
+/// `AnyObject` cannot be used, because an unoptimised build copies the reference before testing it.
 private final class ArrayStorage {}
 
 extension [UInt8] {
-  /// Returns whether no other array shares this array's storage. An array is a single reference to its storage.
+  /// Returns whether no other array shares this array's storage. The test relies on a Swift array consisting of a
+  /// single reference to its storage.
   fileprivate mutating func isUnshared() -> Bool {
     withUnsafeMutablePointer(to: &self) {
       $0.withMemoryRebound(to: ArrayStorage.self, capacity: 1) { isKnownUniquelyReferenced(&$0.pointee) }

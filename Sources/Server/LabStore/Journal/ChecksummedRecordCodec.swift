@@ -26,7 +26,8 @@ struct ChecksummedRecordCodec {
   private(set) var repairedCount = 0
 
   private static let headSize = 8
-  /// The maximum size of a record that is searched for a flipped bit, which takes up to 0.1 s.
+  /// The maximum size of a record, in bytes, for which repairing a flipped bit is attempted. The search for the bit
+  /// takes up to 0.1 s at this size.
   private static let repairLimit = 8_192
   /// How many bytes after a bad record are searched for a valid one.
   private static let searchLimit = 262_144
@@ -107,7 +108,8 @@ struct ChecksummedRecordCodec {
     return nil
   }
 
-  /// Whether more data follows the bad record. A crash tears only the last record, so this means damage.
+  /// Whether more data follows the invalid record. A crash can leave only the last record incomplete, so following data
+  /// means that the file is corrupt.
   private var hasRecordLater: Bool {
     let length = Int(readUInt32(at: offset))
     if length < bytes.count - offset - ChecksummedRecordCodec.headSize { return true }

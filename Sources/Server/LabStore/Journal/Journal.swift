@@ -14,7 +14,8 @@ import SwarmNode
 package struct JournalRecord: Sendable, Equatable {
   /// The virtual time at which the simulation accepted the input.
   package var instant: Instant
-  /// The replay hash just before the input. A replay compares it to find the first divergence.
+  /// The simulation's replay hash just before this input was accepted. A replay compares its own hash with this value
+  /// to find where it first diverges.
   package var replayHash: UInt64
   var input: JournalInput
 }
@@ -25,7 +26,8 @@ package struct JournalHeader: Sendable, Equatable {
   package var build: String
   /// The lab's random seed.
   package var seed: UInt64
-  /// How many times the lab's machines had rebooted when the journal began. It is always 0 up to format 4.
+  /// How many times the lab's machines had rebooted when the journal began. The value is always 0 in labs with folder
+  /// format 4 or older.
   package var epoch: UInt64 = 0
 }
 
@@ -269,8 +271,8 @@ extension Journal {
     }
   }
 
-  /// Stream chunks up to this size, which is one socket read, are stored inline: hashing them would take longer than
-  /// writing them.
+  /// The maximum size of a stream chunk that is stored directly in the journal rather than as a blob. The limit equals
+  /// one socket read; hashing a chunk this small would take longer than writing it.
   private static let inlineChunkLimit = 64 << 10
 
   private func encode(body: [UInt8], storesAsBlob isApart: Bool, into archive: inout Archive) throws(LabError) {

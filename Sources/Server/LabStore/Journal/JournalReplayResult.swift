@@ -3,7 +3,7 @@ import SimBase
 
 /// The stored history since a lab's machines last booted (an *epoch*): the initial state and all later inputs.
 package struct RecordedHistory {
-  /// The simulation in its state at the start of the recorded history.
+  /// The simulation as it was before the first recorded input.
   package let world: ServedSimulation
   /// How many times the machines had rebooted when this history began. It is 0 for a new lab.
   package let number: UInt64

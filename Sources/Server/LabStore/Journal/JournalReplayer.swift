@@ -8,15 +8,15 @@ import SwarmNode
 package struct JournalReplayer {
   /// Selects what a replay does if the simulation diverges from the hashes in the journal.
   package enum DivergencePolicy {
-    /// Stop and throw an error.
+    /// The replay stops and throws an error when the simulation diverges from the journal.
     case refused
-    /// Accept the divergence, and apply the remaining inputs.
+    /// The replay continues with the remaining inputs, even though the simulation has diverged from the journal.
     case accepted
   }
 
   /// The result of a replay.
   package struct ReplaySummary: Equatable {
-    /// The highest request number.
+    /// The highest request number among the replayed inputs.
     package var lastRequest: UInt64 = 0
     /// The requests that were still open.
     package var open: [RequestID] = []

@@ -23,9 +23,9 @@ package final class LabStore {
   private let world: ServedSimulation
   let journal: Journal
   private let state: StateFile
-  /// The digests of the blobs that the lab's state at the last boot refers to.
+  /// The digests of the blobs that are referenced by the state saved at the lab's last boot.
   let startBodies: Set<[UInt8]>
-  /// The CPU time that the lab had used since its last boot when the store was opened, in nanoseconds.
+  /// The CPU time, in nanoseconds, that the lab had already used between its last boot and the opening of this store.
   private let workBefore: Int64
   private var threadBefore: Int64
   /// Whether the last state write failed. If so, the next write must contain the whole state.
@@ -75,10 +75,12 @@ package final class LabStore {
   /// Writes the buffered journal records.
   package func flushJournal() throws(LabError) { try journal.flush() }
 
-  /// Resets the estimated CPU cost of replaying the journal, so that the next start replays it however long that takes.
+  /// Resets the estimate of the CPU time needed to replay the journal. The next start then replays the journal, however
+  /// long the replay takes.
   func resetReplayCost() { threadBefore = CurrentProcess.threadTime }
 
-  /// Records that the journal lacks an input that the simulation accepted, so it can no longer be replayed.
+  /// Records that an input which the simulation accepted is missing from the journal. The journal can then no longer be
+  /// replayed.
   package func markJournalGap() { serverState.hasGap = true }
 
   /// Writes the lab's changed state to the state file. With `synced`, it also survives a power cut.

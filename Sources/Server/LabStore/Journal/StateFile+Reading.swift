@@ -73,9 +73,10 @@ private struct RecordReader {
     return archive.isValid && archive.isAtEnd ? (serverState, pieces) : nil
   }
 
-  /// Corrects a damaged blob, or makes a substitute for it.
+  /// Repairs a damaged blob, or creates a substitute if the blob cannot be repaired.
   ///
-  /// Content can be padded to its length, which is the last field before it. Damaged fields are never decoded.
+  /// A blob of file content can be padded to its original length, which is stored in the field just before the blob. A
+  /// blob of encoded fields is never decoded if it is damaged.
   private mutating func repairOrReplaceBlob(
     digest: [UInt8], repairCode code: ErrorCorrectingChecksum, after pieces: [[UInt8]]
   )

@@ -17,7 +17,8 @@ package struct ServerState: Sendable, Equatable {
   var journalEnd = 0
   /// The CPU time used since the machines last booted, in nanoseconds. It estimates the cost of a replay.
   var work: Int64 = 0
-  /// Whether the journal lacks inputs because it or the disk was full. If so, it cannot be replayed.
+  /// Whether inputs are missing from the journal because the journal reached its size limit or the disk was full. Such
+  /// a journal cannot be replayed.
   var hasGap = false
   /// The clock's speed, in virtual seconds per second of wall time.
   package var speed = 1.0
@@ -54,14 +55,15 @@ package final class StateFile {
   package let bodies: BlobStore
   private var file: Int32 = -1
   private var length = 0
-  /// The length at which the file is compacted.
+  /// The file size, in bytes, at which the state file will next be compacted.
   private var limit = 0
   private var isDirty = false
-  /// The total size of the blobs that the file refers to, and the size of those that are no longer needed.
+  /// The total size of the blobs that the state file refers to.
   private var blobBytes: Int = 0
+  /// The total size of the blobs that the state file refers to but that are no longer needed.
   private var removedBytes: Int = 0
 
-  /// The smallest length at which a file is compacted.
+  /// The minimum file size, in bytes, at which the state file is compacted.
   private static let leastLimit = 4 << 20
 
   /// Prepares to write a state file at this path. Nothing is written until `writeFullState`.
@@ -72,11 +74,12 @@ package final class StateFile {
 
   deinit { if file >= 0 { close(file) } }
 
-  /// Returns whether the piece at this index of an encoded state holds ordinary fields. Such pieces alternate with
-  /// pieces of shared content (`Archive.field(sharing:)`).
+  /// Returns whether the byte chunk at this index of an encoded state contains ordinary encoded fields. Chunks of
+  /// fields alternate with chunks of shared content, which `Archive.field(sharing:)` writes.
   static func holdsEncodedFields(pieceAt index: Int) -> Bool { index % 2 == 0 }
 
-  /// Frees deleted blobs from memory. Once they exceed half of the state's size, the next write compacts the file.
+  /// Frees the memory of blobs that the simulation has deleted. Once the deleted blobs exceed half of the state's size,
+  /// the next write compacts the state file.
   func releaseDeletedBlobs() {
     removedBytes += bodies.releaseUnshared()
     if removedBytes > max(StateFile.leastLimit, (length + blobBytes) / 2) { limit = 0 }
@@ -178,7 +181,8 @@ package final class StateFile {
     return ChecksummedRecordCodec.encodeRecord(archive.exactPieces)
   }
 
-  /// Writes the file's minimum length to a side file, to distinguish a truncated file from a torn last record.
+  /// Records the state file's minimum length in a separate file. A reader can then tell a truncated state file from one
+  /// whose last record was only partly written.
   private func writeLengthFile(length: Int, synced: Bool = false) {
     let note = open(path + ".length", O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
     if note < 0 { return }

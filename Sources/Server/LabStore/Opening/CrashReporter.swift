@@ -97,7 +97,7 @@ package enum CrashReporter {
 }
 
 extension LabFolder {
-  /// The server's crashes since the lab last opened, oldest first.
+  /// One entry for each time that the server has crashed since the lab last opened successfully, oldest first.
   package var crashes: [String] {
     ((try? Files.read(crashesPath)) ?? []).split(separator: 0x0A).map { String(decoding: $0, as: UTF8.self) }
   }

@@ -10,7 +10,8 @@ import World
 
 /// Opens a lab after crashes or file damage. Any loss is reported, and the old files are saved in `recovery`.
 extension LabOpener {
-  /// How many of the last changes are undone after the second crash in a row, the third, and so on.
+  /// The number of most recent changes to undo when the server crashes repeatedly. The first element applies after the
+  /// second crash in a row, the next after the third, and so on.
   package static let rollbackSteps: [Int] = [1, 4, 16, .max]
 
   private var backupNotice: String { "The earlier files are kept in \(Files.absolutePath(folder.recoveryPath))." }
@@ -41,7 +42,8 @@ extension LabOpener {
     }
   }
 
-  /// Warns if the journal's length does not match the one recorded in an apparently intact state.
+  /// Warns if the journal file's length differs from the length recorded in the state file, although the state file
+  /// appears intact.
   func warnIfJournalLengthDiffers(_ serverState: ServerState) {
     let length = Files.size(of: folder.journalPath)
     if length < serverState.journalEnd {
@@ -62,7 +64,8 @@ extension LabOpener {
 
   // MARK: Damage
 
-  /// Recovers a damaged lab from the journal, else from the readable part of its state, else from its last boot.
+  /// Recovers a lab whose state file is damaged. Recovery first tries to replay the journal, then to use the readable
+  /// part of the state file, and finally to use the state saved at the last boot.
   func recover(damaged state: StateFile.Content) throws(LabError) -> OpenedLab {
     let damage = ([state.damage].compactMap { $0 } + state.lost.prefix(5).map { "\($0.path) is damaged or missing." })
       .joined(separator: " ")
@@ -95,9 +98,10 @@ extension LabOpener {
 
   // MARK: Crashes
 
-  /// Undoes the last changes after repeated crashes, whose cause must be in the state.
+  /// Undoes the most recent changes if the server has crashed several times in a row, because the stored state must
+  /// then be causing the crashes.
   ///
-  /// Returns nil after a single crash: the lab then starts from its stored state, without a replay.
+  /// Returns nil after only one crash. The lab then starts from its stored state, without replaying the journal.
   func recoverFromCrashes() throws(LabError) -> OpenedLab? {
     let crashes = folder.crashes
     guard let last = crashes.last else { return nil }

@@ -29,7 +29,7 @@ package struct LabOpener {
     package let store: LabStore
     /// The highest request number used since the lab's machines booted.
     package var lastRequest: UInt64 = 0
-    /// Requests whose clients are gone.
+    /// The requests that were still open when the lab was restored, and whose clients are no longer connected.
     package var orphans: [RequestID] = []
     /// Whether all machines have just booted from their disks.
     package var isBooting = false
@@ -44,9 +44,11 @@ package struct LabOpener {
   private let bodies: BlobStore
   let blobs: BlobStore
 
-  /// The highest CPU cost, in nanoseconds, at which the journal is replayed instead of discarded.
+  /// The maximum estimated CPU time, in nanoseconds, for replaying the journal when a lab opens. A journal that would
+  /// take longer is discarded.
   private static let replayLimit: Int64 = 500_000_000
-  /// The replay limit for the first start of a fork or saved lab, which should continue exactly like the original.
+  /// The maximum CPU time, in nanoseconds, for replaying the journal when a forked or saved lab first starts. The limit
+  /// is high because such a lab should continue exactly like the original.
   private static let replayLimitOfCopy: Int64 = 60_000_000_000
 
   package init(
@@ -143,8 +145,8 @@ package struct LabOpener {
       lastRequest: outcome.lastRequest, orphans: outcome.open)
   }
 
-  /// Opens a folder that has a journal but no state. All inputs are applied, even if this build diverges from the one
-  /// that wrote them.
+  /// Opens a lab folder in the oldest format, which has a journal but no state file. All journaled inputs are replayed,
+  /// even if this swarmlab version behaves differently from the version that recorded them.
   private func openFormat1Folder() throws(LabError) -> OpenedLab {
     let past = try RecordedHistory(folder.path, plan)
     let records = past.journal.records

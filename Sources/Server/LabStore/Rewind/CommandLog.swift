@@ -18,7 +18,8 @@ package struct CommandLog {
     let start: Position
     /// A description of the command's first change, shown to the user.
     let summary: String
-    /// The key that later changes must match to belong to this command, or nil if none can.
+    /// The key that a later change must have to be grouped into this command. Nil if no later change can be grouped
+    /// into it.
     let group: CommandGroupingKey?
     var changeCount: Int = 1
   }
@@ -28,7 +29,8 @@ package struct CommandLog {
     case header(String)
   }
 
-  /// A request that counts as a change unless its response shows that it had no effect.
+  /// A request that is provisionally recorded as a change to the lab. The record is removed if the response shows that
+  /// the request had no effect.
   package struct PendingChange {
     fileprivate let command: Int
     fileprivate let instant: Instant
@@ -51,8 +53,8 @@ package struct CommandLog {
 
   private static let countLimit: Int = 1_000
 
-  /// Records a client's request, or returns nil if it is read-only. A build belongs to the client that pinged last,
-  /// since BuildKit sends it on that client's behalf.
+  /// Records a client's request as a change. Returns nil if the request is read-only. A build request is attributed to
+  /// the client that last sent `/_ping`, because BuildKit sends the request on that client's behalf.
   mutating func record(_ request: EngineRequest, isFromBuildKit: Bool, at position: Position) -> PendingChange? {
     let agent = request.header("User-Agent")
     if request.path.hasSuffix("/_ping") { ping = (agent, nextNumber()) }
@@ -83,7 +85,7 @@ package struct CommandLog {
     if commands[index].changeCount == 0 { commands.remove(at: index) }
   }
 
-  /// Forgets the commands from an offset of the journal on, and returns the first of them.
+  /// Removes the commands that began at or after the given journal offset, and returns the earliest removed command.
   mutating func removeAll(from journalEnd: Int) -> Command? {
     ping = nil
     guard let index = commands.firstIndex(where: { $0.start.journalEnd >= journalEnd }) else { return nil }

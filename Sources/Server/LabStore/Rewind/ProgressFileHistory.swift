@@ -2,17 +2,20 @@ import EngineTypes
 import OSSupport
 import SimBase
 
-/// The versions that a lab's progress file has had since the lab started, for rewinds and forks.
+/// Keeps every version of a lab's lesson progress file since the lab started, so that a rewind or fork can restore the
+/// matching version.
 ///
-/// Sessions write that file from their own processes. Each first asks the server for the current instant and stores it
-/// in the file, so a server that checks the file at every control request sees every version.
+/// Lesson sessions write the file from their own processes. Before each write, a session asks the server for the
+/// current virtual time and stores that time in the file. The server checks the file at every control request, so it
+/// sees every version.
 package struct ProgressFileHistory {
   /// The key under which the file's leading JSON stores the instant of the write, in nanoseconds.
   package static let instantKey: String = "at"
 
   private struct Version {
     let position: CommandLog.Position
-    /// The file's header and the terminals' files. The files share storage with the previous version if equal.
+    /// The progress file's content, split into its header and the terminals' saved files. If the saved files equal
+    /// those of the previous version, both versions share the same storage.
     var content: (head: [UInt8], files: [UInt8])?
     let sharesFiles: Bool
   }
@@ -22,7 +25,8 @@ package struct ProgressFileHistory {
   private var versions: [Version] = []
   private var stamp: FileStamp?
 
-  /// The total size beyond which the oldest versions' content is dropped.
+  /// The maximum total size of the stored versions, in bytes. Above this size, the content of the oldest versions is
+  /// discarded.
   private static let byteLimit: Int = 32 << 20
 
   init(of folder: LabFolder) { path = folder.progressPath }

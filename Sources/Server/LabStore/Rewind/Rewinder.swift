@@ -41,7 +41,8 @@ package final class Rewinder {
   let folder: LabFolder
   private let served: ServedSimulation
   private let openRequests: () -> [RequestID]
-  /// The snapshots, or nil once the journal has a gap.
+  /// The snapshots from which rewinds start. Nil once an input is missing from the journal, which makes rewinding
+  /// impossible.
   private var snapshots: SnapshotStore?
   private var log: CommandLog = CommandLog()
   private var progress: ProgressFileHistory
@@ -63,7 +64,7 @@ package final class Rewinder {
     recordProgressFile()
   }
 
-  /// A snapshot of the current state. No input may be pending.
+  /// A snapshot of the lab's current state. Read this property only when no input is waiting to be applied.
   package var present: LabSnapshot {
     var simulation = served.simulation
     simulation.timeline = nil
@@ -74,7 +75,7 @@ package final class Rewinder {
 
   // MARK: Recording
 
-  /// Takes a snapshot if one is due. No input may be pending.
+  /// Takes a snapshot if one is due. Call this method only when no input is waiting to be applied.
   package func snapshotIfDue() {
     if store.serverState.hasGap {
       snapshots = nil

@@ -46,8 +46,8 @@ public struct SavedLab {
       }
   }
 
-  /// Completes a copy (`LabFolder.beginCopy`) by writing the files. For a fork, `original` is the source lab, whose
-  /// list of readable folders on the user's machine is inherited.
+  /// Writes the saved lab's files into a folder that was prepared for a copy. For a fork, `original` is the source lab;
+  /// the copy may read the same folders on the user's machine as the source lab.
   public func unpack(into folder: LabFolder, original: LabFolder?) throws(LabError) {
     // While this file exists, containers see only the laptop folders that the user mounts from now on.
     if original == nil { try Files.write([], to: folder.progressPath) }
@@ -62,7 +62,8 @@ public struct SavedLab {
     try folder.finishCopy()
   }
 
-  /// Returns the lesson record with its path reduced to the file name.
+  /// Returns the stored lesson data with the directory removed from the lesson's path, so that only the file name
+  /// remains.
   static func removingDirectoryPath(lesson: [UInt8]) -> [UInt8] {
     let kept = (try? JSON.parse(lesson)) ?? .null
     let name = kept["path"].string?.split(separator: "/").last ?? "lesson"

@@ -44,7 +44,7 @@ struct SnapshotStore {
     }
   }
 
-  /// Returns the index of the last snapshot at or before a point.
+  /// Returns the index of the last snapshot taken at or before the given virtual time and journal offset.
   func index(atOrBefore instant: Instant, journalEnd: Int) -> Int {
     all.lastIndex { $0.now <= instant && $0.journalEnd <= journalEnd } ?? 0
   }

@@ -2,9 +2,10 @@ import Simulation
 import Timeline
 import World
 
-/// Timeline recording for the dashboard. Nothing is recorded until `fullTimelineFrame` is first called.
+/// Records the simulation's timeline for the dashboard. Recording starts at the first call of `fullTimelineFrame`.
 extension ServedSimulation {
-  /// Returns the full state as of the last frame that was taken, and starts recording if necessary.
+  /// Returns a timeline frame with the complete state, as of the frame that was most recently taken. Starts timeline
+  /// recording if it is not running.
   package func fullTimelineFrame() -> TimelineFrame {
     let recorder = simulation.timeline ?? TimelineRecorder(world)
     simulation.timeline = recorder
@@ -20,7 +21,8 @@ extension ServedSimulation {
     return simulation.timeline?.finishAndTakeFrames(of: world) ?? []
   }
 
-  /// The number of events until the timeline next changes, or nil if it does not change within a virtual minute.
+  /// The number of simulation events that must run before the dashboard's timeline next changes. Nil if the timeline
+  /// does not change within one minute of virtual time.
   package var eventsUntilTimelineChange: Int? {
     (simulation.timeline ?? TimelineRecorder(world)).eventCountUntilNextMarker(in: world)
   }

@@ -47,9 +47,9 @@ package class ServedSimulation {
     self.persisted = persisted
   }
 
-  /// Creates a simulation whose nodes have just booted, either new or from their persisted disks.
+  /// Creates a simulation whose nodes have just booted, either as new machines or from their persisted disks.
   ///
-  /// Each epoch has its own seed, so that no ID is generated twice.
+  /// `epoch` counts the boots of the lab. Each boot uses a different random seed, so that no ID is generated twice.
   package init(_ plan: LabPlan, from kept: PersistedWorld? = nil, epoch: UInt64 = 0, isFormat1: Bool = false) {
     let nodes = plan.nodes.map { WorldPlan.NodePlan(name: $0.name, ip: $0.address, daemon: $0.daemon) }
     var rng = SeededRNG(seed: plan.seed, label: "epoch/\(epoch)")

@@ -2,7 +2,8 @@ import EngineTypes
 import LabStore
 import SimBase
 
-/// The lab's resources on the real engine. They carry the lab's labels, and nothing else is listed, stopped or removed.
+/// Manages the lab's containers, volumes and images on the real engine. These resources carry the lab's labels, and
+/// resources without those labels are never listed, stopped or removed.
 extension RealEngineClient {
   static let ownerLabel = "swarmlab.owner"
   /// The label on a real container whose value is the ID that the container has in the simulation.

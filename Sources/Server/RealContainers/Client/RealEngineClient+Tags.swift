@@ -2,11 +2,12 @@ import Crypto
 import EngineTypes
 import SimBase
 
-/// The lab's own tags on the real engine. `down` removes them all.
+/// Manages the image tags that the lab adds on the real engine. `swarmlab down` removes them all.
 ///
-/// A *hold* is a tag that pins an image in use, because the containerd store deletes an image with its last tag. An
-/// *alias* is a name from `docker tag` in the lab, added to the real engine during a build or save. A marker tag
-/// records each alias, so that it can be cleaned up after a kill.
+/// A *hold* is a tag that keeps an image in use from being deleted, because the containerd store deletes an image when
+/// its last tag is removed. An *alias* is a name created by `docker tag` in the lab, which is added to the real engine
+/// during a build or save. An extra marker tag records each alias, so that the alias can be cleaned up if the lab's
+/// process is killed.
 extension RealEngineClient {
   private static let tagPrefix: String = "swarmlab-held-"
   private var ownRepository: String { Self.tagPrefix + SHA256.hexDigest(owner).prefix(12) }

@@ -3,7 +3,8 @@ import EngineTypes
 import SimBase
 import SimSockets
 
-/// The lab's connection to a real container's network sidecar (its *plug*), which runs `SidecarProgram`.
+/// The lab's connection to the sidecar container that relays a real container's network traffic. The sidecar runs
+/// `SidecarProgram`.
 @RealContainerActor final class NetworkSidecar {
   let router: PacketRouter
   private let connection: DuplexStream

@@ -5,7 +5,7 @@ import SimSockets
 /// Translates a real container's IP packets into `NetAction`s, and `NetEvent`s into packets. DNS, virtual IPs, the
 /// routing mesh and faults are thus simulated in the same way for real and simulated containers.
 final class PacketRouter {
-  /// The protocol and addresses that identify a connection. `near` is the container's side.
+  /// The protocol and addresses that identify a connection. `near` is the address at the container's end.
   private struct ConnectionKey: Hashable {
     var kind: IPv4Packet.IPProtocolNumber
     var near: SocketAddress
@@ -22,7 +22,7 @@ final class PacketRouter {
   }
 
   static let tickMilliseconds = 250
-  /// A UDP flow expires after one minute without datagrams.
+  /// The number of timer ticks without a datagram after which a UDP flow expires. The ticks add up to one minute.
   private static let idleTickLimit = 60_000 / tickMilliseconds
   private static let pendingPingLimit = 256
 

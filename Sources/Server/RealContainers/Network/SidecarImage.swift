@@ -21,9 +21,10 @@ import SimBase
     nonisolated static let platform = "linux/amd64"
   #endif
 
-  /// The paths of the loaded shared libraries, including the dynamic loader.
+  /// The paths of the shared libraries that this process has loaded, including the dynamic loader.
   ///
-  /// Source: glibc `elf/link.h`. A handle is a `link_map`: an address, a name, a section, the next one.
+  /// Source: glibc `elf/link.h`. A library handle points to a `link_map`, whose fields are the load address, the file
+  /// name, the dynamic section and the next `link_map`.
   nonisolated static let libraries: [String] = {
     var paths: [String] = []
     #if os(Linux)

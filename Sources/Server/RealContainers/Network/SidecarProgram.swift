@@ -13,7 +13,8 @@ enum SidecarFrameKind: UInt8 {
   case packet
   /// The DNS client's address as a `sockaddr_in`, followed by a DNS message.
   case name
-  /// A request with the container's addresses and files, or the sidecar's reply: an error message, empty on success.
+  /// Configures the container's network. A frame from the lab carries the container's addresses and files. The
+  /// sidecar's reply carries an error message, or is empty on success.
   case setUp
 
   static let askerSize = 16

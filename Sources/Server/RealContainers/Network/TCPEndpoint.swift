@@ -38,7 +38,8 @@ struct TCPEndpoint {
   var isOver: Bool { phase == .over }
   var backlog: Int { waiting.count }
 
-  /// Creates the peer for a container's outgoing `syn`. If `syn` is nil, starts an incoming connection instead.
+  /// Creates the endpoint that answers a SYN sent by the container. If `syn` is nil, the endpoint instead opens a new
+  /// connection to the container.
   init(_ socket: SocketNumber, replyingToSYN syn: TCPSegment?) {
     self.socket = socket
     phase = syn == nil ? .synSent : .synReceived
