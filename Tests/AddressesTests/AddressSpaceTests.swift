@@ -4,7 +4,7 @@ import Testing
 
 @Suite struct IPv4InterfaceTests {
   @Test("an interface address keeps the host bits that its subnet masks out") func bits() throws {
-    let interface = try #require(IPv4Interface("10.0.1.77/24"))
+    let interface = try #require(IPv4AddressWithPrefix("10.0.1.77/24"))
     #expect(interface.description == "10.0.1.77/24")
     #expect(interface.subnet.description == "10.0.1.0/24")
     #expect(interface.address.description == "10.0.1.77")
@@ -13,7 +13,7 @@ import Testing
   @Test(
     "an interface address with a missing or invalid prefix length is rejected",
     arguments: ["", "10.0.1.0", "10.0.1.0/33", "10.0.1.0/", "10.0.1.0/x", "10.0.1.0/-1", "10.0.1/24", "fd00::/64"])
-  func refused(text: String) { #expect(IPv4Interface(text) == nil) }
+  func refused(text: String) { #expect(IPv4AddressWithPrefix(text) == nil) }
 }
 
 /// Source: moby/moby `daemon/libnetwork/ipams/defaultipam/address_space_test.go`, `allocator_test.go`; measured examples.
@@ -21,7 +21,7 @@ import Testing
   @Test("a swarm allocates the lowest free subnet, and reuses a freed one immediately") func lowestFree()
     throws
   {
-    var space = AddressSpace(PredefinedPool.swarm)
+    var space = IPAMAddressSpace(DefaultAddressPool.swarm)
     let ids = try (0..<3).map { _ in try space.requestPool(subnet: "") }
     #expect(ids.map(\.subnet.description) == ["10.0.0.0/24", "10.0.1.0/24", "10.0.2.0/24"])
     space.releasePool(ids[1])
@@ -30,7 +30,7 @@ import Testing
   }
 
   @Test("an engine allocates 31 local subnets, then its pools are exhausted") func localPools() throws {
-    var space = AddressSpace(PredefinedPool.local)
+    var space = IPAMAddressSpace(DefaultAddressPool.local)
     var subnets: [String] = []
     while let id = try? space.requestPool(subnet: "") { subnets.append(id.subnet.description) }
     #expect(subnets.count == 31)
@@ -42,14 +42,14 @@ import Testing
   }
 
   @Test("automatic allocation avoids the host's own subnets, but an explicit request does not") func avoiding() throws {
-    var space = AddressSpace(PredefinedPool.local)
+    var space = IPAMAddressSpace(DefaultAddressPool.local)
     let taken = try ["172.17.5.0/24", "172.18.0.0/15"].map { try #require(IPv4Subnet($0)) }
     #expect(try space.requestPool(subnet: "", avoiding: taken).subnet.description == "172.20.0.0/16")
     #expect(try space.requestPool(subnet: "172.17.5.0/24", avoiding: taken).subnet.description == "172.17.5.0/24")
   }
 
   @Test("a subnet that overlaps one in use is rejected unless it has an IP range") func overlaps() throws {
-    var space = AddressSpace(PredefinedPool.swarm)
+    var space = IPAMAddressSpace(DefaultAddressPool.swarm)
     _ = try space.requestPool(subnet: "10.0.0.0/16")
     #expect(throws: IPAMError.poolOverlaps) { try space.requestPool(subnet: "10.0.3.0/24") }
     #expect(throws: IPAMError.poolOverlaps) { try space.requestPool(subnet: "10.0.0.0/16") }
@@ -66,7 +66,7 @@ import Testing
   }
 
   @Test("a request that gives only a prefix length is allocated from the pools") func sizeOnly() throws {
-    var space = AddressSpace(PredefinedPool.swarm)
+    var space = IPAMAddressSpace(DefaultAddressPool.swarm)
     #expect(try space.requestPool(subnet: "0.0.0.0/20").subnet.description == "10.0.0.0/20")
     #expect(try space.requestPool(subnet: "").subnet.description == "10.0.16.0/24")
     #expect(throws: IPAMError.invalidPool) { try space.requestPool(subnet: "0.0.0.0/4") }
@@ -75,9 +75,9 @@ import Testing
   }
 
   @Test("a pool nested in another is dropped, and several pools are used in order") func pools() throws {
-    var space = AddressSpace(
+    var space = IPAMAddressSpace(
       try [("20.0.0.0/23", 24), ("10.9.0.0/16", 24), ("10.9.4.0/22", 24), ("10.8.0.0/24", 24)].map {
-        PredefinedPool(try #require(IPv4Subnet($0.0)), subnetLength: $0.1)
+        DefaultAddressPool(try #require(IPv4Subnet($0.0)), subnetLength: $0.1)
       })
     #expect(try space.requestPool(subnet: "").subnet.description == "10.8.0.0/24")
     for index in 0..<256 { #expect(try space.requestPool(subnet: "").subnet.description == "10.9.\(index).0/24") }
@@ -88,9 +88,9 @@ import Testing
 
   @Test("serial allocation returns .1, .2 … and reuses freed addresses only after wrapping around") func serial() throws
   {
-    var space = AddressSpace(PredefinedPool.swarm)
+    var space = IPAMAddressSpace(DefaultAddressPool.swarm)
     let id = try space.requestPool(subnet: "10.0.9.0/29")
-    let next = { (space: inout AddressSpace) in try space.requestAddress(in: id, isSerial: true).description }
+    let next = { (space: inout IPAMAddressSpace) in try space.requestAddress(in: id, isSerial: true).description }
     for host in 1...4 { #expect(try next(&space) == "10.0.9.\(host)/29") }
     space.releaseAddress(try #require(IPv4Address("10.0.9.2")), in: id)
     #expect(try next(&space) == "10.0.9.5/29")
@@ -100,7 +100,7 @@ import Testing
   }
 
   @Test("allocation on a local network takes the lowest free address") func lowestAddress() throws {
-    var space = AddressSpace(PredefinedPool.local)
+    var space = IPAMAddressSpace(DefaultAddressPool.local)
     let id = try space.requestPool(subnet: "")
     for host in 1...3 {
       #expect(try space.requestAddress(in: id, isSerial: false).description == "172.17.0.\(host)/16")
@@ -112,7 +112,7 @@ import Testing
   @Test("the first address of an IP range is allocatable, and the gateway may lie outside the range") func range()
     throws
   {
-    var space = AddressSpace(PredefinedPool.swarm)
+    var space = IPAMAddressSpace(DefaultAddressPool.swarm)
     let id = try space.requestPool(subnet: "10.50.0.0/24", range: "10.50.0.128/28")
     _ = try space.requestAddress(in: id, preferring: IPv4Address("10.50.0.254"), isSerial: true)
     #expect(try space.requestAddress(in: id, isSerial: true).description == "10.50.0.128/24")
@@ -126,7 +126,7 @@ import Testing
   }
 
   @Test("network and broadcast address are never given out, except in a /31 or /32") func edges() throws {
-    var space = AddressSpace(PredefinedPool.swarm)
+    var space = IPAMAddressSpace(DefaultAddressPool.swarm)
     let usable = [("10.1.0.0/30", 2), ("10.2.0.0/31", 2), ("10.3.0.0/32", 1), ("10.4.0.0/24", 254)]
     for (subnet, count) in usable {
       let id = try space.requestPool(subnet: subnet)
@@ -139,10 +139,10 @@ import Testing
   func twin(seed: UInt64) throws {
     var rng = SeededRNG(seed: seed, label: "subnets")
     let blocks = try [("10.0.0.0/21", 24), ("10.1.0.0/24", 26)].map {
-      PredefinedPool(try #require(IPv4Subnet($0.0)), subnetLength: $0.1)
+      DefaultAddressPool(try #require(IPv4Subnet($0.0)), subnetLength: $0.1)
     }
-    var space = AddressSpace(blocks)
-    var held: [PoolID] = []
+    var space = IPAMAddressSpace(blocks)
+    var held: [AddressPoolID] = []
     for _ in 0..<80 {
       switch rng.nextBelow(3) {
       case 0 where !held.isEmpty: space.releasePool(held.remove(at: rng.int(in: 0..<held.count)))

@@ -10,7 +10,8 @@ import World
 
 /// An engine in process, its BuildKit, and a client that makes the calls that buildx makes.
 final class BuildKitFixture: BuildEngine {
-  var lab = Simulation(WorldPlan(seed: 5, nodes: [WorldPlan.NodePlan(name: "node1", ip: "10.0.0.11")]))
+  var lab = Simulation(
+    WorldConfiguration(seed: 5, nodes: [WorldConfiguration.NodePlan(name: "node1", ip: "10.0.0.11")]))
   /// The files in the client's single context directory, and its secrets.
   var files = SortedMap<String, String>()
   var secrets = SortedMap<String, String>()
@@ -114,7 +115,7 @@ final class BuildKitFixture: BuildEngine {
 
   // MARK: The engine
 
-  var date: Timestamp { Epoch.fixed.date(lab.now) }
+  var date: Timestamp { VirtualTimeEpoch.fixed.date(at: lab.now) }
 
   func schedule(after duration: Duration, _ body: @escaping () -> Void) { timers.append(body) }
 
@@ -128,7 +129,7 @@ final class BuildKitFixture: BuildEngine {
     var isWanted = true
     due.append { [self] in
       while isWanted, let bytes = lab.readResponseBody(id, by: limit) { hear(bytes) }
-      if isWanted, lab.hasEnded(id) { end(nil) }
+      if isWanted, lab.hasResponseEnded(id) { end(nil) }
     }
     return { [self] in
       isWanted = false

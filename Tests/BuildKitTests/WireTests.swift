@@ -11,7 +11,7 @@ import Testing
   {
     let filter = BuildKitCallFilter()
     var verdicts: [BuildKitCallFilter.FilterDecision] = []
-    let client = GRPCConnection(write: { verdicts.append(filter.filter($0)) }, hangUp: {})
+    let client = GRPCConnection(write: { verdicts.append(filter.inspectClientBytes($0)) }, hangUp: {})
     client.startCall(method: "/moby.buildkit.v1.Control/Solve").send(
       PBSolveRequest.with { ($0.exporter, $0.exporterOptions) = ("moby", ["name": "app"]) })
     #expect(verdicts.last == .pass(building: ["app"]))

@@ -18,7 +18,7 @@ import Testing
     var tree = FileTree()
     try tree.makeDirectory("/there", at: .zero)
     let copy = BuildFileCopier(from: try context(), isFromContext: true, isAddition: false, owner: nil)
-    _ = try copy.copyMatchingFiles(patterns, to: target, workingDirectory: "/w", into: &tree, at: .zero)
+    _ = try copy.copyMatchingFilesReturningDigest(patterns, to: target, workingDirectory: "/w", into: &tree, at: .zero)
     return try ["/", "/w", "/there", "/new"].flatMap { folder in
       try tree.isDirectory(folder) ? tree.listDirectory(folder).map { FileTree.normalizedPath(folder + "/" + $0) } : []
     }
@@ -57,7 +57,8 @@ import Testing
     func digest(_ tree: FileTree) throws -> String {
       var target = FileTree()
       let copy = BuildFileCopier(from: tree, isFromContext: true, isAddition: false, owner: nil)
-      return try copy.copyMatchingFiles(["a.txt"], to: "/x", workingDirectory: "/", into: &target, at: .zero)
+      return try copy.copyMatchingFilesReturningDigest(
+        ["a.txt"], to: "/x", workingDirectory: "/", into: &target, at: .zero)
     }
     #expect(try digest(one) == digest(two))
     try one.write("/a.txt", contents: [1], at: .zero)

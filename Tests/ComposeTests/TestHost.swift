@@ -19,7 +19,7 @@ final class TestHost: CLIHost {
 
   var isInterrupted: Bool { interrupted() }
 
-  func write(_ bytes: [UInt8], to stream: CLIStream) {
+  func write(_ bytes: [UInt8], to stream: CLIStandardStream) {
     if stream == .error { errors += bytes } else { output += bytes }
     screen += bytes
   }
@@ -29,7 +29,7 @@ final class TestHost: CLIHost {
     return input.isEmpty ? nil : input
   }
 
-  func isTerminal(_ stream: CLIStream) -> Bool { terminalSize != nil }
+  func isTerminal(_ stream: CLIStandardStream) -> Bool { terminalSize != nil }
 
   func readFile(_ path: String) throws(HostFileError) -> [UInt8] {
     guard let text = files[path] else { throw HostFileError(reason: "no such file or directory") }

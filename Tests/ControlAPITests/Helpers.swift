@@ -39,9 +39,9 @@ final class Leader {
   }
 
   /// Submits a request, commits what it writes and returns its answer.
-  func ask(_ request: ControlRequest) -> Result<ControlReply, APIError> {
+  func ask(_ request: ControlAPIRequest) -> Result<ControlAPIReply, APIError> {
     calls += 1
-    let id = ControlCallID(calls)
+    let id = ControlAPICallID(calls)
     api.submitRequest(callID: id, request: request, raft: raft, in: store, rng: &rng)
     settle()
     let answers = api.takeResponses()
@@ -67,13 +67,13 @@ final class Leader {
   }
 
   /// Returns the error's message and status, or nil if the request succeeded.
-  func refusal(_ request: ControlRequest) -> (message: String, status: Int)? {
+  func refusal(_ request: ControlAPIRequest) -> (message: String, status: Int)? {
     if case .failure(let error) = ask(request) { return (error.message, error.status) }
     return nil
   }
 
   /// Returns the ID of the object that a request created, or nil if it was rejected.
-  func make(_ request: ControlRequest) -> String? {
+  func make(_ request: ControlAPIRequest) -> String? {
     if case .success(.created(let id, _)) = ask(request) { return id }
     return nil
   }
@@ -140,8 +140,8 @@ func spec(_ name: String, _ change: (inout ServiceSpec) -> Void = { _ in }) -> S
 }
 
 /// A request to make a service.
-func creation(_ name: String, _ change: (inout ServiceSpec) -> Void = { _ in }) -> ControlRequest {
-  .createService(ServiceSubmission(spec(name, change)))
+func creation(_ name: String, _ change: (inout ServiceSpec) -> Void = { _ in }) -> ControlAPIRequest {
+  .createService(ServiceSpecWithLocalNetworks(spec(name, change)))
 }
 
 extension ServiceSpec {

@@ -43,7 +43,7 @@ import Testing
   @Test("a missing object gives the not-found message of its type") func notFound() {
     let leader = Leader()
     for (request, kind, status) in [
-      (ControlRequest.getNode("nope"), "node", 404), (.getService("nope", insertDefaults: false), "service", 404),
+      (ControlAPIRequest.getNode("nope"), "node", 404), (.getService("nope", insertDefaults: false), "service", 404),
       (.getTask("nope"), "task", 404), (.getSecret("nope"), "secret", 404), (.getConfig("nope"), "config", 404),
       (.getNetwork("nope"), "network", 500),
     ] {

@@ -7,7 +7,7 @@ import Testing
 
 /// Networks. Source: moby/swarmkit `manager/controlapi/network.go`.
 @Suite struct NetworkTests {
-  private func network(_ name: String, _ change: (inout NetworkSpec) -> Void = { _ in }) -> ControlRequest {
+  private func network(_ name: String, _ change: (inout NetworkSpec) -> Void = { _ in }) -> ControlAPIRequest {
     var spec = NetworkSpec()
     spec.annotations.name = name
     spec.driver = DriverSpec(name: "overlay")
@@ -209,7 +209,7 @@ import Testing
     let leader = Leader()
     let secretID = try #require(leader.make(.createSecret(draft("pw"))))
     let configID = try #require(leader.make(.createConfig(draft("conf"))))
-    func using(_ name: String) -> ControlRequest {
+    func using(_ name: String) -> ControlAPIRequest {
       creation(name) { spec in
         spec.container { container in
           container.secrets = [secret(secretID, "pw", file: "pw")]
@@ -261,8 +261,8 @@ import Testing
 
 /// The cluster object. Source: moby/swarmkit `manager/controlapi/cluster.go`.
 @Suite struct ClusterTests {
-  private func settings(_ change: (inout ClusterSettings) -> Void = { _ in }) -> ClusterSettings {
-    var settings = ClusterSettings()
+  private func settings(_ change: (inout ClusterSpecPatch) -> Void = { _ in }) -> ClusterSpecPatch {
+    var settings = ClusterSpecPatch()
     settings.nodeCertExpiry = .hours(2160)
     change(&settings)
     return settings
@@ -281,7 +281,7 @@ import Testing
 
   @Test("swarm init keeps the defaults of settings that it does not specify") func merges() {
     let leader = Leader()
-    var given = ClusterSettings()
+    var given = ClusterSpecPatch()
     given.taskHistoryRetentionLimit = 2
     given.autoLockManagers = true
     #expect(leader.refusal(.initializeCluster(given)) == nil)
@@ -364,7 +364,7 @@ import Testing
     spec.annotations.name = "net"
     spec.driver = DriverSpec(name: "overlay")
     #expect(leader.make(.createNetwork(spec)) != nil)
-    let request = AttachmentRequest(container: "abc", network: "net", addresses: ["10.0.1.9"], node: node)
+    let request = NetworkAttachRequest(container: "abc", network: "net", addresses: ["10.0.1.9"], node: node)
     let refusal = leader.refusal(.attachNetwork(request))
     #expect(refusal?.message == rpc("PermissionDenied", "network net not manually attachable"))
     #expect(refusal?.status == 403)
@@ -406,14 +406,15 @@ import Testing
     let leader = Leader()
     let store = leader.store
     leader.api.submitRequest(
-      callID: ControlCallID(1), request: creation("a"), raft: RaftMembershipView(), in: store, rng: &leader.rng)
+      callID: ControlAPICallID(1), request: creation("a"), raft: RaftMembershipView(), in: store, rng: &leader.rng)
     leader.api.submitRequest(
-      callID: ControlCallID(2), request: creation("b"), raft: RaftMembershipView(), in: store, rng: &leader.rng)
+      callID: ControlAPICallID(2), request: creation("b"), raft: RaftMembershipView(), in: store, rng: &leader.rng)
     leader.api.submitRequest(
-      callID: ControlCallID(3), request: .getService("a", insertDefaults: false), raft: RaftMembershipView(), in: store,
+      callID: ControlAPICallID(3), request: .getService("a", insertDefaults: false), raft: RaftMembershipView(),
+      in: store,
       rng: &leader.rng
     )
-    #expect(leader.api.takeResponses().map(\.id) == [ControlCallID(3)])
+    #expect(leader.api.takeResponses().map(\.id) == [ControlAPICallID(3)])
     var tx = Transaction(store, version: 1, at: .zero)
     leader.api.writeChanges(&tx, rng: &leader.rng)
     #expect(tx.changes.count == 1)
@@ -421,9 +422,9 @@ import Testing
     #expect(leader.api.takeResponses().isEmpty)
     for change in tx.changes { _ = leader.store.apply(change) }
     leader.api.didCommitWrite(in: leader.store, at: .zero)
-    #expect(leader.api.takeResponses().map(\.id) == [ControlCallID(1)])
+    #expect(leader.api.takeResponses().map(\.id) == [ControlAPICallID(1)])
     leader.settle()
-    #expect(leader.api.takeResponses().map(\.id) == [ControlCallID(2)])
+    #expect(leader.api.takeResponses().map(\.id) == [ControlAPICallID(2)])
     #expect(leader.service("a").meta.version != leader.service("b").meta.version)
   }
 
@@ -431,7 +432,7 @@ import Testing
     let leader = Leader()
     for id in 1...2 {
       leader.api.submitRequest(
-        callID: ControlCallID(UInt64(id)), request: creation("web"), raft: RaftMembershipView(), in: leader.store,
+        callID: ControlAPICallID(UInt64(id)), request: creation("web"), raft: RaftMembershipView(), in: leader.store,
         rng: &leader.rng)
     }
     leader.settle()

@@ -19,8 +19,8 @@ import Testing
     return leader
   }
 
-  private static func update(_ leader: Leader, _ change: (inout ClusterSettings) -> Void) -> String? {
-    var settings = ClusterSettings()
+  private static func update(_ leader: Leader, _ change: (inout ClusterSpecPatch) -> Void) -> String? {
+    var settings = ClusterSpecPatch()
     change(&settings)
     let version = leader.store.cluster?.value.meta.version ?? 0
     return leader.refusal(.updateCluster(version: version, settings, KeyRotationOptions()))?.message
@@ -32,7 +32,7 @@ import Testing
     let key = P256.PrivateKey(rng: &rng)
     let der = DER.sequence(DER.integer([1]), DER.octetString(key.bytes))
     return (
-      AuthorityCertificate.makeRootPEM(key: key, serial: [7], at: .zero),
+      ParsedCACertificate.makeRootPEM(key: key, serial: [7], at: .zero),
       PEM.encode(label: "EC PRIVATE KEY", bytes: der)
     )
   }
@@ -57,7 +57,7 @@ import Testing
     let block = try #require(PEM.parseBlocks(in: after.crossSigned).first)
     let parts = try #require(DERValue(block.bytes)).parts
     let signature = try #require(DERValue(Array(parts[2].content.dropFirst()))).parts
-    let publicKey = try #require(AuthorityCertificate.parseBundle(in: before.rootCA.certificate)?.first?.publicKeyBits)
+    let publicKey = try #require(ParsedCACertificate.parseBundle(in: before.rootCA.certificate)?.first?.publicKeyBits)
     func number(_ value: DERValue) -> [UInt8] { Array(value.content.drop { $0 == 0 }) }
     #expect(
       P256.isValidSignature(

@@ -44,7 +44,7 @@ import Testing
     ])
   func ports(theirs: PublishMode, mine: PublishMode, kind: String?) {
     let leader = Leader()
-    func publishing(_ name: String, _ mode: PublishMode, _ protocol: PortProtocol = .tcp) -> ControlRequest {
+    func publishing(_ name: String, _ mode: PublishMode, _ protocol: PortProtocol = .tcp) -> ControlAPIRequest {
       creation(name) { spec in
         spec.endpoint = EndpointSpec()
         spec.endpoint?.ports = [port(8080, mode, `protocol`)]
@@ -104,10 +104,11 @@ import Testing
   @Test("a service on a local-scope network is rejected, and the error names the network") func localNetwork() {
     let leader = Leader()
     let local = [
-      ServiceSubmission.LocalNetwork(id: "abc", name: "mynet", isPredefined: false),
-      ServiceSubmission.LocalNetwork(id: "def", name: "bridge", isPredefined: true),
+      ServiceSpecWithLocalNetworks.EngineLocalNetwork(id: "abc", name: "mynet", isPredefined: false),
+      ServiceSpecWithLocalNetworks.EngineLocalNetwork(id: "def", name: "bridge", isPredefined: true),
     ]
-    let mine = ServiceSubmission(spec("web") { $0.task.networks = [attachment("mynet")] }, localNetworks: local)
+    let mine = ServiceSpecWithLocalNetworks(
+      spec("web") { $0.task.networks = [attachment("mynet")] }, localNetworks: local)
     let refusal = leader.refusal(.createService(mine))
     #expect(refusal?.status == 403)
     #expect(refusal?.message.hasPrefix("The network mynet cannot be used with services.") == true)
@@ -179,7 +180,7 @@ import Testing
       #expect(leader.make(.createNetwork(network)) != nil)
     }
     let old = spec("web") { $0.networks = [attachment("front")] }
-    #expect(leader.make(.createService(ServiceSubmission(old))) != nil)
+    #expect(leader.make(.createService(ServiceSpecWithLocalNetworks(old))) != nil)
     let front = leader.service("web").spec.value.networks.map(\.target)
     #expect(front.first.flatMap { NetworkID($0) } == leader.store.network(named: "front")?.value.id)
     #expect(leader.refusal(.removeNetwork("front"))?.message.contains("is in use by service") == true)
@@ -239,7 +240,7 @@ import Testing
     let second = spec("web") { $0.container { $0.registryAuth = "second" } }
     #expect(leader.refusal(update("web", leader.service("web").meta.version, second)) == nil)
     #expect(auth() == "second")
-    var previous = ServiceUpdate(version: leader.service("web").meta.version, ServiceSubmission(spec("web")))
+    var previous = ServiceUpdate(version: leader.service("web").meta.version, ServiceSpecWithLocalNetworks(spec("web")))
     previous.registryAuthFrom = "previous-spec"
     #expect(leader.refusal(.updateService("web", previous)) == nil)
     #expect(auth() == "first")
@@ -255,7 +256,7 @@ import Testing
         spec.endpoint?.ports = (0..<count).map { port(8080 + UInt32($0)) }
       }
     }
-    #expect(leader.make(.createService(ServiceSubmission(publishing(1)))) != nil)
+    #expect(leader.make(.createService(ServiceSpecWithLocalNetworks(publishing(1)))) != nil)
     #expect(leader.refusal(update("web", leader.service("web").meta.version, publishing(2))) == nil)
   }
 
@@ -323,8 +324,8 @@ func attachment(_ target: String) -> NetworkAttachmentConfig {
   return config
 }
 
-func update(_ name: String, _ version: UInt64, _ spec: ServiceSpec, rollback: String = "") -> ControlRequest {
-  var update = ServiceUpdate(version: version, ServiceSubmission(spec))
+func update(_ name: String, _ version: UInt64, _ spec: ServiceSpec, rollback: String = "") -> ControlAPIRequest {
+  var update = ServiceUpdate(version: version, ServiceSpecWithLocalNetworks(spec))
   update.rollback = rollback
   return .updateService(name, update)
 }

@@ -185,7 +185,7 @@ func config(_ id: String, _ name: String, file: String?) -> ConfigReference {
     earlier.inflict(&both)
     let leader = Leader()
     #expect(
-      leader.refusal(.createService(ServiceSubmission(both)))?.message == rpc(earlier.code, earlier.text))
+      leader.refusal(.createService(ServiceSpecWithLocalNetworks(both)))?.message == rpc(earlier.code, earlier.text))
   }
 
   @Test("a service with a runtime other than containers is rejected") func runtime() {

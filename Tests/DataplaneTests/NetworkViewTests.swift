@@ -16,9 +16,9 @@ struct NetworkViewTests {
   private func table(hasAddress: Bool = true) -> EndpointTable {
     var table = EndpointTable()
     for number in UInt8(1)...3 {
-      let service = ServiceRecord(
+      let service = GossipedServiceRecord(
         id: "web", names: ["web", "www"], virtualAddress: hasAddress ? IPv4Address(10, 0, 1, 2) : nil,
-        ports: [MeshPort(published: 8080, target: 80, transport: .tcp)])
+        ports: [RoutingMeshPort(published: 8080, target: 80, transport: .tcp)])
       let record = EndpointRecord(
         network: network, container: container(number), address: IPv4Address(10, 0, 1, 2 + number),
         names: ["web.\(number).x"], service: service)
@@ -27,8 +27,8 @@ struct NetworkViewTests {
     return table
   }
 
-  private func view(_ table: EndpointTable, from node: Int = 0, at seconds: Int64 = 60) -> NetworkView {
-    NetworkView(of: network, from: HostID(node), table: table, gossip: gossip, at: .zero + .seconds(seconds))
+  private func view(_ table: EndpointTable, from node: Int = 0, at seconds: Int64 = 60) -> NodeViewOfSwarmNetwork {
+    NodeViewOfSwarmNetwork(of: network, from: HostID(node), table: table, gossip: gossip, at: .zero + .seconds(seconds))
   }
 
   @Test("a service name resolves to its virtual IP and tasks.NAME to its tasks, case-insensitively") func names() {

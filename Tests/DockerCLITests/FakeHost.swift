@@ -18,13 +18,13 @@ final class FakeHost: CLIHost {
   var engine: FakeEngine?
   var engines: [String: FakeEngine] = [:]
   /// The TLS credentials that the client last presented.
-  var shown: DockerCredentials?
+  var shown: DockerTLSCredentials?
   var shownTo: String?
 
   var outputText: String { String(decoding: output, as: UTF8.self) }
   var errorText: String { String(decoding: errors, as: UTF8.self) }
 
-  func write(_ bytes: [UInt8], to stream: CLIStream) {
+  func write(_ bytes: [UInt8], to stream: CLIStandardStream) {
     if stream == .error { errors += bytes } else { output += bytes }
   }
 
@@ -33,7 +33,7 @@ final class FakeHost: CLIHost {
     return input.isEmpty ? nil : input
   }
 
-  func isTerminal(_ stream: CLIStream) -> Bool {
+  func isTerminal(_ stream: CLIStandardStream) -> Bool {
     terminals.contains(stream == .input ? 0 : stream == .output ? 1 : 2)
   }
 
@@ -66,7 +66,7 @@ final class FakeHost: CLIHost {
   }
 
   func makeEngineClient(
-    for host: String?, credentials: DockerCredentials, verifying: Bool
+    for host: String?, credentials: DockerTLSCredentials, verifying: Bool
   ) throws(EngineUnreachableError) -> any EngineClient {
     (shown, shownTo) = (credentials, host)
     return try makeEngineClient(for: host)

@@ -34,7 +34,7 @@ import Testing
     ]
     #expect(TLSOptionTests.complaint(words, host) == "")
     #expect(
-      host.shown == DockerCredentials(authority: "ca.pem", certificate: "cert.pem", privateKey: "key.pem"))
+      host.shown == DockerTLSCredentials(authority: "ca.pem", certificate: "cert.pem", privateKey: "key.pem"))
     #expect(host.shownTo == "tcp://192.168.99.100:2376")
     #expect(TLSOptions.unquoted("\"\"a\"\"") == "\"a\"" && TLSOptions.unquoted("\"a'") == "\"a'")
   }
@@ -53,7 +53,7 @@ import Testing
     let host = TLSOptionTests.host()
     host.files["/root/.docker/ca.pem"] = [65]
     #expect(TLSOptionTests.complaint(["--tlsverify", "version", "--format", "x"], host) == "")
-    #expect(host.shown == DockerCredentials(authority: "A", certificate: "", privateKey: ""))
+    #expect(host.shown == DockerTLSCredentials(authority: "A", certificate: "", privateKey: ""))
     #expect(
       TLSOptionTests.complaint(["--tlsverify", "--tlscert", "no.pem", "ps"], host) == TLSOptionTests.missing("no.pem"))
   }

@@ -11,14 +11,14 @@ final class MemoryHost: CLIHost {
   var folders: Set<String> = ["/", "/home", "/home/me"]
   var modes: [String: UInt16] = [:]
   var variables = ["HOME": "/home/me", "SHELL": "/bin/bash"]
-  var terminals: [CLIStream] = []
+  var terminals: [CLIStandardStream] = []
   var terminalSize: (columns: Int, rows: Int)?
   var workingDirectory = "/home/me"
   var isInterrupted = false
 
   init(_ engine: MiniEngine) { self.engine = engine }
 
-  func write(_ bytes: [UInt8], to stream: CLIStream) {
+  func write(_ bytes: [UInt8], to stream: CLIStandardStream) {
     let text = String(decoding: bytes, as: UTF8.self)
     if stream == .error { errors += text } else { output += text }
   }
@@ -28,7 +28,7 @@ final class MemoryHost: CLIHost {
     return input.isEmpty ? nil : input
   }
 
-  func isTerminal(_ stream: CLIStream) -> Bool { terminals.contains(stream) }
+  func isTerminal(_ stream: CLIStandardStream) -> Bool { terminals.contains(stream) }
 
   func readFile(_ path: String) throws(HostFileError) -> [UInt8] {
     guard let bytes = files[path] else { throw HostFileError(reason: "no such file or directory") }

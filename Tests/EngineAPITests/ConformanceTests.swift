@@ -34,7 +34,7 @@ import Testing
       return
     }
     #expect(bytes.last == UInt8(ascii: "\n"))
-    #expect(answer.headerValue("Content-Type") == "application/json")
+    #expect(answer.headerValue(named: "Content-Type") == "application/json")
     #expect(try JSON.parse(bytes).text == row.answer.text)
   }
 
@@ -54,12 +54,12 @@ import Testing
     }
   }
 
-  private func ask(_ request: ControlRequest) -> Result<ControlReply, APIError> {
+  private func ask(_ request: ControlAPIRequest) -> Result<ControlAPIReply, APIError> {
     var api = ControlAPI()
     api.showsDefaultPool = false
     var rng = SeededRNG(seed: 1, label: "conformance")
     let swarm = RecordedSwarm.whole
-    api.submitRequest(callID: ControlCallID(1), request: request, raft: swarm.raft, in: swarm.store, rng: &rng)
+    api.submitRequest(callID: ControlAPICallID(1), request: request, raft: swarm.raft, in: swarm.store, rng: &rng)
     var tx = Transaction(swarm.store, version: 200, at: .zero)
     if api.wantsToWrite { api.writeChanges(&tx, rng: &rng) }
     guard let answer = api.takeResponses().first else { preconditionFailure("\(request) would have changed the swarm") }
@@ -105,7 +105,7 @@ import Testing
     let swarm = RecordedSwarm.whole
     info.swarm.nodeID = swarm.raft.members[0].node
     info.swarm.remoteManagers = swarm.raft.members.map { .init(node: $0.node, address: $0.address) }
-    info.swarm.summary = SwarmSummary(
+    info.swarm.summary = SwarmInfoSummary(
       cluster: try #require(swarm.store.cluster), nodes: 3, managers: swarm.raft.members.count)
     let ours = try JSON.parse(SimulatedAPIResponse.infoResponse(info).rendered(with: .fixed).body)
     let theirs = RecordedSwarm.answer("/info")

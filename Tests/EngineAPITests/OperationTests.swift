@@ -54,12 +54,12 @@ import Testing
 }
 
 @Suite struct ReplyTests {
-  private func body(_ reply: ControlReply, _ shape: ReplyEncoding) -> String {
+  private func body(_ reply: ControlAPIReply, _ shape: ControlReplyHTTPEncoding) -> String {
     String(decoding: SimulatedAPIResponse(.success(reply), as: shape).rendered(with: .fixed).body, as: UTF8.self)
   }
 
   @Test("a create response identifies the new object in the format of its type") func created() {
-    let reply = ControlReply.created(id: "abc", warnings: [])
+    let reply = ControlAPIReply.created(id: "abc", warnings: [])
     #expect(body(reply, .created) == "{\"ID\":\"abc\"}\n")
     #expect(body(reply, .serviceCreated) == "{\"ID\":\"abc\",\"Warnings\":null}\n")
     #expect(body(reply, .networkCreated) == "{\"Id\":\"abc\",\"Warning\":\"\"}\n")
@@ -72,7 +72,7 @@ import Testing
   }
 
   @Test("a node without a description, a network without addresses and an attachment task are encoded") func blanks() {
-    let node = body(.node(NodeReport(Shared(Node()))), .object)
+    let node = body(.node(NodeWithManagerStatus(Shared(Node()))), .object)
     #expect(
       node.contains(
         #""Description":{"Platform":{},"Resources":{},"Engine":{},"TLSInfo":{}},"Status":{"State":"unknown"}}"#))
@@ -156,7 +156,9 @@ import Testing
 /// Source: moby/moby `daemon/events.go`, `daemon/events/filter.go`.
 @Suite struct EventTests {
   private func line(_ event: EventMessage) -> String {
-    String(decoding: event.line.rendered(with: Epoch(zero: Timestamp(unixNanoseconds: 0))), as: UTF8.self)
+    String(
+      decoding: event.line.bytesWithFormattedDates(using: VirtualTimeEpoch(zero: Timestamp(unixNanoseconds: 0))),
+      as: UTF8.self)
   }
 
   @Test("a container event begins with a status field, and a swarm event does not") func lines() {

@@ -107,7 +107,7 @@ private func id<Tag>(_ json: JSON) -> ID<Tag> {
 }
 private func instant(_ json: JSON) -> Instant {
   guard let date = Timestamp(rfc3339: text(json)) else { preconditionFailure("\(json) is no date") }
-  return Epoch.fixed.instant(date)
+  return VirtualTimeEpoch.fixed.instant(at: date)
 }
 private func meta(_ json: JSON) -> ObjectMeta {
   var meta = ObjectMeta()

@@ -81,7 +81,7 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
       return
     }
     if target.contains("//") {
-      #expect(answer.status == 301 && answer.headerValue("Location") == "/images/json")
+      #expect(answer.status == 301 && answer.headerValue(named: "Location") == "/images/json")
     } else {
       #expect(answer.status == 404)
       #expect(answer.headers == [HTTPHeader("Content-Type", "application/json")])
@@ -107,7 +107,7 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
       return
     }
     // Clients that old read plain text.
-    #expect(old.status == 400 && old.headerValue("Content-Type") == "text/plain; charset=utf-8")
+    #expect(old.status == 400 && old.headerValue(named: "Content-Type") == "text/plain; charset=utf-8")
     #expect(
       String(decoding: old.rendered(with: .fixed).body, as: UTF8.self)
         == "client version 1.10 is too old. Minimum supported API version is 1.24, "
@@ -136,10 +136,10 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
     #expect(info.pingHeaderValue == "active/worker")
     info.isManager = true
     let ping = SimulatedAPIResponse.pingResponse(swarmHeaderValue: info.pingHeaderValue, isHead: true)
-    #expect(ping.headerValue("Swarm") == "active/manager" && ping.body.isEmpty)
-    #expect(ping.headerValue("Cache-Control") == "no-cache, no-store, must-revalidate")
+    #expect(ping.headerValue(named: "Swarm") == "active/manager" && ping.body.isEmpty)
+    #expect(ping.headerValue(named: "Cache-Control") == "no-cache, no-store, must-revalidate")
     #expect(ping.headers.map(\.name) == ping.headers.map(\.name).sorted())
-    #expect(SimulatedAPIResponse.emptyResponse(204).headerValue("Content-Type") == nil)
+    #expect(SimulatedAPIResponse.emptyResponse(204).headerValue(named: "Content-Type") == nil)
     #expect(SimulatedAPIResponse.errorResponse(APIError(.notModified, "")).body.isEmpty)
   }
 
@@ -232,10 +232,14 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
       return call.options
     }
     let odd = try #require(options("x"))
-    #expect(throws: APIError(.system, "tail value must be a positive integer or \"all\"")) { try odd.checkTail() }
-    #expect(throws: APIError(.system, "negative tail values not supported")) { try options("-1")?.checkTail() }
+    #expect(throws: APIError(.system, "tail value must be a positive integer or \"all\"")) {
+      try odd.validateTailParameter()
+    }
+    #expect(throws: APIError(.system, "negative tail values not supported")) {
+      try options("-1")?.validateTailParameter()
+    }
     let ten = try #require(options("10"))
-    try ten.checkTail()
+    try ten.validateTailParameter()
     #expect(ten.lineLimit == 10 && ten.since == .zero + .milliseconds(12_500))
     #expect(options("all")?.lineLimit == nil)
   }

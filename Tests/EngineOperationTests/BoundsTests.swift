@@ -49,6 +49,6 @@ import Testing
     let stream = bench.open("GET", "/containers/chat/logs?stdout=1&follow=1")
     let followed = frames(bench.read(stream, for: .seconds(9)))
     #expect(followed.count == 25_001 && followed.last == "1 end\n")
-    #expect(bench.lab.hasEnded(stream))
+    #expect(bench.lab.hasResponseEnded(stream))
   }
 }

@@ -137,7 +137,7 @@ private func boxes() throws -> EngineAPIFixture {
     #expect(frames(bench.read(stream, for: .milliseconds(2_500))).count >= 2)
     try bench.post("/containers/c1/kill", expecting: 204)
     _ = bench.read(stream, for: .seconds(1))
-    #expect(bench.lab.hasEnded(stream))
+    #expect(bench.lab.hasResponseEnded(stream))
   }
 
   @Test("wait sends its response headers immediately, and the exit code when the container exits") func wait() throws {

@@ -14,8 +14,8 @@ struct EngineAPIFixture {
 
   /// Returns a lab of standalone engines.
   static func plain(_ count: Int = 1) -> EngineAPIFixture {
-    let nodes = (0..<count).map { WorldPlan.NodePlan(name: "node\($0 + 1)", ip: "10.0.0.\($0 + 11)") }
-    return EngineAPIFixture(lab: Simulation(WorldPlan(seed: 5, nodes: nodes)))
+    let nodes = (0..<count).map { WorldConfiguration.NodePlan(name: "node\($0 + 1)", ip: "10.0.0.\($0 + 11)") }
+    return EngineAPIFixture(lab: Simulation(WorldConfiguration(seed: 5, nodes: nodes)))
   }
 
   /// Returns a swarm of one manager and the given number of workers.

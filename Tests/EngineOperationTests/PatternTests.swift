@@ -12,7 +12,7 @@ import Testing
       ("a**", "a**b", true), ("x{2}", "xx", true),
     ])
   func patterns(pattern: String, text: String, isFound: Bool) {
-    #expect(FilterPattern(pattern).isFound(in: text) == isFound)
+    #expect(FilterValuePattern(pattern).isFound(in: text) == isFound)
   }
 
   @Test(
@@ -21,5 +21,5 @@ import Testing
       (UInt64(0), "0B"), (999, "999B"), (1_000, "1kB"), (332_032, "332kB"), (327_680, "327.7kB"),
       (31_460_290, "31.46MB"), (5_120, "5.12kB"), (2_000_000_000, "2GB"),
     ])
-  func sizes(bytes: UInt64, text: String) { #expect(ProgressLine.formatByteSize(bytes) == text) }
+  func sizes(bytes: UInt64, text: String) { #expect(ImageTransferProgressMessage.formatByteSize(bytes) == text) }
 }

@@ -29,7 +29,7 @@ import Testing
     #expect(head.headers.prefix(3).map(\.name) == ["Content-Type", "Connection", "Upgrade"])
     #expect(head.header("Content-Type") == "application/vnd.docker.multiplexed-stream")
     #expect(frames(bench.read(stream, for: .seconds(2))).sorted() == ["1 a\n", "2 b\n"])
-    #expect(bench.lab.hasEnded(stream))
+    #expect(bench.lab.hasResponseEnded(stream))
     let seen = try bench.get("/exec/\(id)/json")
     #expect(seen["ExitCode"] == 4 && seen["Running"] == false)
     #expect(seen["ProcessConfig"].text.hasPrefix(#"{"tty":false,"entrypoint":"sh","arguments":["-c""#))
@@ -42,10 +42,10 @@ import Testing
     _ = bench.read(stream, for: .milliseconds(200))
     bench.lab.write(Array("hello\n".utf8), to: stream)
     #expect(frames(bench.read(stream, for: .milliseconds(200))).joined() == "1 hello\n")
-    #expect(!bench.lab.hasEnded(stream))
+    #expect(!bench.lab.hasResponseEnded(stream))
     bench.lab.closeWriting(stream)
     _ = bench.read(stream, for: .milliseconds(200))
-    #expect(bench.lab.hasEnded(stream))
+    #expect(bench.lab.hasResponseEnded(stream))
     #expect(try bench.get("/exec/\(id)/json")["ExitCode"] == 0)
   }
 
@@ -88,7 +88,7 @@ import Testing
     #expect(bench.lab.waitForResponseHead(of: stream, by: bench.lab.now)?.status == 101)
     try bench.post("/containers/c1/start", expecting: 204)
     #expect(frames(bench.read(stream, for: .seconds(2))) == ["1 hi\n"])
-    #expect(bench.lab.hasEnded(stream))
+    #expect(bench.lab.hasResponseEnded(stream))
   }
 
   @Test("the detach keys detach from a terminal without stopping the container") func detach() throws {
@@ -101,7 +101,7 @@ import Testing
     #expect(String(decoding: bench.read(stream, for: .seconds(1)), as: UTF8.self).contains("42\r\n"))
     bench.lab.write([16, 17], to: stream)
     _ = bench.read(stream, for: .milliseconds(10))
-    #expect(bench.lab.hasEnded(stream))
+    #expect(bench.lab.hasResponseEnded(stream))
     #expect(try bench.get("/containers/c1/json")["State"]["Running"] == true)
   }
 
@@ -134,7 +134,7 @@ import Testing
     bench.lab.write([UInt8(ascii: "h") ^ 1, UInt8(ascii: "i") ^ 2, 0x80, 0x81, 1, 2, 3, 4, 0x0A ^ 1], to: socket)
     let expected = [0x8A, 1] + Array("p".utf8) + [0x82, 7] + Array("got hi\n".utf8) + [0x88, 2, 0x03, 0xE8]
     #expect(bench.read(socket, for: .seconds(2)) == expected)
-    #expect(bench.lab.hasEnded(socket))
+    #expect(bench.lab.hasResponseEnded(socket))
     let plain = try bench.ask("GET", "/containers/c1/attach/ws?stream=1")
     #expect(plain.status == 400)
   }

@@ -85,7 +85,7 @@ import Workloads
     try rig.engine.removeContainer("full", force: true, at: rig.now, into: &rig.out)
     rig.run(for: .seconds(1))
     #expect(rig.lines(other).last == "ok")
-    let disk = try #require(EngineDisk(archived: rig.engine.onDisk.archived()))
+    let disk = try #require(EnginePersistentState(archived: rig.engine.onDisk.archived()))
     rig.engine = Engine(hostname: "node1", rng: SeededRNG(seed: 1, label: "x"), config: rig.engine.config, disk: disk)
     let again = try rig.start("alpine", ["sh", "-c", "cat /dev/zero > /big; wc -c < /big"])
     rig.run(for: .seconds(1))

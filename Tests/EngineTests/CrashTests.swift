@@ -71,7 +71,7 @@ import Workloads
   {
     var rig = try full()
     let bytes = rig.engine.onDisk.archived()
-    let disk = try #require(EngineDisk(archived: bytes))
+    let disk = try #require(EnginePersistentState(archived: bytes))
     #expect(disk.archived() == bytes)
     var other = rig
     other.engine = Engine(
@@ -100,9 +100,9 @@ import Workloads
 
   @Test("encoded disk state that is truncated or has a corrupt header is rejected") func nonsense() throws {
     let bytes = try full().engine.onDisk.archived()
-    #expect(EngineDisk(archived: Array(bytes.dropLast())) == nil)
-    #expect(EngineDisk(archived: [77] + bytes.dropFirst()) == nil)
-    #expect(EngineDisk(archived: []) == nil)
+    #expect(EnginePersistentState(archived: Array(bytes.dropLast())) == nil)
+    #expect(EnginePersistentState(archived: [77] + bytes.dropFirst()) == nil)
+    #expect(EnginePersistentState(archived: []) == nil)
   }
 
   @Test("a shutdown stops all containers, and restart policies start them at the next boot") func shutDown() throws {

@@ -13,8 +13,8 @@ import Workloads
 
   @Test("tail returns the last log lines, and since and until filter them") func selection() throws {
     let (rig, _) = try chatty(seconds: 9)
-    func texts(_ change: (inout LogSelection) -> Void) throws -> [String] {
-      var selection = LogSelection()
+    func texts(_ change: (inout ContainerLogFilter) -> Void) throws -> [String] {
+      var selection = ContainerLogFilter()
       change(&selection)
       return try rig.engine.readLog(of: "chatty", selection: selection).lines.map(\.text)
     }
@@ -67,7 +67,7 @@ import Workloads
     #expect(lines.map(\.text) == expected)
     #expect(lines.filter { $0.stream == .error }.map(\.text) == ["ü"])
     #expect(lines.filter { !$0.isWhole }.map(\.text) == ["end"])
-    var selection = LogSelection()
+    var selection = ContainerLogFilter()
     selection.tail = 2
     #expect(try rig.engine.readLog(of: .id(id), selection: selection).lines.map(\.text) == ["5000", "end"])
   }

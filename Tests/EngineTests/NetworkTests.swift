@@ -11,7 +11,7 @@ import Workloads
     return nil
   }
 
-  private func network(_ rig: inout Rig, _ name: String, subnet: SubnetConfig? = nil) throws -> NetworkRecord {
+  private func network(_ rig: inout Rig, _ name: String, subnet: SubnetConfig? = nil) throws -> EngineNetworkState {
     var spec = NetworkSpec(name)
     if let subnet { spec.subnets = [subnet] }
     let id = try rig.engine.createNetwork(spec, at: rig.now, into: &rig.out)
@@ -276,9 +276,9 @@ import Workloads
   func overlay() throws {
     var rig = Rig()
     let id = try #require(EngineNetworkID("uz401kltwj392nht7gor8osex") ?? EngineNetworkID("0000000000000000000000000"))
-    var record = NetworkRecord(id, name: "ov1", driver: "overlay", created: rig.now)
+    var record = EngineNetworkState(id, name: "ov1", driver: "overlay", created: rig.now)
     record.subnets = [SubnetConfig(subnet: "10.0.1.0/24", gateway: "10.0.1.1")]
-    var notices = Outbox<EngineNotice>()
+    var notices = Outbox<EngineClientNotification>()
     try rig.engine.addSwarmNetwork(record, at: .zero, into: &notices)
     var config = ContainerConfig()
     config.image = "nginx"

@@ -17,13 +17,13 @@ import Workloads
       let program = rig.engine.listeningProgram(of: id, on: port, at: rig.now, into: &rig.out)
     else { return nil }
     let client = SocketAddress(IPv4Address(10, 0, 0, 9), 40_000)
-    _ = rig.engine.drainNetworkCalls()
+    _ = rig.engine.drainProgramNetworkRequests()
     rig.engine.handleNetworkEvent(
       .accepted(.accepted(1), port: port.number, from: client), for: program, at: rig.now, into: &rig.out)
     rig.engine.handleNetworkEvent(
       .received(.accepted(1), Array(request.utf8)), for: program, at: rig.now, into: &rig.out)
     var answer: [UInt8] = []
-    for case .order(program, _, .send(_, let bytes)) in rig.engine.drainNetworkCalls() { answer += bytes }
+    for case .order(program, _, .send(_, let bytes)) in rig.engine.drainProgramNetworkRequests() { answer += bytes }
     return String(decoding: answer, as: UTF8.self)
   }
 

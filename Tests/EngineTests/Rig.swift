@@ -7,9 +7,9 @@ import Workloads
 struct Rig {
   var engine: Engine
   var now = Instant.zero
-  var out = Outbox<EngineNotice>()
+  var out = Outbox<EngineClientNotification>()
   /// Every notice so far with its instant.
-  var notices: [(Instant, EngineNotice)] = []
+  var notices: [(Instant, EngineClientNotification)] = []
 
   init(seed: UInt64 = 1, costs: EngineLatencies = .none) {
     var config = EngineConfig()
@@ -78,7 +78,7 @@ struct Rig {
   func lines(_ id: ContainerID) -> [String] { engine.logLines(of: id, from: 0).map(\.text) }
 
   /// Returns the time of the first matching notice.
-  func time(_ isWanted: (EngineNotice) -> Bool) -> Instant? { notices.first { isWanted($0.1) }?.0 }
+  func time(_ isWanted: (EngineClientNotification) -> Bool) -> Instant? { notices.first { isWanted($0.1) }?.0 }
 
   var actions: [String] { engine.events(from: 0).map { "\($0.kind.text) \($0.action)" } }
 }

@@ -85,7 +85,7 @@ import Workloads
       config.domainname = "dd.com"
       host.extraHosts = ["db:10.1.2.3"]
     }
-    rig.engine.injectFiles([InjectedFile("/run/secrets/db_password", Array("s3cret".utf8))], to: id)
+    rig.engine.injectFiles([SecretOrConfigFile("/run/secrets/db_password", Array("s3cret".utf8))], to: id)
     try rig.start(id)
     #expect(
       try exec(&rig, in: "web", "echo $GREETING; cat /etc/hostname; cat /run/secrets/db_password").output
@@ -134,7 +134,7 @@ import Workloads
       try rig.engine.removeContainer(.typed(name), force: true, at: rig.now, into: &rig.out)
     }
     rig.run(for: .seconds(1))
-    let disk = try #require(EngineDisk(archived: rig.engine.onDisk.archived()))
+    let disk = try #require(EnginePersistentState(archived: rig.engine.onDisk.archived()))
     rig.engine = Engine(hostname: "node1", rng: SeededRNG(seed: 1, label: "x"), config: rig.engine.config, disk: disk)
     try rig.start(try container(&rig, "nginx:alpine", name: "a4") { _, host in host.binds = ["data:/data"] })
     #expect(try exec(&rig, in: "a4", "cat /data/d/g").output == "two\n")
@@ -218,7 +218,8 @@ import Workloads
   func beyond() throws {
     var rig = Rig()
     let id = try rig.start("alpine", ["sh", "-c", "ping -c1 web; echo done"])
-    guard case .order(let program, in: _, .resolve(let question))? = rig.engine.drainNetworkCalls().first else {
+    guard case .order(let program, in: _, .resolve(let question))? = rig.engine.drainProgramNetworkRequests().first
+    else {
       Issue.record("nobody asks for the name")
       return
     }
@@ -227,10 +228,10 @@ import Workloads
     rig.run(for: .seconds(1))
     #expect(rig.lines(id) == ["ping: bad address 'web'", "done"])
     let hung = try rig.start("alpine", ["ping", "web"])
-    _ = rig.engine.drainNetworkCalls()
+    _ = rig.engine.drainProgramNetworkRequests()
     try rig.engine.killContainer(.id(hung), at: rig.now, into: &rig.out)
     rig.run(for: .seconds(1))
-    #expect(rig.engine.drainNetworkCalls().contains { if case .ended = $0 { true } else { false } })
+    #expect(rig.engine.drainProgramNetworkRequests().contains { if case .ended = $0 { true } else { false } })
   }
 
   @Test("ps and top show what runs") func processes() throws {

@@ -4,10 +4,10 @@ import Testing
 @testable import EngineTypes
 
 @Suite struct DateRewritingTests {
-  let epoch = Epoch(zero: Timestamp(unixNanoseconds: 1_800_000_000_500_000_000))
+  let epoch = VirtualTimeEpoch(zero: Timestamp(unixNanoseconds: 1_800_000_000_500_000_000))
 
   func rewritten(_ target: String) -> String {
-    RequestDateRewriter.rewrite(EngineRequest("GET", target), with: epoch).target
+    RequestDateRewriter.convertingDatesToVirtualTime(in: EngineRequest("GET", target), epoch: epoch).target
   }
 
   @Test(

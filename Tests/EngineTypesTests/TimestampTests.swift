@@ -14,6 +14,6 @@ import Testing
   }
 
   @Test("a time zone offset is subtracted when a date is parsed") func offset() {
-    #expect(Timestamp(rfc3339: "2026-01-01T09:00:00+09:00") == Epoch.fixed.zero)
+    #expect(Timestamp(rfc3339: "2026-01-01T09:00:00+09:00") == VirtualTimeEpoch.fixed.zero)
   }
 }

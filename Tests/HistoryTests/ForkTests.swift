@@ -13,8 +13,8 @@ import World
   @Test("a world copied at a random instant of a storm evolves identically to its copy") func fork() throws {
     for seed in Self.seeds {
       var rng = SeededRNG(seed: seed, label: "test/fork")
-      var storm = try Storm(StormPlan(seed: seed))
-      for _ in 0..<rng.int(in: 1..<12) { _ = storm.runNextStep() }
+      var storm = try Storm(FaultStormParameters(seed: seed))
+      for _ in 0..<rng.int(in: 1..<12) { _ = storm.runNextStepIfAny() }
       var copies = [storm.lab.world, storm.lab.world]
       let durations = (0..<20).map { _ in rng.duration(in: .zero ..< .seconds(4)) }
       for place in copies.indices {

@@ -78,7 +78,7 @@ import Testing
 
   @Test("a storm detects a load balancer that is not notified of stopping tasks") func deafBalancer() throws {
     for seed in UInt64(1)...20 {
-      var storm = try Storm(StormPlan(seed: seed))
+      var storm = try Storm(FaultStormParameters(seed: seed))
       let report = storm.run { storm in
         // What it knows is taken for news, however old it is.
         let (endpoints, gossip) = (storm.lab.world.traffic.endpoints.revision, storm.lab.world.traffic.gossip.revision)
@@ -86,7 +86,7 @@ import Testing
           storm.lab.world.traffic.cachedViews.update(key) { ($0.endpoints, $0.gossip) = (endpoints, gossip) }
         }
         var rng = SeededRNG(seed: seed, label: "visit \(storm.lab.now)")
-        for _ in 0..<4 { storm.sendClientRequest(&rng) }
+        for _ in 0..<4 { storm.sendRandomRequestToService(using: &rng) }
       }
       if report.violations.contains(where: { $0.invariant == .rotation }) { return }
     }
@@ -96,7 +96,7 @@ import Testing
   @Test("a storm finds each planted bug within twenty seeds, and names the violated invariant", arguments: bugs)
   func found(bug: Bug) throws {
     for seed in UInt64(1)...20 {
-      var storm = try Storm(StormPlan(seed: seed))
+      var storm = try Storm(FaultStormParameters(seed: seed))
       let report = storm.run { storm in
         let world = storm.lab.world
         guard let leader = world.hosts.first(where: { world[$0].isLeading }), let store = world[leader].store else {

@@ -15,7 +15,7 @@ import World
   @Test("restarting all machines during a storm violates no invariant, and the swarm converges afterwards")
   func storms() throws {
     for seed in Self.seeds {
-      var storm = try Storm(StormPlan(seed: seed))
+      var storm = try Storm(FaultStormParameters(seed: seed))
       var kept = PersistedWorld(nodeCount: storm.lab.world.hosts.count)
       var rng = SeededRNG(seed: seed, label: "restarts")
       var restarts = 0

@@ -33,9 +33,9 @@ enum Seeds {
 
 extension Simulation {
   /// Returns a plan whose engine operations take no time, so that only the control plane is measured.
-  static func plan(managers: Int, workers: Int, seed: UInt64) -> WorldPlan {
+  static func plan(managers: Int, workers: Int, seed: UInt64) -> WorldConfiguration {
     let names = (1...managers).map { "manager\($0)" } + (0..<workers).map { "worker\($0 + 1)" }
-    var plan = WorldPlan(
+    var plan = WorldConfiguration(
       seed: seed, nodes: names.enumerated().map { .init(name: $1, ip: "192.168.99.\(100 + $0)") })
     plan.engine.costs = .none
     return plan

@@ -6,8 +6,8 @@ import Testing
 
 /// Storms over clusters that are smaller or larger than the usual one.
 @Suite struct StormShapeTests {
-  private func run(seed: UInt64, managers: Int, workers: Int) throws -> StormReport {
-    var plan = StormPlan(seed: seed)
+  private func run(seed: UInt64, managers: Int, workers: Int) throws -> FaultStormReport {
+    var plan = FaultStormParameters(seed: seed)
     plan.managers = managers
     plan.workers = workers
     var storm = try Storm(plan)
@@ -35,10 +35,10 @@ import Testing
     var spec = ServiceSpec()
     spec.mode = .global
     spec.update = UpdateConfig()
-    #expect(StormTimeouts.updateTimeout(of: spec, nodeCount: 6) == .seconds(120))
-    #expect(StormTimeouts.recoveryTimeout(nodeCount: 6) == .seconds(600))
-    let update = StormTimeouts.updateTimeout(of: spec, nodeCount: 100)
+    #expect(FaultStormTimeouts.updateTimeout(of: spec, nodeCount: 6) == .seconds(120))
+    #expect(FaultStormTimeouts.recoveryTimeout(nodeCount: 6) == .seconds(600))
+    let update = FaultStormTimeouts.updateTimeout(of: spec, nodeCount: 100)
     #expect(update > .seconds(100 * 5))
-    #expect(StormTimeouts.recoveryTimeout(nodeCount: 100) > update + update)
+    #expect(FaultStormTimeouts.recoveryTimeout(nodeCount: 100) > update + update)
   }
 }

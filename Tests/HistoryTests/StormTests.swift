@@ -11,15 +11,15 @@ import World
   static let seeds = Seeds.sweep(debug: 8, release: 2_000)
 
   @Test("a storm over a single node, which cannot be partitioned, takes all its steps") func singleNode() throws {
-    var plan = StormPlan(seed: 1_000)
+    var plan = FaultStormParameters(seed: 1_000)
     (plan.managers, plan.workers) = (1, 0)
     var (storm, steps) = (try Storm(plan), 0)
-    while storm.runNextStep() { steps += 1 }
+    while storm.runNextStepIfAny() { steps += 1 }
     #expect(steps == plan.steps)
   }
 
   @Test("a scheduler pass may place a task on a node that was removed after the pass began") func removedNode() throws {
-    var plan = StormPlan(seed: 1_061)
+    var plan = FaultStormParameters(seed: 1_061)
     (plan.managers, plan.workers) = (2, 1)
     var storm = try Storm(plan)
     let report = storm.run()
@@ -30,7 +30,7 @@ import World
   {
     var (kills, cuts, done, elections, placements) = (0, 0, 0, 0, 0)
     for seed in Self.seeds {
-      var storm = try Storm(StormPlan(seed: seed))
+      var storm = try Storm(FaultStormParameters(seed: seed))
       let report = storm.run()
       #expect(report.isClean, "\(report)")
       kills += report.kills
@@ -71,7 +71,7 @@ import World
   func foundInAllWeathers(seed: UInt64) throws { try expectClean(seed, isWide: true) }
 
   private func expectClean(_ seed: UInt64, isWide: Bool) throws {
-    var plan = StormPlan(seed: seed)
+    var plan = FaultStormParameters(seed: seed)
     plan.isWide = isWide  // As it was when it found something.
     var storm = try Storm(plan)
     let report = storm.run()
@@ -80,10 +80,10 @@ import World
 
   @Test("the same seed gives the same storm, and a copy made midway evolves identically")
   func sameSeed() throws {
-    var storm = try Storm(StormPlan(seed: 4))
-    for _ in 0..<10 { _ = storm.runNextStep() }
+    var storm = try Storm(FaultStormParameters(seed: 4))
+    for _ in 0..<10 { _ = storm.runNextStepIfAny() }
     var copy = storm
-    var again = try Storm(StormPlan(seed: 4))
+    var again = try Storm(FaultStormParameters(seed: 4))
     let reports = [storm.run(), copy.run(), again.run()]
     #expect(Set(reports.map(\.traceHex)).count == 1)
     #expect(reports[0].log == reports[2].log && reports[0].log.count > 5)
@@ -93,7 +93,7 @@ import World
   func sweeps() throws {
     for seed in Seeds.sweep(debug: 1, release: 200) {
       let reports = try [InvariantChecker(), InvariantChecker(.collects, sweepsAlways: true)].map { checker in
-        var storm = try Storm(StormPlan(seed: seed), checker: checker)
+        var storm = try Storm(FaultStormParameters(seed: seed), checker: checker)
         return storm.run()
       }
       #expect(reports[1].violations.isEmpty, "\(reports[1])\n\(Seeds.replay(seed, "StormTests"))")
@@ -106,9 +106,9 @@ import World
   @Test("a storm reports how to reproduce it, and a failing one is shrunk to the steps that matter") func smaller()
     throws
   {
-    let clean = StormPlan(seed: 4)
+    let clean = FaultStormParameters(seed: 4)
     #expect(clean.command == "swarmlab chaos storm --seed 4")
-    #expect(try Storm.shrink(clean) == nil)
+    #expect(try Storm.shrinkToMinimalFailingPlan(clean) == nil)
     var part = clean
     part.only = [2, 5]
     #expect(part.command == "swarmlab chaos storm --seed 4 --only 2,5")

@@ -27,8 +27,10 @@ import World
     var lab = try Simulation.makeSwarm(managers: 3, workers: 2, seed: 3, checker: InvariantChecker())
     #expect(try Self.create("web", replicas: 4, in: &lab).status == 201)
     #expect(
-      ConvergenceChecker.unmetConditions(in: lab.world).contains { $0.hasPrefix("service web runs 0 of 4 replicas") })
-    #expect(lab.advance(upTo: .seconds(30)) { ConvergenceChecker.unmetConditions(in: $0).isEmpty })
+      ConvergenceChecker.unmetConvergenceConditions(in: lab.world).contains {
+        $0.hasPrefix("service web runs 0 of 4 replicas")
+      })
+    #expect(lab.advance(upTo: .seconds(30)) { ConvergenceChecker.unmetConvergenceConditions(in: $0).isEmpty })
     lab.advance(by: .seconds(5))
     let checker = try #require(lab.checker)
     #expect(checker.violations.isEmpty)
@@ -49,10 +51,10 @@ import World
   @Test("a swarm that lacks a node, a leader or a container has not converged") func unmet() throws {
     var lab = try Simulation.makeSwarm(managers: 3, workers: 1, seed: 6)
     lab.applyFault(.kill(HostID(3)))
-    #expect(ConvergenceChecker.unmetConditions(in: lab.world).contains("worker1 is down"))
+    #expect(ConvergenceChecker.unmetConvergenceConditions(in: lab.world).contains("worker1 is down"))
     for host in [0, 1] { lab.applyFault(.kill(HostID(host))) }
     lab.advance(by: .seconds(40))
-    #expect(ConvergenceChecker.unmetConditions(in: lab.world).contains("no manager leads"))
+    #expect(ConvergenceChecker.unmetConvergenceConditions(in: lab.world).contains("no manager leads"))
   }
 
   @Test("acknowledging a write that was never committed is reported as a violation") func acknowledged() throws {

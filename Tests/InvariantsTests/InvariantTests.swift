@@ -11,7 +11,7 @@ import Testing
 @Suite struct InvariantTests {
   /// A swarm's record and the log that is fed to it.
   struct Rig {
-    var record = SwarmCheckerState.empty
+    var record = SwarmInvariantCheckerState.empty
     private var index: UInt64 = 0
 
     init(_ changes: [StoreChange] = []) { _ = commit(changes) }
@@ -165,22 +165,32 @@ import Testing
     #expect(
       !rig.record.hasEverNeededSecret(node: there.id, secret: secret)
         && rig.record.needsSecret(node: node, secret: secret))
-    #expect(rig.record.overdueSecrets(of: node, holding: [secret], hasLeader: true, at: .zero) == [])
+    #expect(rig.record.secretsOverdueForDeletion(of: node, holding: [secret], hasLeader: true, at: .zero) == [])
     task.status.state = .failed
     _ = rig.commit([.putTask(Shared(task))])
     #expect(
       rig.record.hasEverNeededSecret(node: node, secret: secret) && !rig.record.needsSecret(node: node, secret: secret))
-    #expect(rig.record.overdueSecrets(of: node, holding: [secret], hasLeader: true, at: .zero + .seconds(10)) == [])
-    #expect(rig.record.overdueSecrets(of: node, holding: [secret], hasLeader: true, at: .zero + .seconds(60)) == [])
     #expect(
-      rig.record.overdueSecrets(of: node, holding: [secret], hasLeader: true, at: .zero + .seconds(71)) == [secret])
+      rig.record.secretsOverdueForDeletion(of: node, holding: [secret], hasLeader: true, at: .zero + .seconds(10)) == []
+    )
+    #expect(
+      rig.record.secretsOverdueForDeletion(of: node, holding: [secret], hasLeader: true, at: .zero + .seconds(60)) == []
+    )
+    #expect(
+      rig.record.secretsOverdueForDeletion(of: node, holding: [secret], hasLeader: true, at: .zero + .seconds(71)) == [
+        secret
+      ])
     // Given up in between, it is counted afresh.
-    #expect(rig.record.overdueSecrets(of: node, holding: [], hasLeader: true, at: .zero + .seconds(72)) == [])
-    #expect(rig.record.overdueSecrets(of: node, holding: [secret], hasLeader: true, at: .zero + .seconds(80)) == [])
+    #expect(
+      rig.record.secretsOverdueForDeletion(of: node, holding: [], hasLeader: true, at: .zero + .seconds(72)) == [])
+    #expect(
+      rig.record.secretsOverdueForDeletion(of: node, holding: [secret], hasLeader: true, at: .zero + .seconds(80)) == []
+    )
     // While nobody leads the minute does not run.
     for second in [100, 200] {
       let now = Instant.zero + .seconds(Int64(second))
-      #expect(rig.record.overdueSecrets(of: node, holding: [secret], hasLeader: second == 200, at: now) == [])
+      #expect(
+        rig.record.secretsOverdueForDeletion(of: node, holding: [secret], hasLeader: second == 200, at: now) == [])
     }
   }
 
@@ -249,7 +259,7 @@ import Testing
     func entry(_ term: UInt64, _ changes: [StoreChange]) -> RaftEntry<ManagerLogEntry> {
       RaftEntry(term: term, index: 1, kind: .normal, size: 1, payload: Shared(ManagerLogEntry(changes: changes)))
     }
-    let known = CommittedEntry(entry(1, changes))
+    let known = CommittedRaftEntry(entry(1, changes))
     #expect(known.isSame(as: entry(1, changes)))
     #expect(!known.isSame(as: entry(2, changes)))
     #expect(!known.isSame(as: entry(1, [.putNode(Shared(there))])))

@@ -88,7 +88,7 @@ import Testing
     Row("\(chaos)kill manager1", (30, [.ownNames(3), .entrance(true)])),
   ]
 
-  private func play(_ lines: [String]) throws -> LabReport {
+  private func play(_ lines: [String]) throws -> LabRunReport {
     let (manager, worker) = (Self.manager, Self.worker)
     let text = """
       # A fault

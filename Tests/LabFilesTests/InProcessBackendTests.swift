@@ -20,7 +20,7 @@ import Testing
 
   @Test("transcript files are found") func some() { #expect(Self.transcripts.count >= 10) }
 
-  private static func run(_ path: String, seed: UInt64) throws -> LabReport {
+  private static func run(_ path: String, seed: UInt64) throws -> LabRunReport {
     let document = try LabDocument(String(contentsOfFile: "\(root)/\(path)", encoding: .utf8))
     return LabRunner(document, file: path, on: try InProcessBackend(document, seed: seed)).runToEnd()
   }

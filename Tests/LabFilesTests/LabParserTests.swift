@@ -50,19 +50,20 @@ import Testing
   @Test(
     "a lab's machines can be given as a count, a list of names or a formed swarm",
     arguments: [
-      ("nodes: 1", LabNodes.numberedNodes(1)), ("nodes: {managers: 3, workers: 2}", .formed(managers: 3, workers: 2)),
+      ("nodes: 1", InitialLabNodes.numberedNodes(1)),
+      ("nodes: {managers: 3, workers: 2}", .formed(managers: 3, workers: 2)),
       ("nodes:\n  managers: 1\n  workers: 4", .formed(managers: 1, workers: 4)),
       ("nodes:\n  a: 10.0.0.1\n  b:", .bare([LabNode(name: "a", address: "10.0.0.1"), LabNode(name: "b")])),
       ("nodes:\n  - a\n  - b=10.0.0.2", .bare([LabNode(name: "a"), LabNode(name: "b", address: "10.0.0.2")])),
     ])
-  func nodes(text: String, nodes: LabNodes) throws {
+  func nodes(text: String, nodes: InitialLabNodes) throws {
     #expect(try LabDocument("---\n\(text)\n---\n").nodes == nodes)
   }
 
   @Test(
     "a command's prompt determines where it runs",
     arguments: [
-      ("[root@manager1 ~]# docker node ls", CommandMachine.node("manager1"), "docker node ls"),
+      ("[root@manager1 ~]# docker node ls", CommandLocation.node("manager1"), "docker node ls"),
       ("[sangmin@was ~]$ docker ps", .node("was"), "docker ps"),
       ("[root@manager2 ~]#     docker swarm join", .node("manager2"), "docker swarm join"),
       ("docker@swarm-manager-1:~$ docker pull x", .node("swarm-manager-1"), "docker pull x"),
@@ -74,9 +75,9 @@ import Testing
       ("$ docker ps", .laptop, "docker ps"), ("$docker ps", .laptop, "docker ps"),
       ("> docker swarm init", .laptop, "docker swarm init"),
     ])
-  func prompts(line: String, place: CommandMachine, script: String) throws {
-    let prompt = try #require(PromptLine(line))
-    #expect(prompt.place == place)
+  func prompts(line: String, place: CommandLocation, script: String) throws {
+    let prompt = try #require(ShellPromptLine(line))
+    #expect(prompt.machine == place)
     #expect(prompt.command == script)
   }
 
@@ -87,7 +88,7 @@ import Testing
       "# docker ps",
       "[\"A=1\"] {\"b\":\"2\"} 1", "web.1 nginx@sha256:abc running",
     ])
-  func noPrompt(line: String) { #expect(PromptLine(line) == nil) }
+  func noPrompt(line: String) { #expect(ShellPromptLine(line) == nil) }
 
   private func commands(_ console: String) throws -> [LabCommand] {
     try LabDocument("```console\n\(console)\n```\n").commands
@@ -140,8 +141,8 @@ import Testing
         + "```solution up\n$ a\n```\n"
         + "```wrong up\n$ b\n```\n```yaml\n$ no\n```\n````console\n$ cat f\n```\n````\n")
     #expect(lab.items.count == 6)
-    #expect(lab.items[0] == .file(LabFileBlock(line: 1, machine: .laptop, path: "a/b.yml", text: "x: 1\n")))
-    #expect(lab.items[1] == .file(LabFileBlock(line: 4, machine: .node("node1"), path: "/etc/c", text: "")))
+    #expect(lab.items[0] == .file(WriteFileBlock(line: 1, machine: .laptop, path: "a/b.yml", text: "x: 1\n")))
+    #expect(lab.items[1] == .file(WriteFileBlock(line: 4, machine: .node("node1"), path: "/etc/c", text: "")))
     let check = try #require(lab.checks.first)
     #expect(check.line == 6)
     #expect(check.goals.map(\.message) == ["Get up."])

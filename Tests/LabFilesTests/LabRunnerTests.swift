@@ -8,7 +8,7 @@ import Testing
 @testable import LabFiles
 
 @Suite struct LabRunnerTests {
-  private func run(_ console: String, on host: ScriptedBackend, before: String = "") throws -> LabReport {
+  private func run(_ console: String, on host: ScriptedBackend, before: String = "") throws -> LabRunReport {
     let document = try LabDocument("\(before)```console\n\(console)\n```\n")
     return LabRunner(document, file: "x.lab.md", on: host).runToEnd()
   }

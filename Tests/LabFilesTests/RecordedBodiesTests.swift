@@ -29,7 +29,7 @@ struct RecordedBodiesTests {
   @Test("every response body matches the recording in structure, and in values except the random ones")
   func agree() throws {
     let document = try LabDocument(Self.file("scenario.md"))
-    let catalog = try PersonaCatalog([PersonaFile(name: "images.yml", text: Self.file("images.yml"))])
+    let catalog = try ImagePersonaCatalog([ImagePersonaFile(name: "images.yml", text: Self.file("images.yml"))])
     let lab = try InProcessBackend(document, seed: 7, catalog: catalog)
     let report = LabRunner(document, file: "scenario.md", on: lab).runToEnd()
     #expect(report.isPassed, "\(report.text)")

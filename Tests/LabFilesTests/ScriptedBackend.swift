@@ -8,7 +8,7 @@ import SimBase
 /// A backend on which `docker` and `curl` return scripted output.
 final class ScriptedBackend: ClusterBackend {
   struct Call {
-    let place: CommandMachine
+    let place: CommandLocation
     let words: [String]
     let program: any CLIHost & BlockingWaiter
   }
@@ -16,14 +16,16 @@ final class ScriptedBackend: ClusterBackend {
   lazy var scheduler = CooperativeScheduler(self)
   var now = Instant.zero
   let firstNodeNames: [String]
-  var summary: RunSummary
+  var summary: ClusterRunSummary
   /// The commands that ran, each with its location, arguments and input.
   var calls: [(place: String, words: [String], input: String)] = []
   var controls: [ControlCommand] = []
   private let answer: (ScriptedBackend, Call) -> Int
 
   init(nodes: [String], seed: UInt64 = 7, answer: @escaping (ScriptedBackend, Call) -> Int = { _, _ in 0 }) {
-    (firstNodeNames, summary, self.answer) = (nodes, RunSummary(seed: seed, traceHash: "00000000deadbeef"), answer)
+    (firstNodeNames, summary, self.answer) = (
+      nodes, ClusterRunSummary(seed: seed, traceHash: "00000000deadbeef"), answer
+    )
   }
 
   var elapsed: Instant { now }
@@ -35,7 +37,7 @@ final class ScriptedBackend: ClusterBackend {
   }
   func isInClusterCommand(_ arguments: [String]) -> Bool { ["docker", "curl"].contains(arguments[0]) }
 
-  func startEngineRequest(_ request: EngineRequest, at location: CommandMachine) throws(EngineUnreachableError)
+  func startEngineRequest(_ request: EngineRequest, at location: CommandLocation) throws(EngineUnreachableError)
     -> any EngineHTTPExchange
   {
     throw EngineUnreachableError(reason: "no engine")
@@ -57,7 +59,7 @@ final class ScriptedBackend: ClusterBackend {
 
 extension ScriptedBackend.Call {
   @discardableResult
-  func print(_ text: String, to stream: CLIStream = .output, status: Int = 0) -> Int {
+  func print(_ text: String, to stream: CLIStandardStream = .output, status: Int = 0) -> Int {
     program.write(Array(text.utf8), to: stream)
     return status
   }

@@ -20,7 +20,8 @@ import Testing
       $ swarmlab wait 40s
       ```
       """)
-    let report = LabRunner(lab, file: "x", on: try InProcessBackend(lab, seed: 1, catalog: PersonaCatalog())).runToEnd()
+    let report = LabRunner(lab, file: "x", on: try InProcessBackend(lab, seed: 1, catalog: ImagePersonaCatalog()))
+      .runToEnd()
     #expect(report.failed == 0, "\(report.text)")
     #expect(report.summary.violations == [])
   }

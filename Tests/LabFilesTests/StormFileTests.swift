@@ -9,7 +9,7 @@ import World
 
 @Suite struct StormFileTests {
   @Test("a failing storm's lab file describes the violation and replays the same storm") func file() throws {
-    var plan = StormPlan(seed: 3)
+    var plan = FaultStormParameters(seed: 3)
     plan.only = [2, 5]
     var storm = try Storm(plan)
     // In the place of a bug: managers that never come back.

@@ -58,7 +58,8 @@ struct FakeNetwork {
 
   /// Runs a command until it ends, or for ten virtual minutes. `events` are what happens to it from outside.
   func run(
-    _ line: String, flavor: NetTool.Flavor = .busybox, isTerminal: Bool = false, _ events: [(Duration, NetEvent)] = []
+    _ line: String, flavor: NetTool.Flavor = .busybox, isTerminal: Bool = false,
+    _ events: [(Duration, NetworkProgramEvent)] = []
   ) -> Outcome {
     var outcome = Outcome()
     guard var program = NetTool.makeProgram(for: words(of: line), flavor: flavor, isTerminal: isTerminal) else {
@@ -67,11 +68,11 @@ struct FakeNetwork {
     var queue = Queue()
     queue.add(.started, after: .zero)
     for (delay, event) in events { queue.add(event, after: delay) }
-    var out = Outbox<NetAction>()
+    var out = Outbox<NetworkProgramAction>()
     for _ in 0..<100_000 {
       let next = queue.first
       let moment: Instant
-      let event: NetEvent
+      let event: NetworkProgramEvent
       if let deadline = program.nextDeadline, next.map({ deadline < $0 }) ?? true {
         moment = max(deadline, queue.now)
         event = .due
@@ -92,7 +93,7 @@ struct FakeNetwork {
     return outcome
   }
 
-  private func perform(_ action: NetAction, _ queue: inout Queue, _ outcome: inout Outcome) {
+  private func perform(_ action: NetworkProgramAction, _ queue: inout Queue, _ outcome: inout Outcome) {
     let hop = Duration.microseconds(250)
     switch action {
     case .resolve(let question): queue.add(.resolved(question, answer(question)), after: .zero)
@@ -168,16 +169,16 @@ private struct Queue {
   var peers: [SocketNumber: String] = [:]
   /// How many things were sent so far.
   var sends = 0
-  private var events: [(at: Instant, event: NetEvent)] = []
+  private var events: [(at: Instant, event: NetworkProgramEvent)] = []
 
   var first: Instant? { events.first?.at }
 
-  mutating func add(_ event: NetEvent, after delay: Duration) {
+  mutating func add(_ event: NetworkProgramEvent, after delay: Duration) {
     let at = now + delay
     events.insert((at, event), at: events.firstIndex { $0.at > at } ?? events.count)
   }
 
-  mutating func take() -> NetEvent { events.removeFirst().event }
+  mutating func take() -> NetworkProgramEvent { events.removeFirst().event }
 
   /// Drops the pending events of a closed connection.
   mutating func forget(_ number: SocketNumber) {

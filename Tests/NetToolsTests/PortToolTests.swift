@@ -45,7 +45,7 @@ import Testing
   }
 
   @Test func inputIsCarriedThereAndAnswersBack() {
-    let input: [(Duration, NetEvent)] = [(.zero, .input(Array("hi\n".utf8))), (.zero, .inputEnded)]
+    let input: [(Duration, NetworkProgramEvent)] = [(.zero, .input(Array("hi\n".utf8))), (.zero, .inputEnded)]
     for flavor in [NetTool.Flavor.busybox, .debian] {
       let outcome = network.run("nc who 80", flavor: flavor, input)
       #expect(outcome.text == "you said hi\n")
@@ -58,7 +58,7 @@ import Testing
   }
 
   @Test func telnetSpeaksWithAPort() {
-    let input: [(Duration, NetEvent)] = [(.zero, .input(Array("hi\n".utf8)))]
+    let input: [(Duration, NetworkProgramEvent)] = [(.zero, .input(Array("hi\n".utf8)))]
     let outcome = network.run("telnet who 80", isTerminal: true, input)
     #expect(outcome.text == "Connected to who\nyou said hi\r\nConnection closed by foreign host\r\n")
     #expect(outcome.code == 1)

@@ -48,7 +48,7 @@ import Testing
   }
 
   @Test func linesOfStandardInputAreCommands() {
-    let input: [(Duration, NetEvent)] = [
+    let input: [(Duration, NetworkProgramEvent)] = [
       (.zero, .input(Array("ping\nset a 'b c'\nin".utf8))), (.zero, .input(Array("cr a".utf8))), (.zero, .inputEnded),
     ]
     let outcome = network.run("redis-cli -h cache", input)
@@ -58,7 +58,7 @@ import Testing
   }
 
   @Test func aPersonIsPrompted() {
-    let input: [(Duration, NetEvent)] = [
+    let input: [(Duration, NetworkProgramEvent)] = [
       (.seconds(1), .input(Array("select 2\n".utf8))), (.seconds(2), .input(Array("incr a\n".utf8))),
       (.seconds(3), .input(Array("quit\n".utf8))),
     ]

@@ -118,10 +118,10 @@ struct ConstraintTests {
   @Test("all constraints in a list must match, and a list that cannot be parsed is ignored")
   func all() throws {
     let good = try Constraint.parse(["node.role==manager", "node.labels.disk==ssd"])
-    #expect(good.allow(node()))
-    #expect(try !(good + Constraint.parse(["node.role==worker"])).allow(node()))
+    #expect(good.areAllSatisfied(by: node()))
+    #expect(try !(good + Constraint.parse(["node.role==worker"])).areAllSatisfied(by: node()))
     var placement = Placement()
     placement.constraints = ["node.role==worker", "nonsense"]
-    #expect(Constraint.parseAll(placement).isEmpty)
+    #expect(Constraint.parseIgnoringErrors(placement).isEmpty)
   }
 }

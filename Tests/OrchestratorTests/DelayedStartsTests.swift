@@ -17,7 +17,7 @@ struct DelayedStartsTests {
     return task
   }
 
-  private func drain(_ starts: inout DelayedStartQueue) -> [TaskID] {
+  private func drain(_ starts: inout DelayedTaskStartQueue) -> [TaskID] {
     var due: [TaskID] = []
     while let next = starts.popDueTask() { due.append(next.replacement) }
     return due
@@ -25,7 +25,7 @@ struct DelayedStartsTests {
 
   @Test("a start with no delay and no old task to wait for is due immediately")
   func atOnce() {
-    var starts = DelayedStartQueue()
+    var starts = DelayedTaskStartQueue()
     starts.addDelayedStart(new, of: nil, after: .zero, waitingFor: nil, at: start)
     #expect(starts.nextDeadline == nil)
     #expect(starts.contains(new))
@@ -37,7 +37,7 @@ struct DelayedStartsTests {
 
   @Test("a delayed start notices the old task's exit even if it happens during the delay")
   func endDuringDelay() {
-    var starts = DelayedStartQueue()
+    var starts = DelayedTaskStartQueue()
     starts.addDelayedStart(new, of: nil, after: .seconds(5), waitingFor: old(), at: start)
     starts.handleTaskChanged(old(.shutdown))
     #expect(!starts.hasDue)
@@ -47,7 +47,7 @@ struct DelayedStartsTests {
 
   @Test("the wait for the old task times out after a minute, but a longer restart delay still applies")
   func timeout() {
-    var starts = DelayedStartQueue()
+    var starts = DelayedTaskStartQueue()
     starts.addDelayedStart(new, of: nil, after: .seconds(5), waitingFor: old(), at: start)
     starts.handleDeadline(at: start + .seconds(5))
     #expect(starts.nextDeadline == start + .seconds(60))
@@ -61,7 +61,7 @@ struct DelayedStartsTests {
 
   @Test("losing a node releases only the delayed starts that wait for its tasks")
   func lostNode() {
-    var starts = DelayedStartQueue()
+    var starts = DelayedTaskStartQueue()
     starts.addDelayedStart(new, of: nil, after: .zero, waitingFor: old(on: 7), at: start)
     starts.handleNodeLost(NodeID(raw: 8))
     #expect(!starts.hasDue)
@@ -71,7 +71,7 @@ struct DelayedStartsTests {
 
   @Test("a second delayed start of the same task replaces the first, even if that was due")
   func replaced() {
-    var starts = DelayedStartQueue()
+    var starts = DelayedTaskStartQueue()
     starts.addDelayedStart(new, of: nil, after: .zero, waitingFor: nil, at: start)
     starts.addDelayedStart(new, of: nil, after: .seconds(5), waitingFor: old(), at: start)
     #expect(drain(&starts).isEmpty)
@@ -83,7 +83,7 @@ struct DelayedStartsTests {
 
   @Test("several delayed starts can wait for one task, and a cancelled one never fires")
   func several() {
-    var starts = DelayedStartQueue()
+    var starts = DelayedTaskStartQueue()
     let others = [TaskID(raw: 3), TaskID(raw: 4)]
     for id in [new] + others { starts.addDelayedStart(id, of: nil, after: .zero, waitingFor: old(), at: start) }
     starts.cancelDelayedStart(of: others[0])

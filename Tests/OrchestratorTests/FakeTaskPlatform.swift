@@ -110,7 +110,7 @@ struct FakeTaskPlatform: LeaderComponent {
 
   private mutating func move(_ task: SwarmTask, to next: TaskState, in tx: inout Transaction) {
     let now = tx.now
-    var writer = TaskWriter.dispatcher
+    var writer = TaskWritingComponent.dispatcher
     var node = task.nodeID
     if next == .pending {
       writer = .allocator
@@ -135,8 +135,8 @@ struct FakeTaskPlatform: LeaderComponent {
 
   /// Returns the eligible node with the fewest tasks of the service.
   private func place(_ task: SwarmTask, in store: Store) -> NodeID? {
-    let constraints = Constraint.parseAll(task.spec.placement)
-    let fit = store.nodes.values.filter { $0.value.takesTasks && constraints.allow($0.value) }
+    let constraints = Constraint.parseIgnoringErrors(task.spec.placement)
+    let fit = store.nodes.values.filter { $0.value.takesTasks && constraints.areAllSatisfied(by: $0.value) }
     var load: [NodeID: Int] = [:]
     for other in task.serviceID.map({ store.tasks(of: $0) }) ?? [] where other.value.desiredState <= .complete {
       if let node = other.value.nodeID { load[node, default: 0] += 1 }

@@ -7,7 +7,7 @@ import Testing
 @Suite struct TaskPermissionTests {
   /// A row per writer: the moves that it may make, from → to. N PE AS AC PR RE ST RU are the states on the way, in order; C S F
   /// J O the ends (complete, shutdown, failed, rejected, orphaned).
-  static let expected: [(TaskWriter, [TaskState: [TaskState]])] = {
+  static let expected: [(TaskWritingComponent, [TaskState: [TaskState]])] = {
     let onTheWay: [TaskState] = [.new, .pending, .assigned, .accepted, .preparing, .ready, .starting, .running]
     let ends: [TaskState] = [.complete, .shutdown, .failed, .rejected, .orphaned]
     var agent: [TaskState: [TaskState]] = [:]
@@ -22,7 +22,7 @@ import Testing
   }()
 
   @Test("each component may make only its permitted task state transitions") func moves() {
-    #expect(Self.expected.map(\.0) == TaskWriter.allCases)
+    #expect(Self.expected.map(\.0) == TaskWritingComponent.allCases)
     for (writer, row) in Self.expected {
       for from in TaskState.allCases {
         for to in TaskState.allCases where to != from {
@@ -48,8 +48,8 @@ import Testing
   /// Returns the writers that are not permitted to make the change.
   static func refused(
     _ start: (inout SwarmTask) -> Void = { _ in }, _ change: (inout SwarmTask) -> Void
-  ) -> [TaskWriter] {
-    TaskWriter.allCases.filter { writer in
+  ) -> [TaskWritingComponent] {
+    TaskWritingComponent.allCases.filter { writer in
       let (store, old) = self.store(start)
       var tx = Transaction(store, version: 2, at: .zero)
       tx.update(old.id, by: writer, change)
@@ -63,22 +63,24 @@ import Testing
 
   @Test("only the orchestrator sets desired state, the allocator addresses and the scheduler nodes; none is reverted")
   func fields() {
-    func others(than writer: TaskWriter) -> [TaskWriter] { TaskWriter.allCases.filter { $0 != writer } }
+    func others(than writer: TaskWritingComponent) -> [TaskWritingComponent] {
+      TaskWritingComponent.allCases.filter { $0 != writer }
+    }
     #expect(Self.refused { $0.desiredState = .shutdown } == others(than: .orchestrator))
     #expect(Self.refused { $0.networks = [NetworkAttachment()] } == others(than: .allocator))
     #expect(Self.refused { $0.endpoint = ServiceEndpoint() } == others(than: .allocator))
     #expect(Self.refused { $0.assignedGenericResources = [GenericResource()] } == others(than: .scheduler))
     #expect(Self.refused({ $0.nodeID = nil }) { $0.nodeID = NodeID(raw: 2) } == others(than: .scheduler))
-    #expect(Self.refused { $0.nodeID = NodeID(raw: 3) } == TaskWriter.allCases)
-    #expect(Self.refused { $0.desiredState = .ready } == TaskWriter.allCases)
-    #expect(Self.refused { $0.status.state = .assigned } == TaskWriter.allCases)
-    #expect(Self.refused { $0.slot = 2 } == TaskWriter.allCases)
+    #expect(Self.refused { $0.nodeID = NodeID(raw: 3) } == TaskWritingComponent.allCases)
+    #expect(Self.refused { $0.desiredState = .ready } == TaskWritingComponent.allCases)
+    #expect(Self.refused { $0.status.state = .assigned } == TaskWritingComponent.allCases)
+    #expect(Self.refused { $0.slot = 2 } == TaskWritingComponent.allCases)
     #expect(Self.refused { $0.status.message = "said" }.isEmpty)
   }
 
   @Test("the scheduler may shut down only a pending task that is no longer desired") func shutdown() {
     let waits: (inout SwarmTask) -> Void = { ($0.status.state, $0.nodeID) = (.pending, nil) }
-    #expect(Self.refused(waits) { $0.status.state = .shutdown } == TaskWriter.allCases)
+    #expect(Self.refused(waits) { $0.status.state = .shutdown } == TaskWritingComponent.allCases)
     let unwanted: (inout SwarmTask) -> Void = {
       ($0.status.state, $0.nodeID, $0.desiredState) = (.pending, nil, .shutdown)
     }
@@ -87,8 +89,8 @@ import Testing
 
   @Test("orchestrators and attachments create tasks in state NEW, and the reaper deletes ended tasks")
   func makingAndDeleting() {
-    func makers(_ state: TaskState) -> [TaskWriter] {
-      TaskWriter.allCases.filter { writer in
+    func makers(_ state: TaskState) -> [TaskWritingComponent] {
+      TaskWritingComponent.allCases.filter { writer in
         var task = SwarmTask()
         (task.id, task.status.state) = (TaskID(raw: 9), state)
         var tx = Transaction(Store(), version: 1, at: .zero)
@@ -98,8 +100,8 @@ import Testing
     }
     #expect(makers(.new) == [.orchestrator, .controlAPI])
     #expect(makers(.running).isEmpty)
-    func deleters(_ start: (inout SwarmTask) -> Void) -> [TaskWriter] {
-      TaskWriter.allCases.filter { writer in
+    func deleters(_ start: (inout SwarmTask) -> Void) -> [TaskWritingComponent] {
+      TaskWritingComponent.allCases.filter { writer in
         let (store, task) = Self.store(start)
         var tx = Transaction(store, version: 2, at: .zero)
         tx.remove(task.id, by: writer)

@@ -10,12 +10,12 @@ import YAML
 
 @Suite("Images that a user describes")
 struct PersonaFileTests {
-  private func entry(_ text: String) throws -> PersonaFile.ImageDefinition {
-    try #require(try PersonaFile(name: "web.yml", text: text).parseEntries().first)
+  private func entry(_ text: String) throws -> ImagePersonaFile.ImageDefinition {
+    try #require(try ImagePersonaFile(name: "web.yml", text: text).parseEntries().first)
   }
 
   private func failure(_ text: String) -> String? {
-    do { _ = try PersonaFile(name: "web.yml", text: text).parseEntries() } catch { return error.description }
+    do { _ = try ImagePersonaFile(name: "web.yml", text: text).parseEntries() } catch { return error.description }
     return nil
   }
 
@@ -57,22 +57,27 @@ struct PersonaFileTests {
     #expect(persona.config.exposedPorts.map(\.description) == ["53/udp", "8080/tcp"])
     #expect(persona.config.labels.map(\.key) == ["a", "tier"] && persona.config.stopSignal == "SIGINT")
     #expect(persona.config.healthCheck == HealthCheck(test: ["CMD", "probe"], interval: .seconds(2), retries: 4))
-    let ready: [ProgramStep] = [.pause(.milliseconds(300)), .print("ready"), .writeError("of nothing")]
+    let ready: [SimulatedProgramStep] = [.pause(.milliseconds(300)), .print("ready"), .writeError("of nothing")]
     let api = SimulatedProgram(
       prologue: ready, rounds: [.print("tick {n}"), .pause(.seconds(1))], onStop: .exits(3, after: .milliseconds(20)))
     #expect(try persona.resolveCommand(["/start.sh", "api", "--fast"]) == .program(Shared(api)))
     #expect(
       try persona.resolveCommand(["probe"]) == .program(Shared(SimulatedProgram(ending: .exit(0), onStop: .none))))
-    #expect(persona.services == [PersonaService(8080, page("hello from {hostname}")), PersonaService(9, .opaque)])
+    #expect(
+      persona.services == [
+        PersonaServerOrWorker(8080, page("hello from {hostname}")), PersonaServerOrWorker(9, .opaque),
+      ])
     #expect(entry.preloadedReferences.isEmpty)
   }
 
-  private func page(_ text: Template) -> ServerDescription { .page(text, type: "text/plain; charset=utf-8") }
+  private func page(_ text: PlaceholderTemplate) -> SimulatedServerDefinition {
+    .page(text, type: "text/plain; charset=utf-8")
+  }
 
   @Test("a persona that extends another inherits its settings and adds its own")
   func base() throws {
     let persona = try entry("image: mine\nfrom: nginx:alpine\nsize: 1MB\nenv: [A=1]\n").persona
-    let nginx = try PersonaLibrary().persona(for: ImageReference("nginx:alpine"))
+    let nginx = try ImagePersonaLibrary().persona(for: ImageReference("nginx:alpine"))
     #expect(persona.layers.map(\.size) == nginx.layers.map(\.size) + [1_000_000])
     #expect(persona.config.command == nginx.config.command && persona.config.env == nginx.config.env + ["A=1"])
     #expect(persona.name == "mine" && persona.tags.isEmpty)
@@ -95,9 +100,10 @@ struct PersonaFileTests {
         "a/b:1", "a/b:2",
       ])
     #expect(try entry("image: a\nat-hand: true\n").preloadedReferences.map(\.familiar) == ["a:latest"])
-    let catalog = try PersonaCatalog([PersonaFile(name: "x.yml", text: "image: a\nat-hand: true\n")], isStrict: true)
+    let catalog = try ImagePersonaCatalog(
+      [ImagePersonaFile(name: "x.yml", text: "image: a\nat-hand: true\n")], isStrict: true)
     #expect(catalog.engine.preinstalledImages.map(\.familiar) == ["a:latest"])
-    #expect(throws: PersonaLibrary.LookupError.self) {
+    #expect(throws: ImagePersonaLibrary.LookupError.self) {
       try catalog.engine.library.value.persona(for: ImageReference("b"))
     }
   }
@@ -147,9 +153,9 @@ struct PersonaFileTests {
 
   @Test("two persona files cannot define the same image")
   func twice() {
-    let files = ["a.yml", "b.yml"].map { PersonaFile(name: $0, text: "image: web:1\n") }
+    let files = ["a.yml", "b.yml"].map { ImagePersonaFile(name: $0, text: "image: web:1\n") }
     #expect(throws: YAMLFileError("b.yml", line: nil, "web:1 is described in a.yml already.")) {
-      try PersonaFile.parseEntries(of: files)
+      try ImagePersonaFile.parseEntries(of: files)
     }
   }
 

@@ -9,18 +9,18 @@ import YAML
 
 @Suite("Services that a user describes")
 struct ServiceFileTests {
-  private func services(_ text: String) throws -> [PersonaService] {
-    try #require(try PersonaFile(name: "web.yml", text: "image: a\n" + text).parseEntries().first).persona.services
+  private func services(_ text: String) throws -> [PersonaServerOrWorker] {
+    try #require(try ImagePersonaFile(name: "web.yml", text: "image: a\n" + text).parseEntries().first).persona.services
   }
 
-  private func site(_ text: String) throws -> WebSite {
+  private func site(_ text: String) throws -> WebServerDefinition {
     let service = try #require(try services("serves:\n  80:\n    " + text.replacing("\n", with: "\n    ")).first)
     guard case .site(let site) = service.server else { throw YAMLFileError("", line: nil, "no site") }
     return site
   }
 
   private func failure(_ text: String) -> String? {
-    do { _ = try PersonaFile(name: "web.yml", text: "image: a\n" + text).parseEntries() } catch {
+    do { _ = try ImagePersonaFile(name: "web.yml", text: "image: a\n" + text).parseEntries() } catch {
       return error.description
     }
     return nil
@@ -39,11 +39,11 @@ struct ServiceFileTests {
         7: registry
         8: opaque
       """
-    let servers: [ServerDescription] = [
+    let servers: [SimulatedServerDefinition] = [
       .page("{hostnam} on {hostname}", type: "text/plain; charset=utf-8"), .page("<p>hi", type: "text/html"),
       .visitCounter(in: "store"), .httpEcho, .whoami, .redis, .registry, .opaque,
     ]
-    #expect(try services(text) == servers.enumerated().map { PersonaService(UInt16($0.offset + 1), $0.element) })
+    #expect(try services(text) == servers.enumerated().map { PersonaServerOrWorker(UInt16($0.offset + 1), $0.element) })
   }
 
   @Test("a persona's HTTP service can define routes, files, logging and exit behaviour")
@@ -60,17 +60,18 @@ struct ServiceFileTests {
         /health: {status: 503, body: warming up}
         /ws: echo-socket
       """)
-    var user = WebRoute("GET", "/users/{id}", .json("{\"id\": {json:id}}"), delay: .milliseconds(200))
+    var user = HTTPServerRoute("GET", "/users/{id}", .json("{\"id\": {json:id}}"), delay: .milliseconds(200))
     user.methods = ["GET"]
-    var socket = WebRoute(nil, "/ws", WebReply(400, "Bad Request\n"))
+    var socket = HTTPServerRoute(nil, "/ws", HTTPResponseTemplate(400, "Bad Request\n"))
     socket.echoesSocket = true
     let routes = [
-      WebRoute(nil, "/", "hello from {hostname}"), WebRoute(nil, "/health", WebReply(503, "warming up")), socket, user,
+      HTTPServerRoute(nil, "/", "hello from {hostname}"),
+      HTTPServerRoute(nil, "/health", HTTPResponseTemplate(503, "warming up")), socket, user,
     ]
     let log = AccessLogFormat("{method} {path} {status}")
     #expect(
       site
-        == WebSite(
+        == WebServerDefinition(
           .apache, routes: routes, folder: StaticFileDirectory("/srv/www"), log: log, crash: .init(after: 100, code: 3))
     )
     #expect(try self.site("like: nginx\nfolder: /a").log == .nginx)
@@ -93,17 +94,17 @@ struct ServiceFileTests {
           body: "{quote} {seen}"
           failure: no quotes
       """)
-    var reply = WebReply(type: "text/x", headers: [.init("Set-Cookie", "seen={id}")], "{quote} {seen}")
+    var reply = HTTPResponseTemplate(type: "text/x", headers: [.init("Set-Cookie", "seen={id}")], "{quote} {seen}")
     reply.line = "got {form:vote}"
-    var seen = ServiceCall.redisCall(named: "seen", command: "INCR hits", at: "store:6380", fallback: "none")
+    var seen = OutgoingServiceRequest.redisCall(named: "seen", command: "INCR hits", at: "store:6380", fallback: "none")
     seen.timeout = .seconds(2)
     let calls = [
-      ServiceCall.httpCall(named: "quote", method: "GET", url: "http://quotes/api"), seen,
+      OutgoingServiceRequest.httpCall(named: "quote", method: "GET", url: "http://quotes/api"), seen,
       .databaseCall(named: "saved", line: "PUT votes {id} {form:vote}", at: "rows"),
     ]
     let route = try #require(site.routes.first)
     #expect(route.calls == calls && route.reply == reply)
-    #expect(route.failure == WebReply(502, "no quotes"))
+    #expect(route.failure == HTTPResponseTemplate(502, "no quotes"))
   }
 
   @Test("the more specific route matches first, whatever the order in the file")
@@ -130,11 +131,12 @@ struct ServiceFileTests {
         at: store:5432
         says: "Processing {job.vote}"
       """
-    var job = ServiceCall.redisCall(named: "job", command: "BLPOP votes 30")
+    var job = OutgoingServiceRequest.redisCall(named: "job", command: "BLPOP votes 30")
     job.timeout = .seconds(35)
-    let work = ServiceCall.databaseCall(named: "saved", line: "PUT votes {job.voter_id} {job.vote}", at: "store:5432")
-    let worker = QueueWorker(job: job, work: [work], line: "Processing {job.vote}")
-    #expect(try services(text) == [PersonaService(nil, .worker(worker))])
+    let work = OutgoingServiceRequest.databaseCall(
+      named: "saved", line: "PUT votes {job.voter_id} {job.vote}", at: "store:5432")
+    let worker = QueueWorkerDefinition(job: job, work: [work], line: "Processing {job.vote}")
+    #expect(try services(text) == [PersonaServerOrWorker(nil, .worker(worker))])
   }
 
   @Test("the manual's example personas are valid") func manual() throws {
@@ -142,13 +144,15 @@ struct ServiceFileTests {
     let text = try String(contentsOf: root.appendingPathComponent("docs/reference/personas.md"), encoding: .utf8)
     let examples = text.components(separatedBy: "```yaml\n").dropFirst().map { $0.components(separatedBy: "```")[0] }
     #expect(examples.count > 1)
-    for example in examples { #expect(try !PersonaFile(name: "PERSONAS.md", text: example).parseEntries().isEmpty) }
+    for example in examples {
+      #expect(try !ImagePersonaFile(name: "PERSONAS.md", text: example).parseEntries().isEmpty)
+    }
   }
 
   @Test("a persona with a service gets a default command, and overrides its base image's responses")
   func program() throws {
     func persona(_ text: String) throws -> Persona {
-      try #require(try PersonaFile(name: "web.yml", text: "image: a\n" + text).parseEntries().first).persona
+      try #require(try ImagePersonaFile(name: "web.yml", text: "image: a\n" + text).parseEntries().first).persona
     }
     for base in ["", "from: alpine\n"] {
       let served = try persona(base + "serves: {80: {page: hi}}")
@@ -157,7 +161,7 @@ struct ServiceFileTests {
     }
     let mine = try persona("from: nginx\nserves: {80: {page: hi}}")
     #expect(mine.config.command == ["nginx", "-g", "daemon off;"])
-    #expect(mine.services == [PersonaService(80, .page("hi", type: "text/plain; charset=utf-8"))])
+    #expect(mine.services == [PersonaServerOrWorker(80, .page("hi", type: "text/plain; charset=utf-8"))])
     #expect(try persona("command: [x]\nserves: {80: rows}").files.map(\.path) == ["/var/lib/postgresql/data/rows"])
   }
 

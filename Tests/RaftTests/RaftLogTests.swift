@@ -49,7 +49,7 @@ import Testing
         guard let atTerm = log.term(at: at) else { continue }
         let isNew = at > log.snapshot?.index ?? 0
         let snapshot = Snapshot(index: at, term: atTerm, voters: [1], membership: RaftMembership())
-        let isAdopted = log.compact(to: snapshot, keepingEntries: kept)
+        let isAdopted = log.compactIfSnapshotIsNewer(to: snapshot, keepingEntries: kept)
         #expect(isAdopted == isNew)
         if isNew && at > kept { twin.first = max(twin.first, at - kept + 1) }
       case 4 where rng.isTrue(withOdds: 1, in: 4):
@@ -100,7 +100,7 @@ import Testing
     for index in 0...UInt64(terms.count) {
       for term in 0...(terms.last ?? 0) + 1 {
         let place = (1...max(index, 1)).last { $0 <= index && terms[Int($0) - 1] <= term }
-        let found = log.findConflictByTerm(upTo: index, termAtMost: term)
+        let found = log.lastPossiblyMatchingEntry(upTo: index, termAtMost: term)
         #expect(found.index == place ?? 0 && found.term == (place.map { terms[Int($0) - 1] } ?? 0))
       }
     }

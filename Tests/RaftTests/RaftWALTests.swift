@@ -35,7 +35,7 @@ import Testing
   private func sum(_ records: some Sequence<Record>, owner: RaftID = 7) -> Durable {
     var durable = Durable(owner: owner)
     for record in records {
-      let isAdded = durable.applyRecord(record)
+      let isAdded = durable.tryApplyRecord(record)
       #expect(isAdded)
     }
     return durable

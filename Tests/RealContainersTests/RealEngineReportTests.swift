@@ -10,14 +10,14 @@ import Workloads
 /// An engine of the lab whose one container has been ordered to start; the tests play the real engine.
 @Suite struct RealEngineReportTests {
   private var engine = Engine(hostname: "node", rng: SeededRNG(seed: 1, label: "test"))
-  private var out = Outbox<EngineNotice>()
+  private var out = Outbox<EngineClientNotification>()
   private var run = RealProcessID()
   private var state: ContainerState? { engine.containers.first?.state }
 
   init() throws {
     engine.config.real = .all
     let image = Image(real: ImageID(hashOf: "app"), digest: "d", config: ImageConfig(), size: 1, created: .zero)
-    engine.handleRealReport(.image(image, name: "app"), at: .zero, into: &out)
+    engine.handleRealDockerEvent(.image(image, name: "app"), at: .zero, into: &out)
     let id = try engine.createContainer(
       ContainerSpec(image: "app", command: ["serve"], name: "one"), at: .zero, into: &out)
     try engine.startContainer("one", at: .zero, into: &out)
@@ -26,27 +26,27 @@ import Workloads
 
   @Test("a start that the real engine rejects records its error message and Docker's exit code")
   mutating func refused() {
-    engine.handleRealReport(.failed(run, "executable file not found"), at: .zero, into: &out)
+    engine.handleRealDockerEvent(.failed(run, "executable file not found"), at: .zero, into: &out)
     #expect(state?.status == .created && state?.exitCode == 127 && state?.error == "executable file not found")
     #expect(!engine.hasRunningContainers)
   }
 
   @Test("an exit reported by the real engine becomes the container's exit")
   mutating func ended() {
-    engine.handleRealReport(.started(run), at: .zero, into: &out)
-    engine.handleRealReport(.exited(run, code: 137, isOutOfMemory: true), at: .zero, into: &out)
+    engine.handleRealDockerEvent(.started(run), at: .zero, into: &out)
+    engine.handleRealDockerEvent(.exited(run, code: 137, isOutOfMemory: true), at: .zero, into: &out)
     engine.advance(to: .zero, into: &out)
     #expect(state?.status == .exited && state?.isOOMKilled == true)
   }
 
   @Test("a stop completes after its grace period even if the real engine is silent, and a late report is ignored")
   mutating func silent() throws {
-    engine.handleRealReport(.started(run), at: .zero, into: &out)
+    engine.handleRealDockerEvent(.started(run), at: .zero, into: &out)
     try engine.stopContainer("one", at: .zero, into: &out)
     engine.advance(to: .zero + .seconds(9), into: &out)
     #expect(state?.status == .running)
     engine.advance(to: .zero + .seconds(10), into: &out)
-    engine.handleRealReport(.exited(run, code: 0, isOutOfMemory: false), at: .zero + .seconds(10), into: &out)
+    engine.handleRealDockerEvent(.exited(run, code: 0, isOutOfMemory: false), at: .zero + .seconds(10), into: &out)
     #expect(state?.status == .exited && state?.exitCode == 137)
   }
 }

@@ -41,7 +41,7 @@ import Workloads
 
   @Test("a truncated packet or DNS query is ignored")
   func short() {
-    var actions: [NetAction] = []
+    var actions: [NetworkProgramAction] = []
     let board = PacketRouter(toPlug: { _, _ in }, order: { actions.append($0) })
     let body: [UInt8] = [0, 9, 0, 80] + TCPSegment(flags: .syn, number: 0, acknowledged: 0).bytes
     let packet = IPv4Packet(kind: .tcp, source: .any, target: .loopback, body: body).bytes
@@ -55,12 +55,12 @@ import Workloads
   func records() {
     let id = RealProcessID(hashOf: "one")
     let image = Image(real: ImageID(hashOf: "two"), digest: "d", config: ImageConfig(), size: 3, created: .zero)
-    let actions: [NetAction] = [
+    let actions: [NetworkProgramAction] = [
       .resolve(DNSLookup("db", .pointer)), .dial(.outgoing(2), to: SocketAddress(.loopback, 53), over: .udp),
       .send(.accepted(0), [1]), .finish(.outgoing(0)), .close(.accepted(7)), .reset(.outgoing(7)),
       .echo(4, to: .loopback),
     ]
-    let reports: [RealEngineReport] = [
+    let reports: [RealDockerEngineEvent] = [
       .image(image, name: "a"), .fetched(call: 1, image), .notFetched(call: 2, "no"), .started(id), .failed(id, "no"),
       .wrote(id, .error, [9]), .exited(id, code: -1, isOutOfMemory: true),
     ]

@@ -9,7 +9,7 @@ import YAML
 @Suite struct BackendFileTests {
   @Test("a node is reached by a host or a command, and its own fault definitions override the shared ones")
   func reads() throws {
-    let file = try BackendFile(
+    let file = try RealSwarmConfigFile(
       """
       nodes:
         a: unix:///run/a.sock
@@ -39,7 +39,7 @@ import YAML
       ("faults:\n  kill: {inject: 'a {port}', undo: b}", "there is no {port} here"),
     ])
   func refuses(text: String, words: String) {
-    let error = #expect(throws: YAMLFileError.self) { try BackendFile(text, path: "x.yml") }
+    let error = #expect(throws: YAMLFileError.self) { try RealSwarmConfigFile(text, path: "x.yml") }
     #expect(error?.description.includes(words) == true, "\(error?.description ?? "")")
   }
 }

@@ -8,7 +8,7 @@ import Testing
 
 /// A task that a filter keeps off one kind of node.
 struct FilterCase: Sendable, CustomTestStringConvertible {
-  var filter: PlacementFilter
+  var filter: NodePlacementFilterKind
   var one: String
   var many: String
 
@@ -130,9 +130,9 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
     nodes.addOrUpdateNode(Shared(node(1) { $0.spec.availability = .drain }))
     nodes.addOrUpdateNode(Shared(node(2) { $0.status.state = .unknown }))
     nodes.addOrUpdateNode(Shared(node(3)))
-    var pipeline = FilterPipeline(for: task(1, of: service(1)))
+    var pipeline = NodeFilterPipeline(for: task(1, of: service(1)))
     let explanations = [0, 1, 2, 0].map { position in
-      _ = pipeline.checkNode(in: nodes, at: position, serviceTaskCount: 0)
+      _ = pipeline.passesFiltersRecordingFailure(in: nodes, at: position, serviceTaskCount: 0)
       return pipeline.explanation
     }
     let (one, two) = ("1 node not available for new tasks", "2 nodes not available for new tasks")
@@ -272,9 +272,9 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
   func verdicts(filter: FilterCase) throws {
     let rig = Rig(filter.changes(nodes: 2))
     let task = try #require(rig.task(1))
-    #expect(rig.component.filterResults(for: task).map(\.failed) == [filter.filter, filter.filter])
+    #expect(rig.component.firstFailedFilterPerNode(for: task).map(\.failed) == [filter.filter, filter.filter])
     let plain = SwarmTask()
-    let expected: PlacementFilter? = filter.filter == .ready ? .ready : nil
-    #expect(rig.component.filterResults(for: plain).map(\.failed) == [expected, expected])
+    let expected: NodePlacementFilterKind? = filter.filter == .ready ? .ready : nil
+    #expect(rig.component.firstFailedFilterPerNode(for: plain).map(\.failed) == [expected, expected])
   }
 }

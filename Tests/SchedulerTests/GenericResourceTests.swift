@@ -16,54 +16,55 @@ private func discrete(_ kind: String, _ value: Int64) -> GenericResource { .disc
   @Test("a generic resource request is met up to the available amount or name count, and never for a missing kind")
   func suffices() {
     let free = [discrete("apple", 5)] + named("gpu", "one", "two")
-    #expect([4, 5, 6].map { free.hasEnough(for: discrete("apple", $0)) } == [true, true, false])
-    #expect([2, 3].map { free.hasEnough(for: discrete("gpu", $0)) } == [true, false])
-    #expect(!free.hasEnough(for: discrete("pear", 0)))
-    #expect(!free.hasEnough(for: .named(kind: "gpu", value: "one")))
+    #expect([4, 5, 6].map { free.canSatisfyReservation(for: discrete("apple", $0)) } == [true, true, false])
+    #expect([2, 3].map { free.canSatisfyReservation(for: discrete("gpu", $0)) } == [true, false])
+    #expect(!free.canSatisfyReservation(for: discrete("pear", 0)))
+    #expect(!free.canSatisfyReservation(for: .named(kind: "gpu", value: "one")))
   }
 
   @Test("a claim subtracts discrete amounts and takes the first free names; an exhausted kind is removed") func claims()
   {
     var free = [discrete("apple", 3)] + named("gpu", "red", "blue", "green")
     #expect(
-      free.claim([discrete("apple", 1), discrete("gpu", 2)]) == [discrete("apple", 1)] + named("gpu", "red", "blue"))
+      free.claimResources([discrete("apple", 1), discrete("gpu", 2)]) == [discrete("apple", 1)]
+        + named("gpu", "red", "blue"))
     #expect(free == [discrete("apple", 2)] + named("gpu", "green"))
-    #expect(free.claim([discrete("apple", 2)]) == [discrete("apple", 2)])
+    #expect(free.claimResources([discrete("apple", 2)]) == [discrete("apple", 2)])
     #expect(free == named("gpu", "green"))
   }
 
   @Test("a generic resource claim with one missing kind takes nothing") func claimsNothing() {
     var free = [discrete("apple", 3)]
-    #expect(free.claim([discrete("apple", 1), discrete("pear", 1)]).isEmpty)
+    #expect(free.claimResources([discrete("apple", 1), discrete("pear", 1)]).isEmpty)
     #expect(free == [discrete("apple", 3)])
   }
 
   @Test("released generic resources are available again: amounts are added and names appended") func reclaims() {
     let all = [discrete("apple", 3)] + named("gpu", "red", "blue")
     var free = all
-    let held = free.claim([discrete("apple", 3), discrete("gpu", 1)])
-    free.reclaim(held, advertisedByNode: all)
+    let held = free.claimResources([discrete("apple", 3), discrete("gpu", 1)])
+    free.addBackReleasedResources(held, advertisedByNode: all)
     #expect(free == named("gpu", "blue") + [discrete("apple", 3)] + named("gpu", "red"))
   }
 
   @Test("a generic resource that the node no longer has is not restored on release") func reclaimsLess() {
     var free = [discrete("apple", 4)]
-    free.reclaim([discrete("apple", 2)], advertisedByNode: [discrete("apple", 5)])
+    free.addBackReleasedResources([discrete("apple", 2)], advertisedByNode: [discrete("apple", 5)])
     #expect(free == [discrete("apple", 5)])
     free = named("gpu", "red")
-    free.reclaim(named("gpu", "blue"), advertisedByNode: named("gpu", "red", "green"))
+    free.addBackReleasedResources(named("gpu", "blue"), advertisedByNode: named("gpu", "red", "green"))
     #expect(free == named("gpu", "red"))
     free = [discrete("apple", 1)]
-    free.reclaim([], advertisedByNode: [])
+    free.addBackReleasedResources([], advertisedByNode: [])
     #expect(free.isEmpty)
   }
 
   @Test("a generic resource that changes between named and discrete is reset") func reclaimsOtherType() {
     var free = named("gpu", "red", "blue")
-    free.reclaim(named("gpu", "green"), advertisedByNode: [discrete("gpu", 4)])
+    free.addBackReleasedResources(named("gpu", "green"), advertisedByNode: [discrete("gpu", 4)])
     #expect(free == [discrete("gpu", 4)])
     free = [discrete("gpu", 4)]
-    free.reclaim([], advertisedByNode: named("gpu", "red", "blue"))
+    free.addBackReleasedResources([], advertisedByNode: named("gpu", "red", "blue"))
     #expect(free == named("gpu", "red", "blue"))
   }
 

@@ -18,7 +18,7 @@ import Testing
     #expect(clock.status == 200)
     #expect(try lab.onLoop { $0.world.now() } == made + .hours(72))
     let epoch = try lab.onLoop { $0.epoch }
-    #expect(lab.clock.date - epoch.date(made) == .hours(72))
+    #expect(lab.clock.date - epoch.date(at: made) == .hours(72))
     #expect(try lab.client().send(EngineRequest("GET", "/date")).text == "\(lab.clock.date.unixNanoseconds)")
   }
 

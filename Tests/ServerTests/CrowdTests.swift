@@ -100,7 +100,7 @@ private final class ImpatientClient: Sendable {
     return (file, result == 0)
   }
 
-  func write(_ bytes: [UInt8]) { _ = Files.writeAll(toDescriptor: file, bytes: bytes) }
+  func write(_ bytes: [UInt8]) { _ = Files.tryWriteAll(toDescriptor: file, bytes: bytes) }
 
   func readText() -> String {
     var all: [UInt8] = []

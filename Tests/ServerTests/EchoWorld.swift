@@ -23,7 +23,7 @@ struct EchoWorld: Sendable {
   private(set) var refusedMoves: [String] = []
   private(set) var dead: Set<Int> = []
   /// The published ports, each of which echoes. `mark` counts their changes.
-  var published: [LabPort] = [] { didSet { mark += 1 } }
+  var published: [NodePortEndpoint] = [] { didSet { mark += 1 } }
   private(set) var mark: UInt64 = 0
   /// Whether the network is disconnected, so that no data from clients arrives.
   var isCut = false
@@ -133,7 +133,7 @@ struct EchoWorld: Sendable {
       post(.end(id))
     case ("POST", "/publish"), ("POST", "/publish-udp"):
       published.append(
-        LabPort(node: node, number: UInt16(truncatingIfNeeded: number), isUDP: route == "/publish-udp"))
+        NodePortEndpoint(node: node, number: UInt16(truncatingIfNeeded: number), isUDP: route == "/publish-udp"))
       answer(id, 200, DatePlaceholderBuffer("published"))
     case ("POST", "/unpublish"):
       published.removeAll { $0.node == node && $0.number == number }
@@ -167,10 +167,10 @@ struct EchoWorld: Sendable {
 }
 
 /// Serves an `EchoWorld` in place of the simulation, which has no nodes and never runs.
-final class ServedEchoWorld: ServedSimulation {
+final class ServedEchoWorld: LabServerSimulation {
   private var echo = EchoWorld()
 
-  init() { super.init(LabPlan(name: "echo", seed: 0, nodes: [], managers: 0)) }
+  init() { super.init(LabConfiguration(name: "echo", seed: 0, nodes: [], managers: 0)) }
 
   override func now() -> Instant { echo.now }
   override func nextEventTime() -> Instant? { echo.nextEventAt }
@@ -187,16 +187,16 @@ final class ServedEchoWorld: ServedSimulation {
   override func isPoweredOn(_ node: Int) -> Bool { false }
   override func nodeFiles(_ node: Int) -> FileTree { FileTree() }
 
-  override func check(fault arguments: [String]) -> FaultCheckResult {
+  override func validateFault(arguments: [String]) -> FaultValidationResult {
     arguments.isEmpty ? .invalidArguments("which fault?") : .possible(.effective)
   }
   override func activeFaultRows() -> [[String]] { [["ID"]] }
 
   override func publishedPortsRevision() -> UInt64 { echo.mark + UInt64(echo.dead.count) << 32 }
-  override func beginPortScan() -> (_ node: Int) -> [LabPort] {
+  override func makeNodePortLister() -> (_ node: Int) -> [NodePortEndpoint] {
     { [self] node in echo.dead.contains(node) ? [] : echo.published.filter { $0.node == node } }
   }
-  override func destinationName(_ port: LabPort) -> String? { "echo" }
+  override func serviceOrContainerName(behind port: NodePortEndpoint) -> String? { "echo" }
   override func hasDataInFlight(from id: RequestID) -> Bool { echo.isCut }
 
   override func encodeStateChanges() -> [[UInt8]] {

@@ -19,7 +19,7 @@ import Testing
       RequestID(1), node: 2,
       EngineRequest("POST", "/v1.51/x?y=1", headers: [HTTPHeader("A", "b")], body: Array("small".utf8))),
     .bytes(RequestID(1), [0, 255, 10]), .closeWriting(RequestID(1)), .hangUp(RequestID(1)), .fault(["kill", "node1"]),
-    .connect(RequestID(2), LabPort(node: 300, number: 65_535, isUDP: true, isWithin: true)),
+    .connect(RequestID(2), NodePortEndpoint(node: 300, number: 65_535, isUDP: true, isWithin: true)),
     .run(RequestID(3), node: nil, ["curl", "web"]), .run(RequestID(4), node: 0, []),
     .request(
       RequestID(18_446_744_073_709_551_615), node: 0,

@@ -25,11 +25,11 @@ import Testing
     defer { try? Files.remove(root) }
     let folder = try lab()
     #expect(folder.holder == nil && folder.status == .stopped)
-    var hold = try folder.acquireLock(under: folder.folders.lock())
+    var hold = try folder.acquireLock(under: folder.folders.acquireGlobalLock())
     #expect(folder.holder == LabLockOwner(pid: CurrentProcess.pid, status: .starting))
     #expect(folder.isHeld(by: CurrentProcess.pid) && !folder.isHeld(by: 1))
-    #expect(try folder.acquireLock(under: folder.folders.lock()) == nil)
-    hold?.writeStatus(.running)
+    #expect(try folder.acquireLock(under: folder.folders.acquireGlobalLock()) == nil)
+    hold?.tryWriteStatus(.running)
     #expect(folder.isRunning)
     // Scripts read the process ID.
     #expect(String(decoding: try Files.read(folder.pidPath), as: UTF8.self) == "\(CurrentProcess.pid)\n")
@@ -42,7 +42,7 @@ import Testing
     defer { try? Files.remove(root) }
     let folder = try lab()
     let lock = try FileLock(waitingFor: folder.pidPath)
-    #expect(lock.replaceContents(with: "4711"))
+    #expect(lock.tryReplaceContents(with: "4711"))
     #expect(folder.holder == LabLockOwner(pid: 4_711, status: .running))
     #expect(!folder.isHeld(by: 4_711))
     withExtendedLifetime(lock) {}
@@ -75,7 +75,7 @@ import Testing
   }
 
   /// Claims the lab's socket folder and leaves stale sockets in it, as a killed server does.
-  func leaveStaleSockets(_ folder: LabFolder) throws -> LabSockets {
+  func leaveStaleSockets(_ folder: LabFolder) throws -> LabSocketFolder {
     let (sockets, _) = try folder.createSocketFolder(for: folder.readPlan()) { _ in }
     for path in [sockets.control, sockets.nodeSocketPath(forNode: "n0"), sockets.nodeSocketPath(forNode: "n1")] {
       _ = try TestSocket(listeningAt: path)
@@ -107,7 +107,8 @@ import Testing
     #expect(try folder.sockets.removeStaleSockets(for: folder) == nil)
     #expect(!Files.exists(sockets.folder))
     try Files.makeFolder(sockets.folder)
-    #expect(try folder.sockets.removeStaleSockets(for: folder) == LeftoverFolder(folder: sockets.folder, names: []))
+    #expect(
+      try folder.sockets.removeStaleSockets(for: folder) == UndeletedFolderReport(folder: sockets.folder, names: []))
     #expect(Files.exists(sockets.folder))
   }
 

@@ -6,30 +6,30 @@ import Testing
 @testable import OSSupport
 
 @Suite struct LabPlanTests {
-  static func plan(_ count: Int, managers: Int = 1) -> LabPlan {
-    LabPlan(
-      name: "a", seed: .max, nodes: (0..<count).map { LabPlan.Node(name: "n\($0)", address: "10.0.0.\($0)") },
+  static func plan(_ count: Int, managers: Int = 1) -> LabConfiguration {
+    LabConfiguration(
+      name: "a", seed: .max, nodes: (0..<count).map { LabConfiguration.Node(name: "n\($0)", address: "10.0.0.\($0)") },
       managers: managers, speed: 2.5, block: 101)
   }
 
   @Test("a plan is read back unchanged, even with the largest seed")
   func roundTrip() {
     let plan = LabPlanTests.plan(3)
-    #expect(LabPlan(json: plan.json) == plan)
+    #expect(LabConfiguration(json: plan.json) == plan)
   }
 
   @Test("a lab remembers its original format after its file is rewritten")
   func firstFormat() throws {
     let text = #"{"format":3,"name":"a","seed":"1","managers":0,"speed":1,"block":99,"nodes":[]}"#
-    let plan = try #require(LabPlan(json: Array(text.utf8)))
-    #expect(LabPlan(json: plan.json)?.firstFormat == 3)
+    let plan = try #require(LabConfiguration(json: Array(text.utf8)))
+    #expect(LabConfiguration(json: plan.json)?.firstFormat == 3)
   }
 
   @Test("a plan file with a missing field is rejected")
   func damaged() {
     let text = String(decoding: LabPlanTests.plan(3).json, as: UTF8.self)
-    #expect(LabPlan(json: Array(text.replacing("\"seed\"", with: "\"sed\"").utf8)) == nil)
-    #expect(LabPlan(json: []) == nil)
+    #expect(LabConfiguration(json: Array(text.replacing("\"seed\"", with: "\"sed\"").utf8)) == nil)
+    #expect(LabConfiguration(json: []) == nil)
   }
 
   @Test(

@@ -17,8 +17,8 @@ import Testing
   init() throws { try Files.makeFolder(folder) }
   deinit { try? Files.remove(folder) }
 
-  private var serverState: ServerState {
-    var serverState = ServerState()
+  private var serverState: PersistedLabServerState {
+    var serverState = PersistedLabServerState()
     (serverState.epoch, serverState.speed, serverState.isPaused) = (3, 2.5, true)
     return serverState
   }
@@ -27,7 +27,7 @@ import Testing
   func roundTrip() throws {
     let large = [UInt8](repeating: 7, count: 9_000)
     let state = StateFile(path, bodies: blobs)
-    try state.writeFullState(serverState: ServerState(), simulationState: [[1, 2], large])
+    try state.writeFullState(serverState: PersistedLabServerState(), simulationState: [[1, 2], large])
     try state.appendChanges(serverState: serverState, changes: [[3]])
     try state.sync()
     let content = try StateFile.read(path, bodies: blobs)

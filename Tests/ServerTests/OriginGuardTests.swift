@@ -9,7 +9,7 @@ import Testing
 @testable import LabStore
 
 @Suite struct OriginGuardTests {
-  private let pages = OriginGuard(nodes: ["manager1", "worker1"])
+  private let pages = CrossSiteRequestFilter(nodes: ["manager1", "worker1"])
 
   @Test(
     "requests from programs and from this machine's web pages are allowed",

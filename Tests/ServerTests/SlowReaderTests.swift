@@ -79,11 +79,11 @@ import Testing
   @Test("the ring buffer behaves like an array, and never exceeds its capacity", arguments: Array(UInt64(1)...20))
   func ring(seed: UInt64) throws {
     var rng = SeededRNG(seed: seed, label: "ring")
-    let waiting = try SpillFile(in: "/tmp", limit: 100)
+    let waiting = try DiskBackedByteQueue(in: "/tmp", limit: 100)
     var list: [UInt8] = []
     for _ in 0..<300 {
       let bytes = (0..<rng.int(in: 0..<61)).map { _ in UInt8(truncatingIfNeeded: rng.int(in: 0..<256)) }
-      if try waiting.append(bytes[...]) { list += bytes } else { #expect(list.count + bytes.count > 100) }
+      if try waiting.appendIfWithinLimit(bytes[...]) { list += bytes } else { #expect(list.count + bytes.count > 100) }
       #expect(waiting.count == list.count)
       if list.isEmpty { continue }
       let next = Array(try waiting.dequeue(maxBytes: rng.int(in: 1..<61)).readableBytesView)
@@ -99,7 +99,9 @@ extension TestLab {
     let end = try onLoop { $0.world.now() } + duration
     while case let now = try onLoop({ $0.world.now() }), now < end {
       try pass(min(.milliseconds(50), end - now))
-      try eventually("the world catches up") { try onLoop { $0.world.now() >= $0.pace.dueInstant(clock: $0.clock) } }
+      try eventually("the world catches up") {
+        try onLoop { $0.world.now() >= $0.pace.virtualTimeDueNow(clock: $0.clock) }
+      }
     }
   }
 }

@@ -67,7 +67,7 @@ final class SmallEndpoint {
 
   /// Starts listening. Port 0 picks a free port.
   init(
-    port: Int = 0, folder: String = "/tmp", credentials: DockerCredentials? = nil,
+    port: Int = 0, folder: String = "/tmp", credentials: DockerTLSCredentials? = nil,
     log: @escaping @Sendable (String) -> Void = { _ in }, file: StaticString = #fileID, line: UInt = #line
   ) throws {
     watchdog = Watchdog(file: file, line: line)
@@ -81,7 +81,7 @@ final class SmallEndpoint {
         .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
         .childChannelOption(.allowRemoteHalfClosure, value: true)
         .childChannelOption(.writeBufferWaterMark, value: .init(low: 256 << 10, high: 1 << 20)),
-      policy: ListenerPolicy(node: 0, pages: nil, folder: folder), service: service)
+      policy: ListenerAccessPolicy(node: 0, pages: nil, folder: folder), service: service)
     let channel = try bootstrap.bind(host: "127.0.0.1", port: port).wait()
     self.port = channel.localAddress?.port ?? 0
   }
@@ -89,7 +89,7 @@ final class SmallEndpoint {
   deinit { group.shutdownGracefully { _ in } }
 
   /// Returns a client of the endpoint, by default with credentials from the same CA.
-  func client(_ credentials: DockerCredentials? = authority.client, host: String = "127.0.0.1") throws
+  func client(_ credentials: DockerTLSCredentials? = authority.client, host: String = "127.0.0.1") throws
     -> BlockingEngineClient
   {
     try BlockingEngineClient(host: "tcp://\(host):\(port)", credentials: credentials)

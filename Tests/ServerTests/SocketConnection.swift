@@ -28,7 +28,7 @@ final class SocketConnection {
   deinit { close(file) }
 
   func write(_ bytes: [UInt8]) throws {
-    if !Files.writeAll(toDescriptor: file, bytes: bytes) { throw IOError(errnoCode: errno, reason: "write") }
+    if !Files.tryWriteAll(toDescriptor: file, bytes: bytes) { throw IOError(errnoCode: errno, reason: "write") }
   }
 
   /// Waits for more bytes; empty once the other side has closed.

@@ -13,7 +13,7 @@ import Testing
 @testable import OSSupport
 
 @Suite(.serialized) struct StoredBodyTests {
-  private let body = (0..<2 * StoredBody.minimumSize).map { UInt8(truncatingIfNeeded: $0 &* 31) }
+  private let body = (0..<2 * StoredBlob.minimumSize).map { UInt8(truncatingIfNeeded: $0 &* 31) }
   private var request: [UInt8] {
     Array("POST /echo HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: \(body.count)\r\n\r\n".utf8) + body
   }
@@ -47,7 +47,7 @@ import Testing
   func changes() throws {
     let lab = try TestLab()
     let connections = try (0..<2).map { _ in try lab.connect() }
-    let size = 2 * StoredBody.minimumSize
+    let size = 2 * StoredBlob.minimumSize
     try whileStorageIsBlocked {
       for connection in connections {
         try connection.write(Array("POST /keep?\(size) HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n".utf8))

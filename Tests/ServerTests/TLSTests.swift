@@ -12,7 +12,7 @@ private struct Pair {
   let client: TLSSession
 
   init(
-    server serverCredentials: DockerCredentials, client clientCredentials: DockerCredentials, peer: String,
+    server serverCredentials: DockerTLSCredentials, client clientCredentials: DockerTLSCredentials, peer: String,
     verifying: Bool = true
   ) throws {
     server = try TLSSession(TLSContext(role: .server, credentials: serverCredentials))
@@ -70,7 +70,7 @@ private struct Pair {
 
   @Test("a client reports a bad server or client certificate in Go's wording") func certificateErrors() throws {
     let verification = "tls: failed to verify certificate: x509: "
-    func failure(_ client: DockerCredentials, _ peer: String) throws -> String? {
+    func failure(_ client: DockerTLSCredentials, _ peer: String) throws -> String? {
       let pair = try Pair(server: TLSTests.server, client: client, peer: peer)
       pair.transfer()
       return pair.client.failure?.reason
@@ -104,7 +104,7 @@ private struct Pair {
   }
 
   @Test("mismatched credentials are rejected before anything is sent") func credentials() {
-    func reason(_ change: (inout DockerCredentials) -> Void) -> String? {
+    func reason(_ change: (inout DockerTLSCredentials) -> Void) -> String? {
       var credentials = TLSTests.authority.client
       change(&credentials)
       do throws(TLSError) {
@@ -158,7 +158,7 @@ private struct Pair {
 
   @Test("an endpoint that cannot set up TLS logs it once, and tells every client") func failedSetup() throws {
     let log = Notes()
-    let broken = DockerCredentials(authority: "junk", certificate: "", privateKey: "")
+    let broken = DockerTLSCredentials(authority: "junk", certificate: "", privateKey: "")
     let endpoint = try SmallEndpoint(credentials: broken) { log.add($0) }
     for _ in 0..<2 {
       let answer = try endpoint.client(nil).send(EngineRequest("GET", "/_ping"))

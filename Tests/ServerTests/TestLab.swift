@@ -15,7 +15,7 @@ import Testing
 /// A lab with real sockets, a temporary folder and an `EchoWorld`. It is removed when it goes out of scope.
 final class TestLab {
   let folder: LabFolder
-  private(set) var plan: LabPlan
+  private(set) var plan: LabConfiguration
   let clock: HandClock
   private let loop: any EventLoop
   private let group: MultiThreadedEventLoopGroup
@@ -37,23 +37,23 @@ final class TestLab {
     }
     let root = "/tmp/slt\(CurrentProcess.pid)-\(number)"
     folder = LabFolders(state: root + "/s", runtime: root + "/r").labFolder(named: "lab")
-    plan = LabPlan(
+    plan = LabConfiguration(
       name: "lab", seed: 7,
-      nodes: (1...nodes).map { LabPlan.Node(name: "node\($0)", address: "10.99.0.\(10 + $0)") },
+      nodes: (1...nodes).map { LabConfiguration.Node(name: "node\($0)", address: "10.99.0.\(10 + $0)") },
       managers: managers, speed: speed, block: 150 + (Int(CurrentProcess.pid) * 7 + number) % 100)
     try folder.create(plan)
     clock = HandClock()
     group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
     let loop = group.next()
     self.loop = loop
-    let wall = realClock ? WallClock.system : clock.wall
+    let wall = realClock ? SystemTimeSource.system : clock.wall
     let (plan, folder) = (plan, folder)
     server = try loop.submit {
       let journal = try Journal(
         creating: folder.journalPath, bodies: BlobStore(folder.bodiesPath),
         header: JournalHeader(build: "test", seed: 7))
-      let world = isReal ? ServedSimulation(plan) : ServedEchoWorld()
-      var endpoint = ServerState()
+      let world = isReal ? LabServerSimulation(plan) : ServedEchoWorld()
+      var endpoint = PersistedLabServerState()
       endpoint.speed = plan.speed
       let store = LabStore(
         world: world, journal: journal, state: StateFile(folder.disksPath, bodies: BlobStore(folder.blobsPath)),
@@ -67,7 +67,7 @@ final class TestLab {
     try onLoop {
       $0.endpoints = NodeListeners(bound, listeners)
       $0.ports = PublishedPorts($0, beside: bound.endpoints.map(\.tcp), folder: folder.path)
-      $0.ports?.openProxy()
+      $0.ports?.openHTTPProxy()
       try $0.formSwarm(plan)
       $0.startClock()
     }
@@ -143,8 +143,8 @@ final class TestLab {
 final class HandClock: Sendable {
   private let state = Mutex((monotonic: Int64(1_000_000_000), date: Int64(1_800_000_000_000_000_000)))
 
-  var wall: WallClock {
-    WallClock(
+  var wall: SystemTimeSource {
+    SystemTimeSource(
       monotonic: { self.state.withLock { $0.monotonic } },
       date: { Timestamp(unixNanoseconds: self.state.withLock { $0.date }) })
   }

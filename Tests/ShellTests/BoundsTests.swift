@@ -9,7 +9,7 @@ import Testing
     var configuration = ShellProcess.Configuration(isFirstProcess: true, isBash: isBash)
     configuration.memory = memory
     // A twentieth of what is usual: debug builds take their time.
-    configuration.work = WorkBudget.work / 20
+    configuration.work = ShellCPUBudget.work / 20
     let runner = ShellRunner(ShellProcess(script: script, configuration))
     runner.files.freeSpace = 2 << 20
     runner.send(.endOfInput)
@@ -82,8 +82,8 @@ import Testing
     let runner = BoundsTests.runner(script)
     for _ in 0..<3 {
       #expect(runner.status == nil)
-      #expect(runner.shell.budgetUsage.work < runner.shell.configuration.work + 2 * WorkBudget.timeSlice)
-      #expect(runner.shell.budgetUsage.frames < WorkBudget.frames * 5 / 4)
+      #expect(runner.shell.budgetUsage.work < runner.shell.configuration.work + 2 * ShellCPUBudget.timeSlice)
+      #expect(runner.shell.budgetUsage.frames < ShellCPUBudget.frames * 5 / 4)
       #expect(runner.shell.currentMemory < 1 << 20)
       guard let next = runner.shell.nextDeadline else {
         Issue.record("it waits for nobody")

@@ -27,7 +27,7 @@ import Testing
 
   @Test("inserted lines use the encoding of the preceding line, or are not saved") func replacing() {
     var saved = DecodedTextFile([0xE9, 0x0D, 0x0A, 0x61, 0x0A, 0x62])
-    let results = [saved.replace(1..<2, with: ["…"]), saved.replace(1..<2, with: ["✔"])]
+    let results = [saved.tryReplaceLines(1..<2, with: ["…"]), saved.tryReplaceLines(1..<2, with: ["✔"])]
     #expect(results == [true, false])
     #expect(saved.bytes == [0xE9, 0x0D, 0x0A, 0x85, 0x0D, 0x0A, 0x62])
   }

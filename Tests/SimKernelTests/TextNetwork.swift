@@ -27,7 +27,7 @@ struct TextNetwork {
     if isQuiet { words.removeFirst() }
     perform(words[0], Array(words.dropFirst()))
     for (event, instant) in network.schedule { queue.schedule(.network(event), at: instant, causedBy: 0) }
-    network.clearSchedule()
+    network.clearScheduledEvents()
     return isQuiet ? [] : lines
   }
 
@@ -87,12 +87,12 @@ struct TextNetwork {
       for (event, instant) in network.schedule {
         queue.schedule(.network(event), at: instant, causedBy: entry.sequence)
       }
-      network.clearSchedule()
+      network.clearScheduledEvents()
     }
     now = end
   }
 
-  private static func text(_ notice: NetworkNotice<String>) -> String {
+  private static func text(_ notice: ConnectionNotification<String>) -> String {
     switch notice {
     case .accepted(let id, let from): "accepts c\(id.number) from h\(from.number)"
     case .connected(let id): "is connected by c\(id.number)"

@@ -34,7 +34,7 @@ import Testing
     town.add("echo", 5_678, .httpEcho, arguments: ["/http-echo", "-listen=:80", "-text", "hi there"])
     #expect(town.get("echo", "/any") == "hi there\n")
     func port(_ words: [String]) -> UInt16 {
-      ServerDescription.httpEcho.listeningPort(
+      SimulatedServerDefinition.httpEcho.listeningPort(
         default: 5_678, in: ProgramEnvironment(hostname: "a", addresses: [], arguments: words))
     }
     #expect(
@@ -148,9 +148,9 @@ import Testing
   }
 
   @Test func `every known image has a server that starts`() {
-    #expect(KnownServers.names.count > 30)
-    for name in KnownServers.names {
-      #expect(!KnownServers.servers(of: name).isEmpty, "\(name)")
+    #expect(WellKnownImageServers.names.count > 30)
+    for name in WellKnownImageServers.names {
+      #expect(!WellKnownImageServers.servers(of: name).isEmpty, "\(name)")
       var town = ServerNetworkRig()
       town.add(image: name, as: "it")
       for house in town.houses where house.port != nil {
@@ -160,6 +160,6 @@ import Testing
         break
       }
     }
-    #expect(KnownServers.servers(of: "nobody/knows").isEmpty)
+    #expect(WellKnownImageServers.servers(of: "nobody/knows").isEmpty)
   }
 }

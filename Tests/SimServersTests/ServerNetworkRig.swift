@@ -34,7 +34,7 @@ struct ServerNetworkRig {
 
   /// Adds a server. Its address is 10.0.0.3, then 10.0.0.4.
   mutating func add(
-    _ name: String, _ port: UInt16?, _ server: ServerDescription, files: SortedMap<String, [UInt8]> = [:],
+    _ name: String, _ port: UInt16?, _ server: SimulatedServerDefinition, files: SortedMap<String, [UInt8]> = [:],
     arguments: [String] = [], environment: [String] = []
   ) {
     let address = IPv4Address(raw: IPv4Address(10, 0, 0, 3).raw + UInt32(houses.count))
@@ -47,7 +47,7 @@ struct ServerNetworkRig {
 
   /// Adds the server that an image runs.
   mutating func add(image: String, as name: String, files: SortedMap<String, [UInt8]> = [:]) {
-    for known in KnownServers.servers(of: image) { add(name, known.port, known.server, files: files) }
+    for known in WellKnownImageServers.servers(of: image) { add(name, known.port, known.server, files: files) }
   }
 
   /// Connects the client to a server; the number names the connection.
@@ -110,18 +110,18 @@ struct ServerNetworkRig {
   }
 
   /// Delivers an event to a server, and performs the resulting actions.
-  mutating func tell(_ index: Int, _ event: NetEvent) {
+  mutating func tell(_ index: Int, _ event: NetworkProgramEvent) {
     if houses[index].exit != nil { return }
     let house = houses[index]
     let place = ProgramEnvironment(
       hostname: house.name, addresses: [house.address], arguments: house.arguments, environment: house.environment,
       read: { house.files[$0] })
-    var out = Outbox<NetAction>()
+    var out = Outbox<NetworkProgramAction>()
     houses[index].server.step(event, in: place, at: now, into: &out)
     for action in out.drain() { perform(action, of: index) }
   }
 
-  private mutating func perform(_ action: NetAction, of index: Int) {
+  private mutating func perform(_ action: NetworkProgramAction, of index: Int) {
     switch action {
     case .resolve(let question):
       let found = houses.filter { $0.name == question.name && $0.exit == nil }.map(\.address)

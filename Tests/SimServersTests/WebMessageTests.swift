@@ -11,8 +11,8 @@ import Testing
   @Test(arguments: [1, 2, 3, 7, 50, 1_000])
   func `bytes in pieces of any size give the same messages`(size: Int) throws {
     let bytes = Array(Self.requests.utf8)
-    var reader = WebMessageReader(isAnswer: false)
-    var messages: [WebMessage] = []
+    var reader = HTTPMessageReader(isAnswer: false)
+    var messages: [HTTPWireMessage] = []
     for start in stride(from: 0, to: bytes.count, by: size) {
       messages += try reader.parse(Array(bytes[start..<min(start + size, bytes.count)]))
     }
@@ -25,7 +25,7 @@ import Testing
   }
 
   @Test func `an answer ends where its head says, or with the connection`() throws {
-    var reader = WebMessageReader(isAnswer: true, answersHead: true)
+    var reader = HTTPMessageReader(isAnswer: true, answersHead: true)
     let head = "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\n"
     let text = head + "HTTP/1.1 204 No Content\r\n\r\n" + head + "hello" + "HTTP/1.0 404 Not Found\r\n\r\nun"
     let messages = try reader.parse(Array(text.utf8))
@@ -41,7 +41,7 @@ import Testing
   }
 
   @Test func `an answer that was cut off is none`() throws {
-    var reader = WebMessageReader(isAnswer: true)
+    var reader = HTTPMessageReader(isAnswer: true)
     #expect(try reader.parse(Array("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhe".utf8)) == [])
     let cut = reader.finishAtEndOfStream()
     #expect(cut == nil)
@@ -49,9 +49,9 @@ import Testing
 
   @Test func `what is sent reads back as it was`() throws {
     for coding in [("Content-Length", "4"), ("Transfer-Encoding", "chunked")] {
-      let message = WebMessage(
+      let message = HTTPWireMessage(
         start: "HTTP/1.1 200 OK", headers: [.init("A", "b"), .init(coding.0, coding.1)], body: Array("page".utf8))
-      var reader = WebMessageReader(isAnswer: true)
+      var reader = HTTPMessageReader(isAnswer: true)
       #expect(try reader.parse(message.bytes) == [message])
     }
   }
@@ -69,35 +69,35 @@ import Testing
     ("GET / HTTP/1.1\r\nA: " + String(repeating: "a", count: 70_000), 431),
   ])
   func `a request that is wrong says with what to refuse it`(text: String, status: Int) {
-    var reader = WebMessageReader(isAnswer: false)
-    let failure = #expect(throws: WebMessageError.self) { try reader.parse(Array(text.utf8)) }
+    var reader = HTTPMessageReader(isAnswer: false)
+    let failure = #expect(throws: HTTPParseError.self) { try reader.parse(Array(text.utf8)) }
     #expect(failure?.status == status)
-    #expect(throws: WebMessageError.self) { try reader.parse([]) }
+    #expect(throws: HTTPParseError.self) { try reader.parse([]) }
   }
 
   @Test func `failure after a good request takes nothing from it`() throws {
-    var reader = WebMessageReader(isAnswer: false)
+    var reader = HTTPMessageReader(isAnswer: false)
     #expect(try reader.parse(Array("GET / HTTP/1.1\r\n\r\nwhat?\r\n\r\n".utf8)).count == 1)
-    #expect(throws: WebMessageError.notHTTP) { try reader.parse([]) }
+    #expect(throws: HTTPParseError.notHTTP) { try reader.parse([]) }
   }
 
   @Test func `after a change of protocol the rest is not read as HTTP`() throws {
-    var requests = WebMessageReader(isAnswer: false)
+    var requests = HTTPMessageReader(isAnswer: false)
     #expect(try requests.parse(Array("GET / HTTP/1.1\r\nUpgrade: websocket\r\n\r\n\u{1}\n\n".utf8)).count == 1)
-    let frames = requests.takeRest()
+    let frames = requests.takeUnparsedBytes()
     #expect(frames == [1, 10, 10])
-    var answers = WebMessageReader(isAnswer: true)
+    var answers = HTTPMessageReader(isAnswer: true)
     #expect(try answers.parse(Array("HTTP/1.1 101 Switching Protocols\r\n\r\nHTTP/".utf8)).count == 1)
     #expect(try answers.parse(Array("x\n\n".utf8)) == [])
-    let rest = answers.takeRest()
+    let rest = answers.takeUnparsedBytes()
     #expect(rest == Array("HTTP/x\n\n".utf8))
   }
 
   @Test func `a client that waits for leave to send is noticed once`() throws {
-    var reader = WebMessageReader(isAnswer: false)
+    var reader = HTTPMessageReader(isAnswer: false)
     let head = "POST / HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 2\r\n\r\n"
     #expect(try reader.parse(Array(head.utf8)) == [])
-    let said = [reader.takeExpectsContinue(), reader.takeExpectsContinue()]
+    let said = [reader.takeExpectsContinueFlag(), reader.takeExpectsContinueFlag()]
     #expect(said == [true, false])
     #expect(try reader.parse([65, 66]).first?.body == [65, 66])
   }

@@ -4,7 +4,7 @@ import Testing
 @Suite struct WebPartsTests {
   /// Parses an HTTP response that is split in two, and returns its status, its body and whether it was complete.
   private func read(_ text: String, cutAt place: Int, answersHead: Bool = false) -> String {
-    var reader = WebMessageReader(isAnswer: true, answersHead: answersHead)
+    var reader = HTTPMessageReader(isAnswer: true, answersHead: answersHead)
     let bytes = Array(text.utf8)
     var summary = ""
     for part in reader.parseParts(Array(bytes[..<place])) + reader.parseParts(Array(bytes[place...])) {
@@ -36,7 +36,7 @@ import Testing
   }
 
   @Test func `parts come up to the end of one message`() {
-    var reader = WebMessageReader(isAnswer: true)
+    var reader = HTTPMessageReader(isAnswer: true)
     let answer = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nhi"
     #expect(reader.parseParts(Array((answer + answer).utf8)).count == 3)
     #expect(reader.parseParts([]).count == 3)

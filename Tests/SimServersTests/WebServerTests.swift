@@ -11,7 +11,7 @@ import Testing
     town.add(
       image: "nginx", as: "web",
       files: [
-        "/usr/share/nginx/html/index.html": Array(KnownServers.nginxPage.utf8),
+        "/usr/share/nginx/html/index.html": Array(WellKnownImageServers.nginxPage.utf8),
         "/usr/share/nginx/html/docs/index.html": Array("docs\n".utf8), "/etc/passwd": Array("root\n".utf8),
         "/usr/share/nginx/html/a b.txt": Array("0123456789".utf8),
       ])
@@ -30,7 +30,7 @@ import Testing
       ])
     #expect(
       answer.includes("Date: Thu, 01 Jan 2026 00:00:10 GMT\r\nContent-Type: text/html\r\nContent-Length: 615\r\n"))
-    #expect(answer.hasSuffix("\r\n\r\n" + KnownServers.nginxPage))
+    #expect(answer.hasSuffix("\r\n\r\n" + WellKnownImageServers.nginxPage))
     #expect(
       town.houses[0].output
         == "10.0.0.2 - - [01/Jan/2026:00:00:10 +0000] \"GET / HTTP/1.1\" 200 615 \"-\" \"curl/8.5.0\" \"-\"\n")
@@ -128,28 +128,30 @@ import Testing
   }
 
   @Test func `a route thinks, calls, and crashes as it is described`() throws {
-    var route = WebRoute(
+    var route = HTTPServerRoute(
       "GET", "/hello/{name}", "{name} asked {quote}, {query:x|nothing} {color} {\"json\": 1}",
-      calls: [try ServiceCall("quote", "GET http://quotes:8080/api/{name}")], delay: .milliseconds(300))
-    route.failure = WebReply(503, "no quotes today\n")
+      calls: [try OutgoingServiceRequest("quote", "GET http://quotes:8080/api/{name}")], delay: .milliseconds(300))
+    route.failure = HTTPResponseTemplate(503, "no quotes today\n")
     var town = ServerNetworkRig()
-    let crash = WebSite.Crash(after: 3, code: 7)
-    town.add("web", 80, .site(WebSite(.go, routes: [route], crash: crash)))
+    let crash = WebServerDefinition.CrashAfterRequests(after: 3, code: 7)
+    town.add("web", 80, .site(WebServerDefinition(.go, routes: [route], crash: crash)))
     let connection = town.connect("web")
     #expect(town.say("GET /hello/ann HTTP/1.1\r\n\r\n", on: connection) == "")
     #expect(town.houses[0].server.nextDeadline == town.now + .milliseconds(300))
     town.wait(.seconds(1))
     #expect(town.get("web", "/hello/ann") == "no quotes today\n")
-    town.add("quotes", 8_080, .site(WebSite(.flask, routes: [WebRoute("GET", "/api/{who}", "be well, {who}\n")])))
+    town.add(
+      "quotes", 8_080,
+      .site(WebServerDefinition(.flask, routes: [HTTPServerRoute("GET", "/api/{who}", "be well, {who}\n")])))
     #expect(town.get("web", "/hello/ann?x=1") == "ann asked be well, ann, 1 {color} {\"json\": 1}")
     #expect(town.houses[0].exit == 7)
   }
 
   @Test func `a slow answer holds up those behind it, and a client that has finished still hears them`() {
     var town = ServerNetworkRig()
-    var slow = WebRoute("GET", "/slow", "slow\n")
+    var slow = HTTPServerRoute("GET", "/slow", "slow\n")
     slow.delay = .seconds(1)
-    town.add("web", 80, .site(WebSite(.go, routes: [slow, WebRoute("GET", "/", "quick\n")])))
+    town.add("web", 80, .site(WebServerDefinition(.go, routes: [slow, HTTPServerRoute("GET", "/", "quick\n")])))
     let connection = town.connect("web")
     #expect(town.say("GET /slow HTTP/1.1\r\n\r\nGET / HTTP/1.1\r\n\r\n", on: connection) == "")
     town.hangUp(connection, reset: false)
@@ -161,9 +163,9 @@ import Testing
 
   @Test func `waiting for an answer is not being idle`() {
     var town = ServerNetworkRig()
-    var slow = WebRoute("GET", "/", "slow\n")
+    var slow = HTTPServerRoute("GET", "/", "slow\n")
     slow.delay = .seconds(12)
-    town.add("web", 80, .site(WebSite(.apache, routes: [slow])))
+    town.add("web", 80, .site(WebServerDefinition(.apache, routes: [slow])))
     let connection = town.connect("web")
     town.say("GET / HTTP/1.1\r\n\r\n", on: connection)
     town.wait(.seconds(16))
@@ -178,8 +180,11 @@ import Testing
     town.add(
       "web", 80,
       .site(
-        WebSite(
-          .go, routes: [WebRoute("GET", "/", "{x}", calls: [.httpCall(named: "x", method: "GET", url: "http://deaf/")])]
+        WebServerDefinition(
+          .go,
+          routes: [
+            HTTPServerRoute("GET", "/", "{x}", calls: [.httpCall(named: "x", method: "GET", url: "http://deaf/")])
+          ]
         )))
     town.add("deaf", 80, .opaque)
     let connection = town.connect("web")

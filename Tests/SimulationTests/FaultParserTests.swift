@@ -13,7 +13,7 @@ import Testing
 
 @Suite struct FaultWordsTests {
   let world = World(
-    WorldPlan(
+    WorldConfiguration(
       seed: 1,
       nodes: ["manager1", "worker1", "worker2"].enumerated().map { .init(name: $1, ip: "10.0.0.\($0 + 1)") }))
 
@@ -122,7 +122,7 @@ import Testing
     #expect(lab.world.faults.active.count == 1)
     lab.advance(by: .seconds(30))
     #expect(state(lab) == "down" && lab.world[HostID(1)].isUp)
-    #expect(lab.world.describeEffect(of: try #require(lab.world.faults.active.first)).isAny)
+    #expect(lab.world.describeFaultImpact(of: try #require(lab.world.faults.active.first)).isAny)
     try apply("thaw worker1", to: &lab)
     lab.advance(by: .seconds(15))
     #expect(state(lab) == "ready" && lab.world.faults.active.isEmpty)
@@ -134,7 +134,7 @@ import Testing
     lab.advance(by: .seconds(40))
     let states = lab.world[HostID(0)].store?.nodes.values.map(\.value.status.state.apiName).sorted()
     #expect(states == ["down", "down", "ready"] && lab.world.canReach(from: HostID(0), to: HostID(1)))
-    let effect = lab.world.describeEffect(of: try #require(lab.world.faults.active.first))
+    let effect = lab.world.describeFaultImpact(of: try #require(lab.world.faults.active.first))
     #expect(effect.isAny && effect.text.hasSuffix("messages were held up"))
     try apply("heal all", to: &lab)
     lab.advance(by: .seconds(40))
@@ -146,7 +146,7 @@ import Testing
     var lab = try Simulation.makeSwarm(managers: 1, workers: 1, seed: 3)
     try apply("slow worker1 300ms", to: &lab)
     let slow = try #require(lab.world.faults.active.first)
-    #expect(lab.world.describeEffect(of: slow).text == "all takes 300ms longer each way")
+    #expect(lab.world.describeFaultImpact(of: slow).text == "all takes 300ms longer each way")
     lab.advance(by: .seconds(20))
     let worker = try #require(lab.world[HostID(1)].nodeID)
     #expect(lab.world[HostID(0)].store?.nodes[worker]?.value.status.state == .ready)
@@ -155,8 +155,8 @@ import Testing
     lab.advance(by: .seconds(20))
     let lossy = try #require(lab.world.faults.active.first)
     #expect(
-      lab.world.describeEffect(of: lossy).isAny
-        && lab.world.describeEffect(of: lossy).text.hasSuffix("messages were lost and sent again"))
+      lab.world.describeFaultImpact(of: lossy).isAny
+        && lab.world.describeFaultImpact(of: lossy).text.hasSuffix("messages were lost and sent again"))
     try apply("heal all", to: &lab)
     lab.advance(by: .seconds(20))
     #expect(lab.world.faults.active.isEmpty)

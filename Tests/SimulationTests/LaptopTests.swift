@@ -55,11 +55,11 @@ import World
     #expect(try lab.sendJSONRequest("DELETE", "/containers/one?force=1", at: lab.world.laptop).status == 204)
     lab.advance(by: .seconds(1))
     var world = lab.world
-    let bytes = PersistedWorld.capture(of: &world).1
+    let bytes = PersistedWorld.captureAndEncode(of: &world).1
     var kept = PersistedWorld(nodeCount: 1)
-    let isTaken = kept.applyChanges(bytes)
+    let isTaken = kept.tryApplyEncodedDelta(bytes)
     #expect(isTaken)
-    var plan = WorldPlan(seed: 8, nodes: Array(lab.world.plan.nodes.prefix(1)))
+    var plan = WorldConfiguration(seed: 8, nodes: Array(lab.world.plan.nodes.prefix(1)))
     plan.authority = .seed(7)
     var again = Simulation(World(plan, from: kept))
     again.advance(by: .seconds(5))

@@ -24,7 +24,7 @@ import World
       let verb = ["kill", "power-cut", "freeze", "cut"][rng.int(in: 0..<4)]
       try lab.chaos("\(verb) one(all) --for \(rng.int(in: 5..<50))s")
       lab.wait(seconds: Int64(rng.int(in: 25..<40)))
-      let fresh = [TimelineRecorder(lab.world).fullFrame(at: lab.world.now)]
+      let fresh = [TimelineRecorder(lab.world).frameWithAllRows(at: lab.world.now)]
       for kind in FrameTests.kinds { #expect(lab.rows(kind) == fresh.rows(kind), "\(kind)") }
     }
     #expect(lab.world.traceHash == lab.twin.traceHash)
@@ -53,7 +53,7 @@ import World
     try lab.deploy(replicas: 5)
     try lab.chaos("kill managers")
     lab.wait(seconds: 5)
-    let fresh = [TimelineRecorder(lab.world).fullFrame(at: lab.world.now)]
+    let fresh = [TimelineRecorder(lab.world).frameWithAllRows(at: lab.world.now)]
     for kind in FrameTests.kinds { #expect(lab.rows(kind) == fresh.rows(kind), "\(kind)") }
   }
 
@@ -63,7 +63,7 @@ import World
     try lab.deploy()
     let count = lab.frames.count
     lab.wait(seconds: 120)
-    #expect(lab.frames.count == count && lab.chronicler.eventCountUntilNextMarker(in: lab.world) == nil)
+    #expect(lab.frames.count == count && lab.chronicler.eventsUntilNextTimelineMarker(in: lab.world) == nil)
   }
 
   @Test("a full frame history merges quiet frames first, drops its oldest last, and keeps the same final state")

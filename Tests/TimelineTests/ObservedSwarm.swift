@@ -21,7 +21,7 @@ struct ObservedSwarm {
   init(seed: UInt64 = 1) throws {
     world = try Simulation.makeSwarm(managers: 3, workers: 2, seed: seed, checker: nil).world
     (twin, chronicler) = (world, TimelineRecorder(world))
-    frames = [chronicler.fullFrame(at: world.now)]
+    frames = [chronicler.frameWithAllRows(at: world.now)]
   }
 
   var happenings: [TimelineEvent] { frames.flatMap(\.happenings) }

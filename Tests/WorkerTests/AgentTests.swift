@@ -170,7 +170,7 @@ import Testing
     worker.run(for: .seconds(20))
     let kept = worker.container(1)?.id
     let lost = try #require(worker.container(2)?.id)
-    var notices = Outbox<EngineNotice>()
+    var notices = Outbox<EngineClientNotification>()
     try worker.engine.stopContainer(.id(lost), timeout: .zero, at: worker.now, into: &notices)
     let told = worker.reports.count
     worker.restart()

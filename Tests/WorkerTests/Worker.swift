@@ -98,7 +98,7 @@ struct Worker {
     let end = now + duration
     while let due = earliest(engine.nextDeadline, agent.nextDeadline), due <= end {
       now = max(now, due)
-      var notices = Outbox<EngineNotice>()
+      var notices = Outbox<EngineClientNotification>()
       engine.advance(to: now, into: &notices)
       var out = Outbox<AgentAction>()
       for notice in notices.drain() {
@@ -162,7 +162,9 @@ struct Worker {
   // MARK: What there is
 
   /// Returns a task's state as text.
-  func state(_ n: Int) -> String? { agent.summary(of: Worker.id(n))?.split(separator: ",").first.map(String.init) }
+  func state(_ n: Int) -> String? {
+    agent.taskStateDescription(of: Worker.id(n))?.split(separator: ",").first.map(String.init)
+  }
 
   /// The task's container; nil if there is none.
   func container(_ n: Int) -> EngineContainer? { agent.container(of: Worker.id(n)).flatMap { engine.container($0) } }

@@ -7,23 +7,23 @@ import Workloads
 
 @Suite("Images that a user builds")
 struct MadeImageTests {
-  private let library = PersonaLibrary()
+  private let library = ImagePersonaLibrary()
 
   /// Returns how an image built from these files on a known base is recognised, and the persona that it gets.
   private func made(
     on base: String, _ words: [String], named names: [String] = [], _ files: [(String, String)] = [],
     directory: String = "/", exposing ports: [UInt16] = []
-  ) throws -> (persona: Persona, behaviour: LocalImage.BehaviourOrigin?) {
+  ) throws -> (persona: Persona, behaviour: LocallyBuiltImage.BehaviourInferenceSource?) {
     var persona = try library.persona(for: ImageReference(base))
     var config = persona.config
     config.command = words
     config.workingDirectory = directory
     config.exposedPorts = ports.map { ContainerPort($0) }
-    var tree = persona.initialFiles()
+    var tree = persona.initialFileTree()
     try tree.makeDirectory(directory, parents: true, at: .zero)
     for (path, text) in files { try tree.write(path, contents: Array(text.utf8), mode: 0o755, at: .zero) }
-    let image = LocalImage(config: config, names: try names.map { try ImageReference($0) }, files: tree)
-    let behaviour = persona.adaptToImage(image, with: library)
+    let image = LocallyBuiltImage(config: config, names: try names.map { try ImageReference($0) }, files: tree)
+    let behaviour = persona.inferBehaviour(ofBuiltImage: image, with: library)
     return (persona, behaviour)
   }
 
@@ -52,12 +52,12 @@ struct MadeImageTests {
   @Test("a server installed by a package manager behaves as it does in its own image")
   func package() throws {
     var persona = try library.persona(for: ImageReference("alpine"))
-    persona.installPackages(by: "/bin/sh -c apk add --no-cache redis")
+    persona.addToolsInstalled(byCommand: "/bin/sh -c apk add --no-cache redis")
     var config = persona.config
     config.command = ["redis-server"]
-    let image = LocalImage(config: config, names: [], files: persona.initialFiles())
-    #expect(persona.adaptToImage(image, with: library) == .command("redis-server"))
-    #expect(persona.services == [PersonaService(6_379, .redis)])
+    let image = LocallyBuiltImage(config: config, names: [], files: persona.initialFileTree())
+    #expect(persona.inferBehaviour(ofBuiltImage: image, with: library) == .command("redis-server"))
+    #expect(persona.services == [PersonaServerOrWorker(6_379, .redis)])
   }
 
   private static let counter = """
@@ -71,7 +71,7 @@ struct MadeImageTests {
     let files = [("/code/app.py", Self.counter)]
     let made = try made(on: "python:3.4-alpine", ["python", "app.py"], named: ["me/web"], files, directory: "/code")
     #expect(made.behaviour == .program("app.py", like: "stackdemo"))
-    #expect(made.persona.services == [PersonaService(5_000, .visitCounter(in: "store"))])
+    #expect(made.persona.services == [PersonaServerOrWorker(5_000, .visitCounter(in: "store"))])
     let hello = [
       ("/app/app.py", "import redis\nvisits = '<i>cannot connect to Redis, counter disabled</i>'\napp.run(port=80)")
     ]
@@ -81,7 +81,7 @@ struct MadeImageTests {
     let accounts = try self.made(on: "iron/base", words, [("/accountservice-linux-amd64", "")], exposing: [6_767])
     #expect(accounts.behaviour == .program("accountservice-linux-amd64", like: "accountservice"))
     guard case .program(let program) = try accounts.persona.resolveCommand(words) else {
-      throw LaunchError.notOnPath("")
+      throw CommandLaunchError.notOnPath("")
     }
     #expect(program.value.prologue.first == .print("Starting accountservice"))
   }
@@ -103,16 +103,16 @@ struct MadeImageTests {
   @Test("a user's persona takes precedence over the detected program")
   func own() throws {
     var persona = Persona("web", layers: [])
-    persona.services = [PersonaService(9, .redis)]
-    let mine = PersonaLibrary(userPersonas: [persona])
+    persona.services = [PersonaServerOrWorker(9, .redis)]
+    let mine = ImagePersonaLibrary(userPersonas: [persona])
     let names = [try ImageReference("registry.lab:5000/web:2")]
     var made = try library.persona(for: ImageReference("python"))
     var config = made.config
     config.command = ["python", "/app.py"]
-    var files = made.initialFiles()
+    var files = made.initialFileTree()
     try files.write("/app.py", contents: Array(Self.counter.utf8), at: .zero)
-    let image = LocalImage(config: config, names: names, files: files)
-    #expect(made.adaptToImage(image, with: mine) == .name(like: "web"))
+    let image = LocallyBuiltImage(config: config, names: names, files: files)
+    #expect(made.inferBehaviour(ofBuiltImage: image, with: mine) == .name(like: "web"))
     #expect(made.services == persona.services)
   }
 
@@ -123,7 +123,7 @@ struct MadeImageTests {
     #expect(made.behaviour == .generic)
     #expect(made.persona.services.map(\.port) == [ContainerPort(5_000)])
     guard case .program(let program) = try made.persona.resolveCommand(["python", "main.py"]) else {
-      throw LaunchError.notOnPath("")
+      throw CommandLaunchError.notOnPath("")
     }
     #expect(program.value.prologue.last == .print("started"))
   }

@@ -7,7 +7,7 @@ import Testing
 import Workloads
 
 @Suite struct PersonaTests {
-  private let library = PersonaLibrary()
+  private let library = ImagePersonaLibrary()
 
   private func persona(_ name: String) throws -> Persona { try library.persona(for: ImageReference(name)) }
 
@@ -34,9 +34,11 @@ import Workloads
   }
 
   @Test("only built-in images exist under lab/") func labNames() throws {
-    #expect(throws: PersonaLibrary.LookupError.denied(repository: "lab/nosuch")) { try persona("lab/nosuch") }
-    #expect(throws: PersonaLibrary.LookupError.noSuchHost("reg.invalid:5000")) { try persona("reg.invalid:5000/nginx") }
-    #expect(throws: PersonaLibrary.LookupError.self) { try persona("lab/crash:slow") }
+    #expect(throws: ImagePersonaLibrary.LookupError.denied(repository: "lab/nosuch")) { try persona("lab/nosuch") }
+    #expect(throws: ImagePersonaLibrary.LookupError.noSuchHost("reg.invalid:5000")) {
+      try persona("reg.invalid:5000/nginx")
+    }
+    #expect(throws: ImagePersonaLibrary.LookupError.self) { try persona("lab/crash:slow") }
   }
 
   @Test("an official image accepts only plausible tags") func officialTags() throws {
@@ -49,14 +51,14 @@ import Workloads
     for name in [
       "nginx:99", "nginx:1.99", "nginx:broken", "nginx:v2", "traefik:v99", "redis:nosuch", "nginx:1.x", "httpd:3",
     ] {
-      let refusal = PersonaLibrary.LookupError.unknownTag(try ImageReference(name))
+      let refusal = ImagePersonaLibrary.LookupError.unknownTag(try ImageReference(name))
       #expect(throws: refusal) { try persona(name) }
     }
   }
 
   @Test("a strict persona library rejects undefined image names") func strict() throws {
-    let strict = PersonaLibrary(isStrict: true)
-    #expect(throws: PersonaLibrary.LookupError.denied(repository: "me/unknown")) {
+    let strict = ImagePersonaLibrary(isStrict: true)
+    #expect(throws: ImagePersonaLibrary.LookupError.denied(repository: "me/unknown")) {
       try strict.persona(for: ImageReference("me/unknown"))
     }
     #expect(try strict.persona(for: ImageReference("nginx")).name == "nginx")
@@ -66,7 +68,9 @@ import Workloads
     var mine = Persona("nginx", layers: [])
     mine.config.command = ["mine"]
     #expect(
-      try PersonaLibrary(userPersonas: [mine]).persona(for: ImageReference("nginx:alpine")).config.command == ["mine"])
+      try ImagePersonaLibrary(userPersonas: [mine]).persona(for: ImageReference("nginx:alpine")).config.command == [
+        "mine"
+      ])
   }
 
   @Test("commands are found by name and by path, and others are rejected with runc's error message") func launching()
@@ -77,10 +81,10 @@ import Workloads
       try alpine.resolveCommand(["sleep", "5"])
         == .program(Shared(SimulatedProgram(prologue: [.pause(.seconds(5))], ending: .exit(0), onStop: .none))))
     #expect(try alpine.resolveCommand(["/bin/ls", "-l"]) == .command(["/bin/ls", "-l"]))
-    #expect(throws: LaunchError.notOnPath("foo")) { try alpine.resolveCommand(["foo"]) }
-    #expect(throws: LaunchError.noSuchFile("/foo")) { try alpine.resolveCommand(["/foo"]) }
-    #expect(throws: LaunchError.notOnPath("sh")) { try persona("hashicorp/http-echo").resolveCommand(["sh"]) }
-    #expect(LaunchError.notOnPath("foo").message == "exec: \"foo\": executable file not found in $PATH")
+    #expect(throws: CommandLaunchError.notOnPath("foo")) { try alpine.resolveCommand(["foo"]) }
+    #expect(throws: CommandLaunchError.noSuchFile("/foo")) { try alpine.resolveCommand(["/foo"]) }
+    #expect(throws: CommandLaunchError.notOnPath("sh")) { try persona("hashicorp/http-echo").resolveCommand(["sh"]) }
+    #expect(CommandLaunchError.notOnPath("foo").message == "exec: \"foo\": executable file not found in $PATH")
   }
 
   private func process(_ launch: ResolvedCommand, isInit: Bool = true, in name: String = "alpine") throws -> Stepper {
@@ -121,7 +125,7 @@ import Workloads
     var stepper = try process(.command(["sh", "-c", "echo a; sleep 2; echo b; exit 3"]))
     #expect(stepper.step(.wake) == [.write(.output, Array("a\n".utf8))])
     #expect(stepper.process.nextDeadline == .zero + .seconds(2))
-    stepper.process.delayDeadlines(for: .seconds(10))
+    stepper.process.postponeDeadlines(by: .seconds(10))
     #expect(stepper.process.nextDeadline == .zero + .seconds(12))
     #expect(stepper.step(.wake, at: .seconds(12)) == [.write(.output, Array("b\n".utf8)), .exit(3)])
   }
@@ -154,12 +158,12 @@ import Workloads
   }
 
   @Test("a terminal echoes input, supports line editing, and handles ^C and ^D") func terminal() {
-    var terminal = Terminal()
+    var terminal = SimulatedTerminal()
     let typed = terminal.processKeyboardInput(Array("lx\u{7F}s\r".utf8))
     #expect(typed == [.echo(Array("lx\u{8} \u{8}s\r\n".utf8)), .input(Array("ls\n".utf8))])
     #expect(terminal.processKeyboardInput([97, 3]) == [.echo(Array("a^C\r\n".utf8)), .signal(.interrupt)])
     #expect(terminal.processKeyboardInput([4]) == [.endOfInput])
-    #expect(Terminal.translateOutput(Array("a\nb\n".utf8)) == Array("a\r\nb\r\n".utf8))
+    #expect(SimulatedTerminal.translateOutput(Array("a\nb\n".utf8)) == Array("a\r\nb\r\n".utf8))
   }
 
   @Test(
@@ -218,7 +222,7 @@ import Workloads
   func inquiries(image: String, command: String, text: String) throws {
     let launch = try persona(image).resolveCommand(command.split(separator: " ").map(String.init))
     guard case .program(let program) = launch, let step = program.value.prologue.last else {
-      throw LaunchError.notOnPath("")
+      throw CommandLaunchError.notOnPath("")
     }
     #expect(program.value.ending == .exit(0))
     let said =
@@ -259,7 +263,7 @@ import Workloads
     let server = try #require(
       RecognizedServerCommand.recognizeServer(command.split(separator: " ").map(String.init), in: "/srv"))
     #expect(server.service.port == ContainerPort(port))
-    guard case .site(let site) = server.service.server else { throw LaunchError.notOnPath("") }
+    guard case .site(let site) = server.service.server else { throw CommandLaunchError.notOnPath("") }
     #expect(site.folder?.path == folder)
     #expect(!server.isDaemon)
   }

@@ -38,7 +38,7 @@ enum BenchmarkClock {
     let wall = BenchmarkClock.wall
     let cpu = BenchmarkClock.cpu
     var result: Result?
-    try timed { result = try body() }
+    try runCountingInstructions { result = try body() }
     guard let result else { preconditionFailure("the work did not run") }
     return (result, BenchmarkClock.wall - wall, BenchmarkClock.cpu - cpu)
   }
@@ -47,4 +47,4 @@ enum BenchmarkClock {
 /// Runs `body` under a fixed symbol name, so that callgrind can count the instructions of just that code. Callgrind
 /// matches any symbol that contains the name, because the optimiser makes copies of this function.
 @_silgen_name("swarmlab_timed") @inline(never) @_optimize(none)
-func timed(_ body: () throws -> Void) throws { try body() }
+func runCountingInstructions(_ body: () throws -> Void) throws { try body() }

@@ -11,11 +11,11 @@ enum BenchmarkRunner {
     let summary: String
     let unit: MeasurementUnit
     /// How the benchmark's CPU instructions are counted.
-    var counting: InstructionCounting = .none
+    var counting: InstructionCountingMethod = .none
     let measure: () throws -> Double
   }
 
-  enum InstructionCounting {
+  enum InstructionCountingMethod {
     case none
     /// Counts the mean number of CPU instructions in each call to `BenchmarkClock.time`, and divides it by `per`, the
     /// number of operations in one call.
@@ -58,7 +58,7 @@ enum BenchmarkRunner {
     for (name, rows) in tables {
       let chosen = rows.filter { keys.isEmpty || keys.contains(name) || keys.contains($0.key) }
       let lines = try chosen.map { row in
-        let line = try measureTableRow(of: row, hasInstructions: name == "simulation")
+        let line = try measureAndFormatTableRow(of: row, hasInstructions: name == "simulation")
         print(line)
         return line
       }
@@ -66,7 +66,7 @@ enum BenchmarkRunner {
     }
   }
 
-  private static func measureTableRow(of row: Benchmark, hasInstructions: Bool) throws -> String {
+  private static func measureAndFormatTableRow(of row: Benchmark, hasInstructions: Bool) throws -> String {
     let own = "'\(CommandLine.arguments[0])' \(row.key)"
     guard let fields = try ShellCommandRunner.firstOutputLine(of: own)?.split(separator: " ", maxSplits: 1),
       fields.count == 2

@@ -24,16 +24,16 @@ import World
     var arguments = Array(CommandLine.arguments.dropFirst())
     do {
       switch arguments.first {
-      case "history": try printHistoryHashes(seedCount: UInt64(arguments.dropFirst().first ?? "") ?? 50)
-      case "events": try printHistoryEvents(seed: UInt64(arguments.dropFirst().first ?? "") ?? 1)
+      case "history": try printSimulationTraceHashes(seedCount: UInt64(arguments.dropFirst().first ?? "") ?? 50)
+      case "events": try printSimulationEvents(seed: UInt64(arguments.dropFirst().first ?? "") ?? 1)
       case "storm":
         let from = UInt64(arguments.dropFirst().first ?? "") ?? 1
-        try runStorms(seeds: from...max(from, UInt64(arguments.dropFirst(2).first ?? "") ?? from))
-      case "fuzz-samples": try Fuzzer(seed: 1).checkSamples()
+        try runRandomFaultTests(seeds: from...max(from, UInt64(arguments.dropFirst(2).first ?? "") ?? from))
+      case "fuzz-samples": try Fuzzer(seed: 1).requireSamplesAreAccepted()
       case "fuzz" where arguments.count == 5:
         let numbers = arguments[1...3].map { Int($0) ?? 0 }
         try Fuzzer(seed: UInt64(numbers[0])).runCases(numbers[1]..<numbers[2], recordingInputAt: arguments[4])
-      case "shrink": try printMinimalFailingStorm(seed: UInt64(arguments.dropFirst().first ?? "") ?? 1)
+      case "shrink": try printSmallestFailingFaultRun(seed: UInt64(arguments.dropFirst().first ?? "") ?? 1)
       default:
         var file: String?
         if let index = arguments.firstIndex(of: "--write"), index + 1 < arguments.count {
@@ -48,34 +48,34 @@ import World
     }
   }
 
-  private static func printHistoryHashes(seedCount count: UInt64) throws {
+  private static func printSimulationTraceHashes(seedCount count: UInt64) throws {
     for seed in 1...max(1, count) {
       let world = try DeterminismScenario.run(seed: seed).world
       print("\(seed) \(world.traceHex) \(world.handledEvents)")
     }
   }
 
-  private static func printHistoryEvents(seed: UInt64) throws {
+  private static func printSimulationEvents(seed: UInt64) throws {
     let lab = try DeterminismScenario.run(seed: seed, recorder: TraceRecorder())
     for line in lab.recorder?.lines ?? [] { print(line) }
   }
 
-  private static func printMinimalFailingStorm(seed: UInt64) throws {
-    guard let plan = try Storm.shrink(StormPlan(seed: seed)) else {
+  private static func printSmallestFailingFaultRun(seed: UInt64) throws {
+    guard let plan = try Storm.shrinkToMinimalFailingPlan(FaultStormParameters(seed: seed)) else {
       return print("the storm of seed \(seed) is clean")
     }
     var storm = try Storm(plan)
     print(storm.run())
   }
 
-  private static func runStorms(seeds: ClosedRange<UInt64>) throws {
+  private static func runRandomFaultTests(seeds: ClosedRange<UInt64>) throws {
     var failures: [UInt64] = []
     var events = UInt64(0)
     var recovery = Duration.zero
     var seconds = Int64(0)
     let took = try BenchmarkClock.time {
       for seed in seeds {
-        var storm = try Storm(StormPlan(seed: seed))
+        var storm = try Storm(FaultStormParameters(seed: seed))
         let report = storm.run()
         events += report.events
         recovery = max(recovery, report.recovery)

@@ -178,8 +178,8 @@ enum Benchmarks {
     get throws {
       var bench = SchedulerBenchmark(nodes: 1_000, tasks: 10_000, perService: 1_000)
       let took = try BenchmarkClock.time {
-        _ = bench.runSchedulingPass()
-        return bench.commitDecisions()
+        _ = bench.runPassAndCountDecisions()
+        return bench.commitAndCountAssignedTasks()
       }
       precondition(took.result == 10_000, "\(took.result) tasks have a node")
       return took.wall
@@ -230,7 +230,7 @@ enum Benchmarks {
     get throws {
       try BenchmarkClock.time {
         for seed in UInt64(1)...3 {
-          var storm = try Storm(StormPlan(seed: seed))
+          var storm = try Storm(FaultStormParameters(seed: seed))
           _ = storm.run()
         }
       }.wall

@@ -11,7 +11,7 @@ final class Classroom {
   let folder: ClassroomFolder
   let lessons: [ClassroomLesson]
   let loop: any EventLoop
-  private(set) var record: ClassroomRecord
+  private(set) var record: PersistedClassroomState
   private(set) var labs: [Int: StudentLab] = [:]
   /// The students' labs, keyed by the SHA-256 digest of each access key, so that the duration of a lookup reveals
   /// nothing about the keys.
@@ -21,27 +21,28 @@ final class Classroom {
   private static let longestName: Int = 60
 
   /// Creates the classroom. `lessons` must not be empty.
-  init(_ record: ClassroomRecord, in folder: ClassroomFolder, lessons: [ClassroomLesson], loop: any EventLoop) {
+  init(_ record: PersistedClassroomState, in folder: ClassroomFolder, lessons: [ClassroomLesson], loop: any EventLoop) {
     self.record = record
     self.folder = folder
     self.lessons = lessons
     self.loop = loop
-    for student in record.students { registerLab(student) }
+    for student in record.students { registerStudentLab(student) }
   }
 
   /// Changes the class record. The change takes effect only after it has been written to disk.
   @discardableResult
-  func updateRecord<Result>(_ change: (inout ClassroomRecord) -> Result) throws(ClassroomRequestError) -> Result {
+  func updateRecord<Result>(_ change: (inout PersistedClassroomState) -> Result) throws(ClassroomRequestError) -> Result
+  {
     var changed = record
     let result = change(&changed)
-    try performStorageWrite { try changed.write(to: folder) }
+    try runWriteMappingStorageErrors { try changed.write(to: folder) }
     record = changed
     return result
   }
 
   /// Writes the classroom's settings and student list to disk again if their files were damaged or deleted while the
   /// class is running.
-  func restoreRecord() {
+  func rewriteClassFileIfDamaged() {
     guard let reading = try? folder.recordFile.read(), reading.content == nil || reading.damagedPath != nil,
       Files.isFolder(folder.server.absolutePath)
     else { return }
@@ -52,7 +53,7 @@ final class Classroom {
     } catch { CurrentProcess.log("\(error)") }
   }
 
-  private func performStorageWrite(_ write: () throws -> Void) throws(ClassroomRequestError) {
+  private func runWriteMappingStorageErrors(_ write: () throws -> Void) throws(ClassroomRequestError) {
     do { try write() } catch {
       CurrentProcess.log("\(error)")
       throw ClassroomRequestError(500, "the class cannot be stored; its log says why")
@@ -61,10 +62,10 @@ final class Classroom {
 
   // MARK: Students
 
-  func lab(withKey key: Substring) -> StudentLab? { byKey[SHA256.digest(key.utf8)] }
-  func lab(withSiteKey key: Substring) -> StudentLab? { bySiteKey[SHA256.digest(key.utf8)] }
+  func lab(withAccessKey key: Substring) -> StudentLab? { byKey[SHA256.digest(key.utf8)] }
+  func lab(withPublishedPortsKey key: Substring) -> StudentLab? { bySiteKey[SHA256.digest(key.utf8)] }
 
-  func enrollStudent(named typedName: String) throws(ClassroomRequestError) -> ClassroomRecord.Student {
+  func enrollStudent(named typedName: String) throws(ClassroomRequestError) -> PersistedClassroomState.Student {
     if !record.isOpen {
       throw ClassroomRequestError(403, "This class is closed to new students. Ask your teacher to open it.")
     }
@@ -77,9 +78,9 @@ final class Classroom {
       throw ClassroomRequestError(409, "All \(record.seats) seats are taken. Ask your teacher to make room.")
     }
     let number = record.nextStudentNumber(in: folder)
-    try performStorageWrite { try StudentResults.create(for: folder.labFolder(ofStudent: number)) }
+    try runWriteMappingStorageErrors { try StudentResults.create(for: folder.labFolder(ofStudent: number)) }
     let student = try updateRecord { $0.addStudent(named: name, number: number) }
-    registerLab(student).start()
+    registerStudentLab(student).start()
     return student
   }
 
@@ -88,11 +89,11 @@ final class Classroom {
     labs[lab.student.number] = nil
     byKey = byKey.filter { $0.value !== lab }
     bySiteKey = bySiteKey.filter { $0.value !== lab }
-    return lab.remove()
+    return lab.deleteLabAndResults()
   }
 
   @discardableResult
-  private func registerLab(_ student: ClassroomRecord.Student) -> StudentLab {
+  private func registerStudentLab(_ student: PersistedClassroomState.Student) -> StudentLab {
     let lab = StudentLab(student, in: folder, loop: loop) { [unowned self] in currentLesson(of: $0) }
     labs[student.number] = lab
     byKey[SHA256.digest(student.key.utf8)] = lab

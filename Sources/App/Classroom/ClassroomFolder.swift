@@ -20,7 +20,7 @@ package struct ClassroomFolder: Sendable {
     labs = LabFolders(state: server.absolutePath + "/labs", runtime: folders.runtime)
   }
 
-  var recordFile: MirroredFile { MirroredFile(path: server.absolutePath + "/class.json") }
+  var recordFile: RedundantJSONFile { RedundantJSONFile(path: server.absolutePath + "/class.json") }
   /// Whether the classroom exists on disk. Student labs or results count, even if `class.json` has been lost.
   package var exists: Bool { recordFile.exists || !storedNumbers.isEmpty }
 
@@ -37,7 +37,7 @@ package struct ClassroomFolder: Sendable {
 
   /// Restores damaged files from their copies and upgrades them to the current format. Returns notices for the teacher.
   /// The caller must hold the class's lock.
-  package func repairFiles(_ record: ClassroomRecord) throws(LabError) -> [String] {
+  package func repairFilesReturningNotices(_ record: PersistedClassroomState) throws(LabError) -> [String] {
     let files = [recordFile] + record.students.map { StudentResults.resultsFile(of: labFolder(ofStudent: $0.number)) }
     var damagedPaths: [String] = []
     for file in files { if let path = try file.read().damagedPath { damagedPaths.append(path) } }
@@ -46,14 +46,16 @@ package struct ClassroomFolder: Sendable {
     for student in record.students {
       let lab = labFolder(ofStudent: student.number)
       try StudentResults.updateStoredResults(in: lab) { results in
-        if StudentLabRepairer.isLost(lab, results) { results.add(notice: StudentLabRepairer.missingLabNotice) }
+        if StudentLabRepairer.haveLabFilesDisappeared(lab, results) {
+          results.add(notice: StudentLabRepairer.missingLabNotice)
+        }
       }
     }
     return damagedPaths.map { "\($0) was damaged or missing, and has been repaired." }
   }
 
   /// Stops the class server and all labs, including those that a killed server left running.
-  package func stop() throws(LabError) {
+  package func stopServerAndLabs() throws(LabError) {
     try server.stopIfRunning()
     try stopLabs()
   }

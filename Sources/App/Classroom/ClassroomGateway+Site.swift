@@ -34,13 +34,13 @@ extension ClassroomGateway {
       headers: headers + [HTTPHeader("Host", host)], body: request.body)
     let root = "./" + String(repeating: "../", count: parts[2].count { $0 == "/" })
     lab.requestCount += 1
-    lab.openConnection(to: \.proxy).flatMap { $0.fetch(onward) }.whenComplete { result in
+    lab.openConnection(to: \.proxy).flatMap { $0.fetchCompleteResponse(onward) }.whenComplete { result in
       lab.requestCount -= 1
       switch result {
       case .success(let answer) where !lab.byteLimit.tryConsume(answer.body.count):
         client.respondWithError(
           ClassroomRequestError(429, "this lab's ports have reached their traffic limit. Try again in a few seconds"))
-      case .success(let answer): Self.forwardResponse(answer, fromHost: host, linkRoot: root, to: client)
+      case .success(let answer): Self.forwardResponseRewritingLinks(answer, fromHost: host, linkRoot: root, to: client)
       case .failure(let error): client.respondWithError(error)
       }
     }
@@ -48,7 +48,7 @@ extension ClassroomGateway {
 
   /// Forwards a response from a student's published port to the browser. Links and redirects that start with `/` are
   /// rewritten to start with `root`.
-  private static func forwardResponse(
+  private static func forwardResponseRewritingLinks(
     _ answer: EngineResponse, fromHost host: String, linkRoot root: String, to client: HTTPConnection
   ) {
     let type = answer.header("Content-Type") ?? "text/plain"

@@ -23,14 +23,14 @@ extension ClassroomGateway {
       client.respond(json: [
         "lessons": .array(classroom.lessons.map(\.json)), "student": .string(lab.student.name),
         "sites": .string("../../site/\(lab.student.siteKey)/"),
-        "problem": StudentResults(of: lab.folder).problemJSON(after: lab.startFailure),
+        "problem": StudentResults(of: lab.folder).problemMessagesJSON(including: lab.startFailure),
       ])
     case ("POST", "lesson"):
       let lesson = try request.object["id"].isNull ? classroom.currentLesson(of: lab) : requestedLesson(in: request)
       if !lab.renewalLimit.tryConsume() {
         throw ClassroomRequestError(429, "This lab was reset too often. Try again in 20 seconds.")
       }
-      client.respond(after: lab.recreate(for: lesson))
+      client.respondWhenFinished(with: lab.recreate(for: lesson))
     case ("GET", _), ("POST", _):
       let isPage = path == "desk"
       if isPage, lab.pageCount >= Self.maxOpenPages {
@@ -62,12 +62,12 @@ extension ClassroomGateway {
   private func relayToLab(
     _ request: EngineRequest, isTerminalConnection isPage: Bool, to lab: StudentLab, client: HTTPConnection
   ) {
-    func adjustRequestCounts(by step: Int) {
+    func adjustActiveRequestCounts(by step: Int) {
       lab.requestCount += step
       if isPage { lab.pageCount += step }
     }
     let startsProcess = isPage || request.target == "/history"
-    adjustRequestCounts(by: 1)
+    adjustActiveRequestCounts(by: 1)
     lab.openConnection(to: \.page).whenComplete { [self] result in
       switch result {
       case .success(let call) where startsProcess && !lab.helperLimit.tryConsume():
@@ -76,21 +76,21 @@ extension ClassroomGateway {
           ClassroomRequestError(429, "this lab's page was opened too often. Try again in ten seconds"))
       case .success(let call) where client.isWaiting:
         relays[ObjectIdentifier(client)] = (call, lab)
-        return call.relay(request, to: client) { [self] in
+        return call.proxyRequest(request, to: client) { [self] in
           relays[ObjectIdentifier(client)] = nil
-          adjustRequestCounts(by: -1)
+          adjustActiveRequestCounts(by: -1)
         }
       case .success(let call): call.cancel()
       case .failure(let error): client.respondWithError(error)
       }
-      adjustRequestCounts(by: -1)
+      adjustActiveRequestCounts(by: -1)
     }
   }
 }
 
 extension HTTPConnection {
   /// Waits for the future, then responds with `{}` if it succeeded, or with its error if it failed.
-  func respond(after work: EventLoopFuture<Void>) {
+  func respondWhenFinished(with work: EventLoopFuture<Void>) {
     work.assumeIsolated().whenComplete { [self] result in
       if case .failure(let error) = result { respondWithError(error) } else { respond(json: [:]) }
     }

@@ -30,8 +30,8 @@ extension ClassroomGateway {
     case ("POST", "fault"): try injectFaultInAllLabs(arguments: request.object["words"].strings, respondingTo: client)
     case ("POST", "reset"):
       let lab = try requestedLab(in: request)
-      client.respond(after: lab.recreate(for: classroom.currentLesson(of: lab)))
-    case ("POST", "remove"): client.respond(after: try classroom.removeStudent(requestedLab(in: request)))
+      client.respondWhenFinished(with: lab.recreate(for: classroom.currentLesson(of: lab)))
+    case ("POST", "remove"): client.respondWhenFinished(with: try classroom.removeStudent(requestedLab(in: request)))
     default: throw .notFound
     }
   }
@@ -48,7 +48,7 @@ extension ClassroomGateway {
   ) {
     let record = classroom.record
     let folder = classroom.folder
-    classroom.loop.offload { ClassroomProgressReport(record, in: folder) }.assumeIsolated().whenSuccess(use)
+    classroom.loop.runOnSeparateThread { ClassroomProgressReport(record, in: folder) }.assumeIsolated().whenSuccess(use)
   }
 
   private func rosterJSON(_ report: ClassroomProgressReport) -> JSON {
@@ -71,7 +71,7 @@ extension ClassroomGateway {
     throws(ClassroomRequestError)
   {
     try classroom.updateRecord { $0.lesson = lesson.lesson.id }
-    runOnAllLabs(respondingTo: client) { [classroom] lab in
+    runOnAllStudentLabs(respondingTo: client) { [classroom] lab in
       if StudentResults(of: lab.folder).lesson == lesson.lesson.name {
         return classroom.loop.makeFailedFuture(ClassroomRequestError(409, "has this lesson already"))
       }
@@ -84,8 +84,8 @@ extension ClassroomGateway {
   {
     if arguments.isEmpty { throw ClassroomRequestError(400, "name a fault, as after `swarmlab chaos`: kill leader") }
     let request = EngineRequest("POST", "/chaos", body: Array((["words": .stringArray(arguments)] as JSON).text.utf8))
-    runOnAllLabs(respondingTo: client, failsIfNone: true) { lab in
-      lab.openConnection(to: \.page).flatMap { $0.fetch(request) }.flatMapThrowing { answer in
+    runOnAllStudentLabs(respondingTo: client, failsIfNone: true) { lab in
+      lab.openConnection(to: \.page).flatMap { $0.fetchCompleteResponse(request) }.flatMapThrowing { answer in
         let body = try JSON.parse(answer.body)
         if answer.status >= 400 { throw ClassroomRequestError(answer.status, body["message"].string ?? "refused") }
         if body["moot"] == true {
@@ -97,7 +97,7 @@ extension ClassroomGateway {
 
   /// Runs `work` on every student's lab, and responds with JSON. The field `done` counts the labs where the work
   /// succeeded, and `skipped` lists the other students, each with a reason.
-  private func runOnAllLabs(
+  private func runOnAllStudentLabs(
     respondingTo client: HTTPConnection, failsIfNone: Bool = false, _ work: (StudentLab) -> EventLoopFuture<Void>
   ) {
     let labs = classroom.record.students.compactMap { classroom.labs[$0.number] }

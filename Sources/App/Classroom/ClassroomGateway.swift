@@ -20,7 +20,7 @@ import SimBase
 final class ClassroomGateway: HTTPService {
   let classroom: Classroom
   /// The request being relayed for each client connection.
-  var relays: [ObjectIdentifier: (call: StudentLabRequest, lab: StudentLab)] = [:]
+  var relays: [ObjectIdentifier: (call: StudentLabHTTPExchange, lab: StudentLab)] = [:]
   private var joinLimits: [String: TokenBucketRateLimiter] = [:]
 
   init(_ classroom: Classroom) { self.classroom = classroom }
@@ -30,14 +30,16 @@ final class ClassroomGateway: HTTPService {
   }
 
   private func routeRequest(_ request: EngineRequest, from client: HTTPConnection) throws(ClassroomRequestError) {
-    var parts = localPath(of: request).split(separator: "/", maxSplits: 3, omittingEmptySubsequences: false).dropFirst()
+    var parts = pathWithoutPrefixOrQuery(of: request).split(
+      separator: "/", maxSplits: 3, omittingEmptySubsequences: false
+    ).dropFirst()
     let area = parts.popFirst() ?? ""
     let key = parts.popFirst() ?? ""
     let rest = parts.popFirst()
     let isDocument = request.method == "GET" && rest?.isEmpty != false
-    try checkOrigin(of: request, isDocument: isDocument, isSite: area == "site")
-    let lab = area == "site" ? classroom.lab(withSiteKey: key) : classroom.lab(withKey: key)
-    func servePage(_ page: [UInt8]) {
+    try rejectCrossSiteRequest(of: request, isDocument: isDocument, isSite: area == "site")
+    let lab = area == "site" ? classroom.lab(withPublishedPortsKey: key) : classroom.lab(withAccessKey: key)
+    func serveHTMLPage(_ page: [UInt8]) {
       // A page switches its URL to `dashboard` after storing its key. The HTML contains no class data.
       if rest != nil || key == "dashboard" { return client.respond(html: page) }
       client.redirect(to: key + "/")
@@ -49,11 +51,11 @@ final class ClassroomGateway: HTTPService {
     case ("join", _) where isDocument && key.lowercased().matchesSecretKey(classroom.record.joinKey):
       client.redirect(to: "../" + key)
     case ("site", let lab?): try proxyToPublishedPort(request, path: rest ?? "", of: lab, client: client)
-    case ("lab", _) where isDocument && (isKeyless || lab != nil): servePage(DashboardPageBuilder.dashboard)
+    case ("lab", _) where isDocument && (isKeyless || lab != nil): serveHTMLPage(DashboardPageBuilder.dashboard)
     case ("lab", let lab?): try handleStudentRequest(request, path: rest ?? "", lab: lab, client: client)
     case ("teacher", _) where isKeyless || key.matchesSecretKey(classroom.record.teacherKey):
       if isDocument {
-        servePage(DashboardPageBuilder.teacher)
+        serveHTMLPage(DashboardPageBuilder.teacher)
       } else {
         try handleTeacherRequest(request, path: rest ?? "", client: client)
       }
@@ -64,7 +66,7 @@ final class ClassroomGateway: HTTPService {
   }
 
   /// Returns the request path without the query, and without the `--url` prefix if the reverse proxy left it on.
-  private func localPath(of request: EngineRequest) -> Substring {
+  private func pathWithoutPrefixOrQuery(of request: EngineRequest) -> Substring {
     let path = request.target.prefix { $0 != "?" }
     guard let prefix = classroom.record.url?.urlParts.path, path.hasPrefix(prefix) else { return path }
     // The prefix may itself be `/lab/`, so it counts only before one of the class's own paths.
@@ -74,7 +76,9 @@ final class ClassroomGateway: HTTPService {
 
   /// Throws for a cross-site request, unless the user is following a link. Pages that a student's services serve are
   /// sandboxed, so requests from those pages have the origin `null`.
-  private func checkOrigin(of request: EngineRequest, isDocument: Bool, isSite: Bool) throws(ClassroomRequestError) {
+  private func rejectCrossSiteRequest(of request: EngineRequest, isDocument: Bool, isSite: Bool)
+    throws(ClassroomRequestError)
+  {
     let site = request.header("Sec-Fetch-Site")
     let isAllowed: Bool
     if let origin = request.header("Origin") {
@@ -105,23 +109,23 @@ final class ClassroomGateway: HTTPService {
 
   // MARK: Streams
 
-  private func activeRelay(of client: HTTPConnection) -> (call: StudentLabRequest, lab: StudentLab)? {
+  private func activeProxyRequest(of client: HTTPConnection) -> (call: StudentLabHTTPExchange, lab: StudentLab)? {
     relays[ObjectIdentifier(client)]
   }
 
   func handleHijackedBytes(_ bytes: [UInt8], from client: HTTPConnection) {
-    guard let (call, lab) = activeRelay(of: client) else { return }
-    if !lab.byteLimit.tryConsume(bytes.count + 64) || !call.write(bytes) { call.cancel() }
+    guard let (call, lab) = activeProxyRequest(of: client) else { return }
+    if !lab.byteLimit.tryConsume(bytes.count + 64) || !call.sendAndCheckWritable(bytes) { call.cancel() }
   }
 
   func clientDidCloseWriteSide(of client: HTTPConnection) { clientDidDisconnect(from: client) }
-  func clientDidDisconnect(from client: HTTPConnection) { activeRelay(of: client)?.call.cancel() }
+  func clientDidDisconnect(from client: HTTPConnection) { activeProxyRequest(of: client)?.call.cancel() }
   func backpressureDidChange(on client: HTTPConnection, isClientBehind isBehind: Bool) {
-    activeRelay(of: client)?.call.setReading(!isBehind)
+    activeProxyRequest(of: client)?.call.setAutoRead(!isBehind)
   }
   var unreadLimit: Int { 4 << 20 }
   var log: (String) -> Void { CurrentProcess.log }
-  var date: Timestamp { WallClock.system.date() }
+  var date: Timestamp { SystemTimeSource.system.date() }
 }
 
 extension StringProtocol {

@@ -8,9 +8,9 @@ import OSSupport
 /// through that lesson.
 package struct ClassroomLesson: Sendable {
   package let lesson: Lesson
-  private(set) var plan: LabPlan
+  private(set) var plan: LabConfiguration
 
-  package init(_ lesson: Lesson, plan: LabPlan) throws(LabError) {
+  package init(_ lesson: Lesson, plan: LabConfiguration) throws(LabError) {
     if plan.nodes.count > StudentLimits.nodes {
       throw .refused(
         "\(lesson.path) has \(plan.nodes.count) nodes, and a student's lab has \(StudentLimits.nodes) at most.")

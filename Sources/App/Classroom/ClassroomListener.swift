@@ -21,7 +21,7 @@ final class ClassroomListener {
   private var socket: (any Channel)?
   private var clients: [String: [ObjectIdentifier: any Channel]] = [:]
 
-  init(_ classroom: Classroom, credentials: DockerCredentials?) throws(LabError) {
+  init(_ classroom: Classroom, credentials: DockerTLSCredentials?) throws(LabError) {
     self.classroom = classroom
     gateway = ClassroomGateway(classroom)
     // Each client may need a second file descriptor, for the connection to its lab.
@@ -68,7 +68,7 @@ final class ClassroomListener {
   /// Closes all connections. The future succeeds once no lab is being started.
   func close() -> EventLoopFuture<Void> {
     socket?.close(promise: nil)
-    classroom.restoreRecord()
+    classroom.rewriteClassFileIfDamaged()
     for channel in clients.values.flatMap(\.values) { channel.close(promise: nil) }
     return .andAllComplete(classroom.labs.values.map(\.idle), on: classroom.loop)
   }
@@ -88,7 +88,7 @@ final class ClassroomListener {
     if let tls {
       try channel.pipeline.syncOperations.addHandler(TLSHandler(Result { () throws(TLSError) in try TLSSession(tls) }))
     }
-    var policy = ListenerPolicy(node: nil, pages: nil, folder: classroom.folder.server.absolutePath)
+    var policy = ListenerAccessPolicy(node: nil, pages: nil, folder: classroom.folder.server.absolutePath)
     policy.bodyLimit = 1 << 20
     policy.idleLimit = .seconds(60)
     try HTTPConnection.install(on: channel, endpoint: policy, service: gateway)

@@ -5,11 +5,11 @@ import OSSupport
 
 /// A report of the students' progress. It is read from the files, so it needs no running server.
 package struct ClassroomProgressReport: Sendable {
-  package let rows: [(student: ClassroomRecord.Student, results: StudentResults)]
-  private let record: ClassroomRecord
+  package let rows: [(student: PersistedClassroomState.Student, results: StudentResults)]
+  private let record: PersistedClassroomState
   private let folder: ClassroomFolder
 
-  package init(_ record: ClassroomRecord, in folder: ClassroomFolder) {
+  package init(_ record: PersistedClassroomState, in folder: ClassroomFolder) {
     self.record = record
     self.folder = folder
     rows = record.students.map { ($0, StudentResults(of: folder.labFolder(ofStudent: $0.number))) }
@@ -31,13 +31,13 @@ package struct ClassroomProgressReport: Sendable {
   /// Returns the progress report as JSON. `extra` supplies additional fields for a student, and `startFailure` supplies
   /// the reason why a student's lab did not start.
   package func json(
-    extra: (ClassroomRecord.Student) -> JSON = { _ in [:] },
-    startFailure: (ClassroomRecord.Student) -> String? = { _ in nil }
+    extra: (PersistedClassroomState.Student) -> JSON = { _ in [:] },
+    startFailure: (PersistedClassroomState.Student) -> String? = { _ in nil }
   ) -> JSON {
     let students = rows.map { student, results in
       JSON.merging(
         ["number": .int(Int64(student.number)), "name": .string(student.name)], results.json, extra(student),
-        ["problem": results.problemJSON(after: startFailure(student))])
+        ["problem": results.problemMessagesJSON(including: startFailure(student))])
     }
     return [
       "joinURL": .string(record.joinURL), "open": .bool(record.isOpen), "seats": .int(Int64(record.seats)),
@@ -69,7 +69,7 @@ package struct ClassroomProgressReport: Sendable {
 extension StudentResults {
   /// Returns one JSON string that describes why the lab failed to start and which of the student's files are damaged or
   /// lost. Returns JSON null if there are no problems.
-  func problemJSON(after startFailure: String?) -> JSON {
+  func problemMessagesJSON(including startFailure: String?) -> JSON {
     let messages = (startFailure.map { [$0] } ?? []) + problems
     return messages.isEmpty ? .null : .string(messages.joined(separator: " "))
   }

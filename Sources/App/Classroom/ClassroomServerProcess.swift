@@ -16,9 +16,9 @@ import TLS
 package struct ClassroomServerProcess {
   private let folder: ClassroomFolder
   private let lessons: [ClassroomLesson]
-  private let credentials: DockerCredentials?
+  private let credentials: DockerTLSCredentials?
 
-  package init(_ folder: ClassroomFolder, lessons: [ClassroomLesson], credentials: DockerCredentials?) {
+  package init(_ folder: ClassroomFolder, lessons: [ClassroomLesson], credentials: DockerTLSCredentials?) {
     self.folder = folder
     self.lessons = lessons
     self.credentials = credentials
@@ -27,9 +27,9 @@ package struct ClassroomServerProcess {
   /// Runs the class server until it is signalled to stop, and calls `ready` once students can connect.
   /// Call it before the process has started any other thread.
   package func run(holding hold: LabLock, onReady ready: () throws -> Void) throws {
-    let record = try ClassroomRecord(reading: folder)
+    let record = try PersistedClassroomState(reading: folder)
     try folder.labs.createDirectories()
-    prepareForChildProcesses()
+    configureEnvironmentAndSignals()
     var signals = sigset_t()
     sigemptyset(&signals)
     for number in [SIGTERM, SIGINT] { sigaddset(&signals, number) }
@@ -44,21 +44,21 @@ package struct ClassroomServerProcess {
     loop.scheduleRepeatedAsyncTask(initialDelay: .seconds(3), delay: .seconds(3)) { [folder] _ in
       // Exit if the class's folder was deleted, because no command could find this process any more.
       if hold.isAbandoned { kill(getpid(), SIGTERM) }
-      listener.value.classroom.restoreRecord()
-      return loop.offload { folder.labs.labs.forEach(StudentLab.enforceDiskLimit) }
+      listener.value.classroom.rewriteClassFileIfDamaged()
+      return loop.runOnSeparateThread { folder.labs.labs.forEach(StudentLab.enforceDiskLimit) }
     }
-    hold.writeStatus(.running)
+    hold.tryWriteStatus(.running)
     try ready()
 
     var received: Int32 = 0
     sigwait(&signals, &received)
-    hold.writeStatus(.stopping)
+    hold.tryWriteStatus(.stopping)
     try loop.flatSubmit { listener.value.close() }.wait()
     try folder.stopLabs()
   }
 
   /// Sets up the environment and signals for the lab servers, which are child processes of this executable.
-  private func prepareForChildProcesses() {
+  private func configureEnvironmentAndSignals() {
     setenv("SWARMLAB_HOME", folder.labs.state, 1)
     unsetenv("SWARMLAB_LAB")
     // Ignoring SIGCHLD makes the kernel reap exited lab servers.

@@ -17,7 +17,7 @@ import OSSupport
 /// Starting and replacing a lab block, so these jobs run one at a time on a separate thread. A request waits only for
 /// the jobs of its own lab.
 final class StudentLab {
-  let student: ClassroomRecord.Student
+  let student: PersistedClassroomState.Student
   let folder: LabFolder
   var requestLimit: TokenBucketRateLimiter = TokenBucketRateLimiter(burst: 200, perSecond: 40)
   /// Limits the rate, in bytes, of the student's request bodies, terminal input and responses from published ports.
@@ -40,7 +40,7 @@ final class StudentLab {
   private let currentLesson: (StudentLab) -> ClassroomLesson
 
   init(
-    _ student: ClassroomRecord.Student, in folder: ClassroomFolder, loop: any EventLoop,
+    _ student: PersistedClassroomState.Student, in folder: ClassroomFolder, loop: any EventLoop,
     presentLesson: @escaping (StudentLab) -> ClassroomLesson
   ) {
     self.student = student
@@ -57,11 +57,11 @@ final class StudentLab {
   // MARK: Requests
 
   /// Connects to one of the lab's sockets, starting the lab first if it is not running.
-  func openConnection(to socket: KeyPath<LabSockets, String>) -> EventLoopFuture<StudentLabRequest>.Isolated {
+  func openConnection(to socket: KeyPath<LabSocketFolder, String>) -> EventLoopFuture<StudentLabHTTPExchange>.Isolated {
     func connect() -> EventLoopFuture<any Channel> {
       let sockets = folder.sockets
       // The lab's recorded socket folder may now belong to another class's lab, or the record may be corrupt.
-      if !sockets.belong(to: folder) { return loop.makeFailedFuture(LabError.notRunning(folder.name)) }
+      if !sockets.areOwned(by: folder) { return loop.makeFailedFuture(LabError.notRunning(folder.name)) }
       // The high water mark is large because the editor sends a whole file as one message.
       return ClientBootstrap(group: loop).channelOption(
         .writeBufferWaterMark, value: .init(low: 1 << 20, high: 8 << 20)
@@ -73,7 +73,7 @@ final class StudentLab {
       .flatMapErrorThrowing {
         throw $0 as? ClassroomRequestError ?? ClassroomRequestError(503, "the lab is starting; try again")
       }
-      .flatMapThrowing { try StudentLabRequest(on: $0) }
+      .flatMapThrowing { try StudentLabHTTPExchange(on: $0) }
   }
 
   // MARK: Jobs
@@ -88,9 +88,9 @@ final class StudentLab {
       return loop.makeFailedFuture(ClassroomRequestError(503, failure))
     }
     let lesson = currentLesson(self)
-    return enqueueJob { folder in
+    return enqueueBlockingOperation { folder in
       if StudentLabRepairer.hasLab(in: folder) { return try Self.resumeLab(folder, for: lesson) }
-      let isLost = StudentLabRepairer.isLost(folder, StudentResults(of: folder))
+      let isLost = StudentLabRepairer.haveLabFilesDisappeared(folder, StudentResults(of: folder))
       try Self.createLab(folder, for: lesson, notice: isLost ? StudentLabRepairer.missingLabNotice : nil)
     }
   }
@@ -99,14 +99,14 @@ final class StudentLab {
   func recreate(for lesson: ClassroomLesson) -> EventLoopFuture<Void> {
     // Kill the server even if it is still starting, since that would delay this job.
     folder.signalServer(SIGKILL)
-    return enqueueJob { try Self.createLab($0, for: lesson) }
+    return enqueueBlockingOperation { try Self.createLab($0, for: lesson) }
   }
 
   /// Removes the lab and the student's results.
-  func remove() -> EventLoopFuture<Void> {
+  func deleteLabAndResults() -> EventLoopFuture<Void> {
     folder.signalServer(SIGKILL)
     defer { isRemoved = true }
-    return enqueueJob { folder in
+    return enqueueBlockingOperation { folder in
       _ = try folder.stopAndRemove()
       try StudentResults.remove(of: folder)
     }
@@ -127,11 +127,11 @@ final class StudentLab {
     if isOverDiskLimit(folder) { throw diskRefusal }
     folder.waitUntilStopped()
     // Restarting the lab records its socket folder again.
-    if folder.isRunning, !folder.sockets.belong(to: folder) { try folder.stop() }
-    guard let hold = try folder.acquireLock(under: folder.folders.lock()) else { return }
+    if folder.isRunning, !folder.sockets.areOwned(by: folder) { try folder.stop() }
+    guard let hold = try folder.acquireLock(under: folder.folders.acquireGlobalLock()) else { return }
     let repair = StudentLabRepairer(folder: folder, lesson: lesson)
-    try repair.checkAndRepair()
-    try ServerLauncher(folder).launch(holding: hold, onProgress: { _ in }, onNotice: repair.recordNotice)
+    try repair.validateAndRepairLab()
+    try ServerLauncher(folder).launch(holding: hold, onProgress: { _ in }, onNotice: repair.logAndStoreRepairNotice)
   }
 
   private static func createLab(_ folder: LabFolder, for lesson: ClassroomLesson, notice: String? = nil) throws {
@@ -145,10 +145,11 @@ final class StudentLab {
     }
   }
 
-  private func enqueueJob(_ job: @escaping @Sendable (LabFolder) throws -> Void) -> EventLoopFuture<Void> {
+  private func enqueueBlockingOperation(_ job: @escaping @Sendable (LabFolder) throws -> Void) -> EventLoopFuture<Void>
+  {
     if isRemoved { return loop.makeFailedFuture(ClassroomRequestError(403, "this student was removed from the class")) }
     jobCount += 1
-    lastJob = idle.flatMap { [loop, folder] in loop.offload { try job(folder) } }.assumeIsolated()
+    lastJob = idle.flatMap { [loop, folder] in loop.runOnSeparateThread { try job(folder) } }.assumeIsolated()
       .always { [self] _ in (jobCount, startFailure) = (jobCount - 1, nil) }
       .flatMapErrorThrowing { [self] error in
         if jobCount > 0 { throw ClassroomRequestError(503, "the lab is being replaced") }

@@ -26,31 +26,32 @@ struct StudentLabRepairer {
   }
 
   /// Returns whether the student once had a lab whose files have all disappeared.
-  static func isLost(_ folder: LabFolder, _ results: StudentResults) -> Bool {
+  static func haveLabFilesDisappeared(_ folder: LabFolder, _ results: StudentResults) -> Bool {
     let wasMade = !results.lessonID.isEmpty || results.isIncomplete
     return wasMade && !hasLab(in: folder) && !Files.exists(folder.unfinishedPath)
   }
 
   /// Checks and repairs the lab, whose lock the caller must hold. Throws if the lab must not be started.
-  func checkAndRepair() throws {
-    try repairPlan()
+  func validateAndRepairLab() throws {
+    try repairLabConfigurationFile()
     if Lesson(of: folder) == nil {
       try lesson.lesson.save(in: folder)
-      recordNotice("The lab's copy of its lesson was damaged or missing, and has been replaced by \(lesson.lesson.id).")
+      logAndStoreRepairNotice(
+        "The lab's copy of its lesson was damaged or missing, and has been replaced by \(lesson.lesson.id).")
     }
     let wasUsed = Files.exists(folder.progressPath) || !StudentResults(of: folder).lastCommand.isEmpty
-    if wasUsed, !ProgressChecksum.isIntact(in: folder) {
-      recordNotice(
+    if wasUsed, !ProgressFileChecksum.isIntact(in: folder) {
+      logAndStoreRepairNotice(
         "The lab's file `desk` was damaged or missing: the laptop's files and the lesson's progress may be lost.")
     }
     if !folder.crashes.isEmpty {
-      recordNotice(
+      logAndStoreRepairNotice(
         "The lab crashed, perhaps beyond its memory limit, and was started again. Its last changes may be undone.")
     }
   }
 
   /// Logs a notice and stores it for the student and the teacher, with this machine's paths removed.
-  func recordNotice(_ message: String) {
+  func logAndStoreRepairNotice(_ message: String) {
     CurrentProcess.log("\(folder.name): \(message)")
     var text = message
     if let resolved = realpath(folder.absolutePath, nil) {
@@ -66,9 +67,9 @@ struct StudentLabRepairer {
 
   /// Repairs the lab's configuration file, `lab.json`. That file has no checksum, so if it differs from its backup, the
   /// copy that matches the student's lesson is kept.
-  private func repairPlan() throws {
+  private func repairLabConfigurationFile() throws {
     let paths = [folder.planPath, folder.planPath + ".copy"]
-    let readable = paths.compactMap { path in (try? LabPlan.read(path)).map { (path: path, plan: $0) } }
+    let readable = paths.compactMap { path in (try? LabConfiguration.read(path)).map { (path: path, plan: $0) } }
     // If neither file is readable, the lab's server reports the error.
     if readable.isEmpty { return }
     let usable = readable.filter { $0.plan.isConfined && $0.plan.name == folder.name }
@@ -76,7 +77,7 @@ struct StudentLabRepairer {
       throw ClassroomRequestError(500, "its folder holds a lab that was not made for this student")
     }
     if !matchesLessonPlan(chosen.plan), usable.contains(where: { $0.plan != chosen.plan }) {
-      recordNotice("The lab's file `lab.json` and its copy differed, so its nodes may not be as they were.")
+      logAndStoreRepairNotice("The lab's file `lab.json` and its copy differed, so its nodes may not be as they were.")
     }
     let bytes = try Files.read(chosen.path)
     for path in paths where (try? Files.read(path)) != bytes {
@@ -85,7 +86,7 @@ struct StudentLabRepairer {
     }
   }
 
-  private func matchesLessonPlan(_ plan: LabPlan) -> Bool {
+  private func matchesLessonPlan(_ plan: LabConfiguration) -> Bool {
     let wanted = lesson.plan
     return plan.seed == wanted.seed && plan.nodes == wanted.nodes && plan.managers == wanted.managers
       && plan.speed == wanted.speed && plan.catalog == wanted.catalog

@@ -7,9 +7,9 @@ enum DebugBuildWarning {
   #endif
 
   /// In a debug build, prints a hint to use the optimised build. Long-running commands call this once.
-  static func suggestOptimisedBuild() {
+  static func printOptimisedBuildHint() {
     guard isThisBuild else { return }
-    Terminal.writeError(
+    CommandLineIO.writeError(
       "swarmlab: this is the quick build. `make build` makes one that runs this several times faster.")
   }
 }

@@ -21,7 +21,7 @@ struct LabNodeAdder {
   init(_ folder: LabFolder) throws {
     self.folder = folder
     laptop = try BlockingEngineClient(
-      host: folder.clientMachineDockerHost(), observer: PausedClockNotice.makeWaitObserver(of: folder))
+      host: folder.clientMachineDockerHost(), observer: PausedClockWarningPrinter.makePausedClockObserver(of: folder))
     let control = try ControlClient(folder)
     status = try control.get("/status")
     let faults = try control.get("/chaos")["rows"].array ?? []
@@ -44,16 +44,16 @@ struct LabNodeAdder {
     let planned = Set(try folder.readPlan().nodes.map(\.name))
     let existing = Set(nodes.compactMap { $0["name"].string })
     let responsive = Set(responsive)
-    let missing = try LabPlan.defaultNodeNames(managers: managers, workers: workers).filter { name in
+    let missing = try LabConfiguration.defaultNodeNames(managers: managers, workers: workers).filter { name in
       if !existing.contains(name) { return true }
       if planned.contains(name) { return false }
       if responsive.contains(name) { return try fetchSwarmInfo(ofNode: name)["LocalNodeState"].string == "inactive" }
-      Terminal.writeError("\(name) exists but is stopped or frozen, and stays as it is.")
+      CommandLineIO.writeError("\(name) exists but is stopped or frozen, and stays as it is.")
       return false
     }
     if missing.isEmpty { return [] }
-    try PausedClockNotice.throwIfPaused(folder, consequence: "nodes cannot join")
-    let (manager, tokens) = try findManagerWithQuorum()
+    try PausedClockWarningPrinter.throwIfPaused(folder, consequence: "nodes cannot join")
+    let (manager, tokens) = try fetchJoinDetailsFromManager()
     var lastAddress = nodes.compactMap { $0["address"].string.flatMap { IPv4Address($0)?.raw } }.max() ?? 0
     for name in missing {
       if InterruptHandler.isRaised {
@@ -81,7 +81,7 @@ struct LabNodeAdder {
         do {
           if isNew { _ = try sendRequest(using: laptop, method: "DELETE", path: "/v1.51/containers/\(name)?force=1") }
         } catch {
-          Terminal.writeError("swarmlab: the machine \(name) could not be removed again: \(error)")
+          CommandLineIO.writeError("swarmlab: the machine \(name) could not be removed again: \(error)")
         }
         throw LabError.refused("\(name) could not join the swarm: \(error)")
       }
@@ -90,7 +90,7 @@ struct LabNodeAdder {
   }
 
   /// The address and join tokens of a manager that has a quorum.
-  private func findManagerWithQuorum() throws -> (address: JSON, tokens: JSON) {
+  private func fetchJoinDetailsFromManager() throws -> (address: JSON, tokens: JSON) {
     for name in responsive {
       guard let swarm = try? sendRequest(using: makeEngineClient(forNode: name), method: "GET", path: "/v1.51/swarm"),
         let info = try? fetchSwarmInfo(ofNode: name),
@@ -99,12 +99,13 @@ struct LabNodeAdder {
       return (own["Addr"], swarm["JoinTokens"])
     }
     throw LabError.refused(
-      "no node was added: no manager has a quorum. `\(Terminal.program) chaos ls` shows the faults to heal first.")
+      "no node was added: no manager has a quorum. `\(CommandLineIO.program) chaos ls` shows the faults to heal first.")
   }
 
   private func makeEngineClient(forNode name: String) throws -> BlockingEngineClient {
     try BlockingEngineClient(
-      host: folder.sockets.dockerHost(forNode: name), observer: PausedClockNotice.makeWaitObserver(of: folder))
+      host: folder.sockets.dockerHost(forNode: name),
+      observer: PausedClockWarningPrinter.makePausedClockObserver(of: folder))
   }
 
   private func fetchSwarmInfo(ofNode name: String) throws -> JSON {

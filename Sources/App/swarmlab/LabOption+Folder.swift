@@ -21,9 +21,9 @@ extension LabNameOption {
   func findOrCreateRunningLab() throws -> LabFolder {
     let folder = try labFolder()
     if !folder.exists {
-      try LabUpCommand.parse(["--name", name, "--empty"]).startLab { _, _, _ in
-        Terminal.writeError(
-          "Made lab \(name), with only the laptop. `\(Terminal.program) down\(nameArgument)` removes it.")
+      try LabUpCommand.parse(["--name", name, "--empty"]).startLabServer { _, _, _ in
+        CommandLineIO.writeError(
+          "Made lab \(name), with only the laptop. `\(CommandLineIO.program) down\(nameArgument)` removes it.")
       }
     }
     try folder.checkRunning()
@@ -33,6 +33,6 @@ extension LabNameOption {
   /// Connects to the lab's control socket, and throws if the lab is not running.
   func makeControlClient() throws -> ControlClient {
     let folder = try existingLabFolder()
-    return try ControlClient(folder, observer: PausedClockNotice.makeWaitObserver(of: folder))
+    return try ControlClient(folder, observer: PausedClockWarningPrinter.makePausedClockObserver(of: folder))
   }
 }

@@ -10,7 +10,7 @@ import LabStore
 import OSSupport
 
 /// The other programs that this binary emulates when it is invoked under their names, such as through a symbolic link.
-enum ProgramAlias: String, CaseIterable {
+enum EmulatedProgram: String, CaseIterable {
   case docker
   case dockerd
   case dockerCompose = "docker-compose"
@@ -26,14 +26,14 @@ enum ProgramAlias: String, CaseIterable {
   func run(_ arguments: [String], calledAs name: String) throws -> ExitCode {
     switch self {
     case .docker:
-      BuiltInDockerRunner.run(
+      BuiltInDockerCLIRunner.run(
         arguments, dockerHost: try BuiltInDockerCommand.resolveDockerHost(ofLab: nil, arguments: arguments))
     case .dockerd: ExitCode(DaemonProcess.run(arguments: arguments))
     case .dockerCompose:
       ExitCode(
         ComposeCommandLine.run(
           arguments, as: .standalone,
-          in: BuiltInDockerRunner.makeTerminalHost(
+          in: BuiltInDockerCLIRunner.makeTerminalHost(
             dockerHost: try BuiltInDockerCommand.resolveDockerHost(ofLab: nil, arguments: arguments))))
     case .dockerMachine: try BuiltInDockerMachineRunner.run(arguments, calledAs: name)
     }
@@ -47,14 +47,14 @@ enum BuiltInDockerMachineRunner {
     let lab = try LabNameOption.parse([])
     let creates = arguments.contains("create") && !arguments.contains { ["help", "--help", "-h"].contains($0) }
     let folder = try creates ? lab.findOrCreateRunningLab() : lab.existingLabFolder()
-    InterruptHandler.catchSignal()
+    InterruptHandler.installOneShotSignalHandler()
     let control = try ControlClient(folder)
     let status = MachineCommandLine.run(
       arguments, calledAs: name, engine: try folder.clientMachineDockerHost(),
       endpoint: { machine in
         let answer = try? control.post("/tls", .object([JSON.Field("node", .string(machine))]))
         return answer?["tls"].string.map { "tcp://" + $0 }
-      }, in: ProcessCLIHost(variables: [:]))
+      }, in: RealTerminalCLIHost(variables: [:]))
     return ExitCode(status)
   }
 }

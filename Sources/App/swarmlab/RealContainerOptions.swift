@@ -65,15 +65,15 @@ struct RealContainerOptions: ParsableArguments {
       host: host, choice: containers == .real ? .all : RealContainerSelector(patterns: realImage), shared: share,
       owner: stored?.owner ?? RealContainerSettings.ownerID(of: folder.absolutePath))
     let binds = BindMountPolicy(settings, labSockets: folder.folders.socketFolders)
-    for path in share where binds.exposesEngine(path) {
-      Terminal.writeError(
+    for path in share where binds.pathExposesContainerEngine(path) {
+      CommandLineIO.writeError(
         "--share \(path) would expose the real engine: containers can bind only those parts of it that do not.")
     }
     return settings
   }
 
   private var defaultEngine: String {
-    let variables = ["DOCKER_HOST", "DOCKER_CONTEXT"].map { Terminal.environmentVariable($0) }
+    let variables = ["DOCKER_HOST", "DOCKER_CONTEXT"].map { CommandLineIO.environmentVariable($0) }
     let choices = variables + [DockerContext.currentName]
     return choices.compactMap(\.self).first { !$0.isEmpty } ?? "default"
   }

@@ -16,7 +16,7 @@ struct ShellLaunchSettings {
   init(of shell: String, label: String, host: String, in folder: String) throws {
     let bin = (folder + "/bin").shellQuoted
     let stray = ShellLaunchSettings.conflictingVariables.joined(separator: " ")
-    let last = ShellPathLinks.ownFolder.shellQuoted
+    let last = BuiltInProgramSymlinks.ownFolder.shellQuoted
     let overrides = "export PATH=\(bin):\"$PATH\":\(last) DOCKER_HOST=\(host.shellQuoted)\nunset \(stray)\n"
     switch shell.split(separator: "/").last {
     case "bash":
@@ -24,7 +24,7 @@ struct ShellLaunchSettings {
         "[ -r ~/.bashrc ] && . ~/.bashrc\nPS1=\"(\(label)) $PS1\"\n" + overrides, named: "bashrc", in: folder)
       arguments = ["--rcfile", folder + "/bashrc", "-i"]
     case "zsh":
-      let own = Terminal.environmentVariable("ZDOTDIR") ?? Terminal.environmentVariable("HOME") ?? "/"
+      let own = CommandLineIO.environmentVariable("ZDOTDIR") ?? CommandLineIO.environmentVariable("HOME") ?? "/"
       let text =
         "ZDOTDIR=\(own.shellQuoted)\n[ -r \"$ZDOTDIR/.zshrc\" ] && . \"$ZDOTDIR/.zshrc\"\nPROMPT=\"(\(label)) $PROMPT\"\n"
       try ShellLaunchSettings.writeStartupFile(text + overrides, named: ".zshrc", in: folder + "/zsh")

@@ -25,7 +25,8 @@ struct SwarmlabCommand: ParsableCommand {
     version: BuildInfo.version
       + (DebugBuildWarning.isThisBuild ? "\nquick build; `make build` makes the optimised one" : ""),
     subcommands: [
-      ServeLabCommand.self, ServeTerminalsCommand.self, RecreateLabCommand.self, ExperimentShardCommand.self,
+      ServeLabCommand.self, ServeDashboardTerminalsCommand.self, RecreateLabCommand.self,
+      RunExperimentShardCommand.self,
       ManPageCommand.self,
     ],
     groupedSubcommands: [
@@ -48,8 +49,8 @@ struct SwarmlabCommand: ParsableCommand {
       CommandGroup(
         name: "Time and faults",
         subcommands: [
-          RunExperimentCommand.self, VirtualTimeWaitCommand.self, ClockCommand.self, ChaosWithStormCommand.self,
-          LoadTestCommand.self, ExplainCommand.self, TraceHashCommand.self,
+          RunExperimentCommand.self, VirtualTimeWaitCommand.self, ClockCommand.self, ChaosCommandGroup.self,
+          LoadTestCommand.self, ExplainCommand.self, PrintTraceHashCommand.self,
           ReplayJournalCommand.self,
         ]),
     ])
@@ -58,7 +59,7 @@ struct SwarmlabCommand: ParsableCommand {
   static func main() {
     do {
       let arguments = Array(CommandLine.arguments.dropFirst())
-      if let program = ProgramAlias(calledAs: CommandLine.arguments.first) {
+      if let program = EmulatedProgram(calledAs: CommandLine.arguments.first) {
         throw try program.run(arguments, calledAs: CommandLine.arguments[0])
       }
       if CommandLine.arguments.first == SidecarProgram.path { SidecarProgram.run() }
@@ -68,24 +69,24 @@ struct SwarmlabCommand: ParsableCommand {
         throw ExitCode(DaemonProcess.run(arguments: Array(arguments.dropFirst())))
       }
       if let docker = BuiltInDockerCommand.splitCommandLine(CommandLine.arguments) {
-        throw BuiltInDockerRunner.run(
+        throw BuiltInDockerCLIRunner.run(
           docker.arguments,
           dockerHost: try BuiltInDockerCommand.resolveDockerHost(ofLab: docker.lab, arguments: docker.arguments))
       }
       var command = try parseCommandLine(arguments)
       if let verb = command as? any ClusterControlSubcommand { try runControlCommand(verb) } else { try command.run() }
-      try Terminal.throwIfOutputFailed()
+      try CommandLineIO.throwIfOutputFailed()
     } catch let code as ExitCode {
-      do { try Terminal.throwIfOutputFailed() } catch {
-        Terminal.writeError("swarmlab: \(error)")
+      do { try CommandLineIO.throwIfOutputFailed() } catch {
+        CommandLineIO.writeError("swarmlab: \(error)")
         if code.isSuccess { exit(withError: ExitCode.failure) }
       }
       exit(withError: code)
     } catch let error as OutputFileError {
-      Terminal.writeError("swarmlab: \(error)")
+      CommandLineIO.writeError("swarmlab: \(error)")
       exit(withError: ExitCode.failure)
     } catch let error as LabError {
-      Terminal.writeError("swarmlab: \(error)")
+      CommandLineIO.writeError("swarmlab: \(error)")
       exit(withError: ExitCode(error.exitCode))
     } catch {
       exit(withError: error)
@@ -95,18 +96,19 @@ struct SwarmlabCommand: ParsableCommand {
   private static func runControlCommand(_ subcommand: any ClusterControlSubcommand) throws {
     let client = try subcommand.lab.makeControlClient()
     if case .wait = subcommand.command {
-      try PausedClockNotice.throwIfPaused(subcommand.lab.existingLabFolder(), consequence: "the wait would never end")
+      try PausedClockWarningPrinter.throwIfPaused(
+        subcommand.lab.existingLabFolder(), consequence: "the wait would never end")
     }
     if case .clock(.advance(let duration)) = subcommand.command, duration >= .hours(24) {
-      DebugBuildWarning.suggestOptimisedBuild()
+      DebugBuildWarning.printOptimisedBuildHint()
     }
-    Terminal.writeWithReadableTimes(
-      try subcommand.outputText(of: client.perform(subcommand.command, for: ProcessCLIHost(variables: [:]))))
+    CommandLineIO.printWithReadableVirtualTimes(
+      try subcommand.outputText(of: client.perform(subcommand.command, for: RealTerminalCLIHost(variables: [:]))))
   }
 }
 
 /// The `swarmlab chaos` command group, extended with the `storm` subcommand, which needs no running lab.
-private struct ChaosWithStormCommand: ParsableCommand {
+private struct ChaosCommandGroup: ParsableCommand {
   static let configuration: CommandConfiguration = ChaosCommand.makeConfiguration(addingSubcommands: [
     ChaosStormCommand.self
   ])

@@ -50,7 +50,7 @@ struct ComposeInvocation {
   let mode: ComposeProgressDisplay.OutputMode
   /// Whether standard output is coloured.
   let hasColours: Bool
-  var options: ProjectOptions
+  var options: ComposeProjectOptions
 
   init(
     _ command: String, _ session: CLISession, _ globals: ParsedFlags, _ flags: ParsedFlags, _ arguments: [String],
@@ -68,7 +68,7 @@ struct ComposeInvocation {
       ansi: ansi, progress: progress, isTerminal: session.host.isTerminal(.error))
     let isMute = session.host.environmentVariable("NO_COLOR")?.isEmpty == false
     hasColours = !isMute && (ansi == "always" || ansi == "auto" && session.host.isTerminal(.output))
-    options = ProjectOptions()
+    options = ComposeProjectOptions()
     options.name = globals.valueIfGiven("project-name")
     options.files = globals.allValues("file")
     options.profiles = globals.allValues("profile")
@@ -85,7 +85,7 @@ struct ComposeInvocation {
   var engine: DaemonClient { session.engine() }
 
   /// Loads the project, enables the profiles of the named services, and disables the services that they do not need.
-  func loadProject(services: [String] = [], options: ProjectOptions? = nil) throws(CLIError) -> ComposeProject {
+  func loadProject(services: [String] = [], options: ComposeProjectOptions? = nil) throws(CLIError) -> ComposeProject {
     let options = options ?? self.options
     var project = try ProjectLoader(options: options, session: session, warningPrinter: notices).load()
     project = try project.enablingServices(services).selectingServices(services)
@@ -123,7 +123,7 @@ struct ComposeInvocation {
   }
 
   /// Returns whether the boolean environment variable `name` is true.
-  func isEnvironmentFlagSet(_ name: String) -> Bool { ProjectEnvironment(host: session.host).isVariableTrue(name) }
+  func isEnvironmentFlagSet(_ name: String) -> Bool { ComposeProjectVariables(host: session.host).isVariableTrue(name) }
 
   /// The value of `--timeout`, in seconds to wait for a container to stop, or nil if not given.
   var timeout: String? { flags.isSet("timeout") ? flags.stringValue("timeout") : nil }

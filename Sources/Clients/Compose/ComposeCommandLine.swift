@@ -98,7 +98,8 @@ extension ComposeCommandLine {
   {
     let session = CLISession(host: host, globals: GlobalOptions())
     let loader = try ProjectLoader(
-      options: ProjectOptions(name: project, files: [file]), session: session, warningPrinter: WarningPrinter(session))
+      options: ComposeProjectOptions(name: project, files: [file]), session: session,
+      warningPrinter: WarningPrinter(session))
     let services = try loader.load().services
     return try (loader.loadMergedDocument()["services"].fields ?? []).compactMap { field in
       services[field.key].map { JSON.Field(field.key, $0.json) }

@@ -3,15 +3,15 @@ import SimBase
 
 /// The environment that a CLI command runs in: its terminal, files, environment variables and engine connection.
 ///
-/// `ProcessCLIHost` implements it with the operating system. A lab implements it with a node's simulated files and
+/// `RealTerminalCLIHost` implements it with the operating system. A lab implements it with a node's simulated files and
 /// virtual time.
 public protocol CLIHost: AnyObject {
   /// Writes to the standard output or error.
-  func write(_ bytes: [UInt8], to stream: CLIStream)
+  func write(_ bytes: [UInt8], to stream: CLIStandardStream)
   /// Blocks until more standard input is available and returns it, or returns nil at the end of input.
   func readInput() -> [UInt8]?
   /// Whether a stream is a terminal.
-  func isTerminal(_ stream: CLIStream) -> Bool
+  func isTerminal(_ stream: CLIStandardStream) -> Bool
   /// The terminal's size, or nil if there is no terminal.
   var terminalSize: (columns: Int, rows: Int)? { get }
   /// Reads a file. Errors use the wording of Go's `os` package, such as `no such file or directory`.
@@ -50,13 +50,13 @@ public protocol CLIHost: AnyObject {
   /// Returns a TLS client for the engine at an address. The server's certificate is checked only if `verifying`.
   /// Throws if the credentials are invalid; does not connect yet.
   func makeEngineClient(
-    for host: String?, credentials: DockerCredentials, verifying: Bool
+    for host: String?, credentials: DockerTLSCredentials, verifying: Bool
   ) throws(EngineUnreachableError) -> any EngineClient
   /// Connects the terminal to a remote TTY until the stream closes, sending keystrokes and printing output.
   /// A host that cannot do both concurrently sends all of its input first.
   func relayTerminal(with stream: any EngineStream)
   /// Copies standard input to `stream` until EOF. A host that can do so in the background returns at once.
-  func sendInput(to stream: any EngineStream)
+  func copyStandardInput(to stream: any EngineStream)
   /// Whether the user has pressed ^C since the command began.
   var isInterrupted: Bool { get }
 }
@@ -65,7 +65,7 @@ extension CLIHost {
   /// The default implementation, which returns a client that ignores the TLS credentials, because a simulated network
   /// does not need TLS.
   public func makeEngineClient(
-    for host: String?, credentials: DockerCredentials, verifying: Bool
+    for host: String?, credentials: DockerTLSCredentials, verifying: Bool
   ) throws(EngineUnreachableError) -> any EngineClient { try makeEngineClient(for: host) }
 
   /// The default implementation, which overwrites the file directly. It suits hosts on which a write cannot fail
@@ -101,7 +101,7 @@ extension CLIHost {
     }
   }
 
-  public func sendInput(to stream: any EngineStream) {
+  public func copyStandardInput(to stream: any EngineStream) {
     while let more = readInput() { stream.write(more) }
     stream.closeWriting()
   }
@@ -109,13 +109,13 @@ extension CLIHost {
   /// The default implementation, which first sends all of standard input to the stream and then prints the stream's
   /// output.
   public func relayTerminal(with stream: any EngineStream) {
-    sendInput(to: stream)
+    copyStandardInput(to: stream)
     while let more = stream.read() { write(more, to: .output) }
   }
 }
 
 /// One of a command's three standard streams.
-public enum CLIStream: Sendable {
+public enum CLIStandardStream: Sendable {
   /// Standard input.
   case input
   /// Standard output.

@@ -75,7 +75,7 @@ public enum DockerCommandLine {
         "Failed to initialize: unable to resolve docker endpoint: context \(name.goQuoted): context not found: open"
           + " \(path): no such file or directory")
     }
-    if first != "context" { try session.checkEndpoint() }
+    if first != "context" { try session.validateEngineAddressAndTLS() }
     if let plugin { return try runPlugin(plugin, arguments: Array(rest.dropFirst()), in: session) }
     try runSubcommand(command, path: "docker \(command.name)", arguments: Array(rest.dropFirst()), in: session)
   }
@@ -176,7 +176,7 @@ public enum DockerCommandLine {
       commandNames.isEmpty ? DockerCommandTree.rootHelpText(in: session) : session.helpText(for: command, path: path))
   }
 
-  private static func write(_ text: String, to stream: CLIStream, host: any CLIHost) {
+  private static func write(_ text: String, to stream: CLIStandardStream, host: any CLIHost) {
     host.write(Array(text.utf8), to: stream)
   }
 }

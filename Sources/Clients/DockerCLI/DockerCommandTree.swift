@@ -12,18 +12,18 @@ enum DockerCommandTree {
   /// Returns the global flags, with defaults taken from the user's config directory and the TLS environment variables.
   static func globalOptions(in host: any CLIHost) -> [Option] {
     let folder = CLISession(host: host, globals: GlobalOptions()).configFolder
-    func nonEmptyVariable(_ name: String) -> String? {
+    func nonEmptyEnvironmentVariable(_ name: String) -> String? {
       host.environmentVariable(name).flatMap { $0.isEmpty ? nil : $0 }
     }
-    let certificates = nonEmptyVariable("DOCKER_CERT_PATH") ?? folder
+    let certificates = nonEmptyEnvironmentVariable("DOCKER_CERT_PATH") ?? folder
     return globalOptions.map { option in
       var option = option
       if option.defaultValue.hasPrefix(settings) {
         option.defaultValue =
           (option.name == "config" ? folder : certificates) + option.defaultValue.dropFirst(settings.count)
       }
-      let isOn = option.name == "tls" && nonEmptyVariable("DOCKER_TLS") != nil
-      if isOn || option.name == "tlsverify" && nonEmptyVariable("DOCKER_TLS_VERIFY") != nil {
+      let isOn = option.name == "tls" && nonEmptyEnvironmentVariable("DOCKER_TLS") != nil
+      if isOn || option.name == "tlsverify" && nonEmptyEnvironmentVariable("DOCKER_TLS_VERIFY") != nil {
         option.defaultValue = "true"
       }
       return option
@@ -51,8 +51,8 @@ enum DockerCommandTree {
   private static let common = [
     ContainerRunCommand.run, ContainerExecCommand.command, ContainerListCommand.command.renamed("ps"),
     ImageBuildCommand.command, ImagePullCommand.command, ImagePushCommand.command,
-    ImageListCommand.command.renamed("images"), RegistryCommands.login,
-    RegistryCommands.logout, ImageSearchCommand.command, SystemVersionCommand.command, SystemInfoCommand.command,
+    ImageListCommand.command.renamed("images"), RegistryLoginCommands.login,
+    RegistryLoginCommands.logout, ImageSearchCommand.command, SystemVersionCommand.command, SystemInfoCommand.command,
   ]
   private static let management = [
     builder, checkpoint, container, context, image, manifest, network, plugin, system, trust, volume,

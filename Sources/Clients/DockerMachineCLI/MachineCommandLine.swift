@@ -43,8 +43,8 @@ public enum MachineCommandLine {
     let help = MachineHelpFormatter.rootHelpText(program: name, in: host)
     let flags: MachineFlags
     let rest: [String]
-    do throws(GoFlagParser.UsageError) {
-      (flags, rest) = try GoFlagParser(
+    do throws(GoStyleFlagParser.UsageError) {
+      (flags, rest) = try GoStyleFlagParser(
         flags: MachineSession.globalFlags(in: host), environment: host.environmentVariable
       ).parse(
         commandLine)
@@ -81,8 +81,8 @@ public enum MachineCommandLine {
     }
     let flags: MachineFlags
     let arguments: [String]
-    do throws(GoFlagParser.UsageError) {
-      let reader = GoFlagParser(
+    do throws(GoStyleFlagParser.UsageError) {
+      let reader = GoStyleFlagParser(
         flags: command.flags + [MachineSession.help], environment: session.host.environmentVariable)
       (flags, arguments) = try reader.parseInterspersed(commandLine)
     } catch {

@@ -31,12 +31,12 @@ final class MachineSession {
   let host: any CLIHost
   /// The full command line as typed, including the program name.
   let line: [String]
-  let store: MachineStore
+  let store: MachineStorageDirectory
   /// The address of the engine that hosts the machines.
   let address: String?
   private let endpoint: (String) -> String?
   /// The stream for progress messages. `env` and `config` use standard error, because a shell evaluates their output.
-  var messages = CLIStream.output
+  var messages = CLIStandardStream.output
 
   init(
     host: any CLIHost, engine address: String?, endpoint: @escaping (String) -> String?, line: [String], storage: String
@@ -45,11 +45,11 @@ final class MachineSession {
     self.host = host
     self.address = address
     self.line = line
-    store = MachineStore(host: host, root: cleanPath(host.absolutePath(storage)))
+    store = MachineStorageDirectory(host: host, root: cleanPath(host.absolutePath(storage)))
   }
 
   /// The lab's machines. The first access pings the engine.
-  private(set) lazy var inventory = MachineInventory(
+  private(set) lazy var inventory = LabMachineController(
     engine: SimpleEngineClient(address: address, host: host), store: store, endpoint: endpoint)
 
   /// The name under which the program was invoked, for use in suggested commands.

@@ -6,7 +6,7 @@ extension BlockingEngineClient {
   /// Creates a client for the engine at a `DOCKER_HOST` address, without connecting yet. Its calls block in real time,
   /// and Ctrl+C interrupts them.
   package convenience init(
-    host: String, credentials: DockerCredentials? = nil, verifying: Bool = true, observer: WaitObserver? = nil
+    host: String, credentials: DockerTLSCredentials? = nil, verifying: Bool = true, observer: WaitObserver? = nil
   ) throws(EngineUnreachableError) {
     let endpoint = try EngineSocketConnector(EngineAddress(host), credentials: credentials, verifying: verifying)
     let waiter = WallClockWaiter(observer: observer)
@@ -24,7 +24,7 @@ private final class WallClockWaiter: BlockingWaiter {
 
   init(observer: WaitObserver?) { self.observer = observer }
 
-  var date: Timestamp { WallClock.system.date() }
+  var date: Timestamp { SystemTimeSource.system.date() }
 
   /// Waits until `condition` holds. ^C ends only the current wait, so that the program can still clean up afterwards.
   func wait(until condition: @escaping () -> Bool) -> Bool {
@@ -37,13 +37,13 @@ private final class WallClockWaiter: BlockingWaiter {
         waited = .zero
         observer?(.response { !condition() })
       }
-      if !wakeup.wait(atMost: step) { waited += step }
+      if !wakeup.waitUntilSignaled(atMost: step) { waited += step }
     }
     return true
   }
 
   func sleep(_ duration: Duration) {
-    BinarySemaphore().wait(atMost: duration)
+    BinarySemaphore().waitUntilSignaled(atMost: duration)
     slept += duration
     if slept < ClientWaitReason.reportInterval { return }
     slept = .zero

@@ -17,7 +17,7 @@ import TLS
 package final class EngineSocketConnector: @unchecked Sendable {
   let address: EngineAddress
   private let tls: TLSContext?
-  private var idle: ClientConnection?
+  private var idle: EngineConnectionHandler?
 
   /// The event loop shared by all clients. Its thread blocks all signals, so that they are delivered to other threads.
   static let loop: any EventLoop = {
@@ -31,7 +31,7 @@ package final class EngineSocketConnector: @unchecked Sendable {
 
   /// Creates a connector. With credentials, TCP connections use TLS. If `verifying` is false, any server certificate is
   /// accepted.
-  package init(_ address: EngineAddress, credentials: DockerCredentials? = nil, verifying: Bool = true)
+  package init(_ address: EngineAddress, credentials: DockerTLSCredentials? = nil, verifying: Bool = true)
     throws(EngineUnreachableError)
   {
     self.address = address
@@ -61,16 +61,18 @@ package final class EngineSocketConnector: @unchecked Sendable {
     return SocketHTTPExchange(request, to: self, waking: wakeup)
   }
 
-  func takeIdleConnection() -> ClientConnection? { idle.take().flatMap { $0.channel.isActive ? $0 : nil } }
+  func takeIdleConnection() -> EngineConnectionHandler? { idle.take().flatMap { $0.channel.isActive ? $0 : nil } }
 
-  func keepForReuse(_ connection: ClientConnection) {
+  func keepIdleConnectionForReuse(_ connection: EngineConnectionHandler) {
     idle?.channel.close(promise: nil)
     idle = connection
   }
 
-  func connect(then use: @escaping (Result<ClientConnection, EngineUnreachableError>) -> Void) {
-    dial().assumeIsolated().flatMap { [self] in startTLSIfNeeded($0) }.flatMapThrowing { try ClientConnection($0) }
-      .whenComplete { [self] in use($0.mapError(unreachableError)) }
+  func connect(then use: @escaping (Result<EngineConnectionHandler, EngineUnreachableError>) -> Void) {
+    dial().assumeIsolated().flatMap { [self] in startTLSIfNeeded($0) }.flatMapThrowing {
+      try EngineConnectionHandler($0)
+    }
+    .whenComplete { [self] in use($0.mapError(unreachableError)) }
   }
 
   private func dial() -> EventLoopFuture<any Channel> {
@@ -84,7 +86,7 @@ package final class EngineSocketConnector: @unchecked Sendable {
       do {
         let (socket, errors, child) = try ChildProcess.spawnConnectedToSocket(commandLine: commandLine)
         let connecting = bootstrap.withConnectedSocket(socket).flatMapThrowing { channel in
-          try channel.pipeline.syncOperations.addHandler(HelperProcessErrorHandler(errors: errors))
+          try channel.pipeline.syncOperations.addHandler(SubprocessStderrErrorHandler(errors: errors))
           return channel
         }
         connecting.flatMap(\.closeFuture).whenComplete { _ in
@@ -123,7 +125,7 @@ package final class EngineSocketConnector: @unchecked Sendable {
 
 /// Watches a connection that runs through a subprocess such as `ssh`. When the connection closes, reports the
 /// subprocess's last line of standard error, such as `Permission denied`, as the error.
-private final class HelperProcessErrorHandler: ChannelInboundHandler {
+private final class SubprocessStderrErrorHandler: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
 
   private let errors: Int32

@@ -21,7 +21,7 @@ final class SocketHTTPExchange: EngineHTTPExchange, @unchecked Sendable {
   private let endpoint: EngineSocketConnector
   private let wakeup: BinarySemaphore
   // Accessed only on the event loop.
-  private var connection: ClientConnection?
+  private var connection: EngineConnectionHandler?
   private var retry: EngineRequest?
 
   init(_ request: EngineRequest, to endpoint: EngineSocketConnector, waking wakeup: BinarySemaphore) {
@@ -49,7 +49,7 @@ final class SocketHTTPExchange: EngineHTTPExchange, @unchecked Sendable {
     state.withLockedValue { $0.unsent += bytes.count }
     withChannelOnEventLoop { [self] channel in
       channel.writeAndFlush(ByteBuffer(bytes: bytes)).whenComplete { _ in
-        self.updateStateAndWake { $0.unsent -= bytes.count }
+        self.updateStateAndWakeWaiter { $0.unsent -= bytes.count }
       }
     }
   }
@@ -61,7 +61,7 @@ final class SocketHTTPExchange: EngineHTTPExchange, @unchecked Sendable {
   }
 
   func close() {
-    updateStateAndWake { $0.end = $0.end ?? .failure(EngineUnreachableError(reason: "context canceled")) }
+    updateStateAndWakeWaiter { $0.end = $0.end ?? .failure(EngineUnreachableError(reason: "context canceled")) }
     withChannelOnEventLoop { $0.close(promise: nil) }
   }
 
@@ -69,7 +69,7 @@ final class SocketHTTPExchange: EngineHTTPExchange, @unchecked Sendable {
     EngineSocketConnector.loop.execute { [self] in if let connection { body(connection.channel) } }
   }
 
-  private func updateStateAndWake(_ body: (inout TransferState) -> Void) {
+  private func updateStateAndWakeWaiter(_ body: (inout TransferState) -> Void) {
     state.withLockedValue(body)
     wakeup.signal()
   }
@@ -85,13 +85,13 @@ final class SocketHTTPExchange: EngineHTTPExchange, @unchecked Sendable {
     }
   }
 
-  private func send(_ request: EngineRequest, on connection: ClientConnection) {
+  private func send(_ request: EngineRequest, on connection: EngineConnectionHandler) {
     if end != nil { return connection.channel.close(promise: nil) }
     self.connection = connection
     connection.exchange = self
     connection.http.onHead = { [weak self] head in
       self?.retry = nil
-      self?.updateStateAndWake { $0.head = head }
+      self?.updateStateAndWakeWaiter { $0.head = head }
     }
     connection.http.onEnd = { [weak self] in self?.finishResponse(with: .success(()), keepingConnection: $0) }
     connection.http.send(request, host: endpoint.address.hostHeader)
@@ -99,7 +99,7 @@ final class SocketHTTPExchange: EngineHTTPExchange, @unchecked Sendable {
 
   func receive(_ bytes: ByteBuffer) {
     var isFull = false
-    updateStateAndWake {
+    updateStateAndWakeWaiter {
       $0.bytes.append(contentsOf: bytes.readableBytesView)
       isFull = $0.bytes.count > Self.window
     }
@@ -110,17 +110,21 @@ final class SocketHTTPExchange: EngineHTTPExchange, @unchecked Sendable {
     if let connection = connection.take() {
       connection.exchange = nil
       _ = connection.channel.setOption(.autoRead, value: true)
-      if keepingConnection { endpoint.keepForReuse(connection) } else { connection.channel.close(promise: nil) }
+      if keepingConnection {
+        endpoint.keepIdleConnectionForReuse(connection)
+      } else {
+        connection.channel.close(promise: nil)
+      }
     }
     // The server may have closed the reused connection while it was idle, so the request is retried on a new one.
     if let request = retry.take(), end == nil { return connect(for: request) }
-    updateStateAndWake { $0.end = $0.end ?? result }
+    updateStateAndWakeWaiter { $0.end = $0.end ?? result }
   }
 }
 
 /// The last NIO channel handler of a connection to an engine. It forwards received data and errors to the HTTP request
 /// that is currently using the connection.
-final class ClientConnection: ChannelInboundHandler {
+final class EngineConnectionHandler: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
 
   let channel: any Channel

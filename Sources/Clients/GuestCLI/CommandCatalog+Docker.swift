@@ -3,9 +3,9 @@ import DockerCLI
 import Engine
 import Shell
 
-extension CommandCatalog {
+extension ExtraContainerCommands {
   /// The `docker` and `docker-compose` commands that simulated machines provide.
-  public static let docker = CommandCatalog { command, hasTerminal in
+  public static let docker = ExtraContainerCommands { command, hasTerminal in
     switch command.arguments.first?.split(separator: "/").last {
     case "docker":
       SimulatedCLIProgram(command, hasTerminal: hasTerminal) {

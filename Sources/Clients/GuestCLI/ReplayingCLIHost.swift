@@ -9,20 +9,20 @@ import SimSockets
 /// that it terminates, and its actions are discarded.
 final class ReplayingCLIHost: CLIHost {
   /// All replies that the command has received, including the results of non-blocking lookups.
-  var replies: [RecordedReply]
+  var replies: [RecordedCLIHostReply]
   /// The request that the command is blocked on; nil while it runs and after it exits.
-  private(set) var blockedRequest: BlockingRequest?
+  private(set) var blockedRequest: BlockingCLIRequest?
   /// The command's exit code, once it has exited.
   var status: Int32?
   /// Whether the command will receive no further replies.
   var isAbandoned = false
   /// Passes control between the command's thread and the simulation.
-  var handoff = ThreadHandoff()
+  var handoff = ThreadControlHandoff()
   /// The network actions that the command has requested from the simulation, in order.
-  private(set) var actions: [NetAction] = []
+  private(set) var actions: [NetworkProgramAction] = []
 
   /// Bytes received on each socket that the command has not read yet.
-  var streams: [Int: ReceiveBuffer]
+  var streams: [Int: UnreadByteBuffer]
   /// The command's view of its machine, such as its files.
   var programEnvironment: ProgramEnvironment
   var date: Timestamp
@@ -34,9 +34,9 @@ final class ReplayingCLIHost: CLIHost {
   private var lastSocket = 0
 
   init(
-    _ command: ExternalCommand, _ context: ProgramEnvironment, replies: [RecordedReply], interruption: Int?,
+    _ command: ExternalCommand, _ context: ProgramEnvironment, replies: [RecordedCLIHostReply], interruption: Int?,
     hasTerminal: Bool,
-    date: Timestamp, streams: [Int: ReceiveBuffer]
+    date: Timestamp, streams: [Int: UnreadByteBuffer]
   ) {
     self.streams = streams
     self.command = command
@@ -50,7 +50,7 @@ final class ReplayingCLIHost: CLIHost {
   // MARK: Replies
 
   /// Returns the next reply, suspending the command until one arrives. Returns nil if the command is abandoned.
-  fileprivate func awaitReply(to request: @autoclosure () -> BlockingRequest) -> RecordedReply? {
+  fileprivate func awaitReply(to request: @autoclosure () -> BlockingCLIRequest) -> RecordedCLIHostReply? {
     while replayPosition == replies.count && !isAbandoned {
       blockedRequest = request()
       handoff.passControl(to: .world)
@@ -64,7 +64,7 @@ final class ReplayingCLIHost: CLIHost {
 
   /// Returns the result of a non-blocking lookup, such as a socket poll. `lookUp` runs only the first time; when the
   /// command is replayed, the recorded result is returned, so that it is the same.
-  fileprivate func recordedLookup(_ lookUp: () -> RecordedReply) -> RecordedReply? {
+  fileprivate func recordOrReplayLookup(_ lookUp: () -> RecordedCLIHostReply) -> RecordedCLIHostReply? {
     if isAbandoned { return nil }
     if replayPosition == replies.count { replies.append(lookUp()) }
     replayPosition += 1
@@ -73,12 +73,12 @@ final class ReplayingCLIHost: CLIHost {
 
   /// Returns the bytes received on a socket so far, without blocking.
   fileprivate func availableBytes(on socket: Int) -> [UInt8]? {
-    let found = recordedLookup { .bytes(streams[socket, default: ReceiveBuffer()].takeAll()) }
+    let found = recordOrReplayLookup { .bytes(streams[socket, default: UnreadByteBuffer()].takeAll()) }
     if case .bytes(let bytes)? = found { return bytes }
     return nil
   }
 
-  fileprivate func recordAction(_ action: NetAction) { if !isAbandoned { actions.append(action) } }
+  fileprivate func recordAction(_ action: NetworkProgramAction) { if !isAbandoned { actions.append(action) } }
 
   fileprivate func allocateSocketNumber() -> Int {
     lastSocket += 1
@@ -87,27 +87,31 @@ final class ReplayingCLIHost: CLIHost {
 
   // MARK: CLIHost
 
-  func write(_ bytes: [UInt8], to stream: CLIStream) {
+  func write(_ bytes: [UInt8], to stream: CLIStandardStream) {
     recordAction(.write(stream == .error ? .error : .output, bytes))
   }
 
   func readInput() -> [UInt8]? { if case .bytes(let bytes)? = awaitReply(to: .input) { bytes } else { nil } }
 
-  func isTerminal(_ stream: CLIStream) -> Bool { hasTerminal }
+  func isTerminal(_ stream: CLIStandardStream) -> Bool { hasTerminal }
   var terminalSize: (columns: Int, rows: Int)? { hasTerminal ? (80, 24) : nil }
   var isInterrupted: Bool { isAbandoned || interruption.map { replayPosition > $0 } ?? false }
   var workingDirectory: String { command.directory }
   func environmentVariable(_ name: String) -> String? { command.environment[name] }
 
   func readFile(_ path: String) throws(HostFileError) -> [UInt8] {
-    guard case .bytes(let bytes?)? = recordedLookup({ .bytes(programEnvironment.read(absolute(path))) }) else {
+    guard
+      case .bytes(let bytes?)? = recordOrReplayLookup({
+        .bytes(programEnvironment.read(pathFromWorkingDirectory(path)))
+      })
+    else {
       throw HostFileError(reason: isFolder(path) ? "is a directory" : "no such file or directory")
     }
     return bytes
   }
 
   func writeFile(_ path: String, contents bytes: [UInt8]) throws(HostFileError) {
-    recordAction(.save(path: absolute(path), bytes))
+    recordAction(.save(path: pathFromWorkingDirectory(path), bytes))
   }
   func makeFolder(_ path: String) throws(HostFileError) {}
   func fileMode(_ path: String) -> UInt16? {
@@ -118,7 +122,9 @@ final class ReplayingCLIHost: CLIHost {
 
   func fileExists(_ path: String) -> Bool {
     if isFolder(path) { return true }
-    if case .bytes(_?)? = recordedLookup({ .bytes(programEnvironment.read(absolute(path))) }) { return true }
+    if case .bytes(_?)? = recordOrReplayLookup({ .bytes(programEnvironment.read(pathFromWorkingDirectory(path))) }) {
+      return true
+    }
     return false
   }
 
@@ -126,14 +132,18 @@ final class ReplayingCLIHost: CLIHost {
   func listDirectory(_ folder: String) -> [String] { directoryEntries(in: folder) ?? [] }
 
   private func directoryEntries(in folder: String) -> [String]? {
-    if case .names(let names)? = recordedLookup({ .names(programEnvironment.list(absolute(folder))) }) {
+    if case .names(let names)? = recordOrReplayLookup({
+      .names(programEnvironment.list(pathFromWorkingDirectory(folder)))
+    }) {
       names
     } else {
       nil
     }
   }
 
-  private func absolute(_ path: String) -> String { FileTree.absolutePath(path, from: command.directory) }
+  private func pathFromWorkingDirectory(_ path: String) -> String {
+    FileTree.absolutePath(path, from: command.directory)
+  }
 
   func makeEngineClient(for host: String?) throws(EngineUnreachableError) -> any EngineClient {
     if let host, !host.hasPrefix("unix://"), !host.includes("127.0.0.1"), !host.includes("localhost") {
@@ -142,7 +152,9 @@ final class ReplayingCLIHost: CLIHost {
     return ReplayingEngineClient(self)
   }
 
-  fileprivate var now: Timestamp { if case .date(let date)? = recordedLookup({ .date(date) }) { date } else { date } }
+  fileprivate var now: Timestamp {
+    if case .date(let date)? = recordOrReplayLookup({ .date(date) }) { date } else { date }
+  }
 }
 
 /// The Engine API client through which a command on a simulated machine reaches that machine's Docker engine.

@@ -9,8 +9,8 @@ import SimSockets
 /// A CLI blocks on its requests, but simulated programs are stepped and must not block. So the command's state is the
 /// log of replies that it has received: run again with that log, it reaches the same point, and the actions that it
 /// already performed are skipped. The log is a value, so a copy of the simulation includes it. As long as no other copy
-/// has advanced the command, a suspended thread avoids replaying from the start (`CommandThread`).
-struct SimulatedCLIProgram: NetProgram {
+/// has advanced the command, a suspended thread avoids replaying from the start (`SuspendableCommandThread`).
+struct SimulatedCLIProgram: SimulatedNetworkProgram {
   /// Runs a command with its arguments and host, and returns its exit code.
   typealias CommandImplementation = @Sendable ([String], any CLIHost) -> Int32
 
@@ -18,14 +18,14 @@ struct SimulatedCLIProgram: NetProgram {
   private let command: ExternalCommand
   private let hasTerminal: Bool
   /// The replies that the command has received so far, in the order of its requests.
-  private var replies: [RecordedReply] = []
+  private var replies: [RecordedCLIHostReply] = []
   /// The request that the command is blocked on.
-  private var blockedRequest: BlockingRequest?
+  private var blockedRequest: BlockingCLIRequest?
   /// The number of the command's actions that have already been posted to the simulation's outbox.
   private var postedActionCount = 0
   /// Bytes received on each socket that the command has not read yet.
-  private var streams: [Int: ReceiveBuffer] = [:]
-  private var input = ReceiveBuffer()
+  private var streams: [Int: UnreadByteBuffer] = [:]
+  private var input = UnreadByteBuffer()
   private var isReadingInput = false
   /// The number of replies that the command had received when ^C was pressed.
   private var replyCountAtInterrupt: Int?
@@ -33,7 +33,7 @@ struct SimulatedCLIProgram: NetProgram {
   private(set) var nextDeadline: Instant?
   /// The suspended thread that runs the command. Copies of the simulation share this thread, so another copy may
   /// already have run the command further than this one has.
-  private var thread: CommandThread?
+  private var thread: SuspendableCommandThread?
 
   init(_ command: ExternalCommand, hasTerminal: Bool, _ body: @escaping CommandImplementation) {
     self.command = command
@@ -42,10 +42,11 @@ struct SimulatedCLIProgram: NetProgram {
   }
 
   mutating func step(
-    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     switch event {
-    case .started: return runAndPostActions(in: context, at: now, into: &out)
+    case .started: return runCommandAndPostNetActions(in: context, at: now, into: &out)
     case .due:
       guard case .time? = blockedRequest, let due = nextDeadline, due <= now else { return }
       replies.append(.nothing)
@@ -54,8 +55,8 @@ struct SimulatedCLIProgram: NetProgram {
       case .answer?, .head?: replies.append(.response(response))
       default: return
       }
-    case .received(let socket, let bytes): streams[socket.number, default: ReceiveBuffer()].append(bytes)
-    case .finished(let socket), .reset(let socket): streams[socket.number, default: ReceiveBuffer()].hasEnded = true
+    case .received(let socket, let bytes): streams[socket.number, default: UnreadByteBuffer()].append(bytes)
+    case .finished(let socket), .reset(let socket): streams[socket.number, default: UnreadByteBuffer()].hasEnded = true
     case .input(let bytes): input.append(bytes)
     case .inputEnded: input.hasEnded = true
     case .signal:
@@ -69,13 +70,13 @@ struct SimulatedCLIProgram: NetProgram {
     case .resolved, .connected, .failed, .accepted, .echoed: return
     }
     if case .bytes(let stream)? = blockedRequest, replies.count == replyCountWhenBlocked {
-      guard let more = streams[stream]?.nextReply() else { return }
+      guard let more = streams[stream]?.takeReplyIfReadable() else { return }
       replies.append(more)
     } else if case .input? = blockedRequest, replies.count == replyCountWhenBlocked {
-      guard let more = input.nextReply() else { return }
+      guard let more = input.takeReplyIfReadable() else { return }
       replies.append(more)
     }
-    if replies.count > replyCountWhenBlocked { runAndPostActions(in: context, at: now, into: &out) }
+    if replies.count > replyCountWhenBlocked { runCommandAndPostNetActions(in: context, at: now, into: &out) }
   }
 
   /// The number of replies that the command had received when it last blocked.
@@ -83,7 +84,7 @@ struct SimulatedCLIProgram: NetProgram {
 
   /// Runs the command with all replies so far, until it exits or blocks on a new request.
   private mutating func runUntilBlocked(in context: ProgramEnvironment, at now: Instant) -> ReplayingCLIHost {
-    let date = Epoch.fixed.date(now)
+    let date = VirtualTimeEpoch.fixed.date(at: now)
     // The thread is reusable only if no other copy of the world has advanced it with different replies.
     if let thread, thread.host.replies.count == replyCountWhenBlocked {
       thread.host.replies = replies
@@ -99,14 +100,14 @@ struct SimulatedCLIProgram: NetProgram {
       streams: streams)
     let arguments = Array(command.arguments.dropFirst())
     let body = body
-    let fresh = CommandThread(host) { [unowned host] in body(arguments, host) }
+    let fresh = SuspendableCommandThread(host) { [unowned host] in body(arguments, host) }
     thread = fresh
     fresh.resume()
     return host
   }
 
-  private mutating func runAndPostActions(
-    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  private mutating func runCommandAndPostNetActions(
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     while true {
       nextDeadline = nil
@@ -127,12 +128,12 @@ struct SimulatedCLIProgram: NetProgram {
         nextDeadline = now + duration
         return
       case .bytes(let stream):
-        guard let more = streams[stream]?.nextReply() else { return }
+        guard let more = streams[stream]?.takeReplyIfReadable() else { return }
         replies.append(more)
       case .input:
         if !isReadingInput { out.post(.readInput) }
         isReadingInput = true
-        guard let more = input.nextReply() else { return }
+        guard let more = input.takeReplyIfReadable() else { return }
         replies.append(more)
       }
     }
@@ -148,7 +149,7 @@ extension SocketNumber {
 }
 
 /// A buffer of received bytes that have not been read yet.
-struct ReceiveBuffer: Sendable {
+struct UnreadByteBuffer: Sendable {
   private var bytes: [UInt8] = []
   var hasEnded = false
 
@@ -162,7 +163,7 @@ struct ReceiveBuffer: Sendable {
   }
 
   /// Returns the reply to a blocking read, or nil if the reader has to wait.
-  mutating func nextReply() -> RecordedReply? {
+  mutating func takeReplyIfReadable() -> RecordedCLIHostReply? {
     if bytes.isEmpty { return hasEnded ? .bytes(nil) : nil }
     defer { bytes = [] }
     return .bytes(bytes)
@@ -170,7 +171,7 @@ struct ReceiveBuffer: Sendable {
 }
 
 /// A reply to a request of a simulated CLI command, recorded so that the command can be replayed.
-enum RecordedReply: Sendable {
+enum RecordedCLIHostReply: Sendable {
   /// An engine's whole response, or only its status and headers if the body is streamed; nil if the engine is
   /// unreachable.
   case response(EngineResponse?)
@@ -185,7 +186,7 @@ enum RecordedReply: Sendable {
 }
 
 /// A request that a command is blocked on.
-enum BlockingRequest: Sendable {
+enum BlockingCLIRequest: Sendable {
   case answer(EngineRequest, Int)
   case head(EngineRequest, Int)
   case bytes(Int)

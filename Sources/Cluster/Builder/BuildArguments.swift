@@ -41,7 +41,7 @@ public struct BuildArguments: Sendable {
   }
 
   /// Returns the arguments that affect the build cache. Proxy variables do so only if they are declared.
-  public func argumentsAffectingCache(_ pairs: [DockerfileInstruction.NameValuePair]) -> [DockerfileInstruction
+  public func argumentsAffectingBuildCache(_ pairs: [DockerfileInstruction.NameValuePair]) -> [DockerfileInstruction
     .NameValuePair]
   {
     pairs.filter { !BuildArguments.predeclared.contains($0.name) || used.contains($0.name) }

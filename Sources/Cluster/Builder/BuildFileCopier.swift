@@ -42,7 +42,7 @@ public struct BuildFileCopier: Sendable {
 
   /// Copies the files that match `patterns` to `target`, which may be relative to the working directory. Returns a
   /// digest of the copied content for the build cache, such as `file:…` or `dir:…`.
-  public func copyMatchingFiles(
+  public func copyMatchingFilesReturningDigest(
     _ patterns: [String], to target: String, workingDirectory directory: String, into tree: inout FileTree,
     at now: Instant
   ) throws(CopyError) -> String {
@@ -63,7 +63,8 @@ public struct BuildFileCopier: Sendable {
       }
       do throws(FileError) {
         try copyEntry(
-          path, unpacking: archive, to: destination, isDirectory: saysDirectory || tree.isDirectory(destination), into: &tree,
+          path, unpacking: archive, to: destination, isDirectory: saysDirectory || tree.isDirectory(destination),
+          into: &tree,
           at: now)
       } catch {
         throw CopyError("\(name) failed: \(error.message.lowercased())")
@@ -73,7 +74,7 @@ public struct BuildFileCopier: Sendable {
   }
 
   /// Copies one path to an absolute target, and returns a digest of the copied content. Errors use BuildKit's wording.
-  public func copyPath(
+  public func copyPathReturningDigest(
     _ path: String, to target: String, into tree: inout FileTree, at now: Instant
   ) throws(BuildKitError) -> String {
     guard source.exists(path) else {
@@ -86,7 +87,8 @@ public struct BuildFileCopier: Sendable {
     }
     do throws(FileError) {
       try copyEntry(
-        path, unpacking: archive, to: destination, isDirectory: target.hasSuffix("/") || tree.isDirectory(destination), into: &tree,
+        path, unpacking: archive, to: destination, isDirectory: target.hasSuffix("/") || tree.isDirectory(destination),
+        into: &tree,
         at: now)
     } catch {
       throw BuildKitError("cannot write \(destination): \(error.message.lowercased())")
@@ -261,7 +263,7 @@ extension FileEntry {
       case .hardLink(let target): try tree.contentOfHardLink(to: FileTree.normalizedPath(root + target))
       }
     let date = Timestamp(unixNanoseconds: Duration.seconds(item.modificationSeconds).nanoseconds)
-    self.init(content, mode: item.mode, modified: Epoch.fixed.instant(date))
+    self.init(content, mode: item.mode, modified: VirtualTimeEpoch.fixed.instant(at: date))
     user = item.user
     group = item.group
   }

@@ -100,14 +100,15 @@ public struct DockerfileInstruction: Sendable, Hashable {
       let hint = DockerfileError.spellingHint(for: tokens.writtenName, among: ["FROM"] + DockerfileInstruction.names)
       throw DockerfileError("unknown instruction: \(tokens.writtenName)\(hint)")
     }
-    let flags = try InstructionFlags(tokens)
+    let flags = try DockerfileInstructionFlags(tokens)
     buildKitOnlyFlag = flags.buildKitOnly
     self.flags = flags.all
     documents = tokens.documents
     kind = try DockerfileInstruction.parseInstruction(tokens, flags: flags)
   }
 
-  private static func parseInstruction(_ line: TokenizedInstruction, flags: InstructionFlags) throws(DockerfileError)
+  private static func parseInstruction(_ line: TokenizedInstruction, flags: DockerfileInstructionFlags)
+    throws(DockerfileError)
     -> Kind
   {
     let name = line.name
@@ -220,7 +221,7 @@ public struct DockerfileInstruction: Sendable, Hashable {
   }
 
   private static func parseHealthcheck(
-    _ line: TokenizedInstruction, flags: InstructionFlags
+    _ line: TokenizedInstruction, flags: DockerfileInstructionFlags
   ) throws(DockerfileError) -> HealthCheck {
     guard let kind = line.arguments.first else { throw DockerfileError("HEALTHCHECK requires at least one argument") }
     let command = Array(line.arguments.dropFirst())

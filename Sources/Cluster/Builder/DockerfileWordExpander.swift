@@ -226,8 +226,8 @@ struct DockerfileWordExpander {
     let matcher = try self.compilePattern(pattern)
     let value = variables[name] ?? ""
     return modifier == "#"
-      ? matcher.removeMatchingPrefix(of: value, isLongest: isLongest)
-      : matcher.removeMatchingSuffix(of: value, isLongest: isLongest)
+      ? matcher.removingMatchingPrefix(of: value, isLongest: isLongest)
+      : matcher.removingMatchingSuffix(of: value, isLongest: isLongest)
   }
 
   /// Expands the `/` modifier, which replaces the first match of a pattern; `//` replaces all matches.
@@ -237,12 +237,12 @@ struct DockerfileWordExpander {
     let pattern = try readUntilDelimiter("/", keepsEscapes: true, errorIfMissing: "missing '/' in ${}")
     let other = try readUntilDelimiter("}", keepsEscapes: true)
     if variables[name] == nil, behavior.keepsUnset { return "${\(name)/\(pattern)/\(other)}" }
-    return try self.compilePattern(pattern).replaceMatches(
+    return try self.compilePattern(pattern).replacingMatches(
       in: variables[name] ?? "", with: other, everywhere: everywhere)
   }
 
-  private func compilePattern(_ text: String) throws(ExpansionError) -> SubstitutionPattern {
-    do throws(SubstitutionPattern.PatternError) { return try SubstitutionPattern(text) } catch {
+  private func compilePattern(_ text: String) throws(ExpansionError) -> VariableSubstitutionGlob {
+    do throws(VariableSubstitutionGlob.PatternError) { return try VariableSubstitutionGlob(text) } catch {
       throw ExpansionError(reason: "invalid pattern (\(text)) in substitution: \(error.reason)")
     }
   }

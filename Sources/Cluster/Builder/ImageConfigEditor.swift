@@ -42,13 +42,17 @@ public struct ImageConfigEditor: Sendable {
 
   /// Applies an instruction to the config, and returns the text that `docker history` shows for it. Returns nil for
   /// `FROM`, `RUN`, `COPY`, `ADD` and `ARG`, which the builder executes itself.
-  public mutating func applyInstruction(_ instruction: DockerfileInstruction) throws(InstructionError) -> String? {
+  public mutating func applyInstructionReturningHistoryText(_ instruction: DockerfileInstruction)
+    throws(InstructionError) -> String?
+  {
     do throws(DockerfileWordExpander.ExpansionError) {
       switch instruction.kind {
       case .from, .run, .copy, .arg: return nil
-      case .env(let pairs): return "ENV " + joinWithSpaces(try setEnvironment(pairs, from: instruction))
-      case .label(let pairs): return "LABEL " + joinWithSpaces(try setLabels(pairs, from: instruction))
-      case .expose(let ports): return try exposePorts(ports, from: instruction)
+      case .env(let pairs):
+        return "ENV " + joinWithSpaces(try setEnvironmentReturningHistoryText(pairs, from: instruction))
+      case .label(let pairs):
+        return "LABEL " + joinWithSpaces(try setLabelsReturningHistoryText(pairs, from: instruction))
+      case .expose(let ports): return try exposePortsReturningHistoryText(ports, from: instruction)
       case .workdir(let path):
         config.workingDirectory = absolutePath(try expandArgument(path, of: instruction))
         return "WORKDIR \(config.workingDirectory)"
@@ -73,7 +77,7 @@ public struct ImageConfigEditor: Sendable {
         // The base image's command was meant for its own entrypoint, so it is cleared.
         if !hasCommand { config.command = nil }
         return "ENTRYPOINT \(formatQuotedList(config.entrypoint ?? []))"
-      case .healthcheck(let check): return setHealthCheck(check)
+      case .healthcheck(let check): return setHealthCheckReturningHistoryText(check)
       case .shell(let arguments):
         config.shell = arguments
         return "SHELL [\(arguments.joined(separator: " "))]"
@@ -112,9 +116,9 @@ public struct ImageConfigEditor: Sendable {
 
   /// Applies a `LABEL` instruction without expanding variables, as is done for labels that the client passes with
   /// `--label`.
-  public mutating func applyWithoutExpansion(_ instruction: DockerfileInstruction) -> String? {
+  public mutating func applyLabelWithoutExpansion(_ instruction: DockerfileInstruction) -> String? {
     guard case .label(let pairs) = instruction.kind else { return nil }
-    return "LABEL " + joinWithSpaces(pairs.map { setLabel($0.name, to: $0.value ?? "") })
+    return "LABEL " + joinWithSpaces(pairs.map { setLabelReturningHistoryText($0.name, to: $0.value ?? "") })
   }
 
   /// Expands the variables in one argument of a Dockerfile instruction.
@@ -147,7 +151,7 @@ public struct ImageConfigEditor: Sendable {
     DockerfileWordExpander.ExpansionError(reason: reason)
   }
 
-  private mutating func setEnvironment(
+  private mutating func setEnvironmentReturningHistoryText(
     _ pairs: [DockerfileInstruction.NameValuePair], from instruction: DockerfileInstruction
   ) throws(DockerfileWordExpander.ExpansionError) -> [String] {
     var set: [String] = []
@@ -167,27 +171,27 @@ public struct ImageConfigEditor: Sendable {
     return set
   }
 
-  private mutating func setLabels(
+  private mutating func setLabelsReturningHistoryText(
     _ pairs: [DockerfileInstruction.NameValuePair], from instruction: DockerfileInstruction
   ) throws(DockerfileWordExpander.ExpansionError) -> [String] {
     var set: [String] = []
     for pair in pairs {
       set.append(
-        setLabel(
+        setLabelReturningHistoryText(
           try expandArgument(pair.name, of: instruction), to: try expandArgument(pair.value ?? "", of: instruction)))
     }
     return set
   }
 
   /// Sets a label and returns its `key=value` text for the image's history.
-  public mutating func setLabel(_ key: String, to value: String) -> String {
+  public mutating func setLabelReturningHistoryText(_ key: String, to value: String) -> String {
     config.labels.removeAll { $0.key == key }
     config.labels.append(ImageConfig.Label(key, value))
     config.labels.sort { $0.key < $1.key }
     return "\(key)=\(value)"
   }
 
-  private mutating func exposePorts(
+  private mutating func exposePortsReturningHistoryText(
     _ portSpecs: [String], from instruction: DockerfileInstruction
   ) throws(DockerfileWordExpander.ExpansionError) -> String {
     var named: [String] = []
@@ -210,7 +214,7 @@ public struct ImageConfigEditor: Sendable {
     return "EXPOSE \(named.sorted().joined(separator: " "))"
   }
 
-  private mutating func setHealthCheck(_ check: HealthCheck) -> String {
+  private mutating func setHealthCheckReturningHistoryText(_ check: HealthCheck) -> String {
     config.healthCheck = check
     let durations = [check.interval, check.timeout, check.startPeriod, check.startInterval]
     let figures = durations.map(\.description).joined(separator: " ")

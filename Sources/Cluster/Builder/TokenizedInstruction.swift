@@ -36,12 +36,12 @@ struct TokenizedInstruction: Hashable {
     case "ARG": arguments = splitIntoWords(rest)
     case "USER", "WORKDIR", "STOPSIGNAL", "MAINTAINER": arguments = rest.isEmpty ? [] : [rest]
     case "RUN", "CMD", "ENTRYPOINT", "SHELL":
-      if try !parseJSONArray() { arguments = rest.isEmpty ? [] : [rest] }
-    case "COPY", "ADD", "VOLUME": if try !parseJSONArray() { arguments = plainWords }
+      if try !tryParseArgumentsAsJSONArray() { arguments = rest.isEmpty ? [] : [rest] }
+    case "COPY", "ADD", "VOLUME": if try !tryParseArgumentsAsJSONArray() { arguments = plainWords }
     case "HEALTHCHECK":
       let kind = String(rest.prefix { !$0.isWhitespace })
       rest = rest.dropFirst(kind.count).trimmed()
-      if try !parseJSONArray() { arguments = rest.isEmpty ? [] : [rest] }
+      if try !tryParseArgumentsAsJSONArray() { arguments = rest.isEmpty ? [] : [rest] }
       if !kind.isEmpty { arguments.insert(kind, at: 0) }
     case "ONBUILD":
       arguments = rest.isEmpty ? [] : [rest]
@@ -84,7 +84,7 @@ struct TokenizedInstruction: Hashable {
   }
 
   /// Parses the arguments as a JSON array. Returns false if they are not valid JSON, so that they are read as text.
-  private mutating func parseJSONArray() throws(DockerfileError) -> Bool {
+  private mutating func tryParseArgumentsAsJSONArray() throws(DockerfileError) -> Bool {
     guard rest.hasPrefix("["), let list = try? JSON.parse(rest), let elements = list.array else { return false }
     let texts = elements.compactMap(\.string)
     if texts.count != elements.count {

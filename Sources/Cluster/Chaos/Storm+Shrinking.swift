@@ -7,8 +7,10 @@ extension Storm {
   /// nil if `plan` does not fail. Steps are removed in halves, quarters and so on, down to single steps.
   ///
   /// Source: Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (`ddmin`).
-  public static func shrink(_ plan: StormPlan) throws(SwarmSetupError) -> StormPlan? {
-    guard let wanted = try runAndIdentifyFailure(plan) else { return nil }
+  public static func shrinkToMinimalFailingPlan(_ plan: FaultStormParameters) throws(SwarmSetupError)
+    -> FaultStormParameters?
+  {
+    guard let wanted = try runAndReturnFailureName(plan) else { return nil }
     var best = plan
     var kept = plan.only ?? Array(1...plan.steps)
     var size = (kept.count + 1) / 2
@@ -18,7 +20,7 @@ extension Storm {
         let fewer = Array(kept[..<start] + kept[min(start + size, kept.count)...])
         var candidate = plan
         candidate.only = fewer
-        if try runAndIdentifyFailure(candidate) == wanted {
+        if try runAndReturnFailureName(candidate) == wanted {
           kept = fewer
           best = candidate
         } else {
@@ -32,7 +34,7 @@ extension Storm {
 
   /// Runs a storm and returns the name of the first violated invariant. Returns an empty string if no invariant was
   /// violated but the swarm did not recover, and nil if the storm passed.
-  private static func runAndIdentifyFailure(_ plan: StormPlan) throws(SwarmSetupError) -> String? {
+  private static func runAndReturnFailureName(_ plan: FaultStormParameters) throws(SwarmSetupError) -> String? {
     var storm = try Storm(plan)
     let report = storm.run()
     return report.isClean ? nil : report.violations.first?.invariant.rawValue ?? ""

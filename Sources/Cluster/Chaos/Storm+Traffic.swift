@@ -10,9 +10,9 @@ import World
 extension Storm {
   /// Sends a random request to a node's published port, or from a container to a service name. The invariant checker
   /// judges the result.
-  mutating func sendClientRequest(_ rng: inout SeededRNG) {
-    for visit in clientRequests where lab.hasEnded(visit) { lab.closeRequest(visit) }
-    clientRequests.removeAll(where: lab.hasEnded)
+  mutating func sendRandomRequestToService(using rng: inout SeededRNG) {
+    for visit in clientRequests where lab.hasResponseEnded(visit) { lab.closeRequest(visit) }
+    clientRequests.removeAll(where: lab.hasResponseEnded)
     let up = lab.world.hosts.filter { lab.world[$0].isUp }
     guard let host = rng.pick(up) else { return }
     if rng.isTrue(withOdds: 1, in: 2) {
@@ -27,7 +27,7 @@ extension Storm {
 
   /// Sends a request to published port 8080 on each node where a listening task backs that port. Returns a message for
   /// each request that fails.
-  mutating func probePublishedPort() -> [String] {
+  mutating func publishedPortProbeFailures() -> [String] {
     var lost: [String] = []
     for host in lab.world.hosts where lab.world[host].isUp && lab.isPortServed(8080, at: host) {
       let report = lab.runCommand(Storm.makeCurlCommand(ip: lab.world[host].ip, port: 8080), at: .outside)

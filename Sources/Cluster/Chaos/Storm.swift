@@ -29,25 +29,25 @@ public struct Storm: Sendable {
   }
 
   /// The storm's parameters.
-  public let plan: StormPlan
+  public let plan: FaultStormParameters
   /// The simulated cluster.
   public internal(set) var lab: Simulation
   /// The log of the steps taken so far.
   public private(set) var log: [String] = []
   /// The results so far.
-  public private(set) var report: StormReport
+  public private(set) var report: FaultStormReport
 
-  private var users = StormUsers()
+  private var users = FaultStormUserSimulator()
   private var broken: [InjectedFault] = []
   private var stepsDone = 0
   /// The unfinished requests that simulated clients have sent to the storm's services.
   var clientRequests: [RequestID] = []
 
   /// Forms a swarm and creates its initial services.
-  public init(_ plan: StormPlan, checker: InvariantChecker = InvariantChecker()) throws(SwarmSetupError) {
+  public init(_ plan: FaultStormParameters, checker: InvariantChecker = InvariantChecker()) throws(SwarmSetupError) {
     self.plan = plan
     lab = try Simulation.makeSwarm(managers: plan.managers, workers: plan.workers, seed: plan.seed, checker: checker)
-    report = StormReport(plan)
+    report = FaultStormReport(plan)
     users.startsFirst = plan.startsFirst
     users.isWide = plan.isWide
     users.createInitialObjects(in: &lab)
@@ -55,8 +55,8 @@ public struct Storm: Sendable {
 
   /// Runs all steps, heals all faults and waits for the swarm to recover. `afterEachStep` lets a test inspect or damage
   /// the cluster while the storm runs.
-  public mutating func run(afterEachStep between: (inout Storm) -> Void = { _ in }) -> StormReport {
-    while runNextStep() { between(&self) }
+  public mutating func run(afterEachStep between: (inout Storm) -> Void = { _ in }) -> FaultStormReport {
+    while runNextStepIfAny() { between(&self) }
     healAllFaults()
     awaitRecovery(afterEachStep: between)
     return report
@@ -64,28 +64,28 @@ public struct Storm: Sendable {
 
   /// Lets some virtual time pass, then takes one random step: a user request, a fault or a repair. Returns false once
   /// all steps have been taken or an invariant is violated.
-  public mutating func runNextStep() -> Bool {
+  public mutating func runNextStepIfAny() -> Bool {
     if stepsDone >= plan.lastStep || lab.checker?.violations.isEmpty == false { return false }
     stepsDone += 1
     var rng = SeededRNG(seed: plan.seed, label: "storm/step/\(stepsDone)")
     lab.advance(by: rng.duration(in: .milliseconds(10)..<plan.longestPause))
-    if plan.includesStep(stepsDone) { performRandomAction(&rng) }
-    sendClientRequest(&rng)
+    if plan.includesStep(stepsDone) { performRandomRequestOrFaultStep(using: &rng) }
+    sendRandomRequestToService(using: &rng)
     users.collectResponses(in: &lab)
     return true
   }
 
-  private mutating func performRandomAction(_ rng: inout SeededRNG) {
+  private mutating func performRandomRequestOrFaultStep(using rng: inout SeededRNG) {
     let entryCount = log.count
     let reasonIfSkipped: String
     if rng.isTrue(withOdds: plan.requestShare, in: 100) {
       if let note = users.sendRandomRequest(in: &lab, rng: &rng) { appendToLog(note) }
       reasonIfSkipped = "the drawn request has no target, or no manager is up"
     } else if rng.isTrue(withOdds: plan.healShare, in: 100) {
-      healRandomFault(&rng)
+      healRandomFault(using: &rng)
       reasonIfSkipped = "there is no fault to heal"
     } else {
-      injectRandomFault(&rng)
+      injectRandomFault(using: &rng)
       reasonIfSkipped = "the drawn fault has no target, is in effect already, or would destroy the swarm's data"
     }
     // Every step that does something writes an entry.
@@ -104,7 +104,7 @@ public struct Storm: Sendable {
 
   /// Waits until the swarm has converged to its desired state or the timeout expires, then completes the report.
   public mutating func awaitRecovery(afterEachStep between: (inout Storm) -> Void = { _ in }) {
-    let end = lab.now + StormTimeouts.recoveryTimeout(nodeCount: lab.world.hosts.count)
+    let end = lab.now + FaultStormTimeouts.recoveryTimeout(nodeCount: lab.world.hosts.count)
     let start = lab.now
     var unmet = ["no request was sent to the swarm"]
     while lab.now < end, !unmet.isEmpty, lab.checker?.violations.isEmpty != false {
@@ -113,14 +113,16 @@ public struct Storm: Sendable {
       users.collectResponses(in: &lab)
       users.performManualRecovery(in: &lab)
       users.sendRepairRequests(in: &lab)
-      recordManualInterventions()
-      unmet = users.unmetExpectations(in: lab)
-      if unmet.isEmpty { unmet = ConvergenceChecker.unmetConditions(in: lab.world) }
-      if unmet.isEmpty { unmet = probePublishedPort() }
+      moveManualInterventionsToReport()
+      unmet = users.describeLostServicesAndOpenRepairs(in: lab)
+      if unmet.isEmpty { unmet = ConvergenceChecker.unmetConvergenceConditions(in: lab.world) }
+      if unmet.isEmpty { unmet = publishedPortProbeFailures() }
     }
     // The swarm's state often explains why the users' repairs failed.
     if !unmet.isEmpty {
-      for fact in ConvergenceChecker.unmetConditions(in: lab.world) where !unmet.contains(fact) { unmet.append(fact) }
+      for fact in ConvergenceChecker.unmetConvergenceConditions(in: lab.world) where !unmet.contains(fact) {
+        unmet.append(fact)
+      }
     }
     lab.checkAllInvariants()
     report.recordFinalResults(
@@ -128,7 +130,7 @@ public struct Storm: Sendable {
       stepLog: log)
   }
 
-  private mutating func recordManualInterventions() {
+  private mutating func moveManualInterventionsToReport() {
     for action in users.rescues { appendToLog("by hand: \(action)") }
     report.rescues += users.rescues
     users.rescues = []
@@ -136,7 +138,7 @@ public struct Storm: Sendable {
 
   // MARK: Faults
 
-  private mutating func injectRandomFault(_ rng: inout SeededRNG) {
+  private mutating func injectRandomFault(using rng: inout SeededRNG) {
     let hosts = lab.world.hosts
     let up = hosts.filter { lab.world[$0].isUp }
     if plan.isWide && rng.isTrue(withOdds: 2, in: 5) { return injectExtendedFault(among: hosts, rng: &rng) }
@@ -176,14 +178,14 @@ public struct Storm: Sendable {
     }
   }
 
-  /// Injects a random fault of a type that only storms with `StormPlan.isWide` use, such as packet loss or a lost disk.
+  /// Injects a random fault of a type that only storms with `FaultStormParameters.isWide` use, such as packet loss or a lost disk.
   private mutating func injectExtendedFault(among hosts: [HostID], rng: inout SeededRNG) {
     guard let host = rng.pick(hosts) else { return }
     switch rng.nextBelow(8) {
-    case 0...1: if lab.world[host].isUp { injectPersistentFault(.freeze(host)) }
-    case 2: injectPersistentFault(.blockPort(host, SwarmNode.managerPort))
-    case 3: injectPersistentFault(.slow(host, rng.duration(in: .milliseconds(5)..<Duration.seconds(2))))
-    case 4: injectPersistentFault(.lossy(host, percent: rng.int(in: 5..<60)))
+    case 0...1: if lab.world[host].isUp { injectFaultUntilHealed(.freeze(host)) }
+    case 2: injectFaultUntilHealed(.blockPort(host, SwarmNode.managerPort))
+    case 3: injectFaultUntilHealed(.slow(host, rng.duration(in: .milliseconds(5)..<Duration.seconds(2))))
+    case 4: injectFaultUntilHealed(.lossy(host, percent: rng.int(in: 5..<60)))
     case 5:
       // This cut heals automatically.
       let duration = rng.duration(in: .seconds(1)..<Duration.seconds(40))
@@ -211,7 +213,7 @@ public struct Storm: Sendable {
     return others >= members.count / 2 + 1
   }
 
-  private mutating func injectPersistentFault(_ fault: Fault) {
+  private mutating func injectFaultUntilHealed(_ fault: Fault) {
     if broken.contains(.persistent(fault)) { return }
     lab.applyFault(fault)
     broken.append(.persistent(fault))
@@ -248,7 +250,7 @@ public struct Storm: Sendable {
     }
   }
 
-  private mutating func healRandomFault(_ rng: inout SeededRNG) {
+  private mutating func healRandomFault(using rng: inout SeededRNG) {
     if broken.isEmpty { return }
     let index = rng.int(in: 0..<broken.count)
     healFault(broken.remove(at: index))

@@ -7,7 +7,9 @@ import World
 
 /// Diagnoses tasks that cannot be scheduled on any node.
 extension Diagnosis {
-  mutating func diagnosePlacement(of service: Service, tasks tally: ServiceTaskSummary, in swarm: SwarmRowBuilder) {
+  mutating func diagnosePlacement(
+    of service: Service, tasks tally: ServiceTaskSummary, in swarm: SwarmDashboardRowBuilder
+  ) {
     var stuck = tally.wanted.first(where: \.isStuck)
     // A global service gets no task at all on an unsuitable node, so a sample task is checked instead.
     if tally.wanted.isEmpty, service.spec.value.mode.isGlobal {
@@ -24,8 +26,8 @@ extension Diagnosis {
       let nodes = obstacle.nodes.sorted { ($0.role.rawValue, $0.hostname) < ($1.role.rawValue, $1.hostname) }
       switch obstacle.filter {
       case .ready:
-        let fitting = nodes.filter(Constraint.parseAll(placement).allow)
-        diagnoseMachines(fitting.compactMap { swarm.host(of: $0.id) }.filter(world.isPresent))
+        let fitting = nodes.filter(Constraint.parseIgnoringErrors(placement).areAllSatisfied)
+        diagnoseMachines(fitting.compactMap { swarm.host(of: $0.id) }.filter(world.machineExists))
         for node in fitting.filter({ $0.spec.availability != .active }).prefix(2) {
           suggestUpdate(of: node, flags: "--availability", "active", in: swarm)
         }
@@ -55,16 +57,17 @@ extension Diagnosis {
 
   /// Suggests a smaller resource reservation for the service, found by halving the reservation until all tasks fit.
   private mutating func suggestSmallerReservation(
-    for service: Service, tasks tally: ServiceTaskSummary, in swarm: SwarmRowBuilder
+    for service: Service, tasks tally: ServiceTaskSummary, in swarm: SwarmDashboardRowBuilder
   ) {
     let task = service.spec.value.task
     guard let reserved = task.resources?.reservations else { return }
     let free = swarm.store.nodes.values.map(\.value)
       .filter {
-        !$0.isDownOrDrained && $0.spec.availability == .active && Constraint.parseAll(task.placement).allow($0)
+        !$0.isDownOrDrained && $0.spec.availability == .active
+          && Constraint.parseIgnoringErrors(task.placement).areAllSatisfied(by: $0)
       }
       .map { swarm.unreservedResources(on: $0, excludingService: service.id) }
-    func largestFittingReservation(of field: KeyPath<Resources, Int64>, minimum least: Int64) -> Int64? {
+    func largestReservationThatFitsAllTasks(of field: KeyPath<Resources, Int64>, minimum least: Int64) -> Int64? {
       var amount = reserved[keyPath: field]
       while amount >= least, free.reduce(0, { $0 + min(1 << 30, max(0, $1[keyPath: field]) / amount) }) < tally.desired
       {
@@ -74,13 +77,13 @@ extension Diagnosis {
       return amount < least ? 0 : amount
     }
     var flags: [String] = []
-    if let memory = largestFittingReservation(of: \.memoryBytes, minimum: 8 << 20) {
+    if let memory = largestReservationThatFitsAllTasks(of: \.memoryBytes, minimum: 8 << 20) {
       let most = (free.map(\.memoryBytes).max() ?? 0) >> 20
       addCause(
         "Its tasks reserve \(reserved.memoryBytes >> 20) MiB each; other services leave \(most) MiB on a node at most.")
       flags += ["--reserve-memory", "\(memory >> 20)M"]
     }
-    if let cpus = largestFittingReservation(of: \.nanoCPUs, minimum: 10_000_000) {
+    if let cpus = largestReservationThatFitsAllTasks(of: \.nanoCPUs, minimum: 10_000_000) {
       let each = Double(reserved.nanoCPUs) / 1e9
       let most = Double(free.map(\.nanoCPUs).max() ?? 0) / 1e9
       addCause("Its tasks reserve \(each) CPUs each; other services leave \(most) on a node at most.")

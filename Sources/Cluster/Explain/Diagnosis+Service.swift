@@ -11,7 +11,7 @@ import World
 
 /// Diagnoses services whose tasks fail, wait or are being replaced.
 extension Diagnosis {
-  mutating func diagnoseService(_ service: Service, task: SwarmTask?, in swarm: SwarmRowBuilder) {
+  mutating func diagnoseService(_ service: Service, task: SwarmTask?, in swarm: SwarmDashboardRowBuilder) {
     let tally = ServiceTaskSummary(of: service, in: swarm.store)
     let verb = service.spec.value.mode.isJob ? "completed" : "running"
     kind = "service"
@@ -27,7 +27,7 @@ extension Diagnosis {
         + "\(task.desiredState.apiName)\(error). \(state)"
     }
     if tally.desired == 0 { addCause("It is scaled to 0 replicas.") }
-    let hosts = Set(tally.wanted.compactMap { $0.nodeID.flatMap(swarm.host) }).filter(world.isPresent).sorted()
+    let hosts = Set(tally.wanted.compactMap { $0.nodeID.flatMap(swarm.host) }).filter(world.machineExists).sorted()
     let isShort = !tally.isFull || service.isUpdating
     diagnoseMachines(hosts.filter { isShort || !world[$0].isUp })
     diagnoseUpdate(of: service, tasks: tally)
@@ -70,7 +70,7 @@ extension Diagnosis {
   /// Diagnoses the tasks of the service's current spec that failed or exited. If the service has its desired number of
   /// tasks, only failures from the last minute are considered.
   private mutating func diagnoseFailedTasks(
-    of service: Service, tasks tally: ServiceTaskSummary, in swarm: SwarmRowBuilder
+    of service: Service, tasks tally: ServiceTaskSummary, in swarm: SwarmDashboardRowBuilder
   ) {
     let spec = service.spec.value
     let ended = tally.all.filter { task in
@@ -97,14 +97,15 @@ extension Diagnosis {
 
   /// Returns the reason why a task failed. The container's health status is checked too, because a container that was
   /// stopped for failing its health check may exit with code 0.
-  private func failureMessage(of task: SwarmTask, in swarm: SwarmRowBuilder) -> String {
-    guard task.status.error.isEmpty, let host = task.nodeID.flatMap(swarm.host), world.isPresent(host),
+  private func failureMessage(of task: SwarmTask, in swarm: SwarmDashboardRowBuilder) -> String {
+    guard task.status.error.isEmpty, let host = task.nodeID.flatMap(swarm.host), world.machineExists(host),
       let container = world[host].engine.containers.first(where: { $0.task?.value.taskID == task.id.description })
     else { return task.status.error }
     return container.health?.status.text == "unhealthy" ? "it was stopped as an unhealthy container" : ""
   }
 
-  private mutating func suggestRemedies(forError error: String, of service: Service, in swarm: SwarmRowBuilder) {
+  private mutating func suggestRemedies(forError error: String, of service: Service, in swarm: SwarmDashboardRowBuilder)
+  {
     let errorCauses = TaskErrorCause.parseAll(in: error)
     // Repairs of the cluster come before a rollback, and changes that weaken the service after it.
     for cause in errorCauses {
@@ -126,12 +127,15 @@ extension Diagnosis {
     }
   }
 
-  private mutating func suggestBindMountRemedies(forError error: String, of service: Service, in swarm: SwarmRowBuilder)
-  {
+  private mutating func suggestBindMountRemedies(
+    forError error: String, of service: Service, in swarm: SwarmDashboardRowBuilder
+  ) {
     let task = service.spec.value.task
     let paths = (task.container?.mounts ?? []).filter { $0.kind == .bind && error.includes($0.source) }
     let nodes = swarm.store.nodes.values.map(\.value)
-      .filter { !$0.isDownOrDrained && Constraint.parseAll(task.placement).allow($0) }.map { swarm.nodeName(of: $0.id) }
+      .filter { !$0.isDownOrDrained && Constraint.parseIgnoringErrors(task.placement).areAllSatisfied(by: $0) }.map {
+        swarm.nodeName(of: $0.id)
+      }
       .sorted()
     if nodes.count <= 10 { suggestRemedy(nodes.map { .command(on: $0, ["mkdir", "-p"] + paths.map(\.source)) }) }
     for mount in paths { suggestUpdate(of: service, flags: "--mount-rm", mount.target) }

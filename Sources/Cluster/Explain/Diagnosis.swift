@@ -14,7 +14,7 @@ struct Diagnosis {
   var name: String = ""
   var state: String = ""
   private(set) var causes: [String] = []
-  private(set) var remedies: [[RemedyStep]] = []
+  private(set) var remedies: [[RemedyCommandStep]] = []
   let world: World
   /// The name of the manager node on which the suggested `docker` commands should be run.
   private var manager: String?
@@ -35,14 +35,14 @@ struct Diagnosis {
   }
 
   mutating func addCause(_ cause: String) { if !causes.contains(cause) { causes.append(cause) } }
-  mutating func suggestRemedy(_ steps: [RemedyStep]) { if !remedies.contains(steps) { remedies.append(steps) } }
+  mutating func suggestRemedy(_ steps: [RemedyCommandStep]) { if !remedies.contains(steps) { remedies.append(steps) } }
 
   /// Adds a remedy that runs `docker` with these arguments on the leader. Does nothing if there is no leader.
   mutating func suggestDockerCommand(_ arguments: [String]) {
     if let manager { suggestRemedy([.command(on: manager, ["docker"] + arguments)]) }
   }
 
-  mutating func suggestUpdate(of node: Node, flags: String..., in swarm: SwarmRowBuilder) {
+  mutating func suggestUpdate(of node: Node, flags: String..., in swarm: SwarmDashboardRowBuilder) {
     let isUnique = swarm.store.nodes.values.count { $0.value.hostname == node.hostname } == 1
     suggestDockerCommand(["node", "update"] + flags + [isUnique ? node.hostname : node.id.description])
   }
@@ -50,7 +50,7 @@ struct Diagnosis {
   // MARK: Nodes
 
   /// Returns the swarm node object of a machine. If the machine has joined more than once, returns its newest node.
-  private static func swarmNode(of host: HostID, in swarm: SwarmRowBuilder) -> Node? {
+  private static func swarmNode(of host: HostID, in swarm: SwarmDashboardRowBuilder) -> Node? {
     let own = swarm.world[host].nodeID.flatMap { swarm.store.nodes[$0]?.value }
     let hostname = swarm.world[host].hostname
     return own
@@ -59,7 +59,7 @@ struct Diagnosis {
       }
   }
 
-  private mutating func diagnoseNode(_ host: HostID, in swarm: SwarmRowBuilder?) {
+  private mutating func diagnoseNode(_ host: HostID, in swarm: SwarmDashboardRowBuilder?) {
     name = world.name(of: host)
     state = "Node \(name) is in no swarm."
     diagnoseMachines([host])
@@ -78,7 +78,7 @@ struct Diagnosis {
     }
   }
 
-  private mutating func suggestJoiningSwarm(_ host: HostID, swarm: SwarmRowBuilder?) {
+  private mutating func suggestJoiningSwarm(_ host: HostID, swarm: SwarmDashboardRowBuilder?) {
     addCause("Its engine is not part of a swarm: it has left, was never joined, or has lost its disk.")
     let leader = manager.flatMap(world.host(named:))
     guard let leader, let token = swarm?.store.cluster?.value.joinTokens.worker else {
@@ -93,12 +93,12 @@ struct Diagnosis {
 
   /// Adds causes and remedies for the machines that are off, stopped, locked or affected by a fault.
   mutating func diagnoseMachines(_ hosts: [HostID]) {
-    let off = hosts.filter { !world.isOn($0) }.map(world.name)
+    let off = hosts.filter { !world.isPoweredOn($0) }.map(world.name)
     if !off.isEmpty {
       addCause("\(off.englishList) \(off.count == 1 ? "is" : "are") switched off.")
       suggestRemedy([.chaos(["restart"] + off)])
     }
-    for host in hosts where world.isOn(host) {
+    for host in hosts where world.isPoweredOn(host) {
       let name = world.name(of: host)
       if !world[host].isUp {
         addCause("The Docker engine of \(name) is stopped; `journalctl -u docker` there says why.")
@@ -127,12 +127,12 @@ struct Diagnosis {
 
   // MARK: The quorum
 
-  private func managerHosts(of swarm: SwarmRowBuilder) -> [HostID] {
+  private func managerHosts(of swarm: SwarmDashboardRowBuilder) -> [HostID] {
     swarm.store.nodes.values.filter { $0.value.role == .manager }.compactMap { swarm.host(of: $0.value.id) }
-      .filter(world.isPresent).sorted()
+      .filter(world.machineExists).sorted()
   }
 
-  private mutating func diagnoseQuorum(of swarm: SwarmRowBuilder) {
+  private mutating func diagnoseQuorum(of swarm: SwarmDashboardRowBuilder) {
     let hosts = managerHosts(of: swarm)
     let running = hosts.filter { world[$0].isManager && !world.isFrozen($0) }
     let count = swarm.store.nodes.values.count { $0.value.role == .manager }

@@ -54,11 +54,11 @@ enum ExplanationSubject {
 
   /// Returns the IDs of the service's running tasks, or an empty array for a node. Returns nil if the service or node
   /// is unhealthy. If two calls return different IDs, tasks were started or replaced in between.
-  func runningTasksIfHealthy(in world: World) -> [TaskID]? {
+  func runningTaskIDsIfHealthy(in world: World) -> [TaskID]? {
     let stores = world.machines.filter { world[$0].isLeading && !world.isFrozen($0) }.compactMap { world[$0].store }
     switch self {
     case .node(let host):
-      guard world.isPresent(host), world[host].isUp, !world.isFrozen(host), let id = world[host].nodeID,
+      guard world.machineExists(host), world[host].isUp, !world.isFrozen(host), let id = world[host].nodeID,
         let node = stores.lazy.compactMap({ $0.nodes[id]?.value }).first
       else { return nil }
       let hasLeader = !world[host].isManager || world[host].raftStatus?.leader != nil

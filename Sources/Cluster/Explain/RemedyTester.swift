@@ -4,7 +4,7 @@ import Simulation
 import World
 
 /// One command in a fix that `swarmlab explain` suggests.
-enum RemedyStep: Equatable {
+enum RemedyCommandStep: Equatable {
   case chaos([String])
   case command(on: String, [String])
   case wait(Duration)
@@ -44,7 +44,9 @@ struct RemedyTester {
 
   /// Returns the first remedy that works. If a remedy reveals a further cause of the problem, it is tried again
   /// followed by each remedy for that cause.
-  mutating func findWorkingRemedy(among remedies: [[RemedyStep]]) -> (steps: [RemedyStep], recovery: Duration)? {
+  mutating func findWorkingRemedy(among remedies: [[RemedyCommandStep]]) -> (
+    steps: [RemedyCommandStep], recovery: Duration
+  )? {
     var queue = remedies
     var seen = remedies
     while !queue.isEmpty, trialsLeft > 0, !isExhausted {
@@ -56,7 +58,7 @@ struct RemedyTester {
       let uncovered = Diagnosis(of: subject, in: world).remedies.filter { !seen.contains($0) }
       seen += uncovered
       // Managers that come back need time to elect a leader.
-      let pause: [RemedyStep] = if case .chaos? = steps.last { [.wait(.minutes(1))] } else { [] }
+      let pause: [RemedyCommandStep] = if case .chaos? = steps.last { [.wait(.minutes(1))] } else { [] }
       queue += uncovered.map { steps + pause + $0 }
     }
     return nil
@@ -64,18 +66,18 @@ struct RemedyTester {
 
   /// Runs a remedy's steps in a copy of the simulation. Returns the time that the service or node took to become
   /// healthy (nil if it did not), and the final simulation state (nil if a step failed).
-  mutating func tryRemedy(_ steps: [RemedyStep]) -> (recovery: Duration?, world: World?) {
+  mutating func tryRemedy(_ steps: [RemedyCommandStep]) -> (recovery: Duration?, world: World?) {
     var copy = start
     func handledEventCount() -> Int { Int(copy.world.handledEvents - start.world.handledEvents) }
     defer { eventsLeft -= handledEventCount() }
-    for step in steps where !copy.performRemedyStep(step) { return (nil, nil) }
+    for step in steps where !copy.tryPerformRemedyStep(step) { return (nil, nil) }
     let began = copy.now
-    var health = subject.runningTasksIfHealthy(in: copy.world)
+    var health = subject.runningTaskIDsIfHealthy(in: copy.world)
     var since = began
     while handledEventCount() < eventsLeft, (health == nil ? copy.now : since) - began < Self.timeout {
       if health != nil, copy.now - since >= Self.steadyTime { return (since - began, copy.world) }
       copy.advance(by: .seconds(1))
-      let present = subject.runningTasksIfHealthy(in: copy.world)
+      let present = subject.runningTaskIDsIfHealthy(in: copy.world)
       if present != health {
         health = present
         since = copy.now
@@ -87,7 +89,7 @@ struct RemedyTester {
 
 extension Simulation {
   /// Performs one step of a remedy and returns whether it succeeded. A command runs on its node, as with `docker exec`.
-  fileprivate mutating func performRemedyStep(_ step: RemedyStep) -> Bool {
+  fileprivate mutating func tryPerformRemedyStep(_ step: RemedyCommandStep) -> Bool {
     switch step {
     case .chaos(let arguments): return (try? injectFault(arguments)) != nil
     case .wait(let duration):

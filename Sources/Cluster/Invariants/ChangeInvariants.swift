@@ -4,7 +4,7 @@ import SwarmModel
 import SwarmStore
 
 /// Checks the invariants that a single store change can violate, against the state at the end of its transaction.
-extension SwarmCheckerState {
+extension SwarmInvariantCheckerState {
   func checkTaskEvent(_ event: StoreEvent, at now: Instant, into findings: inout CheckResults) {
     guard case .task(let old, let new?) = event else { return }
     checkTransition(from: old?.value, to: new.value, into: &findings)
@@ -31,9 +31,9 @@ extension SwarmCheckerState {
       let node = old.nodeID?.description ?? ""
       let other = new.nodeID?.description ?? "none"
       findings.broken.append((.taskNode, "task \(new.name) moved from node \(node) to \(other)"))
-    } else if let broken = TaskPermissions.violatedRule(from: old, to: new) {
+    } else if let broken = TaskWritePermissions.violatedRule(from: old, to: new) {
       findings.broken.append((.taskStates, "task \(new.name): \(broken)"))
-    } else if !TaskWriter.allCases.contains(where: { $0.permissions.allowsTransition(from: from, to: to) }) {
+    } else if !TaskWritingComponent.allCases.contains(where: { $0.permissions.allowsTransition(from: from, to: to) }) {
       findings.broken.append((.taskMoves, "task \(new.name) went from \(from.apiName) to \(to.apiName)"))
     }
   }
@@ -55,9 +55,9 @@ extension SwarmCheckerState {
     for id in occupancy.tasks where excess > 0 && made.contains(id) {
       guard let task = store.tasks[id]?.value, let version = task.specVersion else { continue }
       let state = task.serviceID.flatMap { store.services[$0]?.value.updateStatus?.state }
-      let overlap = SlotOccupancy.OverlappingUpdate(version: version, isRollback: state == .rollbackStarted)
+      let overlap = ServiceSlotOccupancy.OverlappingUpdate(version: version, isRollback: state == .rollbackStarted)
       guard !occupancy.overlaps.contains(overlap),
-        mayHaveStartFirstOrder(task) || mayReplaceEndedGlobalTask(task)
+        mayHaveBeenCreatedByStartFirstUpdate(task) || mayBeReplacementForEndedGlobalTask(task)
       else { continue }
       occupancy.overlaps.append(overlap)
       excess -= 1
@@ -78,12 +78,12 @@ extension SwarmCheckerState {
   ///
   /// Source: moby/swarmkit `manager/orchestrator/update/updater.go` (`worker`),
   /// `manager/orchestrator/global/global.go`.
-  private func mayReplaceEndedGlobalTask(_ task: SwarmTask) -> Bool {
+  private func mayBeReplacementForEndedGlobalTask(_ task: SwarmTask) -> Bool {
     task.desiredState == .ready && task.serviceSpec.value.mode == .global
   }
 
   /// Returns whether the update that created a task may have started it before stopping the old task.
-  private func mayHaveStartFirstOrder(_ task: SwarmTask) -> Bool {
+  private func mayHaveBeenCreatedByStartFirstUpdate(_ task: SwarmTask) -> Bool {
     let spec = task.serviceSpec.value
     let update = spec.update?.order == .startFirst
     let rollback = spec.rollback?.order == .startFirst
@@ -106,10 +106,10 @@ extension SwarmCheckerState {
     let name = "task \(task.name)"
     guard let id = task.nodeID else { return findings.broken.append((.placement, "\(name): it has no node")) }
     let node = store.nodes[id]?.value
-    let load = NodeUsage(on: id, relevantTo: task, in: store)
+    let load = NodeResourceUsage(on: id, relevantTo: task, in: store)
     let objections = node.map { load.placementProblems(of: task, on: $0) } ?? ["its node does not exist"]
     if objections.isEmpty { return }
-    let halfPass = SwarmCheckerState.maxFirstStageDuration(commitTime: now - task.status.timestamp)
+    let halfPass = SwarmInvariantCheckerState.maxPreassignedSchedulingDuration(commitTime: now - task.status.timestamp)
     let earlier = nodeVersions[id]?.filter { $0.until + halfPass >= task.status.timestamp } ?? []
     if earlier.contains(where: { load.placementProblems(of: task, on: $0.node.value).isEmpty }) { return }
     let location = node.map { " on \($0.hostname)" } ?? ""
@@ -118,7 +118,7 @@ extension SwarmCheckerState {
 }
 
 /// The replicas and resources that a node's tasks use.
-private struct NodeUsage {
+private struct NodeResourceUsage {
   private var replicas = 0
   private var nanoCPUs: Int64 = 0
   private var memoryBytes: Int64 = 0
@@ -148,7 +148,9 @@ private struct NodeUsage {
     if node.status.state != .ready { found.append("the node is \(node.status.state.apiName)") }
     if node.spec.availability != .active { found.append("the node is on \(node.spec.availability.apiName)") }
     let placement = task.spec.placement
-    if !Constraint.parseAll(placement).allow(node) { found.append("its constraints do not allow the node") }
+    if !Constraint.parseIgnoringErrors(placement).areAllSatisfied(by: node) {
+      found.append("its constraints do not allow the node")
+    }
     if let limit = placement?.maxReplicas, limit > 0, replicas > limit {
       found.append("it is one of \(replicas) replicas, limit \(limit)")
     }

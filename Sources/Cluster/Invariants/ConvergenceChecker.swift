@@ -18,7 +18,7 @@ import World
 /// Source: moby/swarmkit `design/tla/SwarmKit.tla` (`EventuallyAsDesired`).
 public enum ConvergenceChecker {
   /// Describes each convergence condition that is not met; empty once converged. All swarms in the world are checked.
-  public static func unmetConditions(in world: World) -> [String] {
+  public static func unmetConvergenceConditions(in world: World) -> [String] {
     var missing: [String] = []
     let up = world.hosts.filter { world[$0].isUp }
     for host in world.hosts where !world[host].isUp { missing.append("\(world[host].hostname) is down") }
@@ -61,7 +61,7 @@ public enum ConvergenceChecker {
         missing.append("\(node.hostname) is not a \(wanted) yet")
       }
     }
-    for service in store.services.values { missing += unmetConditions(of: service.value, in: store) }
+    for service in store.services.values { missing += unmetConvergenceConditions(of: service.value, in: store) }
     var hosts = SortedMap<NodeID, HostID>()
     for host in members { if let node = world[host].nodeID { hosts[node] = host } }
     missing += describeTasksWithoutContainers(store: store, hostsByNode: hosts, in: world)
@@ -70,7 +70,7 @@ public enum ConvergenceChecker {
   }
 
   /// Describes how a service differs from its desired state; empty if it has converged.
-  public static func unmetConditions(of service: Service, in store: Store) -> [String] {
+  public static func unmetConvergenceConditions(of service: Service, in store: Store) -> [String] {
     let spec = service.spec.value
     let tasks = store.tasks(of: service.id).map(\.value)
     let running = tasks.filter { $0.desiredState == .running && $0.status.state == .running }
@@ -89,9 +89,10 @@ public enum ConvergenceChecker {
       let wanted = tasks.filter { $0.desiredState <= .running }.map(describeTaskState)
       return ["service \(spec.name) runs \(running.count) of \(replicas) replicas: \(wanted)"]
     case .global:
-      let constraints = Constraint.parseAll(spec.task.placement)
+      let constraints = Constraint.parseIgnoringErrors(spec.task.placement)
       let wanted = store.nodes.values.filter { box in
-        box.value.status.state == .ready && box.value.spec.availability == .active && constraints.allow(box.value)
+        box.value.status.state == .ready && box.value.spec.availability == .active
+          && constraints.areAllSatisfied(by: box.value)
       }
       let have = Set(running.compactMap(\.nodeID))
       if have == Set(wanted.map(\.value.id)) && running.count == have.count { return [] }
@@ -106,7 +107,7 @@ public enum ConvergenceChecker {
           task.status.state != .complete, let node = task.nodeID.flatMap({ store.nodes[$0]?.value })
         else { return false }
         return node.status.state == .ready && node.spec.availability == .active
-          && Constraint.parseAll(spec.task.placement).allow(node)
+          && Constraint.parseIgnoringErrors(spec.task.placement).areAllSatisfied(by: node)
       }
       return open.map { "job \(spec.name) has not completed: \($0.name) is \($0.status.state.apiName)" }
     }

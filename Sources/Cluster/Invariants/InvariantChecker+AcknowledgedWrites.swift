@@ -28,10 +28,10 @@ extension InvariantChecker {
     case .created(let object):
       wasEverCommitted(object, in: cluster) ? nil : "\(object) was acknowledged and never committed"
     case .changed(let object, let version):
-      isVersionUnchanged(committedStore(of: cluster)?.version(of: object), since: version)
+      isVersion(committedStore(of: cluster)?.version(of: object), noNewerThan: version)
         ? "a change of \(object) from version \(version) was acknowledged and is not there" : nil
     case .changedNode(let node, let version):
-      isVersionUnchanged(committedStore(of: cluster)?.nodes[node]?.value.meta.version, since: version)
+      isVersion(committedStore(of: cluster)?.nodes[node]?.value.meta.version, noNewerThan: version)
         ? "a change of node \(node) from version \(version) was acknowledged and is not there" : nil
     case .removed(let object):
       committedStore(of: cluster)?.version(of: object) == nil
@@ -39,7 +39,7 @@ extension InvariantChecker {
     }
   }
 
-  private func isVersionUnchanged(_ version: UInt64?, since known: UInt64) -> Bool {
+  private func isVersion(_ version: UInt64?, noNewerThan known: UInt64) -> Bool {
     version.map { $0 <= known } ?? false
   }
 }

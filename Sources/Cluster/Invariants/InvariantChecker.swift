@@ -51,7 +51,7 @@ public struct InvariantChecker: Sendable {
   private var refused = SortedMap<HostID, Int>()
   /// The log index at which each manager's store was last compared in full.
   private var compared = SortedMap<HostID, UInt64>()
-  private var swarms = SortedMap<ClusterID, SwarmCheckerState>()
+  private var swarms = SortedMap<ClusterID, SwarmInvariantCheckerState>()
   private var nextSweep = Instant.zero
 
   /// Whether the checker collects invariant violations or traps at the first one.
@@ -76,7 +76,7 @@ public struct InvariantChecker: Sendable {
   }
 
   /// Discards the recorded state of all swarms, but keeps the violations.
-  public mutating func resetSwarmState() {
+  public mutating func discardRecordedSwarmStates() {
     seen.removeAll()
     swarms.removeAll()
     compared.removeAll()
@@ -96,12 +96,12 @@ public struct InvariantChecker: Sendable {
   /// Checks the invariants that the last event or input may have affected.
   public mutating func checkAfterEvent(in world: World) {
     if forcedClusters != world.forcedClusters {
-      resetSwarmState()
-      recordSplitBrain(in: world)
+      discardRecordedSwarmStates()
+      recordForcedClusterSplit(in: world)
     }
     forcedClusters = world.forcedClusters
     if let host = world.touchedHost { checkNode(at: host, in: world) }
-    if !world.trafficObservations.isEmpty { checkTraffic(in: world) }
+    if !world.trafficObservations.isEmpty { checkLoadBalancingAndDNSInvariants(in: world) }
     if sweepsAlways || world.now >= nextSweep {
       nextSweep = world.now + sweepInterval
       if swarms.reduce(world.hosts.count, { $0 + $1.value.slotOccupancies.count }) <= sweepLimit {
@@ -125,23 +125,23 @@ public struct InvariantChecker: Sendable {
     }
   }
 
-  private mutating func recordSplitBrain(in world: World) {
+  private mutating func recordForcedClusterSplit(in world: World) {
     guard let host = world.touchedHost, let cluster = world[host].clusterID,
       world.hosts.contains(where: { $0 != host && world[$0].clusterID == cluster && world[$0].raftStatus != nil })
     else { return }
     splits[cluster] = false
   }
 
-  private mutating func checkTraffic(in world: World) {
+  private mutating func checkLoadBalancingAndDNSInvariants(in world: World) {
     for sighting in world.trafficObservations {
       switch sighting {
       case .loadBalanced(let node, let container, let owner):
-        if !world.shouldHaveLearnedOfRemoval(node: node, container: container, containerHost: owner) { continue }
+        if !world.isRemovalGossipOverdue(node: node, container: container, containerHost: owner) { continue }
         reportViolation(
           of: .rotation, at: node, in: world, details: "container \(container.short) on \(world[owner].hostname)")
       case .requestEnded: break
       case .nameResolved(let name, let addresses, let node):
-        for address in addresses where !world.hasAddressEverHadName(address, name: name, askedBy: node) {
+        for address in addresses where !world.hasNameEverResolvedTo(address, name: name, askedBy: node) {
           reportViolation(of: .names, at: node, in: world, details: "\(name) is said to be \(address)")
         }
       }
@@ -158,13 +158,15 @@ public struct InvariantChecker: Sendable {
     }
     // Only a leader can tell a node to drop a secret, so the grace period does not run without a working leader.
     let isLed = world.hosts.contains { world[$0].isLeading && !world.isFrozen($0) }
-    for secret in swarms[existing: cluster].overdueSecrets(of: node, holding: held, hasLeader: isLed, at: world.now) {
+    for secret in swarms[existing: cluster].secretsOverdueForDeletion(
+      of: node, holding: held, hasLeader: isLed, at: world.now)
+    {
       reportViolation(
         of: .secrets, at: host, in: world, details: "no task of the node has used secret \(secret) for a minute")
     }
   }
 
-  private mutating func reportRejectedWrites(at host: HostID, in world: World) {
+  private mutating func reportRejectedTaskWrites(at host: HostID, in world: World) {
     let moves = world[host].rejectedTaskWrites
     for move in moves.dropFirst(refused[host] ?? 0) {
       reportViolation(of: .taskMoves, at: host, in: world, details: move.description)
@@ -173,7 +175,7 @@ public struct InvariantChecker: Sendable {
   }
 
   private mutating func checkNode(at host: HostID, in world: World) {
-    if world[host].hasRejectedTaskWrites { reportRejectedWrites(at: host, in: world) }
+    if world[host].hasRejectedTaskWrites { reportRejectedTaskWrites(at: host, in: world) }
     guard let status = world[host].raftStatus, let cluster = world[host].clusterID, splits[cluster] != true else {
       if seen.contains(host) {
         seen[host] = nil
@@ -186,7 +188,7 @@ public struct InvariantChecker: Sendable {
     seen[host] = status
     counts.managerChecks += 1
     if !swarms.contains(cluster) {
-      swarms[cluster] = SwarmCheckerState(startingFrom: world[host])
+      swarms[cluster] = SwarmInvariantCheckerState(startingFrom: world[host])
     }
     if status.role == .leader && (last?.role != .leader || last?.term != status.term) {
       checkNewLeader(host, status: status, cluster: cluster, in: world)
@@ -210,7 +212,7 @@ public struct InvariantChecker: Sendable {
     guard status.applied == record.committed, let store = world[host].store else { return }
     for index in (known + 1)...status.applied {
       guard case .changes(let changes)? = record.log[index]?.payload?.value.body else { continue }
-      for change in changes where !store.agrees(with: record.store, on: change) {
+      for change in changes where !store.hasSameObjectVersion(as: record.store, writtenBy: change) {
         reportViolation(
           of: .storesAgree, at: host, in: world,
           details: "entry \(index) was applied differently than on other managers")
@@ -260,7 +262,7 @@ public struct InvariantChecker: Sendable {
       }
       if index != swarms[existing: cluster].committed + 1 {
         // The entries in between were compacted everywhere, so checking continues from this manager's state.
-        swarms[cluster] = SwarmCheckerState(startingFrom: world[host])
+        swarms[cluster] = SwarmInvariantCheckerState(startingFrom: world[host])
         return
       }
       counts.entries += 1
@@ -272,7 +274,7 @@ public struct InvariantChecker: Sendable {
     }
   }
 
-  private mutating func compareStores(at host: HostID, with record: SwarmCheckerState, in world: World) {
+  private mutating func compareStores(at host: HostID, with record: SwarmInvariantCheckerState, in world: World) {
     guard let status = world[host].raftStatus, status.applied == record.committed, compared[host] != status.applied,
       let store = world[host].store
     else { return }

@@ -14,7 +14,7 @@ public enum Invariant: String, Sendable, CaseIterable {
   case storesAgree = "state machines agree at equal indexes"
   /// States and desired states only advance, and a task's service, slot and spec never change.
   case taskStates = "task states never go back"
-  /// Each change to a task is made by a component that `TaskPermissions` allows to make it.
+  /// Each change to a task is made by a component that `TaskWritePermissions` allows to make it.
   case taskMoves = "each move of a task is made by its owner"
   /// A task's node never changes once the task has been assigned.
   case taskNode = "a task's node never changes"

@@ -33,7 +33,7 @@ struct ServiceSlot: Comparable, Sendable {
 }
 
 /// The tasks that occupy one slot of a service.
-struct SlotOccupancy: Sendable {
+struct ServiceSlotOccupancy: Sendable {
   /// The number of tasks, including those that have ended.
   var count = 0
   /// The tasks that are desired to run.

@@ -17,7 +17,7 @@ extension Store {
   }
 
   /// Returns whether both stores have the same version of the object that a change wrote.
-  func agrees(with other: Store, on change: StoreChange) -> Bool {
+  func hasSameObjectVersion(as other: Store, writtenBy change: StoreChange) -> Bool {
     switch change {
     case .putCluster: cluster == other.cluster
     case .putNode(let box): nodes[box.value.id] == other.nodes[box.value.id]

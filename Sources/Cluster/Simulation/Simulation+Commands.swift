@@ -49,8 +49,8 @@ extension Simulation {
   }
 
   private mutating func waitForCommand(_ id: RequestID, by limit: Instant) -> NetworkCommandResult {
-    waitForEnd(of: id, by: limit)
-    let report = commandReport(of: id)
+    waitForResponseEnd(of: id, by: limit)
+    let report = commandResultSoFar(of: id)
     closeRequest(id)
     return report
   }

@@ -19,11 +19,11 @@ extension Simulation {
     let first = firstIP ?? IPv4Address("192.168.99.100") ?? .any
     let names = (1...managers).map { "manager\($0)" } + (0..<workers).map { "worker\($0 + 1)" }
     let nodes = names.enumerated().map { index, name in
-      WorldPlan.NodePlan(
+      WorldConfiguration.NodePlan(
         name: name, ip: IPv4Address(raw: first.raw + UInt32(index)).description,
         daemon: daemons[name] ?? DaemonFlags())
     }
-    var plan = WorldPlan(seed: seed, nodes: nodes)
+    var plan = WorldConfiguration(seed: seed, nodes: nodes)
     plan.engine = engine
     var lab = Simulation(plan, checker: checker)
     lab.recorder = recorder

@@ -18,7 +18,7 @@ extension Simulation {
     if inGoodOrder { world.shutDown() }
     var read = persisted
     let changes = encodeDiskChanges(since: &persisted)
-    precondition(read.applyChanges(changes), "what was written cannot be read")
+    precondition(read.tryApplyEncodedDelta(changes), "what was written cannot be read")
     persisted = read
     dropAllConnections()
     var plan = world.plan

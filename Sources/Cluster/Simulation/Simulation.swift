@@ -27,9 +27,9 @@ public struct Simulation: Sendable {
   public var timeline: TimelineRecorder?
   private var lastRequest: UInt64 = 0
   /// The unread parts of the responses to open requests.
-  private var streams = SortedMap<RequestID, ResponseBuffer>()
+  private var streams = SortedMap<RequestID, EngineResponseBuffer>()
   /// The write requests in flight, whose responses the checker will verify.
-  private var pendingWrites = SortedMap<RequestID, PendingWriteRequest>()
+  private var pendingWrites = SortedMap<RequestID, UnverifiedWriteRequest>()
 
   /// How long a request may go unanswered before it is considered hung. No Docker command should take longer than this.
   public static let timeout = Duration.seconds(120)
@@ -41,7 +41,7 @@ public struct Simulation: Sendable {
   }
 
   /// Creates a simulation of machines that are not in a swarm yet.
-  public init(_ plan: WorldPlan, checker: InvariantChecker? = InvariantChecker(.traps)) {
+  public init(_ plan: WorldConfiguration, checker: InvariantChecker? = InvariantChecker(.traps)) {
     self.init(World(plan), checker: checker)
   }
 
@@ -69,7 +69,7 @@ public struct Simulation: Sendable {
   /// Runs the simulation until an instant.
   public mutating func advance(to instant: Instant) {
     run(until: instant)
-    collectOutputs()
+    bufferResponsePartsIfAny()
   }
 
   /// Runs the simulation event by event until `condition` holds. Returns false if it does not hold within `limit`.
@@ -81,7 +81,7 @@ public struct Simulation: Sendable {
         return condition(world)
       }
       run(until: next, atMost: 1)
-      collectOutputs()
+      bufferResponsePartsIfAny()
     }
     return true
   }
@@ -94,7 +94,7 @@ public struct Simulation: Sendable {
     for handled in 0..<events {
       if timeline?.run(&world, until: limit, atMost: 1) ?? world.run(until: limit, atMost: 1) == 0 { return handled }
       checker?.checkAfterEvent(in: world)
-      recorder?.recordEvent(world)
+      recorder?.recordLastEvent(of: world)
     }
     return events
   }
@@ -102,12 +102,12 @@ public struct Simulation: Sendable {
   /// Handles the given number of upcoming events, advancing the clock as far as they require.
   public mutating func handleNextEvents(count events: Int) {
     for _ in 0..<events where world.nextEventAt != nil { run(until: .distantFuture, atMost: 1) }
-    collectOutputs()
+    bufferResponsePartsIfAny()
   }
 
   /// Runs the simulation until it produces output for a client, or until the clock reaches `limit`.
   public mutating func advanceUntilOutput(deadline limit: Instant) {
-    while run(until: limit, atMost: 1) > 0, !collectOutputs() {}
+    while run(until: limit, atMost: 1) > 0, !bufferResponsePartsIfAny() {}
   }
 
   /// Checks all of the simulation's invariants against its current state.
@@ -119,12 +119,12 @@ public struct Simulation: Sendable {
     if world.nextEventAt == now { run(until: now) }
     recorder?.recordInput(input, into: world)
     if checker != nil, case .request(let id, let host, let request) = input {
-      trackWrite(id, at: host, request: request)
+      trackWriteForVerification(id, at: host, request: request)
     }
     if case .hangUp(let id) = input { pendingWrites[id] = nil }
     timeline?.acceptInput(input, into: &world) ?? world.acceptInput(input)
     checker?.checkAfterEvent(in: world)
-    recorder?.recordEvent(world)
+    recorder?.recordLastEvent(of: world)
   }
 
   // MARK: Requests
@@ -138,7 +138,7 @@ public struct Simulation: Sendable {
     let id = openRequest(request, at: host)
     let limit = world.now + timeout
     while streams[id]?.isEnded == false {
-      if !handleNextEvent(dueBy: limit) { break }
+      if !tryHandleNextEvent(dueBy: limit) { break }
     }
     guard let stream = streams.removeValue(id) else { throw EngineUnreachableError(reason: "the request was lost") }
     if !stream.isEnded { acceptInput(.hangUp(id)) }
@@ -163,25 +163,25 @@ public struct Simulation: Sendable {
   /// Submits an input that starts an API request or a command, and returns its request ID. Time does not advance.
   mutating func beginRequest(_ input: SimulationInput) -> RequestID {
     guard let id = input.openedRequest else { preconditionFailure("\(input) opens nothing") }
-    streams[id] = ResponseBuffer()
+    streams[id] = EngineResponseBuffer()
     acceptInput(input)
-    collectOutputs()
+    bufferResponsePartsIfAny()
     return id
   }
 
   /// Runs the simulation until the response to a request has ended, or until the clock reaches `limit`.
-  mutating func waitForEnd(of id: RequestID, by limit: Instant) {
-    while streams[id]?.isEnded == false, handleNextEvent(dueBy: limit) {}
+  mutating func waitForResponseEnd(of id: RequestID, by limit: Instant) {
+    while streams[id]?.isEnded == false, tryHandleNextEvent(dueBy: limit) {}
   }
 
   /// Returns a command's output so far.
-  func commandReport(of id: RequestID) -> NetworkCommandResult { streams[id]?.report ?? NetworkCommandResult() }
+  func commandResultSoFar(of id: RequestID) -> NetworkCommandResult { streams[id]?.report ?? NetworkCommandResult() }
 
   /// Runs the simulation until the status and headers of a streaming response arrive, and returns them; nil if they do
   /// not arrive by `limit`.
   public mutating func waitForResponseHead(of id: RequestID, by limit: Instant) -> EngineResponse? {
     while let stream = streams[id], stream.head == nil, !stream.isEnded {
-      if !handleNextEvent(dueBy: limit) { break }
+      if !tryHandleNextEvent(dueBy: limit) { break }
     }
     return streams[id]?.head
   }
@@ -192,37 +192,37 @@ public struct Simulation: Sendable {
     while let stream = streams[id] {
       if !stream.body.isEmpty { return streams[existing: id].takeBody() }
       if stream.isEnded { return nil }
-      if !handleNextEvent(dueBy: limit) { return nil }
+      if !tryHandleNextEvent(dueBy: limit) { return nil }
     }
     return nil
   }
 
   /// The unread parts of a request's response. Reading them does not advance the simulation.
-  public subscript(response id: RequestID) -> ResponseBuffer {
-    get { streams[id] ?? ResponseBuffer(isEnded: true, wasCut: true) }
+  public subscript(response id: RequestID) -> EngineResponseBuffer {
+    get { streams[id] ?? EngineResponseBuffer(isEnded: true, wasCut: true) }
     set { streams.update(id) { $0 = newValue } }
   }
 
   /// Returns whether a streaming response has ended.
-  public func hasEnded(_ id: RequestID) -> Bool { streams[id]?.isEnded ?? true }
+  public func hasResponseEnded(_ id: RequestID) -> Bool { streams[id]?.isEnded ?? true }
 
   /// Sends bytes on a hijacked connection.
   public mutating func write(_ bytes: [UInt8], to id: RequestID) {
     acceptInput(.bytes(id, bytes))
-    collectOutputs()
+    bufferResponsePartsIfAny()
   }
 
   /// Closes the writing side of a hijacked connection.
   public mutating func closeWriting(_ id: RequestID) {
     acceptInput(.closeWriting(id))
-    collectOutputs()
+    bufferResponsePartsIfAny()
   }
 
   /// Closes a request's connection and discards its response.
   public mutating func closeRequest(_ id: RequestID) {
     guard let stream = streams.removeValue(id) else { return }
     if !stream.isEnded { acceptInput(.hangUp(id)) }
-    collectOutputs()
+    bufferResponsePartsIfAny()
   }
 
   // MARK: Faults
@@ -230,7 +230,7 @@ public struct Simulation: Sendable {
   /// Injects or heals a fault.
   public mutating func applyFault(_ fault: Fault, for duration: Duration? = nil) {
     acceptInput(.fault(fault, for: duration))
-    collectOutputs()
+    bufferResponsePartsIfAny()
   }
 
   /// Parses and applies a fault that is given as command-line arguments.
@@ -245,49 +245,51 @@ public struct Simulation: Sendable {
 
   /// Closes the connections of all unfinished responses.
   mutating func dropAllConnections() {
-    collectOutputs()
+    bufferResponsePartsIfAny()
     for id in streams.keys { streams.update(id) { $0.append(.closed(id)) } }
     pendingWrites = SortedMap()
   }
 
   /// Handles the next event and returns true if that event is due by `limit`. Otherwise advances the clock to `limit`
   /// and returns false.
-  private mutating func handleNextEvent(dueBy limit: Instant) -> Bool {
+  private mutating func tryHandleNextEvent(dueBy limit: Instant) -> Bool {
     guard let next = world.nextEventAt, next <= limit else {
       advance(to: limit)
       return false
     }
     run(until: next, atMost: 1)
-    collectOutputs()
+    bufferResponsePartsIfAny()
     return true
   }
 
   /// Records a write request, so that its response can be verified.
-  private mutating func trackWrite(_ id: RequestID, at host: HostID, request: EngineRequest) {
+  private mutating func trackWriteForVerification(_ id: RequestID, at host: HostID, request: EngineRequest) {
     if request.method == "GET" || (host == world.laptop && !world.hasLaptop) { return }
     guard let cluster = world[host].clusterID, let store = checker?.committedStore(of: cluster) else { return }
-    pendingWrites[id] = PendingWriteRequest(request, in: cluster, store: store)
+    pendingWrites[id] = UnverifiedWriteRequest(request, in: cluster, store: store)
   }
 
   /// If the response reports a successful write, asks the invariant checker to verify that the write was committed.
-  private mutating func verifyAcknowledgement(_ output: EngineResponsePart) {
+  private mutating func verifyWriteWasCommitted(_ output: EngineResponsePart) {
     guard output.isLast, let pending = pendingWrites.removeValue(output.request) else { return }
     guard case .answer(_, let response, let bytes) = output, response.status < 300 else { return }
-    guard let promise = pending.acknowledgedWrite(answeredBy: bytes.rendered(with: .fixed)) else { return }
+    guard let promise = pending.acknowledgedWrite(answeredBy: bytes.bytesWithFormattedDates(using: .fixed)) else {
+      return
+    }
     checker?.checkAcknowledgedWrite(promise, in: pending.cluster, at: world.now)
   }
 
   /// Removes and returns the pending response parts, for a server that sends them to its clients itself.
-  public mutating func drainOutputs() -> [EngineResponsePart] {
+  public mutating func drainResponseParts() -> [EngineResponsePart] {
     let outputs = world.drainOutputs()
-    for output in outputs where !pendingWrites.isEmpty { verifyAcknowledgement(output) }
+    for output in outputs where !pendingWrites.isEmpty { verifyWriteWasCommitted(output) }
     return outputs
   }
 
   /// Moves the pending response parts into their requests' buffers. Returns whether there were any.
   @discardableResult
-  public mutating func collectOutputs() -> Bool {
-    let outputs = drainOutputs()
+  public mutating func bufferResponsePartsIfAny() -> Bool {
+    let outputs = drainResponseParts()
     for output in outputs { streams.update(output.request) { $0.append(output) } }
     return !outputs.isEmpty
   }

@@ -6,7 +6,7 @@ import World
 /// Recording has no effect on the simulation.
 public struct TraceRecorder: Sendable {
   /// One line of a trace: a simulation event, and the running hash of all events up to and including it.
-  public struct EventLine: Sendable, Equatable, CustomStringConvertible {
+  public struct TracedEvent: Sendable, Equatable, CustomStringConvertible {
     public var instant: Instant
     /// The number of events handled so far.
     public var number: UInt64
@@ -29,7 +29,7 @@ public struct TraceRecorder: Sendable {
   }
 
   /// The event lines recorded so far.
-  public private(set) var lines: [EventLine] = []
+  public private(set) var lines: [TracedEvent] = []
   /// The inputs recorded so far.
   public private(set) var inputs: [RecordedInput] = []
   private let keepsLines: Bool
@@ -53,14 +53,14 @@ public struct TraceRecorder: Sendable {
   }
 
   /// Records the event that the world has just handled.
-  public mutating func recordEvent(_ world: World) {
+  public mutating func recordLastEvent(of world: World) {
     if !keepsLines { return }
     lines.append(
-      EventLine(instant: world.now, number: world.handledEvents, event: world.lastEvent, hash: world.traceHash))
+      TracedEvent(instant: world.now, number: world.handledEvents, event: world.lastEvent, hash: world.traceHash))
   }
 
   /// Returns the first pair of lines that differ between two recordings; nil if one is a prefix of the other.
-  public func firstDifference(from other: TraceRecorder) -> (mine: EventLine, theirs: EventLine)? {
+  public func firstDifference(from other: TraceRecorder) -> (mine: TracedEvent, theirs: TracedEvent)? {
     zip(lines, other.lines).first { $0 != $1 }.map { ($0, $1) }
   }
 }

@@ -23,7 +23,7 @@ struct LeaderComponents: Sendable {
 
   static let count = 13
 
-  init(leader: NodeID, updating behavior: RollingUpdateFidelity) {
+  init(leader: NodeID, updating behavior: RollingUpdateRealismLevel) {
     replicated = ReplicatedOrchestrator(updating: behavior)
     global = GlobalOrchestrator(updating: behavior)
     dispatcher = Dispatcher(leader: leader)
@@ -97,7 +97,7 @@ protocol LeaderComponentVisitor {
 }
 
 /// Starts a new leader's components, each of which scans the whole store.
-struct ComponentStartVisitor: LeaderComponentVisitor {
+struct LeaderComponentStarter: LeaderComponentVisitor {
   let store: Store
   let now: Instant
   var rng: SeededRNG
@@ -108,7 +108,7 @@ struct ComponentStartVisitor: LeaderComponentVisitor {
 
 /// Notifies each leader component of a commit. The component that proposed the commit first gets a confirmation. Every
 /// component then receives each change, followed by a signal that the commit has ended.
-struct CommitDeliveryVisitor: LeaderComponentVisitor {
+struct ComponentCommitNotifier: LeaderComponentVisitor {
   let store: Store
   let events: [StoreEvent]
   let writer: Int?
@@ -122,7 +122,7 @@ struct CommitDeliveryVisitor: LeaderComponentVisitor {
 }
 
 /// Wakes each leader component whose deadline has passed.
-struct ComponentDeadlineVisitor: LeaderComponentVisitor {
+struct DueLeaderComponentWaker: LeaderComponentVisitor {
   let store: Store
   let now: Instant
   var rng: SeededRNG
@@ -132,7 +132,7 @@ struct ComponentDeadlineVisitor: LeaderComponentVisitor {
 }
 
 /// Lets a leader component, such as the scheduler, write its pending changes to a store transaction.
-struct PendingWriteVisitor: LeaderComponentVisitor {
+struct ComponentWriteCollector: LeaderComponentVisitor {
   var transaction: Transaction
   var rng: SeededRNG
   var hasWritten = false

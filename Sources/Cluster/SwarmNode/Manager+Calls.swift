@@ -7,25 +7,27 @@ import SwarmModel
 import SwarmStore
 
 /// Identifies a call received over a connection, by the connection and the caller's call number.
-struct RemoteCallID: Comparable, Sendable {
+struct RemoteManagerCallID: Comparable, Sendable {
   var connection: ConnectionID
   var number: UInt64
 
   /// Orders by connection first, so that each connection's calls are adjacent.
-  static func < (a: RemoteCallID, b: RemoteCallID) -> Bool { (a.connection, a.number) < (b.connection, b.number) }
+  static func < (a: RemoteManagerCallID, b: RemoteManagerCallID) -> Bool {
+    (a.connection, a.number) < (b.connection, b.number)
+  }
 }
 
 /// A call that a manager has received and not finished answering.
 struct PendingManagerCall: Sendable {
   /// Where the call's replies are sent.
   enum ReplyDestination: Sendable {
-    case remote(RemoteCallID)
-    case local(LocalCallID)
+    case remote(RemoteManagerCallID)
+    case local(LocalManagerCallID)
   }
 
   var origin: ReplyDestination
-  var call: ManagerCall
-  var caller: CallerIdentity
+  var call: ManagerRPCRequest
+  var caller: RPCCallerIdentity
   /// When the call times out. It matters only while the call waits for a leader.
   var deadline: Instant
   /// The connection to the leader and the call's number on it, once the call has been forwarded.
@@ -42,7 +44,8 @@ extension Manager {
 
   /// Serves a call from this node's own engine, agent or certificate renewer.
   public mutating func serveLocalCall(
-    _ call: ManagerCall, from caller: CallerIdentity, id local: LocalCallID, at now: Instant, rng: inout SeededRNG,
+    _ call: ManagerRPCRequest, from caller: RPCCallerIdentity, id local: LocalManagerCallID, at now: Instant,
+    rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
     acceptCall(call, from: caller, origin: .local(local), at: now, rng: &rng, into: &out)
@@ -50,7 +53,8 @@ extension Manager {
 
   /// Processes a message from another node: a Raft message, a call, a reply or a cancellation.
   public mutating func handleNodeMessage(
-    _ nodeMessage: NodeMessage, on connection: ConnectionID, from ip: String, at now: Instant, rng: inout SeededRNG,
+    _ nodeMessage: InterNodeMessage, on connection: ConnectionID, from ip: String, at now: Instant,
+    rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
     if isRemoved { return }
@@ -59,11 +63,14 @@ extension Manager {
     case .removedFromRaft: leaveRaft(into: &out)
     case .call(let number, let call, var caller):
       if !caller.isForwarded { caller.ip = ip }
-      let origin = PendingManagerCall.ReplyDestination.remote(RemoteCallID(connection: connection, number: number))
+      let origin = PendingManagerCall.ReplyDestination.remote(
+        RemoteManagerCallID(connection: connection, number: number))
       acceptCall(call, from: caller, origin: origin, at: now, rng: &rng, into: &out)
     case .reply(let number, let reply): relayLeaderReply(reply, callNumber: number, into: &out)
     case .cancel(let number):
-      if let ref = remoteCalls[RemoteCallID(connection: connection, number: number)] { cancelCall(ref, into: &out) }
+      if let ref = remoteCalls[RemoteManagerCallID(connection: connection, number: number)] {
+        cancelCall(ref, into: &out)
+      }
     }
     runReadyLoop(at: now, rng: &rng, into: &out)
   }
@@ -71,20 +78,21 @@ extension Manager {
   /// Cancels the calls of an inbound connection that has closed.
   public mutating func cancelCallsOnConnection(_ connection: ConnectionID, into out: inout Outbox<ManagerAction>) {
     for (member, known) in unknownMemberConnections where known == connection { unknownMemberConnections[member] = nil }
-    let first = RemoteCallID(connection: connection, number: 0)
+    let first = RemoteManagerCallID(connection: connection, number: 0)
     let lost = remoteCalls.entries(from: first).prefix { $0.key.connection == connection }
     for (_, ref) in lost { cancelCall(ref, into: &out) }
   }
 
   /// Cancels a call from this node.
-  public mutating func cancelLocalCall(_ local: LocalCallID, into out: inout Outbox<ManagerAction>) {
+  public mutating func cancelLocalCall(_ local: LocalManagerCallID, into out: inout Outbox<ManagerAction>) {
     for (ref, call) in calls {
       if case .local(let known) = call.origin, known == local { cancelCall(ref, into: &out) }
     }
   }
 
   private mutating func acceptCall(
-    _ call: ManagerCall, from caller: CallerIdentity, origin: PendingManagerCall.ReplyDestination, at now: Instant,
+    _ call: ManagerRPCRequest, from caller: RPCCallerIdentity, origin: PendingManagerCall.ReplyDestination,
+    at now: Instant,
     rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
@@ -153,7 +161,7 @@ extension Manager {
         sendReply(to: callID, reply: .refused(ControlError(.permissionDenied, text)), into: &out)
         return
       }
-      if serveLogBrokerCall(call, from: node, callID: callID, into: &out) { break }
+      if tryServeLogBrokerCall(call, from: node, callID: callID, into: &out) { break }
       components?.value.dispatcher.handleAgentCall(
         call, from: node, address: pending.caller.ip, callID: callID, in: store, at: now, rng: &rng)
     case .ca(let call): components?.value.ca.handleRequest(call, callID: callID, in: store)
@@ -163,13 +171,13 @@ extension Manager {
     case .control(let request):
       let view = view
       components?.value.control.submitRequest(
-        callID: ControlCallID(callID.number), request: request, raft: view, in: store, rng: &rng)
+        callID: ControlAPICallID(callID.number), request: request, raft: view, in: store, rng: &rng)
     }
-    flushComponentOutput(at: now, rng: &rng, into: &out)
+    flushLeaderComponentOutput(at: now, rng: &rng, into: &out)
   }
 
   /// Serves an agent's call to the log broker. Returns false for any other call.
-  private mutating func serveLogBrokerCall(
+  private mutating func tryServeLogBrokerCall(
     _ call: DispatcherCall, from node: NodeID, callID: ManagerCallID, into out: inout Outbox<ManagerAction>
   ) -> Bool {
     let session: SessionID
@@ -220,7 +228,7 @@ extension Manager {
   }
 
   /// Sends a reply to the caller that made the call, whether it is on this node or another.
-  mutating func sendReply(to callID: ManagerCallID, reply: ManagerReply, into out: inout Outbox<ManagerAction>) {
+  mutating func sendReply(to callID: ManagerCallID, reply: ManagerRPCReply, into out: inout Outbox<ManagerAction>) {
     guard let pending = calls[callID] else { return }
     switch pending.origin {
     case .remote(let remote):
@@ -235,7 +243,7 @@ extension Manager {
   }
 
   private mutating func relayLeaderReply(
-    _ reply: ManagerReply, callNumber number: UInt64, into out: inout Outbox<ManagerAction>
+    _ reply: ManagerRPCReply, callNumber number: UInt64, into out: inout Outbox<ManagerAction>
   ) {
     if let ref = forwards[number] { sendReply(to: ref, reply: reply, into: &out) }
   }
@@ -267,20 +275,20 @@ extension Manager {
   }
 }
 
-extension ManagerCall {
+extension ManagerRPCRequest {
   /// The error returned for this call if the leader loses leadership while serving it.
   var lostLeadershipError: ControlError {
     switch self {
     case .dispatcher: ControlError(.aborted, "node must disconnect")
     case .ca: ControlError(.aborted, "CA signer is stopped")
-    case .join, .control, .logs: .plain("raft: failed to process the request: node lost leader status")
+    case .join, .control, .logs: .unknownCodeError("raft: failed to process the request: node lost leader status")
     }
   }
 }
 
 extension ControlError {
   /// The error that a manager returns once the swarm has had no leader for more than ten Raft ticks.
-  public static let noLeader = ControlError.plain(
+  public static let noLeader = ControlError.unknownCodeError(
     "The swarm does not have a leader. It's possible that too few managers are online. "
       + "Make sure more than half of the managers are online.")
 }

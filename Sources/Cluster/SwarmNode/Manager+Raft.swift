@@ -21,7 +21,7 @@ struct RaftPeer: Sendable {
   /// When the leader sent the earliest message that this peer has not answered yet.
   var unansweredSince: Instant?
   /// The messages for this peer that are queued until the connection to it is established.
-  var held: [NodeMessage] = []
+  var held: [InterNodeMessage] = []
   /// The Raft vote requests received from this peer that are deferred until a connection to the peer succeeds.
   var heldVotes: [RaftMessage<ManagerLogEntry>] = []
 
@@ -41,12 +41,12 @@ extension Manager {
   /// Processes Raft's `Ready` batches and lets the leader components propose writes. Returns when there is no more
   /// work, or when log records must be written to disk first.
   mutating func runReadyLoop(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
-    flushComponentOutput(at: now, rng: &rng, into: &out)
+    flushLeaderComponentOutput(at: now, rng: &rng, into: &out)
     while unpersisted == nil, !isRemoved {
       if let ready = raft.takeReady() {
         let records = ready.records
         if !records.isEmpty {
-          durable.persist(records)
+          durable.applyWALRecords(records)
           let bytes = RaftWAL.encodedChunks(of: records)
           if ready.mustSync {
             unpersisted = ready
@@ -55,10 +55,10 @@ extension Manager {
           }
           out.post(.appendWithoutSync(bytes))
         }
-        processPersistedReady(ready, at: now, rng: &rng, into: &out)
+        processPersistedRaftReady(ready, at: now, rng: &rng, into: &out)
         continue
       }
-      proposeNextWrite(at: now, rng: &rng, into: &out)
+      proposeNextComponentWrite(at: now, rng: &rng, into: &out)
       if !raft.hasReady { return }
     }
   }
@@ -68,11 +68,11 @@ extension Manager {
   {
     guard let ready = unpersisted else { return }
     unpersisted = nil
-    processPersistedReady(ready, at: now, rng: &rng, into: &out)
+    processPersistedRaftReady(ready, at: now, rng: &rng, into: &out)
     runReadyLoop(at: now, rng: &rng, into: &out)
   }
 
-  private mutating func processPersistedReady(
+  private mutating func processPersistedRaftReady(
     _ ready: RaftReady<ManagerLogEntry>, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
   ) {
     for message in ready.messages { sendRaftMessage(message, at: now, rng: &rng, into: &out) }
@@ -89,7 +89,7 @@ extension Manager {
       leaveRaft(into: &out)
       return
     }
-    if ready.changesMembers { syncPeers(at: now, into: &out) }
+    if ready.changesMembers { updatePeersFromRaftMembership(at: now, into: &out) }
     compactLogIfDue(into: &out)
   }
 
@@ -108,10 +108,10 @@ extension Manager {
     if isOurs { pendingProposal = nil }
     if components != nil {
       updateRoleManagerMembership(after: events)
-      var visitor = CommitDeliveryVisitor(store: store, events: events, writer: writer, now: now, rng: rng)
+      var visitor = ComponentCommitNotifier(store: store, events: events, writer: writer, now: now, rng: rng)
       components?.value.visitAllComponents(with: &visitor)
       rng = visitor.rng
-      flushComponentOutput(at: now, rng: &rng, into: &out)
+      flushLeaderComponentOutput(at: now, rng: &rng, into: &out)
     } else if isOurs && isBootstrapping {
       startLeaderComponents(at: now, rng: &rng, into: &out)
     }
@@ -143,8 +143,8 @@ extension Manager {
     compactionIndex = nil
     let payload = ManagerLogEntry(changes: store.contents)
     guard let snapshot = raft.makeSnapshot(Shared(payload), size: payload.size) else { return }
-    _ = durable.applyRecord(.snapshot(snapshot))
-    raft.compact(to: snapshot)
+    _ = durable.tryApplyRecord(.snapshot(snapshot))
+    raft.compactLogIfSnapshotIsNewer(to: snapshot)
     out.post(.rewriteLog(RaftWAL.encodeFile(durable.records)))
   }
 
@@ -152,7 +152,7 @@ extension Manager {
     if isRemoved { return }
     isRemoved = true
     for call in calls.keys {
-      sendReply(to: call, reply: .refused(.plain("raft: member was removed from the cluster")), into: &out)
+      sendReply(to: call, reply: .refused(.unknownCodeError("raft: member was removed from the cluster")), into: &out)
     }
     components = nil
     out.post(.removed)
@@ -192,7 +192,7 @@ extension Manager {
   }
 
   /// Records the connection that the node has started dialling to a peer.
-  public mutating func recordPeerConnection(_ id: RaftID, on connection: ConnectionID) {
+  public mutating func recordOutboundPeerConnection(_ id: RaftID, on connection: ConnectionID) {
     peers.update(id) { peer in
       peer.isDialling = false
       peer.connection = connection
@@ -244,7 +244,7 @@ extension Manager {
       if peer.isConnected { peer.isActive = true }
     }
     if isKnown == nil { unknownMemberConnections[message.from] = connection }
-    switch raft.disposition(of: message) {
+    switch raft.handlingDecision(for: message) {
     case .step:
       if case .heartbeat(let commit) = message.kind, message.term >= raft.status.term, commit > raft.status.lastIndex {
         let cause = "tocommit(\(commit)) is out of range [lastIndex(\(raft.status.lastIndex))]. "
@@ -268,7 +268,7 @@ extension Manager {
   }
 
   /// Marks a peer unreachable after 2 s of unanswered messages. It becomes reachable again when it sends a message.
-  mutating func markSilentPeersUnreachable(at now: Instant) {
+  mutating func markUnresponsivePeersUnreachable(at now: Instant) {
     for (id, peer) in peers {
       guard let since = peer.unansweredSince else { continue }
       if !raft.isLeader {
@@ -280,7 +280,7 @@ extension Manager {
   }
 
   /// Updates `peers` to match the other Raft members, and closes the connections to those that have left.
-  mutating func syncPeers(at now: Instant, into out: inout Outbox<ManagerAction>) {
+  mutating func updatePeersFromRaftMembership(at now: Instant, into out: inout Outbox<ManagerAction>) {
     var present = SortedMap<RaftID, Bool>()
     for member in raft.members.members where member.id != raft.id {
       guard let info = member.payload?.value.member else { continue }
@@ -318,7 +318,8 @@ extension Manager {
       if let progress = raft.progress(of: known), progress.match > 0 {
         _ = raft.step(.proposeChange(RaftMembershipChange(.remove, known), nil, size: 16), at: now, rng: &rng)
         sendReply(
-          to: callID, reply: .refused(.plain("raft: the member that this node was has yet to be removed")), into: &out)
+          to: callID, reply: .refused(.unknownCodeError("raft: the member that this node was has yet to be removed")),
+          into: &out)
         runReadyLoop(at: now, rng: &rng, into: &out)
         return
       }
@@ -337,7 +338,7 @@ extension Manager {
 
   /// Handles the result of the leader's test connection to a joining manager. If `refusal` is nil, the node was
   /// reachable and is proposed as a Raft member; otherwise the join is rejected.
-  public mutating func handleProbeResult(
+  public mutating func handleJoinProbeResult(
     for callID: ManagerCallID, refusal: APIError?, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
@@ -364,10 +365,12 @@ extension Manager {
     case .appended(let index, _): joinsInFlight[index] = callID
     case .replaced:
       // Another change is not applied yet; the joiner tries again.
-      sendReply(to: callID, reply: .refused(.plain("raft: propose configuration change refused")), into: &out)
+      sendReply(
+        to: callID, reply: .refused(.unknownCodeError("raft: propose configuration change refused")), into: &out)
     case .dropped, .accepted:
       sendReply(
-        to: callID, reply: .refused(.plain("raft: failed to process the request: node lost leader status")), into: &out)
+        to: callID, reply: .refused(.unknownCodeError("raft: failed to process the request: node lost leader status")),
+        into: &out)
     }
   }
 
@@ -382,7 +385,7 @@ extension Manager {
     for (ref, deadline) in probes where deadline <= now {
       probes[ref] = nil
       let text = "could not connect to prospective new cluster member using its advertised address: "
-      sendReply(to: ref, reply: .refused(.plain(text + "context deadline exceeded")), into: &out)
+      sendReply(to: ref, reply: .refused(.unknownCodeError(text + "context deadline exceeded")), into: &out)
     }
   }
 }

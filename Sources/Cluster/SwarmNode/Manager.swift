@@ -34,7 +34,7 @@ public struct Manager: Sendable {
   /// Whether this manager has been elected and has proposed its initial (bootstrap) entry, which is not committed yet.
   /// The leader components start when it commits.
   var isBootstrapping = false
-  var bootstrap: SwarmBootstrap
+  var bootstrap: InitialSwarmObjects
   var pendingProposal: PendingProposal?
   var lastPart = LeaderComponents.count - 1
   /// The illegal task state transitions that this manager's components have attempted, for the invariant checker. Only
@@ -47,7 +47,7 @@ public struct Manager: Sendable {
   var unknownMemberConnections = SortedMap<RaftID, ConnectionID>()
   var calls = SortedMap<ManagerCallID, PendingManagerCall>()
   /// The pending calls that arrived over connections.
-  var remoteCalls = SortedMap<RemoteCallID, ManagerCallID>()
+  var remoteCalls = SortedMap<RemoteManagerCallID, ManagerCallID>()
   var forwards = SortedMap<UInt64, ManagerCallID>()
   var lastNumber: UInt64 = 0
   var waitingForLeader: [ManagerCallID] = []
@@ -62,7 +62,7 @@ public struct Manager: Sendable {
   /// Whether this member has been removed from Raft and is waiting to be stopped.
   public internal(set) var isRemoved = false
   /// Which variant of the rolling update algorithm this manager runs while it is the leader.
-  var updateBehavior = RollingUpdateFidelity.lifelike
+  var updateBehavior = RollingUpdateRealismLevel.lifelike
   var taskLimit: Int = InputLimits.tasks
   /// The Raft log index at which to take a snapshot, once entries have been applied that far. It is set only when the
   /// manager restarts with a long log.
@@ -82,7 +82,7 @@ public struct Manager: Sendable {
 
   /// Creates the first manager of a new swarm.
   public static func makeForNewSwarm(
-    node: NodeID, addr: String, bootstrap: SwarmBootstrap, at now: Instant, rng: inout SeededRNG
+    node: NodeID, addr: String, bootstrap: InitialSwarmObjects, at now: Instant, rng: inout SeededRNG
   ) -> Manager {
     let member = ManagerLogEntry(member: ManagerPeer(node: node, addr: addr))
     let id = RaftID(drawnFrom: &rng)
@@ -97,7 +97,7 @@ public struct Manager: Sendable {
   ) -> Manager {
     let raft = RaftNode.makeJoiningMember(id, members: members, at: now, rng: &rng)
     return Manager(
-      node: node, addr: addr, raft: raft, durable: RaftPersistedState(owner: id), bootstrap: SwarmBootstrap())
+      node: node, addr: addr, raft: raft, durable: RaftPersistedState(owner: id), bootstrap: InitialSwarmObjects())
   }
 
   /// Creates a manager that restarts from its persisted Raft state.
@@ -105,7 +105,7 @@ public struct Manager: Sendable {
     node: NodeID, addr: String, durable: RaftPersistedState<ManagerLogEntry>, at now: Instant, rng: inout SeededRNG
   ) -> Manager {
     let raft = RaftNode(restarting: durable, at: now, rng: &rng)
-    var manager = Manager(node: node, addr: addr, raft: raft, durable: durable, bootstrap: SwarmBootstrap())
+    var manager = Manager(node: node, addr: addr, raft: raft, durable: durable, bootstrap: InitialSwarmObjects())
     if let snapshot = durable.snapshot { manager.loadSnapshot(snapshot) }
     if durable.entries.reduce(0, { $0 + $1.size }) > longLogBytes { manager.compactionIndex = durable.commit }
     return manager
@@ -113,7 +113,7 @@ public struct Manager: Sendable {
 
   private init(
     node: NodeID, addr: String, raft: RaftNode<ManagerLogEntry>, durable: RaftPersistedState<ManagerLogEntry>,
-    bootstrap: SwarmBootstrap
+    bootstrap: InitialSwarmObjects
   ) {
     self.node = node
     self.addr = addr
@@ -185,7 +185,7 @@ public struct Manager: Sendable {
 
   /// Starts the manager. A founding member campaigns immediately; others connect to their peers.
   public mutating func start(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
-    syncPeers(at: now, into: &out)
+    updatePeersFromRaftMembership(at: now, into: &out)
     runReadyLoop(at: now, rng: &rng, into: &out)
   }
 
@@ -194,7 +194,7 @@ public struct Manager: Sendable {
     if isRemoved { return }
     if let due = raft.nextDeadline, due <= now {
       _ = raft.step(.wake, at: now, rng: &rng)
-      markSilentPeersUnreachable(at: now)
+      markUnresponsivePeersUnreachable(at: now)
       expireJoinProbes(at: now, into: &out)
     }
     if let due = forwardDeadline, due <= now { expireForwardedCalls(at: now, into: &out) }
@@ -204,7 +204,7 @@ public struct Manager: Sendable {
         let view = view
         components?.value.roles.view = view
       }
-      var visitor = ComponentDeadlineVisitor(store: store, now: now, rng: rng)
+      var visitor = DueLeaderComponentWaker(store: store, now: now, rng: rng)
       components?.value.visitAllComponents(with: &visitor)
       rng = visitor.rng
     }
@@ -214,20 +214,21 @@ public struct Manager: Sendable {
   // MARK: Writing
 
   /// Lets the next leader component with pending changes propose them, unless a proposal is in progress.
-  mutating func proposeNextWrite(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
+  mutating func proposeNextComponentWrite(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>)
+  {
     guard pendingProposal == nil, raft.isReadyForProposals else { return }
     if components == nil {
-      if !isBootstrapping { proposeBootstrap(at: now, rng: &rng, into: &out) }
+      if !isBootstrapping { proposeLeaderBootstrapEntry(at: now, rng: &rng, into: &out) }
       return
     }
     for step in 1...LeaderComponents.count {
       let index = (lastPart + step) % LeaderComponents.count
       guard components?.value.hasPendingWrites(componentAt: index) == true else { continue }
       let transaction = Transaction(store, version: raft.status.committed, at: now)
-      var visitor = PendingWriteVisitor(transaction: transaction, rng: rng)
+      var visitor = ComponentWriteCollector(transaction: transaction, rng: rng)
       components?.value.visitComponent(at: index, with: &visitor)
       rng = visitor.rng
-      for error in components?.value.allocator.takeFailures() ?? [] { out.post(.log(error)) }
+      for error in components?.value.allocator.takeAllocationFailures() ?? [] { out.post(.log(error)) }
       if !visitor.transaction.refused.isEmpty && rejectedTaskWrites.count < Manager.rejectedTaskWriteLimit {
         rejectedTaskWrites += visitor.transaction.refused
       }
@@ -236,10 +237,10 @@ public struct Manager: Sendable {
       proposeStoreChanges(visitor.transaction.changes, componentIndex: index, at: now, rng: &rng)
       break
     }
-    flushComponentOutput(at: now, rng: &rng, into: &out)
+    flushLeaderComponentOutput(at: now, rng: &rng, into: &out)
   }
 
-  private mutating func proposeBootstrap(
+  private mutating func proposeLeaderBootstrapEntry(
     at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
   ) {
     isBootstrapping = true
@@ -269,13 +270,13 @@ public struct Manager: Sendable {
     fresh.control.showsDefaultPool = !bootstrap.hasEmptyPools
     fresh.control.taskLimit = taskLimit
     fresh.dispatcher.updateManagers(members, at: now)
-    var visitor = ComponentStartVisitor(store: store, now: now, rng: rng)
+    var visitor = LeaderComponentStarter(store: store, now: now, rng: rng)
     fresh.visitAllComponents(with: &visitor)
     rng = visitor.rng
     components = CopyOnWriteBox(fresh)
     out.post(.leadershipChanged(isLeading: true))
     retryCallsAwaitingLeader(at: now, rng: &rng, into: &out)
-    proposeNextWrite(at: now, rng: &rng, into: &out)
+    proposeNextComponentWrite(at: now, rng: &rng, into: &out)
   }
 
   /// Stops the leader components after leadership is lost, and fails the calls that they were serving.
@@ -293,7 +294,8 @@ public struct Manager: Sendable {
   }
 
   /// Sends the leader components' pending replies and performs their membership changes.
-  mutating func flushComponentOutput(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
+  mutating func flushLeaderComponentOutput(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>)
+  {
     guard components != nil else { return }
     for (ref, reply) in components?.value.dispatcher.drainReplies() ?? [] {
       sendReply(to: ref, reply: .dispatcher(reply), into: &out)
@@ -308,10 +310,14 @@ public struct Manager: Sendable {
     for reply in components?.value.control.takeResponses() ?? [] {
       sendReply(to: ManagerCallID(reply.id.raw), reply: .control(reply.result), into: &out)
     }
-    for order in components?.value.roles.drainActions() ?? [] { performRoleAction(order, at: now, rng: &rng) }
+    for order in components?.value.roles.drainActions() ?? [] {
+      performRoleManagerRaftAction(order, at: now, rng: &rng)
+    }
   }
 
-  private mutating func performRoleAction(_ action: RoleManager.RaftAction, at now: Instant, rng: inout SeededRNG) {
+  private mutating func performRoleManagerRaftAction(
+    _ action: RoleManager.RaftAction, at now: Instant, rng: inout SeededRNG
+  ) {
     switch action {
     case .removeMember(let node):
       guard let member = raftID(of: node) else { return }
@@ -328,11 +334,11 @@ public struct Manager: Sendable {
 /// An action that a manager asks its node to perform.
 public enum ManagerAction: Sendable {
   /// Send a message on a connection.
-  case send(ConnectionID, NodeMessage)
+  case send(ConnectionID, InterNodeMessage)
   /// Connect to a Raft peer. The connection carries Raft messages and forwarded calls. The node reports the result by
   /// calling `handlePeerConnected` or `handlePeerDisconnected`.
   case dialPeer(RaftID, addr: String)
-  /// Connect to a joining manager to check that it is reachable; `handleProbeResult` follows.
+  /// Connect to a joining manager to check that it is reachable; `handleJoinProbeResult` follows.
   case probe(ManagerCallID, addr: String)
   /// Close a connection.
   case close(ConnectionID)
@@ -343,7 +349,7 @@ public enum ManagerAction: Sendable {
   /// Replace the log on disk with these bytes.
   case rewriteLog([UInt8])
   /// Deliver a reply to a call from this node.
-  indirect case answer(LocalCallID, ManagerReply)
+  indirect case answer(LocalManagerCallID, ManagerRPCReply)
   /// The cluster store has changed; the node may report the change in its event stream.
   case changed(StoreEvent)
   /// This manager has gained or lost leadership.
@@ -357,7 +363,7 @@ public enum ManagerAction: Sendable {
 }
 
 /// Identifies a call that comes from the manager's own node.
-public enum LocalCallID: Hashable, Sendable {
+public enum LocalManagerCallID: Hashable, Sendable {
   /// A call from the agent, by call number.
   case agent(UInt64)
   /// A call from the certificate renewer, by call number.

@@ -74,13 +74,13 @@ struct NodePrivateKeys: Sendable, Archivable {
 extension SwarmNode {
   mutating func saveIdentity() {
     guard let identity = swarm?.identity else { return }
-    disk.replace(SwarmNode.identityFile, with: [identity.archived()])
+    disk.replaceFileContents(SwarmNode.identityFile, with: [identity.archived()])
     disk.sync(SwarmNode.identityFile)
   }
 
-  mutating func saveSecrets() {
+  mutating func savePrivateKeysToDisk() {
     guard let member = swarm else { return }
-    disk.replace(SwarmNode.secretsFile, with: [member.secrets.encodeFile(lockedBy: member.lockKey)])
+    disk.replaceFileContents(SwarmNode.secretsFile, with: [member.secrets.encodeFile(lockedBy: member.lockKey)])
     disk.sync(SwarmNode.secretsFile)
   }
 
@@ -94,11 +94,11 @@ extension SwarmNode {
     } else if member.lockKey == nil {
       swarm?.secrets.dataKey = rng.bytes(32)
     }
-    saveSecrets()
+    savePrivateKeysToDisk()
     let secrets = swarm?.secrets ?? NodePrivateKeys()
     if secrets.dataKey == member.secrets.dataKey || records.isEmpty { return }
     // The record count is preserved, so that a sync in progress still covers the right records.
-    disk.replace(SwarmNode.walFile, with: records.map(secrets.encryptRecord))
+    disk.replaceFileContents(SwarmNode.walFile, with: records.map(secrets.encryptRecord))
     disk.sync(SwarmNode.walFile)
   }
 
@@ -115,7 +115,7 @@ extension SwarmNode {
 
   /// Replaces the whole Raft log on disk.
   mutating func writeWAL(_ bytes: [UInt8]) {
-    disk.replace(SwarmNode.walFile, with: [encryptRecord(bytes)])
+    disk.replaceFileContents(SwarmNode.walFile, with: [encryptRecord(bytes)])
     disk.sync(SwarmNode.walFile)
   }
 

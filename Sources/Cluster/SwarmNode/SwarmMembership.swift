@@ -26,7 +26,7 @@ struct SwarmMembership: Sendable {
     /// When to retry joining the Raft cluster, or when the current attempt times out.
     var deadline: Instant?
     /// The messages that other managers sent before Raft started; they are delivered once it has.
-    var early: [(connection: ConnectionID, wire: NodeMessage)] = []
+    var early: [(connection: ConnectionID, wire: InterNodeMessage)] = []
   }
 
   static let forcedRenewalDelay = Duration.milliseconds(500)
@@ -103,7 +103,7 @@ struct SwarmMembership: Sendable {
   var lockKey: UnlockKey?
   var knownManagers: [ManagerPeer] = []
   /// The attachments of standalone containers to swarm networks.
-  var standaloneAttachments: [StandaloneAttachment] = []
+  var standaloneAttachments: [StandaloneNetworkAttachment] = []
 
   /// Whether the node accepts connections as a manager.
   var isServing: Bool { manager != nil || raftJoin != nil }

@@ -8,9 +8,9 @@ extension SwarmNode {
   /// changes, or when the machine receives another machine's swarm directory.
   static let addressFile: String = "address"
 
-  mutating func startListening() { for address in listenAddresses { uplink.listen(at: address) } }
+  mutating func startListeningOnManagerPort() { for address in listenAddresses { uplink.listen(at: address) } }
 
-  mutating func stopListening() { for address in listenAddresses { uplink.stopListening(at: address) } }
+  mutating func stopListeningOnManagerPort() { for address in listenAddresses { uplink.stopListening(at: address) } }
 
   private var listenAddresses: [NetAddress] {
     guard let identity = swarm?.identity, let first = NetAddress(identity.listenAddr, defaultPort: Self.managerPort)
@@ -25,24 +25,24 @@ extension SwarmNode {
 
   /// Changes the machine's IP address, which closes its connections. The node keeps advertising the old address.
   public mutating func changeAddress(to address: IPv4Address, at now: Instant) {
-    stopListening()
+    stopListeningOnManagerPort()
     ip = address.description
     engine.config.address = address
-    saveAddress()
-    if swarm?.isServing == true { startListening() }
+    saveIPAddressToDisk()
+    if swarm?.isServing == true { startListeningOnManagerPort() }
     for connection in connectionPurposes.keys {
       uplink.close(connection)
       handleConnectionLost(connection, because: nil, at: now)
     }
   }
 
-  mutating func saveAddress() {
-    disk.replace(Self.addressFile, with: [Array(ip.utf8)])
+  mutating func saveIPAddressToDisk() {
+    disk.replaceFileContents(Self.addressFile, with: [Array(ip.utf8)])
     disk.sync(Self.addressFile)
   }
 }
 
-extension PersistedNode {
+extension PersistedNodeState {
   /// The IP address saved on the machine's disk, which may differ from the address first assigned to it; nil if none
   /// was saved.
   public var address: String? {
@@ -50,7 +50,7 @@ extension PersistedNode {
   }
 
   /// Returns whether a shell on the machine would see the same files on this disk as on the earlier copy `old`.
-  public func showsSameFiles(as old: PersistedNode) -> Bool {
-    files.isUntouched(since: old.files) && engine.showsSameFiles(as: old.engine)
+  public func hasSameShellVisibleFiles(as old: PersistedNodeState) -> Bool {
+    files.isUnmodified(since: old.files) && engine.hasSameVisibleFiles(as: old.engine)
   }
 }

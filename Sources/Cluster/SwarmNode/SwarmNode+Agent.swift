@@ -44,7 +44,7 @@ extension SwarmNode {
     case .call(.status, let call): sendStatusReport(call, at: now)
     case .call(let activity, let call): callDispatcher(kind: activity, call: call, at: now)
     case .disconnect:
-      logFailedSession(at: now)
+      logAgentSessionFailure(at: now)
       disconnectAgent(at: now)
     case .log(let error): journal.appendEntry(error, at: now)
     case .registered: becomeActiveIfReady(at: now)
@@ -53,7 +53,7 @@ extension SwarmNode {
       disk.append(bytes, to: SwarmNode.tasksFile)
       disk.sync(SwarmNode.tasksFile)
     case .rewriteRecords(let records):
-      disk.replace(SwarmNode.tasksFile, with: records)
+      disk.replaceFileContents(SwarmNode.tasksFile, with: records)
       disk.sync(SwarmNode.tasksFile)
     case .forwardEngineNotice(let notice): notices.append(notice)
     }
@@ -102,7 +102,7 @@ extension SwarmNode {
     swarm?.lastCall += 1
     let number = swarm?.lastCall ?? 0
     swarm?.agentCalls[number] = callKind
-    let caller = CallerIdentity(node: nodeID, ip: advertisedIP)
+    let caller = RPCCallerIdentity(node: nodeID, ip: advertisedIP)
     switch channel {
     case .remote(let connection, _):
       uplink.send(.call(number, .dispatcher(call), caller), on: connection)
@@ -114,7 +114,7 @@ extension SwarmNode {
     }
   }
 
-  private mutating func logFailedSession(at now: Instant) {
+  private mutating func logAgentSessionFailure(at now: Instant) {
     let cause = swarm?.sessionError.take() ?? "rpc error: code = DeadlineExceeded desc = context deadline exceeded"
     let backoff = swarm?.agent?.session.backoff ?? .zero
     journal.appendEntry(LoggedError("agent: session failed", cause: cause, fields: " backoff=\(backoff)"), at: now)
@@ -137,7 +137,7 @@ extension SwarmNode {
     failRequestsSentViaAgent()
   }
 
-  mutating func deliverAgentReply(_ reply: ManagerReply, callNumber number: UInt64, at now: Instant) {
+  mutating func deliverAgentReply(_ reply: ManagerRPCReply, callNumber number: UInt64, at now: Instant) {
     guard let activity = swarm?.agentCalls[number] else { return deliverControlReply(reply, callNumber: number) }
     if reply.isLast { swarm?.agentCalls[number] = nil }
     var news = Outbox<AgentSession.Action>()
@@ -203,7 +203,7 @@ extension SwarmNode {
       swarm?.waiting = nil
       completions.append((waiting, .swarm(.success(node))))
     }
-    releaseStaleAttachments(at: now)
+    releaseStaleNetworkAttachments(at: now)
   }
 
   mutating func runDueSwarmTimers(at now: Instant) {

@@ -6,7 +6,7 @@ import SwarmManager
 import SwarmModel
 
 /// The attachment of a standalone container to a swarm network.
-public struct StandaloneAttachment: Sendable, Equatable {
+public struct StandaloneNetworkAttachment: Sendable, Equatable {
   /// The attached container.
   public private(set) var container = ContainerID()
   /// The swarm network.
@@ -21,7 +21,7 @@ public struct StandaloneAttachment: Sendable, Equatable {
   }
 }
 
-extension StandaloneAttachment: Archivable {
+extension StandaloneNetworkAttachment: Archivable {
   /// Creates an empty value to decode into.
   public init() {}
   /// Archives the container, network and task IDs.
@@ -44,42 +44,42 @@ extension SwarmNode {
   private static let releaseRequestID = RequestID(.max)
 
   /// Records a container's attachment, which is released when the container stops.
-  public mutating func addAttachment(_ attachment: StandaloneAttachment) {
+  public mutating func addStandaloneNetworkAttachment(_ attachment: StandaloneNetworkAttachment) {
     swarm?.standaloneAttachments.append(attachment)
-    saveAttachments()
+    saveStandaloneNetworkAttachments()
   }
 
   /// Releases a container's attachment to one network, or to all networks if `network` is nil.
-  public mutating func releaseAttachments(
+  public mutating func releaseNetworkAttachments(
     of container: ContainerID, on network: EngineNetworkID? = nil, at now: Instant
   ) {
-    releaseAndDetach(
+    releaseNetworkAttachments(
       standaloneAttachments.filter { $0.container == container && (network == nil || $0.network == network) }, at: now)
   }
 
-  mutating func releaseAttachments(after notice: EngineNotice, at now: Instant) {
+  mutating func releaseNetworkAttachments(after notice: EngineClientNotification, at now: Instant) {
     switch notice {
     case .died(let id, _):
-      if engine.container(id)?.state.status != .restarting { releaseAttachments(of: id, at: now) }
-    case .removed(let id): releaseAttachments(of: id, at: now)
+      if engine.container(id)?.state.status != .restarting { releaseNetworkAttachments(of: id, at: now) }
+    case .removed(let id): releaseNetworkAttachments(of: id, at: now)
     default: break
     }
   }
 
   /// Releases the attachments of containers that stopped before the node became active.
-  mutating func releaseStaleAttachments(at now: Instant) {
+  mutating func releaseStaleNetworkAttachments(at now: Instant) {
     let left = standaloneAttachments.filter { attachment in
       guard let container = engine.container(attachment.container) else { return true }
       let isUp = container.endpoints.contains { $0.network == attachment.network && $0.isUp }
       return !isUp && container.state.status != .restarting
     }
-    releaseAndDetach(left, at: now)
+    releaseNetworkAttachments(left, at: now)
   }
 
-  private mutating func releaseAndDetach(_ attachments: [StandaloneAttachment], at now: Instant) {
+  private mutating func releaseNetworkAttachments(_ attachments: [StandaloneNetworkAttachment], at now: Instant) {
     guard !attachments.isEmpty, localState == .active, let own = nodeID else { return }
     swarm?.standaloneAttachments.removeAll(where: attachments.contains)
-    saveAttachments()
+    saveStandaloneNetworkAttachments()
     for attachment in attachments {
       sendControlRequestAsNode(
         .detachNetwork(attachment: attachment.attachment, node: own), for: SwarmNode.releaseRequestID, at: now)
@@ -92,18 +92,18 @@ extension SwarmNode {
     }
   }
 
-  private var standaloneAttachments: [StandaloneAttachment] { swarm?.standaloneAttachments ?? [] }
+  private var standaloneAttachments: [StandaloneNetworkAttachment] { swarm?.standaloneAttachments ?? [] }
 
   // MARK: Disk
 
-  mutating func loadAttachments() {
+  mutating func loadStandaloneNetworkAttachments() {
     swarm?.standaloneAttachments = disk.records(inFile: SwarmNode.attachmentsFile).compactMap {
-      StandaloneAttachment(archived: $0)
+      StandaloneNetworkAttachment(archived: $0)
     }
   }
 
-  private mutating func saveAttachments() {
-    disk.replace(SwarmNode.attachmentsFile, with: standaloneAttachments.map { $0.archived() })
+  private mutating func saveStandaloneNetworkAttachments() {
+    disk.replaceFileContents(SwarmNode.attachmentsFile, with: standaloneAttachments.map { $0.archived() })
     disk.sync(SwarmNode.attachmentsFile)
   }
 }

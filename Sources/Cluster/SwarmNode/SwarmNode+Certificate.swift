@@ -45,7 +45,7 @@ extension SwarmNode {
     switch action {
     case .connect: connectToCA(at: now, into: &actions)
     case .call(let call):
-      let caller = CallerIdentity(node: nodeID, ip: advertisedIP)
+      let caller = RPCCallerIdentity(node: nodeID, ip: advertisedIP)
       swarm?.lastCall += 1
       let number = swarm?.lastCall ?? 0
       switch swarm?.certificateChannel {
@@ -95,7 +95,7 @@ extension SwarmNode {
     swarm?.certificateChannel = nil
   }
 
-  mutating func deliverCertificateReply(_ reply: ManagerReply, at now: Instant) {
+  mutating func deliverCertificateReply(_ reply: ManagerRPCReply, at now: Instant) {
     var actions = Outbox<CertificateRequester.Action>()
     switch reply {
     case .ca(.root) where isRootCAOutsideValidity(at: now):
@@ -138,7 +138,7 @@ extension SwarmNode {
     swarm?.identity = identity
     swarm?.secrets.certificateKey = key
     saveIdentity()
-    saveSecrets()
+    savePrivateKeysToDisk()
     // A worker stores nothing that needs autolock.
     if certificate.role == .worker { setUnlockKey(nil) }
     updateDescription(at: now)

@@ -10,7 +10,7 @@ import SwarmWorker
 /// Routes connection events to the component that each connection belongs to.
 extension SwarmNode {
   /// Returns whether this node's certificate has expired, so that it can neither make nor accept connections.
-  func isCertificateExpired(at now: Instant) -> Bool {
+  func isOwnCertificateExpired(at now: Instant) -> Bool {
     if let end = swarm?.identity?.certificate.notAfter { end < now } else { false }
   }
 
@@ -28,7 +28,7 @@ extension SwarmNode {
   }
 
   mutating func handleConnected(_ connection: ConnectionID, at now: Instant) {
-    if isCertificateExpired(at: now) || clockSkewInvalidatesCertificates(at: now) {
+    if isOwnCertificateExpired(at: now) || clockSkewInvalidatesCertificates(at: now) {
       // The TLS handshake fails if a certificate is outside its validity period.
       uplink.close(connection)
       handleConnectionLost(connection, because: nil, at: now)
@@ -43,7 +43,7 @@ extension SwarmNode {
     case .probe(let ref, _):
       connectionPurposes[connection] = nil
       uplink.close(connection)
-      reportProbeResult(for: ref, refusal: nil, at: now)
+      reportJoinProbeResultToManager(for: ref, refusal: nil, at: now)
     case .agent:
       var actions = Outbox<AgentAction>()
       swarm?.agent?.handleConnected(at: now, into: &actions)
@@ -71,7 +71,7 @@ extension SwarmNode {
       swarm?.manager?.value.handlePeerDisconnected(connection, at: now, rng: &rng, into: &out)
       performManagerActions(&out, at: now)
     case .probe(let ref, let addr):
-      reportProbeResult(for: ref, refusal: makeDialError(address: addr, failure: failure), at: now)
+      reportJoinProbeResultToManager(for: ref, refusal: makeDialError(address: addr, failure: failure), at: now)
     case .agent(let peer):
       let refusal = makeDialError(address: peer.addr, failure: failure)
       swarm?.sessionError = refusal.message
@@ -89,12 +89,12 @@ extension SwarmNode {
   }
 
   mutating func handleNodeMessage(
-    _ message: NodeMessage, on connection: ConnectionID, at now: Instant
+    _ message: InterNodeMessage, on connection: ConnectionID, at now: Instant
   ) {
     switch connectionPurposes[connection] {
     case nil, .probe: break
     case .inbound(let ip):
-      if isCertificateExpired(at: now) {
+      if isOwnCertificateExpired(at: now) {
         uplink.close(connection)
         handleConnectionLost(connection, because: nil, at: now)
         return
@@ -118,18 +118,18 @@ extension SwarmNode {
   }
 
   private mutating func deliverToManager(
-    _ message: NodeMessage, on connection: ConnectionID, from ip: String, at now: Instant
+    _ message: InterNodeMessage, on connection: ConnectionID, from ip: String, at now: Instant
   ) {
     var out = Outbox<ManagerAction>()
     swarm?.manager?.value.handleNodeMessage(message, on: connection, from: ip, at: now, rng: &rng, into: &out)
     performManagerActions(&out, at: now)
   }
 
-  private mutating func reportProbeResult(
+  private mutating func reportJoinProbeResultToManager(
     for callID: ManagerCallID, refusal: APIError?, at now: Instant
   ) {
     var out = Outbox<ManagerAction>()
-    swarm?.manager?.value.handleProbeResult(for: callID, refusal: refusal, at: now, rng: &rng, into: &out)
+    swarm?.manager?.value.handleJoinProbeResult(for: callID, refusal: refusal, at: now, rng: &rng, into: &out)
     performManagerActions(&out, at: now)
   }
 

@@ -13,11 +13,11 @@ extension SwarmNode {
   /// Runs a change on the engine, and delivers the resulting engine events to the agent and to pending requests.
   ///
   /// An error is rethrown; events emitted before it are still delivered.
-  public mutating func changeEngine<Result, Refusal: Error>(
+  public mutating func mutateEngineAndDeliverEvents<Result, Refusal: Error>(
     at now: Instant,
-    _ change: (inout Engine, inout Outbox<EngineNotice>) throws(Refusal) -> Result
+    _ change: (inout Engine, inout Outbox<EngineClientNotification>) throws(Refusal) -> Result
   ) throws(Refusal) -> Result {
-    var out = Outbox<EngineNotice>()
+    var out = Outbox<EngineClientNotification>()
     defer { deliverEngineNotices(&out, at: now) }
     // The error for a missing network depends on whether the engine is in a swarm.
     engine.isInSwarm = swarm != nil
@@ -25,7 +25,7 @@ extension SwarmNode {
   }
 
   /// Removes and returns the actions that this simulated engine has queued for the real Docker engine to perform.
-  public mutating func drainRealEngineActions() -> [RealEngineAction] { engine.drainRealActions() }
+  public mutating func drainRealEngineActions() -> [RealDockerEngineRequest] { engine.drainRealDockerRequests() }
 
   /// The node's own network attachments, as last reported to its agent.
   public var ownAttachments: [NetworkAttachment] { swarm?.agent?.attachments ?? [] }
@@ -35,7 +35,7 @@ extension SwarmNode {
   ///
   /// Source: moby/swarmkit `agent/resource.go`, `manager/resourceapi/allocator.go`.
   public mutating func sendControlRequestAsNode(
-    _ request: ControlRequest, for id: RequestID, at now: Instant
+    _ request: ControlAPIRequest, for id: RequestID, at now: Instant
   ) {
     if swarm?.manager != nil {
       sendControlRequest(request, for: id, at: now)
@@ -48,11 +48,11 @@ extension SwarmNode {
     swarm?.lastCall += 1
     let number = swarm?.lastCall ?? 0
     swarm?.requestCalls[number] = id
-    let caller = CallerIdentity(node: nodeID, ip: advertisedIP)
+    let caller = RPCCallerIdentity(node: nodeID, ip: advertisedIP)
     uplink.send(.call(number, .control(request), caller), on: connection)
   }
 
-  mutating func deliverControlReply(_ reply: ManagerReply, callNumber number: UInt64) {
+  mutating func deliverControlReply(_ reply: ManagerRPCReply, callNumber number: UInt64) {
     guard let id = swarm?.requestCalls.removeValue(number) else { return }
     switch reply {
     case .control(let result): completions.append((id, .control(result)))
@@ -72,5 +72,5 @@ extension SwarmNode {
 
 extension SwarmNode {
   /// Changes files on the engine's disk. This emits no events, so it also works while the node is down.
-  public mutating func changeFiles<Result>(_ change: (inout Engine) -> Result) -> Result { change(&engine) }
+  public mutating func modifyFilesOnEngineDisk<Result>(_ change: (inout Engine) -> Result) -> Result { change(&engine) }
 }

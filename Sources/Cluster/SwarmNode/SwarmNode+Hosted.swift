@@ -6,7 +6,7 @@ import SwarmManager
 import SwarmModel
 
 /// An event from the host, for a node that runs as a `dockerd` process on the user's machine.
-public enum HostedDaemonEvent: Sendable {
+public enum DockerdHostEvent: Sendable {
   /// The daemon has read its configuration again.
   case reloaded(DaemonFlags)
   /// The manager's port could not be bound, for this reason.
@@ -17,7 +17,7 @@ public enum HostedDaemonEvent: Sendable {
   /// A container's process has received the named signal.
   case signal(String, process: Int)
   /// The daemon has discovered a legacy Docker plugin on the host.
-  case found(LegacyPlugin)
+  case found(LegacyDockerPlugin)
 }
 
 /// A node's TLS credentials: its certificate, trust root and private key.
@@ -35,7 +35,7 @@ public struct NodeCredentials: Sendable, Equatable {
 /// Support for a node that runs as a `dockerd` process on the user's machine.
 extension SwarmNode {
   /// The settings of a node that runs as a `dockerd` process on the user's machine; nil for a simulated machine.
-  public var hosted: HostedDaemonSettings? { engine.config.daemon.hosted }
+  public var hosted: DaemonProcessSettings? { engine.config.daemon.hosted }
 
   /// The address on which the node's manager listens; nil if it is not listening.
   public var managerAddress: NetAddress? {
@@ -52,7 +52,7 @@ extension SwarmNode {
   }
 
   /// Applies an event from the host machine: a config reload, a bind failure, a process event or a new plugin.
-  public mutating func handleHostEvent(_ hostEvent: HostedDaemonEvent, at now: Instant) {
+  public mutating func handleHostEvent(_ hostEvent: DockerdHostEvent, at now: Instant) {
     if !isUp { return }
     switch hostEvent {
     case .reloaded(let flags):
@@ -61,12 +61,14 @@ extension SwarmNode {
       let labels = JSON.array(flags.labels.map(JSON.string)).text
       let event = EngineEvent(
         .daemon, "reload", actor: hosted?.id ?? "", attributes: [("labels", labels), ("name", hostname)], at: now)
-      changeEngine(at: now) { engine, out in engine.recordEvent(event, into: &out) }
+      mutateEngineAndDeliverEvents(at: now) { engine, out in engine.recordEvent(event, into: &out) }
       updateDescription(at: now)
     case .cannotListen(let reason): handleListenFailure(reason, at: now)
     case .spareProcess(let pid): engine.sparePID = pid
     case .signal(let name, let pid):
-      changeEngine(at: now) { engine, out in engine.sendHostSignal(named: name, toPID: pid, at: now, into: &out) }
+      mutateEngineAndDeliverEvents(at: now) { engine, out in
+        engine.sendHostSignal(named: name, toPID: pid, at: now, into: &out)
+      }
     case .found(let plugin):
       if engine.plugins.contains(plugin) { return }
       engine.plugins.append(plugin)

@@ -50,7 +50,7 @@ extension SwarmNode {
     member.waiting = id
     member.waitDeadline = now + SwarmMembership.joinTimeout
     member.knownManagers = [ManagerPeer(node: identity.node, addr: identity.advertiseAddr)]
-    var bootstrap = SwarmBootstrap()
+    var bootstrap = InitialSwarmObjects()
     bootstrap.cluster = cluster
     bootstrap.certificate = identity.certificate
     bootstrap.availability = request.availability
@@ -62,10 +62,10 @@ extension SwarmNode {
     member.secrets.certificateKey = SHA256.digest(cluster.rootCA.key + Array(identity.node.description.utf8))
     swarm = member
     saveIdentity()
-    saveSecrets()
+    savePrivateKeysToDisk()
     setUnlockKey(UnlockKey(cluster.unlockKey))
     createWAL()
-    startListening()
+    startListeningOnManagerPort()
     scheduleCertificateRenewal(at: now)
     startManager(at: now)
     startAgent(at: now)
@@ -162,11 +162,11 @@ extension SwarmNode {
   /// Tears down the node's swarm membership: connections, task containers and files.
   mutating func tearDownMembership(_ pendingLeave: PendingLeave, at now: Instant) {
     closeConnections()
-    stopListening()
+    stopListeningOnManagerPort()
     failPendingManagerRequests(status: .inactive)
     swarm = nil
     engine.isInSwarm = false
-    var out = Outbox<EngineNotice>()
+    var out = Outbox<EngineClientNotification>()
     for container in engine.containers where container.task != nil {
       try? engine.removeContainer(.id(container.id), force: true, withVolumes: true, at: now, into: &out)
     }
@@ -215,7 +215,7 @@ extension SwarmNode {
       .makeFromPersistedState(
         node: identity.node, addr: identity.advertiseAddr, durable: durable, at: now, rng: &rng))
     swarm = member
-    loadAttachments()
+    loadStandaloneNetworkAttachments()
     scheduleCertificateRenewal(at: now)
     startManager(at: now)
     startAgent(at: now)
@@ -233,7 +233,7 @@ extension SwarmNode {
     member.knownManagers = identity.remotes.peers
     member.advertisedIP = NetAddress(identity.advertiseAddr, defaultPort: SwarmNode.managerPort)?.ip ?? ip
     swarm = member
-    loadAttachments()
+    loadStandaloneNetworkAttachments()
     // The agent recreates the ingress network once the dispatcher reports it.
     for network in engine.networks where network.isIngress { engine.removeSwarmNetwork(network.id) }
     switch disk.records(inFile: SwarmNode.secretsFile).first.flatMap(NodePrivateKeys.parseFile) {
@@ -251,7 +251,7 @@ extension SwarmNode {
   /// Starts the manager and the agent, at boot or after an unlock.
   private mutating func startManagerAndAgent(at now: Instant) {
     guard let identity = swarm?.identity else { return }
-    if isCertificateExpired(at: now) || clockSkewInvalidatesCertificates(at: now) {
+    if isOwnCertificateExpired(at: now) || clockSkewInvalidatesCertificates(at: now) {
       // An invalid certificate cannot be renewed, so the node stays out until it leaves and joins again.
       let text = invalidCertificateMessage(identity.certificate, at: now + engine.condition.clockSkew)
       swarm?.state = .error(text)
@@ -270,7 +270,7 @@ extension SwarmNode {
         swarm?.manager = CopyOnWriteBox(
           .makeFromPersistedState(
             node: identity.node, addr: identity.advertiseAddr, durable: durable, at: now, rng: &rng))
-        startListening()
+        startListeningOnManagerPort()
         startManager(at: now)
       } else {
         startRaftJoin(at: now)
@@ -285,8 +285,8 @@ extension SwarmNode {
   private func invalidCertificateMessage(_ certificate: Certificate, at now: Instant) -> String {
     let (side, bound) =
       now < certificate.notBefore ? ("before", certificate.notBefore) : ("after", certificate.notAfter)
-    let end = Epoch.fixed.date(bound)
-    let today = Epoch.fixed.date(now)
+    let end = VirtualTimeEpoch.fixed.date(at: bound)
+    let today = VirtualTimeEpoch.fixed.date(at: now)
     return "error while loading TLS certificate in /var/lib/docker/swarm/certificates/swarm-node.crt: "
       + "certificate (1 - \(certificate.node)) not valid \(side) \(end.rfc1123Text(zone: "UTC")), "
       + "and it is currently \(today.rfc1123Text(zone: "UTC")): x509: certificate has expired or is not yet valid: "

@@ -13,14 +13,14 @@ extension SwarmNode {
   /// Sends a control API request on behalf of an Engine API request. The reply is queued later as a
   /// `SwarmRequestResult`.
   public mutating func sendControlRequest(
-    _ request: ControlRequest, for id: RequestID, at now: Instant
+    _ request: ControlAPIRequest, for id: RequestID, at now: Instant
   ) {
     if let refusal = swarmStatus.notManagerError {
       completions.append((id, .swarm(.failure(refusal))))
       return
     }
     var out = Outbox<ManagerAction>()
-    let caller = CallerIdentity(node: nodeID, ip: advertisedIP)
+    let caller = RPCCallerIdentity(node: nodeID, ip: advertisedIP)
     swarm?.manager?.value.serveLocalCall(
       .control(request), from: caller, id: .request(id), at: now, rng: &rng, into: &out)
     performManagerActions(&out, at: now)
@@ -32,7 +32,7 @@ extension SwarmNode {
     _ selector: LogSelector, for id: RequestID, at now: Instant
   ) {
     var out = Outbox<ManagerAction>()
-    let caller = CallerIdentity(node: nodeID, ip: advertisedIP)
+    let caller = RPCCallerIdentity(node: nodeID, ip: advertisedIP)
     swarm?.manager?.value.serveLocalCall(
       .logs(selector), from: caller, id: .request(id), at: now, rng: &rng, into: &out)
     performManagerActions(&out, at: now)
@@ -83,7 +83,7 @@ extension SwarmNode {
       guard let address = NetAddress(addr, defaultPort: SwarmNode.managerPort) else { return }
       let connection = uplink.dial(to: address)
       connectionPurposes[connection] = .peer
-      swarm?.manager?.value.recordPeerConnection(id, on: connection)
+      swarm?.manager?.value.recordOutboundPeerConnection(id, on: connection)
     case .probe(let ref, let addr):
       guard let address = NetAddress(addr, defaultPort: SwarmNode.managerPort) else { return }
       connectionPurposes[uplink.dial(to: address)] = .probe(ref, addr: addr)
@@ -116,7 +116,7 @@ extension SwarmNode {
   }
 
   private mutating func deliverLocalReply(
-    to local: LocalCallID, reply: ManagerReply, at now: Instant
+    to local: LocalManagerCallID, reply: ManagerRPCReply, at now: Instant
   ) {
     switch local {
     case .agent(let number): deliverAgentReply(reply, callNumber: number, at: now)
@@ -154,7 +154,7 @@ extension SwarmNode {
       case .agent, .certificate: break
       }
     }
-    stopListening()
+    stopListeningOnManagerPort()
     swarm?.manager = nil
     swarm?.raftJoin = nil
     if !keepingLog { disk.remove(SwarmNode.walFile) }
@@ -185,7 +185,7 @@ extension SwarmNode {
   /// Connects to a known manager to request Raft membership.
   mutating func startRaftJoin(at now: Instant) {
     if swarm?.raftJoin == nil { swarm?.raftJoin = SwarmMembership.RaftJoinAttempt() }
-    startListening()
+    startListeningOnManagerPort()
     let own = swarm?.identity?.advertiseAddr
     let chosen = swarm?.joinAddr ?? swarm?.remotes.pickManager(rng: &rng, excludingAddress: own)?.addr
     guard let addr = chosen, let address = NetAddress(addr, defaultPort: SwarmNode.managerPort) else {
@@ -200,9 +200,9 @@ extension SwarmNode {
 
   mutating func sendRaftJoinRequest(on connection: ConnectionID, at now: Instant) {
     guard let identity = swarm?.identity else { return }
-    let call = ManagerCall.join(node: identity.node, addr: identity.advertiseAddr)
+    let call = ManagerRPCRequest.join(node: identity.node, addr: identity.advertiseAddr)
     uplink.send(
-      .call(0, call, CallerIdentity(node: identity.node, ip: advertisedIP)), on: connection)
+      .call(0, call, RPCCallerIdentity(node: identity.node, ip: advertisedIP)), on: connection)
   }
 
   /// Handles a failed Raft join. A node that is joining the swarm gives up; a promoted node retries.
@@ -221,7 +221,7 @@ extension SwarmNode {
   }
 
   mutating func handleRaftJoinReply(
-    _ reply: ManagerReply, on connection: ConnectionID, at now: Instant
+    _ reply: ManagerRPCReply, on connection: ConnectionID, at now: Instant
   ) {
     connectionPurposes[connection] = nil
     uplink.close(connection)

@@ -52,7 +52,7 @@ public struct SwarmNode: Sendable {
   public var journal: EngineJournal = EngineJournal.ofFirstStart
 
   /// The node's queued network operations, which the simulated network (`World`) has yet to perform.
-  public var uplink = HostNetworkQueue<NodeMessage>()
+  public var uplink = HostSocketOperationQueue<InterNodeMessage>()
 
   /// The node's swarm membership; nil if it is not in a swarm.
   var swarm: SwarmMembership?
@@ -67,7 +67,7 @@ public struct SwarmNode: Sendable {
   /// the Engine API collects them.
   public internal(set) var completions: [(request: RequestID, completion: SwarmRequestResult)] = []
   /// The engine events that have occurred since the last call of `drainEngineNotices()`.
-  public internal(set) var notices: [EngineNotice] = []
+  public internal(set) var notices: [EngineClientNotification] = []
   /// The cluster store changes for this node's event stream, while it is a manager.
   public internal(set) var storeEvents: [StoreEvent] = []
 
@@ -92,18 +92,18 @@ public struct SwarmNode: Sendable {
   /// The result of a swarm operation that an Engine API request was waiting for.
   public enum SwarmRequestResult: Sendable {
     /// The control API's reply.
-    case control(Result<ControlReply, APIError>)
+    case control(Result<ControlAPIReply, APIError>)
     /// The request could not be delivered to a leader, or was rejected before being served.
     case refused(ControlError)
     /// Service or task logs; more can follow until the stream has ended.
-    case logs(LogReply)
+    case logs(LogStreamMessage)
     /// The result of `swarm init`, `join`, `leave` or `unlock`.
     case swarm(Result<NodeID, APIError>)
   }
 
   /// Creates a new, running machine. Given persisted state, the machine is instead down until it boots.
   public init(
-    host: HostID, hostname: String, ip: String, persistedState: PersistedNode? = nil, syncTime: Duration,
+    host: HostID, hostname: String, ip: String, persistedState: PersistedNodeState? = nil, syncTime: Duration,
     rng: SeededRNG,
     engine: EngineConfig
   ) {
@@ -113,7 +113,8 @@ public struct SwarmNode: Sendable {
     self.rng = rng.forked("node")
     docker = CopyOnWriteBox(
       Engine(
-        hostname: hostname, rng: rng.forked("engine"), config: engine, disk: persistedState?.engine ?? EngineDisk()))
+        hostname: hostname, rng: rng.forked("engine"), config: engine,
+        disk: persistedState?.engine ?? EnginePersistentState()))
     disk = persistedState?.files ?? Disk(syncTime: syncTime)
     disk.syncTime = syncTime
     isUp = persistedState == nil
@@ -121,7 +122,7 @@ public struct SwarmNode: Sendable {
   }
 
   /// The node's persistent state.
-  public var persistedState: PersistedNode { PersistedNode(engine: docker.value.onDisk, files: disk) }
+  public var persistedState: PersistedNodeState { PersistedNodeState(engine: docker.value.onDisk, files: disk) }
 
   // MARK: State
 
@@ -181,7 +182,7 @@ public struct SwarmNode: Sendable {
   /// The secrets that the node's agent holds.
   public var heldSecrets: [SecretID] { swarm?.agent?.heldSecrets ?? [] }
   /// Returns a description of the agent's state for a task; nil if the agent does not know the task.
-  public func agentTaskSummary(of task: TaskID) -> String? { swarm?.agent?.summary(of: task) }
+  public func agentTaskSummary(of task: TaskID) -> String? { swarm?.agent?.taskStateDescription(of: task) }
   /// Returns the container of a task that the agent knows; nil if there is none.
   public func containerID(of task: TaskID) -> ContainerID? { swarm?.agent?.container(of: task) }
 
@@ -196,14 +197,14 @@ public struct SwarmNode: Sendable {
   /// Runs the engine and swarm timers that are due.
   public mutating func runDueTimers(at now: Instant) {
     if !isUp { return }
-    advanceEngine(at: now)
+    advanceEngineClock(to: now)
     runDueSwarmTimers(at: now)
-    advanceEngine(at: now)
+    advanceEngineClock(to: now)
   }
 
   /// Routes a connection event (accepted, connected, failed, closed or a message) to the connection's owner.
   public mutating func handleNetworkEvent(
-    _ notice: NetworkNotice<NodeMessage>, at now: Instant, ipOfHost ips: (HostID) -> String
+    _ notice: ConnectionNotification<InterNodeMessage>, at now: Instant, ipOfHost ips: (HostID) -> String
   ) {
     if !isUp { return }
     switch notice {
@@ -219,7 +220,7 @@ public struct SwarmNode: Sendable {
     case .closed(let connection): handleConnectionLost(connection, because: nil, at: now)
     case .received(let connection, let wire): handleNodeMessage(wire, on: connection, at: now)
     }
-    advanceEngine(at: now)
+    advanceEngineClock(to: now)
   }
 
   /// Marks this many Raft log records as durable after a disk sync, and resumes the manager's Raft processing.
@@ -229,11 +230,11 @@ public struct SwarmNode: Sendable {
     var out = Outbox<ManagerAction>()
     swarm?.manager?.value.resumeAfterPersist(at: now, rng: &rng, into: &out)
     performManagerActions(&out, at: now)
-    advanceEngine(at: now)
+    advanceEngineClock(to: now)
   }
 
   /// Returns the number of Raft log records to sync and clears the request; nil if no sync is requested.
-  public mutating func takeSyncRequest() -> Int? {
+  public mutating func takeRaftRecordCountToSync() -> Int? {
     guard swarm?.wantsSync == true else { return nil }
     swarm?.wantsSync = false
     return disk.recordCount(inFile: SwarmNode.walFile)
@@ -246,13 +247,13 @@ public struct SwarmNode: Sendable {
   public var hasPendingEvents: Bool { !completions.isEmpty || !notices.isEmpty || !storeEvents.isEmpty }
 
   /// Removes and returns the queued results of swarm requests, oldest first.
-  public mutating func drainCompletions() -> [(request: RequestID, completion: SwarmRequestResult)] {
+  public mutating func drainSwarmRequestResults() -> [(request: RequestID, completion: SwarmRequestResult)] {
     defer { completions = [] }
     return completions
   }
 
   /// Removes and returns the pending engine events, oldest first.
-  public mutating func drainEngineNotices() -> [EngineNotice] {
+  public mutating func drainEngineNotices() -> [EngineClientNotification] {
     defer { notices = [] }
     return notices
   }
@@ -294,17 +295,17 @@ public struct SwarmNode: Sendable {
     pendingLeave = nil
     connectionPurposes.removeAll()
     uplink.crash(silently: false)
-    var out = Outbox<EngineNotice>()
+    var out = Outbox<EngineClientNotification>()
     engine.shutDown(at: now, into: &out)
     deliverEngineNotices(&out, at: now)
   }
 
   /// Removes the node's task containers, as the agent does when the engine stops gracefully.
   public mutating func removeTaskContainers(at now: Instant) {
-    changeEngine(at: now) { engine, out in engine.removeTaskContainers(at: now, into: &out) }
+    mutateEngineAndDeliverEvents(at: now) { engine, out in engine.removeTaskContainers(at: now, into: &out) }
   }
 
-  public mutating func setMachineCondition(_ condition: MachineFaultState) {
+  public mutating func setMachineFaultState(_ condition: MachineFaultState) {
     if engine.condition != condition { engine.condition = condition }
     if !condition.isDiskFull { raftReserve = SwarmNode.raftSegmentSize }
   }
@@ -315,7 +316,7 @@ public struct SwarmNode: Sendable {
     let hasMoved = persistedState.address != nil
     disk = Disk(syncTime: disk.syncTime)
     journal = EngineJournal()
-    if hasMoved { saveAddress() }
+    if hasMoved { saveIPAddressToDisk() }
     engine = Engine(hostname: hostname, rng: rng.forked("engine/\(rng.next())"), config: engine.config)
   }
 
@@ -325,25 +326,25 @@ public struct SwarmNode: Sendable {
     isUp = true
     journal.appendEntry(.started, at: now)
     uplink.powerOn()
-    var out = Outbox<EngineNotice>()
+    var out = Outbox<EngineClientNotification>()
     engine.boot(at: now, into: &out)
     notices += out.drain()
     restoreMembership(at: now)
-    advanceEngine(at: now)
+    advanceEngineClock(to: now)
   }
 
   // MARK: Engine events
 
   /// Advances the engine to the current time and delivers the resulting events.
-  mutating func advanceEngine(at now: Instant) {
+  mutating func advanceEngineClock(to now: Instant) {
     guard let due = engine.nextDeadline, due <= now else { return }
-    var out = Outbox<EngineNotice>()
+    var out = Outbox<EngineClientNotification>()
     engine.advance(to: now, into: &out)
     deliverEngineNotices(&out, at: now)
   }
 
   /// Delivers engine events to the agent, and queues them for the Engine API.
-  mutating func deliverEngineNotices(_ out: inout Outbox<EngineNotice>, at now: Instant) {
+  mutating func deliverEngineNotices(_ out: inout Outbox<EngineClientNotification>, at now: Instant) {
     let fresh = out.drain()
     if fresh.isEmpty { return }
     notices += fresh
@@ -353,7 +354,7 @@ public struct SwarmNode: Sendable {
     }
     performAgentActions(&actions, at: now)
     if swarm?.standaloneAttachments.isEmpty == false {
-      for notice in fresh { releaseAttachments(after: notice, at: now) }
+      for notice in fresh { releaseNetworkAttachments(after: notice, at: now) }
     }
     finishLeaveIfTasksRemoved()
     if !out.isEmpty { deliverEngineNotices(&out, at: now) }

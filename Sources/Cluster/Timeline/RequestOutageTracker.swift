@@ -10,7 +10,7 @@ import World
 
 /// The sender, target, network path and outcome of a simulated request. The dashboard counts together the requests for
 /// which all of these are equal. A field whose value is unknown is empty.
-struct RequestRoute: Sendable, Comparable {
+struct RequestPathAndOutcome: Sendable, Comparable {
   /// The sender of the request: a service, a container, a node, `outside`, or an address. `to` names the request's
   /// target in the same way.
   var from = "outside"
@@ -25,7 +25,9 @@ struct RequestRoute: Sendable, Comparable {
 
   private var parts: [String] { [from, to, network, fromNode, via, toNode, outcome] }
 
-  static func < (a: RequestRoute, b: RequestRoute) -> Bool { a.parts.lexicographicallyPrecedes(b.parts) }
+  static func < (a: RequestPathAndOutcome, b: RequestPathAndOutcome) -> Bool {
+    a.parts.lexicographicallyPrecedes(b.parts)
+  }
 
   func makeJSON(requestCount count: Int) -> JSON {
     [
@@ -44,7 +46,7 @@ struct RequestOutageTracker: Sendable {
     var isAnsweredSince: Bool = false
   }
 
-  private var counts: [RequestRoute: Int] = [:]
+  private var counts: [RequestPathAndOutcome: Int] = [:]
   /// The current outages by request target.
   private var outages: SortedMap<String, Outage> = SortedMap()
   /// The earliest time at which any of the current request outages can be considered over.
@@ -56,14 +58,14 @@ struct RequestOutageTracker: Sendable {
   private static let recoveryDelay: Duration = .seconds(5)
 
   /// Returns the number of requests counted for each route since the last call, and resets the counts.
-  mutating func takeCounts() -> SortedMap<RequestRoute, Int> {
+  mutating func takeRequestCountsByRoute() -> SortedMap<RequestPathAndOutcome, Int> {
     defer { counts = [:] }
     return SortedMap(counts.map { ($0.key, $0.value) })  // unordered: the table sorts them
   }
 
   /// Counts a completed request, and returns a timeline event if it starts an outage.
-  mutating func recordRequest(_ exchange: ObservedRequest, in world: World, stores: [Store]) -> [TimelineEvent] {
-    let route = RequestRoute(exchange, in: world, stores)
+  mutating func recordRequest(_ exchange: ObservedTrafficRequest, in world: World, stores: [Store]) -> [TimelineEvent] {
+    let route = RequestPathAndOutcome(exchange, in: world, stores)
     counts[route, default: 0] += 1
     guard let message = exchange.outcome.failureDescription else {
       guard let outage = outages[route.to], !outage.isAnsweredSince else { return [] }
@@ -78,7 +80,9 @@ struct RequestOutageTracker: Sendable {
     let node = route.toNode.isEmpty ? route.via : route.toNode
     let service = stores.compactMap { $0.service(named: route.to)?.value.id.description }
     outages[route.to] = Outage(lastFailure: world.now, about: service)
-    let causes = world.host(named: node).map { world.unreachabilityCauses(of: $0, on: [4789, exchange.target.port]) }
+    let causes = world.host(named: node).map {
+      world.faultKeysExplainingUnreachability(of: $0, on: [4789, exchange.target.port])
+    }
     let text = "Requests to \(route.to)\(node.isEmpty ? "" : " on \(node)") begin to fail: \(message)."
     return [TimelineEvent(.failure, text, about: service + (node.isEmpty ? [] : [node]), because: causes ?? [])]
   }
@@ -101,8 +105,8 @@ struct RequestOutageTracker: Sendable {
   }
 }
 
-extension RequestRoute: Hashable {
-  fileprivate init(_ exchange: ObservedRequest, in world: World, _ stores: [Store]) {
+extension RequestPathAndOutcome: Hashable {
+  fileprivate init(_ exchange: ObservedTrafficRequest, in world: World, _ stores: [Store]) {
     func containerName(of id: ContainerID, on host: HostID) -> String? {
       world[host].engine.container(id).map { $0.task?.value.serviceName ?? $0.name }
     }
@@ -125,7 +129,9 @@ extension RequestRoute: Hashable {
         guard let endpoint = service.value.endpoint else { continue }
         let port = via.isEmpty ? nil : endpoint.ports.first { $0.publishedPort == target.port }
         if port?.mode == .ingress { network = store.ingressNetwork?.value.spec.annotations.name ?? "" }
-        if port != nil || exchange.answerer == nil && endpoint.hasVirtualIP(target.ip) { requested = service.value.name }
+        if port != nil || exchange.answerer == nil && endpoint.hasVirtualIP(target.ip) {
+          requested = service.value.name
+        }
       }
     }
     toNode = exchange.answerer.map { world.name(of: $0.host) } ?? ""
@@ -141,7 +147,7 @@ extension SwarmModel.ServiceEndpoint {
   }
 }
 
-extension ObservedRequest.Outcome {
+extension ObservedTrafficRequest.Outcome {
   fileprivate var failureDescription: String? {
     switch self {
     case .answered: nil

@@ -10,7 +10,7 @@ import World
 
 /// Observes a simulation from outside, and records the dashboard's rows and timeline events.
 ///
-/// After each event it computes the `NodeFingerprint` of the affected node, and rebuilds the node's row if that
+/// After each event it computes the `NodeStateFingerprint` of the affected node, and rebuilds the node's row if that
 /// changed. When a manager's commit index is the highest so far, its store is compared with the previous one, and the
 /// differences become rows (`Rows/`) and events (`EventBuilders/`). Each tenth of a virtual second becomes one
 /// `TimelineFrame`.
@@ -18,11 +18,11 @@ import World
 /// It changes nothing and does not use the simulation's RNG, so it may be started and stopped at any time.
 public struct TimelineRecorder: Sendable {
   private var scene = DashboardSnapshot()
-  private var pulses = SortedMap<HostID, NodeFingerprint>()
+  private var pulses = SortedMap<HostID, NodeStateFingerprint>()
   private var swarms = SortedMap<ClusterID, CommittedSwarmState>()
   private var faults: [ActiveFault]
   private var fleetMark: Int
-  private var roster = MembershipCache()
+  private var roster = SwarmMembershipCache()
   private var tally = RequestOutageTracker()
 
   /// The timeline frame that is currently being recorded and has not been finished yet.
@@ -39,7 +39,7 @@ public struct TimelineRecorder: Sendable {
   public init(_ world: World) {
     faults = world.faults.active
     fleetMark = world.fleetRevision
-    observeAllMachines(in: world)
+    updateAllMachineRows(in: world)
     if swarms.isEmpty { loadStateFromStoppedManagers(in: world) }
     _ = finishAndTakeFrames(of: world)
   }
@@ -57,11 +57,13 @@ public struct TimelineRecorder: Sendable {
 
   /// Returns a timeline frame that contains all dashboard rows rather than only the changed ones. The rows have their
   /// values as of the last finished frame.
-  public func fullFrame(at now: Instant) -> TimelineFrame { TimelineFrame(since: now, at: now, rows: scene.rows) }
+  public func frameWithAllRows(at now: Instant) -> TimelineFrame {
+    TimelineFrame(since: now, at: now, rows: scene.rows)
+  }
 
   /// Returns a row builder for the committed state of each swarm.
-  package func swarmRowBuilders(in world: World) -> [SwarmRowBuilder] {
-    swarms.values.map { SwarmRowBuilder(store: $0.store, world: world, roster: roster) }
+  package func swarmRowBuilders(in world: World) -> [SwarmDashboardRowBuilder] {
+    swarms.values.map { SwarmDashboardRowBuilder(store: $0.store, world: world, roster: roster) }
   }
 
   /// The committed store of each swarm.
@@ -102,7 +104,7 @@ public struct TimelineRecorder: Sendable {
 
   /// Returns how many simulation events remain until the next timeline event that gets a marker on the dashboard, or
   /// nil if there is none within a minute. The answer is found by running a copy of the simulation.
-  public func eventCountUntilNextMarker(in world: World) -> Int? {
+  public func eventsUntilNextTimelineMarker(in world: World) -> Int? {
     var scout = self
     var future = world
     _ = scout.finishAndTakeFrames(of: future)
@@ -115,12 +117,12 @@ public struct TimelineRecorder: Sendable {
 
   private mutating func recordChanges(in world: World) {
     if world.faults.active != faults || world.fleetRevision != fleetMark {
-      recordTimelineEvents(FaultEventBuilder(world: world).makeEvents(previousFaults: faults), at: world.now)
+      recordTimelineEvents(FaultTimelineEventBuilder(world: world).makeEvents(previousFaults: faults), at: world.now)
       faults = world.faults.active
       fleetMark = world.fleetRevision
-      observeAllMachines(in: world)
-    } else if let host = world.touchedHost, host != world.laptop, world.isPresent(host) {
-      observeMachine(at: host, in: world)
+      updateAllMachineRows(in: world)
+    } else if let host = world.touchedHost, host != world.laptop, world.machineExists(host) {
+      recordMachineChanges(at: host, in: world)
     }
     for case .requestEnded(let exchange) in world.trafficObservations {
       recordTimelineEvents(tally.recordRequest(exchange, in: world, stores: stores), at: world.now)
@@ -129,24 +131,24 @@ public struct TimelineRecorder: Sendable {
     if !recoveries.isEmpty { recordTimelineEvents(recoveries, at: world.now) }
   }
 
-  private mutating func observeAllMachines(in world: World) {
-    for host in pulses.keys where !world.isPresent(host) {
+  private mutating func updateAllMachineRows(in world: World) {
+    for host in pulses.keys where !world.machineExists(host) {
       pulses[host] = nil
       scene.setRow(kind: .nodes, name: world.name(of: host), to: nil)
     }
-    for host in world.machines { observeMachine(at: host, in: world) }
+    for host in world.machines { recordMachineChanges(at: host, in: world) }
     recordTimelineEvents([], at: world.now)
     haveManagersMoved = true
   }
 
-  private mutating func observeMachine(at host: HostID, in world: World) {
+  private mutating func recordMachineChanges(at host: HostID, in world: World) {
     let before = pulses[host]
-    let pulse = NodeFingerprint(of: host, in: world)
+    let pulse = NodeStateFingerprint(of: host, in: world)
     if pulse == before { return }
     pulses[host] = pulse
     staleNodes.insert(host)
     roster.recordMembership(of: host, in: world)
-    let story = MachineEventBuilder(host: host, world: world, roster: roster)
+    let story = MachineTimelineEventBuilder(host: host, world: world, roster: roster)
     recordTimelineEvents(before.map { story.makeEvents(from: $0, to: pulse) } ?? [], at: world.now)
     if pulse.raft != before?.raft || pulse.member != before?.member { haveManagersMoved = true }
     updateCommittedState(of: host, in: world)
@@ -160,7 +162,8 @@ public struct TimelineRecorder: Sendable {
     }
     if let old = swarms[cluster] {
       recordTimelineEvents(
-        StoreEventBuilder(old: old.store, new: new.store, world: world, roster: roster).makeEvents(), at: world.now)
+        StoreTimelineEventBuilder(old: old.store, new: new.store, world: world, roster: roster).makeEvents(),
+        at: world.now)
     }
     swarms[cluster] = new
   }
@@ -178,8 +181,8 @@ public struct TimelineRecorder: Sendable {
 
   private mutating func finishFrame(in world: World) {
     guard var frame = open.take() else { return }
-    let machines = MachineRowBuilder(world: world, roster: roster)
-    for host in staleNodes.sorted() where world.isPresent(host) {
+    let machines = MachineDashboardRowBuilder(world: world, roster: roster)
+    for host in staleNodes.sorted() where world.machineExists(host) {
       scene.setRow(kind: .nodes, name: world.name(of: host), to: machines.makeRow(for: host))
     }
     scene.replaceRows(ofKind: .faults, with: machines.faults)
@@ -187,7 +190,7 @@ public struct TimelineRecorder: Sendable {
     staleNodes = []
     haveManagersMoved = false
     frame.rows = scene.takeChangedRows()
-    frame.requests = tally.takeCounts()
+    frame.requests = tally.takeRequestCountsByRoute()
     if frame.weight > 0 { frames.append(frame) }
   }
 
@@ -196,11 +199,11 @@ public struct TimelineRecorder: Sendable {
     var beliefs = SortedMap<String, JSON>()
     for (cluster, agreed) in swarms {
       let isOver = !roster.hasMachines(inSwarm: cluster, world: world)
-      let rows = SwarmRowBuilder(store: isOver ? Store() : agreed.store, world: world, roster: roster)
+      let rows = SwarmDashboardRowBuilder(store: isOver ? Store() : agreed.store, world: world, roster: roster)
       rows.forEachChangedRow(since: shownStores[cluster] ?? Store()) { scene.setRow(kind: $0, name: $1, to: $2) }
       rows.addPlacementObstacleRows(to: &obstacles)
       for (host, pulse) in pulses where pulse.raft.map({ $0.applied != agreed.index }) ?? false {
-        if world[host].clusterID == cluster { rows.addDivergentRows(of: host, to: &beliefs) }
+        if world[host].clusterID == cluster { rows.addRowsDifferingFromCommittedState(of: host, to: &beliefs) }
       }
       shownStores[cluster] = isOver ? nil : agreed.store
       if isOver { swarms[cluster] = nil }

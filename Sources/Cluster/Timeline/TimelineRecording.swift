@@ -26,13 +26,13 @@ public struct TimelineRecording: Sendable {
     weight += frame.weight
     if weight <= limit { return }
     let room = limit * 7 / 8
-    while weight > room, mergeEventlessFrames() {}
+    while weight > room, tryMergeEventlessFrames() {}
     dropOldestFrames(downToSize: room)
   }
 
   /// Merges adjacent timeline frames in pairs, where neither frame contains a timeline event. Returns whether any
   /// frames were merged.
-  private mutating func mergeEventlessFrames() -> Bool {
+  private mutating func tryMergeEventlessFrames() -> Bool {
     var joined: [TimelineFrame] = []
     var isOpen = false
     for frame in frames {

@@ -9,7 +9,7 @@ import SimKernel
 /// there as containers that have been running all along.
 struct LabMachineRoster: Sendable, Equatable {
   /// The machines added after creation, in order of host ID. Their IDs follow those of the plan's nodes.
-  var added: [WorldPlan.NodePlan] = []
+  var added: [WorldConfiguration.NodePlan] = []
   /// Maps each node container on the laptop to its machine.
   var machines = SortedMap<ContainerID, HostID>()
   /// Machines that the user has switched off.
@@ -23,7 +23,7 @@ struct LabMachineRoster: Sendable, Equatable {
 
 extension LabMachineRoster: Archivable {
   mutating func archive(_ a: inout Archive) {
-    a.list(&added, blank: WorldPlan.NodePlan(name: "", ip: "")) { a, node in
+    a.archiveArray(&added, blank: WorldConfiguration.NodePlan(name: "", ip: "")) { a, node in
       var arguments = node.daemon.arguments
       a.field(&node.name)
       a.field(&node.hostname)
@@ -38,19 +38,19 @@ extension LabMachineRoster: Archivable {
     a.table(
       &machines, blankKey: ContainerID(), blankValue: HostID(0), key: { $0.field(&$1) }, value: { $0.field(&$1.number) }
     )
-    a.list(&off, blank: HostID(0)) { $0.field(&$1.number) }
-    a.list(&gone, blank: HostID(0)) { $0.field(&$1.number) }
+    a.archiveArray(&off, blank: HostID(0)) { $0.field(&$1.number) }
+    a.archiveArray(&gone, blank: HostID(0)) { $0.field(&$1.number) }
   }
 }
 
 /// The Docker network on the simulated client machine that connects the lab's initial machines.
-struct MachineNetwork {
+struct LabMachinesDockerNetwork {
   static let name = "lab"
   let subnet: IPv4Subnet
   let gateway: IPv4Address
 
   /// Chooses the smallest subnet, at least a /24, that contains all node addresses.
-  init(of nodes: [WorldPlan.NodePlan]) {
+  init(of nodes: [WorldConfiguration.NodePlan]) {
     let addresses = nodes.compactMap { IPv4Address($0.ip) }
     let first = addresses.first ?? IPv4Address(192, 168, 99, 100)
     var subnet = IPv4Subnet(containing: first, prefixLength: 24)

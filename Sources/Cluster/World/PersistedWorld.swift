@@ -14,21 +14,21 @@ import SwarmNode
 public struct PersistedWorld: Sendable {
   /// The virtual time.
   public private(set) var now = Instant.zero
-  private(set) var faults = FaultTable()
+  private(set) var faults = ActiveFaultTable()
   private(set) var outside = RegistryCatalog()
   private(set) var fleet = LabMachineRoster()
   private(set) var outsideFiles: FileTree = FileTree()
-  private var nodes: [PersistedNode]
+  private var nodes: [PersistedNodeState]
 
   /// Creates the empty state of `count` new machines.
-  public init(nodeCount count: Int) { nodes = Array(repeating: PersistedNode(), count: count) }
+  public init(nodeCount count: Int) { nodes = Array(repeating: PersistedNodeState(), count: count) }
 
   /// Returns a machine's persisted disk; nil if the machine is new.
-  func persistedNode(at index: Int) -> PersistedNode? { nodes.indices.contains(index) ? nodes[index] : nil }
+  func persistedNode(at index: Int) -> PersistedNodeState? { nodes.indices.contains(index) ? nodes[index] : nil }
 
   /// Captures the world's persistent state. Returns that state together with its complete binary encoding, in the same
   /// format as a delta.
-  public static func capture(of world: inout World) -> (PersistedWorld, [[UInt8]]) {
+  public static func captureAndEncode(of world: inout World) -> (PersistedWorld, [[UInt8]]) {
     var stored = PersistedWorld(nodeCount: world.plan.nodes.count)
     world.markAllHostsModified()
     let bytes = stored.encodeChanges(in: &world)
@@ -37,7 +37,7 @@ public struct PersistedWorld: Sendable {
 
   /// Updates this persisted state to match the world, and returns the encoded delta for `applyChanges`.
   public mutating func encodeChanges(in world: inout World) -> [[UInt8]] {
-    while nodes.count < world.plan.nodes.count { nodes.append(PersistedNode()) }
+    while nodes.count < world.plan.nodes.count { nodes.append(PersistedNodeState()) }
     let touched = world.drainModifiedHosts().map { ($0, world[$0].persistedState) }
     return updateAndEncodeDelta(
       time: world.now, faults: world.faults, externalRegistries: world.outside, inventory: world.fleet,
@@ -54,16 +54,16 @@ public struct PersistedWorld: Sendable {
 
   /// Returns the names of the stored items whose content is these bytes, to identify the damaged data in a corruption
   /// report.
-  public func itemNames(withContent bytes: [UInt8], initialNodeNames planned: [String]) -> [String] {
+  public func namesOfStoredItems(withContent bytes: [UInt8], initialNodeNames planned: [String]) -> [String] {
     zip(nodes, planned + fleet.added.map(\.name)).flatMap { node, name in
-      node.namesOfObjects(containing: bytes).map { "\($0) on \(name)" }
+      node.namesOfStoredObjects(containing: bytes).map { "\($0) on \(name)" }
     }
   }
 
   private mutating func updateAndEncodeDelta(
-    time: Instant, faults newFaults: FaultTable, externalRegistries newOutside: RegistryCatalog,
+    time: Instant, faults newFaults: ActiveFaultTable, externalRegistries newOutside: RegistryCatalog,
     inventory newFleet: LabMachineRoster, externalFiles newFiles: FileTree,
-    disks: [(host: HostID, disk: PersistedNode)]
+    disks: [(host: HostID, disk: PersistedNodeState)]
   ) -> [[UInt8]] {
     var a = Archive()
     var hasOtherFaults = newFaults != faults
@@ -78,7 +78,7 @@ public struct PersistedWorld: Sendable {
     if hasOtherFaults { faults.archive(&a) }
     outside.archiveChanges(&a, since: oldOutside)
     var touched = disks.filter { !$0.disk.isUnchanged(since: nodes[$0.host.index]) }
-    a.list(&touched, blank: (HostID(0), PersistedNode())) { a, node in
+    a.archiveArray(&touched, blank: (HostID(0), PersistedNodeState())) { a, node in
       a.field(&node.host.number)
       node.disk.archiveChanges(&a, since: nodes[node.host.index])
       nodes[node.host.index] = node.disk
@@ -87,12 +87,14 @@ public struct PersistedWorld: Sendable {
     if hasOtherFleet { fleet.archive(&a) }
     let oldFiles = outsideFiles
     outsideFiles = newFiles
-    if !newFiles.isCopy(of: oldFiles), newFiles != oldFiles { outsideFiles.archiveChanges(&a, since: oldFiles) }
+    if !newFiles.isUnmodifiedCopy(of: oldFiles), newFiles != oldFiles {
+      outsideFiles.archiveChanges(&a, since: oldFiles)
+    }
     return a.exactPieces
   }
 
   /// Applies a delta that `encodeChanges` wrote. Returns false if the delta is malformed.
-  public mutating func applyChanges(_ pieces: [[UInt8]]) -> Bool {
+  public mutating func tryApplyEncodedDelta(_ pieces: [[UInt8]]) -> Bool {
     var a = Archive(readingPieces: pieces)
     a.field(&now)
     var hasOtherFaults = false
@@ -100,12 +102,12 @@ public struct PersistedWorld: Sendable {
     if hasOtherFaults { faults.archive(&a) }
     outside.archiveChanges(&a, since: RegistryCatalog())
     var touched: [HostID] = []
-    a.list(&touched, blank: HostID(0)) { a, host in
+    a.archiveArray(&touched, blank: HostID(0)) { a, host in
       a.field(&host.number)
       // Machines may have been added since the lab was created.
       if host.index > nodes.count + PersistedWorld.maxAddedNodes { return a.markCorrupt() }
-      while nodes.count <= host.index { nodes.append(PersistedNode()) }
-      nodes[host.index].archiveChanges(&a, since: PersistedNode())
+      while nodes.count <= host.index { nodes.append(PersistedNodeState()) }
+      nodes[host.index].archiveChanges(&a, since: PersistedNodeState())
     }
     // Up to format 2 the record ends here.
     if a.isAtEnd { return a.isValid }

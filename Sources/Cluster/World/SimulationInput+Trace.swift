@@ -90,7 +90,7 @@ extension DaemonEvent {
   }
 }
 
-extension RealEngineReport {
+extension RealDockerEngineEvent {
   fileprivate func mix(into hasher: inout TraceHasher) {
     switch self {
     case .image(let image, let name):
@@ -121,7 +121,7 @@ extension RealEngineReport {
   }
 }
 
-extension NetAction {
+extension NetworkProgramAction {
   /// Hashes the network actions that a real container's packets can cause.
   fileprivate func mix(into hasher: inout TraceHasher) {
     switch self {

@@ -26,9 +26,9 @@ public enum SimulationInput: Sendable {
   /// A lifecycle event of a node that runs as a `dockerd` on the user's machine.
   case daemon(HostID, DaemonEvent)
   /// A report from the real engine that runs containers for a node.
-  case real(HostID, RealEngineReport)
+  case real(HostID, RealDockerEngineEvent)
   /// A shell command in a lab file or in the dashboard has changed a node's files.
-  case files(HostID, FileChanges)
+  case files(HostID, FileTreeChanges)
 
   /// The node that a new API request or a real engine's report is addressed to; nil for other inputs.
   var host: HostID? {

@@ -7,9 +7,9 @@ import SwarmNode
 /// A lifecycle event of a node that runs as a `dockerd` on the user's machine.
 public enum DaemonEvent: Sendable {
   /// The daemon starts from this disk, either as a new machine or under its previous host ID.
-  case started(hostname: String, DaemonFlags, PersistedNode)
+  case started(hostname: String, DaemonFlags, PersistedNodeState)
   /// The daemon receives a notification from the real machine.
-  case hostEvent(HostedDaemonEvent)
+  case hostEvent(DockerdHostEvent)
   /// The daemon begins a graceful shutdown.
   case stopping
   /// The daemon's process has exited, and its disk is removed from the simulation.
@@ -25,11 +25,11 @@ extension World {
 
   /// Creates a world without nodes, which daemons can join. Its clock starts at `now`.
   public init(forDaemonsWith engine: EngineConfig, seed: UInt64, at now: Instant) {
-    var plan = WorldPlan(seed: seed, nodes: [])
+    var plan = WorldConfiguration(seed: seed, nodes: [])
     plan.engine = engine
     self.init(plan)
     self.now = now
-    createLaptop()
+    createClientMachine()
     network.attach(laptop, ip: NetAddress.anyIP)
   }
 
@@ -37,20 +37,21 @@ extension World {
     switch event {
     case .started(let hostname, let flags, let disk):
       let address = IPv4Address(raw: World.firstDaemonAddress.raw + host.number)
-      var node = WorldPlan.NodePlan(name: "daemon\(host.number)", ip: address.description, daemon: flags)
+      var node = WorldConfiguration.NodePlan(name: "daemon\(host.number)", ip: address.description, daemon: flags)
       node.hostname = hostname
       network.sharedAddresses = flags.hosted?.interfaces.values
-      changeRunningMachines { $0.startDaemon(node, as: host, from: disk) }
+      updateRunningMachinesAndGossip { $0.startDaemon(node, as: host, from: disk) }
     case .hostEvent(let word): stepNode(host, cause: 0) { slot, now, _ in slot.node.handleHostEvent(word, at: now) }
     case .stopping:
       recordClusterMembership()
-      beginShutDown(of: host)
+      closeAPIAndStopContainers(of: host)
       stepNode(host, cause: 0) { slot, now, _ in slot.node.removeTaskContainers(at: now) }
-    case .ended: changeRunningMachines { $0.removeMachine(host) }
+    case .ended: updateRunningMachinesAndGossip { $0.removeMachine(host) }
     }
   }
 
-  private mutating func startDaemon(_ node: WorldPlan.NodePlan, as host: HostID, from disk: PersistedNode) {
+  private mutating func startDaemon(_ node: WorldConfiguration.NodePlan, as host: HostID, from disk: PersistedNodeState)
+  {
     if host.index == plan.nodes.count {
       plan.nodes.append(node)
       installNode(node, as: host, persistedState: disk)

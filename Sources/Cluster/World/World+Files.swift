@@ -16,29 +16,29 @@ extension World {
   /// Returns a view of a node's files, even while the node is down. The view is cached until the files change.
   public mutating func files(of host: HostID) -> FileTree {
     let disk = self[host].persistedState
-    if let known = shownFiles[host], disk.showsSameFiles(as: known.disk) { return known.files }
+    if let known = shownFiles[host], disk.hasSameShellVisibleFiles(as: known.disk) { return known.files }
     let files = self[host].filesForShell
     shownFiles[host] = (files, disk)
     return files
   }
 
-  mutating func applyFileChanges(_ changes: FileChanges, to host: HostID) {
+  mutating func applyFileChanges(_ changes: FileTreeChanges, to host: HostID) {
     nodeSlots[host].node.applyFileChanges(changes)
     propagateFileChanges(at: host)
   }
 
   mutating func changeFiles(of host: HostID, _ change: (inout FileTree) -> Void) {
     var files = files(of: host)
-    files.recordWrites()
+    files.startRecordingWrites()
     change(&files)
-    applyFileChanges(files.takeWrites(), to: host)
+    applyFileChanges(files.takeRecordedWrites(), to: host)
   }
 
   /// Propagates file changes after a machine has been stepped. For the simulated client machine, sends each node the
   /// writes that were made through the node's container. For a node, refreshes the files that its container shows.
   mutating func propagateFileChanges(at host: HostID) {
-    if host == laptop { return deliverNodeWrites() }
-    guard let viewed = nodeSlots[host].filesInView, !viewed.isCopy(of: self[host].engine.machineFiles),
+    if host == laptop { return applyFileWritesFromNodeContainers() }
+    guard let viewed = nodeSlots[host].filesInView, !viewed.isUnmodifiedCopy(of: self[host].engine.machineFiles),
       let container = fleet.container(of: host)
     else { return }
     refreshFileView(of: host, in: container)
@@ -47,27 +47,27 @@ extension World {
   /// Refreshes the copy of a node's files that its container shows, and syncs writes between the node and the
   /// container's mounts.
   mutating func refreshFileView(of host: HostID, in container: ContainerID) {
-    replaceFileView(of: host, in: container)
+    rebuildContainerFileView(of: host, in: container)
     let now = now
-    nodeSlots[laptop].node.changeFiles { $0.syncNodeMounts(of: container, at: now) }
-    deliverNodeWrites()
+    nodeSlots[laptop].node.modifyFilesOnEngineDisk { $0.syncNodeMounts(of: container, at: now) }
+    applyFileWritesFromNodeContainers()
   }
 
   /// Makes the swarm state and the volumes under `/var/lib/docker` visible in the container that represents a node.
-  mutating func exposeDataRoot(in container: ContainerID) {
+  mutating func exposeDockerDataRoot(in container: ContainerID) {
     guard let host = fleet.machines[container] else { return }
     let files = files(of: host)
-    if self[laptop].engine.isNodeFileView(basedOn: files, in: container) { return }
-    nodeSlots[laptop].node.changeFiles { $0.setNodeFileView(to: files, in: container) }
+    if self[laptop].engine.isNodeFileViewCurrent(withNodeFiles: files, in: container) { return }
+    nodeSlots[laptop].node.modifyFilesOnEngineDisk { $0.setNodeFileView(to: files, in: container) }
   }
 
   /// Makes the contents of `/var/lib/docker` visible in the node container that a `docker cp` or `docker export`
   /// request reads from.
-  mutating func exposeDataRoot(copiedBy call: EngineCall) {
+  mutating func exposeDockerDataRoot(copiedBy call: EngineCall) {
     guard case .container(let call) = call else { return }
     switch call {
     case .statPath(let name, _), .getArchive(let name, _), .putArchive(let name, _, _), .export(let name):
-      if let container = try? self[laptop].engine.container(.typed(name)) { exposeDataRoot(in: container.id) }
+      if let container = try? self[laptop].engine.container(.typed(name)) { exposeDockerDataRoot(in: container.id) }
     default: break
     }
   }
@@ -75,26 +75,26 @@ extension World {
   /// Moves aside an outdated copy of the node's swarm state, which labs with folder format 5 may have in the node
   /// container's volume. See `SwarmNode.setAsideStaleSwarmState`.
   mutating func setAsideStaleSwarmState(of host: HostID, in container: ContainerID) {
-    guard let copy = nodeSlots[laptop].node.changeFiles({ $0.extractLegacyDataRootCopy(of: container) }),
-      let path = nodeSlots[host].node.setAsideStaleSwarmState(copy, at: now)
+    guard let copy = nodeSlots[laptop].node.modifyFilesOnEngineDisk({ $0.extractLegacyDataRootCopy(of: container) }),
+      let path = nodeSlots[host].node.setAsideStaleSwarmDirectory(copy, at: now)
     else { return }
     migrationNotices.append(
       "\(plan.nodes[host.index].name) keeps its newer swarm state: an earlier swarmlab had put an outdated copy of "
         + "/var/lib/docker/swarm in its place. That copy is now in \(path) on the node.")
   }
 
-  private mutating func replaceFileView(of host: HostID, in container: ContainerID) {
+  private mutating func rebuildContainerFileView(of host: HostID, in container: ContainerID) {
     let files = self[host].engine.machineFiles
     nodeSlots[host].filesInView = files
-    nodeSlots[laptop].node.changeFiles { $0.setNodeFileView(to: files, in: container) }
+    nodeSlots[laptop].node.modifyFilesOnEngineDisk { $0.setNodeFileView(to: files, in: container) }
   }
 
-  private mutating func deliverNodeWrites() {
+  private mutating func applyFileWritesFromNodeContainers() {
     guard self[laptop].engine.hasNodeWrites else { return }
-    for (container, changes) in nodeSlots[laptop].node.changeFiles({ $0.drainNodeWrites() }) {
+    for (container, changes) in nodeSlots[laptop].node.modifyFilesOnEngineDisk({ $0.drainNodeFileWrites() }) {
       guard let host = fleet.machines[container] else { continue }
       nodeSlots[host].node.applyFileChanges(changes)
-      replaceFileView(of: host, in: container)
+      rebuildContainerFileView(of: host, in: container)
     }
   }
 }

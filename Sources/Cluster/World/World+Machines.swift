@@ -18,15 +18,15 @@ extension World {
   public var machines: [HostID] { hosts.filter { $0 != laptop } }
 
   /// Returns whether the machine has not been removed.
-  public func isPresent(_ host: HostID) -> Bool { !fleet.gone.contains(host) }
+  public func machineExists(_ host: HostID) -> Bool { !fleet.gone.contains(host) }
 
   /// Returns the node that a container on the simulated client machine represents; nil for any other container.
-  func representedNode(_ container: ContainerID, on host: HostID) -> HostID? {
+  func nodeRepresentedByContainer(_ container: ContainerID, on host: HostID) -> HostID? {
     host == laptop ? fleet.machines[container] : nil
   }
 
   /// Adds a running machine.
-  private mutating func addMachine(_ node: WorldPlan.NodePlan) -> HostID {
+  private mutating func addMachine(_ node: WorldConfiguration.NodePlan) -> HostID {
     let host = HostID(plan.nodes.count)
     plan.nodes.append(node)
     fleet.added.append(node)
@@ -39,20 +39,21 @@ extension World {
 
   /// Creates the simulated client machine. The lab's machines appear on it as containers that have been running since
   /// the lab was created.
-  mutating func createLaptop() {
+  mutating func createClientMachine() {
     if hasLaptop { return }
-    let network = MachineNetwork(of: plan.nodes)
-    let nodes = hosts.map { (host: $0, plan: plan.nodes[$0.index], isUp: isOn($0)) }
-    let laptop = addMachine(WorldPlan.NodePlan(name: "laptop", ip: network.gateway.description))
+    let network = LabMachinesDockerNetwork(of: plan.nodes)
+    let nodes = hosts.map { (host: $0, plan: plan.nodes[$0.index], isUp: isPoweredOn($0)) }
+    let laptop = addMachine(WorldConfiguration.NodePlan(name: "laptop", ip: network.gateway.description))
     let now = now
-    let containers = withUplink(laptop) { slot in
-      slot.node.changeEngine(at: now) { engine, out in
+    let containers = withNodeAttachedToNetwork(laptop) { slot in
+      slot.node.mutateEngineAndDeliverEvents(at: now) { engine, out in
         engine.createNodeContainers(
           for: nodes.map {
-            Engine.ExistingMachine(
+            Engine.NodeContainerSpec(
               name: $0.plan.name, address: IPv4Address($0.plan.ip), flags: $0.plan.daemon.arguments, isUp: $0.isUp)
           },
-          networkName: MachineNetwork.name, subnet: network.subnet, gateway: network.gateway, until: now, into: &out)
+          networkName: LabMachinesDockerNetwork.name, subnet: network.subnet, gateway: network.gateway, until: now,
+          into: &out)
       }
     }
     for (node, container) in zip(nodes, containers) {
@@ -69,7 +70,7 @@ extension World {
     guard hasLaptop, let container = fleet.container(of: host) else { return }
     let now = now
     stepNode(laptop, cause: 0) { slot, _, _ in
-      slot.node.changeEngine(at: now) { engine, out in
+      slot.node.mutateEngineAndDeliverEvents(at: now) { engine, out in
         if isUp {
           engine.handleMachineReboot(container, at: now, into: &out)
         } else {
@@ -85,7 +86,7 @@ extension World {
     guard hasLaptop, let container = fleet.container(of: host) else { return }
     let now = now
     stepNode(laptop, cause: 0) { slot, _, _ in
-      slot.node.changeEngine(at: now) { engine, out in
+      slot.node.mutateEngineAndDeliverEvents(at: now) { engine, out in
         if isFrozen {
           try? engine.pauseContainer(.id(container), at: now, into: &out)
         } else {
@@ -99,9 +100,9 @@ extension World {
 
   /// Queues the pending events of the containers that represent machines. Each becomes a separate simulation event, so
   /// that one event affects only one machine.
-  mutating func queueMachineEvents() {
-    let news = withUplink(laptop) { slot in
-      slot.node.changeEngine(at: .zero) { engine, _ in engine.drainMachineEvents() }
+  mutating func queueNodeContainerEvents() {
+    let news = withNodeAttachedToNetwork(laptop) { slot in
+      slot.node.mutateEngineAndDeliverEvents(at: .zero) { engine, _ in engine.drainMachineEvents() }
     }
     for piece in news {
       machineEvents.append(piece)
@@ -110,20 +111,20 @@ extension World {
   }
 
   /// Applies the oldest queued node container event to its machine.
-  mutating func handleNextMachineEvent() {
+  mutating func applyNextNodeContainerEvent() {
     if machineEvents.isEmpty { return }
     let news = machineEvents.removeFirst()
     if isShuttingDown { return }
     guard case .command(let container, let id, let arguments) = news else {
-      return changeRunningMachines { $0.applyMachineEvent(news) }
+      return updateRunningMachinesAndGossip { $0.applyNodeContainerEvent(news) }
     }
-    nodeCommands[id] = fleet.machines[container].map { NodeCommand(arguments, on: $0) }
+    nodeCommands[id] = fleet.machines[container].map { NodeAdminCommand(arguments, on: $0) }
     resumeNodeCommand(id: id)
   }
 
   /// Calls `change`, which starts or stops machines, and then updates the gossip links and the scheduled network
   /// events.
-  mutating func changeRunningMachines(_ change: (inout World) -> Void) {
+  mutating func updateRunningMachinesAndGossip(_ change: (inout World) -> Void) {
     fleetRevision += 1
     recordClusterMembership()
     change(&self)
@@ -131,11 +132,11 @@ extension World {
     scheduleNetworkEvents(cause: 0)
   }
 
-  private mutating func applyMachineEvent(_ event: MachineEvent) {
+  private mutating func applyNodeContainerEvent(_ event: MachineLifecycleEvent) {
     switch event {
     case .on(let container): switchOnMachine(representedBy: container)
     case .off(let container, let inGoodOrder):
-      guard let host = fleet.machines[container], isOn(host) else { break }
+      guard let host = fleet.machines[container], isPoweredOn(host) else { break }
       fleet.off.append(host)
       nodeSlots[host].runsWithoutEngine = false
       switchOff(host, gracefully: inGoodOrder)
@@ -145,7 +146,7 @@ extension World {
     case .rewired(let container, let isConnected): applyNetworkAttachment(container, isConnected: isConnected)
     case .command: break
     case .gone(let container):
-      nodeSlots[laptop].node.changeFiles { $0.removeNodeView(of: container) }
+      nodeSlots[laptop].node.modifyFilesOnEngineDisk { $0.removeNodeView(of: container) }
       if let host = fleet.machines.removeValue(container) { removeMachine(host) }
     }
   }
@@ -164,13 +165,13 @@ extension World {
     if let host = fleet.machines[container] {
       fleet.off.removeAll { $0 == host }
       if nodeSlots[host].isRewired || known.endpoints.first?.settings?.value.address != nil {
-        adoptContainerAddress(of: host, from: known)
+        takeAddressFromNodeContainer(of: host, from: known)
       }
-      if !isOn(host) { startMachine(host) }
+      if !isPoweredOn(host) { startMachine(host) }
       return
     }
     let endpoint = known.endpoints.first { $0.address != nil }
-    var node = WorldPlan.NodePlan(name: known.name, ip: (endpoint?.address ?? address(of: laptop)).description)
+    var node = WorldConfiguration.NodePlan(name: known.name, ip: (endpoint?.address ?? address(of: laptop)).description)
     node.subnet = endpoint.flatMap { self[laptop].engine.network($0.network)?.subnet }
     if known.hostname != known.name { node.hostname = known.hostname }
     let arguments = self[laptop].engine.nodeDaemonFlags(of: container) ?? []
@@ -189,12 +190,12 @@ extension World {
   private mutating func applyNetworkAttachment(_ container: ContainerID, isConnected: Bool) {
     guard let host = fleet.machines[container], let known = self[laptop].engine.container(container) else { return }
     nodeSlots[host].isRewired = true
-    if known.state.isRunning { adoptContainerAddress(of: host, from: known) }
+    if known.state.isRunning { takeAddressFromNodeContainer(of: host, from: known) }
     if known.endpoints.isEmpty { applyFault(.cut(host)) }
     if isConnected, known.endpoints.count == 1 { applyFault(.heal(host)) }
   }
 
-  private mutating func adoptContainerAddress(of host: HostID, from container: Container) {
+  private mutating func takeAddressFromNodeContainer(of host: HostID, from container: Container) {
     nodeSlots[host].isRewired = false
     let all = container.endpoints.compactMap(\.address)
     guard let new = all.first, !all.contains(address(of: host)) else { return }

@@ -9,7 +9,7 @@ import SwarmNode
 /// Starts, stops, crashes and freezes machines.
 extension World {
   /// Restores the faults of a persisted world, and starts the machines that are not meant to stay down.
-  mutating func restoreFaultsAndBoot(_ savedFaults: FaultTable) {
+  mutating func restoreFaultsAndBoot(_ savedFaults: ActiveFaultTable) {
     faults = savedFaults
     for active in faults.active {
       updateFaultEffects(for: active.fault)
@@ -19,7 +19,7 @@ extension World {
       startMachine(host)
       nodeSlots[host].isFrozen = faults.contains(.freeze(host))
     }
-    for host in machines where isOn(host) { updateLaptopContainer(of: host, isUp: true) }
+    for host in machines where isPoweredOn(host) { updateLaptopContainer(of: host, isUp: true) }
     scheduleNetworkEvents(cause: 0)
   }
 
@@ -27,7 +27,9 @@ extension World {
   /// lose their connections.
   public mutating func shutDown(timeout: Duration = .seconds(15)) {
     isShuttingDown = true
-    for host in hosts where nodeSlots[host].node.isUp && !nodeSlots[host].isFrozen { beginShutDown(of: host) }
+    for host in hosts where nodeSlots[host].node.isUp && !nodeSlots[host].isFrozen {
+      closeAPIAndStopContainers(of: host)
+    }
     let limit = now + timeout
     while let next = nextEventAt, next <= limit, hosts.contains(where: { self[$0].engine.hasRunningContainers }) {
       run(until: next, atMost: 1)
@@ -35,15 +37,15 @@ extension World {
   }
 
   /// Closes a machine's API connections and asks its containers to stop.
-  mutating func beginShutDown(of host: HostID) {
-    nodeSlots[host].service = EngineService()
+  mutating func closeAPIAndStopContainers(of host: HostID) {
+    nodeSlots[host].service = EngineAPIRequestServer()
     stepNode(host, cause: 0) { slot, now, _ in slot.node.shutDown(at: now) }
-    closeRequests(at: host)
+    closeOpenAPIRequests(at: host)
   }
 
   /// Starts a node's graceful stop. The node's tasks are first removed from the load balancers, and the stop then waits
   /// for other nodes to learn of the removal.
-  mutating func beginStop(of host: HostID) {
+  mutating func beginGracefulStop(of host: HostID) {
     _ = faults.remove { $0.fault == .freeze(host) }
     thaw(host)
     nodeSlots[host].isStopping = true
@@ -54,25 +56,27 @@ extension World {
   }
 
   /// Continues a graceful stop: asks the machine's containers to stop, and switches it off once they have.
-  mutating func continueStop(of host: HostID, boot: UInt32) {
+  mutating func continueGracefulStop(of host: HostID, boot: UInt32) {
     if nodeSlots[host].boot != boot { return }
-    if self[host].isUp, !self[host].engine.isShuttingDown { beginShutDown(of: host) }
-    if !self[host].engine.hasRunningContainers { return changeRunningMachines { $0.finishStop(of: host) } }
+    if self[host].isUp, !self[host].engine.isShuttingDown { closeAPIAndStopContainers(of: host) }
+    if !self[host].engine.hasRunningContainers {
+      return updateRunningMachinesAndGossip { $0.finishGracefulStop(of: host) }
+    }
     queue.schedule(.stopping(host, boot: boot), at: now + .milliseconds(100), causedBy: 0)
   }
 
-  private mutating func finishStop(of host: HostID) {
+  private mutating func finishGracefulStop(of host: HostID) {
     switchOff(host, gracefully: true)
     nodeSlots[host].isStopping = false
     if !nodeSlots[host].runsWithoutEngine { updateLaptopContainer(of: host, isUp: false) }
   }
 
   /// Returns whether a machine is powered on, even if its engine is not running.
-  public func isOn(_ host: HostID) -> Bool { self[host].isUp || nodeSlots[host].runsWithoutEngine }
+  public func isPoweredOn(_ host: HostID) -> Bool { self[host].isUp || nodeSlots[host].runsWithoutEngine }
 
   /// Powers a machine on, and marks the container that represents it on the simulated client machine as running.
   mutating func boot(_ host: HostID) {
-    if nodeSlots[host].isStopping { finishStop(of: host) }
+    if nodeSlots[host].isStopping { finishGracefulStop(of: host) }
     if nodeSlots[host].node.isUp { return }
     fleet.off.removeAll { $0 == host }
     startMachine(host)
@@ -83,15 +87,17 @@ extension World {
   mutating func startMachine(_ host: HostID) {
     let flags = plan.nodes[host.index].daemon
     if host != laptop, flags.hosted == nil {
-      if !isOn(host) { bootFirewalld(of: host) }
+      if !isPoweredOn(host) { bootFirewalld(of: host) }
       let now = now
       if self[host].hasFolderEdits { forcedClusters += 1 }
-      nodeSlots[host].runsWithoutEngine = !withUplink(host) { $0.node.loadDaemonConfiguration(with: flags, at: now) }
+      nodeSlots[host].runsWithoutEngine = !withNodeAttachedToNetwork(host) {
+        $0.node.tryLoadDaemonConfiguration(with: flags, at: now)
+      }
       if nodeSlots[host].runsWithoutEngine { return }
     }
     traffic.endpoints.markAllEndpointsLeft(of: host, at: now)
     traffic.gossip.resetAfterRestart(host)
-    traffic.balancer.resetPositions(of: host)
+    traffic.balancer.resetRoundRobinPositions(of: host)
     if !faults.active.isEmpty { updateDiskAndClockFaults(of: host) }
     stepNode(host, cause: 0) { slot, now, _ in
       slot.boot += 1
@@ -99,8 +105,8 @@ extension World {
     }
   }
 
-  mutating func crashMachine(_ host: HostID, losingPower: Bool) -> Bool {
-    if !isOn(host) { return false }
+  mutating func crashMachineIfPoweredOn(_ host: HostID, losingPower: Bool) -> Bool {
+    if !isPoweredOn(host) { return false }
     nodeSlots[host].runsWithoutEngine = false
     terminateProcesses(host, losingPower: losingPower)
     updateLaptopContainer(of: host, isUp: false)
@@ -127,12 +133,12 @@ extension World {
     nodeSlots[host].isStopping = false
     nodeSlots[host].deferredEvents = []
     nodeSlots[host].boot += 1
-    nodeSlots[host].service = EngineService()
+    nodeSlots[host].service = EngineAPIRequestServer()
     stepNode(host, cause: 0) { slot, now, _ in
       slot.node.crash(losingPower: losingPower, at: now)
     }
-    dropConnections(of: host, silently: losingPower)
-    closeRequests(at: host)
+    dropConnectionsOfDeadNode(of: host, silently: losingPower)
+    closeOpenAPIRequests(at: host)
   }
 
   /// Resumes a frozen node. It first handles the queued events in order, then the timers that have become due.
@@ -145,7 +151,7 @@ extension World {
       switch waiting {
       case .notice(let notice): deliverNetworkNotice(to: host, notice: notice, cause: 0)
       case .synced(let records, let boot): completeDiskSync(host, records: records, boot: boot, cause: 0)
-      case .input(let input): performInput(input)
+      case .input(let input): applyInputOrDeferIfFrozen(input)
       case .news(let program, let event): deliverNetworkEvent(to: .program(host, program), event: event, cause: 0)
       }
     }

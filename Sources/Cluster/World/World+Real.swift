@@ -8,27 +8,29 @@ import SwarmNode
 /// reports are inputs (`SimulationInput.real`), so a run with real containers can be replayed without them.
 extension World {
   /// Removes and returns the nodes' pending actions for the real engine, in order.
-  public mutating func drainRealEngineActions() -> [(host: HostID, order: RealEngineAction)] {
+  public mutating func drainRealEngineActions() -> [(host: HostID, order: RealDockerEngineRequest)] {
     defer { realActions = [] }
     return realActions
   }
 
   /// Returns whether a `cut` fault disconnects the node from the network.
-  public func isCut(_ host: HostID) -> Bool { faults.contains(.cut(host)) }
+  public func isDisconnectedByFault(_ host: HostID) -> Bool { faults.contains(.cut(host)) }
 
   mutating func collectRealEngineActions(of host: HostID) {
     realActions += nodeSlots[host].node.drainRealEngineActions().map { (host, $0) }
   }
 
-  mutating func handleRealEngineReport(_ report: RealEngineReport, at host: HostID) {
+  mutating func handleRealEngineReport(_ report: RealDockerEngineEvent, at host: HostID) {
     guard self[host].isUp else { return }
     stepNode(host, cause: 0) { slot, now, _ in
-      slot.node.changeEngine(at: now) { engine, out in engine.handleRealReport(report, at: now, into: &out) }
+      slot.node.mutateEngineAndDeliverEvents(at: now) { engine, out in
+        engine.handleRealDockerEvent(report, at: now, into: &out)
+      }
     }
   }
 
   /// Asks the real engine to fetch an image that no lab registry has. Returns false if the image is simulated.
-  mutating func requestImageFromRealEngine(_ call: RegistryCall, from host: HostID) -> Bool {
+  mutating func tryRequestImageFromRealEngine(_ call: RegistryRequest, from host: HostID) -> Bool {
     let config = self[host].engine.config
     let reference = call.reference
     guard config.real?.includes(reference) ?? false, call.image == nil,

@@ -14,25 +14,25 @@ extension World {
     while self[host].engine.hasRegistryCalls {
       for call in drainRegistryCalls(of: host) {
         let reply = performRegistryCall(call, from: host)
-        if reply == .outsideLab, requestImageFromRealEngine(call, from: host) { continue }
+        if reply == .outsideLab, tryRequestImageFromRealEngine(call, from: host) { continue }
         let now = now
-        withUplink(host) { slot in
-          slot.node.changeEngine(at: now) { engine, notices in
+        withNodeAttachedToNetwork(host) { slot in
+          slot.node.mutateEngineAndDeliverEvents(at: now) { engine, notices in
             engine.handleRegistryReply(to: call.id, reply: reply, at: now, into: &notices)
           }
         }
       }
       let now = now
-      withUplink(host) { $0.resumeOpenRequests(at: now, into: &out) }
+      withNodeAttachedToNetwork(host) { $0.resumeOpenRequests(at: now, into: &out) }
     }
   }
 
-  private mutating func performRegistryCall(_ call: RegistryCall, from host: HostID) -> RegistryReply {
+  private mutating func performRegistryCall(_ call: RegistryRequest, from host: HostID) -> RegistryReply {
     let parts = call.address.split(separator: ":", omittingEmptySubsequences: false)
     let name = parts.first.map(String.init) ?? ""
     if let refusal = registryFaultReply(of: call) { return refusal }
     let isSelf = name == "localhost" || name.hasPrefix("127.")
-    let owner = IPv4Address(name) ?? machineAddress(named: name, seenFrom: host)
+    let owner = IPv4Address(name) ?? resolveMachineName(name, seenFrom: host)
     guard let address = isSelf ? .loopback : owner, let number = parts.count > 1 ? UInt16(parts[1]) : 80 else {
       // A name without a dot cannot be an internet host.
       return name.contains(".") ? callExternalRegistry(call, from: host) : .unknownHost
@@ -44,18 +44,20 @@ extension World {
       return .refused
     }
     // A remote registry must use TLS unless it is listed as insecure, and registries in a lab do not use TLS.
-    let isTrusted = self[host].engine.allowsInsecure(registry: call.address)
-    if !isSelf, !isTrusted, self[listener.host].engine.hasRegistry(container, port: listener.port) { return .plainText }
+    let isTrusted = self[host].engine.allowsInsecureRegistry(at: call.address)
+    if !isSelf, !isTrusted, self[listener.host].engine.runsRegistry(container, port: listener.port) {
+      return .plainText
+    }
     let now = now
-    return withUplink(listener.host) { slot in
-      slot.node.changeEngine(at: now) { engine, _ in
+    return withNodeAttachedToNetwork(listener.host) { slot in
+      slot.node.mutateEngineAndDeliverEvents(at: now) { engine, _ in
         engine.serveRegistryCall(in: container, port: listener.port, call: call)
       }
     } ?? .refused
   }
 
   /// Returns the error reply of a registry that is down or rate-limited; nil if no such fault applies.
-  private mutating func registryFaultReply(of call: RegistryCall) -> RegistryReply? {
+  private mutating func registryFaultReply(of call: RegistryRequest) -> RegistryReply? {
     for active in faults.active {
       guard case .registry(let name, let failure) = active.fault,
         name == "all" || name == call.server || name == call.address,
@@ -74,7 +76,7 @@ extension World {
   /// Answers a call to a registry outside the lab. For such a registry, the simulation stores a pushed image only if
   /// the image was built in the lab or came from a real engine. Other images are not stored in the registry, and are
   /// looked up separately.
-  private mutating func callExternalRegistry(_ call: RegistryCall, from host: HostID) -> RegistryReply {
+  private mutating func callExternalRegistry(_ call: RegistryRequest, from host: HostID) -> RegistryReply {
     if faults.contains(.cut(host)) {
       return .unavailable(
         "Get \"https://\(call.server)/v2/\": dial tcp: lookup \(call.server) on 8.8.8.8:53: "
@@ -82,19 +84,19 @@ extension World {
     }
     if let image = call.image, !image.isLocallyCreated, !image.isReal { return .outsideLab }
     if call.image == nil && outside.isEmpty { return .outsideLab }
-    let reply = outside.serveCall(call)
+    let reply = outside.respond(to: call)
     return reply == .absent ? .outsideLab : reply
   }
 
-  private mutating func drainRegistryCalls(of host: HostID) -> [RegistryCall] {
+  private mutating func drainRegistryCalls(of host: HostID) -> [RegistryRequest] {
     let now = now
-    return withUplink(host) { slot in
-      slot.node.changeEngine(at: now) { engine, _ in engine.drainRegistryCalls() }
+    return withNodeAttachedToNetwork(host) { slot in
+      slot.node.mutateEngineAndDeliverEvents(at: now) { engine, _ in engine.drainRegistryCalls() }
     }
   }
 }
 
-extension RegistryCall {
+extension RegistryRequest {
   fileprivate var server: String { address == "docker.io" ? "registry-1.docker.io" : address }
   fileprivate var isPull: Bool { image == nil && (reference.tag != nil || reference.digest != nil) }
 }

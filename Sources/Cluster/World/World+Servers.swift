@@ -21,15 +21,17 @@ extension World {
     var address: IPv4Address?
   }
 
-  mutating func connectRequiredServers(of host: HostID) {
-    for needs in nodeSlots[host].node.changeFiles({ $0.drainStartDependencies() }) {
-      let (failure, delay) = connectDependencies(needs, from: host)
+  mutating func connectToContainerDependencies(of host: HostID) {
+    for needs in nodeSlots[host].node.modifyFilesOnEngineDisk({ $0.drainStartDependencies() }) {
+      let (failure, delay) = connectToStartDependencies(needs, from: host)
       let due = now + delay
-      nodeSlots[host].node.changeFiles { $0.resolveStart(of: needs.container, failure: failure, at: due) }
+      nodeSlots[host].node.modifyFilesOnEngineDisk {
+        $0.finishWaitingForStartDependencies(of: needs.container, failure: failure, at: due)
+      }
     }
   }
 
-  private mutating func connectDependencies(_ dependencies: StartDependencies, from host: HostID) -> (
+  private mutating func connectToStartDependencies(_ dependencies: ContainerStartDependencies, from host: HostID) -> (
     EngineError?, after: Duration
   ) {
     for (volume, share) in dependencies.shares {

@@ -8,7 +8,7 @@ import SwarmNode
 struct NetworkShareMount: Sendable {
   let host: HostID
   let volume: String
-  let share: NetworkShare
+  let share: NetworkFileShare
   var server: World.ServerLocation
   /// The path of the shared folder on the server.
   var path: String
@@ -22,57 +22,60 @@ struct NetworkShareMount: Sendable {
 /// **Differs from Docker:** nothing hangs while the server is unreachable; the node buffers writes and sends them
 /// later.
 extension World {
-  mutating func mountShare(_ share: NetworkShare, as volume: String, on host: HostID) throws(ServerConnectionError) {
+  mutating func mountShare(_ share: NetworkFileShare, as volume: String, on host: HostID) throws(ServerConnectionError)
+  {
     let server = try locateServer(share.server, from: host)
     if shareMounts.contains(where: { $0.host == host && $0.volume == volume }) { return }
-    let path = try exportedPath(of: share, at: server)
+    let path = try resolveExportedSharePath(of: share, at: server)
     let files = serverFiles(at: server).subtree(at: path)
     shareMounts.append(
       NetworkShareMount(host: host, volume: volume, share: share, server: server, path: path, synced: files))
-    nodeSlots[host].node.changeFiles { $0[mountedShare: volume] = files }
+    nodeSlots[host].node.modifyFilesOnEngineDisk { $0[mountedShare: volume] = files }
   }
 
   /// Sends a node's writes on NFS and SMB volumes to their servers. With `fetching`, also fetches other nodes' writes.
-  mutating func syncShares(of host: HostID, fetching: Bool) {
+  mutating func syncNetworkShareVolumes(of host: HostID, fetching: Bool) {
     for index in shareMounts.indices.reversed() where shareMounts[index].host == host {
       var mount = shareMounts[index]
       let own = self[host].engine[mountedShare: mount.volume]
-      if let own, fetching || !own.isCopy(of: mount.synced), reconnectShare(&mount) {
+      if let own, fetching || !own.isUnmodifiedCopy(of: mount.synced), tryReconnectShare(&mount) {
         var files = serverFiles(at: mount.server).subtree(at: mount.path)
-        if !own.isCopy(of: mount.synced) {
-          files.apply(FileChanges(from: mount.synced, to: own))
+        if !own.isUnmodifiedCopy(of: mount.synced) {
+          files.apply(FileTreeChanges(from: mount.synced, to: own))
           writeShareToServer(files, in: mount)
         }
         mount.synced = files
-        nodeSlots[host].node.changeFiles { $0[mountedShare: mount.volume] = files }
+        nodeSlots[host].node.modifyFilesOnEngineDisk { $0[mountedShare: mount.volume] = files }
         shareMounts[index] = mount
       }
-      if own != nil, self[host].engine.isMounted(mount.volume) { continue }
+      if own != nil, self[host].engine.isVolumeInUse(mount.volume) { continue }
       shareMounts.remove(at: index)
-      nodeSlots[host].node.changeFiles { $0[mountedShare: mount.volume] = nil }
+      nodeSlots[host].node.modifyFilesOnEngineDisk { $0[mountedShare: mount.volume] = nil }
     }
   }
 
   func canReachServer(of mount: NetworkShareMount) -> Bool {
     switch mount.server {
     case .outside: !faults.contains(.cut(mount.host))
-    case .node(let server): isOn(server) && canReach(from: mount.host, to: server)
-    case .container(let server, let id): self[server].engine.isAlive(id) && canReach(from: mount.host, to: server)
+    case .node(let server): isPoweredOn(server) && canReach(from: mount.host, to: server)
+    case .container(let server, let id):
+      self[server].engine.isMainProcessRunning(id) && canReach(from: mount.host, to: server)
     }
   }
 
   /// Returns whether the mount's server is reachable, switching to a replacement container if there is one.
-  private mutating func reconnectShare(_ mount: inout NetworkShareMount) -> Bool {
+  private mutating func tryReconnectShare(_ mount: inout NetworkShareMount) -> Bool {
     if canReachServer(of: mount) { return true }
     guard case .container = mount.server, let server = try? locateServer(mount.share.server, from: mount.host),
-      let path = try? exportedPath(of: mount.share, at: server)
+      let path = try? resolveExportedSharePath(of: mount.share, at: server)
     else { return false }
     mount.server = server
     mount.path = path
     return true
   }
 
-  private mutating func exportedPath(of share: NetworkShare, at server: ServerLocation) throws(ServerConnectionError)
+  private mutating func resolveExportedSharePath(of share: NetworkFileShare, at server: ServerLocation)
+    throws(ServerConnectionError)
     -> String
   {
     let requested = FileTree.normalizedPath(share.path)
@@ -82,7 +85,9 @@ extension World {
     case .node(let host):
       let exports = self[host].engine.exportedFolders
       paths = exports.filter(\.isRoot).map { $0.path + requested }
-      if exports.contains(where: { $0.path == "/" || (requested + "/").hasPrefix($0.path + "/") }) { paths.append(requested) }
+      if exports.contains(where: { $0.path == "/" || (requested + "/").hasPrefix($0.path + "/") }) {
+        paths.append(requested)
+      }
       if paths.isEmpty { throw ServerConnectionError(reason: "permission denied") }
     case .container(let host, let id):
       // File server images export the folders that are mounted into their containers.
@@ -102,7 +107,7 @@ extension World {
     case .outside: return outsideFiles
     case .node(let host): return self[host].engine.machineFiles
     case .container(let host, let id):
-      return nodeSlots[host].node.changeFiles { try? $0.files(of: .id(id), at: now) } ?? FileTree()
+      return nodeSlots[host].node.modifyFilesOnEngineDisk { try? $0.files(of: .id(id), at: now) } ?? FileTree()
     }
   }
 
@@ -111,10 +116,12 @@ extension World {
     switch mount.server {
     case .outside: outsideFiles.replaceSubtree(with: tree, atPath: mount.path, at: now)
     case .node(let host):
-      nodeSlots[host].node.changeFiles { $0.machineFiles.replaceSubtree(with: tree, atPath: mount.path, at: now) }
+      nodeSlots[host].node.modifyFilesOnEngineDisk {
+        $0.machineFiles.replaceSubtree(with: tree, atPath: mount.path, at: now)
+      }
       propagateFileChanges(at: host)
     case .container(let host, let id):
-      nodeSlots[host].node.changeFiles {
+      nodeSlots[host].node.modifyFilesOnEngineDisk {
         try? $0.changeFiles(of: .id(id), at: now) { $0.replaceSubtree(with: tree, atPath: mount.path, at: now) }
       }
       propagateFileChanges(at: host)

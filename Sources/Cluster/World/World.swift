@@ -36,10 +36,10 @@ public struct World: Sendable {
 
   /// An event that is queued for a frozen node.
   enum DeferredEvent: Sendable {
-    case notice(NetworkNotice<NodeMessage>)
+    case notice(ConnectionNotification<InterNodeMessage>)
     case synced(records: UInt32, boot: UInt32)
     case input(SimulationInput)
-    case news(NetworkProgramID, NetEvent)
+    case news(NetworkProgramID, NetworkProgramEvent)
   }
 
   /// All nodes, indexed by host ID. Each is boxed, so that snapshots share the nodes that have not changed.
@@ -82,7 +82,7 @@ public struct World: Sendable {
   /// A node, its open API requests, and the run loop's state for it.
   struct NodeSlot: Sendable {
     var node: SwarmNode
-    var service: EngineService
+    var service: EngineAPIRequestServer
     /// The time of the node's earliest scheduled wake-up. Another wake-up is scheduled only if the node needs to wake
     /// before this time.
     var scheduledWakeTime: Instant?
@@ -117,7 +117,7 @@ public struct World: Sendable {
   private var last: SimulationEvent?
 
   /// The plan that the world was created from, plus the machines added since.
-  public internal(set) var plan: WorldPlan
+  public internal(set) var plan: WorldConfiguration
   /// The existing nodes, in the plan's order.
   public internal(set) var hosts: [HostID]
   /// The host ID of the simulated client machine, whose Docker engine runs the lab's machines as containers. It is
@@ -128,15 +128,15 @@ public struct World: Sendable {
   /// simulated client machine's Docker engine.
   public internal(set) var fleetRevision = 0
   /// The unhandled events of the containers that represent lab machines on the simulated client machine.
-  var machineEvents: [MachineEvent] = []
-  var nodeCommands: SortedMap<Int, NodeCommand> = [:]
+  var machineEvents: [MachineLifecycleEvent] = []
+  var nodeCommands: SortedMap<Int, NodeAdminCommand> = [:]
   /// The cached file view of each node, with the disk that it was built from.
-  var shownFiles: SortedMap<HostID, (files: FileTree, disk: PersistedNode)> = [:]
+  var shownFiles: SortedMap<HostID, (files: FileTree, disk: PersistedNodeState)> = [:]
   /// Messages for the user about how disks written by an earlier version were migrated.
   public internal(set) var migrationNotices: [String] = []
   var isShuttingDown = false
   /// The active faults.
-  public internal(set) var faults = FaultTable()
+  public internal(set) var faults = ActiveFaultTable()
   /// The number of messages that each active fault has affected. For a fault whose messages the network counts, the
   /// value is instead the negative of the network's count when the fault began, so that adding the current count gives
   /// the result.
@@ -144,10 +144,10 @@ public struct World: Sendable {
   /// The number of faults that had an effect on the cluster before they were healed.
   public internal(set) var effectiveFaults: Int = 0
   var queue = EventQueue<SimulationEvent>()
-  var network: SimNetwork<NodeMessage>
+  var network: SimNetwork<InterNodeMessage>
   /// The nodes' IP addresses, indexed by host ID.
   var addresses: [IPv4Address] = []
-  var traffic: TrafficState
+  var traffic: ApplicationTrafficState
   var nodeSlots = NodeSlots()
   /// The images that were pushed to external registries.
   var outside = RegistryCatalog()
@@ -158,7 +158,7 @@ public struct World: Sendable {
   var shareMounts: [NetworkShareMount] = []
   private var hostsByRequest = SortedMap<RequestID, HostID>()
   private var outputs: [EngineResponsePart] = []
-  var realActions: [(host: HostID, order: RealEngineAction)] = []
+  var realActions: [(host: HostID, order: RealDockerEngineRequest)] = []
   private var hasher = TraceHasher()
   /// A second trace hasher, which covers the parts of each input that `hasher` omits.
   private var inputHasher: TraceHasher = TraceHasher()
@@ -167,7 +167,7 @@ public struct World: Sendable {
   ///
   /// Persisted machines boot from their disks at the saved time, unless a fault keeps them down. Faults with a duration
   /// end at their original time.
-  public init(_ plan: WorldPlan, from persisted: PersistedWorld? = nil) {
+  public init(_ plan: WorldConfiguration, from persisted: PersistedWorld? = nil) {
     fleet = persisted?.fleet ?? LabMachineRoster()
     laptop = HostID(plan.nodes.count)
     self.plan = plan
@@ -176,7 +176,7 @@ public struct World: Sendable {
     let rng = SeededRNG(seed: plan.seed, label: "world")
     network = SimNetwork(
       link: .init(latency: plan.linkLatency, jitter: plan.linkJitter), rng: rng.forked("network"))
-    traffic = TrafficState(rng: rng)
+    traffic = ApplicationTrafficState(rng: rng)
     for (number, node) in self.plan.nodes.enumerated() {
       installNode(node, as: HostID(number), persistedState: persisted.flatMap { $0.persistedNode(at: number) })
     }
@@ -193,7 +193,7 @@ public struct World: Sendable {
   }
 
   /// Creates a machine's node slot and attaches the machine to the network.
-  mutating func installNode(_ node: WorldPlan.NodePlan, as host: HostID, persistedState: PersistedNode?) {
+  mutating func installNode(_ node: WorldConfiguration.NodePlan, as host: HostID, persistedState: PersistedNodeState?) {
     var node = node
     if let moved = persistedState?.address, node.daemon.hosted == nil {
       node.ip = moved
@@ -201,7 +201,7 @@ public struct World: Sendable {
     }
     addresses.append(IPv4Address(node.ip) ?? .any)
     let machine = makeNode(of: node, as: host, persistedState: persistedState, rngLabel: "node/\(host.number)")
-    nodeSlots.appendSlot(NodeSlot(node: machine, service: EngineService()))
+    nodeSlots.appendSlot(NodeSlot(node: machine, service: EngineAPIRequestServer()))
     if !fleet.gone.contains(host) { attachToNetwork(host) }
   }
 
@@ -213,7 +213,9 @@ public struct World: Sendable {
   }
 
   /// Creates the node that a plan describes, with an RNG stream derived from the given label.
-  func makeNode(of node: WorldPlan.NodePlan, as host: HostID, persistedState: PersistedNode?, rngLabel label: String)
+  func makeNode(
+    of node: WorldConfiguration.NodePlan, as host: HostID, persistedState: PersistedNodeState?, rngLabel label: String
+  )
     -> SwarmNode
   {
     var engine = plan.engine
@@ -287,18 +289,18 @@ public struct World: Sendable {
     hasher.mix(UInt64(bitPattern: now.nanoseconds))
     input.mixPayload(into: &hasher)
     input.mixDetails(into: &inputHasher)
-    if !hasLaptop, input.host == laptop { createLaptop() }
-    performInput(input)
+    if !hasLaptop, input.host == laptop { createClientMachine() }
+    applyInputOrDeferIfFrozen(input)
     scheduleTrafficEvents(cause: 0)
   }
 
   /// Performs an input, or queues it if its node is frozen.
-  mutating func performInput(_ input: SimulationInput) {
+  mutating func applyInputOrDeferIfFrozen(_ input: SimulationInput) {
     if let host = input.host ?? input.request.flatMap({ hostsByRequest[$0] }), nodeSlots[host].isFrozen {
       if case .request(let id, _, _) = input { hostsByRequest[id] = host }
       return nodeSlots[host].deferredEvents.append(.input(input))
     }
-    if handleClientInput(input) { return }
+    if tryRouteClientInput(input) { return }
     switch input {
     case .connect(let id, let origin, let target, let transport):
       openConnection(.caller(id), from: origin, to: target, over: transport)
@@ -314,7 +316,7 @@ public struct World: Sendable {
       }
       let request = resolvingManagerNames(in: request, at: host)
       let routed = EngineRouter.route(request)
-      if host == laptop { exposeDataRoot(copiedBy: routed.call) }
+      if host == laptop { exposeDockerDataRoot(copiedBy: routed.call) }
       stepNode(host, cause: 0) { slot, now, out in
         slot.service.beginRequest(id, request, routed: routed, on: &slot.node, at: now, into: &out)
       }
@@ -326,7 +328,7 @@ public struct World: Sendable {
     case .closeWriting(let id):
       guard let host = hostsByRequest[id] else { return }
       stepNode(host, cause: 0) { slot, now, out in
-        slot.service.endInput(id, on: &slot.node, at: now, into: &out)
+        slot.service.handleClientInputEnded(id, on: &slot.node, at: now, into: &out)
       }
     case .hangUp(let id):
       guard let host = hostsByRequest.removeValue(id) else { return }
@@ -393,13 +395,13 @@ public struct World: Sendable {
       expireFault(id)
     case .stopping(let host, let boot):
       hasher.mix(7 << 32 | UInt64(host.number))
-      continueStop(of: host, boot: boot)
+      continueGracefulStop(of: host, boot: boot)
     case .traffic(let event):
       hasher.mix(5 << 32)
       handleTrafficEvent(event, cause: entry.sequence)
     case .machine:
       hasher.mix(6 << 32)
-      handleNextMachineEvent()
+      applyNextNodeContainerEvent()
     case .nodeCommand(let id):
       hasher.mix(8 << 32)
       resumeNodeCommand(id: id)
@@ -411,10 +413,10 @@ public struct World: Sendable {
     switch event {
     case .synDue(let id): sendSYN(id)
     case .arrive(let id): receiveSYN(id)
-    case .deliver(let index): completeDelivery(traffic.deliveries.remove(at: index), cause: cause)
+    case .deliver(let index): deliverEventOrResetPeer(traffic.deliveries.remove(at: index), cause: cause)
     case .resend(let id, let fromCaller): retransmit(id, fromCaller: fromCaller)
-    case .hostCommandDue(let id): wakeHostCommand(id)
-    case .guestInputArrives(let id): deliverGuestInput(id)
+    case .hostCommandDue(let id): wakeHostCommandIfDue(id)
+    case .guestInputArrives(let id): deliverProgramInputToEngine(id)
     }
   }
 
@@ -446,7 +448,7 @@ public struct World: Sendable {
     }
   }
 
-  mutating func deliverNetworkNotice(to host: HostID, notice: NetworkNotice<NodeMessage>, cause: UInt64) {
+  mutating func deliverNetworkNotice(to host: HostID, notice: ConnectionNotification<InterNodeMessage>, cause: UInt64) {
     if nodeSlots[host].isFrozen {
       nodeSlots[host].deferredEvents.append(.notice(notice))
       return scheduleNetworkEvents(cause: cause)
@@ -462,12 +464,12 @@ public struct World: Sendable {
     _ host: HostID, cause: UInt64,
     _ body: (inout NodeSlot, Instant, inout Outbox<EngineResponsePart>) -> Void
   ) {
-    if host == laptop { for container in self[host].engine.containersWithExecs { exposeDataRoot(in: container) } }
-    if !shareMounts.isEmpty { syncShares(of: host, fetching: true) }
+    if host == laptop { for container in self[host].engine.containersWithExecs { exposeDockerDataRoot(in: container) } }
+    if !shareMounts.isEmpty { syncNetworkShareVolumes(of: host, fetching: true) }
     touchedHost = host
     var out = Outbox<EngineResponsePart>()
     let now = now
-    withUplink(host) { slot in
+    withNodeAttachedToNetwork(host) { slot in
       body(&slot, now, &out)
       slot.resumeOpenRequests(at: now, into: &out)
     }
@@ -475,15 +477,15 @@ public struct World: Sendable {
     if self[host].engine.hasRegistryCalls { answerRegistryCalls(from: host, into: &out) }
     if self[host].engine.hasEndpointEvents { applyEndpointEvents(of: host) }
     if !faults.active.isEmpty { endFaultsOfDeadTasks(on: host) }
-    if self[host].engine.hasNetworkCalls { performNetworkCalls(from: host) }
-    if self[host].engine.hasStartDependencies { connectRequiredServers(of: host) }
-    if !shareMounts.isEmpty { syncShares(of: host, fetching: false) }
+    if self[host].engine.hasNetworkCalls { performProgramNetworkCalls(from: host) }
+    if self[host].engine.hasStartDependencies { connectToContainerDependencies(of: host) }
+    if !shareMounts.isEmpty { syncNetworkShareVolumes(of: host, fetching: false) }
     if self[host].engine.hasRealActions { collectRealEngineActions(of: host) }
-    if host == laptop, self[host].engine.hasMachineEvents { queueMachineEvents() }
+    if host == laptop, self[host].engine.hasMachineEvents { queueNodeContainerEvents() }
     propagateFileChanges(at: host)
     publishOutputs(&out)
     scheduleNetworkEvents(cause: cause)
-    if let records = nodeSlots[host].node.takeSyncRequest() {
+    if let records = nodeSlots[host].node.takeRaftRecordCountToSync() {
       let event = SimulationEvent.synced(host, records: UInt32(records), boot: nodeSlots[host].boot)
       queue.schedule(event, at: now + nodeSlots[host].node.disk.syncTime, causedBy: cause)
     }
@@ -493,8 +495,8 @@ public struct World: Sendable {
   /// Runs `body` on a node while the node is able to queue network operations, and then performs the operations that
   /// the node queued.
   @discardableResult
-  mutating func withUplink<Result>(_ host: HostID, _ body: (inout NodeSlot) -> Result) -> Result {
-    network.prepareHostQueue(&nodeSlots[host].node.uplink)
+  mutating func withNodeAttachedToNetwork<Result>(_ host: HostID, _ body: (inout NodeSlot) -> Result) -> Result {
+    network.copyConnectionCounter(to: &nodeSlots[host].node.uplink)
     let result = body(&nodeSlots[host])
     network.performActions(&nodeSlots[host].node.uplink, of: host, at: now)
     return result
@@ -514,7 +516,7 @@ public struct World: Sendable {
   mutating func scheduleNetworkEvents(cause: UInt64) {
     if network.schedule.isEmpty { return }
     for (event, instant) in network.schedule { queue.schedule(.network(event), at: instant, causedBy: cause) }
-    network.clearSchedule()
+    network.clearScheduledEvents()
   }
 
   private mutating func publishOutputs(_ out: inout Outbox<EngineResponsePart>) {
@@ -527,18 +529,18 @@ public struct World: Sendable {
 
   /// Routes an output to its requester: an external client or a program inside the lab.
   private mutating func routeOutput(_ output: EngineResponsePart) {
-    if output.request.isGuest { forwardToGuest(output) } else { outputs.append(output) }
+    if output.request.isGuest { forwardResponseToProgram(output) } else { outputs.append(output) }
   }
 
   /// Queues an output for an external client, such as the output of a network command, that is not a response to an
   /// Engine API request.
-  mutating func emitOutput(_ output: EngineResponsePart) {
+  mutating func emitNonEngineOutput(_ output: EngineResponsePart) {
     output.mix(into: &hasher)
     outputs.append(output)
   }
 
   /// Closes the connections of all open API requests at a node that has just gone down.
-  mutating func closeRequests(at host: HostID) {
+  mutating func closeOpenAPIRequests(at host: HostID) {
     for (id, owner) in hostsByRequest where owner == host {
       hostsByRequest[id] = nil
       routeOutput(.closed(id))

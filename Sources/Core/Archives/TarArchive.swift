@@ -74,7 +74,7 @@ public struct TarArchive: Sendable {
       case .file(let content):
         bytes += encodeHeader(name: name, typeFlag: "0", item: item, size: content.count)
         bytes += content
-        bytes += padding(after: content)
+        bytes += blockPadding(after: content)
       }
     }
     bytes += [UInt8](repeating: 0, count: 1_024)
@@ -87,11 +87,11 @@ public struct TarArchive: Sendable {
     let item = Item(path: "", kind: .directory, mode: 0)
     let content = Array(name.utf8) + [0]
     return encodeHeader(name: "././@LongLink", typeFlag: kind, item: item, size: content.count) + content
-      + padding(after: content)
+      + blockPadding(after: content)
   }
 
   /// Returns the zeros that pad the content to a whole 512-byte block.
-  private func padding(after content: [UInt8]) -> [UInt8] {
+  private func blockPadding(after content: [UInt8]) -> [UInt8] {
     [UInt8](repeating: 0, count: (512 - content.count % 512) % 512)
   }
 

@@ -21,7 +21,7 @@ public enum P256 {
       guard bytes.count == 32, !number.isZero, number.isBelow(order.value) else { return nil }
       self.bytes = bytes
       self.number = number
-      publicKey = Point.generatorMultiple(times: number).uncompressed
+      publicKey = Point.generatorMultiplied(by: number).uncompressed
     }
 
     /// Generates a key from the seeded RNG.
@@ -41,7 +41,7 @@ public enum P256 {
       while true {
         let nonce = UInt256(bigEndian: nonces.next())
         guard !nonce.isZero, nonce.isBelow(order.value) else { continue }
-        guard let x = Point.generatorMultiple(times: nonce).affine?.x else { continue }
+        guard let x = Point.generatorMultiplied(by: nonce).affine?.x else { continue }
         let r = order.reduced(field.fromMontgomery(x))
         let sum = order.sum(
           order.toMontgomery(message), order.product(order.toMontgomery(r), order.toMontgomery(number)))
@@ -64,13 +64,13 @@ public enum P256 {
     let message = order.toMontgomery(UInt256(bigEndian: digest))
     let u1 = order.fromMontgomery(order.product(message, inverse))
     let u2 = order.fromMontgomery(order.product(order.toMontgomery(r), inverse))
-    guard let x = (Point.generatorMultiple(times: u1) + key.multiplied(by: u2)).affine?.x else { return false }
+    guard let x = (Point.generatorMultiplied(by: u1) + key.multiplied(by: u2)).affine?.x else { return false }
     return order.reduced(field.fromMontgomery(x)) == r
   }
 
-  static let field = Modulus256(
+  static let field = MontgomeryModulus256(
     UInt256(0xffff_ffff_ffff_ffff, 0x0000_0000_ffff_ffff, 0, 0xffff_ffff_0000_0001))
-  static let order = Modulus256(
+  static let order = MontgomeryModulus256(
     UInt256(0xf3b9_cac2_fc63_2551, 0xbce6_faad_a717_9e84, 0xffff_ffff_ffff_ffff, 0xffff_ffff_0000_0000))
 }
 

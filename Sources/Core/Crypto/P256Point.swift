@@ -125,7 +125,7 @@ extension P256 {
     }()
 
     /// Multiplies the generator by a scalar.
-    static func generatorMultiple(times number: UInt256) -> Point {
+    static func generatorMultiplied(by number: UInt256) -> Point {
       var result = Point.infinity
       for bit in stride(from: spacing - 1, through: 0, by: -1) {
         result = result.doubled()

@@ -61,7 +61,7 @@ public struct UnsignedCertificate {
   }
 
   /// Returns the extensions of a CA certificate: key usage, basic constraints and subject key identifier.
-  public static func authorityExtensions(_ publicKey: [UInt8]) -> [[UInt8]] {
+  public static func caCertificateExtensions(publicKey: [UInt8]) -> [[UInt8]] {
     // Certificate Sign, CRL Sign.
     let usage = DER.bitString([0x06], unusedBits: 1)
     return [

@@ -53,9 +53,9 @@ public struct ControlError: Error, Sendable, Equatable {
 
 extension ControlError {
   /// Creates an error for a plain Go error, which gRPC reports with the code `Unknown`.
-  public static func plain(_ text: String) -> ControlError { ControlError(.unknown, text) }
+  public static func unknownCodeError(_ text: String) -> ControlError { ControlError(.unknown, text) }
   /// A required part of the request is missing.
   public static let invalidArgument = ControlError(.invalidArgument, "invalid argument")
   /// The request's object version differs from the stored version.
-  public static let updateOutOfSequence = ControlError.plain("update out of sequence")
+  public static let updateOutOfSequence = ControlError.unknownCodeError("update out of sequence")
 }

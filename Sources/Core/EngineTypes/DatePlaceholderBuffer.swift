@@ -57,7 +57,7 @@ public struct DatePlaceholderBuffer: Sendable, Equatable {
 
   /// Returns the bytes with each date placeholder replaced by a formatted calendar date. `epoch` converts virtual time
   /// to dates.
-  public func rendered(with epoch: Epoch) -> [UInt8] {
+  public func bytesWithFormattedDates(using epoch: VirtualTimeEpoch) -> [UInt8] {
     if holes.isEmpty { return bytes }
     var result: [UInt8] = []
     result.reserveCapacity(bytes.count + holes.count * 32)
@@ -65,7 +65,7 @@ public struct DatePlaceholderBuffer: Sendable, Equatable {
     for hole in holes {
       result.append(contentsOf: bytes[done..<hole.offset])
       done = hole.offset
-      let date = epoch.date(hole.instant)
+      let date = epoch.date(at: hole.instant)
       switch hole.form {
       case .quoted:
         result.append(UInt8(ascii: "\""))

@@ -27,7 +27,7 @@ extension DockerCertificateAuthority {
       + certificateFiles(role: "client", credentials: client, purpose: "extendedKeyUsage = clientAuth")
   }
 
-  private func certificateFiles(role: String, credentials: DockerCredentials, purpose: String) -> [File] {
+  private func certificateFiles(role: String, credentials: DockerTLSCredentials, purpose: String) -> [File] {
     [
       // The client key is world-readable so that users can copy it.
       File("\(role)/key.pem", credentials.privateKey, mode: role == "client" ? 0o644 : 0o600),

@@ -118,7 +118,7 @@ private struct JSONParser {
       }
       offset += 1
       fields.append(JSON.Field(key, try parseValue()))
-      if try !consumeSeparator(closing: UInt8(ascii: "}"), context: "after object key:value pair") {
+      if try !consumeSeparatorAndCheckForMore(closing: UInt8(ascii: "}"), context: "after object key:value pair") {
         return .object(fields)
       }
     }
@@ -134,12 +134,14 @@ private struct JSONParser {
     }
     while true {
       elements.append(try parseValue())
-      if try !consumeSeparator(closing: UInt8(ascii: "]"), context: "after array element") { return .array(elements) }
+      if try !consumeSeparatorAndCheckForMore(closing: UInt8(ascii: "]"), context: "after array element") {
+        return .array(elements)
+      }
     }
   }
 
   /// Consumes a comma or the closing bracket. Returns true for a comma, which means that another element follows.
-  private mutating func consumeSeparator(closing: UInt8, context: String) throws(JSONError) -> Bool {
+  private mutating func consumeSeparatorAndCheckForMore(closing: UInt8, context: String) throws(JSONError) -> Bool {
     skipWhitespace()
     guard offset < bytes.count else { throw .unexpectedEnd }
     defer { offset += 1 }

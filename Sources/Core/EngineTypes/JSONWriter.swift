@@ -42,7 +42,7 @@ public struct JSONWriter: Sendable {
 
   /// Writes a field whose value `body` writes.
   public mutating func field(_ key: StaticString, _ body: (inout JSONWriter) -> Void) {
-    if sortsKeys { return bufferField("\(key)", body) }
+    if sortsKeys { return bufferFieldForSorting("\(key)", body) }
     writeCommaIfNeeded()
     content.append(UInt8(ascii: "\""))
     key.withUTF8Buffer { content.append($0) }
@@ -55,7 +55,7 @@ public struct JSONWriter: Sendable {
 
   /// Writes a field whose name is only known at run time, such as a label or a network name.
   public mutating func field(named key: String, _ body: (inout JSONWriter) -> Void) {
-    if sortsKeys { return bufferField(key, body) }
+    if sortsKeys { return bufferFieldForSorting(key, body) }
     writeCommaIfNeeded()
     writeQuoted(key)
     content.append(UInt8(ascii: ":"))
@@ -152,7 +152,7 @@ public struct JSONWriter: Sendable {
     needsComma = true
   }
 
-  private mutating func bufferField(_ key: String, _ body: (inout JSONWriter) -> Void) {
+  private mutating func bufferFieldForSorting(_ key: String, _ body: (inout JSONWriter) -> Void) {
     var writer = JSONWriter(escapingHTML: escapesHTML, sortingKeys: true)
     body(&writer)
     fields.append((key, writer.content))

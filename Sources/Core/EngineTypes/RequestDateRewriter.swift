@@ -8,7 +8,7 @@ import SimBase
 /// Source: moby/moby `api/types/time/timestamp.go` (`GetTimestamp`, `ParseTimestamps`).
 public enum RequestDateRewriter {
   /// Returns the request with its absolute dates converted to seconds of virtual time.
-  public static func rewrite(_ request: EngineRequest, with epoch: Epoch) -> EngineRequest {
+  public static func convertingDatesToVirtualTime(in request: EngineRequest, epoch: VirtualTimeEpoch) -> EngineRequest {
     guard let mark = request.target.firstIndex(of: "?") else { return request }
     let query = request.target[request.target.index(after: mark)...]
     if !query.includes("since") && !query.includes("until") { return request }
@@ -26,22 +26,24 @@ public enum RequestDateRewriter {
     return request
   }
 
-  private static func rewrite(queryParameter part: Substring, epoch: Epoch, notBefore earliest: Instant) -> String {
+  private static func rewrite(queryParameter part: Substring, epoch: VirtualTimeEpoch, notBefore earliest: Instant)
+    -> String
+  {
     guard let equals = part.firstIndex(of: "=") else { return String(part) }
     let name = part[..<equals]
     let value = part[part.index(after: equals)...]
     switch name {
     case "since", "until":
-      let moved = parseUnixSeconds(String(value)).map { max(epoch.instant($0), earliest) }
+      let moved = parseUnixSeconds(String(value)).map { max(epoch.instant(at: $0), earliest) }
       return "\(name)=\(moved.map(formatSeconds) ?? String(value))"
     case "filters":
-      return "\(name)=\(rewriteFilters(String(value), epoch: epoch) ?? String(value))"
+      return "\(name)=\(convertingFilterDates(String(value), epoch: epoch) ?? String(value))"
     default: return String(part)
     }
   }
 
   /// Converts the `until` dates in a `filters` query value to virtual time; nil if the value has no such date.
-  private static func rewriteFilters(_ value: String, epoch: Epoch) -> String? {
+  private static func convertingFilterDates(_ value: String, epoch: VirtualTimeEpoch) -> String? {
     guard let document = try? JSON.parse(PercentEncoding.decode(value.utf8, plusIsSpace: true)),
       case .object(var fields) = document
     else { return nil }
@@ -69,8 +71,8 @@ public enum RequestDateRewriter {
   }
 
   /// Converts a filter's absolute date to seconds of virtual time; nil for a duration or an invalid date.
-  private static func virtualSeconds(of value: String, epoch: Epoch) -> String? {
-    (Timestamp(rfc3339: value) ?? parseUnixSeconds(value)).map { formatSeconds(epoch.instant($0)) }
+  private static func virtualSeconds(of value: String, epoch: VirtualTimeEpoch) -> String? {
+    (Timestamp(rfc3339: value) ?? parseUnixSeconds(value)).map { formatSeconds(epoch.instant(at: $0)) }
   }
 
   /// Parses Unix seconds such as `1795231401.25`; nil for zero, which means "no limit", and for invalid input.

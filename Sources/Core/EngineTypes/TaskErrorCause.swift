@@ -25,10 +25,10 @@ package enum TaskErrorCause: CaseIterable, Sendable {
   /// Returns every cause that a task's error message mentions, in order of precedence. A scheduler error can mention
   /// several, one for each group of rejected nodes.
   package static func parseAll(in message: String) -> [TaskErrorCause] {
-    allCases.filter { $0.isNamed(in: message) }
+    allCases.filter { $0.isMentioned(in: message) }
   }
 
-  private func isNamed(in message: String) -> Bool {
+  private func isMentioned(in message: String) -> Bool {
     switch self {
     case .insufficientResources: message.includes("insufficient resources")
     case .maxReplicasPerNode: message.includes("max replicas")

@@ -8,7 +8,7 @@ public func goFormat(_ format: String, arguments: [GoValue]) -> String {
   while let percent = rest.firstIndex(of: "%") {
     result += rest[..<percent]
     rest = rest[rest.index(after: percent)...]
-    var spec = FormatSpec()
+    var spec = PrintfFormatSpec()
     spec.parse(from: &rest)
     guard let verb = rest.first else {
       result += "%!(NOVERB)"
@@ -34,7 +34,7 @@ public func goFormat(_ format: String, arguments: [GoValue]) -> String {
   return result
 }
 
-private struct FormatSpec {
+private struct PrintfFormatSpec {
   var flags = Set<Character>()
   var width = 0
   var precision: Int?

@@ -4,7 +4,7 @@ import SimBase
 ///
 /// The real CLI decodes a response into a struct before a template or `inspect` sees it. As a result, unknown fields
 /// vanish, absent fields read as zero, and an unknown name in a template is an error that names the type. The structs
-/// are therefore described as data (`GoSchema`), shared by one decoder, printer and encoder.
+/// are therefore described as data (`GoStructDeclarations`), shared by one decoder, printer and encoder.
 public indirect enum GoType: Sendable {
   case bool
   case string

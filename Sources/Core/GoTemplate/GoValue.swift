@@ -29,9 +29,9 @@ public indirect enum GoValue: Sendable {
 
 extension GoValue {
   /// Creates a `[]string`.
-  public static func strings(_ values: [String]?) -> GoValue { .slice(.string, values?.map { .string($0) }) }
+  public static func stringSlice(_ values: [String]?) -> GoValue { .slice(.string, values?.map { .string($0) }) }
   /// Creates a `map[string]string`.
-  public static func strings(_ values: SortedMap<String, String>?) -> GoValue {
+  public static func goStringMap(_ values: SortedMap<String, String>?) -> GoValue {
     .map(.string, values.map { SortedMap($0.map { ($0.key, .string($0.value)) }) })
   }
 
@@ -129,7 +129,7 @@ extension GoValue {
       if case .pointer(let type, nil) = self { return type.zero.member(name) ?? .none }
       return member(name) ?? .none
     }
-    set { precondition(setMember(name, to: newValue), "no field \(name) in \(typeName)") }
+    set { precondition(trySetMember(name, to: newValue), "no field \(name) in \(typeName)") }
   }
 
   /// Returns the value of the struct field with this name, or nil if there is no such field.
@@ -146,7 +146,7 @@ extension GoValue {
     }
   }
 
-  private mutating func setMember(_ name: String, to value: GoValue) -> Bool {
+  private mutating func trySetMember(_ name: String, to value: GoValue) -> Bool {
     switch self {
     case .record(let type, var values):
       if let index = type.index(of: name) {
@@ -160,7 +160,7 @@ extension GoValue {
         return true
       }
       for (index, field) in type.fields.enumerated() where field.isEmbedded {
-        if values[index].setMember(name, to: value) {
+        if values[index].trySetMember(name, to: value) {
           self = .record(type, values)
           return true
         }
@@ -168,7 +168,7 @@ extension GoValue {
       return false
     case .pointer(let type, let target):
       var inner = target ?? type.zero
-      guard inner.setMember(name, to: value) else { return false }
+      guard inner.trySetMember(name, to: value) else { return false }
       self = .pointer(type, inner)
       return true
     default: return false

@@ -32,7 +32,7 @@ public struct Template: Sendable {
 
   /// Executes the template with the given implementations of its functions, and returns the output produced before the
   /// first error. The error is discarded.
-  public func partialOutput(on value: GoValue, functions: any TemplateFunctions) -> String {
+  public func outputUntilFirstError(on value: GoValue, functions: any TemplateFunctions) -> String {
     var run = TemplateExecutor(
       source: text, title: name, name: name, missingKeyIsError: false, functions: functions,
       definitions: definitions, variables: [("$", value)])
@@ -66,7 +66,7 @@ private struct TemplateExecutor {
     if depth > InputLimits.nesting { throw executionError("exceeded maximum template depth (\(InputLimits.nesting))") }
     try countStepsTowardLimit(1 + nodes.count)
     for node in nodes {
-      try checkSize(of: output)
+      try checkOutputSizeLimit(of: output)
       switch node {
       case .text(let text): output += text
       case .action(let pipeline):
@@ -129,7 +129,7 @@ private struct TemplateExecutor {
     }
   }
 
-  private func checkSize(of text: String) throws(TemplateError) {
+  private func checkOutputSizeLimit(of text: String) throws(TemplateError) {
     if text.utf8.count > InputLimits.jsonBytes {
       throw executionError("prints more than the limit of \(InputLimits.jsonBytes >> 20) MiB")
     }
@@ -173,7 +173,7 @@ private struct TemplateExecutor {
     var value: GoValue?
     for command in pipeline.commands {
       value = try evaluate(command, dot: dot, pipedValue: value)
-      if case .string(let text)? = value { try checkSize(of: text) }
+      if case .string(let text)? = value { try checkOutputSizeLimit(of: text) }
     }
     let result = value ?? .none
     for name in pipeline.variables {
@@ -241,7 +241,7 @@ private struct TemplateExecutor {
       if TemplateBuiltins.names.contains(name) { return try TemplateBuiltins.result(of: call) }
       return try functions.result(of: call)
     } catch {
-      let message = error.fullMessage(calling: name)
+      let message = error.fullMessage(forFunction: name)
       if let number = error.argument, command.words.indices.contains(number + 1) {
         let word = command.words[number + 1]
         errorLocation = (word.text, word.offset)

@@ -25,7 +25,7 @@ public struct TemplateFunctionError: Error {
     self.expectedLiteral = wanted
   }
 
-  func fullMessage(calling name: String) -> String { isCallError ? "error calling \(name): \(message)" : message }
+  func fullMessage(forFunction name: String) -> String { isCallError ? "error calling \(name): \(message)" : message }
 }
 
 /// A call to a template function, with argument accessors that throw Go's errors.

@@ -87,7 +87,9 @@ struct TemplateLexer: Sendable {
       while offset < bytes.count, !nextBytesMatch("*/") { offset += 1 }
       guard offset < bytes.count else { return errorToken("unclosed comment") }
       offset += 2
-      guard let trims = peekRightDelimiter() else { return errorToken("comment ends before closing delimiter") }
+      guard let trims = upcomingRightDelimiterTrimsSpace() else {
+        return errorToken("comment ends before closing delimiter")
+      }
       consumeRightDelimiter(trimming: trims)
       return nil
     }
@@ -101,7 +103,7 @@ struct TemplateLexer: Sendable {
 
   /// Returns whether the closing `}}` at the current position has a `-` marker that trims the following whitespace; nil
   /// if there is no closing delimiter here.
-  private func peekRightDelimiter() -> Bool? {
+  private func upcomingRightDelimiterTrimsSpace() -> Bool? {
     if offset + 1 < bytes.count, isSpace(bytes[offset]), bytes[offset + 1] == UInt8(ascii: "-"),
       bytes[min(offset + 2, bytes.count)...].starts(with: "}}".utf8)
     {
@@ -119,7 +121,7 @@ struct TemplateLexer: Sendable {
   // MARK: Actions
 
   private mutating func scanActionToken() -> TemplateToken? {
-    if let trims = peekRightDelimiter() {
+    if let trims = upcomingRightDelimiterTrimsSpace() {
       guard parenDepth == 0 else { return errorToken("unclosed left paren") }
       let token = TemplateToken(kind: .rightDelimiter, text: "}}", offset: trims ? offset + 2 : offset)
       consumeRightDelimiter(trimming: trims)
@@ -172,7 +174,9 @@ struct TemplateLexer: Sendable {
   private mutating func scanSpace() -> TemplateToken? {
     while offset < bytes.count, isSpace(bytes[offset]) {
       // The space before `-}}` is part of that delimiter.
-      if offset + 1 < bytes.count, bytes[offset + 1] == UInt8(ascii: "-"), peekRightDelimiter() == true { break }
+      if offset + 1 < bytes.count, bytes[offset + 1] == UInt8(ascii: "-"), upcomingRightDelimiterTrimsSpace() == true {
+        break
+      }
       offset += 1
     }
     return offset > start ? makeToken(.space) : nil

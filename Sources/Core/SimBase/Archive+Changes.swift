@@ -16,7 +16,7 @@ extension Archive {
         changed.append((key, old, new))
       }
     }
-    list(&changed, blank: (blankKey, nil, nil)) { archive, entry in
+    archiveArray(&changed, blank: (blankKey, nil, nil)) { archive, entry in
       key(&archive, &entry.key)
       var isThere = entry.new != nil
       archive.field(&isThere)

@@ -204,7 +204,7 @@ public struct Archive: Sendable {
   }
 
   public mutating func field<T: Archivable>(_ value: inout T?) {
-    optional(&value, blank: T()) { $0.field(&$1) }
+    archiveOptional(&value, blank: T()) { $0.field(&$1) }
   }
   public mutating func field<T: Archivable>(_ value: inout Shared<T>?) {
     var isPresent = value != nil
@@ -219,16 +219,18 @@ public struct Archive: Sendable {
     }
   }
 
-  public mutating func field(_ value: inout String?) { optional(&value, blank: "") { $0.field(&$1) } }
-  public mutating func field(_ value: inout Duration?) { optional(&value, blank: .zero) { $0.field(&$1) } }
-  public mutating func field(_ value: inout Instant?) { optional(&value, blank: .zero) { $0.field(&$1) } }
-  public mutating func field(_ value: inout UInt64?) { optional(&value, blank: 0) { $0.field(&$1) } }
-  public mutating func field(_ value: inout Int64?) { optional(&value, blank: 0) { $0.field(&$1) } }
-  public mutating func field(_ value: inout Bool?) { optional(&value, blank: false) { $0.field(&$1) } }
-  public mutating func field<Tag>(_ value: inout ID<Tag>?) { optional(&value, blank: ID(raw: 0)) { $0.field(&$1) } }
+  public mutating func field(_ value: inout String?) { archiveOptional(&value, blank: "") { $0.field(&$1) } }
+  public mutating func field(_ value: inout Duration?) { archiveOptional(&value, blank: .zero) { $0.field(&$1) } }
+  public mutating func field(_ value: inout Instant?) { archiveOptional(&value, blank: .zero) { $0.field(&$1) } }
+  public mutating func field(_ value: inout UInt64?) { archiveOptional(&value, blank: 0) { $0.field(&$1) } }
+  public mutating func field(_ value: inout Int64?) { archiveOptional(&value, blank: 0) { $0.field(&$1) } }
+  public mutating func field(_ value: inout Bool?) { archiveOptional(&value, blank: false) { $0.field(&$1) } }
+  public mutating func field<Tag>(_ value: inout ID<Tag>?) {
+    archiveOptional(&value, blank: ID(raw: 0)) { $0.field(&$1) }
+  }
 
   /// Archives an optional, using `body` for the wrapped value.
-  public mutating func optional<T>(
+  public mutating func archiveOptional<T>(
     _ value: inout T?, blank: @autoclosure () -> T, _ body: (inout Archive, inout T) -> Void
   ) {
     var present = value != nil
@@ -242,13 +244,15 @@ public struct Archive: Sendable {
     value = inner
   }
 
-  public mutating func field<T: Archivable>(_ values: inout [T]) { list(&values, blank: T()) { $0.field(&$1) } }
-  public mutating func field(_ values: inout [String]) { list(&values, blank: "") { $0.field(&$1) } }
-  public mutating func field<Tag>(_ values: inout [ID<Tag>]) { list(&values, blank: ID(raw: 0)) { $0.field(&$1) } }
-  public mutating func field(_ values: inout [UInt64]) { list(&values, blank: 0) { $0.field(&$1) } }
+  public mutating func field<T: Archivable>(_ values: inout [T]) { archiveArray(&values, blank: T()) { $0.field(&$1) } }
+  public mutating func field(_ values: inout [String]) { archiveArray(&values, blank: "") { $0.field(&$1) } }
+  public mutating func field<Tag>(_ values: inout [ID<Tag>]) {
+    archiveArray(&values, blank: ID(raw: 0)) { $0.field(&$1) }
+  }
+  public mutating func field(_ values: inout [UInt64]) { archiveArray(&values, blank: 0) { $0.field(&$1) } }
 
   /// Archives an array, using `body` for each element.
-  public mutating func list<T>(
+  public mutating func archiveArray<T>(
     _ values: inout [T], blank: @autoclosure () -> T, _ body: (inout Archive, inout T) -> Void
   ) {
     var count = UInt64(values.count)
@@ -281,7 +285,7 @@ public struct Archive: Sendable {
     key: (inout Archive, inout K) -> Void, value: (inout Archive, inout V) -> Void
   ) {
     var pairs = isReading ? [] : table.map { ($0.key, $0.value) }
-    list(&pairs, blank: (blankKey, blankValue)) { archive, pair in
+    archiveArray(&pairs, blank: (blankKey, blankValue)) { archive, pair in
       key(&archive, &pair.0)
       value(&archive, &pair.1)
     }

@@ -26,7 +26,7 @@ public struct ChunkedList<Element: Sendable>: Sendable {
   }
 
   /// Drops whole chunks from the front, as long as at least `limit` elements would remain.
-  public mutating func trim(to limit: Int) {
+  public mutating func dropOldest(keepingAtLeast limit: Int) {
     while count - Self.chunkLimit >= limit && !sealed.isEmpty {
       sealed.removeFirst()
       dropped += Self.chunkLimit

@@ -30,12 +30,12 @@ public struct DeadlineHeap<Key: Hashable & Comparable & Sendable>: Sendable {
     live[key] = (instant, generation)
     heap.append(Entry(instant: instant, key: key, generation: generation))
     siftUp(from: heap.count - 1)
-    dropStale()
+    dropStaleEntries()
   }
 
   /// Removes the deadline of `key`, if the key has one.
   public mutating func cancel(_ key: Key) {
-    if live.removeValue(forKey: key) != nil { dropStale() }
+    if live.removeValue(forKey: key) != nil { dropStaleEntries() }
   }
 
   public mutating func removeAll() {
@@ -47,12 +47,12 @@ public struct DeadlineHeap<Key: Hashable & Comparable & Sendable>: Sendable {
   public mutating func popFirst(upTo now: Instant) -> (instant: Instant, key: Key)? {
     guard let top = heap.first, top.instant <= now else { return nil }
     live[top.key] = nil
-    dropStale()
+    dropStaleEntries()
     return (top.instant, top.key)
   }
 
   /// Removes cancelled and superseded entries from the top of the heap, so that `first` is always a current deadline.
-  private mutating func dropStale() {
+  private mutating func dropStaleEntries() {
     while let top = heap.first, live[top.key]?.generation != top.generation {
       let last = heap.removeLast()
       if !heap.isEmpty {

@@ -49,7 +49,7 @@ public struct DecodedTextFile: Sendable, Equatable {
 
   /// Replaces a 0-based range of lines, using the file's encoding and the preceding line's ending. Returns false and
   /// changes nothing if the encoding cannot represent the new text.
-  public mutating func replace(_ range: Range<Int>, with texts: [String]) -> Bool {
+  public mutating func tryReplaceLines(_ range: Range<Int>, with texts: [String]) -> Bool {
     let end = lines.prefix(max(range.lowerBound, 1)).last { !$0.end.isEmpty }?.end ?? "\n"
     let others = texts.compactMap { text in encoding.encodeText(of: text).map { Line(text: text, bytes: $0, end: end) }
     }

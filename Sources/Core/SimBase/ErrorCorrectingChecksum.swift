@@ -18,7 +18,7 @@ public struct ErrorCorrectingChecksum: Archivable, Equatable {
   }
 
   /// Returns the bytes with one byte corrected; nil if a single damaged byte cannot explain the mismatch.
-  public func repairing(_ bytes: [UInt8]) -> [UInt8]? {
+  public func correctingSingleByteError(in bytes: [UInt8]) -> [UInt8]? {
     let found = ErrorCorrectingChecksum(of: bytes)
     let change = found.sum &- sum
     let (index, isUndefined) = (found.weightedSum &- weightedSum).dividedReportingOverflow(by: change)

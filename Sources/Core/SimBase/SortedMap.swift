@@ -195,7 +195,7 @@ extension SortedMap {
   ///
   /// Chunks that both maps still share are skipped, so the cost depends on how much changed.
   public func forEachChange(since old: SortedMap, _ body: (_ key: Key, _ old: Value?, _ new: Value?) -> Void) {
-    if isShared(with: old) { return }
+    if sharesStorage(with: old) { return }
     let places = SortedMap.storageAddresses(of: chunks)
     let formerPlaces = SortedMap.storageAddresses(of: old.chunks)
     let current = Set(places)
@@ -209,7 +209,7 @@ extension SortedMap {
   }
 
   /// Returns whether both maps still share storage: one is a copy of the other and neither was modified since.
-  public func isShared(with other: SortedMap) -> Bool {
+  public func sharesStorage(with other: SortedMap) -> Bool {
     SortedMap.storageAddress(of: chunks) == SortedMap.storageAddress(of: other.chunks)
   }
 
@@ -261,6 +261,7 @@ extension SortedMap: ExpressibleByDictionaryLiteral {
 extension SortedMap: Equatable where Value: Equatable {
   /// Returns whether both maps have the same keys and values.
   public static func == (a: SortedMap, b: SortedMap) -> Bool {
-    a.count == b.count && (a.isShared(with: b) || zip(a, b).allSatisfy { $0.key == $1.key && $0.value == $1.value })
+    a.count == b.count
+      && (a.sharesStorage(with: b) || zip(a, b).allSatisfy { $0.key == $1.key && $0.value == $1.value })
   }
 }

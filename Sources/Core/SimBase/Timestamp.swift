@@ -121,7 +121,8 @@ public struct Timestamp: Hashable, Comparable, Sendable {
     guard offset < bytes.count else { return nil }
     var offsetMinutes = 0
     if bytes[offset] != UInt8(ascii: "Z") {
-      guard let hours = parseDigits(at: offset + 1, count: 2), let minutes = parseDigits(at: offset + 4, count: 2) else {
+      guard let hours = parseDigits(at: offset + 1, count: 2), let minutes = parseDigits(at: offset + 4, count: 2)
+      else {
         return nil
       }
       offsetMinutes = (hours * 60 + minutes) * (bytes[offset] == UInt8(ascii: "-") ? -1 : 1)
@@ -132,19 +133,19 @@ public struct Timestamp: Hashable, Comparable, Sendable {
 }
 
 /// Converts between virtual time and calendar dates.
-public struct Epoch: Hashable, Sendable {
+public struct VirtualTimeEpoch: Hashable, Sendable {
   /// The date at which virtual time is zero.
   public var zero: Timestamp
 
   public init(zero: Timestamp) { self.zero = zero }
 
   /// The epoch of in-process simulations, which have no real clock: 2026-01-01T00:00:00Z.
-  public static let fixed = Epoch(zero: Timestamp(year: 2026, month: 1, day: 1))
+  public static let fixed = VirtualTimeEpoch(zero: Timestamp(year: 2026, month: 1, day: 1))
 
   /// Converts an instant of virtual time to a calendar date.
-  public func date(_ instant: Instant) -> Timestamp { zero + .nanoseconds(instant.nanoseconds) }
+  public func date(at instant: Instant) -> Timestamp { zero + .nanoseconds(instant.nanoseconds) }
   /// Converts a calendar date to an instant of virtual time.
-  public func instant(_ date: Timestamp) -> Instant { .zero + (date - zero) }
+  public func instant(at date: Timestamp) -> Instant { .zero + (date - zero) }
 }
 
 extension [UInt8] {

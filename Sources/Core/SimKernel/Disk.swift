@@ -30,15 +30,15 @@ public struct Disk: Sendable {
 
   /// Adds a record at the end of a file.
   public mutating func append(_ record: [UInt8], to name: String) {
-    if !files.contains(name) { files[name] = File(edition: nextEdition()) }
+    if !files.contains(name) { files[name] = File(edition: allocateFileVersion()) }
     files[existing: name].records.append(record)
   }
 
   /// Replaces a file as a whole.
-  public mutating func replace(_ name: String, with records: [[UInt8]]) {
+  public mutating func replaceFileContents(_ name: String, with records: [[UInt8]]) {
     let old = files[name]
     files[name] = File(
-      records: ChunkedList(records), edition: nextEdition(), synced: 0,
+      records: ChunkedList(records), edition: allocateFileVersion(), synced: 0,
       before: old?.before ?? old.map { ChunkedList($0.records.elements(from: 0).prefix($0.synced)) } ?? ChunkedList())
   }
 
@@ -65,7 +65,7 @@ public struct Disk: Sendable {
   public mutating func losePower() {
     for (name, file) in files where file.before != nil || file.synced < file.records.count {
       let left = file.before ?? ChunkedList(file.records.elements(from: 0).prefix(file.synced))
-      files[name] = File(records: left, edition: nextEdition(), synced: left.count)
+      files[name] = File(records: left, edition: allocateFileVersion(), synced: left.count)
     }
   }
 
@@ -73,7 +73,7 @@ public struct Disk: Sendable {
   /// earlier, which stored large records separately.
   public func hasRecord(_ record: [UInt8]) -> Bool { files.keys.contains { records(inFile: $0).contains(record) } }
 
-  private mutating func nextEdition() -> UInt64 {
+  private mutating func allocateFileVersion() -> UInt64 {
     lastEdition += 1
     return lastEdition
   }
@@ -81,7 +81,7 @@ public struct Disk: Sendable {
 
 extension Disk {
   /// Returns whether the disk is unchanged since an earlier copy.
-  public func isUntouched(since old: Disk) -> Bool { files.isShared(with: old.files) }
+  public func isUnmodified(since old: Disk) -> Bool { files.sharesStorage(with: old.files) }
 
   /// Archives the writes since an earlier copy. When reading, applies them as already synced.
   public mutating func archiveChanges(_ a: inout Archive, since old: Disk) {
@@ -95,7 +95,7 @@ extension Disk {
       if a.isReading && isNew { file.records = ChunkedList() }
       var added = a.isReading ? [] : file.records.elements(from: isNew ? 0 : former.records.count)
       // Not shared: a lab stores fields twice, and one lost record would cost a manager its whole swarm.
-      a.list(&added, blank: []) { $0.field(&$1) }
+      a.archiveArray(&added, blank: []) { $0.field(&$1) }
       if a.isReading {
         for record in added { file.records.append(record) }
         file.synced = file.records.count

@@ -45,7 +45,7 @@ public struct Firewall: Sendable, Equatable {
   }
 }
 
-extension SimNetwork.Connectivity {
+extension SimNetwork.ReachabilityRules {
   func firewallAction(onPort port: UInt16, at host: HostID, isUDP datagrams: Bool, from source: IPv4Address?)
     -> Firewall.Action
   {

@@ -25,7 +25,7 @@ public enum NetworkEvent: BitwiseCopyable, Sendable {
 }
 
 /// A notification from the network to a host.
-public enum NetworkNotice<Message: Sendable>: Sendable {
+public enum ConnectionNotification<Message: Sendable>: Sendable {
   /// A peer connected to one of this host's ports.
   case accepted(ConnectionID, from: HostID)
   /// A connection that this host initiated is now established.

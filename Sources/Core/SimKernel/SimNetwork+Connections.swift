@@ -34,10 +34,10 @@ extension SimNetwork {
   }
 
   /// The messages in flight, their scheduled events and the latency model.
-  struct Transport: Sendable {
-    var link: Link
+  struct MessageDeliveryState: Sendable {
+    var link: LinkLatency
     var rng: SeededRNG
-    var messages = Slab<Message>()
+    var messages = SlabAllocator<Message>()
     var schedule: [ScheduledEvent] = []
 
     /// The added latency and packet loss of each degraded host.
@@ -49,7 +49,7 @@ extension SimNetwork {
       let spread = link.jitter
       let usual = link.latency + rng.duration(in: Duration.zero - spread..<spread)
       if impairments.isEmpty || a == b { return usual }
-      return usual + extraDelay(at: a) + extraDelay(at: b)
+      return usual + sampleImpairmentDelay(at: a) + sampleImpairmentDelay(at: b)
     }
 
     mutating func sampleLatency(on connection: Connection) -> Duration {
@@ -57,7 +57,7 @@ extension SimNetwork {
     }
 
     /// Returns a degraded link's extra delay: its added latency plus TCP's doubling retransmission timeouts.
-    private mutating func extraDelay(at host: HostID) -> Duration {
+    private mutating func sampleImpairmentDelay(at host: HostID) -> Duration {
       guard let cable = impairments[host] else { return .zero }
       var extra = cable.addedLatency
       var wait = SimNetwork.resendDelay
@@ -82,7 +82,7 @@ extension SimNetwork {
 
     /// Sends one side's queued messages until the send window is full.
     mutating func sendQueuedMessages(
-      on id: ConnectionID, connection: inout Connection, fromDialler: Bool, through connectivity: Connectivity,
+      on id: ConnectionID, connection: inout Connection, fromDialler: Bool, through connectivity: ReachabilityRules,
       at now: Instant
     ) {
       while !connection[fromDialler].waiting.isEmpty, connection[fromDialler].inFlight < SimNetwork.window,

@@ -4,12 +4,12 @@ import SimBase
 extension SimNetwork {
   /// Empties the list of events to schedule once the simulation has added them to its event queue. The array keeps its
   /// capacity to avoid reallocation.
-  public mutating func clearSchedule() { transport.schedule.removeAll(keepingCapacity: true) }
+  public mutating func clearScheduledEvents() { transport.schedule.removeAll(keepingCapacity: true) }
 
   /// Handles a network event. Returns the host to notify and the notification, if any.
   public mutating func handleEvent(
     _ event: NetworkEvent, at now: Instant
-  ) -> (host: HostID, notice: NetworkNotice<Message>)? {
+  ) -> (host: HostID, notice: ConnectionNotification<Message>)? {
     switch event {
     case .arrive(let id): return handleConnectionRequest(id, at: now)
     case .established(let id):
@@ -40,7 +40,7 @@ extension SimNetwork {
 
   private mutating func handleConnectionRequest(
     _ id: ConnectionID, at now: Instant
-  ) -> (host: HostID, notice: NetworkNotice<Message>)? {
+  ) -> (host: HostID, notice: ConnectionNotification<Message>)? {
     guard let connection = connections[id], !connection.isAccepted, !connection.dialler.isClosed else { return nil }
     let dialler = connection.dialler.host
     let acceptor = connection.acceptor.host
@@ -66,7 +66,8 @@ extension SimNetwork {
   /// properties of the network.
   private static func deliverMessage(
     _ message: Message, on id: ConnectionID, connection: inout Connection, toDialler: Bool,
-    connectivity: inout Connectivity, transport: inout Transport, poweredOffHosts: SortedMap<HostID, Bool>,
+    connectivity: inout ReachabilityRules, transport: inout MessageDeliveryState,
+    poweredOffHosts: SortedMap<HostID, Bool>,
     at now: Instant
   ) -> HostID? {
     connection[!toDialler].inFlight -= 1
@@ -93,7 +94,7 @@ extension SimNetwork {
 
   private mutating func handleConnectionTimeout(
     _ id: ConnectionID, generation: UInt32, at now: Instant
-  ) -> (host: HostID, notice: NetworkNotice<Message>)? {
+  ) -> (host: HostID, notice: ConnectionNotification<Message>)? {
     guard let connection = connections[id] else { return nil }
     connections[existing: id].hasTimer = false
     let isStuck =
@@ -105,7 +106,7 @@ extension SimNetwork {
       return nil
     }
     removeConnection(id)
-    recordStall(of: connection, at: now)
+    recordStalledConnection(of: connection, at: now)
     if connection.dialler.isClosed && connection.acceptor.isClosed { return nil }
     // Both sides find out at the same moment; the acceptor is told by a reset of its own.
     if !connection.isEstablished {
@@ -123,7 +124,7 @@ extension SimNetwork {
   mutating func resumeConnection(_ id: ConnectionID, at now: Instant) {
     guard let connection = connections[id], connectivity.allowsTraffic(connection) else { return }
     if !connection.isEstablished {
-      let arrival = connectArrivalTime(on: connection, at: now)
+      let arrival = connectionRequestArrivalTime(on: connection, at: now)
       transport.schedule.append((connection.isAccepted ? .established(id) : .arrive(id), arrival))
       return
     }

@@ -3,7 +3,7 @@ import SimBase
 /// Fault injection for hosts and the links between them.
 extension SimNetwork {
   /// The partitions, blocked ports and firewalls between hosts, with counts of the traffic that they blocked.
-  struct Connectivity: Sendable {
+  struct ReachabilityRules: Sendable {
     var cutHosts = SortedMap<HostID, Bool>()
     var blocked = SortedMap<UInt64, Bool>()
     /// The ordered pairs of hosts in which the first host cannot open a connection to the second.

@@ -21,7 +21,7 @@ extension SimNetwork {
   private static var longestRetransmissionWait: Duration { .seconds(30) }
 
   /// Records that a connection timed out during a partition while the host that initiated it still had data to send.
-  mutating func recordStall(of connection: Connection, at now: Instant) {
+  mutating func recordStalledConnection(of connection: Connection, at now: Instant) {
     let a = connection.dialler
     let b = connection.acceptor
     guard connection.isEstablished, !a.isClosed, !b.isClosed, !a.waiting.isEmpty,
@@ -50,7 +50,7 @@ extension SimNetwork {
 
   /// Returns the time at which a connection request reaches the listening host. A blocked request is retried 1, 3, 7
   /// and 15 seconds after the first attempt.
-  mutating func connectArrivalTime(on connection: Connection, at now: Instant) -> Instant {
+  mutating func connectionRequestArrivalTime(on connection: Connection, at now: Instant) -> Instant {
     let key = connectivity.directedPairKey(from: connection.dialler.host, to: connection.acceptor.host)
     if let stall = stalls[key], stall.end ?? now <= now { stalls[key] = nil }
     let tries = [0, 1, 3, 7, 15].map { connection.dialledAt + .seconds($0) }

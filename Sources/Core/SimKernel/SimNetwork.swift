@@ -14,7 +14,7 @@ import SimBase
 /// **Differs from Docker:** no bytes, no segments, no slow start; a message is the unit.
 public struct SimNetwork<Message: Sendable>: Sendable {
   /// The mean latency and the jitter of a network link.
-  public struct Link: Sendable {
+  public struct LinkLatency: Sendable {
     /// The mean one-way latency.
     public var latency: Duration
     /// The maximum deviation from the mean latency.
@@ -36,9 +36,9 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   /// Powered-off hosts, which send nothing, not even resets.
   var poweredOffHosts = SortedMap<HostID, Bool>()
   var lastConnection: UInt64 = 0
-  var connectivity = Connectivity()
+  var connectivity = ReachabilityRules()
   var stalls: SortedMap<UInt64, StalledConnection> = [:]
-  var transport: Transport
+  var transport: MessageDeliveryState
   /// The IP addresses of the single machine on which all hosts run as processes; nil if each host is a separate
   /// machine.
   public var sharedAddresses: [String]?
@@ -59,8 +59,8 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   static var resendLimit: Duration { .seconds(12) }
 
   /// Creates a network with no hosts.
-  public init(link: Link, rng: SeededRNG) {
-    transport = Transport(link: link, rng: rng)
+  public init(link: LinkLatency, rng: SeededRNG) {
+    transport = MessageDeliveryState(link: link, rng: rng)
   }
 
   // MARK: Socket operations
@@ -106,7 +106,7 @@ public struct SimNetwork<Message: Sendable>: Sendable {
     byHost[from, default: [:]][id] = true
     byHost[to, default: [:]][id] = true
     if connectivity.allowsTraffic(connection) {
-      let arrival = connectArrivalTime(on: connection, at: now)
+      let arrival = connectionRequestArrivalTime(on: connection, at: now)
       transport.schedule.append((.arrive(id), arrival))
     } else {
       connectivity.recordBlockedTraffic(between: from, and: to)
@@ -141,7 +141,7 @@ public struct SimNetwork<Message: Sendable>: Sendable {
 
   private static func sendOrQueue(
     _ message: Message, on id: ConnectionID, connection: inout Connection, from host: HostID,
-    connectivity: inout Connectivity, transport: inout Transport, at now: Instant
+    connectivity: inout ReachabilityRules, transport: inout MessageDeliveryState, at now: Instant
   ) {
     let fromDialler = connection.dialler.host == host
     if connection[fromDialler].isClosed { return }

@@ -1,7 +1,7 @@
 // Scanning of plain, quoted and block scalars.
 
 /// Whitespace between two words of a scalar. One line break folds to a space, and n breaks fold to n - 1 breaks.
-private struct FoldedWhitespace {
+private struct YAMLFoldedWhitespace {
   var blanks: [UInt8] = []
   var firstBreak: [UInt8] = []
   var moreBreaks: [UInt8] = []
@@ -39,11 +39,11 @@ extension YAMLScanner {
     let start = source.mark
     var end = start
     var text: [UInt8] = []
-    var gap = FoldedWhitespace()
+    var gap = YAMLFoldedWhitespace()
     while !source.isAtDocumentMark("-"), !source.isAtDocumentMark("."), source[0] != UInt8(ascii: "#") {
       while !source.isBlankOrLineEnd(), !endsPlainScalar {
         text += gap.folded
-        gap = FoldedWhitespace()
+        gap = YAMLFoldedWhitespace()
         source.copyCharacter(to: &text)
         end = source.mark
       }
@@ -82,7 +82,7 @@ extension YAMLScanner {
         throw scanError("found unexpected document indicator", since: start)
       }
       if source.isAtEnd { throw scanError("found unexpected end of stream", since: start) }
-      var gap = FoldedWhitespace()
+      var gap = YAMLFoldedWhitespace()
       while !source.isBlankOrLineEnd() {
         if source[0] == quote {
           guard quote == UInt8(ascii: "'"), source[1] == quote else { break }

@@ -4,7 +4,7 @@
 /// Source: go-yaml v3 `scannerc.go`; YAML 1.2 §6–§8.
 struct YAMLScanner {
   /// The start of a token that becomes a mapping key if a `:` follows.
-  private struct PossibleKey {
+  private struct CandidateMappingKey {
     var isPossible = false
     /// Whether the token must be a key because it starts at the block's indentation column.
     var isRequired = false
@@ -23,7 +23,7 @@ struct YAMLScanner {
   private(set) var indent = -1
   private var outerIndents: [Int] = []
   /// One candidate key for the block context, plus one for each open flow collection.
-  private var possibleKeys = [PossibleKey()]
+  private var possibleKeys = [CandidateMappingKey()]
   private var mayBeginKey = true
 
   var isInFlow: Bool { possibleKeys.count > 1 }
@@ -64,7 +64,7 @@ struct YAMLScanner {
     closeBlocks(downTo: source.mark.column, at: before)
     let next = source[0]
     if next == 0 {
-      source.endLastLine()
+      source.advancePastFinalLine()
       try closeAllBlocks()
       return tokens.append(YAMLToken(kind: .streamEnd, start: source.mark, end: source.mark))
     }
@@ -165,7 +165,7 @@ struct YAMLScanner {
 
   private mutating func openFlowCollection(_ kind: YAMLToken.Kind) throws(YAMLError) {
     try savePossibleKey()
-    possibleKeys.append(PossibleKey())
+    possibleKeys.append(CandidateMappingKey())
     mayBeginKey = true
     consumeToken(kind)
   }
@@ -199,7 +199,7 @@ struct YAMLScanner {
   private mutating func savePossibleKey() throws(YAMLError) {
     guard mayBeginKey else { return }
     try dropPossibleKey()
-    possibleKeys[possibleKeys.count - 1] = PossibleKey(
+    possibleKeys[possibleKeys.count - 1] = CandidateMappingKey(
       isPossible: true, isRequired: !isInFlow && indent == source.mark.column,
       token: taken + tokens.count - head, mark: source.mark)
   }

@@ -113,7 +113,7 @@ struct YAMLSourceReader {
   }
 
   /// Moves to the next line, as if the text ended with a line break.
-  mutating func endLastLine() {
+  mutating func advancePastFinalLine() {
     if mark.column != 0 { mark = YAMLPosition(index: mark.index, line: mark.line + 1, column: 0) }
   }
 

@@ -7,9 +7,9 @@ public struct DNSSearchNetwork: Sendable {
   /// The network's name, which can be used as a domain suffix, as in `web.frontend`.
   public var name: String
   /// The endpoints that the node knows on the network.
-  public var view: NetworkView
+  public var view: NodeViewOfSwarmNetwork
 
-  public init(name: String, view: NetworkView) {
+  public init(name: String, view: NodeViewOfSwarmNetwork) {
     self.name = name
     self.view = view
   }

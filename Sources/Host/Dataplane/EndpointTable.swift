@@ -6,7 +6,7 @@ import SimSockets
 /// The endpoint records of all nodes on all swarm networks, with the times at which each joined, was disabled and left.
 ///
 /// A node sees other nodes' records as this table was slightly earlier, or much earlier if gossip is disrupted.
-/// `NetworkView` computes one node's view of one network. A healthy swarm therefore needs no per-node copies of the
+/// `NodeViewOfSwarmNetwork` computes one node's view of one network. A healthy swarm therefore needs no per-node copies of the
 /// table and no gossip messages.
 public struct EndpointTable: Sendable {
   /// An endpoint record with the node that owns it and the times at which it joined, was disabled and left.
@@ -29,8 +29,8 @@ public struct EndpointTable: Sendable {
   private static let retention = Duration.minutes(5)
 
   /// The sorted routing mesh ports of all services that have a task.
-  public var meshPorts: [MeshPort] {
-    var ports = SortedMap<UInt32, MeshPort>()
+  public var meshPorts: [RoutingMeshPort] {
+    var ports = SortedMap<UInt32, RoutingMeshPort>()
     for list in entries.values {
       for entry in list where entry.left == nil {
         for port in entry.record.service?.ports ?? [] {
@@ -50,7 +50,7 @@ public struct EndpointTable: Sendable {
   }
 
   /// Returns whether a container or service name resolves, or recently resolved, to this address.
-  public func isKnown(_ address: IPv4Address, as name: String) -> Bool {
+  public func hasRecentlyResolved(to address: IPv4Address, forName name: String) -> Bool {
     let name = name.lowercased().hasPrefix("tasks.") ? String(name.lowercased().dropFirst(6)) : name.lowercased()
     return entries.values.joined().contains { entry in
       let service = entry.record.service
@@ -62,7 +62,7 @@ public struct EndpointTable: Sendable {
   public init() {}
 
   /// Applies an endpoint event from a node's engine.
-  public mutating func apply(_ event: EndpointEvent, of owner: HostID, at now: Instant) {
+  public mutating func apply(_ event: EndpointRecordChange, of owner: HostID, at now: Instant) {
     revision += 1
     lastChange = now
     switch event {

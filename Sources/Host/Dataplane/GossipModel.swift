@@ -85,15 +85,15 @@ public struct GossipModel: Sendable {
         if !hears { index += 1 }
         let next: PeerState? =
           if !hears {
-            unreachableState(
+            peerStateWhileUnreachable(
               of: pair, memberCount: hosts.count, reachablePeerCount: peers.count, detectionOrder: index, at: now,
               declaredDeadAt: &verdicts[
                 NodePair(observer: HostID(any[observer.index]), owner: owner), default: .distantFuture]
             )
           } else if whole[owner.index] != whole[observer.index] {
-            bulkOnlyState(pair, at: now)
+            peerStateWithBulkSyncOnly(pair, at: now)
           } else {
-            recoveryState(pair, at: now)
+            peerStateAfterReconnect(pair, at: now)
           }
         if next != peerStates[pair] {
           peerStates[pair] = next
@@ -105,7 +105,7 @@ public struct GossipModel: Sendable {
 
   /// Sets whether a node can download a network's whole endpoint table over TCP (a bulk sync) when it joins the
   /// network. Returns true if the setting changed.
-  public mutating func setBulkSync(of host: HostID, isEnabled getsBulk: Bool, at now: Instant) -> Bool {
+  public mutating func setBulkSyncIfChanged(of host: HostID, isEnabled getsBulk: Bool, at now: Instant) -> Bool {
     if getsBulk != withoutBulk.contains(host) { return false }
     withoutBulk[host] = getsBulk ? nil : now
     revision += 1
@@ -135,7 +135,7 @@ public struct GossipModel: Sendable {
 
   /// Returns whether `observer` still considers `owner` a live member.
   public func considersAlive(observer: HostID, owner: HostID, at now: Instant) -> Bool {
-    knowledgeCutoff(of: observer, on: owner, salt: 0, at: now) != nil
+    lastSyncedInstant(of: observer, withRecordsOf: owner, salt: 0, at: now) != nil
   }
 
   /// Returns whether gossip from `owner` to `observer` is neither disrupted nor lossy.
@@ -158,7 +158,7 @@ public struct GossipModel: Sendable {
 
   /// Returns the time up to which node `observer` has received the changes to node `owner`'s endpoint records, or nil
   /// if `observer` has none of those records. `salt` varies the propagation delay from one update to another.
-  func knowledgeCutoff(of observer: HostID, on owner: HostID, salt: UInt64, at now: Instant) -> Instant? {
+  func lastSyncedInstant(of observer: HostID, withRecordsOf owner: HostID, salt: UInt64, at now: Instant) -> Instant? {
     if observer == owner { return now }
     if !peerStates.isEmpty, let hearing = peerStates[NodePair(observer: observer, owner: owner)] {
       switch hearing {
@@ -182,7 +182,7 @@ public struct GossipModel: Sendable {
 
   // MARK: Failure detection
 
-  private mutating func unreachableState(
+  private mutating func peerStateWhileUnreachable(
     of pair: NodePair, memberCount known: Int, reachablePeerCount peers: Int, detectionOrder: Int, at now: Instant,
     declaredDeadAt verdict: inout Instant
   ) -> PeerState {
@@ -206,7 +206,7 @@ public struct GossipModel: Sendable {
   ///   - memberCount: the number of members, including unresponsive ones.
   ///   - confirmations: the number of other members that can confirm the suspicion.
   static func suspicionTimeout(memberCount: Int, confirmations: Int) -> Duration {
-    let shortest = Duration.milliseconds(4 * max(1_000, thousandthsOfLog10(memberCount)))
+    let shortest = Duration.milliseconds(4 * max(1_000, log10Times1000(memberCount)))
     if memberCount < 4 { return shortest }
     // Two confirmations are expected. The timeout shrinks towards the minimum with the logarithm of the number
     // received.
@@ -215,7 +215,7 @@ public struct GossipModel: Sendable {
   }
 
   /// Returns 1000 times the base-10 logarithm, computed in integers so that it is identical on every platform.
-  static func thousandthsOfLog10(_ number: Int) -> Int64 {
+  static func log10Times1000(_ number: Int) -> Int64 {
     var rest = UInt64(max(1, number)) * 1_000_000
     var whole = Int64(0)
     while rest >= 10_000_000 {
@@ -237,12 +237,12 @@ public struct GossipModel: Sendable {
 
   // MARK: Recovery
 
-  private func bulkOnlyState(_ pair: NodePair, at now: Instant) -> PeerState {
+  private func peerStateWithBulkSyncOnly(_ pair: NodePair, at now: Instant) -> PeerState {
     if let hearing = peerStates[pair], case .inBulk = hearing { return hearing }
     return .inBulk(since: now)
   }
 
-  private mutating func recoveryState(_ pair: NodePair, at now: Instant) -> PeerState? {
+  private mutating func peerStateAfterReconnect(_ pair: NodePair, at now: Instant) -> PeerState? {
     switch peerStates[pair] {
     case nil, .inBulk: return nil
     case .silent(_, let forgets) where now < forgets: return nil

@@ -7,7 +7,7 @@ public struct ServiceBackends: Sendable {
   /// The service's ID.
   public let service: String
   /// The service's tasks, in round-robin order.
-  public let endpoints: [NetworkView.KnownEndpoint]
+  public let endpoints: [NodeViewOfSwarmNetwork.KnownEndpoint]
 }
 
 /// The round-robin (IPVS) load balancer. Each node keeps its own position for each service and network.
@@ -32,7 +32,7 @@ public struct RoundRobinBalancer: Sendable {
 
   /// Returns the backend for a node's next connection to a service; nil if no backend is enabled.
   public mutating func nextBackend(of backends: ServiceBackends, on network: EngineNetworkID, at node: HostID)
-    -> NetworkView
+    -> NodeViewOfSwarmNetwork
     .KnownEndpoint?
   {
     let key = CursorKey(node: node, network: network, service: backends.service)
@@ -48,7 +48,7 @@ public struct RoundRobinBalancer: Sendable {
   }
 
   /// Resets the round-robin positions of a node that has restarted.
-  public mutating func resetPositions(of node: HostID) {
+  public mutating func resetRoundRobinPositions(of node: HostID) {
     for key in last.keys where key.node == node { last[key] = nil }
   }
 }

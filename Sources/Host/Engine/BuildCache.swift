@@ -6,7 +6,7 @@ import SimBase
 /// **Differs from Docker:** it is lost when the engine stops.
 public struct BuildCache: Sendable {
   /// The payload of a cache record.
-  public enum Content: Sendable {
+  public enum CachedBuildOutput: Sendable {
     /// The layer that a build step produced.
     case layer(Image.Layer)
     /// The contents of a `RUN --mount=type=cache` directory.
@@ -17,7 +17,7 @@ public struct BuildCache: Sendable {
 
   /// A cache entry with its usage statistics.
   public struct Record: Sendable {
-    public let content: Content
+    public let content: CachedBuildOutput
     /// A human-readable description of the step that produced the entry.
     public let description: String
     /// The size in bytes.
@@ -35,7 +35,7 @@ public struct BuildCache: Sendable {
   private static let limitBytes: UInt64 = 512 << 20
 
   /// Returns the cache entry for `key` and marks it as used.
-  public mutating func useRecord(_ key: String, at now: Instant) -> Record? {
+  public mutating func recordMarkingAsUsed(forKey key: String, at now: Instant) -> Record? {
     records.update(key) { record in
       record.lastUsed = now
       record.useCount += 1
@@ -44,7 +44,7 @@ public struct BuildCache: Sendable {
   }
 
   /// Adds a cache entry, evicting the least recently used entries to stay within the size limit.
-  public mutating func insert(_ content: Content, as key: String, description: String, at now: Instant) {
+  public mutating func insert(_ content: CachedBuildOutput, as key: String, description: String, at now: Instant) {
     let size: UInt64 =
       switch content {
       case .layer(let layer): layer.size

@@ -147,7 +147,7 @@ public struct Container: Sendable {
   /// The endpoint on `docker_gwbridge`, which carries outbound traffic while the container is only on overlays.
   public internal(set) var gatewayEndpoint: Endpoint?
   /// The published ports, while the container runs.
-  public internal(set) var boundPorts: [BoundPort] = []
+  public internal(set) var boundPorts: [BoundHostPort] = []
   /// The health check results; nil if the container has no health check or has never run.
   public internal(set) var health: Health?
   /// The backing storage of `files`. It is an array of at most one element, so that containers without a file tree
@@ -184,7 +184,7 @@ public struct Container: Sendable {
   public var arguments: [String] { Array(config.value.commandLine.dropFirst()) }
 
   /// Marks the container's endpoints as down and clears their addresses and the published ports.
-  mutating func leaveNetworks() {
+  mutating func markEndpointsDown() {
     for index in endpoints.indices {
       endpoints[index].isUp = false
       endpoints[index].address = nil
@@ -196,7 +196,7 @@ public struct Container: Sendable {
 }
 
 /// A published port of a running container.
-public struct BoundPort: Hashable, Sendable {
+public struct BoundHostPort: Hashable, Sendable {
   /// The container's port.
   public var port: ContainerPort
   /// The host address; `0.0.0.0` for all addresses.

@@ -92,14 +92,14 @@ extension ContainerConfig: Archivable {
     a.field(&openStdin)
     a.field(&stdinOnce)
     a.field(&env)
-    a.optional(&command, blank: []) { $0.field(&$1) }
+    a.archiveOptional(&command, blank: []) { $0.field(&$1) }
     a.field(&healthCheck)
     a.field(&image)
     a.field(&volumes)
     a.field(&workingDirectory)
-    a.optional(&entrypoint, blank: []) { $0.field(&$1) }
+    a.archiveOptional(&entrypoint, blank: []) { $0.field(&$1) }
     a.field(&labels)
     a.field(&stopSignal)
-    a.optional(&stopTimeoutSeconds, blank: 0) { $0.field(&$1) }
+    a.archiveOptional(&stopTimeoutSeconds, blank: 0) { $0.field(&$1) }
   }
 }

@@ -55,7 +55,7 @@ public struct ContainerLog: Sendable {
   }
 
   /// Drops the oldest chunks until the log uses at most `limit` bytes. Lines not yet packed are retained.
-  mutating func shrink(to limit: Int) {
+  mutating func dropOldestChunks(toFitBytes limit: Int) {
     while size > limit, !packed.isEmpty { dropLines(before: (dropped + 1) * ContainerLog.chunk) }
   }
 

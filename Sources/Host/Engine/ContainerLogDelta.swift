@@ -36,13 +36,13 @@ struct ContainerLogDelta: Archivable, Equatable {
 
   mutating func archive(_ a: inout Archive) {
     a.field(&lineCount)
-    a.list(&segments, blank: []) { $0.field(sharing: &$1) }
+    a.archiveArray(&segments, blank: []) { $0.field(sharing: &$1) }
   }
 }
 
 extension Archive {
   mutating func field(lines: inout [LogLine]) {
-    list(&lines, blank: LogLine("", .output, at: .zero)) {
+    archiveArray(&lines, blank: LogLine("", .output, at: .zero)) {
       $0.field(&$1.instant)
       $0.field(&$1.stream)
       $0.field(&$1.isWhole)

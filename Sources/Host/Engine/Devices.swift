@@ -94,10 +94,10 @@ extension DeviceRateLimit: Archivable {
 extension BlockIOLimits: Archivable {
   public mutating func archive(_ a: inout Archive) {
     a.field(&hasWeights)
-    a.optional(&readBytes, blank: []) { $0.field(&$1) }
-    a.optional(&writtenBytes, blank: []) { $0.field(&$1) }
-    a.optional(&reads, blank: []) { $0.field(&$1) }
-    a.optional(&writes, blank: []) { $0.field(&$1) }
+    a.archiveOptional(&readBytes, blank: []) { $0.field(&$1) }
+    a.archiveOptional(&writtenBytes, blank: []) { $0.field(&$1) }
+    a.archiveOptional(&reads, blank: []) { $0.field(&$1) }
+    a.archiveOptional(&writes, blank: []) { $0.field(&$1) }
   }
 }
 
@@ -105,8 +105,8 @@ extension DeviceRequest: Archivable {
   public mutating func archive(_ a: inout Archive) {
     a.field(&driver)
     a.field(&count)
-    a.optional(&deviceIDs, blank: []) { $0.field(&$1) }
-    a.list(&capabilities, blank: []) { $0.field(&$1) }
+    a.archiveOptional(&deviceIDs, blank: []) { $0.field(&$1) }
+    a.archiveArray(&capabilities, blank: []) { $0.field(&$1) }
     a.field(&options)
   }
 }

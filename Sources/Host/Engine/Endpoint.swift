@@ -81,7 +81,7 @@ public struct Endpoint: Equatable, Sendable {
   }
 
   /// Returns the IPv6 address while the endpoint is up. The address is only displayed and carries no traffic.
-  public func ipv6Address(on record: NetworkRecord?) -> DualStackIPAddress? {
+  public func ipv6Address(on record: EngineNetworkState?) -> DualStackIPAddress? {
     guard isUp, let block = record?.ipv6Config else { return nil }
     return DualStackIPAddress(settings?.value.address6 ?? "") ?? block.subnet.address(at: Int(ipv6Offset))
   }

@@ -13,11 +13,11 @@ public struct EndpointRecord: Sendable, Equatable {
   /// The container's DNS names. Reverse lookups return the first.
   public var names: [String]
   /// The service that the container is a task of; nil for a standalone container.
-  public var service: ServiceRecord?
+  public var service: GossipedServiceRecord?
 
   public init(
     network: EngineNetworkID, container: ContainerID, address: IPv4Address, names: [String],
-    service: ServiceRecord? = nil
+    service: GossipedServiceRecord? = nil
   ) {
     self.network = network
     self.container = container
@@ -29,7 +29,7 @@ public struct EndpointRecord: Sendable, Equatable {
 
 /// A swarm service's ID, DNS names, virtual IP and ports on one network. The gossiped endpoint record of each of its
 /// tasks includes this.
-public struct ServiceRecord: Sendable, Equatable {
+public struct GossipedServiceRecord: Sendable, Equatable {
   public var id: String
   /// The service's DNS names on the network: its name, then its aliases.
   public var names: [String]
@@ -37,9 +37,9 @@ public struct ServiceRecord: Sendable, Equatable {
   public var virtualAddress: IPv4Address?
   /// The ports that the service publishes on the routing mesh. Set only in the service's record for the ingress
   /// network.
-  public var ports: [MeshPort]
+  public var ports: [RoutingMeshPort]
 
-  public init(id: String, names: [String], virtualAddress: IPv4Address?, ports: [MeshPort] = []) {
+  public init(id: String, names: [String], virtualAddress: IPv4Address?, ports: [RoutingMeshPort] = []) {
     self.id = id
     self.names = names
     self.virtualAddress = virtualAddress
@@ -48,7 +48,7 @@ public struct ServiceRecord: Sendable, Equatable {
 }
 
 /// A service port that the routing mesh publishes on every node.
-public struct MeshPort: Sendable, Hashable {
+public struct RoutingMeshPort: Sendable, Hashable {
   /// The port that is published on every node.
   public var published: UInt16
   /// The container port to which the published port forwards.
@@ -63,7 +63,7 @@ public struct MeshPort: Sendable, Hashable {
 }
 
 /// A change to the endpoint records of one engine's containers.
-public enum EndpointEvent: Sendable, Equatable {
+public enum EndpointRecordChange: Sendable, Equatable {
   /// A container became reachable on a network.
   case joined(EndpointRecord)
   /// A task was removed from DNS and load balancing. Its open connections continue.
@@ -78,7 +78,7 @@ extension Engine {
   public var hasEndpointEvents: Bool { !memory.endpointEvents.isEmpty }
 
   /// Removes and returns the pending endpoint events, oldest first.
-  public mutating func drainEndpointEvents() -> [EndpointEvent] {
+  public mutating func drainEndpointEvents() -> [EndpointRecordChange] {
     defer { memory.endpointEvents = [] }
     return memory.endpointEvents
   }
@@ -86,12 +86,13 @@ extension Engine {
   /// Adds a ready task's container to its service's load balancer and announces its DNS names.
   ///
   /// - Parameter services: the service's record on each swarm network.
-  public mutating func activateServiceBinding(_ id: ContainerID, as services: SortedMap<EngineNetworkID, ServiceRecord>)
-  {
+  public mutating func activateServiceBinding(
+    _ id: ContainerID, as services: SortedMap<EngineNetworkID, GossipedServiceRecord>
+  ) {
     guard let number = disk.numbers[id] else { return }
     for endpoint in disk.containers[existing: number].endpoints {
       guard let service = services[endpoint.network] else { continue }
-      listenOnTargetPorts(service.ports, of: number)
+      bindFallbackServerToTargetPorts(service.ports, of: number)
       announceEndpoint(endpoint, of: number, service: service)
     }
   }
@@ -100,14 +101,14 @@ extension Engine {
   public mutating func deactivateServiceBinding(_ id: ContainerID) { queueEndpointEvent(.disabled(id)) }
 
   /// Announces a standalone container's endpoint, which needs no readiness check. Does nothing for a task.
-  mutating func announceIfStandalone(_ endpoint: Endpoint, of containerNumber: ContainerNumber) {
+  mutating func announceEndpointIfStandalone(_ endpoint: Endpoint, of containerNumber: ContainerNumber) {
     if disk.containers[existing: containerNumber].task == nil {
       announceEndpoint(endpoint, of: containerNumber, service: nil)
     }
   }
 
   private mutating func announceEndpoint(
-    _ endpoint: Endpoint, of containerNumber: ContainerNumber, service: ServiceRecord?
+    _ endpoint: Endpoint, of containerNumber: ContainerNumber, service: GossipedServiceRecord?
   ) {
     guard endpoint.isUp, let address = endpoint.address, let record = disk.networks[endpoint.network],
       record.hasSwarmAddresses
@@ -122,7 +123,7 @@ extension Engine {
 
   /// Queues an endpoint change to be gossiped to other nodes. A standalone engine that is not part of a lab has no
   /// peers and discards the change.
-  mutating func queueEndpointEvent(_ event: EndpointEvent) {
+  mutating func queueEndpointEvent(_ event: EndpointRecordChange) {
     if config.isConnectedToLab { memory.endpointEvents.append(event) }
   }
 }

@@ -5,7 +5,7 @@ import Workloads
 // Commands that need only their container's state. The engine runs them itself, synchronously.
 
 /// A process as `ps` and `docker top` show it.
-public struct ProcessRow: Sendable, Hashable {
+public struct ContainerProcessInfo: Sendable, Hashable {
   /// The PID inside the container.
   public var containerPID: Int
   /// The PID on the host.
@@ -31,13 +31,13 @@ struct BuiltinCommandResult {
 
 extension Engine {
   /// Returns the persona (simulated image behaviour) of a container without updating the persona cache.
-  func lookUpPersona(of containerNumber: ContainerNumber) -> Persona {
+  func personaWithoutCaching(of containerNumber: ContainerNumber) -> Persona {
     let image = disk.containers[existing: containerNumber].image
-    return memory.personas[image]?.value ?? computePersona(ofImage: image)
+    return memory.personas[image]?.value ?? makeImagePersona(ofImage: image)
   }
 
   /// Returns a container's processes, starting with PID 1.
-  public func processes(of key: ContainerReference) throws(EngineError) -> [ProcessRow] {
+  public func processes(of key: ContainerReference) throws(EngineError) -> [ContainerProcessInfo] {
     let number = try findContainerNumber(key)
     let container = disk.containers[existing: number]
     guard let run = memory.running[number], container.state.isRunning else { throw .notRunning(container.id) }
@@ -46,28 +46,30 @@ extension Engine {
     let own = run.process?.processes ?? []
     let title = container.config.value.commandLine.joined(separator: " ")
     // An init process comes first, and the container's own after it.
-    let hasInit = hasInit(container)
+    let hasInit = usesInitProcess(container)
     let shift = hasInit ? 6 : 0
-    var rows: [ProcessRow] = []
+    var rows: [ContainerProcessInfo] = []
     if hasInit {
-      rows.append(ProcessRow(containerPID: 1, pid: base, command: "/sbin/docker-init -- \(title)", started: started))
+      rows.append(
+        ContainerProcessInfo(containerPID: 1, pid: base, command: "/sbin/docker-init -- \(title)", started: started))
     }
     if own.isEmpty {
       rows.append(
-        ProcessRow(
+        ContainerProcessInfo(
           containerPID: 1 + shift, pid: hasInit ? base + pidOffset + shift : base, command: title, started: started))
     }
     for process in own {
       let inside = process.processID + shift
       rows.append(
-        ProcessRow(containerPID: inside, pid: base + pidOffset + inside - 1, command: process.command, started: started)
+        ContainerProcessInfo(
+          containerPID: inside, pid: base + pidOffset + inside - 1, command: process.command, started: started)
       )
     }
     for index in rows.indices { rows[index].user = Int(run.process?.user ?? 0) }
     for (_, exec) in memory.execs where exec.host == number && exec.isRunning && exec.pid > 0 {
       for process in exec.process?.processes ?? [] {
         rows.append(
-          ProcessRow(
+          ContainerProcessInfo(
             containerPID: process.processID, pid: exec.pid, command: process.command,
             started: exec.startedAt ?? started,
             user: Int(exec.process?.user ?? 0)))
@@ -108,7 +110,7 @@ extension Engine {
       return BuiltinCommandResult(output: " up \(minutes) min,  load average: 0.00, 0.00, 0.00\n")
     case "df":
       return BuiltinCommandResult(output: MountTable(kernelInfo(of: containerNumber, at: now)).formatDfOutput(command))
-    case "free": return BuiltinCommandResult(output: formatFreeOutput())
+    case "free": return BuiltinCommandResult(output: formatFreeCommandOutput())
     case "mount" where arguments.contains(where: { $0.contains("/") && $0 != arguments[0] }):
       let reason =
         container.host.value.isPrivileged ? "not modelled; use a Docker volume" : "permission denied (are you root?)"
@@ -116,7 +118,7 @@ extension Engine {
     case "mount": return BuiltinCommandResult(output: MountTable(kernelInfo(of: containerNumber, at: now)).text)
     case "ping":
       // Busybox's ping needs a raw socket.
-      guard lookUpPersona(of: containerNumber).name == "busybox",
+      guard personaWithoutCaching(of: containerNumber).name == "busybox",
         !container.host.value.capabilities.contains(.rawSockets)
       else {
         return nil
@@ -126,25 +128,26 @@ extension Engine {
       if arguments.contains(where: ["del", "purge", "remove"].contains) {
         return BuiltinCommandResult(error: "swarmlab: removing packages is not modelled; they stay\n")
       }
-      var files = checkOutFiles(of: containerNumber, at: now)
-      defer { checkInFiles(files, of: containerNumber, at: now) }
+      var files = takeFilesForEditing(of: containerNumber, at: now)
+      defer { storeEditedFiles(files, of: containerNumber, at: now) }
       do throws(FileError) {
-        return BuiltinCommandResult(output: try PackageManager.run(arguments, on: &files, at: now))
+        return BuiltinCommandResult(output: try SimulatedPackageManager.run(arguments, on: &files, at: now))
       } catch {
-        return BuiltinCommandResult(code: 1, error: "\(name): \(PackageManager.listPath): \(error.message)\n")
+        return BuiltinCommandResult(code: 1, error: "\(name): \(SimulatedPackageManager.listPath): \(error.message)\n")
       }
     case "ip", "ifconfig", "route", "arp", "netstat", "ss":
-      if let refusal = networkCommandError(arguments, of: containerNumber) ?? missingDeviceError(arguments, of: containerNumber)
+      if let refusal = networkCommandErrorOutput(arguments, of: containerNumber)
+        ?? unknownInterfaceErrorOutput(arguments, of: containerNumber)
       {
         return BuiltinCommandResult(code: 1, error: refusal)
       }
-      return BuiltinCommandResult(output: networkCommandOutput(arguments, of: containerNumber) ?? "")
+      return BuiltinCommandResult(output: networkListingOutput(arguments, of: containerNumber) ?? "")
     default: return runHealthCheckCommand(arguments, of: containerNumber)
     }
   }
 
   /// Returns the processes in a container's PID namespace, which it may share with others (`--pid container:…`).
-  private func visibleProcesses(in container: Container) -> [ProcessRow] {
+  private func visibleProcesses(in container: Container) -> [ContainerProcessInfo] {
     let first = namespaceOwner(forMode: container.host.value.pidMode) ?? container
     var rows = (try? processes(of: .id(first.id))) ?? []
     for other in containers
@@ -166,7 +169,7 @@ extension Engine {
     return BuiltinCommandResult(output: text)
   }
 
-  private func formatFreeOutput() -> String {
+  private func formatFreeCommandOutput() -> String {
     let total = config.memory >> 10
     let used = total / 5
     return "              total        used        free      shared  buff/cache   available\n"

@@ -18,17 +18,17 @@ extension Engine {
   }
 
   /// Returns the image with the contents of all layers loaded, for use as the base of another image.
-  public func withLayerContents(_ image: Image) -> Image {
+  public func imageWithLayerContentsLoaded(_ image: Image) -> Image {
     if image.layers.allSatisfy({ $0.content != nil }) { return image }
     var base = image
-    base.layers = config.library.value.persona(named: image.persona, tag: image.personaTag).addingContent(
-      to: image.layers)
+    base.layers = config.library.value.persona(named: image.persona, tag: image.personaTag).layersFilledWithImageFiles(
+      image.layers)
     return base
   }
 
   /// Returns the image that a public registry would serve for a built-in image definition (persona), with the given
   /// digest; nil if no definition has this name.
-  public func image(ofPersona name: String, tag: String?, digest: String) -> Image? {
+  public func registryImage(ofPersona name: String, tag: String?, digest: String) -> Image? {
     let text = tag.map { "\(name):\($0)" } ?? name
     guard let reference = try? ImageReference(text), let persona = try? config.library.value.persona(for: reference)
     else { return nil }
@@ -48,12 +48,12 @@ extension Engine {
     if files.exists("/etc/alpine-release") { return ("alpine", nil) }
     if files.exists("/bin/busybox") { return ("busybox", nil) }
     if files.readText("/etc/os-release")?.includes("ID=debian") ?? false { return ("debian", nil) }
-    return (PersonaLibrary.scratch.name, nil)
+    return (ImagePersonaLibrary.scratch.name, nil)
   }
 
   /// Creates the container for a build step.
   public mutating func createBuildStepContainer(
-    _ spec: ContainerSpec, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ spec: ContainerSpec, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) -> ContainerID {
     let id = try createContainer(spec, at: now, into: &out)
     if let number = disk.numbers[id] { memory.buildSteps[number] = true }
@@ -75,7 +75,8 @@ extension Engine {
   ///
   /// Source: moby/moby `daemon/images/image_events.go` (`LogImageEvent`).
   public mutating func emitEvent(
-    _ action: String, ofImage id: ImageID, name: String? = nil, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ action: String, ofImage id: ImageID, name: String? = nil, at now: Instant,
+    into out: inout Outbox<EngineClientNotification>
   ) {
     let actor = "sha256:\(id)"
     let labels = disk.images[id]?.config.labels.map { ($0.key, $0.value) } ?? []

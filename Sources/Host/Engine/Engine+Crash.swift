@@ -4,7 +4,7 @@ import Workloads
 
 extension Engine {
   /// The engine's persistent state, which survives a crash.
-  public var onDisk: EngineDisk { disk }
+  public var onDisk: EnginePersistentState { disk }
 
   /// Whether any container is running or starting.
   public var hasRunningContainers: Bool { !memory.running.isEmpty }
@@ -23,7 +23,7 @@ extension Engine {
   /// Task containers have no restart policy: the swarm agent manages them.
   ///
   /// Source: moby/moby `daemon/daemon.go` (`restore`).
-  public mutating func boot(at now: Instant, into out: inout Outbox<EngineNotice>) {
+  public mutating func boot(at now: Instant, into out: inout Outbox<EngineClientNotification>) {
     for (number, container) in disk.containers {
       let policy = container.host.value.restartPolicy
       let ran = container.state.isRunning
@@ -37,7 +37,7 @@ extension Engine {
           container.state.status = .exited
           container.state.pid = 0
         }
-        container.leaveNetworks()
+        container.markEndpointsDown()
       }
       if container.host.value.autoRemove && ran {
         deleteContainer(number, withVolumes: true, at: now, into: &out)
@@ -49,7 +49,7 @@ extension Engine {
       // `always` restarts a container that a user stopped; `unless-stopped` does not.
       let isLeftAlone = container.state.isStoppedByUser && policy.name != .always
       if wasStarted && wants && !isLeftAlone && (ran || policy.name != .onFailure) {
-        memory.restarts[number] = RestartTimer(wait: .zero, due: now)
+        memory.restarts[number] = RestartBackoffState(wait: .zero, due: now)
         updateContainerDeadline(number)
       }
     }
@@ -59,7 +59,7 @@ extension Engine {
   /// Shuts down gracefully by stopping every container. Posts `.shutDown` once none is running.
   ///
   /// Source: moby/moby `daemon/daemon.go` (`Shutdown`).
-  public mutating func shutDown(at now: Instant, into out: inout Outbox<EngineNotice>) {
+  public mutating func shutDown(at now: Instant, into out: inout Outbox<EngineClientNotification>) {
     memory.isShuttingDown = true
     for number in memory.restarts.keys { cancelRestart(of: number, at: now) }
     for number in memory.running.keys {
@@ -73,10 +73,10 @@ extension Engine {
   /// they exit.
   ///
   /// Source: moby/swarmkit `agent/task.go`; measured on a real 28.5.2 engine.
-  public mutating func removeTaskContainers(at now: Instant, into out: inout Outbox<EngineNotice>) {
+  public mutating func removeTaskContainers(at now: Instant, into out: inout Outbox<EngineClientNotification>) {
     for (number, container) in disk.containers where container.task != nil {
       if memory.running.contains(number) {
-        memory.running[existing: number].removal = RunningContainer.Removal(withVolumes: true)
+        memory.running[existing: number].removal = RunningContainer.PendingRemovalOptions(withVolumes: true)
       } else {
         deleteContainer(number, withVolumes: true, at: now, into: &out)
       }
@@ -88,9 +88,9 @@ extension Engine {
     for id in disk.networks.keys {
       disk.networks.update(id) { record in
         record.used = IntegerAllocator(0...UInt32.max)
-        if let gateway = record.gateway { _ = record.reserveAddress(gateway) }
+        if let gateway = record.gateway { _ = record.tryReserveAddress(gateway) }
         for text in record.subnets.flatMap({ $0.auxiliary.values }) {
-          if let address = IPv4Address(text) { _ = record.reserveAddress(address) }
+          if let address = IPv4Address(text) { _ = record.tryReserveAddress(address) }
         }
       }
     }

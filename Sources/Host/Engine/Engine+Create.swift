@@ -45,7 +45,7 @@ extension Engine {
   ///
   /// Source: moby/moby `daemon/create.go`.
   public mutating func createContainer(
-    _ spec: ContainerSpec, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ spec: ContainerSpec, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) -> ContainerID {
     var spec = spec
     spec.host = Shared(spec.host.value.withLogDefaults(of: config.daemon))
@@ -64,7 +64,7 @@ extension Engine {
     let mounts = try resolveMounts(
       config: filled.value, hostConfig: spec.host.value, isReal: skipsImageDefaults || image.isReal, at: now)
     var container = Container(
-      id: id, name: name, created: now, config: filled, host: internHostConfig(spec.host),
+      id: id, name: name, created: now, config: filled, host: deduplicatedHostConfig(spec.host),
       task: spec.task.map { Shared($0) },
       image: image.id, mounts: mounts)
     container.endpoints = endpoints
@@ -78,7 +78,7 @@ extension Engine {
   ///
   /// Source: moby/moby `daemon/rename.go`.
   public mutating func renameContainer(
-    _ key: ContainerReference, to newName: String, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ key: ContainerReference, to newName: String, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) {
     let bare = newName.trimmed().hasPrefix("/") ? String(newName.trimmed().dropFirst()) : newName.trimmed()
     if bare.isEmpty || ["", "/"].contains(key.description.trimmed()) { throw .emptyRename }
@@ -163,7 +163,7 @@ extension Engine {
     return filled
   }
 
-  private mutating func internHostConfig(_ host: Shared<HostConfig>) -> Shared<HostConfig> {
+  private mutating func deduplicatedHostConfig(_ host: Shared<HostConfig>) -> Shared<HostConfig> {
     if let last = memory.lastHost, last == host { return last }
     memory.lastHost = host
     return host
@@ -179,7 +179,7 @@ extension Engine {
       return bare
     }
     for attempt in 0..<6 {
-      let drawn = randomName(attempt: attempt)
+      let drawn = randomContainerName(attempt: attempt)
       if !disk.names.contains(drawn) { return drawn }
     }
     return id.short

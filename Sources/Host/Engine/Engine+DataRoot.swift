@@ -19,11 +19,11 @@ extension Engine {
   }
 
   /// Applies writes to the machine's files; those below a volume's mount point go to the volume.
-  public mutating func applyFileChanges(_ changes: FileChanges) {
-    func isAffectedByChanges(_ volume: Volume) -> Bool {
+  public mutating func applyFileChanges(_ changes: FileTreeChanges) {
+    func isVolumeAffectedByChanges(_ volume: Volume) -> Bool {
       changes.overlaps(FileTree.parentDirectory(of: volume.mountpoint))
     }
-    let volumes = changes.overlaps(Engine.dataRoot) ? shownVolumes.filter(isAffectedByChanges) : []
+    let volumes = changes.overlaps(Engine.dataRoot) ? shownVolumes.filter(isVolumeAffectedByChanges) : []
     var files = disk.machineFiles
     for volume in volumes { files.replaceSubtree(with: volume.files, atPath: volume.mountpoint, at: volume.created) }
     files.apply(changes)
@@ -41,9 +41,9 @@ extension Engine {
   }
 }
 
-extension EngineDisk {
+extension EnginePersistentState {
   /// Returns whether a shell would see the same files on this disk as on the earlier copy `old`.
-  public func showsSameFiles(as old: EngineDisk) -> Bool {
-    machineFiles.isCopy(of: old.machineFiles) && volumes.isShared(with: old.volumes)
+  public func hasSameVisibleFiles(as old: EnginePersistentState) -> Bool {
+    machineFiles.isUnmodifiedCopy(of: old.machineFiles) && volumes.sharesStorage(with: old.volumes)
   }
 }

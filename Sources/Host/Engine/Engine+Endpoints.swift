@@ -8,7 +8,7 @@ extension Engine {
   ///
   /// Source: measured, a real 28.5.2 engine.
   public func validateEndpoint(
-    _ settings: EndpointSettings?, on record: NetworkRecord, atCreate: Bool
+    _ settings: EndpointSettings?, on record: EngineNetworkState, atCreate: Bool
   ) throws(EngineError) {
     guard let settings else { return }
     var problems: [String] = []
@@ -40,7 +40,7 @@ extension Engine {
 
   /// Allocates a starting container's addresses and ports. If any allocation fails, all are released.
   mutating func joinNetworks(
-    of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+    of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) {
     do throws(EngineError) {
       let endpoints = disk.containers[existing: containerNumber].endpoints
@@ -57,7 +57,7 @@ extension Engine {
     }
     let container = disk.containers[existing: containerNumber]
     for endpoint in container.endpoints {
-      announceIfStandalone(endpoint, of: containerNumber)
+      announceEndpointIfStandalone(endpoint, of: containerNumber)
       if let record = disk.networks[endpoint.network] {
         recordEvent(makeNetworkEvent(action: "connect", network: record, container: container.id, at: now), into: &out)
       }
@@ -66,7 +66,7 @@ extension Engine {
 
   /// Releases an exited container's addresses and ports, and emits `disconnect` events.
   mutating func leaveNetworks(
-    of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+    of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
     let container = disk.containers[existing: containerNumber]
     tearDownEndpoints(of: containerNumber)
@@ -109,7 +109,7 @@ extension Engine {
     }
   }
 
-  private mutating func allocateEndpointAddress(on record: NetworkRecord, requested requestedAddress: IPv4Address?)
+  private mutating func allocateEndpointAddress(on record: EngineNetworkState, requested requestedAddress: IPv4Address?)
     throws(EngineError)
     -> IPv4Address?
   {
@@ -117,7 +117,7 @@ extension Engine {
     // The swarm allocates these addresses; the engine only applies them.
     if record.hasSwarmAddresses { return requestedAddress }
     if let requestedAddress {
-      if !disk.networks[existing: record.id].reserveAddress(requestedAddress) { throw .network(.addressInUse) }
+      if !disk.networks[existing: record.id].tryReserveAddress(requestedAddress) { throw .network(.addressInUse) }
       return requestedAddress
     }
     guard let free = disk.networks[existing: record.id].allocateAddress() else {
@@ -128,7 +128,8 @@ extension Engine {
 
   /// Returns the lowest free address offset in a network's IPv6 subnet. Returns 0 if the network has no IPv6 subnet, or
   /// if a specific address was requested and is free.
-  private func lowestFreeIPv6Offset(on record: NetworkRecord, requested requestedAddress: String) throws(EngineError)
+  private func lowestFreeIPv6Offset(on record: EngineNetworkState, requested requestedAddress: String)
+    throws(EngineError)
     -> UInt16
   {
     guard let (subnet, gateway) = record.ipv6Config else { return 0 }
@@ -144,7 +145,7 @@ extension Engine {
 
   /// Connects a container that is only on overlay networks to `docker_gwbridge`.
   private mutating func joinGatewayBridge(
-    _ containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) {
     let records = disk.containers[existing: containerNumber].endpoints.compactMap { disk.networks[$0.network] }
     let needsIt =
@@ -184,7 +185,7 @@ extension Engine {
     if container.endpoints.contains(where: { $0.isUp && disk.networks[$0.network]?.hasSwarmAddresses ?? false }) {
       queueEndpointEvent(.left(container.id, nil))
     }
-    disk.containers.update(containerNumber) { $0.leaveNetworks() }
+    disk.containers.update(containerNumber) { $0.markEndpointsDown() }
   }
 
   // MARK: docker network connect and disconnect
@@ -192,11 +193,11 @@ extension Engine {
   /// Connects a container to a network. A stopped container joins when it next starts.
   public mutating func connectContainer(
     _ key: ContainerReference, to networkText: String, settings: EndpointSettings? = nil, at now: Instant,
-    into out: inout Outbox<EngineNotice>
+    into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) {
     let number = try findContainerNumber(key)
     let container = disk.containers[existing: number]
-    let record: NetworkRecord
+    let record: EngineNetworkState
     do { record = try findNetwork(networkText) } catch {
       // For a stopped container, an unknown network is reported only when the container starts.
       if memory.running.contains(number) { throw isInSwarm ? .network(.couldNotAttach(networkText)) : error }
@@ -236,18 +237,20 @@ extension Engine {
       disk.containers[existing: number].endpoints.removeLast()
       throw error
     }
-    if let joined = disk.containers[existing: number].endpoints.last { announceIfStandalone(joined, of: number) }
+    if let joined = disk.containers[existing: number].endpoints.last {
+      announceEndpointIfStandalone(joined, of: number)
+    }
     recordEvent(makeNetworkEvent(action: "connect", network: record, container: container.id, at: now), into: &out)
   }
 
   /// Disconnects a container from a network.
   public mutating func disconnectContainer(
     _ key: ContainerReference, from networkText: String, isForced: Bool = false, at now: Instant,
-    into out: inout Outbox<EngineNotice>
+    into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) {
     let number = try findContainerNumber(key)
     let container = disk.containers[existing: number]
-    let record: NetworkRecord
+    let record: EngineNetworkState
     do { record = try findNetwork(networkText) } catch {
       // If the container is stopped or the call is forced, just remove the endpoint with this network name.
       if memory.running.contains(number) && !isForced { throw error }

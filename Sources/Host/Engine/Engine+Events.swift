@@ -16,9 +16,9 @@ extension Engine {
   }
 
   /// Appends an event to the engine's event log. The swarm components of the node use this too.
-  public mutating func recordEvent(_ event: EngineEvent, into out: inout Outbox<EngineNotice>) {
+  public mutating func recordEvent(_ event: EngineEvent, into out: inout Outbox<EngineClientNotification>) {
     memory.events.append(event)
-    memory.events.trim(to: 256)
+    memory.events.dropOldest(keepingAtLeast: 256)
     if memory.eventFollowers > 0 { out.post(.eventsAdded) }
   }
 
@@ -27,7 +27,7 @@ extension Engine {
   /// Source: measured, a real 28.5.2 engine.
   public mutating func emitEvent(
     _ action: String, of id: ContainerID, attributes: [(String, String)] = [], at now: Instant,
-    into out: inout Outbox<EngineNotice>
+    into out: inout Outbox<EngineClientNotification>
   ) {
     guard let number = disk.numbers[id] else { return }
     let container = disk.containers[existing: number]

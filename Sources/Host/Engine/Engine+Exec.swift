@@ -42,7 +42,7 @@ public struct Exec: Sendable {
   var beginsAt: Instant?
   var process: SimulatedProcess?
   var earlyInput = BufferedStdin()
-  var terminal = Terminal()
+  var terminal = SimulatedTerminal()
   /// When the finished exec's record is deleted.
   var expiresAt: Instant?
 
@@ -54,7 +54,7 @@ extension Engine {
   ///
   /// Source: moby/moby `daemon/exec.go`.
   public mutating func createExec(
-    in key: ContainerReference, spec: ExecSpec, at now: Instant, into out: inout Outbox<EngineNotice>
+    in key: ContainerReference, spec: ExecSpec, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) -> ExecID {
     let number = try findContainerNumber(key)
     if spec.command.isEmpty { throw .noExecCommand }
@@ -71,7 +71,7 @@ extension Engine {
 
   /// Starts an exec instance. `.execStarted`, `.execOutput` and `.execEnded` are posted later.
   public mutating func startExec(
-    _ idText: String, detach: Bool = false, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ idText: String, detach: Bool = false, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) {
     let number = try findExecNumber(idText)
     let exec = memory.execs[existing: number]
@@ -80,7 +80,7 @@ extension Engine {
     if exec.exitCode != nil { throw .execHasRun(exec.id) }
     if exec.isRunning { throw .execIsRunning(exec.id) }
     if !exec.spec.user.isEmpty { _ = try resolveUser(exec.spec.user, of: exec.host, at: now) }
-    let beginsAt = isReal(exec.host) ? now : now + randomDelay(config.costs.exec)
+    let beginsAt = runsOnRealDocker(exec.host) ? now : now + randomDelay(config.costs.exec)
     memory.execs.update(number) { exec in
       exec.isRunning = true
       exec.isDetached = detach
@@ -110,7 +110,9 @@ extension Engine {
     memory.execs.values.filter { $0.container == id && $0.isRunning }.map(\.id)
   }
 
-  mutating func handleExecDeadline(execNumber number: Int, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  mutating func handleExecDeadline(
+    execNumber number: Int, at now: Instant, into out: inout Outbox<EngineClientNotification>
+  ) {
     guard let exec = memory.execs[number] else { return }
     if exec.expiresAt != nil {
       memory.execs[number] = nil
@@ -127,7 +129,7 @@ extension Engine {
         let setting = processStartOptions(for: exec, execNumber: number, at: now)
         let launch = try resolveCommandLine(exec.spec.command, in: exec.host, directory: setting.directory, at: now)
         memory.execs[existing: number].process = SimulatedProcess(launch, setting, at: now)
-        requestRealExec(exec.id, spec: exec.spec, for: .exec(number), in: exec.host)
+        requestExecOnRealDocker(exec.id, spec: exec.spec, for: .exec(number), in: exec.host)
         out.post(.execStarted(exec.id))
       } catch {
         var text = "OCI runtime exec failed: exec failed: unable to start container process: \(error.message)\r\n"
@@ -147,7 +149,7 @@ extension Engine {
 
   /// Writes bytes to an exec's stdin.
   public mutating func sendInput(
-    toExec idText: String, bytes: [UInt8], at now: Instant, into out: inout Outbox<EngineNotice>
+    toExec idText: String, bytes: [UInt8], at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) {
     let number = try findExecNumber(idText)
     let exec = memory.execs[existing: number]
@@ -155,7 +157,7 @@ extension Engine {
       memory.execs[existing: number].earlyInput.bytes += bytes
       return
     }
-    if exec.spec.tty && !isReal(exec.host) {
+    if exec.spec.tty && !runsOnRealDocker(exec.host) {
       let atPrompt = exec.process?.isAtPrompt ?? false
       for effect in memory.execs[existing: number].terminal.processKeyboardInput(bytes, atPrompt: atPrompt) {
         switch effect {
@@ -173,7 +175,7 @@ extension Engine {
 
   /// Closes an exec's stdin.
   public mutating func closeInput(
-    ofExec idText: String, at now: Instant, into out: inout Outbox<EngineNotice>
+    ofExec idText: String, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) {
     let number = try findExecNumber(idText)
     if memory.execs[existing: number].beginsAt != nil {
@@ -184,8 +186,9 @@ extension Engine {
     updateExecDeadline(execNumber: number)
   }
 
-  private mutating func deliverBufferedStdin(ofExec number: Int, at now: Instant, into out: inout Outbox<EngineNotice>)
-  {
+  private mutating func deliverBufferedStdin(
+    ofExec number: Int, at now: Instant, into out: inout Outbox<EngineClientNotification>
+  ) {
     guard let exec = memory.execs[number] else { return }
     memory.execs[existing: number].earlyInput = BufferedStdin()
     let id = exec.id.description
@@ -202,7 +205,7 @@ extension Engine {
   }
 
   mutating func endExec(
-    execNumber number: Int, exitCode code: Int32, at now: Instant, into out: inout Outbox<EngineNotice>
+    execNumber number: Int, exitCode code: Int32, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
     endChildCommands(of: .exec(number))
     memory.execs.update(number) { exec in
@@ -223,7 +226,9 @@ extension Engine {
   }
 
   /// Kills the execs of a container that has exited.
-  mutating func endExecs(of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  mutating func endExecs(
+    of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineClientNotification>
+  ) {
     for (number, exec) in memory.execs where exec.host == containerNumber && exec.isRunning {
       endExec(execNumber: number, exitCode: 137, at: now, into: &out)
     }
@@ -244,7 +249,7 @@ extension Engine {
   }
 
   private mutating func emitExecEvent(
-    action: String, for exec: Exec, at now: Instant, into out: inout Outbox<EngineNotice>
+    action: String, for exec: Exec, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
     guard let container = container(exec.container) else { return }
     recordEvent(

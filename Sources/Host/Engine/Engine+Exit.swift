@@ -6,7 +6,8 @@ extension Engine {
   ///
   /// Source: moby/moby `daemon/monitor.go` (`handleContainerExit`); the order of the events: a real 28.5.2 engine.
   mutating func handleContainerExit(
-    _ containerNumber: ContainerNumber, exitCode code: Int32, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ containerNumber: ContainerNumber, exitCode code: Int32, at now: Instant,
+    into out: inout Outbox<EngineClientNotification>
   ) {
     flushOutput(of: containerNumber, at: now, into: &out)
     guard let run = memory.running.removeValue(containerNumber) else { return }
@@ -37,18 +38,18 @@ extension Engine {
     out.post(.died(container.id, exitCode: code))
     if run.isStopRequested { out.post(.stopped(container.id)) }
     if restarts {
-      var timer = memory.restarts[containerNumber] ?? RestartTimer()
+      var timer = memory.restarts[containerNumber] ?? RestartBackoffState()
       timer.due = now + timer.nextRestartDelay(afterRunOf: endedAt - startedAt)
       memory.restarts[containerNumber] = timer
     }
     updateContainerDeadline(containerNumber)
-    performPostExitAction(for: containerNumber, after: run, at: now, into: &out)
+    removeOrRestartAfterExit(for: containerNumber, after: run, at: now, into: &out)
   }
 
   /// Performs the removal or restart that was waiting for the container to exit.
-  private mutating func performPostExitAction(
+  private mutating func removeOrRestartAfterExit(
     for containerNumber: ContainerNumber, after run: RunningContainer, at now: Instant,
-    into out: inout Outbox<EngineNotice>
+    into out: inout Outbox<EngineClientNotification>
   ) {
     let container = disk.containers[existing: containerNumber]
     if let removal = run.removal {
@@ -81,8 +82,8 @@ extension Engine {
   }
 
   /// Restarts a container after its restart policy's delay.
-  mutating func restartByPolicy(
-    _ containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+  mutating func restartContainerByPolicy(
+    _ containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
     do { try beginContainerStart(containerNumber, at: now, into: &out) } catch {
       memory.restarts[containerNumber] = nil
@@ -94,7 +95,8 @@ extension Engine {
 
   /// Deletes a container from the disk, with its anonymous volumes if `withVolumes` is set.
   mutating func deleteContainer(
-    _ containerNumber: ContainerNumber, withVolumes: Bool, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ containerNumber: ContainerNumber, withVolumes: Bool, at now: Instant,
+    into out: inout Outbox<EngineClientNotification>
   ) {
     memory.deadlines.cancel(.container(containerNumber))
     memory.restarts[containerNumber] = nil

@@ -23,7 +23,7 @@ public enum ContainerFault: String, Sendable, CaseIterable {
   public var isPersistent: Bool { self == .hang || self == .unhealthy }
 }
 
-public enum TaskReadiness: Sendable {
+public enum TaskServingState: Sendable {
   /// The task has not passed its first health check yet.
   case awaitingHealth
   /// The swarm routes traffic to the task, but its server is still starting.
@@ -33,7 +33,7 @@ public enum TaskReadiness: Sendable {
 
 extension Engine {
   /// Returns whether a container's main process is running.
-  public func isAlive(_ id: ContainerID) -> Bool {
+  public func isMainProcessRunning(_ id: ContainerID) -> Bool {
     if case .running? = disk.numbers[id].flatMap({ memory.running[$0]?.phase }) { true } else { false }
   }
 
@@ -43,7 +43,7 @@ extension Engine {
   }
 
   /// Calls `visit` with the service name and readiness of each running task that is not paused, hung or unhealthy.
-  public func forEachRunningTask(_ visit: (_ service: String, TaskReadiness) -> Void) {
+  public func forEachRunningTask(_ visit: (_ service: String, TaskServingState) -> Void) {
     if memory.running.isEmpty { return }
     for number in memory.running.keys {
       let works = memory.running.read(number) {
@@ -62,9 +62,9 @@ extension Engine {
   }
 
   public mutating func injectFault(
-    _ fault: ContainerFault, into id: ContainerID, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ fault: ContainerFault, into id: ContainerID, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
-    guard isAlive(id), let number = disk.numbers[id] else { return }
+    guard isMainProcessRunning(id), let number = disk.numbers[id] else { return }
     switch fault {
     case .kill, .outOfMemory:
       if fault == .outOfMemory { recordOutOfMemory(number, at: now, into: &out) }
@@ -76,14 +76,14 @@ extension Engine {
   }
 
   public mutating func healFault(
-    _ fault: ContainerFault, of id: ContainerID, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ fault: ContainerFault, of id: ContainerID, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
-    guard isAlive(id), let number = disk.numbers[id] else { return }
+    guard isMainProcessRunning(id), let number = disk.numbers[id] else { return }
     memory.running.update(number) { run in
       if fault == .unhealthy { run.failsProbes = false }
-      if fault == .hang, let since = run.hungAt.take() { run.process?.delayDeadlines(for: now - since) }
+      if fault == .hang, let since = run.hungAt.take() { run.process?.postponeDeadlines(by: now - since) }
     }
-    deliverHeldEvents(of: number, at: now, into: &out)
+    deliverQueuedNetworkEvents(of: number, at: now, into: &out)
     updateContainerDeadline(number)
   }
 

@@ -4,7 +4,7 @@ import SimBase
 import Workloads
 
 /// A secret or config file mounted into a container. It is held in memory only.
-public struct InjectedFile: Sendable, Hashable {
+public struct SecretOrConfigFile: Sendable, Hashable {
   /// The file's path inside the container.
   public var path: String
   public var bytes: [UInt8]
@@ -61,15 +61,15 @@ extension Engine {
   }
 
   /// Mounts secret and config files into a container. Call this before the container starts.
-  public mutating func injectFiles(_ files: [InjectedFile], to id: ContainerID) {
+  public mutating func injectFiles(_ files: [SecretOrConfigFile], to id: ContainerID) {
     if let number = disk.numbers[id], !files.isEmpty { memory.injectedFiles[number] = files }
   }
 
   /// Returns a container's file system, including its mounts.
   public mutating func files(of key: ContainerReference, at now: Instant) throws(EngineError) -> FileTree {
     let number = try findContainerNumber(key)
-    let files = checkOutFiles(of: number, at: now)
-    checkInFiles(files, of: number, at: now)
+    let files = takeFilesForEditing(of: number, at: now)
+    storeEditedFiles(files, of: number, at: now)
     return files
   }
 
@@ -78,20 +78,20 @@ extension Engine {
     of key: ContainerReference, at now: Instant, _ body: (inout FileTree) throws(FileError) -> Result
   ) throws -> Result {
     let number = try findContainerNumber(key)
-    var files = checkOutFiles(of: number, at: now)
-    defer { checkInFiles(files, of: number, at: now) }
+    var files = takeFilesForEditing(of: number, at: now)
+    defer { storeEditedFiles(files, of: number, at: now) }
     return try body(&files)
   }
 
   /// Returns the differences between a container's files and its image, sorted by path.
   public mutating func fileChanges(of key: ContainerReference, at now: Instant) throws(EngineError) -> [FileChange] {
     let number = try findContainerNumber(key)
-    let image = initialFiles(of: number)
+    let image = initialFileSystem(of: number)
     let container = disk.containers[existing: number]
     let own = writableLayerFiles(of: number).map { $0.changes(since: image, where: container.isInWritableLayer) } ?? []
     var changes = SortedMap(
       (mountPoints(of: container, in: image).map { ($0, .added) }) + own.map { ($0.path, $0.kind) })
-    FileTree.markParentsChanged(above: &changes)
+    FileTree.markParentDirectoriesChanged(in: &changes)
     return changes.map { FileChange(path: $0.key, kind: $0.value) }
   }
 
@@ -117,7 +117,7 @@ extension Engine {
   }
 
   /// Returns the contents of a file in a container, including mounts, secrets and configs; nil if it does not exist.
-  func readFile(of path: String, in containerNumber: ContainerNumber) -> [UInt8]? {
+  func readFile(at path: String, in containerNumber: ContainerNumber) -> [UInt8]? {
     let path = FileTree.normalizedPath(path)
     if let file = memory.injectedFiles[containerNumber]?.first(where: { FileTree.normalizedPath($0.path) == path }) {
       return file.bytes
@@ -135,7 +135,7 @@ extension Engine {
   }
 
   /// Lists a directory in a container, including mounts, secrets and configs; nil if it does not exist.
-  func listDirectory(in path: String, of containerNumber: ContainerNumber) -> [String]? {
+  func listDirectory(at path: String, of containerNumber: ContainerNumber) -> [String]? {
     let path = FileTree.normalizedPath(path)
     let container = disk.containers[existing: containerNumber]
     var names = try? (writableLayerFiles(of: containerNumber) ?? memory.freshFiles[container.image])?.listDirectory(
@@ -155,20 +155,21 @@ extension Engine {
     return added.isEmpty ? names : SortedMap(((names ?? []) + added).map { ($0, true) }).keys
   }
 
-  mutating func initialFiles(of containerNumber: ContainerNumber) -> FileTree {
+  mutating func initialFileSystem(of containerNumber: ContainerNumber) -> FileTree {
     let image = disk.containers[existing: containerNumber].image
     if let known = memory.freshFiles[image] { return known }
-    var fresh = disk.images[image].map { initialFiles(of: $0) } ?? persona(of: containerNumber).value.initialFiles()
+    var fresh =
+      disk.images[image].map { initialFileSystem(of: $0) } ?? persona(of: containerNumber).value.initialFileTree()
     if nodeDaemonFlags(of: containerNumber) != nil { addCertificates(to: &fresh) }
     memory.freshFiles[image] = fresh
     return fresh
   }
 
   /// Returns the initial file system of a container created from `image`.
-  public func initialFiles(of image: Image) -> FileTree {
+  public func initialFileSystem(of image: Image) -> FileTree {
     if let known = memory.freshFiles[image.id] { return known }
     guard image.layers.allSatisfy({ $0.content != nil }) else {
-      return config.library.value.persona(named: image.persona, tag: image.personaTag).initialFiles()
+      return config.library.value.persona(named: image.persona, tag: image.personaTag).initialFileTree()
     }
     return FileTree(image.layers)
   }
@@ -176,10 +177,11 @@ extension Engine {
   // MARK: Checking files out and in around a process step
 
   /// Takes a container's file tree out of the engine for modification, with its mounts and generated files brought up
-  /// to date. The caller must give it back with `checkInFiles`.
-  mutating func checkOutFiles(of containerNumber: ContainerNumber, at now: Instant) -> FileTree {
-    let nodeView = checkOutNodeView(of: containerNumber)
-    var files = nodeView ?? disk.containers[existing: containerNumber].files.take() ?? initialFiles(of: containerNumber)
+  /// to date. The caller must give it back with `storeEditedFiles`.
+  mutating func takeFilesForEditing(of containerNumber: ContainerNumber, at now: Instant) -> FileTree {
+    let nodeView = takeNodeFilesForEditing(of: containerNumber)
+    var files =
+      nodeView ?? disk.containers[existing: containerNumber].files.take() ?? initialFileSystem(of: containerNumber)
     let mounts = activeMounts(of: containerNumber)
     var seen = memory.seenMounts[containerNumber] ?? []
     for (index, mount) in mounts.enumerated() {
@@ -190,7 +192,7 @@ extension Engine {
       var merged = source
       if nodeView != nil, index < seen.count, !mount.isReadOnly {
         // The node itself may have written there too.
-        merged.apply(FileChanges(from: seen[index], to: files.subtree(at: mount.target)))
+        merged.apply(FileTreeChanges(from: seen[index], to: files.subtree(at: mount.target)))
       }
       files.replaceSubtree(with: merged, atPath: mount.target, at: now)
       if index < seen.count { seen[index] = source } else { seen.append(source) }
@@ -213,13 +215,13 @@ extension Engine {
       files.readOnly += ["/"] + open.map { "!" + $0 }
     }
     let isDiskFull = machineFaults(in: disk.containers[existing: containerNumber].id).isDiskFull
-    files.freeSpace = isDiskFull ? 0 : config.fileSpace - usedFileSpace()
+    files.freeSpace = isDiskFull ? 0 : config.fileSpace - usedDiskBytes()
     return files
   }
 
   /// Gives a container's file tree back to the engine after editing, and copies the changes under its mount points to
   /// the volumes or host paths that they come from.
-  mutating func checkInFiles(_ checkedOutFiles: FileTree, of containerNumber: ContainerNumber, at now: Instant) {
+  mutating func storeEditedFiles(_ checkedOutFiles: FileTree, of containerNumber: ContainerNumber, at now: Instant) {
     var files = checkedOutFiles
     let isDiskFull = machineFaults(in: disk.containers[existing: containerNumber].id).isDiskFull
     if let room = files.freeSpace { memory.fileUse = isDiskFull ? nil : config.fileSpace - room }
@@ -243,17 +245,17 @@ extension Engine {
     }
     for file in memory.injectedFiles[containerNumber] ?? [] { try? files.remove(file.path) }
     let id = disk.containers[existing: containerNumber].id
-    if memory.nodeViews.contains(id) { return checkInNodeView(files, of: id) }
+    if memory.nodeViews.contains(id) { return storeEditedNodeFiles(files, of: id) }
     disk.containers[existing: containerNumber].files = files
   }
 
-  private mutating func usedFileSpace() -> Int {
+  private mutating func usedDiskBytes() -> Int {
     if let known = memory.fileUse { return known }
     var use = disk.machineFiles.diskUsage() + disk.volumes.reduce(0) { $0 + $1.value.files.diskUsage() }
     for (number, container) in disk.containers {
       guard let own = container.files else { continue }
       // Exclude the image's files, and mounts, which were counted at their source.
-      use += max(0, own.diskUsage(where: container.isInWritableLayer) - initialFiles(of: number).diskUsage())
+      use += max(0, own.diskUsage(where: container.isInWritableLayer) - initialFileSystem(of: number).diskUsage())
     }
     memory.fileUse = use
     return use
@@ -279,7 +281,7 @@ extension Engine {
   /// Returns all files of the volume or image behind a mount, ignoring its subpath.
   func filesIgnoringSubpath(of mount: Mount) -> FileTree {
     mount.kind == .image
-      ? (try? findImage(mount.source)).map { initialFiles(of: $0) } ?? FileTree() : files(ofVolume: mount.source)
+      ? (try? findImage(mount.source)).map { initialFileSystem(of: $0) } ?? FileTree() : files(ofVolume: mount.source)
   }
 
   /// Populates an empty volume with the image's files at its mount point.
@@ -310,12 +312,12 @@ extension FileTree {
       }
     }
     for path in before.paths where entryWithoutFollowingLink(path) == nil && isOwn(path) { changes[path] = .deleted }
-    FileTree.markParentsChanged(above: &changes)
+    FileTree.markParentDirectoriesChanged(in: &changes)
     return changes.map { FileChange(path: $0.key, kind: $0.value) }
   }
 
   /// Marks the parent directories of each change as changed, as an overlay file system's copy-up does.
-  fileprivate static func markParentsChanged(above changes: inout SortedMap<String, FileChange.Kind>) {
+  fileprivate static func markParentDirectoriesChanged(in changes: inout SortedMap<String, FileChange.Kind>) {
     for path in changes.keys {
       var above = parentDirectory(of: path)
       while above != "/" && !changes.contains(above) {
@@ -345,7 +347,7 @@ extension Container {
   /// Returns whether a path belongs to the container's writable layer rather than to a mount or a generated file.
   func isInWritableLayer(_ path: String) -> Bool {
     let others = mounts.map(\.target) + ["/etc/hostname", "/etc/hosts", "/etc/resolv.conf"]
-    if KernelFiles.isKernelPath(path) || path.hasPrefix("/dev/shm/") { return false }
+    if ProcAndSysFiles.isKernelPath(path) || path.hasPrefix("/dev/shm/") { return false }
     return !others.contains { path == $0 || path.hasPrefix($0 + "/") }
   }
 }

@@ -43,8 +43,8 @@ extension Engine {
   }
 
   /// Begins, continues or ends a container's health probe, whichever is due.
-  mutating func advanceHealthCheck(
-    of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+  mutating func runDueHealthProbeStep(
+    of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
     guard let run = memory.running[containerNumber], case .running = run.phase else { return }
     if let due = run.nextProbe, due <= now { createHealthProbe(for: containerNumber, at: now, into: &out) }
@@ -62,7 +62,7 @@ extension Engine {
   }
 
   private mutating func createHealthProbe(
-    for containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+    for containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
     memory.running[existing: containerNumber].nextProbe = nil
     let container = disk.containers[existing: containerNumber]
@@ -80,13 +80,14 @@ extension Engine {
   }
 
   private mutating func runHealthProbeCommand(
-    in containerNumber: ContainerNumber, probe: HealthProbe, at now: Instant, into out: inout Outbox<EngineNotice>
+    in containerNumber: ContainerNumber, probe: HealthProbe, at now: Instant,
+    into out: inout Outbox<EngineClientNotification>
   ) {
     do {
       var setting = processStartOptions(
         for: disk.containers[existing: containerNumber], containerNumber: containerNumber, tty: false, at: now)
       var launch = try resolveCommandLine(probe.command, in: containerNumber, directory: setting.directory, at: now)
-      if !config.behavesAsInFormat1, !isReal(containerNumber) {
+      if !config.behavesAsInFormat1, !runsOnRealDocker(containerNumber) {
         // A server binary used as a health check, such as `traefik healthcheck`, must report and exit rather than
         // serve.
         let verdict = Shared(SimulatedProgram(ending: .exit(fallbackHealthExitCode(of: containerNumber))))
@@ -99,7 +100,8 @@ extension Engine {
       setting.isMain = false
       setting.processID = 7
       memory.running[existing: containerNumber].probe?.process = SimulatedProcess(launch, setting, at: now)
-      requestRealExec(probe.execID, spec: ExecSpec(probe.command), for: .probe(containerNumber), in: containerNumber)
+      requestExecOnRealDocker(
+        probe.execID, spec: ExecSpec(probe.command), for: .probe(containerNumber), in: containerNumber)
       stepProcess(.probe(containerNumber), input: .endOfInput, at: now, into: &out)
     } catch {
       let text = "OCI runtime exec failed: exec failed: unable to start container process: \(error.message)"
@@ -109,7 +111,7 @@ extension Engine {
 
   mutating func endHealthProbe(
     of containerNumber: ContainerNumber, exitCode code: Int32, outputPrefix note: String?, at now: Instant,
-    into out: inout Outbox<EngineNotice>
+    into out: inout Outbox<EngineClientNotification>
   ) {
     guard let probe = memory.running[existing: containerNumber].probe else { return }
     // The check may have failed on a 501 from the simulated proxy where the real proxy would have succeeded.
@@ -138,7 +140,8 @@ extension Engine {
   ///
   /// Source: moby/moby `daemon/health.go` (`handleProbeResult`).
   private mutating func recordProbeResult(
-    _ result: Health.Result, of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ result: Health.Result, of containerNumber: ContainerNumber, at now: Instant,
+    into out: inout Outbox<EngineClientNotification>
   ) {
     let container = disk.containers[existing: containerNumber]
     guard let check = container.config.value.healthCheck else { return }

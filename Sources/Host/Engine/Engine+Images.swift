@@ -30,7 +30,7 @@ extension Engine {
 
   /// Returns the local image for a reference. A digest takes precedence over a tag.
   func localImage(of reference: ImageReference) -> Image? {
-    let key = Engine.imageNameKey(of: reference)
+    let key = Engine.imageNameIndexKey(of: reference)
     return disk.imageNames[key].flatMap { disk.images[$0] }
   }
 
@@ -41,10 +41,10 @@ extension Engine {
   }
 
   /// Returns when an image was last tagged on this engine; nil if it was only pulled by digest.
-  public func lastTagged(_ id: ImageID) -> Instant? { disk.tagged[id] }
+  public func lastTagTime(_ id: ImageID) -> Instant? { disk.tagged[id] }
 
   /// Returns the number of containers created from an image.
-  public func containerCount(of id: ImageID) -> Int {
+  public func containerCount(usingImage id: ImageID) -> Int {
     disk.containers.values.count(where: { $0.image == id })
   }
 
@@ -71,7 +71,7 @@ extension Engine {
 
   /// Adds a tag to an image.
   public mutating func tagImage(
-    _ nameOrID: String, as reference: ImageReference, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ nameOrID: String, as reference: ImageReference, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) {
     let image = try findImage(nameOrID)
     assignTag(to: image.id, reference: reference, at: now)
@@ -79,7 +79,7 @@ extension Engine {
   }
 
   /// One line of the output of `docker rmi`.
-  public enum ImageRemoval: Sendable, Hashable {
+  public enum ImageDeleteResponseItem: Sendable, Hashable {
     /// A tag or digest reference was removed.
     case untagged(String)
     /// An image or layer was deleted. The value is its digest, including `sha256:`.
@@ -91,22 +91,24 @@ extension Engine {
   /// Source: moby/moby `daemon/images/image_delete.go`.
   public mutating func removeImage(
     _ nameOrID: String, force: Bool = false, keepsParents: Bool = false, at now: Instant,
-    into out: inout Outbox<EngineNotice>
-  ) throws(EngineError) -> [ImageRemoval] {
+    into out: inout Outbox<EngineClientNotification>
+  ) throws(EngineError) -> [ImageDeleteResponseItem] {
     let image = try findImage(nameOrID)
-    var removals: [ImageRemoval] = []
+    var removals: [ImageDeleteResponseItem] = []
     let bare = nameOrID.hasPrefix("sha256:") ? String(nameOrID.dropFirst(7)) : nameOrID
     let isByID = image.id.description.hasPrefix(bare)
     let names = tagsAndDigests(of: image.id)
     if isByID {
-      if isSingleReference(names) || force {
+      if hasOneRepositoryAndAtMostOneTag(names) || force {
         try checkImageIsUnused(image.id, force: force)
       } else if names.tags.count + names.digests.count > 0 {
         throw .imageInUse(image.id, canBeForced: true, .severalRepositories)
       }
     } else {
       let user = disk.containers.values.first { $0.image == image.id }
-      if !force, isSingleReference(names), let user { throw .imageNameInUse(name: nameOrID, by: user.id, image.id) }
+      if !force, hasOneRepositoryAndAtMostOneTag(names), let user {
+        throw .imageNameInUse(name: nameOrID, by: user.id, image.id)
+      }
       removals += untagImage(image.id, reference: try parseImageReference(nameOrID), at: now, into: &out)
       if !self.tagsAndDigests(of: image.id).tags.isEmpty || !self.tagsAndDigests(of: image.id).digests.isEmpty {
         return removals
@@ -121,13 +123,13 @@ extension Engine {
     do { return try ImageReference(text) } catch { throw .invalidReference(error) }
   }
 
-  static func imageNameKey(of reference: ImageReference) -> String {
+  static func imageNameIndexKey(of reference: ImageReference) -> String {
     if let digest = reference.digest { return "\(reference.familiarName)@\(digest)" }
     return reference.withDefaultTag.familiar
   }
 
   /// Returns whether all references belong to one repository and include at most one tag.
-  private func isSingleReference(_ names: (tags: [String], digests: [String])) -> Bool {
+  private func hasOneRepositoryAndAtMostOneTag(_ names: (tags: [String], digests: [String])) -> Bool {
     let repositories = Set(
       (names.tags + names.digests).compactMap { try? ImageReference($0) }.map(\.familiarName))
     return names.tags.count <= 1 && repositories.count == 1
@@ -141,12 +143,12 @@ extension Engine {
   }
 
   private mutating func untagImage(
-    _ id: ImageID, reference: ImageReference, at now: Instant, into out: inout Outbox<EngineNotice>
-  ) -> [ImageRemoval] {
-    let key = Engine.imageNameKey(of: reference)
+    _ id: ImageID, reference: ImageReference, at now: Instant, into out: inout Outbox<EngineClientNotification>
+  ) -> [ImageDeleteResponseItem] {
+    let key = Engine.imageNameIndexKey(of: reference)
     disk.imageNames[key] = nil
     emitEvent("untag", ofImage: id, at: now, into: &out)
-    var removals = [ImageRemoval.untagged(key)]
+    var removals = [ImageDeleteResponseItem.untagged(key)]
     // A repository whose last tag is gone loses its digests too.
     let left = tagsAndDigests(of: id)
     let prefix = reference.familiarName
@@ -160,10 +162,10 @@ extension Engine {
   }
 
   private mutating func deleteImage(
-    _ image: Image, keepsParents: Bool, at now: Instant, into out: inout Outbox<EngineNotice>
-  ) -> [ImageRemoval] {
+    _ image: Image, keepsParents: Bool, at now: Instant, into out: inout Outbox<EngineClientNotification>
+  ) -> [ImageDeleteResponseItem] {
     let actor = "sha256:" + image.id.description
-    var removals: [ImageRemoval] = []
+    var removals: [ImageDeleteResponseItem] = []
     let names = tagsAndDigests(of: image.id)
     for name in names.tags + names.digests {
       disk.imageNames[name] = nil
@@ -183,7 +185,7 @@ extension Engine {
     if keepsParents { return removals }
     // Also delete an unused, untagged parent image.
     guard let parent = image.parent.flatMap({ disk.images[$0] }), childImages(of: parent.id).isEmpty,
-      containerCount(of: parent.id) == 0, case (let tags, let digests) = self.tagsAndDigests(of: parent.id),
+      containerCount(usingImage: parent.id) == 0, case (let tags, let digests) = self.tagsAndDigests(of: parent.id),
       tags.isEmpty && digests.isEmpty
     else { return removals }
     return removals + deleteImage(parent, keepsParents: false, at: now, into: &out)

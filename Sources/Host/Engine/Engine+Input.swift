@@ -4,7 +4,7 @@ import Workloads
 extension Engine {
   /// Writes bytes from an attached client to the stdin of a container's main process.
   public mutating func sendInput(
-    to key: ContainerReference, bytes: [UInt8], at now: Instant, into out: inout Outbox<EngineNotice>
+    to key: ContainerReference, bytes: [UInt8], at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) {
     let number = try findContainerNumber(key)
     let config = disk.containers[existing: number].config.value
@@ -13,7 +13,7 @@ extension Engine {
       memory.earlyInput[number, default: BufferedStdin()].bytes += bytes
       return
     }
-    if !config.tty || isReal(number) {
+    if !config.tty || runsOnRealDocker(number) {
       stepProcess(.main(number), input: .bytes(bytes), at: now, into: &out)
       updateContainerDeadline(number)
       return
@@ -32,7 +32,7 @@ extension Engine {
 
   /// Closes an attached client's side of a container's stdin. The process sees end of file only if `StdinOnce` is set.
   public mutating func closeInput(
-    of key: ContainerReference, at now: Instant, into out: inout Outbox<EngineNotice>
+    of key: ContainerReference, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) {
     let number = try findContainerNumber(key)
     let config = disk.containers[existing: number].config.value
@@ -47,7 +47,7 @@ extension Engine {
 
   /// Delivers the input that a client sent before the main process started. Clients attach before starting a container.
   mutating func deliverBufferedStdin(
-    to containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+    to containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
     guard let early = memory.earlyInput.removeValue(containerNumber) else { return }
     let id = disk.containers[existing: containerNumber].id

@@ -14,7 +14,7 @@ extension Engine {
     var number: Int
     var mac: String
     var address: IPv4Address
-    var record: NetworkRecord
+    var record: EngineNetworkState
 
     var subnet: IPv4Subnet { record.subnet ?? IPv4Subnet(containing: address, prefixLength: 24) }
     var mtu: Int { record.linkMTU - record.tunnelOverhead }
@@ -24,7 +24,7 @@ extension Engine {
   }
 
   /// Returns the output of a network listing command, or nil if the command is not one of them.
-  func networkCommandOutput(_ commandLine: [String], of containerNumber: ContainerNumber) -> String? {
+  func networkListingOutput(_ commandLine: [String], of containerNumber: ContainerNumber) -> String? {
     let container = disk.containers[existing: containerNumber]
     let interfaces = networkInterfaces(of: container, containerNumber: containerNumber)
     let plain = commandLine.dropFirst().filter { !$0.hasPrefix("-") }
@@ -37,24 +37,24 @@ extension Engine {
       if "route".hasPrefix(object) { return formatIPRouteOutput(interfaces) }
       if "neighbour".hasPrefix(object) || "neighbor".hasPrefix(object) { return "" }
       let hasAddresses = !"link".hasPrefix(object)
-      let isBusybox = hasBusybox(container)
+      let isBusybox = containerHasBusybox(container)
       let text = formatIPAddressOutput(
         shown, hasLoopback: hasLoopback, hasAddresses: hasAddresses, isBusybox: isBusybox)
       return commandLine.contains("-o") || commandLine.contains("-oneline")
-        ? formatAsOneLine(text, ofAddresses: hasAddresses) : text
+        ? formatIPOutputAsOneLine(text, ofAddresses: hasAddresses) : text
     case "ifconfig": return formatIfconfigOutput(shown, hasLoopback: hasLoopback)
     case "route": return formatRoutingTable(interfaces)
     case "arp": return ""
     case "netstat", "ss":
       return ListeningSocketInfo.formatListing(
-        of: openPorts(of: containerNumber).map { ListeningSocketInfo($0.number, $0.transport) },
+        of: listeningPorts(of: containerNumber).map { ListeningSocketInfo($0.number, $0.transport) },
         commandLine: commandLine)
     default: return nil
     }
   }
 
   /// Returns the error output of a network command that modifies state or is not simulated; nil for a plain listing.
-  func networkCommandError(_ commandLine: [String], of containerNumber: ContainerNumber) -> String? {
+  func networkCommandErrorOutput(_ commandLine: [String], of containerNumber: ContainerNumber) -> String? {
     let name = commandLine[0].split(separator: "/").last ?? ""
     let plain = commandLine.dropFirst().filter { !$0.hasPrefix("-") }
     let verbs = ["add", "a", "append", "change", "del", "delete", "flush", "replace", "set", "exec"]
@@ -72,7 +72,7 @@ extension Engine {
       return "ip: '\(object)' is not modelled; there are address, link and route\n"
     }
     if !disk.containers[existing: containerNumber].host.value.capabilities.contains(
-      Capabilities(named: "NET_ADMIN") ?? [])
+      LinuxCapabilities(named: "NET_ADMIN") ?? [])
     {
       let otherCall = plain.contains("set") ? "SIOCSIFFLAGS" : "RTNETLINK answers"
       let call = commandLine.contains("mtu") ? "SIOCSIFMTU" : otherCall
@@ -84,7 +84,7 @@ extension Engine {
   }
 
   /// Returns the error output of `ip link show` or `ip address show` for an unknown device; otherwise nil.
-  func missingDeviceError(_ commandLine: [String], of containerNumber: ContainerNumber) -> String? {
+  func unknownInterfaceErrorOutput(_ commandLine: [String], of containerNumber: ContainerNumber) -> String? {
     let plain = commandLine.dropFirst().filter { !$0.hasPrefix("-") && $0 != "dev" }
     guard commandLine.first?.split(separator: "/").last == "ip", plain.count == 3,
       "link".hasPrefix(plain[0]) || "address".hasPrefix(plain[0]), "show".hasPrefix(plain[1])
@@ -94,7 +94,7 @@ extension Engine {
     if (networkInterfaces(of: container, containerNumber: containerNumber).map(\.name) + ["lo", "up"]).contains(name) {
       return nil
     }
-    return hasBusybox(container) ? "ip: can't find device '\(name)'\n" : "Device \"\(name)\" does not exist.\n"
+    return containerHasBusybox(container) ? "ip: can't find device '\(name)'\n" : "Device \"\(name)\" does not exist.\n"
   }
 
   /// Throws if a new endpoint requests an interface name that the container already uses.
@@ -106,12 +106,12 @@ extension Engine {
     throw .network(.interfaceExists(name, link: "veth" + SHA256.hexDigest("\(container.id) \(name)").prefix(7)))
   }
 
-  private func hasBusybox(_ container: Container) -> Bool {
+  private func containerHasBusybox(_ container: Container) -> Bool {
     (memory.personas[container.image]?.value.toolbox ?? .busybox) == .busybox
   }
 
   /// Reformats a listing as `ip -o` does: one line per link or address, with backslashes replacing line breaks.
-  private func formatAsOneLine(_ listing: String, ofAddresses: Bool) -> String {
+  private func formatIPOutputAsOneLine(_ listing: String, ofAddresses: Bool) -> String {
     if !ofAddresses { return listing.replacing("\n ", with: "\\ ") }
     var text = ""
     var device = ""
@@ -184,7 +184,9 @@ extension Engine {
   }
 
   private func formatRoutingTable(_ interfaces: [Interface]) -> String {
-    func formatRow(destination target: String, gateway: String, mask: String, flags: String, interface name: String)
+    func formatRouteRow(
+      destination target: String, gateway: String, mask: String, flags: String, interface name: String
+    )
       -> String
     {
       target.padded(to: 16) + gateway.padded(to: 16) + mask.padded(to: 16) + flags.padded(to: 6)
@@ -193,11 +195,12 @@ extension Engine {
     var text = "Kernel IP routing table\n"
     text += "Destination     Gateway         Genmask         Flags Metric Ref    Use Iface\n"
     if let interface = defaultGateway(interfaces) {
-      text += formatRow(
-        destination: "default", gateway: interface.address.description, mask: "0.0.0.0", flags: "UG", interface: interface.name)
+      text += formatRouteRow(
+        destination: "default", gateway: interface.address.description, mask: "0.0.0.0", flags: "UG",
+        interface: interface.name)
     }
     for one in interfaces.sorted(by: { $0.subnet < $1.subnet }) {
-      text += formatRow(
+      text += formatRouteRow(
         destination: one.subnet.base.description, gateway: "*", mask: one.mask.description, flags: "U",
         interface: one.name)
     }

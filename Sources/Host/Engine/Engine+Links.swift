@@ -10,18 +10,20 @@ import Workloads
 /// Source: moby/moby `daemon/links.go`, `daemon/links/links.go`; measured, a real 28.5.2 engine.
 extension Engine {
   /// A legacy `--link` from one container to another.
-  public struct Link: Sendable {
+  public struct LegacyContainerLink: Sendable {
     /// The name by which the linking container knows the target.
     public let alias: String
     public let target: Container
   }
 
   /// Returns a container's links, sorted by alias.
-  public func links(of container: Container) -> [Link] {
+  public func links(of container: Container) -> [LegacyContainerLink] {
     if disk.links.isEmpty { return [] }
     let prefix = container.name + "/"
     return disk.links.entries(from: prefix).prefix { $0.key.hasPrefix(prefix) }.compactMap { entry in
-      self.container(entry.value).map { Link(alias: String(entry.key.dropFirst(prefix.count)), target: $0) }
+      self.container(entry.value).map {
+        LegacyContainerLink(alias: String(entry.key.dropFirst(prefix.count)), target: $0)
+      }
     }
   }
 
@@ -98,7 +100,7 @@ extension Engine {
   }
 }
 
-extension EngineDisk {
+extension EnginePersistentState {
   /// Renames a container's links after the container is renamed.
   mutating func moveLinks(from old: String, to new: String) {
     for (key, target) in links where key.hasPrefix(old + "/") {

@@ -3,7 +3,7 @@ import SimBase
 import Workloads
 
 /// The filter options of a `docker logs` request.
-public struct LogSelection: Sendable, Hashable {
+public struct ContainerLogFilter: Sendable, Hashable {
   /// Whether to include stdout.
   public var output = true
   /// Whether to include stderr.
@@ -30,9 +30,11 @@ extension Engine {
   public static let logDrivers = ["awslogs", "fluentd", "gelf", "journald", "json-file", "local", "splunk", "syslog"]
 
   /// Returns the selected log lines, oldest first, and the line number at which a follower continues.
-  public func readLog(of key: ContainerReference, selection: LogSelection = LogSelection()) throws(EngineError) -> (
-    lines: [LogLine], next: Int
-  ) {
+  public func readLog(of key: ContainerReference, selection: ContainerLogFilter = ContainerLogFilter())
+    throws(EngineError) -> (
+      lines: [LogLine], next: Int
+    )
+  {
     let range = try logRange(of: key, selection: selection)
     let log = try container(key).log
     return (log.retainedLines(in: range).filter { selection.includes($0) }, log.endNumber)
@@ -41,7 +43,7 @@ extension Engine {
   /// Returns the range of line numbers that contains all selected lines, without scanning the log.
   ///
   /// Source: moby/moby `daemon/logger/loggerutils/logfile.go`: `tail` is applied before the other filters.
-  public func logRange(of key: ContainerReference, selection: LogSelection) throws(EngineError) -> Range<Int> {
+  public func logRange(of key: ContainerReference, selection: ContainerLogFilter) throws(EngineError) -> Range<Int> {
     let container = try container(key)
     if container.host.value.logDriver == "none" { throw .logsNotReadable }
     let log = container.log
@@ -59,14 +61,14 @@ extension Engine {
     guard let container = container(id) else { return [:] }
     let options = container.host.value.logOptions
     if options.isEmpty { return [:] }
-    func namesInOption(_ option: String) -> [String] {
+    func commaSeparatedValues(ofLogOption option: String) -> [String] {
       (options[option] ?? "").split(separator: ",", omittingEmptySubsequences: false).map(String.init)
     }
     var attributes = SortedMap<String, String>()
-    for name in namesInOption("labels") {
+    for name in commaSeparatedValues(ofLogOption: "labels") {
       if let value = container.config.value.labels[name] { attributes[name] = value }
     }
-    for name in namesInOption("env") {
+    for name in commaSeparatedValues(ofLogOption: "env") {
       if let entry = container.config.value.env.last(where: { $0.hasPrefix(name + "=") }) {
         attributes[name] = String(entry.dropFirst(name.count + 1))
       }
@@ -99,7 +101,7 @@ extension Engine {
 
   /// Attaches a client to a container, so that `.output` is posted for everything that it writes.
   public mutating func attachClient(
-    to key: ContainerReference, at now: Instant, into out: inout Outbox<EngineNotice>
+    to key: ContainerReference, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) -> ContainerID {
     let number = try findContainerNumber(key)
     let container = disk.containers[existing: number]
@@ -111,7 +113,9 @@ extension Engine {
   }
 
   /// Detaches a client from a container.
-  public mutating func detachClient(from id: ContainerID, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  public mutating func detachClient(
+    from id: ContainerID, at now: Instant, into out: inout Outbox<EngineClientNotification>
+  ) {
     guard let number = disk.numbers[id] else { return }
     memory.watches.update(number) { $0.outputs = max(0, $0.outputs - 1) }
     // Input buffered before the start is discarded when the last client detaches.
@@ -123,7 +127,7 @@ extension Engine {
   /// Sends a container's output to attached clients and appends it to the log, line by line.
   mutating func writeContainerOutput(
     _ bytes: [UInt8], to stream: OutputStream, of containerNumber: ContainerNumber, at now: Instant,
-    into out: inout Outbox<EngineNotice>
+    into out: inout Outbox<EngineClientNotification>
   ) {
     let id = disk.containers[existing: containerNumber].id
     let watch = memory.watches[containerNumber]
@@ -172,8 +176,9 @@ extension Engine {
   }
 
   /// Logs the output that an exited process left without a final newline.
-  mutating func flushOutput(of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>)
-  {
+  mutating func flushOutput(
+    of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineClientNotification>
+  ) {
     guard let run = memory.running[containerNumber] else { return }
     var lines: [LogLine] = []
     for (rest, stream) in [(run.unfinishedOutput, OutputStream.output), (run.unfinishedError, .error)]
@@ -184,7 +189,7 @@ extension Engine {
   }
 
   private mutating func appendLogLines(
-    _ lines: [LogLine], to containerNumber: ContainerNumber, into out: inout Outbox<EngineNotice>
+    _ lines: [LogLine], to containerNumber: ContainerNumber, into out: inout Outbox<EngineClientNotification>
   ) {
     let host = disk.containers[existing: containerNumber].host.value
     if lines.isEmpty || host.logDriver == "none" { return }
@@ -196,14 +201,14 @@ extension Engine {
       }
     }
     // Check the total size of all logs only when this one crosses a mebibyte boundary.
-    if disk.containers[existing: containerNumber].log.size >> 20 != before >> 20 { shrinkLogs() }
+    if disk.containers[existing: containerNumber].log.size >> 20 != before >> 20 { trimLogsToSpaceLimit() }
     if memory.watches[containerNumber]?.logs ?? 0 > 0 {
       out.post(.logged(disk.containers[existing: containerNumber].id))
     }
   }
 
   /// Trims the largest logs until all logs together fit in `config.logSpace`.
-  private mutating func shrinkLogs() {
+  private mutating func trimLogsToSpaceLimit() {
     var sizes = disk.containers.map { (size: $0.value.log.size, number: $0.key) }
     var excess = sizes.reduce(-config.logSpace) { $0 + $1.size }
     sizes.sort { ($0.size, $0.number) > ($1.size, $1.number) }
@@ -211,7 +216,7 @@ extension Engine {
       let next = index + 1 < sizes.count ? sizes[index + 1].size : 0
       // Trim only to the size of the next largest log, so that large logs share the loss.
       let goal = max(next, size - excess)
-      disk.containers[existing: number].log.shrink(to: goal)
+      disk.containers[existing: number].log.dropOldestChunks(toFitBytes: goal)
       excess -= size - disk.containers[existing: number].log.size
     }
   }

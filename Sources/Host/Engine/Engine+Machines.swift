@@ -5,7 +5,7 @@ import SimBase
 import Workloads
 
 /// A lifecycle event of a simulated machine that is represented by a container.
-public enum MachineEvent: Sendable, Equatable {
+public enum MachineLifecycleEvent: Sendable, Equatable {
   /// The machine was powered on.
   case on(ContainerID)
   /// The machine was shut down or lost power.
@@ -20,7 +20,7 @@ public enum MachineEvent: Sendable, Equatable {
   case rewired(ContainerID, isConnected: Bool)
   /// The machine's daemon must reload its configuration.
   case reload(ContainerID)
-  /// An administration command was run on the machine. The receiver must call `answerNodeCommand`.
+  /// An administration command was run on the machine. The receiver must call `answerNodeAdminCommand`.
   case command(ContainerID, id: Int, [String])
 }
 
@@ -32,7 +32,7 @@ extension Engine {
   public var hasMachineEvents: Bool { !memory.machineEvents.isEmpty }
 
   /// Removes and returns the pending machine events, oldest first.
-  public mutating func drainMachineEvents() -> [MachineEvent] {
+  public mutating func drainMachineEvents() -> [MachineLifecycleEvent] {
     defer { memory.machineEvents = [] }
     return memory.machineEvents
   }
@@ -45,7 +45,7 @@ extension Engine {
     else {
       return nil
     }
-    return lookUpPersona(of: containerNumber).dockerdFlags(of: container.config.value.commandLine)
+    return personaWithoutCaching(of: containerNumber).dockerdFlags(of: container.config.value.commandLine)
   }
 
   /// Throws if creating this container would exceed the lab's limit on machines. Every privileged container counts as a
@@ -65,7 +65,9 @@ extension Engine {
   }
 
   /// Starts a node container because its machine rebooted. If the container is still exiting, it starts afterwards.
-  public mutating func handleMachineReboot(_ id: ContainerID, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  public mutating func handleMachineReboot(
+    _ id: ContainerID, at now: Instant, into out: inout Outbox<EngineClientNotification>
+  ) {
     guard let number = disk.numbers[id] else { return }
     if case .ending? = memory.running[number]?.phase {
       memory.running[existing: number].restartsAfter = true
@@ -75,7 +77,9 @@ extension Engine {
   }
 
   /// Queues a machine event if the container is a node.
-  mutating func queueMachineEvent(for containerNumber: ContainerNumber, _ makeEvent: (ContainerID) -> MachineEvent) {
+  mutating func queueMachineEvent(
+    for containerNumber: ContainerNumber, _ makeEvent: (ContainerID) -> MachineLifecycleEvent
+  ) {
     if config.hostsMachines, nodeDaemonFlags(of: containerNumber) != nil {
       memory.machineEvents.append(makeEvent(disk.containers[existing: containerNumber].id))
     }
@@ -107,7 +111,7 @@ extension Engine {
   }
 
   /// The initial file system of a machine.
-  public static var freshMachineFiles: FileTree { EngineDisk.freshMachine }
+  public static var freshMachineFiles: FileTree { EnginePersistentState.freshMachine }
 
   /// The host paths that are bind-mounted into containers or that back a volume.
   public var mountedPaths: [String] {
@@ -117,18 +121,18 @@ extension Engine {
 
   /// Returns the command unchanged, unless an unprivileged container is trying to run `dockerd`. In that case, returns
   /// a program that fails as `dockerd` would.
-  func commandAfterPrivilegeCheck(_ launch: ResolvedCommand, in containerNumber: ContainerNumber) -> ResolvedCommand {
+  func commandFailingIfUnprivileged(_ launch: ResolvedCommand, in containerNumber: ContainerNumber) -> ResolvedCommand {
     let container = disk.containers[existing: containerNumber]
     guard case .program = launch, !container.host.value.isPrivileged,
-      lookUpPersona(of: containerNumber).dockerdFlags(of: container.config.value.commandLine) != nil
+      personaWithoutCaching(of: containerNumber).dockerdFlags(of: container.config.value.commandLine) != nil
     else { return launch }
-    return .program(PersonaLibrary.unprivilegedEngine)
+    return .program(ImagePersonaLibrary.unprivilegedEngine)
   }
 }
 
 extension Engine {
   /// An existing machine for which this engine should create a node container.
-  public struct ExistingMachine: Sendable {
+  public struct NodeContainerSpec: Sendable {
     /// The machine's name, which is also its host name.
     public var name: String
     public var address: IPv4Address?
@@ -148,9 +152,9 @@ extension Engine {
   /// Creates node containers for existing machines on a new network, as if they had run since the lab began. Call this
   /// only on a newly created engine, because it advances the engine's clock from zero.
   public mutating func createNodeContainers(
-    for machines: [ExistingMachine], networkName name: String, subnet: IPv4Subnet, gateway: IPv4Address,
+    for machines: [NodeContainerSpec], networkName name: String, subnet: IPv4Subnet, gateway: IPv4Address,
     until now: Instant,
-    into out: inout Outbox<EngineNotice>
+    into out: inout Outbox<EngineClientNotification>
   ) -> [ContainerID] {
     var network = NetworkSpec(name)
     network.subnets = [SubnetConfig(subnet: subnet.description, gateway: gateway.description)]

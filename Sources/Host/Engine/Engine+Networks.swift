@@ -34,7 +34,7 @@ public struct NetworkSpec: Sendable {
 }
 
 /// A container's entry in the output of `docker network inspect`.
-public struct NetworkMember: Sendable, Hashable {
+public struct NetworkInspectContainerEntry: Sendable, Hashable {
   /// The entry's key: the container's ID or a sandbox's name.
   public var key: String
   /// The endpoint's name, which is the container's name.
@@ -54,7 +54,7 @@ extension Engine {
   static let nobody = ContainerID()
 
   /// All networks on this engine: local networks first, then swarm networks.
-  public var networks: [NetworkRecord] { disk.networks.values }
+  public var networks: [EngineNetworkState] { disk.networks.values }
 
   /// The ID of the routing mesh's network, if it exists on this engine.
   public var ingressNetwork: EngineNetworkID? { disk.networks.keys.first { disk.networks[existing: $0].isIngress } }
@@ -62,7 +62,7 @@ extension Engine {
   /// Returns the network with this ID, name or ID prefix.
   ///
   /// Source: measured: the full ID is tried first, then the name, then a unique ID prefix.
-  public func findNetwork(_ nameOrID: String) throws(EngineError) -> NetworkRecord {
+  public func findNetwork(_ nameOrID: String) throws(EngineError) -> EngineNetworkState {
     if let id = EngineNetworkID(nameOrID), let record = disk.networks[id] { return record }
     if let record = disk.networks.values.first(where: { $0.name == nameOrID }) { return record }
     if nameOrID.isEmpty { throw .noSuchNetwork(nameOrID) }
@@ -73,12 +73,12 @@ extension Engine {
   }
 
   /// Returns the network with this ID, or nil if it does not exist on this engine.
-  public func network(_ id: EngineNetworkID) -> NetworkRecord? { disk.networks[id] }
+  public func network(_ id: EngineNetworkID) -> EngineNetworkState? { disk.networks[id] }
 
   /// Returns the containers attached to a network, sorted by container ID.
-  public func networkMembers(of id: EngineNetworkID) -> [NetworkMember] {
+  public func networkMembers(of id: EngineNetworkID) -> [NetworkInspectContainerEntry] {
     let isOverlay = disk.networks[id]?.driver == "overlay"
-    var members: [NetworkMember] = []
+    var members: [NetworkInspectContainerEntry] = []
     for container in disk.containers.values {
       for endpoint in container.endpoints + (container.gatewayEndpoint.map { [$0] } ?? [])
       where endpoint.network == id {
@@ -87,7 +87,7 @@ extension Engine {
         let isGateway = container.gatewayEndpoint?.network == id
         let sandbox: HexID<ContainerIDTag> = container.id.derivedID(salt: 1)
         members.append(
-          NetworkMember(
+          NetworkInspectContainerEntry(
             key: container.id.description, name: isGateway ? "gateway_\(sandbox.short)" : container.name,
             endpoint: endpointID, macAddress: endpoint.macAddress(in: container.id, isOverlay: isOverlay) ?? "",
             address: address, address6: endpoint.ipv6Address(on: disk.networks[id])?.ipv6Text))
@@ -100,7 +100,7 @@ extension Engine {
   ///
   /// Source: moby/moby `daemon/network.go`; texts and their order measured.
   public mutating func createNetwork(
-    _ spec: NetworkSpec, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ spec: NetworkSpec, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) -> EngineNetworkID {
     var spec = spec
     if spec.driver.isEmpty || spec.driver == "default" { spec.driver = "bridge" }
@@ -116,7 +116,7 @@ extension Engine {
     }
     // A config-only network has no driver.
     if spec.isConfigOnly { spec.driver = "null" }
-    var record = NetworkRecord(.local(randomID()), name: spec.name, driver: spec.driver, created: now)
+    var record = EngineNetworkState(.local(randomID()), name: spec.name, driver: spec.driver, created: now)
     record.hasIPv4 = spec.hasIPv4
     record.hasIPv6 = spec.hasIPv6
     record.ipamOptions = spec.ipamOptions
@@ -139,7 +139,7 @@ extension Engine {
 
   /// Removes a local network. Throws if it has active endpoints.
   public mutating func removeNetwork(
-    _ nameOrID: String, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ nameOrID: String, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) {
     let record = try findNetwork(nameOrID)
     if record.isPredefined { throw .network(.removePredefined(record.name)) }
@@ -162,7 +162,9 @@ extension Engine {
   ///
   /// - Throws: `poolOverlap` if the subnet overlaps an existing network, as on a real node; `noConfiguration` if its
   ///   config-only network does not exist on this engine.
-  public mutating func addSwarmNetwork(_ given: NetworkRecord, at now: Instant, into out: inout Outbox<EngineNotice>)
+  public mutating func addSwarmNetwork(
+    _ given: EngineNetworkState, at now: Instant, into out: inout Outbox<EngineClientNotification>
+  )
     throws(EngineError)
   {
     precondition(given.isSwarm, "\(given.name) is not the swarm's")
@@ -185,8 +187,9 @@ extension Engine {
   }
 
   /// Removes a swarm network that a task has finished with, unless another container uses it or is about to.
-  public mutating func releaseSwarmNetwork(_ id: EngineNetworkID, at now: Instant, into out: inout Outbox<EngineNotice>)
-  {
+  public mutating func releaseSwarmNetwork(
+    _ id: EngineNetworkID, at now: Instant, into out: inout Outbox<EngineClientNotification>
+  ) {
     guard let record = disk.networks[id], !record.isIngress else { return }
     let members = disk.containers.filter { $0.value.endpoints.contains { $0.network == id } }
     let areDone = members.allSatisfy { $0.value.task != nil && $0.value.state.status == .exited }
@@ -205,12 +208,14 @@ extension Engine {
   public mutating func removeSwarmNetwork(_ id: EngineNetworkID) { disk.networks[id] = nil }
 
   /// Removes the node's ingress or load balancer endpoint from a swarm network.
-  public mutating func removeSandbox(from id: EngineNetworkID) { disk.networks.update(id) { $0.disconnectSandbox() } }
+  public mutating func removeSandboxEndpoint(from id: EngineNetworkID) {
+    disk.networks.update(id) { $0.markSandboxDisconnected() }
+  }
 
   /// Creates `docker_gwbridge` if it does not exist. A node gets it when it joins a swarm.
-  public mutating func ensureGatewayBridge(at now: Instant, into out: inout Outbox<EngineNotice>) {
+  public mutating func ensureGatewayBridge(at now: Instant, into out: inout Outbox<EngineClientNotification>) {
     if networks.contains(where: { $0.name == Engine.gatewayBridge }) { return }
-    var record = NetworkRecord(.local(randomID()), name: Engine.gatewayBridge, driver: "bridge", created: now)
+    var record = EngineNetworkState(.local(randomID()), name: Engine.gatewayBridge, driver: "bridge", created: now)
     record.options = [
       "com.docker.network.bridge.enable_icc": "false", "com.docker.network.bridge.enable_ip_masquerade": "true",
       "com.docker.network.bridge.name": Engine.gatewayBridge,
@@ -218,18 +223,18 @@ extension Engine {
     // If the address pools are exhausted, containers on overlays get no outbound connectivity.
     guard (try? allocateSubnets([], for: &record)) != nil else { return }
     // The ingress sandbox gets the first address.
-    if let address = Engine.ingressSandboxAddress(on: record) { _ = record.reserveAddress(address) }
+    if let address = Engine.ingressSandboxAddress(on: record) { _ = record.tryReserveAddress(address) }
     disk.networks[record.id] = record
     recordEvent(makeNetworkEvent(action: "create", network: record, at: now), into: &out)
   }
 
   /// Returns the ingress sandbox's address on `docker_gwbridge`: the gateway's address plus one.
-  public static func ingressSandboxAddress(on record: NetworkRecord) -> IPv4Address? {
+  public static func ingressSandboxAddress(on record: EngineNetworkState) -> IPv4Address? {
     record.gateway.map { IPv4Address(raw: $0.raw + 1) }
   }
 
   mutating func addPredefinedNetworks() {
-    var bridge = NetworkRecord(.local(randomID()), name: Engine.bridgeName, driver: "bridge", created: .zero)
+    var bridge = EngineNetworkState(.local(randomID()), name: Engine.bridgeName, driver: "bridge", created: .zero)
     bridge.options = [
       "com.docker.network.bridge.default_bridge": "true", "com.docker.network.bridge.enable_icc": "true",
       "com.docker.network.bridge.enable_ip_masquerade": "true",
@@ -240,13 +245,13 @@ extension Engine {
     try? allocateSubnets([], for: &bridge)
     disk.networks[bridge.id] = bridge
     for (name, driver) in [("host", "host"), ("none", "null")] {
-      let record = NetworkRecord(.local(randomID()), name: name, driver: driver, created: .zero)
+      let record = EngineNetworkState(.local(randomID()), name: name, driver: driver, created: .zero)
       disk.networks[record.id] = record
     }
   }
 
   func makeNetworkEvent(
-    action: String, network record: NetworkRecord, container: ContainerID? = nil, at now: Instant
+    action: String, network record: EngineNetworkState, container: ContainerID? = nil, at now: Instant
   ) -> EngineEvent {
     var attributes = [("name", record.name), ("type", record.driver)]
     if let container { attributes.append(("container", container.description)) }

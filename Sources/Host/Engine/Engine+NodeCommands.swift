@@ -16,17 +16,17 @@ public struct NodeCommandReply: Sendable {
   }
 }
 
-struct NodeCommandCaller: Sendable, Equatable {
-  let owner: ProcessOwner
+struct ProcessAwaitingNodeCommand: Sendable, Equatable {
+  let owner: ContainerProcessKey
   let external: ExternalProcessID
 }
 
 /// Handles administration commands, such as `systemctl` and `ufw`, that run in a node's container. Each is forwarded as
-/// a `MachineEvent` to `World`, which simulates the node's machine.
+/// a `MachineLifecycleEvent` to `World`, which simulates the node's machine.
 extension Engine {
   /// Forwards a node administration command, such as `systemctl`, to `World`. Returns false for any other command.
-  mutating func startNodeCommand(
-    _ command: ExternalCommand, processID external: ExternalProcessID, for owner: ProcessOwner,
+  mutating func tryStartNodeAdminCommand(
+    _ command: ExternalCommand, processID external: ExternalProcessID, for owner: ContainerProcessKey,
     in containerNumber: ContainerNumber
   ) -> Bool {
     guard nodeDaemonFlags(of: containerNumber) != nil,
@@ -36,23 +36,23 @@ extension Engine {
     }
     memory.nextProgram += 1
     let id = memory.nextProgram
-    memory.nodeCommands[id] = NodeCommandCaller(owner: owner, external: external)
+    memory.nodeCommands[id] = ProcessAwaitingNodeCommand(owner: owner, external: external)
     queueMachineEvent(for: containerNumber) { .command($0, id: id, words) }
     return true
   }
 
   /// Cancels a pending node administration command, such as `systemctl`, because the process waiting for it received a
   /// signal. Returns false if no such command is pending.
-  mutating func cancelNodeCommand(_ external: ExternalProcessID, of owner: ProcessOwner) -> Bool {
-    let caller = NodeCommandCaller(owner: owner, external: external)
+  mutating func tryCancelNodeAdminCommand(_ external: ExternalProcessID, of owner: ContainerProcessKey) -> Bool {
+    let caller = ProcessAwaitingNodeCommand(owner: owner, external: external)
     return memory.nodeCommands.first { $0.value == caller }.flatMap { memory.nodeCommands.removeValue($0.key) } != nil
   }
 
   /// Returns whether a process is still waiting for the node command with this ID.
-  public func isNodeCommandPending(id: Int) -> Bool { memory.nodeCommands.contains(id) }
+  public func isNodeAdminCommandPending(id: Int) -> Bool { memory.nodeCommands.contains(id) }
 
-  public mutating func answerNodeCommand(
-    id: Int, with reply: NodeCommandReply, at now: Instant, into out: inout Outbox<EngineNotice>
+  public mutating func answerNodeAdminCommand(
+    id: Int, with reply: NodeCommandReply, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
     guard let caller = memory.nodeCommands[id] else { return }
     if reply.code != nil { memory.nodeCommands[id] = nil }

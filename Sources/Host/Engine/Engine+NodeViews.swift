@@ -3,7 +3,7 @@ import SimBase
 
 /// A node's file system as it appears inside the container that represents the node. This view is never saved, and only
 /// individual writes to it are copied back to the node.
-struct NodeFileView: Sendable {
+struct NodeContainerFileSystemView: Sendable {
   /// The node's files when the view was created.
   let source: FileTree
   /// The files that the container sees: the node's files (`source`), the files that the engine generates, and any later
@@ -11,7 +11,7 @@ struct NodeFileView: Sendable {
   var files: FileTree
   /// The programs and certificates that come from the container's image. They appear in `files` but do not exist on the
   /// node. Nil until first accessed.
-  var imageFiles: FileChanges?
+  var imageFiles: FileTreeChanges?
 
   init(_ source: FileTree) {
     self.source = source
@@ -20,7 +20,9 @@ struct NodeFileView: Sendable {
 
   /// Returns whether the node has its own modified version of a file, such as `/etc/hosts`, that the engine would
   /// otherwise generate for the container.
-  func overridesSystemFile(_ path: String) -> Bool { source.readText(path) != EngineDisk.freshMachine.readText(path) }
+  func overridesSystemFile(_ path: String) -> Bool {
+    source.readText(path) != EnginePersistentState.freshMachine.readText(path)
+  }
 }
 
 /// Manages the file systems of the containers that represent nodes.
@@ -32,14 +34,14 @@ extension Engine {
   public mutating func setNodeFileView(to files: FileTree, in id: ContainerID) {
     guard let number = disk.numbers[id] else { return }
     let isFirst = !memory.nodeViews.contains(id)
-    memory.nodeViews[id] = NodeFileView(files)
+    memory.nodeViews[id] = NodeContainerFileSystemView(files)
     if isFirst { migrateFilesToNode(of: number) }
   }
 
   /// Returns whether the files that a node's container sees were created from exactly this version of the node's file
   /// system.
-  public func isNodeFileView(basedOn files: FileTree, in id: ContainerID) -> Bool {
-    memory.nodeViews[id]?.source.isCopy(of: files) == true
+  public func isNodeFileViewCurrent(withNodeFiles files: FileTree, in id: ContainerID) -> Bool {
+    memory.nodeViews[id]?.source.isUnmodifiedCopy(of: files) == true
   }
 
   public mutating func removeNodeView(of id: ContainerID) { memory.nodeViews[id] = nil }
@@ -47,7 +49,7 @@ extension Engine {
   public var hasNodeWrites: Bool { !memory.nodeWrites.isEmpty }
 
   /// Removes and returns the pending writes made through node containers, oldest first.
-  public mutating func drainNodeWrites() -> [(container: ContainerID, changes: FileChanges)] {
+  public mutating func drainNodeFileWrites() -> [(container: ContainerID, changes: FileTreeChanges)] {
     defer { memory.nodeWrites = [] }
     return memory.nodeWrites
   }
@@ -57,7 +59,7 @@ extension Engine {
     guard memory.nodeViews.contains(id), let number = disk.numbers[id], !activeMounts(of: number).isEmpty else {
       return
     }
-    checkInFiles(checkOutFiles(of: number, at: now), of: number, at: now)
+    storeEditedFiles(takeFilesForEditing(of: number, at: now), of: number, at: now)
   }
 
   /// Returns the mounts that a container's processes see. In a container that represents a node, mounts over Docker's
@@ -70,7 +72,7 @@ extension Engine {
 
   /// Removes and returns the node's files as its container sees them, so that a process can modify them, and starts
   /// recording the writes. Returns nil if the container does not represent a node.
-  mutating func checkOutNodeView(of containerNumber: ContainerNumber) -> FileTree? {
+  mutating func takeNodeFilesForEditing(of containerNumber: ContainerNumber) -> FileTree? {
     let container = disk.containers[existing: containerNumber]
     guard var view = memory.nodeViews[container.id] else { return nil }
     if view.imageFiles == nil || memory.running[containerNumber]?.hasStaleFiles == true {
@@ -79,20 +81,22 @@ extension Engine {
     }
     if view.imageFiles == nil {
       let hasPrograms = view.files.exists("/bin/busybox")
-      let missing = hasPrograms ? FileChanges() : FileChanges(adding: initialFiles(of: containerNumber), to: view.files)
+      let missing =
+        hasPrograms
+        ? FileTreeChanges() : FileTreeChanges(adding: initialFileSystem(of: containerNumber), to: view.files)
       view.files.apply(missing)
       view.imageFiles = missing
     }
     memory.nodeViews[container.id] = view
-    view.files.recordWrites()
+    view.files.startRecordingWrites()
     return view.files
   }
 
   /// Stores a node container's files again after a process has modified them, and queues the recorded writes to be
   /// applied to the node.
-  mutating func checkInNodeView(_ checkedOutFiles: FileTree, of id: ContainerID) {
+  mutating func storeEditedNodeFiles(_ checkedOutFiles: FileTree, of id: ContainerID) {
     var files = checkedOutFiles
-    let writes = files.takeWrites()
+    let writes = files.takeRecordedWrites()
     if writes.isEmpty { return }
     // Copy the image's files to the node before the first write, since that write may delete one of them.
     if let imageFiles = memory.nodeViews[id]?.imageFiles, !imageFiles.isEmpty {
@@ -100,7 +104,7 @@ extension Engine {
     }
     memory.nodeWrites.append((id, writes))
     memory.nodeViews[id]?.files = files
-    memory.nodeViews[id]?.imageFiles = FileChanges()
+    memory.nodeViews[id]?.imageFiles = FileTreeChanges()
   }
 
   /// Moves files from a node container's own file tree to the node that it represents. Such files exist if they were
@@ -110,10 +114,10 @@ extension Engine {
     let container = disk.containers[existing: containerNumber]
     guard let own = container.files, var files = memory.nodeViews[container.id]?.source else { return }
     disk.containers[existing: containerNumber].files = nil
-    files.recordWrites()
+    files.startRecordingWrites()
     files.mergeChangedEntries(
-      from: own, changedSince: initialFiles(of: containerNumber), pristine: EngineDisk.freshMachine)
-    memory.nodeWrites.append((container.id, files.takeWrites()))
-    memory.nodeViews[container.id] = NodeFileView(files)
+      from: own, changedSince: initialFileSystem(of: containerNumber), pristine: EnginePersistentState.freshMachine)
+    memory.nodeWrites.append((container.id, files.takeRecordedWrites()))
+    memory.nodeViews[container.id] = NodeContainerFileSystemView(files)
   }
 }

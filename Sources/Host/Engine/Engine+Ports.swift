@@ -5,7 +5,7 @@ import Workloads
 /// Binds containers' published ports to ports on the host.
 extension Engine {
   /// Reserves the routing mesh's ports so that no container can publish them.
-  public mutating func reserveMeshPorts(_ ports: [MeshPort]) {
+  public mutating func reserveMeshPorts(_ ports: [RoutingMeshPort]) {
     memory.meshPorts = SortedMap(ports.map { (HostPort(transport: $0.transport, number: $0.published), true) })
   }
 
@@ -33,18 +33,18 @@ extension Engine {
 
   private mutating func bindHostPort(
     _ binding: PortBinding, on address: IPv4Address, for container: Container, containerNumber: ContainerNumber
-  ) throws(EngineError) -> BoundPort {
+  ) throws(EngineError) -> BoundHostPort {
     let transport = binding.port.transport
     let endpoint = container.endpoints.lazy.compactMap { $0.id(in: container.id) }.first ?? EndpointID()
     func bindError(_ reason: String) -> EngineError {
-      let bound = BoundPort(binding.port, address: address, hostPort: binding.range?.lowerBound ?? 0)
+      let bound = BoundHostPort(binding.port, address: address, hostPort: binding.range?.lowerBound ?? 0)
       let inside = container.endpoints.lazy.compactMap(\.address).first ?? .any
       return .network(.portNotBound(endpoint: container.name, endpoint, bound, container: inside, reason: reason))
     }
     if !isHostAddress(address) { throw bindError("cannot assign requested address") }
     if let range = binding.range {
       for candidate in range where isHostPortFree(HostPort(transport: transport, number: candidate), on: address) {
-        return reservePort(BoundPort(binding.port, address: address, hostPort: candidate), for: containerNumber)
+        return reservePort(BoundHostPort(binding.port, address: address, hostPort: candidate), for: containerNumber)
       }
       if memory.meshPorts.contains(HostPort(transport: transport, number: range.lowerBound)) {
         throw bindError("address already in use")
@@ -58,7 +58,7 @@ extension Engine {
       let candidate = disk.nextHostPort
       disk.nextHostPort = candidate == 60_999 ? 32_768 : candidate + 1
       if isHostPortFree(HostPort(transport: transport, number: candidate), on: address) {
-        return reservePort(BoundPort(binding.port, address: address, hostPort: candidate), for: containerNumber)
+        return reservePort(BoundHostPort(binding.port, address: address, hostPort: candidate), for: containerNumber)
       }
     }
     throw bindError("all ports are allocated")
@@ -74,13 +74,13 @@ extension Engine {
       && !(memory.hostPorts[port] ?? []).contains { $0.address == .any || address == .any || $0.address == address }
   }
 
-  private mutating func reservePort(_ bound: BoundPort, for containerNumber: ContainerNumber) -> BoundPort {
+  private mutating func reservePort(_ bound: BoundHostPort, for containerNumber: ContainerNumber) -> BoundHostPort {
     let key = HostPort(transport: bound.port.transport, number: bound.hostPort)
     memory.hostPorts[key, default: []].append(HostPortOwner(container: containerNumber, address: bound.address))
     return bound
   }
 
-  mutating func releaseHostPort(_ bound: BoundPort, of containerNumber: ContainerNumber) {
+  mutating func releaseHostPort(_ bound: BoundHostPort, of containerNumber: ContainerNumber) {
     let key = HostPort(transport: bound.port.transport, number: bound.hostPort)
     memory.hostPorts.update(key) { $0.removeAll { $0.container == containerNumber && $0.address == bound.address } }
     if memory.hostPorts[key]?.isEmpty ?? false { memory.hostPorts[key] = nil }

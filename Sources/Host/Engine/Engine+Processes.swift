@@ -5,7 +5,7 @@ import SimSockets
 import Workloads
 
 /// Identifies a simulated process: a container's main process, an exec or a health probe.
-enum ProcessOwner: Hashable, Sendable {
+enum ContainerProcessKey: Hashable, Sendable {
   case main(ContainerNumber)
   case exec(Int)
   case probe(ContainerNumber)
@@ -15,15 +15,15 @@ enum ProcessOwner: Hashable, Sendable {
 extension Engine {
   /// Runs a simulated process and performs the actions that it requests, until the process blocks.
   mutating func stepProcess(
-    _ owner: ProcessOwner, input: ProcessInput, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ owner: ContainerProcessKey, input: ProcessInput, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
-    if forwardToRealProcess(input, to: owner) { return }
+    if tryForwardToRealProcess(input, to: owner) { return }
     var inputs = [input]
     while !inputs.isEmpty {
       var actions = Outbox<ProcessAction>()
       stepProcessOnce(owner, input: inputs.removeFirst(), at: now, into: &actions)
       for action in actions.actions {
-        if case .checkProxy = action, let (number, _) = containerAndFileUse(of: owner),
+        if case .checkProxy = action, let (number, _) = containerAndUsesFilesFlag(of: owner),
           let error = parseProxyConfig(of: number)?.error
         {
           writeProcessOutput(
@@ -41,14 +41,16 @@ extension Engine {
 
   /// Kills a container's largest process if the total memory use of its processes exceeds its limit, as the OOM killer
   /// does. A single process that exceeds the limit by itself is detected by that process's own check.
-  private mutating func enforceMemoryLimit(_ owner: ProcessOwner, at now: Instant, into out: inout Outbox<EngineNotice>)
-  {
+  private mutating func enforceMemoryLimit(
+    _ owner: ContainerProcessKey, at now: Instant, into out: inout Outbox<EngineClientNotification>
+  ) {
     // Skip the check for processes that use at most 1 MiB, which is most of them.
-    guard simulatedProcess(owner)?.lastMeasuredMemory ?? 0 > 1 << 20, let (number, _) = containerAndFileUse(of: owner)
+    guard simulatedProcess(owner)?.lastMeasuredMemory ?? 0 > 1 << 20,
+      let (number, _) = containerAndUsesFilesFlag(of: owner)
     else {
       return
     }
-    var owners = [ProcessOwner.main(number), .probe(number)]
+    var owners = [ContainerProcessKey.main(number), .probe(number)]
     for (exec, one) in memory.execs where one.host == number && one.isRunning { owners.append(.exec(exec)) }
     let parts = owners.map { (held: simulatedProcess($0)?.currentMemory ?? 0, owner: $0) }
     let own = Int(clamping: disk.containers[existing: number].host.value.memory)
@@ -59,14 +61,14 @@ extension Engine {
   }
 
   /// Updates the deadline of the container or exec that owns a process.
-  mutating func updateDeadline(of owner: ProcessOwner) {
+  mutating func updateDeadline(of owner: ContainerProcessKey) {
     switch owner {
     case .main(let number), .probe(let number): updateContainerDeadline(number)
     case .exec(let exec): updateExecDeadline(execNumber: exec)
     }
   }
 
-  private func simulatedProcess(_ owner: ProcessOwner) -> SimulatedProcess? {
+  private func simulatedProcess(_ owner: ContainerProcessKey) -> SimulatedProcess? {
     switch owner {
     case .main(let number): memory.running[number]?.process
     case .probe(let number): memory.running[number]?.probe?.process
@@ -75,12 +77,12 @@ extension Engine {
   }
 
   private mutating func stepProcessOnce(
-    _ owner: ProcessOwner, input: ProcessInput, at now: Instant, into actions: inout Outbox<ProcessAction>
+    _ owner: ContainerProcessKey, input: ProcessInput, at now: Instant, into actions: inout Outbox<ProcessAction>
   ) {
-    guard let (number, usesFiles) = containerAndFileUse(of: owner), let container = disk.containers[number] else {
+    guard let (number, usesFiles) = containerAndUsesFilesFlag(of: owner), let container = disk.containers[number] else {
       return
     }
-    var files = usesFiles ? checkOutFiles(of: number, at: now) : Engine.noFiles
+    var files = usesFiles ? takeFilesForEditing(of: number, at: now) : Engine.noFiles
     if usesFiles { files.kernel = kernelInfo(of: number, at: now).files }
     switch owner {
     case .main:
@@ -93,13 +95,13 @@ extension Engine {
       memory.execs[existing: exec].process?.step(
         input, at: now, hostname: container.hostname, files: &files, rng: &processRNG, into: &actions)
     }
-    if usesFiles { checkInFiles(files, of: number, at: now) }
+    if usesFiles { storeEditedFiles(files, of: number, at: now) }
   }
 
   private static let noFiles = FileTree()
 
   /// Returns a process's container and whether the process uses the file system; nil if the process does not exist.
-  private func containerAndFileUse(of owner: ProcessOwner) -> (ContainerNumber, Bool)? {
+  private func containerAndUsesFilesFlag(of owner: ContainerProcessKey) -> (ContainerNumber, Bool)? {
     switch owner {
     case .main(let number):
       guard let run = memory.running[number], case .running = run.phase, let process = run.process else { return nil }
@@ -111,7 +113,7 @@ extension Engine {
 
   /// Marks a container as OOM-killed and emits the `oom` event.
   mutating func recordOutOfMemory(
-    _ containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
     disk.containers[existing: containerNumber].state.isOOMKilled = true
     recordEvent(
@@ -120,14 +122,17 @@ extension Engine {
 
   /// Performs a process's action and returns the inputs to deliver to the process immediately.
   mutating func performProcessAction(
-    _ action: ProcessAction, of owner: ProcessOwner, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ action: ProcessAction, of owner: ContainerProcessKey, at now: Instant,
+    into out: inout Outbox<EngineClientNotification>
   ) -> [ProcessInput] {
     switch action {
     case .write(let stream, let bytes): writeProcessOutput(bytes, to: stream, of: owner, at: now, into: &out)
     case .checkProxy(let reloads):
-      if reloads, let (number, _) = containerAndFileUse(of: owner) { reloadProxy(of: number, at: now, into: &out) }
+      if reloads, let (number, _) = containerAndUsesFilesFlag(of: owner) {
+        reloadProxy(of: number, at: now, into: &out)
+      }
     case .ranOutOfMemory:
-      if let (number, _) = containerAndFileUse(of: owner) { recordOutOfMemory(number, at: now, into: &out) }
+      if let (number, _) = containerAndUsesFilesFlag(of: owner) { recordOutOfMemory(number, at: now, into: &out) }
     case .exit(let code):
       switch owner {
       case .main(let number): recordMainProcessExit(of: number, exitCode: code, at: now)
@@ -137,24 +142,24 @@ extension Engine {
     case .run(let external, let command):
       return runExternalCommand(command, processID: external, for: owner, at: now, into: &out)
     case .feed(let external, let bytes):
-      return sendToNetworkCommand(external, of: owner, event: .input(bytes), at: now, into: &out)
+      return deliverEventToNetworkCommand(external, of: owner, event: .input(bytes), at: now, into: &out)
     case .endFeed(let external):
-      return sendToNetworkCommand(external, of: owner, event: .inputEnded, at: now, into: &out)
+      return deliverEventToNetworkCommand(external, of: owner, event: .inputEnded, at: now, into: &out)
     case .signal(let external, let signal):
-      if cancelNodeCommand(external, of: owner) { return [.ended(external, signal.exitCode)] }
-      return sendToNetworkCommand(external, of: owner, event: .signal(Int(signal.number)), at: now, into: &out)
+      if tryCancelNodeAdminCommand(external, of: owner) { return [.ended(external, signal.exitCode)] }
+      return deliverEventToNetworkCommand(external, of: owner, event: .signal(Int(signal.number)), at: now, into: &out)
     }
     return []
   }
 
   private mutating func runExternalCommand(
-    _ command: ExternalCommand, processID external: ExternalProcessID, for owner: ProcessOwner, at now: Instant,
-    into out: inout Outbox<EngineNotice>
+    _ command: ExternalCommand, processID external: ExternalProcessID, for owner: ContainerProcessKey, at now: Instant,
+    into out: inout Outbox<EngineClientNotification>
   ) -> [ProcessInput] {
-    guard let (number, _) = containerAndFileUse(of: owner) else { return [] }
+    guard let (number, _) = containerAndUsesFilesFlag(of: owner) else { return [] }
     let name = command.arguments.first?.split(separator: "/").last.map(String.init) ?? ""
     let persona = persona(of: number).value
-    if startNodeCommand(command, processID: external, for: owner, in: number) { return [] }
+    if tryStartNodeAdminCommand(command, processID: external, for: owner, in: number) { return [] }
     if !persona.canStartCommand(command.arguments) { return [.notFound(external)] }
     if let done = runBuiltinCommand(command, of: number, at: now) {
       var inputs: [ProcessInput] = []
@@ -172,22 +177,23 @@ extension Engine {
     return [.wrote(external, .error, Array(text.utf8)), .ended(external, 1)]
   }
 
-  private mutating func sendToNetworkCommand(
-    _ external: ExternalProcessID, of owner: ProcessOwner, event: NetEvent, at now: Instant,
-    into out: inout Outbox<EngineNotice>
+  private mutating func deliverEventToNetworkCommand(
+    _ external: ExternalProcessID, of owner: ContainerProcessKey, event: NetworkProgramEvent, at now: Instant,
+    into out: inout Outbox<EngineClientNotification>
   ) -> [ProcessInput] {
-    networkCommandID(external, of: owner).map { stepProgram($0, event: event, at: now, into: &out) } ?? []
+    networkCommandID(external, of: owner).map { stepNetworkProgram($0, event: event, at: now, into: &out) } ?? []
   }
 
   private mutating func writeProcessOutput(
-    _ bytes: [UInt8], to stream: OutputStream, of owner: ProcessOwner, at now: Instant,
-    into out: inout Outbox<EngineNotice>
+    _ bytes: [UInt8], to stream: OutputStream, of owner: ContainerProcessKey, at now: Instant,
+    into out: inout Outbox<EngineClientNotification>
   ) {
     switch owner {
     case .main(let number):
-      let tty = disk.containers[existing: number].config.value.tty && !isReal(number)
+      let tty = disk.containers[existing: number].config.value.tty && !runsOnRealDocker(number)
       writeContainerOutput(
-        tty ? Terminal.translateOutput(bytes) : bytes, to: tty ? .output : stream, of: number, at: now, into: &out)
+        tty ? SimulatedTerminal.translateOutput(bytes) : bytes, to: tty ? .output : stream, of: number, at: now,
+        into: &out)
     case .probe(let number):
       // Store only as much output as will be reported.
       let room = HealthProbe.outputLimit + 1 - (memory.running[existing: number].probe?.output.count ?? 0)
@@ -196,7 +202,7 @@ extension Engine {
       let exec = memory.execs[existing: number]
       let isWanted = stream == .output || exec.spec.tty ? exec.spec.attachStdout : exec.spec.attachStderr
       if !isWanted || exec.isDetached { return }
-      let shown = exec.spec.tty && !isReal(exec.host) ? Terminal.translateOutput(bytes) : bytes
+      let shown = exec.spec.tty && !runsOnRealDocker(exec.host) ? SimulatedTerminal.translateOutput(bytes) : bytes
       out.post(.execOutput(exec.id, exec.spec.tty ? .output : stream, shown))
     }
   }
@@ -214,14 +220,14 @@ extension Engine {
     setting.user = (try? resolveUser(user, of: containerNumber, at: now)) ?? UserIdentity()
     setting.user.capabilities = capabilities(of: setting.user, in: container, persona: setting.persona.value)
     for limit in container.host.value.limits ?? [] {
-      setting.limits[limit.name] = ProcessLimit(soft: limit.soft, hard: limit.hard)
+      setting.limits[limit.name] = ProcessResourceLimit(soft: limit.soft, hard: limit.hard)
     }
     setting.environment = environment(of: container, tty: tty, extraVariables: extra, homeDirectory: setting.user.home)
     setting.directory = config.workingDirectory.isEmpty ? "/" : config.workingDirectory
     setting.isTerminal = tty && config.openStdin
     setting.hasTerminal = tty
     // Under `--init` the process is not PID 1, so default signal actions apply to it.
-    setting.isInit = !hasInit(container)
+    setting.isInit = !usesInitProcess(container)
     if container.host.value.memory > 0 { setting.memory = container.host.value.memory }
     setting.processes = container.host.value.pidsLimit
     setting.stopSignal = config.stopSignal.flatMap { Signal($0) } ?? .terminate

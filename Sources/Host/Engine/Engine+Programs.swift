@@ -16,9 +16,9 @@ public struct NetworkProgramID: Hashable, Comparable, Sendable {
 }
 
 /// A request from a simulated network client or server in a container to the simulated network.
-public enum NetworkCall: Sendable {
+public enum ProgramNetworkRequest: Sendable {
   /// The program requests a network action.
-  case order(NetworkProgramID, in: ContainerID, NetAction)
+  case order(NetworkProgramID, in: ContainerID, NetworkProgramAction)
   /// The program has exited, so its connections must be closed.
   case ended(NetworkProgramID)
 }
@@ -28,7 +28,7 @@ public enum NetworkCall: Sendable {
 struct RunningNetworkProgram: Sendable {
   enum Role: Sendable, Equatable {
     /// A foreground command. The process that started it waits for its output and exit code.
-    case command(ProcessOwner, ExternalProcessID)
+    case command(ContainerProcessKey, ExternalProcessID)
     /// The simulated server for one of the image's services. The value is the index of that service in the container's
     /// service list.
     case server(Int)
@@ -40,7 +40,7 @@ struct RunningNetworkProgram: Sendable {
 
   let container: ContainerNumber
   let role: Role
-  var machine: any NetProgram
+  var machine: any SimulatedNetworkProgram
   /// The working directory for files that the program saves.
   var directory: String = "/"
 }
@@ -54,18 +54,19 @@ extension Engine {
   public var hasNetworkCalls: Bool { !memory.networkCalls.isEmpty }
 
   /// Removes and returns the pending network calls, oldest first.
-  public mutating func drainNetworkCalls() -> [NetworkCall] {
+  public mutating func drainProgramNetworkRequests() -> [ProgramNetworkRequest] {
     defer { memory.networkCalls = [] }
     return memory.networkCalls
   }
 
   /// Delivers a network event, such as a reply or an incoming connection, to a simulated client or server.
   public mutating func handleNetworkEvent(
-    _ event: NetEvent, for id: NetworkProgramID, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ event: NetworkProgramEvent, for id: NetworkProgramID, at now: Instant,
+    into out: inout Outbox<EngineClientNotification>
   ) {
     // Read only the role: a copy of the program would force a copy-on-write for every chunk of a large body.
     guard let role = memory.programs.read(id, { $0.role }) else { return }
-    let inputs = stepProgram(id, event: event, at: now, into: &out)
+    let inputs = stepNetworkProgram(id, event: event, at: now, into: &out)
     guard case .command(let owner, _) = role else { return }
     for input in inputs { stepProcess(owner, input: input, at: now, into: &out) }
     updateDeadline(of: owner)
@@ -73,23 +74,27 @@ extension Engine {
 
   /// Returns whether a program is listening on a container's port.
   public func isListening(_ id: ContainerID, on port: ContainerPort) -> Bool {
-    disk.numbers[id].map { serviceIndex(behind: port, of: $0) != nil || listeningCommand(on: port, of: $0) != nil }
+    disk.numbers[id].map {
+      indexOfService(listeningOn: port, of: $0) != nil || commandProgramListening(on: port, of: $0) != nil
+    }
       ?? false
   }
 
   /// Returns the simulated server or command that listens on a container's port, or nil if there is none.
   public mutating func listeningProgram(
-    of id: ContainerID, on port: ContainerPort, at now: Instant, into out: inout Outbox<EngineNotice>
+    of id: ContainerID, on port: ContainerPort, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) -> NetworkProgramID? {
     guard let number = disk.numbers[id] else { return nil }
-    guard let index = serviceIndex(behind: port, of: number) else { return listeningCommand(on: port, of: number) }
+    guard let index = indexOfService(listeningOn: port, of: number) else {
+      return commandProgramListening(on: port, of: number)
+    }
     // A single program serves all ports of a reverse proxy.
     return ensureServerProgram(
       serviceIndex: runningProxyConfig(of: number) == nil ? index : 0, of: number, at: now, into: &out)
   }
 
   /// Returns the index, among the container's services, of the service that listens on a port.
-  func serviceIndex(behind port: ContainerPort, of containerNumber: ContainerNumber) -> Int? {
+  func indexOfService(listeningOn port: ContainerPort, of containerNumber: ContainerNumber) -> Int? {
     guard memory.running.read(containerNumber, { $0.process?.isServing }) ?? false else { return nil }
     let services = services(of: containerNumber)
     if let exact = services.firstIndex(where: { $0.port == port }) { return exact }
@@ -99,29 +104,30 @@ extension Engine {
     let isShared =
       container.host.value.effectiveNetworkMode == "host" || container.sharedNamespace != nil
       || containers.contains { $0.sharedNamespace != nil && networkNamespaceOwner(of: $0.id)?.id == container.id }
-    return isShared || listeningCommand(on: port, of: containerNumber) != nil ? nil : any
+    return isShared || commandProgramListening(on: port, of: containerNumber) != nil ? nil : any
   }
 
   /// Returns the simulated server for the container's service at this index. It is created on first use, because most
   /// containers never receive a request.
   private mutating func ensureServerProgram(
-    serviceIndex index: Int, of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+    serviceIndex index: Int, of containerNumber: ContainerNumber, at now: Instant,
+    into out: inout Outbox<EngineClientNotification>
   ) -> NetworkProgramID {
     if let known = memory.running.read(containerNumber, { $0.servers[index] }) { return known }
     let description = services(of: containerNumber)[index].server
     // Cache the image's files now, because the server reads them through non-mutating code.
-    _ = initialFiles(of: containerNumber)
-    let id = registerProgram(
+    _ = initialFileSystem(of: containerNumber)
+    let id = registerNetworkProgram(
       RunningNetworkProgram(container: containerNumber, role: .server(index), machine: SimulatedServer(description)))
     memory.running.update(containerNumber) { $0.servers[index] = id }
-    _ = stepProgram(id, event: .started, at: now, into: &out)
+    _ = stepNetworkProgram(id, event: .started, at: now, into: &out)
     return id
   }
 
   /// Starts a container's background workers (services without a port) once its main process is serving.
-  mutating func startWorkers(
+  mutating func startBackgroundWorkers(
     of containerNumber: ContainerNumber, isReloading: Bool = false, at now: Instant,
-    into out: inout Outbox<EngineNotice>
+    into out: inout Outbox<EngineClientNotification>
   ) {
     guard let run = memory.running[containerNumber], !run.hasStartedWorkers, run.process?.isServing ?? false else {
       return
@@ -139,8 +145,8 @@ extension Engine {
   }
 
   /// Delivers the network events that were queued while a container was paused or hung.
-  mutating func deliverHeldEvents(
-    of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+  mutating func deliverQueuedNetworkEvents(
+    of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
     guard let held = memory.running[containerNumber]?.heldEvents, !held.isEmpty else { return }
     memory.running[existing: containerNumber].heldEvents = []
@@ -152,9 +158,9 @@ extension Engine {
   /// Starts a network command, such as `curl`, for a process. Returns the inputs to deliver to the process immediately,
   /// or nil if the command is not a network command.
   mutating func startNetworkCommand(
-    _ command: ExternalCommand, processID external: ExternalProcessID, for owner: ProcessOwner,
+    _ command: ExternalCommand, processID external: ExternalProcessID, for owner: ContainerProcessKey,
     in containerNumber: ContainerNumber,
-    at now: Instant, into out: inout Outbox<EngineNotice>
+    at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) -> [ProcessInput]? {
     let persona = persona(of: containerNumber).value
     let flavor: NetTool.Flavor = persona.toolbox == .busybox ? .busybox : .debian
@@ -163,27 +169,28 @@ extension Engine {
         disk.containers[existing: containerNumber].config.value.tty
       }
     let name = command.arguments.first?.split(separator: "/").last.map(String.init) ?? ""
-    let server = ServerCommandProgram(command.arguments, in: command.directory, isTerminal: hasTerminal)
+    let server = CommandLineServerProgram(command.arguments, in: command.directory, isTerminal: hasTerminal)
     let curl = persona.name == "curlimages/curl" ? persona.release ?? "8.21.0" : NetTool.defaultCurlVersion
     let tool = NetTool.makeProgram(for: command.arguments, flavor: flavor, isTerminal: hasTerminal, curlVersion: curl)
     guard let machine = server ?? tool ?? config.commands.program(command, hasTerminal) else { return nil }
-    if let port = machine.openPort, openPorts(of: containerNumber).contains(ContainerPort(port.number, port.transport))
+    if let port = machine.openPort,
+      listeningPorts(of: containerNumber).contains(ContainerPort(port.number, port.transport))
     {
       let text = "\(name): bind: Address already in use\n"
       return [.wrote(external, .error, Array(text.utf8)), .ended(external, 1)]
     }
     if server?.isDaemon ?? false {
-      _ = stepProgram(
-        registerProgram(RunningNetworkProgram(container: containerNumber, role: .daemon, machine: machine)),
+      _ = stepNetworkProgram(
+        registerNetworkProgram(RunningNetworkProgram(container: containerNumber, role: .daemon, machine: machine)),
         event: .started, at: now,
         into: &out)
       return [.ended(external, 0)]
     }
-    let id = registerProgram(
+    let id = registerNetworkProgram(
       RunningNetworkProgram(
         container: containerNumber, role: .command(owner, external), machine: machine, directory: command.directory)
     )
-    let inputs = stepProgram(id, event: .started, at: now, into: &out)
+    let inputs = stepNetworkProgram(id, event: .started, at: now, into: &out)
     return Engine.stdinCommands.contains(name) ? inputs + [.wantsInput(external)] : inputs
   }
 
@@ -192,32 +199,32 @@ extension Engine {
 
   /// Returns the ID of the simulated network client or server that a process started, given the ID by which the process
   /// knows that command.
-  func networkCommandID(_ external: ExternalProcessID, of owner: ProcessOwner) -> NetworkProgramID? {
+  func networkCommandID(_ external: ExternalProcessID, of owner: ContainerProcessKey) -> NetworkProgramID? {
     memory.programs.first { $0.value.role == .command(owner, external) }?.key
   }
 
   /// Ends the network commands (such as `curl`) and node administration commands (such as `systemctl`) that an exited
   /// process had started.
-  mutating func endChildCommands(of owner: ProcessOwner) {
+  mutating func endChildCommands(of owner: ContainerProcessKey) {
     endRealProcess(of: owner)
     for (id, caller) in memory.nodeCommands where caller.owner == owner { memory.nodeCommands[id] = nil }
     if memory.programs.isEmpty { return }
-    endPrograms { program in
+    endNetworkPrograms { program in
       if case .command(let starter, _) = program.role { starter == owner } else { false }
     }
   }
 
   /// Ends all network programs of a container that has exited.
-  mutating func endPrograms(of containerNumber: ContainerNumber) {
+  mutating func endNetworkPrograms(of containerNumber: ContainerNumber) {
     if memory.programs.isEmpty { return }
-    endPrograms { $0.container == containerNumber }
+    endNetworkPrograms { $0.container == containerNumber }
   }
 
-  mutating func endPrograms(where predicate: (RunningNetworkProgram) -> Bool) {
-    for (id, program) in memory.programs where predicate(program) { endProgram(id) }
+  mutating func endNetworkPrograms(where predicate: (RunningNetworkProgram) -> Bool) {
+    for (id, program) in memory.programs where predicate(program) { endNetworkProgram(id) }
   }
 
-  private mutating func endProgram(_ id: NetworkProgramID) {
+  private mutating func endNetworkProgram(_ id: NetworkProgramID) {
     memory.programs[id] = nil
     memory.deadlines.cancel(.program(id))
     memory.networkCalls.append(.ended(id))
@@ -226,11 +233,13 @@ extension Engine {
   // MARK: Steps
 
   /// Runs a simulated network client or server whose timer has expired.
-  mutating func wakeProgram(_ id: NetworkProgramID, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  mutating func wakeNetworkProgram(
+    _ id: NetworkProgramID, at now: Instant, into out: inout Outbox<EngineClientNotification>
+  ) {
     handleNetworkEvent(.due, for: id, at: now, into: &out)
   }
 
-  mutating func registerProgram(_ program: RunningNetworkProgram) -> NetworkProgramID {
+  mutating func registerNetworkProgram(_ program: RunningNetworkProgram) -> NetworkProgramID {
     memory.nextProgram += 1
     let id = NetworkProgramID(number: memory.nextProgram)
     memory.programs[id] = program
@@ -239,22 +248,23 @@ extension Engine {
 
   /// Delivers an event to a simulated network client or server and performs the actions that it requests. Returns the
   /// inputs to deliver to the process that started that client or server.
-  mutating func stepProgram(
-    _ id: NetworkProgramID, event: NetEvent, at now: Instant, into out: inout Outbox<EngineNotice>
+  mutating func stepNetworkProgram(
+    _ id: NetworkProgramID, event: NetworkProgramEvent, at now: Instant,
+    into out: inout Outbox<EngineClientNotification>
   ) -> [ProcessInput] {
     guard var program = memory.programs[id] else { return [] }
     if case .real(let process) = program.role {
       memory.real.actions.append(.deliverNetworkEvent(process, event))
       return []
     }
-    if isStalled(program) {
+    if isProgramPausedOrHung(program) {
       // Queue events for a frozen process, as the kernel's socket buffers would.
       memory.running.update(program.container) { $0.heldEvents.append((id, event)) }
       return []
     }
     // Move the program out of the table so that it is mutated in place while it reads the engine's state.
-    memory.programs[existing: id].machine = PlaceholderProgram()
-    var actions = Outbox<NetAction>()
+    memory.programs[existing: id].machine = NoOpNetworkProgram()
+    var actions = Outbox<NetworkProgramAction>()
     if case .server = program.role {
       withProgramEnvironment(of: program.container) { program.machine.step(event, in: $0, at: now, into: &actions) }
     } else {
@@ -271,7 +281,7 @@ extension Engine {
   }
 
   /// Returns whether a program's container is paused, or the program belongs to a hung main process.
-  private func isStalled(_ program: RunningNetworkProgram) -> Bool {
+  private func isProgramPausedOrHung(_ program: RunningNetworkProgram) -> Bool {
     if memory.running.read(program.container, { $0.pausedAt }) != nil { return true }
     if memory.running.read(program.container, { $0.hungAt }) == nil { return false }
     switch program.role {
@@ -281,19 +291,20 @@ extension Engine {
   }
 
   private mutating func performNetworkAction(
-    _ action: NetAction, of id: NetworkProgramID, role: RunningNetworkProgram.Role, in containerNumber: ContainerNumber,
+    _ action: NetworkProgramAction, of id: NetworkProgramID, role: RunningNetworkProgram.Role,
+    in containerNumber: ContainerNumber,
     at now: Instant,
-    into out: inout Outbox<EngineNotice>
+    into out: inout Outbox<EngineClientNotification>
   ) -> [ProcessInput] {
     switch (action, role) {
     case (.write(let stream, let bytes), .command(_, let external)):
       return [.wrote(external, stream == .output ? .output : .error, bytes)]
     case (.write, .daemon): break
-    case (.exit, .daemon): endProgram(id)
+    case (.exit, .daemon): endNetworkProgram(id)
     case (.write(let stream, let bytes), .server):
       writeContainerOutput(bytes, to: stream == .output ? .output : .error, of: containerNumber, at: now, into: &out)
     case (.exit(let code), .command(_, let external)):
-      endProgram(id)
+      endNetworkProgram(id)
       return [.ended(external, code)]
     case (.exit(let code), .server):
       // A server is the container's main process, so the container exits with it.
@@ -304,10 +315,10 @@ extension Engine {
       }
     case (.readInput, .command(_, let external)): return [.wantsInput(external)]
     case (.save(let path, let bytes), _):
-      var files = checkOutFiles(of: containerNumber, at: now)
+      var files = takeFilesForEditing(of: containerNumber, at: now)
       try? files.write(
         FileTree.absolutePath(path, from: memory.programs[id]?.directory ?? "/"), contents: bytes, mode: 0o644, at: now)
-      checkInFiles(files, of: containerNumber, at: now)
+      storeEditedFiles(files, of: containerNumber, at: now)
     default:
       memory.networkCalls.append(.order(id, in: disk.containers[existing: containerNumber].id, action))
     }
@@ -319,7 +330,7 @@ extension Engine {
   func programEnvironment(of containerNumber: ContainerNumber) -> ProgramEnvironment {
     programEnvironment(
       of: containerNumber, readFile: { [self] in readFileForProgram($0, in: containerNumber) },
-      listDirectory: { [self] in listDirectory(in: $0, of: containerNumber) })
+      listDirectory: { [self] in listDirectory(at: $0, of: containerNumber) })
   }
 
   /// Calls `body` with the context that a container's simulated network clients and servers run in. `body` must not
@@ -328,7 +339,7 @@ extension Engine {
     of containerNumber: ContainerNumber, _ body: (ProgramEnvironment) -> Void
   ) {
     withoutActuallyEscaping({ (path: String) in readFileForProgram(path, in: containerNumber) }) { read in
-      withoutActuallyEscaping({ (path: String) in listDirectory(in: path, of: containerNumber) }) { list in
+      withoutActuallyEscaping({ (path: String) in listDirectory(at: path, of: containerNumber) }) { list in
         body(programEnvironment(of: containerNumber, readFile: read, listDirectory: list))
       }
     }
@@ -352,15 +363,16 @@ extension Engine {
     {
       return Array(catalog.catalog.utf8)
     }
-    return readFile(of: path, in: containerNumber)
+    return readFile(at: path, in: containerNumber)
   }
 }
 
 /// A network program that does nothing. It temporarily replaces a program that has been taken out to be run, and it
 /// stands in for a container that runs on the real Docker engine.
-struct PlaceholderProgram: NetProgram {
+struct NoOpNetworkProgram: SimulatedNetworkProgram {
   var nextDeadline: Instant? { nil }
   mutating func step(
-    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {}
 }

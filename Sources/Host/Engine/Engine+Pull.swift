@@ -27,7 +27,7 @@ public struct ActiveImagePull: Sendable {
   /// When the registry replies with the manifest.
   let answersAt: Instant
   /// The pending registry call, if any.
-  var call: RegistryCallID?
+  var call: RegistryRequestID?
   /// The registry's reply, once received.
   var reply: RegistryReply?
   /// The download and extraction schedule of each layer, in the image's layer order.
@@ -76,9 +76,9 @@ public struct ActiveImagePull: Sendable {
 /// in order. `.pulled` is posted at the end. Concurrent pulls of one image proceed independently.
 extension Engine {
   /// Starts pulling an image.
-  public mutating func beginPull(_ reference: ImageReference, login: String = "", at now: Instant) -> PullID {
+  public mutating func beginPull(_ reference: ImageReference, login: String = "", at now: Instant) -> ImagePullID {
     memory.nextPull += 1
-    let id = PullID(number: memory.nextPull)
+    let id = ImagePullID(number: memory.nextPull)
     let answersAt = now + randomDelay(config.costs.manifest)
     memory.pulls[id] = ActiveImagePull(
       reference: reference.withDefaultTag, login: login, answersAt: answersAt, nextDeadline: answersAt,
@@ -88,19 +88,19 @@ extension Engine {
   }
 
   /// Returns a pull in progress; nil once its completion has been reported.
-  public func activePull(_ id: PullID) -> ActiveImagePull? { memory.pulls[id] }
+  public func activePull(_ id: ImagePullID) -> ActiveImagePull? { memory.pulls[id] }
 
   /// Cancels a pull and discards its partial downloads.
-  public mutating func cancelPull(_ id: PullID) {
+  public mutating func cancelPull(_ id: ImagePullID) {
     memory.pulls[id] = nil
     memory.deadlines.cancel(.pull(id))
   }
 
-  mutating func continuePull(_ id: PullID, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  mutating func continuePull(_ id: ImagePullID, at now: Instant, into out: inout Outbox<EngineClientNotification>) {
     guard var pull = memory.pulls[id] else { return }
     if pull.image == nil {
       guard let reply = pull.reply ?? replyWithoutCall else {
-        pull.call = callRegistry(pull.reference, login: pull.login)
+        pull.call = queueRegistryRequest(pull.reference, login: pull.login)
         memory.pulls[id] = pull
         return
       }
@@ -150,7 +150,7 @@ extension Engine {
       pull.plan.append(stage)
     }
     pull.isUpToDate =
-      disk.images.contains(image.id) && disk.imageNames[Engine.imageNameKey(of: pull.reference)] == image.id
+      disk.images.contains(image.id) && disk.imageNames[Engine.imageNameIndexKey(of: pull.reference)] == image.id
     pull.endsAt = unpacked
   }
 
@@ -160,7 +160,7 @@ extension Engine {
   }
 
   private mutating func finishPull(
-    _ pull: ActiveImagePull, id: PullID, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ pull: ActiveImagePull, id: ImagePullID, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
     guard let image = pull.image else { return }
     storePulledImage(image, as: pull.reference, at: now)

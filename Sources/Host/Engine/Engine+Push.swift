@@ -3,11 +3,11 @@ import SimBase
 import Workloads
 
 /// Identifies an image push. IDs are never reused within an engine.
-public struct PushID: Hashable, Comparable, Sendable {
+public struct ImagePushID: Hashable, Comparable, Sendable {
   public let number: Int
 
   /// Orders pushes by creation.
-  public static func < (a: PushID, b: PushID) -> Bool { a.number < b.number }
+  public static func < (a: ImagePushID, b: ImagePushID) -> Bool { a.number < b.number }
 }
 
 /// The state of a running image push, from which progress output is generated.
@@ -22,7 +22,7 @@ public struct ActiveImagePush: Sendable {
   /// The digests of the layers that the registry already had; set when the push completes.
   public internal(set) var known: [String] = []
   /// The pending registry call, if any.
-  var call: RegistryCallID?
+  var call: RegistryRequestID?
 }
 
 extension Engine {
@@ -33,12 +33,12 @@ extension Engine {
   /// **Differs from Docker:** a registry outside the lab already has every image, by name, and requires no login.
   public mutating func beginPush(
     _ reference: ImageReference, digest: String = "", login: String = "", at now: Instant
-  ) throws(EngineError) -> PushID {
+  ) throws(EngineError) -> ImagePushID {
     let reference = reference.withDefaultTag
     if let id = localImage(of: reference)?.id, !digest.isEmpty { disk.images.update(id) { $0.digest = digest } }
     guard let image = localImage(of: reference) else { throw .nothingToPush(reference.familiarName) }
     memory.nextPull += 1
-    let id = PushID(number: memory.nextPull)
+    let id = ImagePushID(number: memory.nextPull)
     let bytes = image.layers.reduce(0) { $0 + $1.downloadSize }
     let duration = Engine.transferDuration(of: bytes, at: config.costs.downloadRate)
     let endsAt = now + randomDelay(config.costs.manifest) + duration
@@ -47,22 +47,24 @@ extension Engine {
     return id
   }
 
-  /// Returns a push in progress; nil after `forgetPush`.
-  public func activePush(_ id: PushID) -> ActiveImagePush? { memory.pushes[id] }
+  /// Returns a push in progress; nil after `discardFinishedPush`.
+  public func activePush(_ id: ImagePushID) -> ActiveImagePush? { memory.pushes[id] }
 
   /// Discards a finished push.
-  public mutating func forgetPush(_ id: PushID) { memory.pushes[id] = nil }
+  public mutating func discardFinishedPush(_ id: ImagePushID) { memory.pushes[id] = nil }
 
   /// Submits a fully uploaded image to its registry.
-  mutating func deliverPush(_ id: PushID, at now: Instant, into out: inout Outbox<EngineNotice>) {
+  mutating func submitPushToRegistry(
+    _ id: ImagePushID, at now: Instant, into out: inout Outbox<EngineClientNotification>
+  ) {
     guard let push = memory.pushes[id] else { return }
     if replyWithoutCall != nil { return finishPush(id, reply: .stored(known: []), at: now, into: &out) }
-    let call = callRegistry(push.reference, storing: push.image, login: push.login)
+    let call = queueRegistryRequest(push.reference, storing: push.image, login: push.login)
     memory.pushes.update(id) { $0.call = call }
   }
 
   mutating func finishPush(
-    _ id: PushID, reply: RegistryReply, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ id: ImagePushID, reply: RegistryReply, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
     guard let push = memory.pushes[id] else { return }
     switch reply {

@@ -51,15 +51,15 @@ extension Engine {
   }
 
   /// The host ports that reach containers: published ports, and those opened by containers on the host network.
-  public var publishedPorts: [BoundPort] {
+  public var publishedPorts: [BoundHostPort] {
     if memory.running.isEmpty { return [] }
-    var ports: [BoundPort] = []
+    var ports: [BoundHostPort] = []
     for (number, run) in memory.running {
       let container = disk.containers[existing: number]
       ports += container.boundPorts
       guard container.host.value.effectiveNetworkMode == "host", run.process != nil else { continue }
-      ports += openPorts(of: number).map { port in
-        BoundPort(port, address: .any, hostPort: port.number)
+      ports += listeningPorts(of: number).map { port in
+        BoundHostPort(port, address: .any, hostPort: port.number)
       }
     }
     return ports
@@ -105,7 +105,7 @@ extension Engine {
     let isWritten =
       memory.nodeViews[id]?.overridesSystemFile("/etc/hosts")
       ?? (container.files != nil && memory.running[number]?.hasStaleFiles == false)
-    let text = isWritten ? readFile(of: "/etc/hosts", in: number).map { String(decoding: $0, as: UTF8.self) } : nil
+    let text = isWritten ? readFile(at: "/etc/hosts", in: number).map { String(decoding: $0, as: UTF8.self) } : nil
     for line in (text ?? generateHostsFile(of: container)).split(separator: "\n") {
       let fields = line.prefix { $0 != "#" }.split { $0 == " " || $0 == "\t" }
       guard fields.dropFirst().contains(where: { $0.lowercased() == name.lowercased() }) else { continue }

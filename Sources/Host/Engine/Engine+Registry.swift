@@ -5,16 +5,16 @@ import SimSockets
 import Workloads
 
 /// Identifies a request to a registry in the lab. IDs are never reused within an engine.
-public struct RegistryCallID: Hashable, Comparable, Sendable {
+public struct RegistryRequestID: Hashable, Comparable, Sendable {
   public let number: Int
 
   /// Orders calls by creation.
-  public static func < (a: RegistryCallID, b: RegistryCallID) -> Bool { a.number < b.number }
+  public static func < (a: RegistryRequestID, b: RegistryRequestID) -> Bool { a.number < b.number }
 }
 
 /// An engine's request to a registry, such as `localhost:5000` or `10.99.0.12:5000`.
-public struct RegistryCall: Sendable {
-  public let id: RegistryCallID
+public struct RegistryRequest: Sendable {
+  public let id: RegistryRequestID
   /// The image reference, including the registry's address. Without a tag or digest, the call lists all tags.
   public let reference: ImageReference
   /// The image to push; nil for a pull.
@@ -70,7 +70,7 @@ public struct RegistryCatalog: Equatable, Sendable {
   }
 
   /// Stores an image, looks one up, or lists tags, as the registry call requests.
-  public mutating func serveCall(_ call: RegistryCall) -> RegistryReply {
+  public mutating func respond(to call: RegistryRequest) -> RegistryReply {
     let path = "\(call.reference.domain == "docker.io" ? "hub/" : "")\(call.reference.path)"
     if call.reference.tag == nil, call.reference.digest == nil {
       let tags = images.keys.filter { $0.hasPrefix(path + ":") }.map { String($0.dropFirst(path.count + 1)) }
@@ -108,24 +108,24 @@ extension Engine {
   public var hasRegistryCalls: Bool { !memory.registryCalls.isEmpty }
 
   /// Removes and returns the pending registry calls.
-  public mutating func drainRegistryCalls() -> [RegistryCall] {
+  public mutating func drainRegistryCalls() -> [RegistryRequest] {
     defer { memory.registryCalls = [] }
     return memory.registryCalls
   }
 
   /// Queues a request to fetch an image from a registry or to store one. `handleRegistryReply` receives the reply.
-  public mutating func callRegistry(
+  public mutating func queueRegistryRequest(
     _ reference: ImageReference, storing image: Image? = nil, login: String = ""
-  ) -> RegistryCallID {
+  ) -> RegistryRequestID {
     memory.nextRegistryCall += 1
-    let id = RegistryCallID(number: memory.nextRegistryCall)
-    memory.registryCalls.append(RegistryCall(id: id, reference: reference, image: image, login: login))
+    let id = RegistryRequestID(number: memory.nextRegistryCall)
+    memory.registryCalls.append(RegistryRequest(id: id, reference: reference, image: image, login: login))
     return id
   }
 
   /// Handles a registry's reply by continuing the pull or push, or else by posting `.registryReplied`.
   public mutating func handleRegistryReply(
-    to id: RegistryCallID, reply: RegistryReply, at now: Instant, into out: inout Outbox<EngineNotice>
+    to id: RegistryRequestID, reply: RegistryReply, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
     guard config.isConnectedToLab else { return }
     if let pull = memory.pulls.first(where: { $0.value.call == id })?.key {
@@ -171,36 +171,37 @@ extension Engine {
   // MARK: The registry's side
 
   /// Returns whether a container runs a registry on a port.
-  public func hasRegistry(_ id: ContainerID, port: ContainerPort) -> Bool {
-    guard let number = disk.numbers[id], let index = serviceIndex(behind: port, of: number) else { return false }
+  public func runsRegistry(_ id: ContainerID, port: ContainerPort) -> Bool {
+    guard let number = disk.numbers[id], let index = indexOfService(listeningOn: port, of: number) else { return false }
     return services(of: number)[index].server == .registry
   }
 
   /// Handles a call to the registry in a container. Returns nil if no registry listens on the port.
-  public mutating func serveRegistryCall(in id: ContainerID, port: ContainerPort, call: RegistryCall) -> RegistryReply?
+  public mutating func serveRegistryCall(in id: ContainerID, port: ContainerPort, call: RegistryRequest)
+    -> RegistryReply?
   {
-    if !hasRegistry(id, port: port) { return nil }
-    if let number = disk.numbers[id], !isAuthorized(RegistryLogin(header: call.login), to: number) {
+    if !runsRegistry(id, port: port) { return nil }
+    if let number = disk.numbers[id], !isLoginAcceptedByRegistry(RegistryLogin(header: call.login), to: number) {
       return .unauthorized
     }
-    return disk.registries[id, default: RegistryCatalog()].serveCall(call)
+    return disk.registries[id, default: RegistryCatalog()].respond(to: call)
   }
 
   /// Returns whether a registry accepts a login. If it requires authentication but has no htpasswd file, any login
   /// passes.
-  private func isAuthorized(_ login: RegistryLogin?, to containerNumber: ContainerNumber) -> Bool {
+  private func isLoginAcceptedByRegistry(_ login: RegistryLogin?, to containerNumber: ContainerNumber) -> Bool {
     let variables = disk.containers[existing: containerNumber].config.value.env
     if !variables.contains(where: { $0.hasPrefix("REGISTRY_AUTH") }) { return true }
     let name = "REGISTRY_AUTH_HTPASSWD_PATH="
     let file = variables.last { $0.hasPrefix(name) }.flatMap {
-      readFile(of: String($0.dropFirst(name.count)), in: containerNumber)
+      readFile(at: String($0.dropFirst(name.count)), in: containerNumber)
     }
     guard let login, let file else { return login != nil }
     return login.isAccepted(byHtpasswdFile: file)
   }
 
   /// Returns whether `--insecure-registry` allows plain HTTP to this registry.
-  public func allowsInsecure(registry address: String) -> Bool {
+  public func allowsInsecureRegistry(at address: String) -> Bool {
     let ip = IPv4Address(String(address.prefix { $0 != ":" }))
     return config.daemon.settings.allValues(ofOption: "insecure-registry").contains { entry in
       [address, "http://" + address].contains(entry) || ip.flatMap { IPv4Subnet(entry)?.contains($0) } == true

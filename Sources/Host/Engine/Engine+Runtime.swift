@@ -34,7 +34,7 @@ extension Engine {
   ///
   /// Capabilities that bypass file permissions are added when the real file owners are unknown. That is the case for an
   /// unknown image, and for a container with bind mounts from the simulated client machine.
-  func capabilities(of user: UserIdentity, in container: Container, persona: Persona) -> Capabilities {
+  func capabilities(of user: UserIdentity, in container: Container, persona: Persona) -> LinuxCapabilities {
     let own = user.userID == 0 ? container.host.value.capabilities : []
     let showsLaptop = config.hostsMachines && container.mounts.contains { $0.kind == .bind }
     return persona.hasRealisticOwners && !showsLaptop ? own : own.union([.overrideModes, .ownAll, .changeOwner])
@@ -59,9 +59,9 @@ extension Engine {
     let container = disk.containers[existing: containerNumber]
     let text = requestedUser.isEmpty ? container.config.value.user : requestedUser
     let groups = container.host.value.groupAdd ?? []
-    if text.isEmpty && groups.isEmpty || isReal(containerNumber) { return UserIdentity() }
-    let files = checkOutFiles(of: containerNumber, at: now)
-    checkInFiles(files, of: containerNumber, at: now)
+    if text.isEmpty && groups.isEmpty || runsOnRealDocker(containerNumber) { return UserIdentity() }
+    let files = takeFilesForEditing(of: containerNumber, at: now)
+    storeEditedFiles(files, of: containerNumber, at: now)
     do {
       var identity = try text.isEmpty ? UserIdentity() : UserIdentity(text, in: files)
       for group in groups { identity.groups.append(try UserIdentity.resolveGroupID(group, in: files)) }
@@ -80,7 +80,7 @@ extension Engine {
     -> ResolvedCommand
   {
     let config = disk.containers[existing: containerNumber].config.value
-    do throws(LaunchError) {
+    do throws(CommandLaunchError) {
       return try resolveCommandLine(
         config.commandLine, in: containerNumber, directory: config.workingDirectory, isMain: true, at: now)
     } catch {
@@ -93,28 +93,28 @@ extension Engine {
   mutating func resolveCommandLine(
     _ commandLine: [String], in containerNumber: ContainerNumber, directory: String, isMain: Bool = false,
     at now: Instant
-  ) throws(LaunchError) -> ResolvedCommand {
-    if isReal(containerNumber) { return Engine.standIn }
+  ) throws(CommandLaunchError) -> ResolvedCommand {
+    if runsOnRealDocker(containerNumber) { return Engine.standIn }
     let own = disk.containers[existing: containerNumber].config.value.workingDirectory
     // The container's own working directory is created automatically.
     if !isMain, !["", "/", own].contains(directory) {
-      let files = checkOutFiles(of: containerNumber, at: now)
-      checkInFiles(files, of: containerNumber, at: now)
+      let files = takeFilesForEditing(of: containerNumber, at: now)
+      storeEditedFiles(files, of: containerNumber, at: now)
       if !files.isDirectory(directory) { throw .noWorkingDirectory(directory) }
     }
     let persona = persona(of: containerNumber).value
     let script = isMain ? persona.scriptArgument(in: commandLine) : nil
-    var refusal = LaunchError.notOnPath("")
+    var refusal = CommandLaunchError.notOnPath("")
     if script == nil {
-      do throws(LaunchError) { return try persona.resolveCommand(commandLine, isMain: isMain) } catch {
+      do throws(CommandLaunchError) { return try persona.resolveCommand(commandLine, isMain: isMain) } catch {
         refusal = error
       }
     }
-    let files = checkOutFiles(of: containerNumber, at: now)
-    checkInFiles(files, of: containerNumber, at: now)
+    let files = takeFilesForEditing(of: containerNumber, at: now)
+    storeEditedFiles(files, of: containerNumber, at: now)
     if let script {
       let path = FileTree.absolutePath(script, from: directory.isEmpty ? "/" : directory)
-      return .program(persona.program(ofScript: path, fileExists: files.exists(path)))
+      return .program(persona.simulatedProgram(ofScript: path, fileExists: files.exists(path)))
     }
     let environment = disk.containers[existing: containerNumber].config.value.env
     var commandLine = commandLine

@@ -1,10 +1,10 @@
 import SimBase
 
 /// The log collector and network shares that a starting container depends on. `World` checks that they are reachable.
-public struct StartDependencies: Sendable {
+public struct ContainerStartDependencies: Sendable {
   public let container: ContainerID
   public let collector: ExternalServerAddress?
-  public let shares: [(volume: String, share: NetworkShare)]
+  public let shares: [(volume: String, share: NetworkFileShare)]
 }
 
 extension Engine {
@@ -12,13 +12,13 @@ extension Engine {
 
   /// Removes and returns the log collectors and network shares that starting containers are waiting for. The caller
   /// must check each container's dependencies and report the result to the engine.
-  public mutating func drainStartDependencies() -> [StartDependencies] {
+  public mutating func drainStartDependencies() -> [ContainerStartDependencies] {
     defer { memory.startDependencies = [] }
     return memory.startDependencies
   }
 
-  func startDependencies(of containerNumber: ContainerNumber) -> StartDependencies? {
-    guard isInLab, !isReal(containerNumber) else { return nil }
+  func startDependencies(of containerNumber: ContainerNumber) -> ContainerStartDependencies? {
+    guard isInLab, !runsOnRealDocker(containerNumber) else { return nil }
     let container = disk.containers[existing: containerNumber]
     let collector = ExternalServerAddress(
       logDriver: container.host.value.logDriver, options: container.host.value.logOptions)
@@ -30,13 +30,14 @@ extension Engine {
       }
     }
     return collector == nil && shares.isEmpty
-      ? nil : StartDependencies(container: container.id, collector: collector, shares: shares)
+      ? nil : ContainerStartDependencies(container: container.id, collector: collector, shares: shares)
   }
 
   /// Schedules the start of a container that was waiting for its dependencies, or its failure if `failure` is set.
-  public mutating func resolveStart(of id: ContainerID, failure: EngineError?, at instant: Instant) {
+  public mutating func finishWaitingForStartDependencies(of id: ContainerID, failure: EngineError?, at instant: Instant)
+  {
     guard let number = disk.numbers[id], case .starting? = memory.running[number]?.phase else { return }
-    let due = instant + randomDelay(config.costs.start) + gossipDelay(of: number)
+    let due = instant + randomDelay(config.costs.start) + startDelayFromBlockedGossip(of: number)
     memory.running.update(number) {
       $0.phase = .starting(due)
       $0.startFailure = failure?.message

@@ -15,7 +15,7 @@ extension Engine {
   static let anyPort: ContainerPort = ContainerPort(0)
 
   /// Returns the simulated servers, such as an HTTP server, that a container runs while its main process is up.
-  func services(of containerNumber: ContainerNumber) -> [PersonaService] {
+  func services(of containerNumber: ContainerNumber) -> [PersonaServerOrWorker] {
     memory.running.read(containerNumber) { $0.services } ?? []
   }
 
@@ -25,19 +25,21 @@ extension Engine {
     let persona = persona(of: containerNumber).value
     if persona.services.isEmpty, !persona.usesGenericServer { return }
     if let config = parseProxyConfig(of: containerNumber) {
-      return memory.running[existing: containerNumber].services = persona.services(for: config, isReloaded: isReloading)
+      return memory.running[existing: containerNumber].services = persona.reverseProxyServices(
+        for: config, isReloaded: isReloading)
     }
     let container = disk.containers[existing: containerNumber]
     if container.config.value.commandLine.contains(where: { $0.hasSuffix(".conf") }) {
       // Cache the image's files now, because the configuration is read through non-mutating code.
-      _ = initialFiles(of: containerNumber)
+      _ = initialFileSystem(of: containerNumber)
     }
     var services = persona.services(in: programEnvironment(of: containerNumber))
     if persona.usesGenericServer {
-      let known = FallbackServer.exposedPorts(of: persona.name).map { ContainerPort($0) }
-      services.addGenericServers(known + container.config.value.exposedPorts + container.boundPorts.map(\.port))
-      services.addGenericServers(container.config.value.portsOfHealthCheck)
-      if services.isEmpty { services.addGenericServers([Self.anyPort]) }
+      let known = GenericImageServer.exposedPorts(of: persona.name).map { ContainerPort($0) }
+      services.addFallbackHTTPServers(
+        on: known + container.config.value.exposedPorts + container.boundPorts.map(\.port))
+      services.addFallbackHTTPServers(on: container.config.value.portsOfHealthCheck)
+      if services.isEmpty { services.addFallbackHTTPServers(on: [Self.anyPort]) }
     }
     memory.running[existing: containerNumber].services = services
   }
@@ -53,7 +55,7 @@ extension Engine {
       return ProxyConfig(kind, error: "[emerg] 1#1: " + error)
     }
     if kind == .nginx, isUntouched { return nil }
-    _ = initialFiles(of: containerNumber)
+    _ = initialFileSystem(of: containerNumber)
     return kind.parseConfig(in: programEnvironment(of: containerNumber))
   }
 
@@ -64,9 +66,9 @@ extension Engine {
     let host = container.host.value
     let user = container.config.value.user
     guard host.isReadOnly || !host.capabilities.contains(.changeOwner),
-      lookUpPersona(of: containerNumber).name == "nginx",
+      personaWithoutCaching(of: containerNumber).name == "nginx",
       ["", "0", "root"].contains(user),
-      readFile(of: "/etc/nginx/nginx.conf", in: containerNumber)?.includes("_temp_path") != true
+      readFile(at: "/etc/nginx/nginx.conf", in: containerNumber)?.includes("_temp_path") != true
     else { return nil }
     func isWritable(_ path: String) -> Bool {
       !host.isReadOnly
@@ -87,27 +89,28 @@ extension Engine {
   }
 
   /// Reloads a container's reverse proxy: rereads its configuration, resolves names again and closes its connections.
-  mutating func reloadProxy(of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>)
-  {
+  mutating func reloadProxy(
+    of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineClientNotification>
+  ) {
     guard memory.running.contains(containerNumber), persona(of: containerNumber).value.proxyKind != nil,
       parseProxyConfig(of: containerNumber)?.error == nil
     else { return }
-    endPrograms { if case .server = $0.role { $0.container == containerNumber } else { false } }
+    endNetworkPrograms { if case .server = $0.role { $0.container == containerNumber } else { false } }
     memory.running.update(containerNumber) {
       $0.servers = [:]
       $0.hasStartedWorkers = false
     }
     configureServices(of: containerNumber, isReloading: true, at: now)
-    startWorkers(of: containerNumber, isReloading: true, at: now, into: &out)
+    startBackgroundWorkers(of: containerNumber, isReloading: true, at: now, into: &out)
   }
 
   /// Makes the generic server that simulates an unknown image listen on the target ports of the container's swarm
   /// service.
-  mutating func listenOnTargetPorts(_ ports: [MeshPort], of containerNumber: ContainerNumber) {
-    if ports.isEmpty || !lookUpPersona(of: containerNumber).usesGenericServer { return }
+  mutating func bindFallbackServerToTargetPorts(_ ports: [RoutingMeshPort], of containerNumber: ContainerNumber) {
+    if ports.isEmpty || !personaWithoutCaching(of: containerNumber).usesGenericServer { return }
     memory.running.update(containerNumber) { run in
       run.services.removeAll { $0.port == Self.anyPort }
-      run.services.addGenericServers(ports.map { ContainerPort($0.target, $0.transport) })
+      run.services.addFallbackHTTPServers(on: ports.map { ContainerPort($0.target, $0.transport) })
     }
   }
 
@@ -121,14 +124,14 @@ extension Engine {
   }
 
   /// Returns the command that listens on a container's port, if any.
-  func listeningCommand(on port: ContainerPort, of containerNumber: ContainerNumber) -> NetworkProgramID? {
-    if let real = realPlaceholderProgram(of: containerNumber) { return real }
+  func commandProgramListening(on port: ContainerPort, of containerNumber: ContainerNumber) -> NetworkProgramID? {
+    if let real = placeholderProgramForRealContainer(of: containerNumber) { return real }
     let wanted = ListeningPort(port.number, port.transport)
     return memory.programs.first { $0.value.container == containerNumber && $0.value.machine.openPort == wanted }?.key
   }
 
   /// Returns the sorted ports on which a container's programs listen.
-  func openPorts(of containerNumber: ContainerNumber) -> [ContainerPort] {
+  func listeningPorts(of containerNumber: ContainerNumber) -> [ContainerPort] {
     let isServing = memory.running[containerNumber]?.process?.isServing ?? false
     let own = isServing ? services(of: containerNumber).compactMap(\.port).filter { $0 != Self.anyPort } : []
     let others = memory.programs.compactMap { _, program in
@@ -139,11 +142,11 @@ extension Engine {
   }
 }
 
-extension [PersonaService] {
+extension [PersonaServerOrWorker] {
   /// Adds a generic HTTP server on each of these TCP ports that has no server yet.
-  fileprivate mutating func addGenericServers(_ ports: [ContainerPort]) {
+  fileprivate mutating func addFallbackHTTPServers(on ports: [ContainerPort]) {
     for port in ports where port.transport == .tcp && !contains(where: { $0.port == port }) {
-      append(PersonaService(port.number, FallbackServer.page))
+      append(PersonaServerOrWorker(port.number, GenericImageServer.page))
     }
   }
 }

@@ -22,7 +22,7 @@ extension Engine {
   public var gaps: [UnsimulatedFeature] {
     var all = daemonGaps.map { UnsimulatedFeature(hostname, $0) }
     var seen: SortedMap<String, Bool> = [:]
-    for (number, container) in disk.containers where !isReal(number) {
+    for (number, container) in disk.containers where !runsOnRealDocker(number) {
       let name = container.task?.value.serviceName ?? container.name
       guard container.state.isRunning, !seen.contains(name) else { continue }
       seen[name] = true
@@ -58,7 +58,9 @@ extension Engine {
       "dockerd's `\($0)` has no effect"
     }
     texts += settings.unknownFlags.map { "a real dockerd would refuse `\($0)`" }
-    if config.hostsMachines || disk.machineFiles.isCopy(of: EngineDisk.freshMachine) { return texts }
+    if config.hostsMachines || disk.machineFiles.isUnmodifiedCopy(of: EnginePersistentState.freshMachine) {
+      return texts
+    }
     let files = disk.machineFiles
     if files.exists("/proc/sys") || files.exists("/etc/sysctl.conf") { texts.append("kernel settings have no effect") }
     if !exportedFolders.isEmpty { texts.append("the clients and options in /etc/exports are not enforced") }
@@ -70,7 +72,9 @@ extension Engine {
 
   private func unsimulatedProgramFeatures(of containerNumber: ContainerNumber) -> [String] {
     let services = services(of: containerNumber)
-    if lookUpPersona(of: containerNumber).usesGenericServer, !services.isEmpty { return [UnsimulatedFeature.standIn] }
+    if personaWithoutCaching(of: containerNumber).usesGenericServer, !services.isEmpty {
+      return [UnsimulatedFeature.standIn]
+    }
     let context = programEnvironment(of: containerNumber)
     return services.indices.flatMap { index in
       let running = memory.running[containerNumber]?.servers[index].flatMap {
@@ -124,7 +128,7 @@ extension Container {
   }
 }
 
-extension NetworkRecord {
+extension EngineNetworkState {
   fileprivate var gaps: [String] {
     let modelled = ["bridge.host_binding_ipv4", "bridge.name", "driver.mtu", "driver.overlay.vxlanid_list"]
       .map { "com.docker.network." + $0 }

@@ -11,7 +11,8 @@ extension Engine {
   ///
   /// Source: moby/moby `daemon/start.go`.
   public mutating func startContainer(
-    _ key: ContainerReference, asRestart isRestart: Bool = false, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ key: ContainerReference, asRestart isRestart: Bool = false, at now: Instant,
+    into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) {
     let number = try findContainerNumber(key)
     switch disk.containers[existing: number].state.status {
@@ -32,7 +33,7 @@ extension Engine {
   /// Source: moby/moby `daemon/restart.go`.
   public mutating func restartContainer(
     _ key: ContainerReference, timeout: Duration? = nil, signal: String? = nil, at now: Instant,
-    into out: inout Outbox<EngineNotice>
+    into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) {
     let number = try findContainerNumber(key)
     if memory.running.contains(number) {
@@ -51,7 +52,7 @@ extension Engine {
 
   /// Sets up a container's networks and mounts and resolves its command. The process starts after containerd's delay.
   mutating func beginContainerStart(
-    _ containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) {
     disk.containers[existing: containerNumber].state.error = ""
     memory.seenMounts[containerNumber] = nil
@@ -65,7 +66,7 @@ extension Engine {
     let launch: ResolvedCommand
     do throws(EngineError) {
       try checkLinks(of: containerNumber)
-      if !isReal(containerNumber) {
+      if !runsOnRealDocker(containerNumber) {
         try mountVolumes(of: containerNumber)
         if let reason = disk.containers[existing: containerNumber].host.value.logStartError {
           throw .logDriverFailure(reason: reason)
@@ -73,8 +74,9 @@ extension Engine {
       }
       try checkRuntimeSettings(of: containerNumber, at: now)
       launch =
-        try isReal(containerNumber)
-        ? Engine.standIn : commandAfterPrivilegeCheck(resolveCommand(of: containerNumber, at: now), in: containerNumber)
+        try runsOnRealDocker(containerNumber)
+        ? Engine.standIn
+        : commandFailingIfUnprivileged(resolveCommand(of: containerNumber, at: now), in: containerNumber)
     } catch {
       leaveNetworks(of: containerNumber, at: now, into: &out)
       var code: Int32 = 128
@@ -84,9 +86,11 @@ extension Engine {
     emitMountEvents(action: "mount", for: containerNumber, at: now, into: &out)
     let needs = startDependencies(of: containerNumber)
     if let needs { memory.startDependencies.append(needs) }
-    let ready = needs == nil ? now + randomDelay(config.costs.start) + gossipDelay(of: containerNumber) : .distantFuture
+    let ready =
+      needs == nil
+      ? now + randomDelay(config.costs.start) + startDelayFromBlockedGossip(of: containerNumber) : .distantFuture
     memory.running[containerNumber] = RunningContainer(startingUntil: ready, launch: launch)
-    if isReal(containerNumber) { requestRealStart(of: containerNumber) }
+    if runsOnRealDocker(containerNumber) { requestStartOnRealDocker(of: containerNumber) }
     updateContainerDeadline(containerNumber)
   }
 
@@ -94,7 +98,7 @@ extension Engine {
   /// to wait for the network's gossip sync to time out.
   ///
   /// Source: moby/moby `daemon/libnetwork/networkdb/networkdb.go` (`JoinNetwork`); measured, a real 28.5.2 swarm.
-  func gossipDelay(of containerNumber: ContainerNumber) -> Duration {
+  func startDelayFromBlockedGossip(of containerNumber: ContainerNumber) -> Duration {
     guard isGossipBlocked, !config.behavesAsInFormat1 else { return .zero }
     let isFirst = disk.containers[existing: containerNumber].endpoints.contains { endpoint in
       guard let record = disk.networks[endpoint.network] else { return false }
@@ -105,7 +109,7 @@ extension Engine {
 
   mutating func recordStartFailure(
     of containerNumber: ContainerNumber, error: EngineError, exitCode code: Int32, at now: Instant,
-    into out: inout Outbox<EngineNotice>
+    into out: inout Outbox<EngineClientNotification>
   ) -> EngineError {
     disk.containers[existing: containerNumber].state.error = error.message
     disk.containers[existing: containerNumber].state.exitCode = code
@@ -118,7 +122,7 @@ extension Engine {
   /// Aborts the start of a container and posts `.startFailed`.
   mutating func abortContainerStart(
     _ containerNumber: ContainerNumber, error: EngineError, exitCode code: Int32, at now: Instant,
-    into out: inout Outbox<EngineNotice>
+    into out: inout Outbox<EngineClientNotification>
   ) {
     disk.containers[existing: containerNumber].state.error = error.message
     out.post(.startFailed(disk.containers[existing: containerNumber].id, error))
@@ -133,7 +137,7 @@ extension Engine {
   }
 
   /// Returns whether a container is starting but its process is not running yet.
-  public func isStarting(_ key: ContainerReference) -> Bool {
+  public func isContainerStarting(_ key: ContainerReference) -> Bool {
     guard let number = try? findContainerNumber(key), case .starting? = memory.running[number]?.phase else {
       return false
     }
@@ -142,7 +146,7 @@ extension Engine {
 
   /// Starts the main process of a container whose setup has finished.
   mutating func startMainProcess(
-    of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+    of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
     memory.nextPID += 37
     let pid = memory.sparePID.take() ?? memory.nextPID + pidOffset
@@ -165,7 +169,7 @@ extension Engine {
       run.phase = .running
       run.process = SimulatedProcess(run.launch, setting, at: now)
     }
-    if !isReal(containerNumber) { configureServices(of: containerNumber, at: now) }
+    if !runsOnRealDocker(containerNumber) { configureServices(of: containerNumber, at: now) }
     scheduleHealthProbe(for: containerNumber, after: now)
     recordEvent(EngineEvent("start", container: container, attributes: [], at: now), into: &out)
     out.post(.started(container.id))
@@ -178,7 +182,7 @@ extension Engine {
     let pendingSignals = memory.running[existing: containerNumber].pendingSignals
     memory.running[existing: containerNumber].pendingSignals = []
     stepProcess(.main(containerNumber), input: .wake, at: now, into: &out)
-    startWorkers(of: containerNumber, at: now, into: &out)
+    startBackgroundWorkers(of: containerNumber, at: now, into: &out)
     if !container.config.value.openStdin && !container.config.value.tty {
       stepProcess(.main(containerNumber), input: .endOfInput, at: now, into: &out)
     }
@@ -189,11 +193,11 @@ extension Engine {
 
   /// Performs whatever is due for a container: a restart, start, exit, kill, process wake-up or health probe.
   mutating func handleContainerDeadline(
-    _ containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
     if let timer = memory.restarts[containerNumber], let due = timer.due, due <= now {
       memory.restarts[existing: containerNumber].due = nil
-      restartByPolicy(containerNumber, at: now, into: &out)
+      restartContainerByPolicy(containerNumber, at: now, into: &out)
       return
     }
     guard let phase = memory.running[containerNumber]?.phase else { return }
@@ -216,8 +220,8 @@ extension Engine {
         if memory.running[existing: containerNumber].hungAt == nil {
           stepProcess(.main(containerNumber), input: .wake, at: now, into: &out)
         }
-        startWorkers(of: containerNumber, at: now, into: &out)
-        advanceHealthCheck(of: containerNumber, at: now, into: &out)
+        startBackgroundWorkers(of: containerNumber, at: now, into: &out)
+        runDueHealthProbeStep(of: containerNumber, at: now, into: &out)
       }
       updateContainerDeadline(containerNumber)
     }
@@ -226,9 +230,9 @@ extension Engine {
   /// Records that a container's main process has exited. The engine handles the exit after a short delay.
   mutating func recordMainProcessExit(of containerNumber: ContainerNumber, exitCode code: Int32, at now: Instant) {
     queueMachineEvent(for: containerNumber) { .off($0, inGoodOrder: code != Signal.kill.exitCode) }
-    let reportedAt = isReal(containerNumber) ? now : now + randomDelay(config.costs.exit)
+    let reportedAt = runsOnRealDocker(containerNumber) ? now : now + randomDelay(config.costs.exit)
     endRealProcess(of: .main(containerNumber))
-    endPrograms(of: containerNumber)
+    endNetworkPrograms(of: containerNumber)
     memory.running.update(containerNumber) { run in
       run.phase = .ending(code: code, reportedAt: reportedAt)
       run.endedAt = now
@@ -251,38 +255,42 @@ extension Engine {
     if memory.buildSteps.contains(containerNumber) { return Shared(persona(ofImage: id).value.forBuilding) }
     let persona = persona(ofImage: id)
     let files = writableLayerFiles(of: containerNumber) ?? memory.freshFiles[id]
-    let packages = files.map(PackageManager.installedPackages) ?? []
-    return packages.isEmpty ? persona : Shared(persona.value.installing(packages))
+    let packages = files.map(SimulatedPackageManager.installedPackages) ?? []
+    return packages.isEmpty ? persona : Shared(persona.value.withPackagesInstalled(packages))
   }
 
   mutating func persona(ofImage id: ImageID) -> Shared<Persona> {
     if let known = memory.personas[id] { return known }
-    let shared = Shared(computePersona(ofImage: id))
+    let shared = Shared(makeImagePersona(ofImage: id))
     memory.personas[id] = shared
     return shared
   }
 
   /// Builds the persona (simulated behaviour) of an image, without reading or updating the cache.
-  func computePersona(ofImage id: ImageID) -> Persona {
+  func makeImagePersona(ofImage id: ImageID) -> Persona {
     let image = disk.images[id]
     var persona = config.library.value.persona(named: image?.persona ?? "", tag: image?.personaTag)
-    if let image, image.isLocallyCreated { _ = adaptPersona(&persona, of: image, named: []) }
+    if let image, image.isLocallyCreated { _ = adaptPersonaToLocalImage(&persona, of: image, named: []) }
     return persona
   }
 
   /// Returns the origin of the simulated behaviour that containers of a locally built image will have; nil if the image
   /// has no command. `names` are the image's tags.
-  public func simulatedBehaviour(of image: Image, named names: [ImageReference]) -> LocalImage.BehaviourOrigin? {
+  public func simulatedBehaviourOrigin(of image: Image, named names: [ImageReference]) -> LocallyBuiltImage
+    .BehaviourInferenceSource?
+  {
     var persona = config.library.value.persona(named: image.persona, tag: image.personaTag)
-    return adaptPersona(&persona, of: image, named: names)
+    return adaptPersonaToLocalImage(&persona, of: image, named: names)
   }
 
-  private func adaptPersona(_ persona: inout Persona, of image: Image, named names: [ImageReference]) -> LocalImage
-    .BehaviourOrigin?
+  private func adaptPersonaToLocalImage(_ persona: inout Persona, of image: Image, named names: [ImageReference])
+    -> LocallyBuiltImage
+    .BehaviourInferenceSource?
   {
-    for step in image.history { persona.installPackages(by: step.createdBy) }
+    for step in image.history { persona.addToolsInstalled(byCommand: step.createdBy) }
     let names = names + self.tagsAndDigests(of: image.id).tags.compactMap { try? ImageReference($0) }
-    return persona.adaptToImage(
-      LocalImage(config: image.config, names: names, files: initialFiles(of: image)), with: config.library.value)
+    return persona.inferBehaviour(
+      ofBuiltImage: LocallyBuiltImage(config: image.config, names: names, files: initialFileSystem(of: image)),
+      with: config.library.value)
   }
 }

@@ -120,13 +120,13 @@ extension Engine {
     }
     for image in images {
       let shared = image.layers.filter { users[$0.digest, default: 0] > 1 }.reduce(UInt64(0)) { $0 + $1.size }
-      usage.images.append((image, shared, containerCount(of: image.id)))
+      usage.images.append((image, shared, containerCount(usingImage: image.id)))
     }
     for container in containers.reversed() {
       usage.containers.append((container, writableLayerSize(of: container), disk.images[container.image]?.size ?? 0))
     }
     for volume in volumes {
-      usage.volumes.append((volume, volume.files.totalSize, self.containerIDs(ofVolume: volume.name).count))
+      usage.volumes.append((volume, volume.files.totalSize, self.containerIDs(usingVolume: volume.name).count))
     }
     return usage
   }
@@ -134,7 +134,7 @@ extension Engine {
   /// Returns the total size in bytes of the container's files that differ from its image.
   public func writableLayerSize(of container: Container) -> UInt64 {
     guard let own = container.files, let image = disk.images[container.image] else { return 0 }
-    let fresh = initialFiles(of: image)
+    let fresh = initialFileSystem(of: image)
     var size: UInt64 = 0
     for path in own.paths where container.isInWritableLayer(path) {
       guard let entry = own.entryWithoutFollowingLink(path), case .file(let bytes) = entry.content else { continue }
@@ -167,7 +167,7 @@ extension Engine {
 
   /// Updates a container's host config, such as its limits or restart policy.
   public mutating func updateHostConfig(
-    _ key: ContainerReference, at now: Instant, into out: inout Outbox<EngineNotice>,
+    _ key: ContainerReference, at now: Instant, into out: inout Outbox<EngineClientNotification>,
     _ change: (inout HostConfig) -> Void
   ) throws(EngineError) {
     let number = try findContainerNumber(key)

@@ -13,7 +13,7 @@ extension Engine {
   /// Source: moby/moby `daemon/stop.go`.
   public mutating func stopContainer(
     _ key: ContainerReference, timeout: Duration? = nil, signal: String? = nil, at now: Instant,
-    into out: inout Outbox<EngineNotice>
+    into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) {
     let number = try findContainerNumber(key)
     if disk.containers[existing: number].state.status == .restarting && !memory.running.contains(number) {
@@ -30,7 +30,7 @@ extension Engine {
 
   mutating func beginContainerStop(
     _ containerNumber: ContainerNumber, timeout: Duration?, signal: String?, at now: Instant,
-    into out: inout Outbox<EngineNotice>
+    into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) {
     let container = disk.containers[existing: containerNumber].config.value
     let name = signal.flatMap { $0.isEmpty ? nil : $0 } ?? container.stopSignal ?? "SIGTERM"
@@ -42,7 +42,7 @@ extension Engine {
     memory.running[existing: containerNumber].isStopRequested = true
     emitKillEvent(requested, for: containerNumber, at: now, into: &out)
     deliverSignal(requested, to: containerNumber, at: now, into: &out)
-    if timeout >= .zero && !isEnding(containerNumber) {
+    if timeout >= .zero && !isContainerExiting(containerNumber) {
       memory.running[existing: containerNumber].killAt = now + timeout
     }
     updateContainerDeadline(containerNumber)
@@ -52,7 +52,7 @@ extension Engine {
   ///
   /// Source: moby/moby `daemon/kill.go`.
   public mutating func killContainer(
-    _ key: ContainerReference, signal: String? = nil, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ key: ContainerReference, signal: String? = nil, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) {
     let name = signal.flatMap { $0.isEmpty ? nil : $0 } ?? "SIGKILL"
     guard let signal = Signal(name) else { throw .invalidSignal(name, .kill(key.description)) }
@@ -70,7 +70,7 @@ extension Engine {
 
   /// Freezes a container's processes.
   public mutating func pauseContainer(
-    _ key: ContainerReference, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ key: ContainerReference, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) {
     let number = try findContainerNumber(key)
     let container = disk.containers[existing: number]
@@ -94,14 +94,14 @@ extension Engine {
 
   /// Resumes a paused container. Its next health probe runs after a full interval.
   public mutating func unpauseContainer(
-    _ key: ContainerReference, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ key: ContainerReference, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) {
     let number = try findContainerNumber(key)
     if disk.containers[existing: number].state.status != .paused {
       throw .notPaused(disk.containers[existing: number].id)
     }
     unfreezeProcesses(of: number, at: now)
-    deliverHeldEvents(of: number, at: now, into: &out)
+    deliverQueuedNetworkEvents(of: number, at: now, into: &out)
     recordEvent(
       EngineEvent("unpause", container: disk.containers[existing: number], attributes: [], at: now), into: &out)
     updateContainerDeadline(number)
@@ -111,7 +111,7 @@ extension Engine {
     queueMachineEvent(for: containerNumber) { .resumed($0) }
     disk.containers[existing: containerNumber].state.status = .running
     memory.running.update(containerNumber) { run in
-      if let pausedAt = run.pausedAt { run.process?.delayDeadlines(for: now - pausedAt) }
+      if let pausedAt = run.pausedAt { run.process?.postponeDeadlines(by: now - pausedAt) }
       run.pausedAt = nil
     }
     scheduleHealthProbe(for: containerNumber, after: now)
@@ -123,7 +123,7 @@ extension Engine {
   /// Source: moby/moby `daemon/delete.go`.
   public mutating func removeContainer(
     _ key: ContainerReference, force: Bool = false, withVolumes: Bool = false, at now: Instant,
-    into out: inout Outbox<EngineNotice>
+    into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) {
     let number = try findContainerNumber(key)
     let state = disk.containers[existing: number].state
@@ -139,7 +139,7 @@ extension Engine {
       // A starting container is reported as running.
       throw .cannotRemove(name: key.description, status: state.isRunning ? state.status : .running)
     }
-    memory.running[existing: number].removal = RunningContainer.Removal(withVolumes: withVolumes)
+    memory.running[existing: number].removal = RunningContainer.PendingRemovalOptions(withVolumes: withVolumes)
     disk.containers[existing: number].state.isStoppedByUser = true
     emitKillEvent(.kill, for: number, at: now, into: &out)
     deliverSignal(.kill, to: number, at: now, into: &out)
@@ -157,12 +157,13 @@ extension Engine {
     updateContainerDeadline(containerNumber)
   }
 
-  private func isEnding(_ containerNumber: ContainerNumber) -> Bool {
+  private func isContainerExiting(_ containerNumber: ContainerNumber) -> Bool {
     if case .ending? = memory.running[containerNumber]?.phase { true } else { false }
   }
 
   mutating func emitKillEvent(
-    _ signal: Signal, for containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ signal: Signal, for containerNumber: ContainerNumber, at now: Instant,
+    into out: inout Outbox<EngineClientNotification>
   ) {
     let attributes = [("signal", String(signal.number))]
     recordEvent(
@@ -173,7 +174,8 @@ extension Engine {
   /// Delivers a signal to a container's main process, or queues the signal if the container is still starting. A paused
   /// container is unpaused.
   mutating func deliverSignal(
-    _ signal: Signal, to containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ signal: Signal, to containerNumber: ContainerNumber, at now: Instant,
+    into out: inout Outbox<EngineClientNotification>
   ) {
     guard let phase = memory.running[containerNumber]?.phase else { return }
     switch phase {
@@ -185,7 +187,7 @@ extension Engine {
       if signal.number == 1 { queueMachineEvent(for: containerNumber) { .reload($0) } }
       if signal.number == 1 || signal.number == 12 { reloadProxy(of: containerNumber, at: now, into: &out) }
       for server in memory.running[existing: containerNumber].servers.values {
-        _ = stepProgram(server, event: .signal(Int(signal.number)), at: now, into: &out)
+        _ = stepNetworkProgram(server, event: .signal(Int(signal.number)), at: now, into: &out)
       }
       stepProcess(.main(containerNumber), input: .signal(signal), at: now, into: &out)
     }

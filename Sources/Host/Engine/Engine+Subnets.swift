@@ -8,7 +8,7 @@ extension Engine {
   private func lowestFreeSubnet() throws(EngineError) -> IPv4Subnet {
     let own = disk.networks.values.compactMap { $0.isConfigOnly ? nil : $0.subnet }
     let blocked = (own + config.hostSubnets).sorted()
-    guard let free = AddressSpace.lowestFreeSubnet(in: PredefinedPool.local, avoiding: blocked) else {
+    guard let free = IPAMAddressSpace.lowestFreeSubnet(in: DefaultAddressPool.local, avoiding: blocked) else {
       throw .network(.poolsUsedUp)
     }
     return free
@@ -23,7 +23,7 @@ extension Engine {
 
   /// Assigns a network's subnets and gateway: the requested ones, or else the lowest free subnet and its first address.
   /// A gateway chosen for a requested subnet is not written back into the requested config.
-  func allocateSubnets(_ requestedSubnets: [SubnetConfig], for record: inout NetworkRecord) throws(EngineError) {
+  func allocateSubnets(_ requestedSubnets: [SubnetConfig], for record: inout EngineNetworkState) throws(EngineError) {
     var configs = requestedSubnets
     var isOwnChoice = true
     if configs.isEmpty {
@@ -40,10 +40,10 @@ extension Engine {
     }
     record.subnets = configs
     for text in configs.flatMap({ $0.auxiliary.values }) {
-      if let address = IPv4Address(text) { _ = record.reserveAddress(address) }
+      if let address = IPv4Address(text) { _ = record.tryReserveAddress(address) }
     }
     if let gateway = record.gateway {
-      _ = record.reserveAddress(gateway)
+      _ = record.tryReserveAddress(gateway)
     } else if let index = record.subnets.firstIndex(where: { IPv4Subnet($0.subnet) != nil }), record.driver == "bridge"
     {
       record.impliedGateway = record.allocateAddress()

@@ -9,7 +9,7 @@ enum VolumeStorage: Equatable {
   case folder(String)
   /// The volume is held in memory (`type=tmpfs`).
   case memory
-  case share(NetworkShare)
+  case share(NetworkFileShare)
   /// Mounting the volume fails with this error message.
   case unmountable(String)
 }
@@ -28,7 +28,7 @@ extension Engine {
     if (options["o"] ?? "").split(separator: ",").contains(where: { $0 == "bind" || $0 == "rbind" }) {
       return .folder(FileTree.normalizedPath(device))
     }
-    if let share = NetworkShare(volumeOptions: options) { return .share(share) }
+    if let share = NetworkFileShare(volumeOptions: options) { return .share(share) }
     if type == "tmpfs" { return .memory }
     if type.hasPrefix("nfs") { return .unmountable("invalid argument") }
     return .unmountable(device.hasPrefix("/dev/") ? "no such file or directory" : "no such device")
@@ -58,14 +58,14 @@ extension Engine {
       case .folder(let path) where !disk.hostPathExists(path):
         throw mountError(volume: mount.source, reason: "no such file or directory")
       case .unmountable(let reason): throw mountError(volume: mount.source, reason: reason)
-      case .memory where !isMounted(mount.source): memory.mountedFiles[mount.source] = FileTree()
+      case .memory where !isVolumeInUse(mount.source): memory.mountedFiles[mount.source] = FileTree()
       default: break
       }
     }
   }
 
   /// Returns whether a running or starting container uses a volume.
-  public func isMounted(_ volume: String) -> Bool {
+  public func isVolumeInUse(_ volume: String) -> Bool {
     memory.running.keys.contains { number in
       disk.containers.read(number) { $0.mounts.contains { $0.kind == .volume && $0.source == volume } } == true
     }

@@ -7,7 +7,7 @@ extension Engine {
   /// All volumes, sorted by name.
   public var volumes: [Volume] { disk.volumes.values }
 
-  public func has(volume name: String) -> Bool { disk.volumes.contains(name) }
+  public func hasVolume(named name: String) -> Bool { disk.volumes.contains(name) }
 
   /// Returns the volume with this name.
   public func findVolume(_ name: String) throws(EngineError) -> Volume {
@@ -16,7 +16,7 @@ extension Engine {
   }
 
   /// Returns the containers that use a volume, oldest first.
-  public func containerIDs(ofVolume name: String) -> [ContainerID] {
+  public func containerIDs(usingVolume name: String) -> [ContainerID] {
     disk.containers.values.filter { $0.mounts.contains { $0.kind == .volume && $0.source == name } }.map(\.id)
   }
 
@@ -26,7 +26,7 @@ extension Engine {
   @discardableResult
   public mutating func createVolume(
     _ name: String, driver: String = "local", labels: SortedMap<String, String>? = nil,
-    options: SortedMap<String, String>? = nil, at now: Instant, into out: inout Outbox<EngineNotice>
+    options: SortedMap<String, String>? = nil, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) -> Volume {
     let driver = driver.isEmpty ? "local" : driver
     if !volumeDrivers.contains(driver) { throw .noSuchVolumeDriver(driver, volume: name) }
@@ -60,13 +60,13 @@ extension Engine {
 
   /// Removes a volume that no container uses. With `force`, a missing volume is not an error.
   public mutating func removeVolume(
-    _ name: String, force: Bool = false, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ name: String, force: Bool = false, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) {
     guard let driver = disk.volumes[name]?.driver else {
       if force { return }
       throw .noSuchVolume(name)
     }
-    let holders = containerIDs(ofVolume: name)
+    let holders = containerIDs(usingVolume: name)
     if !holders.isEmpty { throw .volumeInUse(name, by: holders) }
     disk.volumes[name] = nil
     invalidateCachedDiskUsage()
@@ -78,7 +78,8 @@ extension Engine {
   /// Source: moby/moby `daemon/container/container_unix.go` (`UnmountVolumes`), `daemon/volumes_unix.go`
   /// (`setupMounts`).
   mutating func emitMountEvents(
-    action: String, for containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineNotice>
+    action: String, for containerNumber: ContainerNumber, at now: Instant,
+    into out: inout Outbox<EngineClientNotification>
   ) {
     let container = disk.containers[existing: containerNumber]
     for mount in container.mounts where mount.kind == .volume {
@@ -128,13 +129,14 @@ extension Engine {
     }
     for index in requested.indices where requested[index].kind == .image {
       let image = try findImage(requested[index].source)
-      memory.freshFiles[image.id] = initialFiles(of: image)
+      memory.freshFiles[image.id] = initialFileSystem(of: image)
       requested[index].isReadOnly = true
     }
-    for (index, mount) in requested.enumerated() where requested[..<index].contains(where: { $0.target == mount.target }) {
+    for (index, mount) in requested.enumerated()
+    where requested[..<index].contains(where: { $0.target == mount.target }) {
       throw .duplicateMountPoint(mount.target)
     }
-    var quiet = Outbox<EngineNotice>()
+    var quiet = Outbox<EngineClientNotification>()
     for index in requested.indices where requested[index].kind == .volume {
       let mount = requested[index]
       let volume = try createVolume(

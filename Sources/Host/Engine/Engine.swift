@@ -7,7 +7,7 @@ import Workloads
 ///
 /// A call either changes the state immediately or throws an `EngineError`. Operations that take time (a pull, start,
 /// stop or health probe) complete in a later call to `advance`, which is due at `nextDeadline` and posts
-/// `EngineNotice`s. Persistent state is in `EngineDisk` and survives a crash; processes, execs, pulls and events are
+/// `EngineClientNotification`s. Persistent state is in `EngineDisk` and survives a crash; processes, execs, pulls and events are
 /// in `EngineVolatileState` and do not.
 ///
 /// A container's lifecycle:
@@ -32,7 +32,7 @@ public struct Engine: Sendable {
   /// Whether gossip with other nodes is blocked, which delays the start of the first container on each overlay.
   public var isGossipBlocked = false
   public var condition: MachineFaultState = MachineFaultState()
-  var disk: EngineDisk
+  var disk: EnginePersistentState
   var memory = EngineVolatileState()
   private var idRNG: SeededRNG
   private var costRNG: SeededRNG
@@ -40,8 +40,10 @@ public struct Engine: Sendable {
   var processRNG: SeededRNG
 
   /// Creates an engine on an empty or existing disk. Call `boot` to restore its containers.
-  public init(hostname: String, rng: SeededRNG, config: EngineConfig = EngineConfig(), disk: EngineDisk = EngineDisk())
-  {
+  public init(
+    hostname: String, rng: SeededRNG, config: EngineConfig = EngineConfig(),
+    disk: EnginePersistentState = EnginePersistentState()
+  ) {
     self.hostname = hostname
     self.config = config
     self.disk = disk
@@ -62,13 +64,13 @@ public struct Engine: Sendable {
   public var nextDeadline: Instant? { memory.deadlines.first?.instant }
 
   /// Handles all deadlines up to `now`, in chronological order.
-  public mutating func advance(to now: Instant, into out: inout Outbox<EngineNotice>) {
+  public mutating func advance(to now: Instant, into out: inout Outbox<EngineClientNotification>) {
     while let due = memory.deadlines.popFirst(upTo: now) {
       switch due.key {
       case .container(let number): handleContainerDeadline(number, at: due.instant, into: &out)
       case .exec(let number): handleExecDeadline(execNumber: number, at: due.instant, into: &out)
-      case .program(let id): wakeProgram(id, at: due.instant, into: &out)
-      case .push(let id): deliverPush(id, at: due.instant, into: &out)
+      case .program(let id): wakeNetworkProgram(id, at: due.instant, into: &out)
+      case .push(let id): submitPushToRegistry(id, at: due.instant, into: &out)
       case .pull(let id): continuePull(id, at: due.instant, into: &out)
       }
     }
@@ -120,28 +122,28 @@ public struct Engine: Sendable {
 
   mutating func randomID<Tag>() -> HexID<Tag> { HexID(drawnFrom: &idRNG) }
   mutating func randomDelay(_ range: Range<Duration>) -> Duration { costRNG.duration(in: range) }
-  mutating func randomName(attempt: Int) -> String { ContainerName.generate(from: &nameRNG, attempt: attempt) }
+  mutating func randomContainerName(attempt: Int) -> String { ContainerName.generate(from: &nameRNG, attempt: attempt) }
 }
 
 /// An engine's volatile state, which is lost in a crash.
 struct EngineVolatileState: Sendable {
   var running: SortedMap<ContainerNumber, RunningContainer> = [:]
-  var restarts: SortedMap<ContainerNumber, RestartTimer> = [:]
+  var restarts: SortedMap<ContainerNumber, RestartBackoffState> = [:]
   /// Stdin data from attached clients for containers whose process has not started yet.
   var earlyInput: SortedMap<ContainerNumber, BufferedStdin> = [:]
   var execs: SortedMap<Int, Exec> = [:]
   var execNumbers: SortedMap<ExecID, Int> = [:]
   var nextExec = 0
-  var pulls: SortedMap<PullID, ActiveImagePull> = [:]
+  var pulls: SortedMap<ImagePullID, ActiveImagePull> = [:]
   var nextPull = 0
-  var pushes: SortedMap<PushID, ActiveImagePush> = [:]
+  var pushes: SortedMap<ImagePushID, ActiveImagePush> = [:]
   /// Registry requests that are waiting to be collected by `drainRegistryCalls`.
-  var registryCalls: [RegistryCall] = []
+  var registryCalls: [RegistryRequest] = []
   var nextRegistryCall = 0
   var hostPorts: SortedMap<HostPort, [HostPortOwner]> = [:]
   /// The host ports that the routing mesh has reserved.
   var meshPorts: SortedMap<HostPort, Bool> = [:]
-  var deadlines = DeadlineHeap<DeadlineKey>()
+  var deadlines = DeadlineHeap<EngineTimerID>()
   var events = ChunkedList<EngineEvent>()
   var watches: SortedMap<ContainerNumber, AttachedClientCounts> = [:]
   var eventFollowers = 0
@@ -152,27 +154,27 @@ struct EngineVolatileState: Sendable {
   var lastHost: Shared<HostConfig>?
   var nextPID = 2_000
   var sparePID: Int?
-  var plugins: [LegacyPlugin] = []
+  var plugins: [LegacyDockerPlugin] = []
   /// The running network programs.
   var programs: SortedMap<NetworkProgramID, RunningNetworkProgram> = [:]
   var nextProgram = 0
-  var networkCalls: [NetworkCall] = []
-  var endpointEvents: [EndpointEvent] = []
+  var networkCalls: [ProgramNetworkRequest] = []
+  var endpointEvents: [EndpointRecordChange] = []
   /// Machine lifecycle events that are waiting to be collected by `drainMachineEvents`.
-  var machineEvents: [MachineEvent] = []
+  var machineEvents: [MachineLifecycleEvent] = []
   /// The processes that are waiting for node administration commands, by command ID.
-  var nodeCommands: SortedMap<Int, NodeCommandCaller> = [:]
+  var nodeCommands: SortedMap<Int, ProcessAwaitingNodeCommand> = [:]
   /// Each node container's view of its node's files.
-  var nodeViews: SortedMap<ContainerID, NodeFileView> = [:]
+  var nodeViews: SortedMap<ContainerID, NodeContainerFileSystemView> = [:]
   var nodeConditions: SortedMap<ContainerID, MachineFaultState> = [:]
   /// File changes made inside node containers that have not yet been applied to the nodes that those containers
   /// represent.
-  var nodeWrites: [(container: ContainerID, changes: FileChanges)] = []
+  var nodeWrites: [(container: ContainerID, changes: FileTreeChanges)] = []
   /// The contents of each container's mounts when its process last ran. Comparing with them shows whether the container
   /// or the mount's source has changed since.
   var seenMounts: SortedMap<ContainerNumber, [FileTree]> = [:]
   /// Each container's secret and config files, which are never written to disk.
-  var injectedFiles: SortedMap<ContainerNumber, [InjectedFile]> = [:]
+  var injectedFiles: SortedMap<ContainerNumber, [SecretOrConfigFile]> = [:]
   /// Caches each image's persona (its simulated behaviour), because looking one up by name is slow.
   var personas: SortedMap<ImageID, Shared<Persona>> = [:]
   /// The containers that run a build step.
@@ -180,13 +182,13 @@ struct EngineVolatileState: Sendable {
   var buildCache = BuildCache()
   /// The files of mounted tmpfs and network share volumes, by volume name.
   var mountedFiles: SortedMap<String, FileTree> = [:]
-  var startDependencies: [StartDependencies] = []
+  var startDependencies: [ContainerStartDependencies] = []
   /// A cache of each image's initial file system.
   var freshFiles: SortedMap<ImageID, FileTree> = [:]
   /// An upper bound on the bytes that containers have written to the disk; nil if it must be recomputed.
   var fileUse: Int?
   var isShuttingDown = false
-  var real = RealProcessState()
+  var real = RealDockerProcessTracker()
 }
 
 /// The number of clients that are attached to a container or follow its log.
@@ -196,14 +198,14 @@ struct AttachedClientCounts: Sendable {
 }
 
 /// Identifies the container, exec, pull, push or network program that one of the engine's timers belongs to.
-enum DeadlineKey: Hashable, Comparable, Sendable {
+enum EngineTimerID: Hashable, Comparable, Sendable {
   case container(ContainerNumber)
   case exec(Int)
-  case pull(PullID)
-  case push(PushID)
+  case pull(ImagePullID)
+  case push(ImagePushID)
   case program(NetworkProgramID)
 
-  static func < (a: DeadlineKey, b: DeadlineKey) -> Bool { a.order < b.order }
+  static func < (a: EngineTimerID, b: EngineTimerID) -> Bool { a.order < b.order }
 
   private var order: (Int, Int) {
     switch self {

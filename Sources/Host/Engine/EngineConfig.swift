@@ -15,7 +15,7 @@ public struct EngineConfig: Sendable {
   /// The `dockerd` flags that the engine was started with.
   public var daemon = DaemonFlags()
   /// The personas (simulated behaviours) of the images that public registries provide.
-  public var library = Shared(PersonaLibrary())
+  public var library = Shared(ImagePersonaLibrary())
   /// The images that are preinstalled on a new machine.
   public var preinstalledImages: [ImageReference] = []
   /// Whether the engine is part of a simulated cluster (a lab), which delivers its registry requests and endpoint
@@ -34,9 +34,9 @@ public struct EngineConfig: Sendable {
   public var taskLimit: Int = InputLimits.tasks
   /// The value from which the containers that represent nodes derive their TLS client certificates; nil if they
   /// generate no certificates.
-  public var machineAuthority: DockerCertificateAuthority.KeySource?
+  public var machineAuthority: DockerCertificateAuthority.KeyDerivationSeed?
   /// Extra commands available in containers, such as `docker`.
-  public var commands = CommandCatalog()
+  public var commands = ExtraContainerCommands()
   /// Selects the containers that a real Docker engine runs; nil if there is no real engine.
   public var real: RealContainerSelector?
   /// The `docker stop` timeout when neither the request nor the container specifies one.
@@ -66,13 +66,15 @@ public struct EngineConfig: Sendable {
 }
 
 /// Extra command-line programs, such as `docker`, that the creator of a lab makes available in containers.
-public struct CommandCatalog: Sendable {
+public struct ExtraContainerCommands: Sendable {
   /// Returns the program that a command line invokes, or nil if it is not in the catalog.
-  public var program: @Sendable (ExternalCommand, _ hasTerminal: Bool) -> (any NetProgram)?
+  public var program: @Sendable (ExternalCommand, _ hasTerminal: Bool) -> (any SimulatedNetworkProgram)?
 
   /// Creates a catalog from a function that looks up the program for a command line. By default, no program is found.
   public init(
-    _ program: @escaping @Sendable (ExternalCommand, _ hasTerminal: Bool) -> (any NetProgram)? = { _, _ in nil }
+    _ program: @escaping @Sendable (ExternalCommand, _ hasTerminal: Bool) -> (any SimulatedNetworkProgram)? = { _, _ in
+      nil
+    }
   ) {
     self.program = program
   }

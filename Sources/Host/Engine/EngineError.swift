@@ -66,7 +66,7 @@ public enum EngineError: Error, Sendable, Hashable {
   /// The new name could not be reserved.
   indirect case rename(EngineError)
   /// The command cannot be started in the container.
-  case launch(LaunchError)
+  case launch(CommandLaunchError)
   /// The image's `/etc/passwd` has no such user.
   case unknownUser(String)
   /// The image's `/etc/group` has no such group.

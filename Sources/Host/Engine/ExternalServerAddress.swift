@@ -44,7 +44,7 @@ public struct ExternalServerAddress: Sendable, Hashable, CustomStringConvertible
 }
 
 /// A directory exported by an NFS or SMB server.
-public struct NetworkShare: Sendable, Hashable {
+public struct NetworkFileShare: Sendable, Hashable {
   public let server: ExternalServerAddress
   public let path: String
 

@@ -44,7 +44,7 @@ extension Health: Archivable {
   public mutating func archive(_ a: inout Archive) {
     a.field(&status)
     a.field(&failingStreak)
-    a.list(&log, blank: Result(start: .zero, end: .zero, exitCode: 0, output: "")) { archive, result in
+    a.archiveArray(&log, blank: Result(start: .zero, end: .zero, exitCode: 0, output: "")) { archive, result in
       archive.field(&result.start)
       archive.field(&result.end)
       var code = Int64(result.exitCode)

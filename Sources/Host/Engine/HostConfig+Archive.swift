@@ -28,7 +28,7 @@ extension ResourceLimit: Archivable {
 }
 
 extension Archive {
-  fileprivate mutating func field(_ list: inout [String]?) { optional(&list, blank: []) { $0.field(&$1) } }
+  fileprivate mutating func field(_ list: inout [String]?) { archiveOptional(&list, blank: []) { $0.field(&$1) } }
 }
 
 extension HostConfig.DisplayOnlySettings: Archivable {
@@ -46,12 +46,12 @@ extension HostConfig: Archivable {
     a.field(&logDriver)
     a.field(&logOptions)
     a.field(&networkMode)
-    a.optional(&portBindings, blank: []) { $0.field(&$1) }
+    a.archiveOptional(&portBindings, blank: []) { $0.field(&$1) }
     a.field(&restartPolicy)
     a.field(&autoRemove)
     a.field(&volumeDriver)
     a.field(&volumesFrom)
-    a.list(&consoleSize, blank: 0) { $0.field(&$1) }
+    a.archiveArray(&consoleSize, blank: 0) { $0.field(&$1) }
     a.field(&capAdd)
     a.field(&capDrop)
     a.field(&dns)
@@ -73,7 +73,7 @@ extension HostConfig: Archivable {
     a.field(&runtime)
     a.field(&isolation)
     archiveResources(&a)
-    a.optional(&mounts, blank: []) { $0.field(&$1) }
+    a.archiveOptional(&mounts, blank: []) { $0.field(&$1) }
     a.field(&tmpfs)
     a.field(&sysctls)
     a.field(&usesInit)
@@ -95,9 +95,9 @@ extension HostConfig: Archivable {
     a.field(&pidsLimit)
     a.field(&oomScoreAdjustment)
     a.field(&isOOMKillDisabled)
-    a.optional(&limits, blank: []) { $0.field(&$1) }
+    a.archiveOptional(&limits, blank: []) { $0.field(&$1) }
     a.field(&blockIO)
-    a.optional(&devices, blank: []) { $0.field(&$1) }
-    a.optional(&deviceRequests, blank: []) { $0.field(&$1) }
+    a.archiveOptional(&devices, blank: []) { $0.field(&$1) }
+    a.archiveOptional(&deviceRequests, blank: []) { $0.field(&$1) }
   }
 }

@@ -54,7 +54,7 @@ extension HostConfig {
   /// Source: moby/moby `daemon/container.go` (`validateCapabilities`), `daemon/pkg/oci/caps/utils.go`.
   var capabilityError: EngineError.ConfigError? {
     for (list, names) in [("CapAdd", capAdd), ("CapDrop", capDrop)] {
-      for name in names ?? [] where Capabilities(named: name) == nil {
+      for name in names ?? [] where LinuxCapabilities(named: name) == nil {
         let upper = name.uppercased()
         return .unknownCapability(list: list, upper.hasPrefix("CAP_") ? upper : "CAP_" + upper)
       }

@@ -201,11 +201,12 @@ public struct HostConfig: Equatable, Sendable {
 
 extension HostConfig {
   /// The capabilities of root in the container. Source: moby/moby `oci/caps/utils.go` (`TweakCapabilities`).
-  var capabilities: Capabilities {
+  var capabilities: LinuxCapabilities {
     if isPrivileged { return .all }
-    let added = Capabilities((capAdd ?? []).compactMap { Capabilities(named: $0) })
-    let dropped = Capabilities((capDrop ?? []).compactMap { Capabilities(named: $0) })
-    return added == .all ? added.subtracting(dropped) : Capabilities.dockerDefault.subtracting(dropped).union(added)
+    let added = LinuxCapabilities((capAdd ?? []).compactMap { LinuxCapabilities(named: $0) })
+    let dropped = LinuxCapabilities((capDrop ?? []).compactMap { LinuxCapabilities(named: $0) })
+    return added == .all
+      ? added.subtracting(dropped) : LinuxCapabilities.dockerDefault.subtracting(dropped).union(added)
   }
 
   /// Returns the first validation error of this config on a machine with `cpus` CPUs, or nil if it is valid.

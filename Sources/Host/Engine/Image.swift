@@ -74,7 +74,7 @@ public struct Image: Sendable, Equatable {
 
   /// Returns the empty `scratch` base image.
   public static func scratch(at now: Instant) -> Image {
-    var image = Image(of: PersonaLibrary.scratch, as: ImageReference.scratch)
+    var image = Image(of: ImagePersonaLibrary.scratch, as: ImageReference.scratch)
     image.created = now
     return image
   }
@@ -91,9 +91,9 @@ public struct Image: Sendable, Equatable {
 
   /// The image's history, oldest first.
   public var history: [HistoryEntry] {
-    if isLocallyCreated || persona == PersonaLibrary.scratch.name || !ownHistory.isEmpty { return ownHistory }
+    if isLocallyCreated || persona == ImagePersonaLibrary.scratch.name || !ownHistory.isEmpty { return ownHistory }
     var entries: [HistoryEntry] = []
-    func addEntry(_ command: String, isEmpty: Bool = true) {
+    func appendHistoryEntry(_ command: String, isEmpty: Bool = true) {
       let comment = command.hasPrefix("/bin/sh") ? "" : self.comment
       entries.append(HistoryEntry(created: created, createdBy: command, comment: comment, isEmpty: isEmpty))
     }
@@ -102,13 +102,13 @@ public struct Image: Sendable, Equatable {
     }
     for (index, layer) in layers.enumerated() {
       let isFirst = index == 0
-      addEntry(
+      appendHistoryEntry(
         isFirst ? "/bin/sh -c #(nop) ADD file:\(layer.digest) in / " : "RUN /bin/sh -c set -x # buildkit",
         isEmpty: false)
     }
-    if let entrypoint = config.entrypoint { addEntry("ENTRYPOINT \(formatQuotedList(entrypoint))") }
-    for port in config.exposedPorts.reversed() { addEntry("EXPOSE map[\(port):{}]") }
-    if let command = config.command { addEntry("CMD \(formatQuotedList(command))") }
+    if let entrypoint = config.entrypoint { appendHistoryEntry("ENTRYPOINT \(formatQuotedList(entrypoint))") }
+    for port in config.exposedPorts.reversed() { appendHistoryEntry("EXPOSE map[\(port):{}]") }
+    if let command = config.command { appendHistoryEntry("CMD \(formatQuotedList(command))") }
     return entries
   }
 
@@ -179,9 +179,9 @@ extension Image: Archivable {
     a.field(&layers)
     a.field(&author)
     a.field(&dockerVersion)
-    a.optional(&parent, blank: ImageID()) { $0.field(&$1) }
+    a.archiveOptional(&parent, blank: ImageID()) { $0.field(&$1) }
     a.field(&step)
-    a.list(&ownHistory, blank: HistoryEntry(created: .zero)) {
+    a.archiveArray(&ownHistory, blank: HistoryEntry(created: .zero)) {
       $0.field(&$1.created)
       $0.field(&$1.createdBy)
       $0.field(&$1.comment)
@@ -189,7 +189,7 @@ extension Image: Archivable {
       $0.field(&$1.isEmpty)
     }
     var bytes = document?.value
-    a.optional(&bytes, blank: []) { $0.field(sharing: &$1) }
+    a.archiveOptional(&bytes, blank: []) { $0.field(sharing: &$1) }
     if a.isReading { document = bytes.map { Shared($0) } }
   }
 }

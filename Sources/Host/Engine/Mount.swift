@@ -50,7 +50,7 @@ public struct Mount: Hashable, Sendable {
   /// The file mode of the tmpfs root; 0 for the default.
   public var memoryMode: Int64 = 0
   /// Rarely used mount options.
-  public var details = AdvancedMountOptions()
+  public var details = ExtraMountOptions()
 
   public init(
     _ kind: Kind, source: String = "", target: String, isReadOnly: Bool = false, mode: String = "",
@@ -107,7 +107,7 @@ extension Mount: Archivable {
     a.field(&options)
     a.field(&isNoCopy)
     a.field(&hasDriverConfig, adding: &details)
-    a.optional(&memorySize, blank: 0) { $0.field(&$1) }
+    a.archiveOptional(&memorySize, blank: 0) { $0.field(&$1) }
     a.field(&memoryMode)
   }
 }

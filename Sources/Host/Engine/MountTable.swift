@@ -31,7 +31,7 @@ struct MountTable {
   private let usedPercent: Int64
   private static let diskSize: Int64 = 80_000_000
 
-  init(_ kernel: ContainerKernelInfo) {
+  init(_ kernel: ContainerProcfsInfo) {
     usedPercent = kernel.isDiskFull ? 100 : 15
     let host = kernel.host.value
     let disk = MountTable.diskSize

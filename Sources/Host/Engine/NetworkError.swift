@@ -67,7 +67,7 @@ public enum NetworkError: Sendable, Hashable {
   /// Another container has already published the host port.
   case portAllocated(endpoint: String, EndpointID, address: String, port: UInt16)
   /// Binding the host port failed, for example because the routing mesh uses it or the address is not the host's.
-  case portNotBound(endpoint: String, EndpointID, BoundPort, container: IPv4Address, reason: String)
+  case portNotBound(endpoint: String, EndpointID, BoundHostPort, container: IPv4Address, reason: String)
   /// Neither the engine nor its swarm has a network of this name.
   case couldNotAttach(String)
   /// A container could not be renamed because its endpoint's name had already been gossiped to the other nodes of a

@@ -29,11 +29,11 @@ struct RunningContainer: Sendable {
   /// Whether the container is starting because of a restart request. If so, the engine posts `.restarted` once it runs.
   var isRestart = false
   /// Set if the container must be removed after it exits.
-  var removal: Removal?
+  var removal: PendingRemovalOptions?
   var pausedAt: Instant?
   var hungAt: Instant?
   var failsProbes: Bool = false
-  var terminal = Terminal()
+  var terminal = SimulatedTerminal()
   /// Whether the generated files in `/etc` are out of date because the container's networks changed.
   var hasStaleFiles = true
   /// When the process ended.
@@ -41,17 +41,17 @@ struct RunningContainer: Sendable {
   var probe: HealthProbe?
   var nextProbe: Instant?
   /// The servers that the container provides while its main process is up.
-  var services: [PersonaService] = []
+  var services: [PersonaServerOrWorker] = []
   /// The server programs, keyed by their index in `services`. Each is created on first use.
   var servers: SortedMap<Int, NetworkProgramID> = [:]
   var hasStartedWorkers = false
   /// Network events queued while the container is paused or hung.
-  var heldEvents: [(program: NetworkProgramID, event: NetEvent)] = []
+  var heldEvents: [(program: NetworkProgramID, event: NetworkProgramEvent)] = []
   /// Stdout data after the last newline.
   var unfinishedOutput: [UInt8] = []
   var unfinishedError: [UInt8] = []
 
-  struct Removal: Sendable, Hashable {
+  struct PendingRemovalOptions: Sendable, Hashable {
     var withVolumes: Bool
   }
 
@@ -75,7 +75,7 @@ struct RunningContainer: Sendable {
 }
 
 /// The backoff state of a container's restart policy.
-struct RestartTimer: Sendable {
+struct RestartBackoffState: Sendable {
   /// The most recent restart delay, which doubles with each restart.
   var wait = Duration.zero
   /// When the container restarts; nil while it is running.

@@ -47,8 +47,8 @@ extension Volume {
     a.field(&name)
     a.field(&created)
     a.field(&driver)
-    a.optional(&labels, blank: [:]) { $0.field(&$1) }
-    a.optional(&options, blank: [:]) { $0.field(&$1) }
+    a.archiveOptional(&labels, blank: [:]) { $0.field(&$1) }
+    a.archiveOptional(&options, blank: [:]) { $0.field(&$1) }
     files.archiveChanges(&a, since: old.files)
   }
 }

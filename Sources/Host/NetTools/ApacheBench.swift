@@ -7,15 +7,15 @@ import SimSockets
 /// refused or reset connection aborts the run, as does a timeout (30 seconds by default).
 ///
 /// Source: Apache httpd `support/ab.c`.
-struct ApacheBench: NetProgram {
+struct ApacheBench: SimulatedNetworkProgram {
   /// The state of one HTTP request that is in flight.
   private struct InFlightRequest {
     var start: Instant
     var connected: Instant?
     var sent = Instant.zero
     var answered: Instant?
-    var reader = WebMessageReader(isAnswer: true)
-    var head: WebMessage?
+    var reader = HTTPMessageReader(isAnswer: true)
+    var head: HTTPWireMessage?
     var body = 0
   }
 
@@ -38,7 +38,8 @@ struct ApacheBench: NetProgram {
   }
 
   mutating func step(
-    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     switch event {
     case .started: prepareBenchmark(in: context, at: now, into: &out)
@@ -92,7 +93,7 @@ struct ApacheBench: NetProgram {
   }
 
   private mutating func prepareBenchmark(
-    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     var body: [UInt8]?
     if let file = options.postFile {
@@ -110,7 +111,7 @@ struct ApacheBench: NetProgram {
       Licensed to The Apache Software Foundation, http://www.apache.org/
 
       """)
-    out.write("Benchmarking \(options.url.host) (be patient)" + (progressInterval == nil ? "..." : "\n"))
+    out.writeStandardOutput("Benchmarking \(options.url.host) (be patient)" + (progressInterval == nil ? "..." : "\n"))
     if let address = IPv4Address(typed: options.url.host) {
       startBenchmark(against: address, at: now, into: &out)
     } else {
@@ -121,15 +122,16 @@ struct ApacheBench: NetProgram {
   /// The number of requests between progress messages; nil if none are printed.
   private var progressInterval: Int? { options.isQuiet || options.count <= 150 ? nil : max(100, options.count / 10) }
 
-  private mutating func startBenchmark(against address: IPv4Address, at now: Instant, into out: inout Outbox<NetAction>)
-  {
+  private mutating func startBenchmark(
+    against address: IPv4Address, at now: Instant, into out: inout Outbox<NetworkProgramAction>
+  ) {
     self.address = address
     start = now
     lastActivity = now
     for _ in 0..<options.concurrency { openConnection(at: now, into: &out) }
   }
 
-  private mutating func openConnection(at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func openConnection(at now: Instant, into out: inout Outbox<NetworkProgramAction>) {
     guard started < options.count, let address else { return }
     started += 1
     exchanges[connections] = InFlightRequest(start: now)
@@ -137,17 +139,18 @@ struct ApacheBench: NetProgram {
     connections += 1
   }
 
-  private mutating func sendRequest(on socketNumber: Int, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func sendRequest(on socketNumber: Int, at now: Instant, into out: inout Outbox<NetworkProgramAction>)
+  {
     let isHead = options.isHead
     exchanges.update(socketNumber) { exchange in
       exchange.sent = now
-      exchange.reader = WebMessageReader(isAnswer: true, answersHead: isHead)
+      exchange.reader = HTTPMessageReader(isAnswer: true, answersHead: isHead)
     }
     out.post(.send(.outgoing(socketNumber), request))
   }
 
   private mutating func handleResponseBytes(
-    _ bytes: [UInt8], from socketNumber: Int, at now: Instant, into out: inout Outbox<NetAction>
+    _ bytes: [UInt8], from socketNumber: Int, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     let isWhole = exchanges.update(socketNumber) { exchange in
       exchange.answered = exchange.answered ?? now
@@ -168,7 +171,7 @@ struct ApacheBench: NetProgram {
 
   /// Records a response and starts the next request, on the same connection or a new one.
   private mutating func finishRequest(
-    on socketNumber: Int, keepsConnection: Bool, at now: Instant, into out: inout Outbox<NetAction>
+    on socketNumber: Int, keepsConnection: Bool, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     guard let exchange = exchanges.removeValue(socketNumber), !isOver else { return }
     recordStatistics(for: exchange, at: now)
@@ -185,10 +188,10 @@ struct ApacheBench: NetProgram {
 
   private mutating func recordStatistics(for request: InFlightRequest, at now: Instant) {
     let connected = request.connected ?? now
-    report.connect.add(connected - request.start)
-    report.processing.add(now - connected)
-    report.waiting.add(request.answered.map { $0 - request.sent } ?? .zero)
-    report.total.add(now - request.start)
+    report.connect.recordLatency(connected - request.start)
+    report.processing.recordLatency(now - connected)
+    report.waiting.recordLatency(request.answered.map { $0 - request.sent } ?? .zero)
+    report.total.recordLatency(now - request.start)
     report.headBytes += request.reader.headSize
     report.bodyBytes += request.body
     if let head = request.head {
@@ -199,21 +202,21 @@ struct ApacheBench: NetProgram {
     if report.length != request.body, !options.allowsVariableLength { report.wrongLengths += 1 }
   }
 
-  private mutating func exitWithError(_ reason: String, code: Int32, into out: inout Outbox<NetAction>) {
+  private mutating func exitWithError(_ reason: String, code: Int32, into out: inout Outbox<NetworkProgramAction>) {
     isOver = true
     out.writeError(reason)
     if report.completedCount > 0 { out.print("Total of \(report.completedCount) requests completed") }
     out.post(.exit(code))
   }
 
-  private mutating func printReportAndExit(at now: Instant, code: Int32, into out: inout Outbox<NetAction>) {
+  private mutating func printReportAndExit(at now: Instant, code: Int32, into out: inout Outbox<NetworkProgramAction>) {
     isOver = true
     if progressInterval == nil {
       out.print("..done")
     } else {
       out.writeError("Finished \(report.completedCount) requests")
     }
-    out.write(report.formatReport(options, after: now - start))
+    out.writeStandardOutput(report.formatReport(options, after: now - start))
     out.post(.exit(code))
   }
 }

@@ -15,12 +15,12 @@ struct ApacheBenchOptions {
   let duration: Duration?
   let timeout: Duration
   let postFile: String?
-  private let options: ToolOptions
+  private let options: ParsedToolArguments
 
   init(_ arguments: ArraySlice<String>) throws(ToolUsageError) {
-    let options: ToolOptions
-    do throws(ToolOptions.ParseError) {
-      options = try ToolOptions(arguments, short: "n:c:t:s:b:T:p:u:v:lrkVhwiIx:y:z:C:H:P:A:g:X:de:SqB:m:Z:f:E:")
+    let options: ParsedToolArguments
+    do throws(ParsedToolArguments.ParseError) {
+      options = try ParsedToolArguments(arguments, short: "n:c:t:s:b:T:p:u:v:lrkVhwiIx:y:z:C:H:P:A:g:X:de:SqB:m:Z:f:E:")
     } catch {
       throw ApacheBenchOptions.usageError(error.text)
     }

@@ -6,7 +6,7 @@ struct LatencyHistogram {
   private(set) var count = 0
   private var sum: Int64 = 0
 
-  mutating func add(_ duration: Duration) {
+  mutating func recordLatency(_ duration: Duration) {
     let microseconds = max(0, duration.nanoseconds / 1_000)
     counts[microseconds, default: 0] += 1
     count += 1

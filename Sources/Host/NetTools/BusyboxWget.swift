@@ -7,14 +7,14 @@ import SimSockets
 /// failure ends the program. The timeout is `-T` seconds, 900 by default, and restarts whenever data arrives.
 ///
 /// Source: busybox `networking/wget.c`.
-struct BusyboxWget: NetProgram {
+struct BusyboxWget: SimulatedNetworkProgram {
   private let options: WgetOptions
   private var urls: ArraySlice<String>
   private var url = WebURL("")
   private var fileName = ""
   private var address = IPv4Address.any
   private var connection = 0
-  private var reader = WebMessageReader(isAnswer: true)
+  private var reader = HTTPMessageReader(isAnswer: true)
   private var redirections = 0
   private var meter = BusyboxWgetProgressMeter()
   /// The response body, buffered until it is saved to the output file. Unused when writing to standard output.
@@ -29,7 +29,8 @@ struct BusyboxWget: NetProgram {
   var nextDeadline: Instant? { deadline }
 
   mutating func step(
-    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     switch event {
     case .started: startNextURL(in: context, at: now, into: &out)
@@ -50,7 +51,8 @@ struct BusyboxWget: NetProgram {
       )
     case .received(.outgoing(connection), let bytes):
       resetTimeout(from: now)
-      for part in reader.parseParts(bytes) where !handleResponsePart(part, in: context, at: now, into: &out) { return }
+      for part in reader.parseParts(bytes) where !handlePartAndShouldKeepReading(part, in: context, at: now, into: &out)
+      { return }
     case .finished(.outgoing(connection)): handleConnectionClosed(in: context, at: now, into: &out)
     case .reset(.outgoing(connection)):
       exitWithError(
@@ -64,14 +66,15 @@ struct BusyboxWget: NetProgram {
   private mutating func resetTimeout(from now: Instant) { deadline = now + options.timeout }
 
   /// Exits with an error, saving any partial download.
-  private func exitWithError(_ reason: String, into out: inout Outbox<NetAction>) {
+  private func exitWithError(_ reason: String, into out: inout Outbox<NetworkProgramAction>) {
     if !content.isEmpty { out.post(.save(path: fileName, content)) }
     out.writeError("wget: \(reason)")
     out.post(.exit(1))
   }
 
-  private mutating func startNextURL(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>)
-  {
+  private mutating func startNextURL(
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
+  ) {
     guard let text = urls.popFirst() else { return out.post(.exit(0)) }
     redirections = 0
     startFetching(WebURL(text), at: now, into: &out)
@@ -81,7 +84,7 @@ struct BusyboxWget: NetProgram {
   }
 
   /// Starts fetching a URL, resolving its host first if that is a name.
-  private mutating func startFetching(_ url: WebURL, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func startFetching(_ url: WebURL, at now: Instant, into out: inout Outbox<NetworkProgramAction>) {
     self.url = url
     deadline = nil
     if !["", "http", "https"].contains(url.scheme) {
@@ -98,7 +101,7 @@ struct BusyboxWget: NetProgram {
   }
 
   private mutating func connect(
-    to address: IPv4Address, isNew: Bool, at now: Instant, into out: inout Outbox<NetAction>
+    to address: IPv4Address, isNew: Bool, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     self.address = address
     let end = SocketAddress(address, url.portText == nil && url.scheme == "https" ? 443 : url.port ?? 80)
@@ -106,18 +109,18 @@ struct BusyboxWget: NetProgram {
     // The simulation has no TLS.
     if url.scheme == "https" { return exitWithError("error getting response: Connection reset by peer", into: &out) }
     connection += 1
-    reader = WebMessageReader(isAnswer: true)
+    reader = HTTPMessageReader(isAnswer: true)
     out.post(.dial(.outgoing(connection), to: end))
     resetTimeout(from: now)
   }
 
   /// Processes a response's headers, body bytes or end. Returns false if the rest of the response should not be read.
-  private mutating func handleResponsePart(
-    _ part: WebMessageReader.MessagePart, in context: ProgramEnvironment, at now: Instant,
-    into out: inout Outbox<NetAction>
+  private mutating func handlePartAndShouldKeepReading(
+    _ part: HTTPMessageReader.MessagePart, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) -> Bool {
     switch part {
-    case .head(let head): return handleResponseHead(head, in: context, at: now, into: &out)
+    case .head(let head): return handleHeadAndShouldKeepReading(head, in: context, at: now, into: &out)
     case .body(let bytes):
       if fileName == "-" { out.post(.write(.output, Array(bytes))) } else { content += bytes }
       meter.receivedBytes += bytes.count
@@ -132,8 +135,9 @@ struct BusyboxWget: NetProgram {
     return false
   }
 
-  private mutating func handleResponseHead(
-    _ head: WebMessage, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  private mutating func handleHeadAndShouldKeepReading(
+    _ head: HTTPWireMessage, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) -> Bool {
     if options.showsAnswer {
       for line in [head.start] + head.headers.map({ "\($0.name): \($0.value)" }) + [""] { out.writeError("  \(line)") }
@@ -178,7 +182,7 @@ struct BusyboxWget: NetProgram {
   }
 
   private mutating func handleConnectionClosed(
-    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     if reader.mayEnd {
       finishDownload(in: context, at: now, into: &out)
@@ -188,7 +192,7 @@ struct BusyboxWget: NetProgram {
   }
 
   private mutating func finishDownload(
-    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     out.post(.close(.outgoing(connection)))
     // With -O all the URLs go into one file.

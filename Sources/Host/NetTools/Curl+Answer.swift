@@ -4,7 +4,9 @@ import SimSockets
 // The second half of a curl transfer: sending the request, reading the response and finishing.
 
 extension Curl {
-  mutating func handleConnected(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func handleConnected(
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
+  ) {
     connectDeadline = nil
     facts.connected = now
     facts.connects += 1
@@ -16,9 +18,11 @@ extension Curl {
     sendRequest(in: context, at: now, into: &out)
   }
 
-  mutating func sendRequest(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func sendRequest(
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
+  ) {
     stage = .answering
-    reader = WebMessageReader(isAnswer: true, answersHead: options.isHead)
+    reader = HTTPMessageReader(isAnswer: true, answersHead: options.isHead)
     let isPlain = isRedirected || options.putsDataInURL
     let read = { [input] (name: String) in name == "-" ? input : context.read(name) }
     let form = isPlain ? nil : options.multipartForm(for: url)
@@ -46,7 +50,7 @@ extension Curl {
 
 extension Curl {
   mutating func handleResponseBytes(
-    _ bytes: [UInt8], in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ bytes: [UInt8], in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     facts.answered = facts.answered ?? now
     for part in reader.parseParts(bytes) {
@@ -66,11 +70,13 @@ extension Curl {
     }
   }
 
-  private mutating func writeToDestination(_ bytes: ArraySlice<UInt8>, into out: inout Outbox<NetAction>) {
+  private mutating func writeToDestination(_ bytes: ArraySlice<UInt8>, into out: inout Outbox<NetworkProgramAction>) {
     if sink.isStandard { out.post(.write(.output, Array(bytes))) } else { sink.append(bytes) }
   }
 
-  private mutating func handleResponseHead(_ head: WebMessage, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func handleResponseHead(
+    _ head: HTTPWireMessage, at now: Instant, into out: inout Outbox<NetworkProgramAction>
+  ) {
     let status = head.status ?? 0
     // With -f, curl stops before the empty line that ends the headers.
     let isRefused = status >= 400 && options.failsOnHTTPError
@@ -81,7 +87,7 @@ extension Curl {
     }
     let text = lines.map { $0 + "\r\n" }.joined()
     if options.includesHead { writeToDestination(Array(text.utf8)[...], into: &out) }
-    if options.headFile == "-" { out.write(text) }
+    if options.headFile == "-" { out.writeStandardOutput(text) }
     if status / 100 == 1 { return }
     facts.status = status
     facts.headers = head.headers
@@ -104,7 +110,7 @@ extension Curl {
 
   /// Completes, retries or fails the transfer after the server has closed the connection.
   mutating func handleConnectionClosed(
-    isReset: Bool, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    isReset: Bool, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     isKept = false
     if isReused, reader.hasReceivedNothing, let remote = facts.remote {
@@ -119,7 +125,7 @@ extension Curl {
 
   /// Keeps or closes the connection after a complete response, and follows a redirect if there is one.
   private mutating func finishResponse(
-    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     let host = "\(peer.host):\(peer.port ?? 80)"
     if isKept {
@@ -147,7 +153,8 @@ extension Curl {
 
   /// Ends a transfer with an error, and closes its connection unless `isConnectionClosed` is true.
   mutating func failTransfer(
-    with error: CurlError, isConnectionClosed: Bool = false, at now: Instant, into out: inout Outbox<NetAction>
+    with error: CurlError, isConnectionClosed: Bool = false, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     if connection >= 0, !isConnectionClosed { out.post(.close(.outgoing(connection))) }
     if options.isVerbose {
@@ -158,7 +165,8 @@ extension Curl {
     finishTransfer(error: error, at: now, into: &out)
   }
 
-  private mutating func finishTransfer(error: CurlError?, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func finishTransfer(error: CurlError?, at now: Instant, into out: inout Outbox<NetworkProgramAction>)
+  {
     connectDeadline = nil
     deadline = nil
     facts.end = now
@@ -189,7 +197,7 @@ extension Curl {
   }
 
   /// Schedules a retry, after `Retry-After` or `--retry-delay` if given, otherwise with exponential backoff.
-  private mutating func scheduleRetry(reason: String, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func scheduleRetry(reason: String, at now: Instant, into out: inout Outbox<NetworkProgramAction>) {
     let retryAfter = facts.headers.first { $0.name.lowercased() == "retry-after" }.flatMap { Int64($0.value) }
     let pause = retryAfter.map { .seconds(max(0, min($0, 86_400))) } ?? options.retryDelay ?? retryPause
     retryPause = min(retryPause * 2, .minutes(10))

@@ -11,7 +11,7 @@ import SimSockets
 /// made up, because the simulated network does not report it.
 ///
 /// Source: curl `src/tool_operate.c`, `lib/multi.c`.
-struct Curl: NetProgram {
+struct Curl: SimulatedNetworkProgram {
   /// The current phase of a transfer.
   enum TransferPhase: Equatable {
     case readingInput
@@ -64,7 +64,7 @@ struct Curl: NetProgram {
   var connection = -1
   private var connections = 0
   var isReused = false
-  var reader = WebMessageReader(isAnswer: true)
+  var reader = HTTPMessageReader(isAnswer: true)
   var isKept = false
 
   /// The time at which curl starts its next retry, or continues with the next batch of URLs.
@@ -82,7 +82,8 @@ struct Curl: NetProgram {
   var nextDeadline: Instant? { earliest(wakeTime, earliest(connectDeadline, deadline)) }
 
   mutating func step(
-    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     switch event {
     case .started: stage = options.wantsInput ? .readingInput : .between
@@ -118,8 +119,9 @@ struct Curl: NetProgram {
     if stage == .between { wakeTime = now + .milliseconds(1) }
   }
 
-  private mutating func handleTimer(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>)
-  {
+  private mutating func handleTimer(
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
+  ) {
     if let wake = wakeTime, wake <= now {
       self.wakeTime = nil
       if stage == .pausing { startTransfer(in: context, at: now, into: &out) }
@@ -140,7 +142,7 @@ struct Curl: NetProgram {
 
   /// Starts the transfer of the next URL, or exits if none is left.
   private mutating func startNextTransfer(
-    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     if globIndex == glob?.count ?? 0 {
       if urlIndex == options.urls.count, code == 0 || !options.endsEarly, let next = remainingOperations.popFirst() {
@@ -159,9 +161,9 @@ struct Curl: NetProgram {
       } catch {
         glob = nil
         code = 3
-        let mark = String(repeating: " ", count: max(0, error.place - 1)) + "^"
+        let mark = String(repeating: " ", count: max(0, error.position - 1)) + "^"
         if options.showsErrors {
-          out.writeError("curl: (3) \(error.reason) in URL position \(error.place):\n\(text)\n\(mark)")
+          out.writeError("curl: (3) \(error.reason) in URL position \(error.position):\n\(text)\n\(mark)")
         }
         return
       }
@@ -173,14 +175,15 @@ struct Curl: NetProgram {
     facts.number = urlIndex - 1
     retriesLeft = options.retries
     retryPause = .seconds(1)
-    sink = CurlBodyDestination(options.outputDestination(forURLAt: urlIndex - 1), url: WebURL(text), globValues: matches)
+    sink = CurlBodyDestination(
+      options.outputDestination(forURLAt: urlIndex - 1), url: WebURL(text), globValues: matches)
     if let warning = sink.warning, !options.isSilent { out.writeError("Warning: \(warning)") }
     startTransfer(in: context, at: now, into: &out)
   }
 
   /// Starts or retries a transfer.
   private mutating func startTransfer(
-    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     var fresh = CurlTransferInfo()
     fresh.url = facts.url
@@ -207,7 +210,9 @@ struct Curl: NetProgram {
   var showsMeter: Bool { options.showsMeter && !(isTerminal && sink.isStandard) }
 
   /// Requests the current URL, reusing an idle connection if there is one.
-  mutating func requestCurrentURL(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func requestCurrentURL(
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
+  ) {
     facts.effectiveURL = url.text
     location = nil
     statusError = nil
@@ -243,7 +248,9 @@ struct Curl: NetProgram {
     }
   }
 
-  private mutating func handleDNSAnswer(_ answer: DNSLookupResult, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func handleDNSAnswer(
+    _ answer: DNSLookupResult, at now: Instant, into out: inout Outbox<NetworkProgramAction>
+  ) {
     guard case .addresses(let all) = answer, let first = all.first else {
       return failTransfer(with: peer == url ? .unknownHost(url.host) : .unknownProxy(peer.host), at: now, into: &out)
     }
@@ -254,7 +261,7 @@ struct Curl: NetProgram {
     openConnection(to: first, at: now, into: &out)
   }
 
-  mutating func openConnection(to address: IPv4Address, at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func openConnection(to address: IPv4Address, at now: Instant, into out: inout Outbox<NetworkProgramAction>) {
     let end = SocketAddress(address, peer.port ?? 80)
     facts.nameResolvedAt = now
     facts.remote = end

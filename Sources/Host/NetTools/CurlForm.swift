@@ -6,10 +6,10 @@ import SimBase
 struct CurlForm {
   /// The multipart boundary.
   let boundary: String
-  private let fields: [ToolOptions.ParsedOption]
+  private let fields: [ParsedToolArguments.ParsedOption]
 
   /// Creates the form from the options, or returns nil if they have no form fields. `seed` determines the boundary.
-  init?(_ options: ToolOptions, seed: String) {
+  init?(_ options: ParsedToolArguments, seed: String) {
     fields = options.parsedOptions.filter { $0.name == "F" || $0.name == "form-string" }
     if fields.isEmpty { return nil }
     let first = FNV.hash(seed)

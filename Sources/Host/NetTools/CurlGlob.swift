@@ -9,19 +9,19 @@ struct CurlGlob {
   /// A syntax error in a URL pattern, with its 1-based position.
   struct PatternError: Error, Equatable {
     let reason: String
-    let place: Int
+    let position: Int
   }
 
   private enum PatternSegment {
     case text(String)
-    case words([String])
+    case alternatives([String])
     case numbers(from: Int, count: Int, step: Int, width: Int)
     case letters(from: UInt8, count: Int, step: Int)
 
     var count: Int {
       switch self {
       case .text: 1
-      case .words(let allowedValues): allowedValues.count
+      case .alternatives(let allowedValues): allowedValues.count
       case .numbers(_, let count, _, _), .letters(_, let count, _): count
       }
     }
@@ -29,7 +29,7 @@ struct CurlGlob {
     subscript(index: Int) -> String {
       switch self {
       case .text(let text): return text
-      case .words(let allowedValues): return allowedValues[index]
+      case .alternatives(let allowedValues): return allowedValues[index]
       case .numbers(let from, _, let step, let width):
         let digits = String(from + index * step)
         return String(repeating: "0", count: max(0, width - digits.count)) + digits
@@ -54,7 +54,7 @@ struct CurlGlob {
       let character = characters[index]
       guard character == "[" || character == "{" else {
         if character == "]" || character == "}" {
-          throw PatternError(reason: "unmatched close brace/bracket", place: index + 1)
+          throw PatternError(reason: "unmatched close brace/bracket", position: index + 1)
         }
         text.append(character)
         index += 1
@@ -71,12 +71,12 @@ struct CurlGlob {
         continue
       }
       let reason = character == "{" ? "unmatched brace" : "bad range"
-      guard let close, let inner else { throw PatternError(reason: reason, place: characters.count) }
+      guard let close, let inner else { throw PatternError(reason: reason, position: characters.count) }
       guard let part = character == "{" ? CurlGlob.parseAlternatives(inner) : CurlGlob.parseRange(inner) else {
-        throw PatternError(reason: character == "{" ? "empty string within braces" : "bad range", place: index + 2)
+        throw PatternError(reason: character == "{" ? "empty string within braces" : "bad range", position: index + 2)
       }
       let (product, isTooMany) = count.multipliedReportingOverflow(by: part.count)
-      if isTooMany { throw PatternError(reason: "range overflow", place: index + 2) }
+      if isTooMany { throw PatternError(reason: "range overflow", position: index + 2) }
       count = product
       if !text.isEmpty { parts.append(.text(text)) }
       parts.append(part)
@@ -103,7 +103,7 @@ struct CurlGlob {
   }
 
   private static func parseAlternatives(_ text: String) -> PatternSegment? {
-    text.isEmpty ? nil : .words(text.split(separator: ",", omittingEmptySubsequences: false).map(String.init))
+    text.isEmpty ? nil : .alternatives(text.split(separator: ",", omittingEmptySubsequences: false).map(String.init))
   }
 
   /// Parses a range such as `1-5`, `001-100` or `a-z`, with an optional step such as `:2`.

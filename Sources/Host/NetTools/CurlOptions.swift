@@ -13,7 +13,7 @@ struct CurlOptions {
   let urls: [String]
   /// The destination for each URL, in order. Any further URLs go to standard output.
   private let outputs: [OutputDestination]
-  private var options: ToolOptions
+  private var options: ParsedToolArguments
   /// The curl version to report.
   let version: String
 
@@ -44,8 +44,8 @@ struct CurlOptions {
   private init(_ arguments: ArraySlice<String>, version: String) throws(ToolUsageError) {
     self.version = version
     let advice = "\n" + CurlOptions.help
-    do throws(ToolOptions.ParseError) {
-      options = try ToolOptions(arguments, short: CurlOptions.letters, long: CurlOptions.longNames)
+    do throws(ParsedToolArguments.ParseError) {
+      options = try ParsedToolArguments(arguments, short: CurlOptions.letters, long: CurlOptions.longNames)
     } catch {
       let (name, reason) =
         switch error {
@@ -153,7 +153,7 @@ struct CurlOptions {
 
   /// Whether request data is read from standard input.
   var wantsInput: Bool { dataGiven.contains { $0.value == "@-" && $0.name != "data-raw" } }
-  private var dataGiven: [ToolOptions.ParsedOption] {
+  private var dataGiven: [ParsedToolArguments.ParsedOption] {
     options.parsedOptions.filter { ["d", "data-raw", "data-binary", "data-urlencode", "json"].contains($0.name) }
   }
 

@@ -19,7 +19,7 @@ struct CurlTransferInfo {
   var connects = 0
   var redirections = 0
   var retries = 0
-  var headers: [WebMessage.Header] = []
+  var headers: [HTTPWireMessage.Header] = []
   var headSize = 0
   var requestSize = 0
   var uploaded = 0
@@ -43,9 +43,9 @@ struct CurlTransferInfo {
 
   /// Expands a `-w` format. Returns the text in parts, each with its output stream.
   func expandWriteOut(_ format: String, exitCode: Int32, errorMessage: String) -> [(
-    output: NetAction.Output, text: String
+    output: NetworkProgramAction.StandardOutputStream, text: String
   )] {
-    var parts: [(output: NetAction.Output, text: String)] = [(.output, "")]
+    var parts: [(output: NetworkProgramAction.StandardOutputStream, text: String)] = [(.output, "")]
     func appendText(_ text: String) { parts[parts.count - 1].text += text }
     var rest = format[...]
     while let character = rest.popFirst() {

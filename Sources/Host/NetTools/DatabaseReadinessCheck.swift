@@ -4,7 +4,7 @@ import SimSockets
 /// Simulates `pg_isready -h db` and `mysqladmin ping -h db`, which check whether a database accepts connections.
 ///
 /// Source: PostgreSQL `src/bin/scripts/pg_isready.c`; MySQL `client/mysqladmin.cc`.
-struct DatabaseReadinessCheck: NetProgram {
+struct DatabaseReadinessCheck: SimulatedNetworkProgram {
   private let isPostgres: Bool
   private let host: String
   private let port: UInt16
@@ -37,7 +37,8 @@ struct DatabaseReadinessCheck: NetProgram {
   var nextDeadline: Instant? { deadline }
 
   mutating func step(
-    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     switch event {
     case .started:
@@ -60,11 +61,11 @@ struct DatabaseReadinessCheck: NetProgram {
     }
   }
 
-  private func openConnection(to address: IPv4Address, into out: inout Outbox<NetAction>) {
+  private func openConnection(to address: IPv4Address, into out: inout Outbox<NetworkProgramAction>) {
     out.post(.dial(.outgoing(0), to: SocketAddress(address, port)))
   }
 
-  private func reportAndExit(isUp: Bool, into out: inout Outbox<NetAction>) {
+  private func reportAndExit(isUp: Bool, into out: inout Outbox<NetworkProgramAction>) {
     if isPostgres {
       if !isQuiet { out.print("\(host):\(port) - \(isUp ? "accepting connections" : "no response")") }
     } else if isUp {

@@ -7,7 +7,7 @@ import SimSockets
 /// name, and dates count from 1 January 2026.
 ///
 /// Source: bind9 `bin/dig/dig.c`.
-struct Dig: NetProgram {
+struct Dig: SimulatedNetworkProgram {
   private let arguments: String
   private let flavor: NetTool.Flavor
   private let question: DNSLookup
@@ -42,7 +42,7 @@ struct Dig: NetProgram {
         name = word
       }
     }
-    let kind: DNSLookup.Kind = type.isEmpty ? .a : DNSLookup.recordTypes(for: "", type: type)[0]
+    let kind: DNSLookup.Kind = type.isEmpty ? .a : DNSLookup.recordTypesToQuery(for: "", type: type)[0]
     question = name.map { DNSLookup($0, kind) } ?? DNSLookup(".", .other("NS"))
     self.server = server
     self.displayOptions = shown
@@ -67,12 +67,13 @@ struct Dig: NetProgram {
     }
   }
 
-  private func showsSection(_ section: String) -> Bool { displayOptions[section] ?? true }
+  private func isOutputSectionEnabled(_ section: String) -> Bool { displayOptions[section] ?? true }
 
   var nextDeadline: Instant? { nil }
 
   mutating func step(
-    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     switch event {
     case .started:
@@ -86,14 +87,14 @@ struct Dig: NetProgram {
   }
 
   private func printResponse(
-    _ answer: DNSLookupResult, server: String, at now: Instant, into out: inout Outbox<NetAction>
+    _ answer: DNSLookupResult, server: String, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     let isShort = displayOptions["short"] ?? false
     let version = flavor == .debian ? "9.18.49-1~deb12u3-Debian" : "9.20.10"
     let banner = "\n; <<>> DiG \(version) <<>> \(arguments)\n;; global options: +cmd"
     if answer == .timedOut {
       for _ in 0..<3 { out.print(";; communications error to \(server)#53: timed out") }
-      if !isShort, showsSection("cmd") { out.print(banner) }
+      if !isShort, isOutputSectionEnabled("cmd") { out.print(banner) }
       out.print(";; no servers could be reached")
       return out.post(.exit(9))
     }
@@ -102,31 +103,33 @@ struct Dig: NetProgram {
       for value in values { out.print(value) }
       return out.post(.exit(0))
     }
-    if showsSection("cmd") { out.print(banner) }
+    if isOutputSectionEnabled("cmd") { out.print(banner) }
     let name = question.wireName == "." ? "." : question.wireName + "."
-    if showsSection("comments") {
+    if isOutputSectionEnabled("comments") {
       let number = FNV.hash(name) & 0xFFFF
       out.print(";; Got answer:")
       out.print(";; ->>HEADER<<- opcode: QUERY, status: \(answer.rcode ?? "NOERROR"), id: \(number)")
       out.print(";; flags: qr rd ra; QUERY: 1, ANSWER: \(values.count), AUTHORITY: 0, ADDITIONAL: 0\n")
     }
-    if showsSection("question") {
-      if showsSection("comments") { out.print(";; QUESTION SECTION:") }
+    if isOutputSectionEnabled("question") {
+      if isOutputSectionEnabled("comments") { out.print(";; QUESTION SECTION:") }
       out.print(";" + Dig.padWithTabs(name, to: 31) + "IN\t\(question.typeName)\n")
     }
-    if showsSection("answer"), !values.isEmpty {
-      if showsSection("comments") { out.print(";; ANSWER SECTION:") }
+    if isOutputSectionEnabled("answer"), !values.isEmpty {
+      if isOutputSectionEnabled("comments") { out.print(";; ANSWER SECTION:") }
       for value in values { out.print(Dig.padWithTabs(name, to: 24) + "600\tIN\t\(question.typeName)\t\(value)") }
-      if showsSection("comments") { out.print("") }
+      if isOutputSectionEnabled("comments") { out.print("") }
     }
-    if showsSection("stats") { out.print(formatQueryStatistics(name, recordValues: values, server: server, at: now)) }
+    if isOutputSectionEnabled("stats") {
+      out.print(formatQueryStatistics(name, recordValues: values, server: server, at: now))
+    }
     out.post(.exit(0))
   }
 
   private func formatQueryStatistics(_ name: String, recordValues values: [String], server: String, at now: Instant)
     -> String
   {
-    let fields = Epoch.fixed.date(now).rfc1123Text(zone: "UTC").split { $0 == " " || $0 == "," }
+    let fields = VirtualTimeEpoch.fixed.date(at: now).rfc1123Text(zone: "UTC").split { $0 == " " || $0 == "," }
     let date = "\(fields[0]) \(fields[2]) \(fields[1]) \(fields[4]) UTC \(fields[3])"
     // The header, the question, and for each record a name pointer, ten fixed bytes and the value.
     let sizes = values.map { question.kind == .a ? 16 : 13 + $0.utf8.count }

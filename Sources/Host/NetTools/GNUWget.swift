@@ -9,7 +9,7 @@ import SimSockets
 /// **Differs from Docker:** dates count from 1 January 2026.
 ///
 /// Source: GNU Wget 1.21 `src/http.c`, `src/exits.c`.
-struct GNUWget: NetProgram {
+struct GNUWget: SimulatedNetworkProgram {
   private let options: WgetOptions
   private var urls: ArraySlice<String>
   private var url = WebURL("")
@@ -24,8 +24,8 @@ struct GNUWget: NetProgram {
   private var idleEndpoint: String?
   private var isUp = false
   private var isReused = false
-  private var reader = WebMessageReader(isAnswer: true)
-  private var head: WebMessage?
+  private var reader = HTTPMessageReader(isAnswer: true)
+  private var head: HTTPWireMessage?
   private var content: [UInt8] = []
   private var count = 0
   private var bodyStart = Instant.zero
@@ -46,7 +46,8 @@ struct GNUWget: NetProgram {
   var nextDeadline: Instant? { earliest(deadline, wake) }
 
   mutating func step(
-    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     switch event {
     case .started:
@@ -85,18 +86,19 @@ struct GNUWget: NetProgram {
     }
   }
 
-  private func logProgress(_ text: String, into out: inout Outbox<NetAction>) {
+  private func logProgress(_ text: String, into out: inout Outbox<NetworkProgramAction>) {
     if !options.isQuiet, !options.isBrief { out.post(.write(.error, Array(text.utf8))) }
   }
 
   private func formatTimestamp(at now: Instant) -> String {
-    String(Epoch.fixed.date(now).dateAndTime(separator: " ").prefix(19))
+    String(VirtualTimeEpoch.fixed.date(at: now).dateAndTime(separator: " ").prefix(19))
   }
 
   // MARK: Connecting
 
-  private mutating func startNextURL(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>)
-  {
+  private mutating func startNextURL(
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
+  ) {
     guard let text = urls.popFirst() else {
       if options.urls.count > 1, files > 0 {
         let speed = GNUWgetProgressMeter.formatSpeed(byteCount: total, in: totalTime)
@@ -124,7 +126,7 @@ struct GNUWget: NetProgram {
     requestCurrentURL(at: now, into: &out)
   }
 
-  private mutating func requestCurrentURL(at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func requestCurrentURL(at now: Instant, into out: inout Outbox<NetworkProgramAction>) {
     tries += 1
     logProgress(
       "--\(formatTimestamp(at: now))--  \(tries > 1 ? "(try:\(String(tries).leftPadded(to: 2)))  " : "")\(url.text)\n",
@@ -147,7 +149,8 @@ struct GNUWget: NetProgram {
   }
 
   private mutating func handleDNSAnswer(
-    _ answer: DNSLookupResult, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ answer: DNSLookupResult, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     guard case .addresses(let all) = answer, let first = all.first else {
       logProgress(
@@ -159,7 +162,9 @@ struct GNUWget: NetProgram {
     openConnection(to: first, at: now, into: &out)
   }
 
-  private mutating func openConnection(to address: IPv4Address, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func openConnection(
+    to address: IPv4Address, at now: Instant, into out: inout Outbox<NetworkProgramAction>
+  ) {
     let port = url.port ?? 80
     let isNamed = IPv4Address(typed: url.host) == nil
     logProgress("Connecting to \(isNamed ? "\(url.host) (\(url.host))|\(address)|" : url.host):\(port)... ", into: &out)
@@ -170,9 +175,9 @@ struct GNUWget: NetProgram {
     out.post(.dial(.outgoing(connection), to: SocketAddress(address, port)))
   }
 
-  private mutating func sendRequest(at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func sendRequest(at now: Instant, into out: inout Outbox<NetworkProgramAction>) {
     logProgress("HTTP request sent, awaiting response... ", into: &out)
-    reader = WebMessageReader(isAnswer: true, answersHead: options.isSpider)
+    reader = HTTPMessageReader(isAnswer: true, answersHead: options.isSpider)
     idleEndpoint = nil
     deadline = now + options.timeout
     out.post(.send(.outgoing(connection), options.requestBytes(for: url)))
@@ -181,12 +186,12 @@ struct GNUWget: NetProgram {
   // MARK: The response
 
   private mutating func handleResponseBytes(
-    _ bytes: [UInt8], in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ bytes: [UInt8], in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     deadline = now + options.timeout
     for part in reader.parseParts(bytes) {
       switch part {
-      case .head(let head): if !handleResponseHead(head, in: context, at: now, into: &out) { return }
+      case .head(let head): if !handleHeadAndShouldKeepReading(head, in: context, at: now, into: &out) { return }
       case .body(let bytes):
         // The body of an error or a redirect is discarded.
         guard (head?.status ?? 0) / 100 == 2 else { continue }
@@ -199,8 +204,9 @@ struct GNUWget: NetProgram {
   }
 
   /// Logs and stores the response headers. Returns false if the rest of the response should not be read.
-  private mutating func handleResponseHead(
-    _ head: WebMessage, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  private mutating func handleHeadAndShouldKeepReading(
+    _ head: HTTPWireMessage, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) -> Bool {
     let status = head.status ?? 0
     if status / 100 == 1 { return true }
@@ -224,7 +230,7 @@ struct GNUWget: NetProgram {
   }
 
   private mutating func finishResponse(
-    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     guard let head, let status = head.status else {
       return finishCurrentURL(exitCode: 4, in: context, at: now, into: &out)
@@ -276,7 +282,7 @@ struct GNUWget: NetProgram {
   }
 
   private mutating func handleConnectionClosed(
-    reason: String, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    reason: String, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     if idleEndpoint != nil {
       idleEndpoint = nil
@@ -302,7 +308,7 @@ struct GNUWget: NetProgram {
 
   /// Retries after a broken connection, waiting one second longer each time, until the tries are used up.
   private mutating func retryOrGiveUp(
-    reason: String?, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    reason: String?, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     deadline = nil
     let mayTry = options.tries == 0 || tries < options.tries
@@ -313,7 +319,7 @@ struct GNUWget: NetProgram {
   }
 
   private mutating func finishCurrentURL(
-    exitCode code: Int32, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    exitCode code: Int32, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     deadline = nil
     if code != 0 { self.code = self.code == 0 ? code : min(self.code, code) }

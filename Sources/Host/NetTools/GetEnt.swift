@@ -6,7 +6,7 @@ import SimSockets
 /// Keys are looked up in order. The first unknown key ends the program with exit code 2.
 ///
 /// Source: Alpine `main/musl/getent.c`; glibc `nss/getent.c`.
-struct GetEnt: NetProgram {
+struct GetEnt: SimulatedNetworkProgram {
   private let flavor: NetTool.Flavor
   private let database: String
   private var keys: ArraySlice<String>
@@ -39,10 +39,12 @@ struct GetEnt: NetProgram {
   var nextDeadline: Instant? { nil }
 
   mutating func step(
-    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     switch event {
-    case .started: if isWhole { printAllEntries(in: context, into: &out) } else { lookUpNextKey(in: context, into: &out) }
+    case .started:
+      if isWhole { printAllEntries(in: context, into: &out) } else { lookUpNextKey(in: context, into: &out) }
     case .resolved(let question, let answer): handleDNSAnswer(question, answer: answer, in: context, into: &out)
     case .signal(let signal): out.exitFromSignal(signal)
     case .due, .input, .inputEnded, .connected, .failed, .accepted, .received, .finished, .reset, .echoed, .answered:
@@ -50,7 +52,7 @@ struct GetEnt: NetProgram {
     }
   }
 
-  private mutating func lookUpNextKey(in context: ProgramEnvironment, into out: inout Outbox<NetAction>) {
+  private mutating func lookUpNextKey(in context: ProgramEnvironment, into out: inout Outbox<NetworkProgramAction>) {
     while let key = keys.popFirst() {
       if database.includes("hosts") {
         let address = IPv4Address(typed: key)
@@ -68,7 +70,8 @@ struct GetEnt: NetProgram {
   }
 
   private mutating func handleDNSAnswer(
-    _ query: DNSLookup, answer: DNSLookupResult, in context: ProgramEnvironment, into out: inout Outbox<NetAction>
+    _ query: DNSLookup, answer: DNSLookupResult, in context: ProgramEnvironment,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     guard let first = answer.values.first else { return out.post(.exit(2)) }
     if query.kind == .pointer {
@@ -89,12 +92,12 @@ struct GetEnt: NetProgram {
     lookUpNextKey(in: context, into: &out)
   }
 
-  private func printHost(address: String, name: String, into out: inout Outbox<NetAction>) {
+  private func printHost(address: String, name: String, into out: inout Outbox<NetworkProgramAction>) {
     // musl counts a host's name among its aliases.
     out.print(flavor == .busybox ? "\(address.padded(to: 16))  \(name)  \(name)" : "\(address.padded(to: 15)) \(name)")
   }
 
-  private func printAllEntries(in context: ProgramEnvironment, into out: inout Outbox<NetAction>) {
+  private func printAllEntries(in context: ProgramEnvironment, into out: inout Outbox<NetworkProgramAction>) {
     for line in readDatabaseLines(in: context) {
       let fields = line.split { $0 == " " || $0 == "\t" }.map(String.init)
       if !database.includes("hosts") {

@@ -9,7 +9,7 @@ import SimSockets
 /// **Differs from Docker:** the lab's resolver answers, whichever server is named.
 ///
 /// Source: busybox `networking/nslookup.c`; bind9 `bin/dig/nslookup.c`.
-struct NSLookup: NetProgram {
+struct NSLookup: SimulatedNetworkProgram {
   private let flavor: NetTool.Flavor
   private let name: String
   private let server: String?
@@ -28,24 +28,25 @@ struct NSLookup: NetProgram {
       if parts.count == 2, ["type", "query", "querytype", "q", "t"].contains(parts[0]) {
         type = parts[1].uppercased()
       } else if flavor == .busybox, parts.first != "debug" {
-        throw BusyboxUsage.usageError(for: "nslookup", optionError: .unknown(String(word.dropFirst())))
+        throw BusyboxUsageMessages.usageError(for: "nslookup", optionError: .unknown(String(word.dropFirst())))
       }
     }
     guard let name = operands.first, operands.count < 3 else {
       // BIND's nslookup would read names from standard input.
-      throw flavor == .busybox ? BusyboxUsage.usageError(for: "nslookup") : ToolUsageError("", code: 0)
+      throw flavor == .busybox ? BusyboxUsageMessages.usageError(for: "nslookup") : ToolUsageError("", code: 0)
     }
     self.flavor = flavor
     self.name = name
     server = operands.count > 1 ? operands[1] : nil
-    questions = DNSLookup.recordTypes(for: name, type: type).map { DNSLookup(name, $0) }
+    questions = DNSLookup.recordTypesToQuery(for: name, type: type).map { DNSLookup(name, $0) }
     answers = Array(repeating: nil, count: questions.count)
   }
 
   var nextDeadline: Instant? { nil }
 
   mutating func step(
-    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     switch event {
     case .started: for question in questions { out.post(.resolve(question)) }
@@ -61,7 +62,7 @@ struct NSLookup: NetProgram {
   }
 
   private func printAnswers(
-    _ answers: [DNSLookupResult], in context: ProgramEnvironment, into out: inout Outbox<NetAction>
+    _ answers: [DNSLookupResult], in context: ProgramEnvironment, into out: inout Outbox<NetworkProgramAction>
   ) {
     let server = self.server ?? "\(context.nameserver)"
     if flavor == .debian { return printAnswersLikeBind(answers, server: server, into: &out) }
@@ -82,7 +83,9 @@ struct NSLookup: NetProgram {
     out.post(.exit(answers.contains { $0.rcode != nil } ? 1 : 0))
   }
 
-  private func printAnswersLikeBind(_ answers: [DNSLookupResult], server: String, into out: inout Outbox<NetAction>) {
+  private func printAnswersLikeBind(
+    _ answers: [DNSLookupResult], server: String, into out: inout Outbox<NetworkProgramAction>
+  ) {
     let first = answers[0]
     if first == .timedOut {
       for _ in 0..<3 { out.print(";; communications error to \(server)#53: timed out") }
@@ -98,7 +101,8 @@ struct NSLookup: NetProgram {
     }
     let lines = zip(questions, answers).flatMap { $1.formatRecords(for: $0, nameSuffix: ".") }
     if !isPointer { out.print("Non-authoritative answer:") }
-    out.write((lines.isEmpty ? ["*** Can't find \(name): No answer"] : lines).map { $0 + "\n" }.joined() + "\n")
+    out.writeStandardOutput(
+      (lines.isEmpty ? ["*** Can't find \(name): No answer"] : lines).map { $0 + "\n" }.joined() + "\n")
     // This line is printed for every query type except A and AAAA.
     if questions[0].kind != .a, questions[0].kind != .aaaa { out.print("Authoritative answers can be found from:\n") }
     out.post(.exit(0))

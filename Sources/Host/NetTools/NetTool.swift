@@ -25,7 +25,7 @@ public enum NetTool {
   /// whether standard output is a terminal.
   public static func makeProgram(
     for arguments: [String], flavor: Flavor, isTerminal: Bool, curlVersion: String = defaultCurlVersion
-  ) -> (any NetProgram)? {
+  ) -> (any SimulatedNetworkProgram)? {
     guard let name = arguments.first?.split(separator: "/").last else { return nil }
     let arguments = arguments.dropFirst()
     do throws(ToolUsageError) {
@@ -63,12 +63,13 @@ struct ToolUsageError: Error {
 }
 
 /// A program that only prints a usage error and exits.
-struct UsageErrorProgram: NetProgram {
+struct UsageErrorProgram: SimulatedNetworkProgram {
   let refusal: ToolUsageError
   var nextDeadline: Instant? { nil }
 
   mutating func step(
-    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     guard event == .started else { return }
     if !refusal.text.isEmpty { out.writeError(refusal.text) }

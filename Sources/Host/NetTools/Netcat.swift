@@ -8,7 +8,7 @@ import SimSockets
 /// the idle timeout.
 ///
 /// Source: busybox `networking/nc_bloaty.c`; Debian `netcat-openbsd`.
-struct Netcat: NetProgram {
+struct Netcat: SimulatedNetworkProgram {
   private let flavor: NetTool.Flavor
   private let host: String
   private let ports: [UInt16]
@@ -34,26 +34,27 @@ struct Netcat: NetProgram {
 
   /// Creates the `nc` program for these arguments: a client, or with `-l` a listener.
   static func makeProgram(_ arguments: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError)
-    -> any NetProgram
+    -> any SimulatedNetworkProgram
   {
-    let options: ToolOptions
-    do throws(ToolOptions.ParseError) {
-      options = try ToolOptions(
+    let options: ParsedToolArguments
+    do throws(ParsedToolArguments.ParseError) {
+      options = try ParsedToolArguments(
         arguments, short: flavor == .busybox ? "nuvzlkw:i:p:s:o:" : "46CDdFhklNnrStUuvZzI:i:M:m:O:p:q:s:T:V:W:w:X:x:")
     } catch {
       throw flavor == .busybox
-        ? BusyboxUsage.usageError(for: "nc", optionError: error) : ToolUsageError("nc: \(error.text)\n\(Netcat.usage)")
+        ? BusyboxUsageMessages.usageError(for: "nc", optionError: error)
+        : ToolUsageError("nc: \(error.text)\n\(Netcat.usage)")
     }
     return options.has("l")
       ? try NetcatListener(options, flavor: flavor) : try Netcat(options, flavor: flavor)
   }
 
-  private init(_ options: ToolOptions, flavor: NetTool.Flavor) throws(ToolUsageError) {
+  private init(_ options: ParsedToolArguments, flavor: NetTool.Flavor) throws(ToolUsageError) {
     guard let host = options.operands.first else {
-      throw flavor == .busybox ? BusyboxUsage.usageError(for: "nc") : ToolUsageError(Netcat.usage)
+      throw flavor == .busybox ? BusyboxUsageMessages.usageError(for: "nc") : ToolUsageError(Netcat.usage)
     }
     guard options.operands.count > 1 else {
-      throw flavor == .busybox ? BusyboxUsage.usageError(for: "nc") : ToolUsageError("nc: missing port number")
+      throw flavor == .busybox ? BusyboxUsageMessages.usageError(for: "nc") : ToolUsageError("nc: missing port number")
     }
     let text = options.operands[1]
     let ends = text.split(separator: "-", omittingEmptySubsequences: false).compactMap { UInt16($0) }
@@ -86,7 +87,8 @@ struct Netcat: NetProgram {
   var nextDeadline: Instant? { deadline }
 
   mutating func step(
-    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     switch event {
     case .started:
@@ -133,14 +135,14 @@ struct Netcat: NetProgram {
     }
   }
 
-  private mutating func openConnection(at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func openConnection(at now: Instant, into out: inout Outbox<NetworkProgramAction>) {
     guard let address else { return }
     deadline = timeout.map { now + $0 }
     out.post(.dial(.outgoing(index), to: SocketAddress(address, ports[index]), over: transport))
   }
 
   private mutating func handleConnected(
-    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     if isScan, transport == .udp {
       // A UDP port can only be tested by sending to it.
@@ -152,7 +154,7 @@ struct Netcat: NetProgram {
   }
 
   private mutating func handlePortOpen(
-    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     hasSucceeded = true
     if verbosity > 0, let address {
@@ -165,7 +167,7 @@ struct Netcat: NetProgram {
     }
     if isScan {
       out.post(.close(.outgoing(index)))
-      return tryNextPort(at: now, into: &out)
+      return tryNextPortOrExit(at: now, into: &out)
     }
     isUp = true
     if !early.isEmpty { out.post(.send(.outgoing(index), early)) }
@@ -174,7 +176,9 @@ struct Netcat: NetProgram {
     if isInputOver { handleEndOfInput(into: &out) }
   }
 
-  private mutating func handleConnectFailure(_ reason: String, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func handleConnectFailure(
+    _ reason: String, at now: Instant, into out: inout Outbox<NetworkProgramAction>
+  ) {
     let isRefusal = reason == ToolErrorMessages.connectFailureMessage(.refused, flavor: flavor)
     switch flavor {
     case .busybox:
@@ -186,18 +190,18 @@ struct Netcat: NetProgram {
         out.writeError("nc: connect to \(hostText) port \(ports[index]) (\(transport.name)) failed: \(reason)")
       }
     }
-    tryNextPort(at: now, into: &out)
+    tryNextPortOrExit(at: now, into: &out)
   }
 
   /// Tries the next port of the range, or exits if none is left.
-  private mutating func tryNextPort(at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func tryNextPortOrExit(at now: Instant, into out: inout Outbox<NetworkProgramAction>) {
     index += 1
     if index < ports.count { return openConnection(at: now, into: &out) }
     out.post(.exit(hasSucceeded ? 0 : 1))
   }
 
   private mutating func handleTimeout(
-    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     deadline = nil
     if isUp {
@@ -215,14 +219,14 @@ struct Netcat: NetProgram {
       out.writeError(
         "nc: connect to \(hostText) port \(ports[index]) (\(transport.name)) timed out: Operation now in progress")
     }
-    tryNextPort(at: now, into: &out)
+    tryNextPortOrExit(at: now, into: &out)
   }
 
   // MARK: Relaying data
 
   private mutating func resetIdleTimer(from now: Instant) { deadline = timeout.map { now + $0 } }
 
-  private mutating func handleInput(_ bytes: [UInt8], at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func handleInput(_ bytes: [UInt8], at now: Instant, into out: inout Outbox<NetworkProgramAction>) {
     if isScan || isPeerOver { return }
     if isUp {
       out.post(.send(.outgoing(index), bytes))
@@ -232,12 +236,12 @@ struct Netcat: NetProgram {
     }
   }
 
-  private mutating func handleEndOfInput(into out: inout Outbox<NetAction>) {
+  private mutating func handleEndOfInput(into out: inout Outbox<NetworkProgramAction>) {
     if halfClosesAtEOF, !isPeerOver { out.post(.finish(.outgoing(index))) }
     exitIfFinished(into: &out)
   }
 
-  private func exitIfFinished(into out: inout Outbox<NetAction>) {
+  private func exitIfFinished(into out: inout Outbox<NetworkProgramAction>) {
     if isPeerOver, isInputOver || flavor == .debian { out.post(.exit(0)) }
   }
 

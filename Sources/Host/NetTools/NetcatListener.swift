@@ -7,7 +7,7 @@ import SimSockets
 /// have closed, OpenBSD's when the peer has.
 ///
 /// Source: busybox `networking/nc_bloaty.c`; Debian `netcat-openbsd`.
-struct NetcatListener: NetProgram {
+struct NetcatListener: SimulatedNetworkProgram {
   private let flavor: NetTool.Flavor
   let openPort: ListeningPort?
   private let isLasting: Bool
@@ -31,7 +31,7 @@ struct NetcatListener: NetProgram {
   /// simulation always uses this one.
   private static let ephemeralPort: UInt16 = 40_961
 
-  init(_ options: ToolOptions, flavor: NetTool.Flavor) throws(ToolUsageError) {
+  init(_ options: ParsedToolArguments, flavor: NetTool.Flavor) throws(ToolUsageError) {
     self.flavor = flavor
     let text = options["p"] ?? (flavor == .debian ? options.operands.last : nil)
     if text == nil, flavor == .debian { throw ToolUsageError("nc: missing port with option -l") }
@@ -48,7 +48,8 @@ struct NetcatListener: NetProgram {
   var nextDeadline: Instant? { nil }
 
   mutating func step(
-    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     switch event {
     case .started:
@@ -57,7 +58,7 @@ struct NetcatListener: NetProgram {
       }
     case .accepted(let socket, _, let address):
       peers.append(ConnectedClient(socket: socket, address: address))
-      if peers.count == 1 { serveNextClient(into: &out) }
+      if peers.count == 1 { serveNextWaitingClient(into: &out) }
     case .received(let socket, let bytes):
       if peers.first?.socket == socket { return out.post(.write(.output, bytes)) }
       updateClient(on: socket) { $0.unread += bytes }
@@ -79,7 +80,7 @@ struct NetcatListener: NetProgram {
   }
 
   /// Starts serving the first waiting client.
-  private mutating func serveNextClient(into out: inout Outbox<NetAction>) {
+  private mutating func serveNextWaitingClient(into out: inout Outbox<NetworkProgramAction>) {
     guard let peer = peers.first else { return }
     if isVerbose {
       let ip = peer.address.ip
@@ -95,11 +96,11 @@ struct NetcatListener: NetProgram {
     closeClientIfFinished(into: &out)
   }
 
-  private mutating func closeClientIfFinished(into out: inout Outbox<NetAction>) {
+  private mutating func closeClientIfFinished(into out: inout Outbox<NetworkProgramAction>) {
     guard let peer = peers.first, peer.isOver, isInputOver || flavor == .debian else { return }
     out.post(.close(peer.socket))
     if !isLasting { return out.post(.exit(0)) }
     peers.removeFirst()
-    serveNextClient(into: &out)
+    serveNextWaitingClient(into: &out)
   }
 }

@@ -9,7 +9,7 @@ import SimSockets
 /// **Differs from Docker:** the TTL of a reply is always 64.
 ///
 /// Source: busybox `networking/ping.c`; iputils `ping/ping_common.c`.
-struct Ping: NetProgram {
+struct Ping: SimulatedNetworkProgram {
   private let flavor: NetTool.Flavor
   private let host: String
   private let count: Int?
@@ -34,15 +34,15 @@ struct Ping: NetProgram {
   private var heldLines: [String] = []
 
   init(_ arguments: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
-    let options: ToolOptions
-    do throws(ToolOptions.ParseError) {
-      options = try ToolOptions(arguments, short: "qvAc:s:t:w:W:I:np:i:46DOf")
+    let options: ParsedToolArguments
+    do throws(ParsedToolArguments.ParseError) {
+      options = try ParsedToolArguments(arguments, short: "qvAc:s:t:w:W:I:np:i:46DOf")
     } catch {
-      if flavor == .busybox { throw BusyboxUsage.usageError(for: "ping", optionError: error) }
+      if flavor == .busybox { throw BusyboxUsageMessages.usageError(for: "ping", optionError: error) }
       throw ToolUsageError("ping: \(error.text)", code: 2)
     }
     guard let host = options.operands.first, options.operands.count == 1 || flavor == .debian else {
-      if flavor == .busybox { throw BusyboxUsage.usageError(for: "ping") }
+      if flavor == .busybox { throw BusyboxUsageMessages.usageError(for: "ping") }
       throw ToolUsageError("ping: usage error: Destination address required")
     }
     self.flavor = flavor
@@ -65,7 +65,8 @@ struct Ping: NetProgram {
   var nextDeadline: Instant? { earliest(earliest(nextPing, replyDeadline), flavor == .debian ? deadline : nil) }
 
   mutating func step(
-    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     switch event {
     case .started:
@@ -93,7 +94,8 @@ struct Ping: NetProgram {
   }
 
   private mutating func startPinging(
-    _ address: IPv4Address, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ address: IPv4Address, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     self.address = address
     switch flavor {
@@ -110,7 +112,7 @@ struct Ping: NetProgram {
   }
 
   /// Sends the next echo request if it is due, or exits if a deadline has passed.
-  private mutating func sendNextPingOrExit(at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func sendNextPingOrExit(at now: Instant, into out: inout Outbox<NetworkProgramAction>) {
     guard let address else { return }
     if let deadline, deadline <= now { return printStatisticsAndExit(into: &out) }
     if let limit = replyDeadline, limit <= now { return printStatisticsAndExit(into: &out) }
@@ -131,7 +133,7 @@ struct Ping: NetProgram {
   private mutating func handleReply(
     sequenceNumber number: Int, from: IPv4Address, roundTripTime: Duration, isTTLExpired isExpired: Bool,
     at now: Instant,
-    into out: inout Outbox<NetAction>
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     if isExpired {
       // busybox ignores ICMP time-exceeded messages.
@@ -146,7 +148,7 @@ struct Ping: NetProgram {
   }
 
   private mutating func printReply(
-    sequenceNumber number: Int, from: IPv4Address, roundTripTime: Duration, into out: inout Outbox<NetAction>
+    sequenceNumber number: Int, from: IPv4Address, roundTripTime: Duration, into out: inout Outbox<NetworkProgramAction>
   ) {
     // The timestamp is in the payload, so a time is printed only if the payload is large enough.
     if flavor == .busybox {
@@ -165,14 +167,14 @@ struct Ping: NetProgram {
 
   /// Stores the responder's host name from the reverse lookup and prints the buffered reply lines.
   private mutating func handleReverseLookup(
-    _ answer: DNSLookupResult, at now: Instant, into out: inout Outbox<NetAction>
+    _ answer: DNSLookupResult, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     if case .names(let names) = answer, let first = names.first { peer = first }
     printBufferedLines(into: &out)
     if let count, account.received + account.errors >= count { printStatisticsAndExit(into: &out) }
   }
 
-  private mutating func printBufferedLines(into out: inout Outbox<NetAction>) {
+  private mutating func printBufferedLines(into out: inout Outbox<NetworkProgramAction>) {
     guard let address else { return }
     let peer = self.peer ?? "\(address)"
     for line in heldLines { out.print("\(size + 8) bytes from \(peer) (\(address)): \(line)") }
@@ -180,9 +182,9 @@ struct Ping: NetProgram {
     heldLines = []
   }
 
-  private mutating func printStatisticsAndExit(into out: inout Outbox<NetAction>) {
+  private mutating func printStatisticsAndExit(into out: inout Outbox<NetworkProgramAction>) {
     if !heldLines.isEmpty { printBufferedLines(into: &out) }
-    out.write(
+    out.writeStandardOutput(
       account.formatSummary(of: host, flavor: flavor, includesRoundTripTimes: size >= (flavor == .busybox ? 4 : 16)))
     let isShort = deadline != nil && account.received < count ?? 0
     out.post(.exit(account.received == 0 || isShort ? 1 : 0))
@@ -191,7 +193,7 @@ struct Ping: NetProgram {
 
 extension Ping {
   private static func parseNumericOptions(
-    _ options: ToolOptions, flavor: NetTool.Flavor
+    _ options: ParsedToolArguments, flavor: NetTool.Flavor
   ) throws(ToolUsageError) -> (count: Int?, size: Int?, hops: Int?) {
     func parseIntegerOption(_ name: String) throws(ToolUsageError) -> Int? {
       guard let text = options[name] else { return nil }

@@ -9,10 +9,10 @@ import SimSockets
 /// **Differs from Docker:** there is no line editing, and there are no hints.
 ///
 /// Source: Redis `src/redis-cli.c`.
-struct RedisCLI: NetProgram {
+struct RedisCLI: SimulatedNetworkProgram {
   private let host: String
   private let port: UInt16
-  private let options: ToolOptions
+  private let options: ParsedToolArguments
   private let isInteractive: Bool
   private let isShown: Bool
   private let isTerminal: Bool
@@ -38,8 +38,8 @@ struct RedisCLI: NetProgram {
   private var wakeTime: Instant?
 
   init(_ arguments: ArraySlice<String>, isTerminal: Bool) throws(ToolUsageError) {
-    do throws(ToolOptions.ParseError) {
-      options = try ToolOptions(
+    do throws(ParsedToolArguments.ParseError) {
+      options = try ParsedToolArguments(
         arguments, short: "h:p:a:n:r:i:u:s:d:D:xXc23e",
         long: [
           "raw": "raw", "no-raw": "no-raw", "user": "user:", "pass": "a:", "no-auth-warning": "no-auth-warning",
@@ -69,7 +69,8 @@ struct RedisCLI: NetProgram {
   var nextDeadline: Instant? { wakeTime }
 
   mutating func step(
-    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     switch event {
     case .started:
@@ -77,7 +78,7 @@ struct RedisCLI: NetProgram {
         out.writeError(
           "Warning: Using a password with '-a' or '-u' option on the command line interface may not be safe.")
       }
-      queueHandshake(in: context)
+      queueAuthAndSelectCommands(in: context)
       if !options.has("x") || isInteractive { connect(into: &out) }
     case .resolved(_, let answer):
       if case .addresses(let all) = answer, let first = all.first {
@@ -106,7 +107,7 @@ struct RedisCLI: NetProgram {
 
   // MARK: The connection
 
-  private mutating func queueHandshake(in context: ProgramEnvironment) {
+  private mutating func queueAuthAndSelectCommands(in context: ProgramEnvironment) {
     var first: [[String]] = []
     if let password = options["a"] ?? context.environmentVariable("REDISCLI_AUTH") {
       first.append(["AUTH"] + (options["user"].map { [$0] } ?? []) + [password])
@@ -119,7 +120,7 @@ struct RedisCLI: NetProgram {
     queue = first.map { $0.map { Array($0.utf8) } } + queue
   }
 
-  private mutating func connect(into out: inout Outbox<NetAction>) {
+  private mutating func connect(into out: inout Outbox<NetworkProgramAction>) {
     isGone = false
     if let address = address ?? IPv4Address(typed: host) {
       out.post(.dial(.outgoing(connection), to: SocketAddress(address, port)))
@@ -128,7 +129,7 @@ struct RedisCLI: NetProgram {
     }
   }
 
-  private mutating func handleConnectFailure(_ reason: String, into out: inout Outbox<NetAction>) {
+  private mutating func handleConnectFailure(_ reason: String, into out: inout Outbox<NetworkProgramAction>) {
     out.writeError("Could not connect to Redis at \(host):\(port): \(reason)")
     if !isInteractive { return out.post(.exit(1)) }
     // In interactive mode, the next line triggers a new connection attempt.
@@ -138,7 +139,7 @@ struct RedisCLI: NetProgram {
     if isInputOver { out.post(.exit(0)) } else { printPrompt(into: &out) }
   }
 
-  private mutating func handleDisconnect(into out: inout Outbox<NetAction>) {
+  private mutating func handleDisconnect(into out: inout Outbox<NetworkProgramAction>) {
     isUp = false
     isGone = true
     connection += 1
@@ -155,7 +156,7 @@ struct RedisCLI: NetProgram {
 
   // MARK: Commands and replies
 
-  private mutating func sendNextCommand(into out: inout Outbox<NetAction>) {
+  private mutating func sendNextCommand(into out: inout Outbox<NetworkProgramAction>) {
     guard isUp, !isWaiting, !isListening else { return }
     guard let arguments = queue.first else {
       if !isInteractive || isInputOver { out.post(.exit(0)) }
@@ -170,7 +171,7 @@ struct RedisCLI: NetProgram {
     out.post(.send(.outgoing(connection), RedisReply.bulkArray(arguments).bytes))
   }
 
-  private mutating func handleReplies(_ bytes: [UInt8], at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func handleReplies(_ bytes: [UInt8], at now: Instant, into out: inout Outbox<NetworkProgramAction>) {
     do throws(RedisProtocolError) {
       for reply in try reader.parse(bytes) {
         isWaiting = false
@@ -178,7 +179,7 @@ struct RedisCLI: NetProgram {
           greetings -= 1
           if case .error(let text) = reply { out.writeError("AUTH failed: \(text)") }
         } else if isShown {
-          out.write(reply.formatted())
+          out.writeStandardOutput(reply.formatted())
         } else {
           out.post(.write(.output, reply.raw + [10]))
         }
@@ -198,12 +199,12 @@ struct RedisCLI: NetProgram {
 
   // MARK: Standard input
 
-  private func printPrompt(into out: inout Outbox<NetAction>) {
+  private func printPrompt(into out: inout Outbox<NetworkProgramAction>) {
     guard isInteractive, isTerminal, !isInputOver else { return }
-    out.write(isGone ? "not connected> " : "\(host):\(port)\(database == 0 ? "" : "[\(database)]")> ")
+    out.writeStandardOutput(isGone ? "not connected> " : "\(host):\(port)\(database == 0 ? "" : "[\(database)]")> ")
   }
 
-  private mutating func handleInput(_ bytes: [UInt8], into out: inout Outbox<NetAction>) {
+  private mutating func handleInput(_ bytes: [UInt8], into out: inout Outbox<NetworkProgramAction>) {
     line += bytes
     while isInteractive, let end = line.firstIndex(where: { $0 == 10 || $0 == 13 }) {
       let arguments = RedisArgumentSplitter.split(line[..<end])
@@ -213,7 +214,7 @@ struct RedisCLI: NetProgram {
   }
 
   /// Queues the Redis command of one input line, or quits. `arguments` is nil if the line has an unclosed quote.
-  private mutating func handleCommandLine(_ arguments: [[UInt8]]?, into out: inout Outbox<NetAction>) {
+  private mutating func handleCommandLine(_ arguments: [[UInt8]]?, into out: inout Outbox<NetworkProgramAction>) {
     guard let arguments else {
       out.print("Invalid argument(s)")
       return printPrompt(into: &out)
@@ -229,7 +230,7 @@ struct RedisCLI: NetProgram {
     if isGone { connect(into: &out) } else { sendNextCommand(into: &out) }
   }
 
-  private mutating func handleEndOfInput(into out: inout Outbox<NetAction>) {
+  private mutating func handleEndOfInput(into out: inout Outbox<NetworkProgramAction>) {
     if isInputOver { return }
     if !isInteractive {
       // With -x, the last argument is read from standard input.

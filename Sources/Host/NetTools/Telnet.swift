@@ -6,7 +6,7 @@ import SimSockets
 /// **Differs from Docker:** there is no Telnet option negotiation.
 ///
 /// Source: busybox `networking/telnet.c`; GNU inetutils `telnet/commands.c`.
-struct Telnet: NetProgram {
+struct Telnet: SimulatedNetworkProgram {
   private let flavor: NetTool.Flavor
   private let host: String
   private let port: UInt16
@@ -17,15 +17,16 @@ struct Telnet: NetProgram {
   private var isInputOver = false
 
   init(_ arguments: ArraySlice<String>, flavor: NetTool.Flavor, isTerminal: Bool) throws(ToolUsageError) {
-    let options: ToolOptions
-    do throws(ToolOptions.ParseError) {
-      options = try ToolOptions(arguments, short: flavor == .busybox ? "al:" : "468acdEe:FfKkLl:n:rS:X:x")
+    let options: ParsedToolArguments
+    do throws(ParsedToolArguments.ParseError) {
+      options = try ParsedToolArguments(arguments, short: flavor == .busybox ? "al:" : "468acdEe:FfKkLl:n:rS:X:x")
     } catch {
       throw flavor == .busybox
-        ? BusyboxUsage.usageError(for: "telnet", optionError: error) : ToolUsageError("telnet: \(error.text)", code: 64)
+        ? BusyboxUsageMessages.usageError(for: "telnet", optionError: error)
+        : ToolUsageError("telnet: \(error.text)", code: 64)
     }
     guard let host = options.operands.first else {
-      throw flavor == .busybox ? BusyboxUsage.usageError(for: "telnet") : ToolUsageError("telnet> ", code: 0)
+      throw flavor == .busybox ? BusyboxUsageMessages.usageError(for: "telnet") : ToolUsageError("telnet> ", code: 0)
     }
     let text = options.operands.count > 1 ? options.operands[1] : "23"
     guard let port = UInt16(text) else {
@@ -43,7 +44,8 @@ struct Telnet: NetProgram {
   var nextDeadline: Instant? { nil }
 
   mutating func step(
-    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     switch event {
     case .started:
@@ -78,7 +80,8 @@ struct Telnet: NetProgram {
       out.post(.exit(1))
     case .received(_, let bytes): out.post(.write(.output, bytes))
     case .finished, .reset:
-      out.write(flavor == .busybox ? "Connection closed by foreign host\r\n" : "Connection closed by foreign host.\n")
+      out.writeStandardOutput(
+        flavor == .busybox ? "Connection closed by foreign host\r\n" : "Connection closed by foreign host.\n")
       flushAndExit(code: flavor == .busybox ? 1 : 0, into: &out)
     case .input(let bytes): if isUp { sendInput(bytes, into: &out) } else { early += bytes }
     case .inputEnded:
@@ -89,19 +92,19 @@ struct Telnet: NetProgram {
     }
   }
 
-  private mutating func openConnection(to address: IPv4Address, into out: inout Outbox<NetAction>) {
+  private mutating func openConnection(to address: IPv4Address, into out: inout Outbox<NetworkProgramAction>) {
     self.address = address
     if flavor == .debian { out.print("Trying \(address)...") }
     out.post(.dial(.outgoing(0), to: SocketAddress(address, port)))
   }
 
   /// Sends input, with each line ending as CR LF. Source: RFC 1123, 3.3.1.
-  private func sendInput(_ bytes: [UInt8], into out: inout Outbox<NetAction>) {
+  private func sendInput(_ bytes: [UInt8], into out: inout Outbox<NetworkProgramAction>) {
     if bytes.isEmpty { return }
     out.post(.send(.outgoing(0), bytes.flatMap { $0 == 10 || $0 == 13 ? [13, 10] : [$0] }))
   }
 
-  private func flushAndExit(code: Int32, into out: inout Outbox<NetAction>) {
+  private func flushAndExit(code: Int32, into out: inout Outbox<NetworkProgramAction>) {
     // Without a terminal, busybox's first line stays buffered until exit.
     if flavor == .busybox, !isTerminal { out.print("Connected to \(host)") }
     out.post(.exit(code))

@@ -3,11 +3,11 @@ import SimSockets
 
 // Argument parsing and output helpers that all network tools share.
 
-extension Outbox<NetAction> {
+extension Outbox<NetworkProgramAction> {
   /// Writes text to standard output, without adding a newline.
-  mutating func write(_ text: String) { if !text.isEmpty { post(.write(.output, Array(text.utf8))) } }
+  mutating func writeStandardOutput(_ text: String) { if !text.isEmpty { post(.write(.output, Array(text.utf8))) } }
   /// Writes a line on standard output.
-  mutating func print(_ line: String) { write(line + "\n") }
+  mutating func print(_ line: String) { writeStandardOutput(line + "\n") }
   /// Writes a line on standard error.
   mutating func writeError(_ line: String) { post(.write(.error, Array((line + "\n").utf8))) }
   /// Posts an action that exits the program with code 128 plus the signal number, which is how a shell reports that a

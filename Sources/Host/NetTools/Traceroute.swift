@@ -7,7 +7,7 @@ import SimSockets
 /// its probes are answered or timed out. The trace ends at the hop where the host itself answers.
 ///
 /// Source: busybox `networking/traceroute.c`; Debian `traceroute`.
-struct Traceroute: NetProgram {
+struct Traceroute: SimulatedNetworkProgram {
   private struct Probe {
     var sent: Instant
     var answer: (from: IPv4Address, after: Duration, isExpired: Bool)?
@@ -31,17 +31,17 @@ struct Traceroute: NetProgram {
   private var isAsking = false
 
   init(_ arguments: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
-    let options: ToolOptions
-    do throws(ToolOptions.ParseError) {
-      options = try ToolOptions(arguments, short: "46FIlnrvdTUf:m:q:p:t:w:s:i:z:N:")
+    let options: ParsedToolArguments
+    do throws(ParsedToolArguments.ParseError) {
+      options = try ParsedToolArguments(arguments, short: "46FIlnrvdTUf:m:q:p:t:w:s:i:z:N:")
     } catch {
       throw flavor == .busybox
-        ? BusyboxUsage.usageError(for: "traceroute", optionError: error)
+        ? BusyboxUsageMessages.usageError(for: "traceroute", optionError: error)
         : ToolUsageError("traceroute: \(error.text)", code: 2)
     }
     guard let host = options.operands.first else {
       throw flavor == .busybox
-        ? BusyboxUsage.usageError(for: "traceroute")
+        ? BusyboxUsageMessages.usageError(for: "traceroute")
         : ToolUsageError("Usage:\n  traceroute [ options ] host [ packetlen ]", code: 0)
     }
     func parseIntegerOption(_ name: String, defaultValue: Int, range: ClosedRange<Int>) throws(ToolUsageError) -> Int {
@@ -66,7 +66,8 @@ struct Traceroute: NetProgram {
   var nextDeadline: Instant? { probes.first { !$0.isOver }.map { $0.sent + timeout } }
 
   mutating func step(
-    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     switch event {
     case .started:
@@ -102,13 +103,13 @@ struct Traceroute: NetProgram {
     printHopsAndSendProbes(at: now, into: &out)
   }
 
-  private mutating func startTrace(to address: IPv4Address, into out: inout Outbox<NetAction>) {
+  private mutating func startTrace(to address: IPv4Address, into out: inout Outbox<NetworkProgramAction>) {
     self.address = address
     out.print("traceroute to \(host) (\(address)), \(hops) hops max, \(flavor == .busybox ? 46 : 60) byte packets")
   }
 
   /// Prints the hops whose probes have all finished, then sends more probes, up to the limit on probes in flight.
-  private mutating func printHopsAndSendProbes(at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func printHopsAndSendProbes(at now: Instant, into out: inout Outbox<NetworkProgramAction>) {
     guard let address else { return }
     while probes.count >= (printedHopCount + 1) * probesPerHop {
       let hop = probes[(printedHopCount * probesPerHop)..<((printedHopCount + 1) * probesPerHop)]

@@ -55,22 +55,24 @@ struct WgetOptions {
   // MARK: Parsing
 
   private static func parseArguments(_ arguments: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError)
-    -> ToolOptions
+    -> ParsedToolArguments
   {
     let usage = "\nUsage: wget [OPTION]... [URL]...\n\nTry `wget --help' for more options."
-    let options: ToolOptions
-    do throws(ToolOptions.ParseError) {
+    let options: ParsedToolArguments
+    do throws(ParsedToolArguments.ParseError) {
       options =
         flavor == .busybox
-        ? try ToolOptions(arguments, short: "cqSO:o:P:Y:U:T:t:n:", long: busyboxNames)
-        : try ToolOptions(arguments, short: "46cqvSO:o:P:U:T:t:n:e:a:i:w:Nbdkrpxl:HLmKEA:R:D:I:X:B:Q:", long: gnuNames)
+        ? try ParsedToolArguments(arguments, short: "cqSO:o:P:Y:U:T:t:n:", long: busyboxNames)
+        : try ParsedToolArguments(
+          arguments, short: "46cqvSO:o:P:U:T:t:n:e:a:i:w:Nbdkrpxl:HLmKEA:R:D:I:X:B:Q:", long: gnuNames)
     } catch {
       throw flavor == .busybox
-        ? BusyboxUsage.usageError(for: "wget", optionError: error)
+        ? BusyboxUsageMessages.usageError(for: "wget", optionError: error)
         : ToolUsageError("wget: \(error.text)\(usage)", code: 2)
     }
     if options.operands.isEmpty {
-      throw flavor == .busybox ? BusyboxUsage.usageError(for: "wget") : ToolUsageError("wget: missing URL\(usage)")
+      throw flavor == .busybox
+        ? BusyboxUsageMessages.usageError(for: "wget") : ToolUsageError("wget: missing URL\(usage)")
     }
     for text in options.operands where flavor == .debian {
       let url = WebURL(text)

@@ -9,9 +9,11 @@ struct ServiceCallParser {
   init(_ field: YAMLField) { self.field = field }
 
   /// Parses a mapping of named calls. The calls run in order, and each call's templates can use earlier calls' results.
-  func parseCalls(in scope: Template.Scope, host: YAMLField? = nil) throws(YAMLFileError) -> [ServiceCall] {
+  func parseCalls(in scope: PlaceholderTemplate.Scope, host: YAMLField? = nil) throws(YAMLFileError)
+    -> [OutgoingServiceRequest]
+  {
     var scope = scope
-    var calls: [ServiceCall] = []
+    var calls: [OutgoingServiceRequest] = []
     for (name, value) in try field.pairs() {
       calls.append(try parseCall(named: name, from: value, scope: scope, host: host))
       scope.names.append(name)
@@ -19,9 +21,9 @@ struct ServiceCallParser {
     return calls
   }
 
-  private func parseCall(named name: String, from field: YAMLField, scope: Template.Scope, host: YAMLField?)
+  private func parseCall(named name: String, from field: YAMLField, scope: PlaceholderTemplate.Scope, host: YAMLField?)
     throws(YAMLFileError)
-    -> ServiceCall
+    -> OutgoingServiceRequest
   {
     if name.contains(where: { !$0.isLetter && !$0.isNumber && $0 != "-" && $0 != "_" }) {
       throw field.validationError("a call's name is one word, for templates: `visits`.")
@@ -29,7 +31,7 @@ struct ServiceCallParser {
     var line = field
     var address = host
     var timeout: Duration?
-    var otherwise: Template?
+    var otherwise: PlaceholderTemplate?
     if !field.isText {
       let pairs = try field.pairs()
       guard let does = pairs.first(where: { $0.key == "do" }) else {
@@ -47,10 +49,10 @@ struct ServiceCallParser {
       }
     }
     let text = try line.stringValue()
-    try line.checkPlaceholders(Template(text), in: scope)
+    try line.checkPlaceholders(PlaceholderTemplate(text), in: scope)
     let host = try address?.parseTemplate(scope)
-    do throws(ServiceCall.ParseError) {
-      var call = try ServiceCall(name, text, at: host, otherwise: otherwise)
+    do throws(OutgoingServiceRequest.ParseError) {
+      var call = try OutgoingServiceRequest(name, text, at: host, otherwise: otherwise)
       if let timeout { call.timeout = timeout }
       return call
     } catch {
@@ -61,8 +63,8 @@ struct ServiceCallParser {
   // MARK: Workers
 
   /// Parses a queue worker, which listens on no port, from the keys `takes`, `calls`, `at` and `says`.
-  func parseWorker() throws(YAMLFileError) -> QueueWorker {
-    var scope = Template.Scope(hasRequest: false)
+  func parseWorker() throws(YAMLFileError) -> QueueWorkerDefinition {
+    var scope = PlaceholderTemplate.Scope(hasRequest: false)
     let pairs = try field.pairs()
     func fieldForKey(_ key: String) -> YAMLField? { pairs.first { $0.key == key }?.value }
     for (key, value) in pairs where !["takes", "calls", "at", "says"].contains(key) {
@@ -76,7 +78,7 @@ struct ServiceCallParser {
       throw takes.validationError("it takes its jobs by one call, as `{job: BLPOP votes 30}`.")
     }
     scope.names.append(job.name)
-    var worker = QueueWorker(job: job, work: [])
+    var worker = QueueWorkerDefinition(job: job, work: [])
     if let calls = fieldForKey("calls") {
       worker.jobCalls = try ServiceCallParser(calls).parseCalls(in: scope, host: fieldForKey("at"))
     }

@@ -12,8 +12,8 @@ struct WebRouteParser {
 
   init(_ field: YAMLField) { self.field = field }
 
-  func parseRoutes() throws(YAMLFileError) -> [WebRoute] {
-    var found: [(rank: [Int], route: WebRoute)] = []
+  func parseRoutes() throws(YAMLFileError) -> [HTTPServerRoute] {
+    var found: [(rank: [Int], route: HTTPServerRoute)] = []
     var seen: Set<String> = []
     for (key, value) in try field.pairs() {
       let (methods, path) = try parseRouteKey(key, at: value)
@@ -81,24 +81,25 @@ struct WebRouteParser {
   // MARK: Responses
 
   private func parseRoute(_ field: YAMLField, path: URLPathPattern, parameterNames: [String]) throws(YAMLFileError)
-    -> WebRoute
+    -> HTTPServerRoute
   {
     if field.isText {
       if try field.stringValue() == "echo-socket" {
-        var route = WebRoute(nil, path, WebReply(400, "Bad Request\n"))
+        var route = HTTPServerRoute(nil, path, HTTPResponseTemplate(400, "Bad Request\n"))
         route.echoesSocket = true
         return route
       }
-      return WebRoute(nil, path, try parseReply(field, status: 200, scope: Template.Scope(names: parameterNames)))
+      return HTTPServerRoute(
+        nil, path, try parseReply(field, status: 200, scope: PlaceholderTemplate.Scope(names: parameterNames)))
     }
     let own = ["calls", "at", "failure", "delay"]
-    var route = WebRoute(nil, path, "")
+    var route = HTTPServerRoute(nil, path, "")
     let pairs = try field.pairs()
     if let calls = pairs.first(where: { $0.key == "calls" }) {
       route.calls = try ServiceCallParser(calls.value).parseCalls(
-        in: Template.Scope(names: parameterNames), host: pairs.first { $0.key == "at" }?.value)
+        in: PlaceholderTemplate.Scope(names: parameterNames), host: pairs.first { $0.key == "at" }?.value)
     }
-    let scope = Template.Scope(names: parameterNames + route.calls.map(\.name))
+    let scope = PlaceholderTemplate.Scope(names: parameterNames + route.calls.map(\.name))
     for (key, value) in pairs {
       switch key {
       case "delay": route.delay = try value.durationValue()
@@ -117,12 +118,12 @@ struct WebRouteParser {
 
   /// Parses an HTTP response. A plain string is the response's body.
   private func parseReply(
-    _ field: YAMLField, status: Int, scope: Template.Scope, otherAllowedKeys others: [String] = []
+    _ field: YAMLField, status: Int, scope: PlaceholderTemplate.Scope, otherAllowedKeys others: [String] = []
   )
     throws(YAMLFileError)
-    -> WebReply
+    -> HTTPResponseTemplate
   {
-    var reply = WebReply(status, type: "", "")
+    var reply = HTTPResponseTemplate(status, type: "", "")
     var type: String?
     var text = ""
     if field.isText {

@@ -3,15 +3,17 @@ import YAML
 
 extension YAMLField {
   /// Parses the field as a template with `{name}` placeholders, and validates them.
-  func parseTemplate(_ scope: Template.Scope = Template.Scope()) throws(YAMLFileError) -> Template {
+  func parseTemplate(_ scope: PlaceholderTemplate.Scope = PlaceholderTemplate.Scope()) throws(YAMLFileError)
+    -> PlaceholderTemplate
+  {
     let text = try stringValue()
-    let template = Template(text)
+    let template = PlaceholderTemplate(text)
     try checkPlaceholders(template, in: scope)
     return template
   }
 
   /// Throws if the template has a placeholder that is unknown in the scope, which usually is a typo.
-  func checkPlaceholders(_ template: Template, in scope: Template.Scope) throws(YAMLFileError) {
+  func checkPlaceholders(_ template: PlaceholderTemplate, in scope: PlaceholderTemplate.Scope) throws(YAMLFileError) {
     guard let slip = template.firstUnknownPlaceholder(in: scope) else { return }
     if let meant = slip.suggestion { throw validationError("there is no {\(slip.name)}; write {\(meant)}.") }
     let names = scope.names.isEmpty ? "" : "known here are {\(scope.names.joined(separator: "}, {"))}; "

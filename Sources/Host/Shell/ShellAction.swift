@@ -1,7 +1,7 @@
 import SimBase
 
 /// An output stream of a shell.
-public enum ShellStream: Sendable, Hashable {
+public enum ShellOutputStream: Sendable, Hashable {
   /// Standard output.
   case output
   /// Standard error.
@@ -52,7 +52,7 @@ public enum ShellInput: Sendable {
   /// The shell received a signal with this number, such as 15 for SIGTERM.
   case signal(Int)
   /// An external program wrote output.
-  case wrote(ExternalProcessID, ShellStream, [UInt8])
+  case wrote(ExternalProcessID, ShellOutputStream, [UInt8])
   /// An external program wants to read standard input. Input is sent only on request, because most programs never read
   /// it and unread input must remain for the shell's next command.
   case wantsInput(ExternalProcessID)
@@ -71,7 +71,7 @@ public enum ShellInput: Sendable {
 /// An action that a shell asks its host, which is the container or node that it runs in, to perform.
 public enum ShellAction: Sendable, Equatable {
   /// Writes bytes to the shell's standard output or standard error.
-  case write(ShellStream, [UInt8])
+  case write(ShellOutputStream, [UInt8])
   /// Runs an external program. Its output and exit status come back as `ShellInput`.
   case run(ExternalProcessID, ExternalCommand)
   /// Sends standard input to a program that asked for it.

@@ -10,7 +10,7 @@ import SimBase
 ///
 /// A script that never blocks (`while true; do :; done`) is preempted after a bounded amount of work and resumes one
 /// simulated millisecond later, so a busy loop consumes simulated time. The delay grows while it stays busy, to save
-/// real CPU time. Memory is limited too: see `WorkBudget`.
+/// real CPU time. Memory is limited too: see `ShellCPUBudget`.
 ///
 /// **Differs from Docker:** containers and nodes all use this one shell. Its language and error messages are those of
 /// busybox `ash`; output follows the GNU tools where the two differ only in whitespace. Applets and pipes take no time.
@@ -53,9 +53,9 @@ public struct ShellProcess: Sendable {
     /// The maximum number of concurrent processes.
     public var processes = ShellProcess.maxProcesses
     /// The resource limits that differ from the defaults, keyed by Docker's names such as `nofile`.
-    public var limits = SortedMap<String, ProcessLimit>()
-    /// The maximum estimated CPU time that the shell uses at one simulated instant, in nanoseconds (see `WorkBudget`).
-    var work = WorkBudget.work
+    public var limits = SortedMap<String, ProcessResourceLimit>()
+    /// The maximum estimated CPU time that the shell uses at one simulated instant, in nanoseconds (see `ShellCPUBudget`).
+    var work = ShellCPUBudget.work
     /// The names of the external programs that install signal handlers. Unlike other programs, they exit on a
     /// terminating signal even when they are PID 1 of a container.
     public var signalHandlingPrograms: [String]
@@ -103,7 +103,7 @@ public struct ShellProcess: Sendable {
   var consecutivePreemptions = 0
   /// The simulated time of the shell's most recent step, and how much of its CPU budget the shell has used at that
   /// time.
-  var budgetUsage = WorkBudgetUsage(at: .zero)
+  var budgetUsage = CPUBudgetUsage(at: .zero)
   /// The process ID of the task that runs first when the shell resumes after exhausting its CPU budget.
   var nextToRun: Int?
   /// The memory accounting for the shell's processes.
@@ -214,8 +214,8 @@ struct ShellStepContext {
   var out: Outbox<ShellAction>
 
   /// Parses a script, charges the parsing cost to the work budget, and returns the stack frame that runs the script.
-  mutating func parseScriptFrame(_ script: String) -> ExecutionFrame {
-    work += script.utf8.count * WorkBudget.perParsedByte
+  mutating func parseScriptIntoFrame(_ script: String) -> ShellStackFrame {
+    work += script.utf8.count * ShellCPUBudget.perParsedByte
     let (commands, error) = ShellParser.parseScript(script)
     return .script(commands, next: 0, error: error)
   }

@@ -10,7 +10,7 @@ public struct UserIdentity: Sendable, Equatable {
   /// The home directory.
   public var home = "/root"
   /// The Linux capabilities, which override owners and permissions.
-  public var capabilities = Capabilities.all
+  public var capabilities = LinuxCapabilities.all
 
   /// Creates the identity of root.
   public init() {}

@@ -22,7 +22,8 @@ struct DatabaseServer: Sendable {
   init(file: String) { self.file = file }
 
   mutating func step(
-    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     if !hasLoaded {
       hasLoaded = true
@@ -82,7 +83,7 @@ struct DatabaseServer: Sendable {
   }
 
   /// Saves the rows as the `PUT` lines that recreate them.
-  private mutating func saveRows(into out: inout Outbox<NetAction>) {
+  private mutating func saveRows(into out: inout Outbox<NetworkProgramAction>) {
     nextDeadline = nil
     var bytes: [UInt8] = []
     for (table, rows) in tables {

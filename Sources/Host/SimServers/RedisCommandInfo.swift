@@ -51,19 +51,19 @@ struct RedisCommandInfo: Sendable {
 struct RedisRequest {
   /// The command name in lower case.
   var name: String
-  var words: [[UInt8]]
+  var arguments: [[UInt8]]
   var database: UInt8
   var now: Instant
 
   /// Returns the argument at this index as a key.
-  func keyArgument(at index: Int = 1) -> RedisKey { RedisKey(words[index], in: database) }
+  func keyArgument(at index: Int = 1) -> RedisKey { RedisKey(arguments[index], in: database) }
 
   /// Returns the argument at this index in upper case, for comparing with option names.
-  func uppercasedArgument(at index: Int) -> String { String(decoding: words[index], as: UTF8.self).uppercased() }
+  func uppercasedArgument(at index: Int) -> String { String(decoding: arguments[index], as: UTF8.self).uppercased() }
 
   func parseIntegerArgument(at index: Int) throws(RedisError) -> Int {
-    guard index < words.count else { throw .syntax }
-    guard let number = RedisProtocolParser.parseInteger(words[index]) else { throw .notInteger }
+    guard index < arguments.count else { throw .syntax }
+    guard let number = RedisProtocolParser.parseInteger(arguments[index]) else { throw .notInteger }
     return number
   }
 
@@ -72,7 +72,8 @@ struct RedisRequest {
     let number = try parseIntegerArgument(at: index)
     let (duration, overflow) = Int64(number).multipliedReportingOverflow(by: unit.nanoseconds)
     if overflow { throw RedisError("ERR invalid expire time in '\(name)' command") }
-    return isAbsolute ? Epoch.fixed.instant(Timestamp(unixNanoseconds: duration)) : now + .nanoseconds(duration)
+    return isAbsolute
+      ? VirtualTimeEpoch.fixed.instant(at: Timestamp(unixNanoseconds: duration)) : now + .nanoseconds(duration)
   }
 
   static func parseFloat(_ bytes: [UInt8]) throws(RedisError) -> Double {
@@ -107,7 +108,7 @@ struct RedisRequest {
       if index < pattern.count, pattern[index] == UInt8(ascii: "*") {
         star = (index + 1, at)
         index += 1
-      } else if let next = matchElement(text[at], pattern: pattern, at: index) {
+      } else if let next = patternIndexAfterMatching(text[at], pattern: pattern, at: index) {
         at += 1
         index = next
       } else if let back = star {
@@ -123,7 +124,7 @@ struct RedisRequest {
 
   /// Matches one byte against the glob pattern element at `position`. Returns the index of the next pattern element, or
   /// nil if the byte does not match.
-  private static func matchElement(_ byte: UInt8, pattern: [UInt8], at position: Int) -> Int? {
+  private static func patternIndexAfterMatching(_ byte: UInt8, pattern: [UInt8], at position: Int) -> Int? {
     guard position < pattern.count else { return nil }
     switch pattern[position] {
     case UInt8(ascii: "?"): return position + 1

@@ -5,7 +5,7 @@ extension RedisServer {
   /// Parses bytes from a client and runs the commands that are now complete.
   mutating func handleReceivedBytes(
     _ bytes: [UInt8], from socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
-    into out: inout Outbox<NetAction>
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     guard clients.contains(socket) else { return }
     var piece = bytes
@@ -27,7 +27,8 @@ extension RedisServer {
 
   /// Runs a client's queued commands until one blocks, and sends all their replies in one write.
   mutating func runQueuedCommands(
-    for socket: SocketNumber, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    for socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     guard clients.contains(socket), !clients[existing: socket].queuedCommands.isEmpty else { return }
     let line = clients[existing: socket].queuedCommands
@@ -59,7 +60,7 @@ extension RedisServer {
   private mutating func executeCommand(
     _ name: String, arguments commandArguments: [[UInt8]], from socket: SocketNumber, in context: ProgramEnvironment,
     at now: Instant,
-    into out: inout Outbox<NetAction>
+    into out: inout Outbox<NetworkProgramAction>
   ) -> [RedisReply] {
     do throws(RedisError) {
       if context.redisSetting("requirepass") != nil, !clients[existing: socket].isAuthenticated, name != "auth" {
@@ -98,7 +99,7 @@ extension RedisServer {
     if RedisCommandInfo.all[name]?.canAddData == true {
       try store.reserveMemory(for: arguments.reduce(0) { $0 + $1.count }, at: now)
     }
-    let request = RedisRequest(name: name, words: arguments, database: clients[existing: socket].database, now: now)
+    let request = RedisRequest(name: name, arguments: arguments, database: clients[existing: socket].database, now: now)
     guard let reply = try store.runCommand(request) else { throw RedisServer.unknownCommandError(arguments) }
     return reply
   }
@@ -116,13 +117,13 @@ extension RedisServer {
   mutating func popOrBlockClient(
     _ request: RedisRequest, on socket: SocketNumber, mayWait: Bool
   ) throws(RedisError) -> RedisReply? {
-    guard let last = request.words.last, let seconds = try? RedisRequest.parseFloat(last), seconds.isFinite,
+    guard let last = request.arguments.last, let seconds = try? RedisRequest.parseFloat(last), seconds.isFinite,
       seconds < 1e9
     else {
       throw RedisError("ERR timeout is not a float or out of range")
     }
     if seconds < 0 { throw RedisError("ERR timeout is negative") }
-    let keys = request.words.indices.dropFirst().dropLast().map { request.keyArgument(at: $0) }
+    let keys = request.arguments.indices.dropFirst().dropLast().map { request.keyArgument(at: $0) }
     let isLeft = request.name == "blpop"
     for key in keys {
       if let value = try store.popListEntry(at: key, fromLeft: isLeft, at: request.now) {
@@ -137,7 +138,7 @@ extension RedisServer {
 
   /// Delivers new list entries to blocked clients, in the order in which they blocked.
   private mutating func serveBlockedClients(
-    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     var index = 0
     while index < waiters.count {

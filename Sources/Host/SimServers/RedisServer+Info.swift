@@ -10,7 +10,7 @@ extension RedisServer {
         "Server",
         [
           "redis_version:\(RedisServer.version)", "redis_mode:standalone", "os:Linux", "arch_bits:64", "process_id:1",
-          "tcp_port:6379", "server_time_usec:\(Epoch.fixed.date(now).unixNanoseconds / 1_000)",
+          "tcp_port:6379", "server_time_usec:\(VirtualTimeEpoch.fixed.date(at: now).unixNanoseconds / 1_000)",
           "uptime_in_seconds:\(seconds)", "uptime_in_days:\(seconds / 86_400)",
         ]
       ),
@@ -43,7 +43,7 @@ extension RedisServer {
     throws(RedisError)
     -> RedisReply
   {
-    let word = request.words.count > 1 ? request.uppercasedArgument(at: 1) : ""
+    let word = request.arguments.count > 1 ? request.uppercasedArgument(at: 1) : ""
     switch (request.name, word) {
     case ("config", "GET"):
       let files = persistence ?? RedisPersistenceSettings(in: context)
@@ -55,11 +55,11 @@ extension RedisServer {
         ("save", files.saveRules.map(String.init).joined(separator: " ")), ("timeout", "0"),
       ]
       let found = settings.filter { setting in
-        request.words.dropFirst(2).contains { RedisRequest.matchesGlob(Array(setting.0.utf8), pattern: $0) }
+        request.arguments.dropFirst(2).contains { RedisRequest.matchesGlob(Array(setting.0.utf8), pattern: $0) }
       }
       return .bulkArray(found.flatMap { [Array($0.0.utf8), Array($0.1.utf8)] })
     case ("config", "SET"):
-      let texts = request.words.dropFirst(2).map { String(decoding: $0, as: UTF8.self).lowercased() }
+      let texts = request.arguments.dropFirst(2).map { String(decoding: $0, as: UTF8.self).lowercased() }
       if texts.isEmpty || texts.count % 2 == 1 {
         throw RedisError("ERR wrong number of arguments for 'config|set' command")
       }
@@ -72,7 +72,7 @@ extension RedisServer {
     // redis-cli requests command documentation at startup, and accepts an empty reply.
     case ("command", _): return .array([])
     case ("client", "SETNAME"):
-      clients[existing: socket].name = request.words.last ?? []
+      clients[existing: socket].name = request.arguments.last ?? []
       return .ok
     case ("client", "GETNAME"):
       let name = clients[existing: socket].name
@@ -86,13 +86,13 @@ extension RedisServer {
       }
       return .bulk(Array(lines.joined().utf8))
     case ("object", "ENCODING"):
-      if request.words.count < 3 || store.entries[request.keyArgument(at: 2)] == nil { return .null }
+      if request.arguments.count < 3 || store.entries[request.keyArgument(at: 2)] == nil { return .null }
       return .bulk(
         Array((store.entries[request.keyArgument(at: 2)]?.value.kind == "string" ? "embstr" : "listpack").utf8))
     case ("memory", "USAGE"):
-      guard request.words.count > 2, let entry = store.entries[request.keyArgument(at: 2)] else { return .null }
+      guard request.arguments.count > 2, let entry = store.entries[request.keyArgument(at: 2)] else { return .null }
       return .integer(entry.value.size + 64)
-    default: throw unknownSubcommandError(request.name, arguments: request.words)
+    default: throw unknownSubcommandError(request.name, arguments: request.arguments)
     }
   }
 

@@ -5,7 +5,7 @@ extension RedisServer {
   /// Runs a connection or server command. Returns nil for any other command.
   mutating func runServerCommand(
     _ name: String, arguments: [[UInt8]], on socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
-    into out: inout Outbox<NetAction>
+    into out: inout Outbox<NetworkProgramAction>
   ) throws(RedisError) -> [RedisReply]? {
     let client = clients[existing: socket]
     if !client.channels.isEmpty || !client.patterns.isEmpty {
@@ -16,7 +16,7 @@ extension RedisServer {
         )
       }
     }
-    let request = RedisRequest(name: name, words: arguments, database: client.database, now: now)
+    let request = RedisRequest(name: name, arguments: arguments, database: client.database, now: now)
     switch name {
     case "ping": return [arguments.count > 1 ? .bulk(arguments[1]) : .status("PONG")]
     case "echo": return [.bulk(arguments[1])]
@@ -31,7 +31,8 @@ extension RedisServer {
     case "blpop", "brpop": return try popOrBlockClient(request, on: socket, mayWait: true).map { [$0] } ?? []
     case "subscribe", "psubscribe": return subscribe(arguments, on: socket, isPattern: name == "psubscribe")
     case "unsubscribe", "punsubscribe": return unsubscribe(arguments, on: socket, isPattern: name == "punsubscribe")
-    case "publish": return [.integer(publish(channel: arguments[1], message: arguments[2], into: &out))]
+    case "publish":
+      return [.integer(publishReturningReceiverCount(channel: arguments[1], message: arguments[2], into: &out))]
     case "multi":
       if client.transaction != nil { throw RedisError("ERR MULTI calls can not be nested") }
       clients[existing: socket].transaction = []
@@ -44,7 +45,7 @@ extension RedisServer {
     case "bgsave":
       saveSnapshot(at: now, into: &out)
       return [.status("Background saving started")]
-    case "lastsave": return [.integer(Int(Epoch.fixed.date(lastSave).unixNanoseconds / 1_000_000_000))]
+    case "lastsave": return [.integer(Int(VirtualTimeEpoch.fixed.date(at: lastSave).unixNanoseconds / 1_000_000_000))]
     case "shutdown":
       let saves = arguments.count < 2 ? nil : request.uppercasedArgument(at: 1) != "NOSAVE"
       shutDown(isFromSignal: false, savesData: saves, at: now, into: &out)
@@ -58,7 +59,7 @@ extension RedisServer {
       ]
       return [.bulkArray(facts.map { Array($0.utf8) })]
     case "time":
-      let microseconds = Epoch.fixed.date(now).unixNanoseconds / 1_000
+      let microseconds = VirtualTimeEpoch.fixed.date(at: now).unixNanoseconds / 1_000
       return [.bulkArray([microseconds / 1_000_000, microseconds % 1_000_000].map { Array(String($0).utf8) })]
     case "info":
       return [
@@ -90,7 +91,8 @@ extension RedisServer {
 
   /// Runs `EXEC`: executes the commands queued since `MULTI`.
   private mutating func runTransaction(
-    for socket: SocketNumber, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    for socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) throws(RedisError) -> RedisReply {
     guard let bundle = clients[existing: socket].transaction else { throw RedisError("ERR EXEC without MULTI") }
     clients[existing: socket].transaction = nil
@@ -103,10 +105,13 @@ extension RedisServer {
         let name = String(decoding: arguments[0], as: UTF8.self).lowercased()
         do throws(RedisError) {
           if name == "blpop" || name == "brpop" {
-            let request = RedisRequest(name: name, words: arguments, database: clients[existing: socket].database, now: now)
+            let request = RedisRequest(
+              name: name, arguments: arguments, database: clients[existing: socket].database, now: now)
             return try popOrBlockClient(request, on: socket, mayWait: false) ?? .nullArray
           }
-          if let replies = try runServerCommand(name, arguments: arguments, on: socket, in: context, at: now, into: &out) {
+          if let replies = try runServerCommand(
+            name, arguments: arguments, on: socket, in: context, at: now, into: &out)
+          {
             return replies.first ?? .ok
           }
           return try runDataCommand(name, arguments: arguments, from: socket, at: now)
@@ -150,7 +155,9 @@ extension RedisServer {
     return .array([.bulk(Array(name.utf8)), .bulk(channel), .integer(client.channels.count + client.patterns.count)])
   }
 
-  private func publish(channel: [UInt8], message: [UInt8], into out: inout Outbox<NetAction>) -> Int {
+  private func publishReturningReceiverCount(
+    channel: [UInt8], message: [UInt8], into out: inout Outbox<NetworkProgramAction>
+  ) -> Int {
     var receivers = 0
     for (socket, client) in clients {
       if client.channels.contains(RedisKey(channel)) {

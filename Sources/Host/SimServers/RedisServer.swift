@@ -58,15 +58,16 @@ struct RedisServer: Sendable {
   private var isLogBehind: Bool { loggedChanges != store.changes && persistence?.appendsOnly == true }
 
   mutating func step(
-    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     loadSavedData(from: context, at: now)
     switch event {
     case .accepted(let socket, _, let remote): clients[socket] = Client(remote: remote)
     case .received(let socket, let bytes): handleReceivedBytes(bytes, from: socket, in: context, at: now, into: &out)
     case .finished(let socket):
-      if removeClient(socket) { out.post(.close(socket)) }
-    case .reset(let socket): _ = removeClient(socket)
+      if removeClientIfPresent(socket) { out.post(.close(socket)) }
+    case .reset(let socket): _ = removeClientIfPresent(socket)
     case .due:
       for waiter in waiters where waiter.deadline.map({ $0 <= now }) ?? false {
         waiters.removeAll { $0.socket == waiter.socket }
@@ -80,7 +81,7 @@ struct RedisServer: Sendable {
     if nextLog <= now { writeAppendOnlyFile(at: now, into: &out) }
   }
 
-  private mutating func removeClient(_ socket: SocketNumber) -> Bool {
+  private mutating func removeClientIfPresent(_ socket: SocketNumber) -> Bool {
     waiters.removeAll { $0.socket == socket }
     return clients.removeValue(socket) != nil
   }
@@ -102,13 +103,13 @@ struct RedisServer: Sendable {
       if name == "select", arguments.count == 2 {
         database = UInt8(RedisProtocolParser.parseInteger(arguments[1]) ?? 0)
       } else if RedisCommandInfo.all[name]?.acceptsArgumentCount(arguments.count) == true {
-        _ = try? store.runCommand(RedisRequest(name: name, words: arguments, database: database, now: now))
+        _ = try? store.runCommand(RedisRequest(name: name, arguments: arguments, database: database, now: now))
       }
     }
     store.changes = 0
   }
 
-  mutating func saveSnapshot(at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func saveSnapshot(at now: Instant, into out: inout Outbox<NetworkProgramAction>) {
     guard let persistence else { return }
     out.post(.save(path: persistence.dumpPath, store.encodeSnapshot(at: now)))
     loggedChanges -= store.changes
@@ -116,7 +117,7 @@ struct RedisServer: Sendable {
     lastSave = now
   }
 
-  private mutating func writeAppendOnlyFile(at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func writeAppendOnlyFile(at now: Instant, into out: inout Outbox<NetworkProgramAction>) {
     guard isLogBehind, let persistence else { return }
     let bytes = store.encodeSnapshot(at: now)
     out.post(.save(path: persistence.logPath, bytes))
@@ -126,9 +127,9 @@ struct RedisServer: Sendable {
 
   /// Saves the data if required, logs Redis's shutdown messages and exits.
   mutating func shutDown(
-    isFromSignal isSignal: Bool, savesData: Bool? = nil, at now: Instant, into out: inout Outbox<NetAction>
+    isFromSignal isSignal: Bool, savesData: Bool? = nil, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
-    let date = Epoch.fixed.date(now)
+    let date = VirtualTimeEpoch.fixed.date(at: now)
     let c = date.calendar
     let months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]
     let milliseconds = String(1_000 + c.nanosecond / 1_000_000).dropFirst()
@@ -173,20 +174,23 @@ extension RedisStore {
         database = key.database
         appendCommand("select", arguments: [Array(String(database).utf8)])
       }
-      let (name, arguments) = RedisStore.restoreCommand(for: entry.value)
+      let (name, arguments) = RedisStore.commandThatRecreates(entry.value)
       // The number of arguments is limited, so a large collection is split over several commands.
       for start in stride(from: 0, to: arguments.count, by: 1_000) {
         appendCommand(name, arguments: [key.bytes] + arguments[start..<min(start + 1_000, arguments.count)])
       }
       if let expiry = entry.expiry {
         appendCommand(
-          "pexpireat", arguments: [key.bytes, Array(String(Epoch.fixed.date(expiry).unixNanoseconds / 1_000_000).utf8)])
+          "pexpireat",
+          arguments: [
+            key.bytes, Array(String(VirtualTimeEpoch.fixed.date(at: expiry).unixNanoseconds / 1_000_000).utf8),
+          ])
       }
     }
     return bytes
   }
 
-  private static func restoreCommand(for value: RedisValue) -> (String, [[UInt8]]) {
+  private static func commandThatRecreates(_ value: RedisValue) -> (String, [[UInt8]]) {
     switch value {
     case .text(let text): ("set", [text])
     case .list(let list): ("rpush", list.slice(0..<list.count))

@@ -4,7 +4,7 @@ import SimSockets
 extension RedisStore {
   /// Runs a list command, or returns nil for any other command. `RedisServer` handles the blocking pops.
   mutating func runListCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
-    let arguments = request.words
+    let arguments = request.arguments
     let now = request.now
     switch request.name {
     case "lpush", "rpush", "lpushx", "rpushx":
@@ -18,7 +18,9 @@ extension RedisStore {
         })
     case "lpop", "rpop":
       let isLeft = request.name == "lpop"
-      if arguments.count == 2 { return .bulkOrNull(try popListEntry(at: request.keyArgument(), fromLeft: isLeft, at: now)) }
+      if arguments.count == 2 {
+        return .bulkOrNull(try popListEntry(at: request.keyArgument(), fromLeft: isLeft, at: now))
+      }
       let wanted = try request.parseIntegerArgument(at: 2)
       if wanted < 0 { throw RedisError("ERR value is out of range, must be positive") }
       if unexpiredEntry(forKey: request.keyArgument(), at: now) == nil { return .nullArray }
@@ -71,7 +73,7 @@ extension RedisStore {
           if count != 0 { hits = Array(count > 0 ? hits.prefix(count) : hits.suffix(-max(count, -hits.count))) }
           var next = hits[...]
           var index = -1
-          list.filter { _ in
+          list.keepOnlyEntries { _ in
             index += 1
             if next.first != index { return true }
             next.removeFirst()
@@ -93,7 +95,7 @@ extension RedisStore {
 
   /// Runs a hash command, or returns nil for any other command.
   mutating func runHashCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
-    let arguments = request.words
+    let arguments = request.arguments
     let now = request.now
     switch request.name {
     case "hset", "hmset":
@@ -101,7 +103,9 @@ extension RedisStore {
       let added = try updateCollection(ofType: .hash, forKey: request.keyArgument(), at: now) {
         fields throws(RedisError) in
         let old = fields.count
-        for index in stride(from: 2, to: arguments.count, by: 2) { fields[RedisKey(arguments[index])] = arguments[index + 1] }
+        for index in stride(from: 2, to: arguments.count, by: 2) {
+          fields[RedisKey(arguments[index])] = arguments[index + 1]
+        }
         return fields.count - old
       }
       return request.name == "hset" ? .integer(added) : .ok
@@ -130,13 +134,15 @@ extension RedisStore {
           arguments.dropFirst(2).count { fields.removeValue(RedisKey($0)) != nil }
         })
     case "hget":
-      return .bulkOrNull(try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now)[RedisKey(arguments[2])])
+      return .bulkOrNull(
+        try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now)[RedisKey(arguments[2])])
     case "hmget":
       let fields = try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now)
       return .array(arguments.dropFirst(2).map { .bulkOrNull(fields[RedisKey($0)]) })
     case "hexists":
       return .integer(
-        try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now).contains(RedisKey(arguments[2])) ? 1 : 0)
+        try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now).contains(RedisKey(arguments[2]))
+          ? 1 : 0)
     case "hlen": return .integer(try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now).count)
     case "hkeys":
       return .bulkArray(try readCollection(ofType: .hash, forKey: request.keyArgument(), at: now).keys.map(\.bytes))
@@ -158,7 +164,7 @@ extension RedisStore {
 
   /// Runs a set command, or returns nil for any other command.
   mutating func runSetCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
-    let arguments = request.words
+    let arguments = request.arguments
     let now = request.now
     switch request.name {
     case "sadd":
@@ -192,7 +198,8 @@ extension RedisStore {
     case "scard": return .integer(try readCollection(ofType: .set, forKey: request.keyArgument(), at: now).count)
     case "sismember":
       return .integer(
-        try readCollection(ofType: .set, forKey: request.keyArgument(), at: now).contains(RedisKey(arguments[2])) ? 1 : 0)
+        try readCollection(ofType: .set, forKey: request.keyArgument(), at: now).contains(RedisKey(arguments[2]))
+          ? 1 : 0)
     case "smismember":
       let members = try readCollection(ofType: .set, forKey: request.keyArgument(), at: now)
       return .array(arguments.dropFirst(2).map { .integer(members.contains(RedisKey($0)) ? 1 : 0) })

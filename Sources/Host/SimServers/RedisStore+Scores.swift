@@ -4,7 +4,7 @@ import SimSockets
 extension RedisStore {
   /// Runs a sorted set command, or returns nil for any other command.
   mutating func runSortedSetCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
-    let arguments = request.words
+    let arguments = request.arguments
     let now = request.now
     switch request.name {
     case "zadd": return try runZAdd(request)
@@ -62,7 +62,7 @@ extension RedisStore {
   private mutating func runZRange(_ request: RedisRequest) throws(RedisError) -> RedisReply {
     var withScores = false
     var backwards = request.name == "zrevrange"
-    for index in request.words.indices.dropFirst(4) {
+    for index in request.arguments.indices.dropFirst(4) {
       switch request.uppercasedArgument(at: index) {
       case "WITHSCORES": withScores = true
       case "REV": backwards = true
@@ -92,17 +92,17 @@ extension RedisStore {
   private mutating func runZAdd(_ request: RedisRequest) throws(RedisError) -> RedisReply {
     var position = 2
     var options: [String] = []
-    while position < request.words.count,
+    while position < request.arguments.count,
       ["NX", "XX", "GT", "LT", "CH", "INCR"].contains(request.uppercasedArgument(at: position))
     {
       options.append(request.uppercasedArgument(at: position))
       position += 1
     }
-    let pairs = request.words[position...]
+    let pairs = request.arguments[position...]
     if pairs.isEmpty || pairs.count % 2 == 1 || options.contains("INCR") { throw .syntax }
     var scores: [(RedisKey, Double)] = []
-    for index in stride(from: position, to: request.words.count, by: 2) {
-      scores.append((RedisKey(request.words[index + 1]), try RedisRequest.parseFloat(request.words[index])))
+    for index in stride(from: position, to: request.arguments.count, by: 2) {
+      scores.append((RedisKey(request.arguments[index + 1]), try RedisRequest.parseFloat(request.arguments[index])))
     }
     return .integer(
       try updateCollection(ofType: .scores, forKey: request.keyArgument(), at: request.now) {

@@ -4,7 +4,7 @@ import SimSockets
 extension RedisStore {
   /// Runs a string command, or returns nil for any other command.
   mutating func runStringCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
-    let arguments = request.words
+    let arguments = request.arguments
     let now = request.now
     switch request.name {
     case "get": return .bulkOrNull(try stringValue(forKey: request.keyArgument(), at: now))
@@ -25,7 +25,7 @@ extension RedisStore {
       if request.name == "getset" {
         set(request.keyArgument(), to: .text(arguments[2]))
       } else {
-        _ = remove(request.keyArgument(), at: now)
+        _ = removeIfPresent(request.keyArgument(), at: now)
       }
       return .bulkOrNull(old)
     case "incr": return try incrementInteger(by: 1, request: request)
@@ -78,7 +78,7 @@ extension RedisStore {
     var mustNotBe = false
     var givesOld = false
     var keepsTime = false
-    while index < request.words.count {
+    while index < request.arguments.count {
       let option = request.uppercasedArgument(at: index)
       switch option {
       case "NX": mustNotBe = true
@@ -102,17 +102,17 @@ extension RedisStore {
     let answer: RedisReply =
       givesOld ? .bulkOrNull(try stringValue(forKey: request.keyArgument(), at: request.now)) : .ok
     if old == nil ? mustBe : mustNotBe { return givesOld ? answer : .null }
-    set(request.keyArgument(), to: .text(request.words[2]), expiry: keepsTime ? old?.expiry : expiry)
+    set(request.keyArgument(), to: .text(request.arguments[2]), expiry: keepsTime ? old?.expiry : expiry)
     return answer
   }
 
   /// Runs a generic key command such as `DEL` or `EXPIRE`, or returns nil for any other command.
   mutating func runKeyCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
-    let arguments = request.words
+    let arguments = request.arguments
     let now = request.now
     switch request.name {
     case "del", "unlink":
-      return .integer(arguments.indices.dropFirst().count { remove(request.keyArgument(at: $0), at: now) })
+      return .integer(arguments.indices.dropFirst().count { removeIfPresent(request.keyArgument(at: $0), at: now) })
     case "exists", "touch":
       return .integer(
         arguments.indices.dropFirst().count { unexpiredEntry(forKey: request.keyArgument(at: $0), at: now) != nil })
@@ -122,7 +122,7 @@ extension RedisStore {
       let instant = try request.parseExpiry(at: 2, unit: unit, isAbsolute: request.name.hasSuffix("at"))
       if unexpiredEntry(forKey: request.keyArgument(), at: now) == nil { return .integer(0) }
       if instant <= now {
-        _ = remove(request.keyArgument(), at: now)
+        _ = removeIfPresent(request.keyArgument(), at: now)
       } else {
         setExpiry(of: request.keyArgument(), to: instant)
       }
@@ -143,7 +143,7 @@ extension RedisStore {
       if request.name == "renamenx", unexpiredEntry(forKey: request.keyArgument(at: 2), at: now) != nil {
         return .integer(0)
       }
-      _ = remove(request.keyArgument(), at: now)
+      _ = removeIfPresent(request.keyArgument(), at: now)
       set(request.keyArgument(at: 2), to: old.value, expiry: old.expiry)
       return request.name == "rename" ? .ok : .integer(1)
     case "keys":
@@ -161,18 +161,18 @@ extension RedisStore {
 
   /// Runs `SCAN`. The cursor is the number of keys already visited.
   private func runScan(_ request: RedisRequest) throws(RedisError) -> RedisReply {
-    guard let cursor = RedisProtocolParser.parseInteger(request.words[1]), cursor >= 0 else {
+    guard let cursor = RedisProtocolParser.parseInteger(request.arguments[1]), cursor >= 0 else {
       throw RedisError("ERR invalid cursor")
     }
     var pattern: [UInt8] = [UInt8(ascii: "*")]
     var kind: String?
     var count = 10
-    for index in stride(from: 2, to: request.words.count, by: 2) {
-      if index + 1 >= request.words.count { throw .syntax }
+    for index in stride(from: 2, to: request.arguments.count, by: 2) {
+      if index + 1 >= request.arguments.count { throw .syntax }
       switch request.uppercasedArgument(at: index) {
-      case "MATCH": pattern = request.words[index + 1]
+      case "MATCH": pattern = request.arguments[index + 1]
       case "COUNT": count = max(1, try request.parseIntegerArgument(at: index + 1))
-      case "TYPE": kind = String(decoding: request.words[index + 1], as: UTF8.self).lowercased()
+      case "TYPE": kind = String(decoding: request.arguments[index + 1], as: UTF8.self).lowercased()
       default: throw .syntax
       }
     }

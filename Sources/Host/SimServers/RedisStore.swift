@@ -56,7 +56,7 @@ struct RedisStore: Sendable {
   }
 
   /// Removes a key. Returns false if it did not exist.
-  mutating func remove(_ key: RedisKey, at now: Instant) -> Bool {
+  mutating func removeIfPresent(_ key: RedisKey, at now: Instant) -> Bool {
     guard unexpiredEntry(forKey: key, at: now) != nil else { return false }
     entries[key] = nil
     isFullSince = nil

@@ -8,9 +8,11 @@ import SimSockets
 ///
 /// Source: https://distribution.github.io/distribution/spec/api/
 enum RegistryCatalogEndpoint {
-  static func response(method: some StringProtocol, path: [UInt8], in context: ProgramEnvironment) -> WebReply {
+  static func response(method: some StringProtocol, path: [UInt8], in context: ProgramEnvironment)
+    -> HTTPResponseTemplate
+  {
     let text = String(decoding: path, as: UTF8.self)
-    guard text == "/v2" || text.hasPrefix("/v2/") else { return WebReply(404, "404 page not found\n") }
+    guard text == "/v2" || text.hasPrefix("/v2/") else { return HTTPResponseTemplate(404, "404 page not found\n") }
     guard method == "GET" || method == "HEAD" else {
       return makeErrorReply(status: 405, code: "UNSUPPORTED", message: "The operation is unsupported.", detail: nil)
     }
@@ -25,7 +27,7 @@ enum RegistryCatalogEndpoint {
       return makeJSONReply(status: 200, body: "{\"repositories\":[\(formatQuotedList(images.keys))]}\n")
     }
     let name = text.dropFirst(4)
-    guard name.hasSuffix("/tags/list") else { return WebReply(404, "404 page not found\n") }
+    guard name.hasSuffix("/tags/list") else { return HTTPResponseTemplate(404, "404 page not found\n") }
     let repository = String(name.dropLast(10))
     guard let tags = images[repository] else {
       return makeErrorReply(
@@ -42,16 +44,18 @@ enum RegistryCatalogEndpoint {
 
   private static func formatQuotedList(_ names: [String]) -> String { names.map(jsonQuoted).joined(separator: ",") }
 
-  private static func makeErrorReply(status: Int, code: String, message: String, detail: String?) -> WebReply {
+  private static func makeErrorReply(status: Int, code: String, message: String, detail: String?)
+    -> HTTPResponseTemplate
+  {
     let more = detail.map { ",\"detail\":\($0)" } ?? ""
     return makeJSONReply(
       status: status, body: "{\"errors\":[{\"code\":\"\(code)\",\"message\":\"\(message)\"\(more)}]}\n")
   }
 
-  private static func makeJSONReply(status: Int, body: String) -> WebReply {
-    WebReply(
+  private static func makeJSONReply(status: Int, body: String) -> HTTPResponseTemplate {
+    HTTPResponseTemplate(
       status, type: "application/json; charset=utf-8",
       headers: [.init("Docker-Distribution-Api-Version", "registry/2.0"), .init("X-Content-Type-Options", "nosniff")],
-      Template(verbatim: Array(body.utf8)))
+      PlaceholderTemplate(verbatim: Array(body.utf8)))
   }
 }

@@ -6,24 +6,24 @@ import SimSockets
 /// The host delivers `.started` first, then events for incoming and outgoing connections. Redis and the database handle
 /// SIGINT and SIGTERM by saving and exiting with 0; the other servers leave stopping to their container. Memory use is
 /// bounded, and a copy of the value is a snapshot.
-public struct SimulatedServer: NetProgram {
+public struct SimulatedServer: SimulatedNetworkProgram {
   /// The description that this server was created from.
-  public let description: ServerDescription
+  public let description: SimulatedServerDefinition
 
   // At most one of these is set. They are not enum cases, so that each can be mutated in place.
   private var web: WebServer?
   private var redis: RedisServer?
   private var rows: DatabaseServer?
-  private var worker: QueueWorkerProgram?
+  private var worker: RunningQueueWorker?
 
   /// Creates a server in its initial state.
-  public init(_ description: ServerDescription) {
+  public init(_ description: SimulatedServerDefinition) {
     self.description = description
     switch description {
     case .site(let site): web = WebServer(site)
     case .redis: redis = RedisServer()
     case .rows(let file): rows = DatabaseServer(file: file)
-    case .worker(let queue): worker = QueueWorkerProgram(queue)
+    case .worker(let queue): worker = RunningQueueWorker(queue)
     case .opaque: break
     }
   }
@@ -49,7 +49,8 @@ public struct SimulatedServer: NetProgram {
 
   /// Passes a network or timer event to the simulated server, and posts the server's actions to `out`.
   public mutating func step(
-    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     if web != nil {
       web?.step(event, in: context, at: now, into: &out)

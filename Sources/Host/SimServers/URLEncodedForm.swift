@@ -21,7 +21,7 @@ package enum URLEncodedForm {
   }
 
   /// Returns the value of a cookie, or nil if the request does not have it.
-  static func cookie(_ name: String, in request: WebMessage) -> [UInt8]? {
+  static func cookie(_ name: String, in request: HTTPWireMessage) -> [UInt8]? {
     for pair in (request.header("Cookie") ?? "").utf8.split(separator: UInt8(ascii: ";")) {
       let bare = pair.drop { $0 == 32 }
       if bare.starts(with: name.utf8), bare.dropFirst(name.utf8.count).first == UInt8(ascii: "=") {

@@ -14,9 +14,9 @@ struct CachedStaticFile: Sendable {
 extension WebServer {
   /// Responds with the current contents of a file in the document root.
   mutating func serveFile(
-    _ path: [UInt8], from folder: StaticFileDirectory, templateContext context: TemplateContext,
+    _ path: [UInt8], from folder: StaticFileDirectory, templateContext context: TemplateRenderingContext,
     on socket: SocketNumber,
-    into out: inout Outbox<NetAction>
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     let method = context.request?.method ?? ""
     guard method == "GET" || method == "HEAD" else {
@@ -24,7 +24,8 @@ extension WebServer {
       return
     }
     // Comparing an unchanged body is cheap, because both usually share the same storage.
-    if let file = lastFile, file.path == path, let body = context.place.read(file.name), body == file.body {
+    if let file = lastFile, file.path == path, let body = context.programEnvironment.read(file.name), body == file.body
+    {
       sendFile(file, templateContext: context, on: socket, into: &out)
       return
     }
@@ -34,18 +35,18 @@ extension WebServer {
     }
     let isFolder = name.hasSuffix("/")
     let filePath = folder.path + name + (isFolder ? folder.index : "")
-    if let body = context.place.read(filePath) {
+    if let body = context.programEnvironment.read(filePath) {
       let date = folder.date + .seconds(Int64(WebServer.contentHash(of: body) % 1_000_000))
       var head = WebResponseHead(status: 200, type: WebServer.contentType(of: filePath, flavor: site.style))
       head.modified = Array(date.rfc1123Text(zone: "GMT").utf8)
-      head.tag = WebServer.entityTag(size: body.count, date: date, flavor: site.style)
+      head.tag = WebServer.eTagHeaderValue(size: body.count, date: date, flavor: site.style)
       let file = CachedStaticFile(path: path, name: filePath, body: body, head: head)
       lastFile = file
       sendFile(file, templateContext: context, on: socket, into: &out)
-    } else if !isFolder, context.place.read(folder.path + name + "/" + folder.index) != nil {
+    } else if !isFolder, context.programEnvironment.read(folder.path + name + "/" + folder.index) != nil {
       // Redirect a directory to its path with a trailing slash, so that relative links work.
       var page = site.style.errorPage(forStatus: 301, server: site.server ?? site.style.server)
-      page.headers.append(.init("Location", Template("http://{header:Host|localhost}\(name)/")))
+      page.headers.append(.init("Location", PlaceholderTemplate("http://{header:Host|localhost}\(name)/")))
       sendReply(page, templateContext: context, on: socket, into: &out)
     } else {
       sendErrorPage(
@@ -55,8 +56,8 @@ extension WebServer {
 
   /// Sends a file, a byte range of it, or `304 Not Modified`.
   private mutating func sendFile(
-    _ file: CachedStaticFile, templateContext context: TemplateContext, on socket: SocketNumber,
-    into out: inout Outbox<NetAction>
+    _ file: CachedStaticFile, templateContext context: TemplateRenderingContext, on socket: SocketNumber,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     var head = file.head
     if let known = context.request?.header("If-None-Match"), known == "*" || known.utf8.elementsEqual(head.tag ?? []) {
@@ -109,7 +110,7 @@ extension WebServer {
   }
 
   /// Returns an `ETag`: nginx builds it from the date in seconds and the size, httpd from the size and microseconds.
-  private static func entityTag(size: Int, date: Timestamp, flavor: WebServerFlavor) -> [UInt8] {
+  private static func eTagHeaderValue(size: Int, date: Timestamp, flavor: WebServerFlavor) -> [UInt8] {
     let text =
       flavor == .apache
       ? "\"\(String(size, radix: 16))-\(String(date.unixNanoseconds / 1_000, radix: 16))\""

@@ -11,7 +11,7 @@ struct DateHeaderCache: Sendable {
     let current = now.nanoseconds / 1_000_000_000
     if current != second {
       second = current
-      text = Array(Epoch.fixed.date(now).rfc1123Text(zone: "GMT").utf8)
+      text = Array(VirtualTimeEpoch.fixed.date(at: now).rfc1123Text(zone: "GMT").utf8)
     }
     return text
   }
@@ -30,7 +30,8 @@ struct WebResponseHead: Sendable {
 extension WebServer {
   /// Renders a reply's templates and sends the response.
   mutating func sendReply(
-    _ reply: WebReply, templateContext: TemplateContext, on socket: SocketNumber, into out: inout Outbox<NetAction>
+    _ reply: HTTPResponseTemplate, templateContext: TemplateRenderingContext, on socket: SocketNumber,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     var head = WebResponseHead(status: reply.status, type: reply.type)
     for header in reply.headers { head.routeHeaders.append((header.name, templateContext.render(header.value))) }
@@ -41,30 +42,31 @@ extension WebServer {
 
   /// Sends the server's default error page for a status.
   mutating func sendErrorPage(
-    status: Int, allowing methods: [String] = [], templateContext: TemplateContext, on socket: SocketNumber,
-    into out: inout Outbox<NetAction>
+    status: Int, allowing methods: [String] = [], templateContext: TemplateRenderingContext, on socket: SocketNumber,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     var page = site.style.errorPage(forStatus: status, server: site.server ?? site.style.server)
-    if !methods.isEmpty { page.headers.append(.init("Allow", Template(methods.joined(separator: ", ")))) }
+    if !methods.isEmpty { page.headers.append(.init("Allow", PlaceholderTemplate(methods.joined(separator: ", ")))) }
     sendReply(page, templateContext: templateContext, on: socket, into: &out)
   }
 
   /// Responds to a malformed request with an error and closes the connection, since later bytes cannot be parsed.
   mutating func rejectMalformedRequest(
-    _ failure: WebMessageError, on socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
-    into out: inout Outbox<NetAction>
+    _ failure: HTTPParseError, on socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
-    let broken = WebMessage(start: "", headers: [.init("Connection", "close")])
-    let templateContext = TemplateContext(
-      place: context, now: now, request: broken, remote: connections[existing: socket].remote, number: requestCount)
+    let broken = HTTPWireMessage(start: "", headers: [.init("Connection", "close")])
+    let templateContext = TemplateRenderingContext(
+      programEnvironment: context, now: now, request: broken, remote: connections[existing: socket].remote,
+      number: requestCount)
     sendErrorPage(status: failure.status, templateContext: templateContext, on: socket, into: &out)
   }
 
   /// Sends a response and writes the access log line. Then closes the connection unless it is kept alive, and simulates
   /// a crash if the site's configured request count has been reached.
   mutating func sendResponse(
-    _ head: WebResponseHead, body: [UInt8], templateContext: TemplateContext, on socket: SocketNumber,
-    into out: inout Outbox<NetAction>
+    _ head: WebResponseHead, body: [UInt8], templateContext: TemplateRenderingContext, on socket: SocketNumber,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     guard let request = templateContext.request else { return }
     let isHead = request.start.utf8.starts(with: "HEAD ".utf8)
@@ -86,12 +88,12 @@ extension WebServer {
       line.size = hasBody ? body.count : 0
       out.post(.write(log.output, line.render(log.line) + [10]))
     }
-    if !keepsAlive, removeConnection(socket, into: &out) { out.post(.close(socket)) }
+    if !keepsAlive, removeConnectionIfPresent(socket, into: &out) { out.post(.close(socket)) }
     if isCrash, let crash = site.crash { out.post(.exit(crash.code)) }
   }
 
   private mutating func writeResponseHead(
-    _ head: WebResponseHead, contentLength: Int, request: WebMessage, keepsAlive: Bool, now: Instant,
+    _ head: WebResponseHead, contentLength: Int, request: HTTPWireMessage, keepsAlive: Bool, now: Instant,
     to bytes: inout [UInt8]
   ) {
     let style = site.style
@@ -145,7 +147,8 @@ extension WebServer {
     bytes.append(static: "\r\n")
   }
 
-  private func writeConnectionHeader(_ request: WebMessage, keepsAlive: Bool, status: Int, to bytes: inout [UInt8]) {
+  private func writeConnectionHeader(_ request: HTTPWireMessage, keepsAlive: Bool, status: Int, to bytes: inout [UInt8])
+  {
     switch (site.style, keepsAlive) {
     case (.nginx, true): bytes.append(static: "Connection: keep-alive\r\n")
     case (.express, true): bytes.append(static: "Connection: keep-alive\r\nKeep-Alive: timeout=5\r\n")

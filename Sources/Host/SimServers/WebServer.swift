@@ -1,7 +1,7 @@
 import SimBase
 import SimSockets
 
-/// A simulated HTTP server that serves a `WebSite`.
+/// A simulated HTTP server that serves a `WebServerDefinition`.
 ///
 /// Each connection handles one request at a time, so responses keep the order of pipelined requests (RFC 9112, 9.3.2).
 /// A request with no delay and no service calls is answered in the step in which it arrives. Any other becomes a
@@ -12,9 +12,9 @@ import SimSockets
 /// so that a changed page gets a new `ETag`.
 struct WebServer: Sendable {
   struct PendingHTTPExchange: Sendable {
-    var request: WebMessage
-    var route: WebRoute
-    var results: [NamedBytes]
+    var request: HTTPWireMessage
+    var route: HTTPServerRoute
+    var results: [NamedTemplateValue]
     var number: Int
     var nextCall = 0
     /// The ID of the service call in flight.
@@ -23,32 +23,33 @@ struct WebServer: Sendable {
     var delayEndTime: Instant?
   }
 
-  let site: WebSite
+  let site: WebServerDefinition
   var connections: SortedMap<SocketNumber, Connection> = [:]
   var exchanges: SortedMap<SocketNumber, PendingHTTPExchange> = [:]
   var sockets: SortedMap<SocketNumber, WebSocketReader> = [:]
-  private var caller = ServiceCaller()
+  private var caller = ServiceCallClient()
   /// Maps the ID of each service call in flight to the client connection whose request is waiting for that call.
   private var callers: SortedMap<Int, SocketNumber> = [:]
   private var deadlines = DeadlineHeap<SocketNumber>()
   /// The number of requests received so far.
   var requestCount = 0
   var clock = DateHeaderCache()
-  var proxy: ProxyState?
+  var proxy: ReverseProxyState?
   /// The most recently served file, cached because most sites get repeated requests for it.
   var lastFile: CachedStaticFile?
 
-  init(_ site: WebSite) {
+  init(_ site: WebServerDefinition) {
     self.site = site
-    proxy = site.proxy.map { ProxyState(config: $0) }
+    proxy = site.proxy.map { ReverseProxyState(config: $0) }
   }
 
   var nextDeadline: Instant? { earliest(earliest(deadlines.first?.instant, caller.nextDeadline), proxy?.nextDeadline) }
 
   mutating func step(
-    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
-    if proxy != nil, stepProxy(event, in: context, at: now, into: &out) { return }
+    if proxy != nil, tryHandleProxyEvent(event, in: context, at: now, into: &out) { return }
     switch event {
     case .accepted(let socket, let port, let remote):
       connections[socket] = Connection(remote: remote, bodyLimit: site.bodyLimit, at: now)
@@ -59,16 +60,16 @@ struct WebServer: Sendable {
       if sockets.contains(socket) {
         echoWebSocketFrames(bytes, on: socket, into: &out)
       } else if connections.contains(socket) {
-        let waits = connections.update(socket) { $0.receive(bytes, at: now) }
+        let waits = connections.update(socket) { $0.receiveAndCheckExpectsContinue(bytes, at: now) }
         if waits == true { out.post(.send(socket, Array("HTTP/1.1 100 Continue\r\n\r\n".utf8))) }
         serveQueuedRequests(on: socket, in: context, at: now, into: &out)
       }
     case .finished(.accepted(let number)):
       let socket = SocketNumber.accepted(number)
       connections.update(socket) { $0.isEnding = true }
-      if sockets.contains(socket), removeConnection(socket, into: &out) { out.post(.close(socket)) }
+      if sockets.contains(socket), removeConnectionIfPresent(socket, into: &out) { out.post(.close(socket)) }
       serveQueuedRequests(on: socket, in: context, at: now, into: &out)
-    case .reset(.accepted(let number)): _ = removeConnection(.accepted(number), into: &out)
+    case .reset(.accepted(let number)): _ = removeConnectionIfPresent(.accepted(number), into: &out)
     case .due:
       handleTimers(in: context, at: now, into: &out)
       handleServiceCallEvent(event, in: context, at: now, into: &out)
@@ -79,7 +80,8 @@ struct WebServer: Sendable {
   }
 
   /// Removes all state of a connection. Returns false if the connection is unknown.
-  mutating func removeConnection(_ socket: SocketNumber, into out: inout Outbox<NetAction>) -> Bool {
+  mutating func removeConnectionIfPresent(_ socket: SocketNumber, into out: inout Outbox<NetworkProgramAction>) -> Bool
+  {
     if let call = exchanges.removeValue(socket)?.call {
       caller.cancelCall(call, into: &out)
       callers[call] = nil
@@ -96,8 +98,9 @@ struct WebServer: Sendable {
     deadlines.set(socket, to: instant)
   }
 
-  private mutating func handleTimers(in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>)
-  {
+  private mutating func handleTimers(
+    in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
+  ) {
     while let due = deadlines.popFirst(upTo: now) {
       let socket = due.key
       if let wake = exchanges[socket]?.delayEndTime {
@@ -105,13 +108,13 @@ struct WebServer: Sendable {
           scheduleTimer(for: socket, at: wake)
         } else {
           exchanges[existing: socket].delayEndTime = nil
-          resumeExchange(on: socket, in: context, at: now, into: &out)
+          resumePendingRequest(on: socket, in: context, at: now, into: &out)
         }
       }
       guard let connection = connections[socket], let limit = site.style.idleLimit else { continue }
       if exchanges.contains(socket) || connection.isIdleSince + limit > now {
         scheduleTimer(for: socket, at: max(connection.isIdleSince, exchanges.contains(socket) ? now : .zero) + limit)
-      } else if removeConnection(socket, into: &out) {
+      } else if removeConnectionIfPresent(socket, into: &out) {
         out.post(.close(socket))
       }
     }
@@ -121,7 +124,8 @@ struct WebServer: Sendable {
 
   /// Answers a connection's queued requests in order, until one needs a delay or a service call.
   mutating func serveQueuedRequests(
-    on socket: SocketNumber, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    on socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     while !exchanges.contains(socket), let next = connections.update(socket, { $0.nextPendingWork() }) {
       switch next {
@@ -132,37 +136,38 @@ struct WebServer: Sendable {
         rejectMalformedRequest(failure, on: socket, in: context, at: now, into: &out)
         return
       case .end:
-        if removeConnection(socket, into: &out) { out.post(.close(socket)) }
+        if removeConnectionIfPresent(socket, into: &out) { out.post(.close(socket)) }
         return
       case .nothing: return
       }
     }
     // Reset a client that keeps pipelining behind a slow request, so that it cannot exhaust memory.
     let limit = site.bodyLimit
-    if connections.update(socket, { $0.exceedsBacklog(bodyByteLimit: limit) }) == true,
-      removeConnection(socket, into: &out)
+    if connections.update(socket, { $0.hasTooManyQueuedRequests(bodyByteLimit: limit) }) == true,
+      removeConnectionIfPresent(socket, into: &out)
     {
       out.post(.reset(socket))
     }
   }
 
   private mutating func handleRequest(
-    _ request: WebMessage, on socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
-    into out: inout Outbox<NetAction>
+    _ request: HTTPWireMessage, on socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
-    var templateContext = TemplateContext(
-      place: context, now: now, request: request, remote: connections[existing: socket].remote, number: requestCount)
+    var templateContext = TemplateRenderingContext(
+      programEnvironment: context, now: now, request: request, remote: connections[existing: socket].remote,
+      number: requestCount)
     if proxy != nil { return routeProxyRequest(templateContext, on: socket, into: &out) }
     let path = WebServer.decodedPath(of: request)
     let method = request.method
     var allowed: [String] = []
     for route in site.routes {
-      guard let parts = route.path.match(path) else { continue }
-      if !route.accepts(method: method) {
+      guard let parts = route.path.pathParameters(ifMatching: path) else { continue }
+      if !route.acceptsHTTPMethod(method) {
         allowed += route.methods
         continue
       }
-      if route.echoesSocket, upgradeToWebSocket(request, on: socket, into: &out) { return }
+      if route.echoesSocket, upgradeToWebSocketIfRequested(request, on: socket, into: &out) { return }
       let pause = responseDelay(of: route, templateContext: templateContext)
       templateContext.results = parts
       if pause <= .zero, route.calls.isEmpty {
@@ -175,23 +180,25 @@ struct WebServer: Sendable {
       if pause > .zero {
         scheduleTimer(for: socket, at: now + pause)
       } else {
-        advanceExchange(on: socket, in: context, at: now, into: &out)
+        startNextCallOrRespond(on: socket, in: context, at: now, into: &out)
       }
       return
     }
     if site.isRegistry {
       sendReply(
-        RegistryCatalogEndpoint.response(method: method, path: path, in: context), templateContext: templateContext, on: socket,
+        RegistryCatalogEndpoint.response(method: method, path: path, in: context), templateContext: templateContext,
+        on: socket,
         into: &out)
     } else if let folder = site.folder, allowed.isEmpty {
       serveFile(path, from: folder, templateContext: templateContext, on: socket, into: &out)
     } else {
       sendErrorPage(
-        status: allowed.isEmpty ? 404 : 405, allowing: allowed, templateContext: templateContext, on: socket, into: &out)
+        status: allowed.isEmpty ? 404 : 405, allowing: allowed, templateContext: templateContext, on: socket, into: &out
+      )
     }
   }
 
-  private func responseDelay(of route: WebRoute, templateContext context: TemplateContext) -> Duration {
+  private func responseDelay(of route: HTTPServerRoute, templateContext context: TemplateRenderingContext) -> Duration {
     guard let name = route.delayedBy, let request = context.request,
       let text = URLEncodedForm.value(of: name, in: URLEncodedForm.query(of: request.target)),
       let requested = Duration(go: String(decoding: text, as: UTF8.self))
@@ -200,7 +207,7 @@ struct WebServer: Sendable {
   }
 
   /// Returns the request's path, percent-decoded and without the query.
-  private static func decodedPath(of request: WebMessage) -> [UInt8] {
+  private static func decodedPath(of request: HTTPWireMessage) -> [UInt8] {
     let fields = request.start.utf8.split(separator: 32, maxSplits: 2)
     guard fields.count > 1 else { return [] }
     let path = fields[1].prefix { $0 != UInt8(ascii: "?") }
@@ -210,52 +217,57 @@ struct WebServer: Sendable {
   // MARK: Exchanges
 
   /// Starts the next service call that a pending HTTP request needs, or sends the response if no calls remain.
-  private mutating func advanceExchange(
-    on socket: SocketNumber, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  private mutating func startNextCallOrRespond(
+    on socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     guard let connection = connections[socket] else { return }
     while let exchange = exchanges[socket] {
-      let templateContext = TemplateContext(
-        place: context, now: now, request: exchange.request, remote: connection.remote, number: exchange.number,
+      let templateContext = TemplateRenderingContext(
+        programEnvironment: context, now: now, request: exchange.request, remote: connection.remote,
+        number: exchange.number,
         results: exchange.results)
       if exchange.nextCall == exchange.route.calls.count {
         exchanges[socket] = nil
         sendReply(exchange.route.reply, templateContext: templateContext, on: socket, into: &out)
         break
       }
-      if let call = caller.startCall(exchange.route.calls[exchange.nextCall], templateContext: templateContext, into: &out) {
+      if let call = caller.startCall(
+        exchange.route.calls[exchange.nextCall], templateContext: templateContext, into: &out)
+      {
         exchanges[existing: socket].call = call
         callers[call] = socket
         return
       }
-      recordCallResult(nil, on: socket, templateContext: templateContext, into: &out)
+      recordServiceCallResult(nil, on: socket, templateContext: templateContext, into: &out)
     }
   }
 
   /// Continues a request that was waiting for a delay or a service call, then serves the requests queued behind it. The
   /// time spent waiting does not count toward the connection's idle timeout.
-  private mutating func resumeExchange(
-    on socket: SocketNumber, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  private mutating func resumePendingRequest(
+    on socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
-    advanceExchange(on: socket, in: context, at: now, into: &out)
+    startNextCallOrRespond(on: socket, in: context, at: now, into: &out)
     connections.update(socket) { $0.isIdleSince = now }
     serveQueuedRequests(on: socket, in: context, at: now, into: &out)
   }
 
   /// Records the result of an exchange's service call. If the call failed without a fallback, sends an error response.
-  private mutating func recordCallResult(
-    _ result: [UInt8]?, on socket: SocketNumber, templateContext context: TemplateContext,
-    into out: inout Outbox<NetAction>
+  private mutating func recordServiceCallResult(
+    _ result: [UInt8]?, on socket: SocketNumber, templateContext context: TemplateRenderingContext,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     guard let exchange = exchanges[socket] else { return }
     let call = exchange.route.calls[exchange.nextCall]
     if var result = result ?? call.fallbackResult.map({ context.render($0) }) {
       if let shape = call.resultTemplate, !result.isEmpty {
         var inner = context
-        inner.results.append(NamedBytes(name: call.name, bytes: result))
+        inner.results.append(NamedTemplateValue(name: call.name, bytes: result))
         result = inner.render(shape)
       }
-      exchanges[existing: socket].results.append(NamedBytes(name: call.name, bytes: result))
+      exchanges[existing: socket].results.append(NamedTemplateValue(name: call.name, bytes: result))
       exchanges[existing: socket].nextCall += 1
       exchanges[existing: socket].call = nil
       return
@@ -269,17 +281,19 @@ struct WebServer: Sendable {
   }
 
   private mutating func handleServiceCallEvent(
-    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     for outcome in caller.step(event, at: now, into: &out) {
       guard let socket = callers.removeValue(outcome.call), let exchange = exchanges[socket],
         let connection = connections[socket]
       else { continue }
-      let templateContext = TemplateContext(
-        place: context, now: now, request: exchange.request, remote: connection.remote, number: exchange.number,
+      let templateContext = TemplateRenderingContext(
+        programEnvironment: context, now: now, request: exchange.request, remote: connection.remote,
+        number: exchange.number,
         results: exchange.results)
-      recordCallResult(outcome.result, on: socket, templateContext: templateContext, into: &out)
-      resumeExchange(on: socket, in: context, at: now, into: &out)
+      recordServiceCallResult(outcome.result, on: socket, templateContext: templateContext, into: &out)
+      resumePendingRequest(on: socket, in: context, at: now, into: &out)
     }
   }
 }

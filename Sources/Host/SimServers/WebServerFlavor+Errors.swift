@@ -2,7 +2,7 @@ import SimBase
 
 extension WebServerFlavor {
   /// Returns the default error page for a status, with the text that the real server uses.
-  func errorPage(forStatus status: Int, server: String?) -> WebReply {
+  func errorPage(forStatus status: Int, server: String?) -> HTTPResponseTemplate {
     let reason = self == .nginx ? reasonPhrase(forStatus: status) : WebServerFlavor.reasons[status] ?? ""
     switch self {
     case .nginx:
@@ -10,12 +10,12 @@ extension WebServerFlavor {
       let text =
         "<html>\r\n<head><title>\(title)</title></head>\r\n<body>\r\n<center><h1>\(title)</h1></center>\r\n"
         + "<hr><center>\(server ?? "nginx")</center>\r\n</body>\r\n</html>\r\n"
-      return WebReply(status, type: "text/html", Template(text))
+      return HTTPResponseTemplate(status, type: "text/html", PlaceholderTemplate(text))
     case .apache:
       let text =
         "<!DOCTYPE HTML PUBLIC \"-//IETF//DTD HTML 2.0//EN\">\n<html><head>\n<title>\(status) \(reason)</title>\n"
         + "</head><body>\n<h1>\(reason)</h1>\n<p>\(apacheErrorText(forStatus: status))</p>\n</body></html>\n"
-      return WebReply(status, type: "text/html; charset=iso-8859-1", Template(text))
+      return HTTPResponseTemplate(status, type: "text/html; charset=iso-8859-1", PlaceholderTemplate(text))
     case .python:
       let message = status == 404 ? "File not found" : reason
       let why = status == 404 ? "Nothing matches the given URI" : reason
@@ -35,21 +35,21 @@ extension WebServerFlavor {
         </html>
 
         """
-      return WebReply(status, type: "text/html;charset=utf-8", Template(text))
+      return HTTPResponseTemplate(status, type: "text/html;charset=utf-8", PlaceholderTemplate(text))
     case .flask:
       let text =
         "<!DOCTYPE HTML PUBLIC \"-//W3C//DTD HTML 3.2 Final//EN\">\n<title>\(status) \(reason)</title>\n<h1>\(reason)</h1>\n"
         + "<p>\(flaskErrorText(forStatus: status))</p>\n"
-      return WebReply(status, type: "text/html", Template(text))
+      return HTTPResponseTemplate(status, type: "text/html", PlaceholderTemplate(text))
     case .go:
       if status == 404 {
-        return WebReply(404, headers: [.init("X-Content-Type-Options", "nosniff")], "404 page not found\n")
+        return HTTPResponseTemplate(404, headers: [.init("X-Content-Type-Options", "nosniff")], "404 page not found\n")
       }
-      return WebReply(status, Template("\(status) \(reason)"))
+      return HTTPResponseTemplate(status, PlaceholderTemplate("\(status) \(reason)"))
     case .spring:
       let text =
         "{\"timestamp\":\"{iso-time}\",\"status\":\(status),\"error\":\"\(reason)\",\"path\":{json:path}}"
-      return WebReply(status, type: "application/json;charset=UTF-8", Template(text))
+      return HTTPResponseTemplate(status, type: "application/json;charset=UTF-8", PlaceholderTemplate(text))
     case .express:
       let pre = status == 404 ? "Cannot {html:method} {html:path}" : reason
       let text = """
@@ -65,12 +65,12 @@ extension WebServerFlavor {
         </html>
 
         """
-      return WebReply(status, type: "text/html; charset=utf-8", Template(text))
+      return HTTPResponseTemplate(status, type: "text/html; charset=utf-8", PlaceholderTemplate(text))
     case .busybox:
       let why = status == 404 ? "The requested URL was not found" : reason
       let text =
         "<HTML><HEAD><TITLE>\(status) \(reason)</TITLE></HEAD>\n<BODY><H1>\(status) \(reason)</H1>\n\(why)\n</BODY></HTML>\n"
-      return WebReply(status, type: "text/html", Template(text))
+      return HTTPResponseTemplate(status, type: "text/html", PlaceholderTemplate(text))
     }
   }
 

@@ -47,7 +47,7 @@ public struct WebSocketReader: Sendable {
   }
 
   /// Returns the `Sec-WebSocket-Accept` value for a client's key.
-  public static func acceptValue(forKey key: String) -> String {
+  public static func secWebSocketAcceptHeader(forKey key: String) -> String {
     Base64.encode(SHA1.digest(Array((key + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11").utf8)))
   }
 

@@ -155,17 +155,17 @@ extension ImageConfig: Archivable {
     a.field(&user)
     a.field(&exposedPorts)
     a.field(&env)
-    a.optional(&entrypoint, blank: []) { $0.field(&$1) }
-    a.optional(&command, blank: []) { $0.field(&$1) }
+    a.archiveOptional(&entrypoint, blank: []) { $0.field(&$1) }
+    a.archiveOptional(&command, blank: []) { $0.field(&$1) }
     a.field(&volumes)
     a.field(&workingDirectory)
-    a.list(&labels, blank: Label("", "")) {
+    a.archiveArray(&labels, blank: Label("", "")) {
       $0.field(&$1.key)
       $0.field(&$1.value)
     }
     a.field(&stopSignal)
     a.field(&healthCheck)
     a.field(&triggers)
-    a.optional(&shell, blank: []) { $0.field(&$1) }
+    a.archiveOptional(&shell, blank: []) { $0.field(&$1) }
   }
 }

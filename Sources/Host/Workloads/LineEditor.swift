@@ -23,7 +23,7 @@ struct LineEditor: Sendable {
   var isEmpty: Bool { line.isEmpty }
 
   /// Returns the current line and clears it. With `remembering`, also adds it to the history.
-  mutating func takeLine(remembering: Bool = false) -> [UInt8] {
+  mutating func takeLine(addingToHistory remembering: Bool = false) -> [UInt8] {
     if remembering, !line.isEmpty, history.last != line { history = history.suffix(Self.historyLimit - 1) + [line] }
     defer {
       line = []
@@ -36,7 +36,7 @@ struct LineEditor: Sendable {
 
   /// Applies a key press to the line at a shell prompt and returns the bytes to echo.
   mutating func handlePromptKey(_ byte: UInt8) -> [UInt8] {
-    if byte == 27 || !escape.isEmpty { return continueEscapeSequence(byte) }
+    if byte == 27 || !escape.isEmpty { return handleEscapeSequenceByte(byte) }
     switch byte {
     case 1: return moveCursor(to: 0)
     case 2: return moveCursor(to: cursor - 1)
@@ -80,7 +80,7 @@ struct LineEditor: Sendable {
     return line[index...].joined() + backspaces(count: line.count - cursor)
   }
 
-  private mutating func continueEscapeSequence(_ byte: UInt8) -> [UInt8] {
+  private mutating func handleEscapeSequenceByte(_ byte: UInt8) -> [UInt8] {
     escape.append(byte)
     let isOpen = escape.count == 2 ? byte == 91 || byte == 79 : byte < 64 && escape.count < 16
     if isOpen { return [] }

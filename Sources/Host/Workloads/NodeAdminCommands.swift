@@ -12,7 +12,7 @@ public enum NodeAdminCommands {
   /// Returns nil for any other command.
   public static func parseAdminCommand(_ commandLine: [String]) -> [String]? {
     guard let path = commandLine.first else { return nil }
-    let name = LocalImage.baseName(path)
+    let name = LocallyBuiltImage.baseName(path)
     let rest = commandLine.dropFirst()
     if path.hasPrefix("/etc/init.d/") { return ["service", name] + rest }
     let switchesLink =

@@ -4,13 +4,13 @@ import SimBase
 
 extension Persona {
   /// Adds the tools of the packages that a build command installs.
-  public mutating func installPackages(by command: String) {
+  public mutating func addToolsInstalled(byCommand command: String) {
     for line in command.split(whereSeparator: { ";&|\n".contains($0) }) {
       let fields = line.split(separator: " ").map(String.init)
       guard let verb = fields.firstIndex(where: { $0 == "install" || $0 == "add" }), verb > 0,
         fields[..<verb].contains(where: Persona.managers.contains)
       else { continue }
-      self = installing(PackageManager.parsePackageNames(in: fields))
+      self = withPackagesInstalled(SimulatedPackageManager.parsePackageNames(in: fields))
     }
   }
 

@@ -24,7 +24,7 @@ extension Persona {
 
   /// Returns the command line that actually runs: entrypoint wrapper scripts are removed, and the image's main program
   /// is prepended if the entrypoint script would prepend it.
-  func applyingEntryPoint(_ commandLine: [String]) -> [String] {
+  func commandLineAfterEntrypoint(_ commandLine: [String]) -> [String] {
     var rest = commandLine[...]
     // A wrapper ends in `exec "$@"`. Without arguments, or with only options, it runs the image's main program.
     while rest.count > 1, let first = rest.first, wrappers.contains(first) {
@@ -32,21 +32,22 @@ extension Persona {
       if entryPoint == nil, next.hasPrefix("-"), next != "--" { break }
       rest.removeFirst()
     }
-    guard let entryPoint, rest.count < commandLine.count, let first = rest.first, isArgument(first, for: entryPoint)
+    guard let entryPoint, rest.count < commandLine.count, let first = rest.first,
+      triggersEntryPointProgram(first, for: entryPoint)
     else {
       return Array(rest)
     }
     return [entryPoint.program] + rest
   }
 
-  private func isArgument(_ argument: String, for entryPoint: EntryPoint) -> Bool {
+  private func triggersEntryPointProgram(_ argument: String, for entryPoint: EntryPoint) -> Bool {
     if argument.hasPrefix("-")
       || entryPoint.triggerArguments.contains(where: { $0 == argument || ($0.hasPrefix(".") && argument.hasSuffix($0)) }
       )
     {
       return true
     }
-    let name = LocalImage.baseName(argument)
+    let name = LocallyBuiltImage.baseName(argument)
     return entryPoint.acceptsAnyArgument && !has(tool: name) && !binaries.contains { $0.names.contains(name) }
   }
 

@@ -10,7 +10,7 @@ extension Persona {
   ]
 
   /// Adds realistic owners, modes, groups and server configuration files to an image's initial file system.
-  func addFileDetails(_ tree: inout FileTree) {
+  func addRealisticOwnersAndConfigFiles(_ tree: inout FileTree) {
     for path in ["/dev/shm", "/mnt", "/opt", "/srv", "/var/cache", "/var/run"] {
       try? tree.makeDirectory(path, parents: true, at: .zero)
     }
@@ -19,7 +19,7 @@ extension Persona {
     let groups = toolbox == .debian ? "sudo:x:27:\nnogroup:x:65534:\n" : "wheel:x:10:\n"
     let common = "audio:x:29:\nvideo:x:44:\nstaff:x:50:\nusers:x:100:\n"
     try? tree.append("/etc/group", contents: Array((groups + common).utf8), at: .zero)
-    if let own = try? UserIdentity(config.user.isEmpty ? LocalImage.baseName(name) : config.user, in: tree) {
+    if let own = try? UserIdentity(config.user.isEmpty ? LocallyBuiltImage.baseName(name) : config.user, in: tree) {
       for path in config.volumes + [own.home] + (config.user.isEmpty ? [] : [config.workingDirectory])
       where path.count > 1 {
         try? tree.makeDirectory(path, parents: true, at: .zero)

@@ -4,7 +4,7 @@ import SimBase
 extension Persona {
   /// Returns the file system that this image's containers start with. It contains only the files that users commonly
   /// look at, not the whole image.
-  public func initialFiles() -> FileTree {
+  public func initialFileTree() -> FileTree {
     var tree = FileTree()
     let directories = [
       "/bin", "/dev", "/etc", "/home", "/proc", "/root", "/run", "/sbin", "/sys", "/tmp", "/usr/bin", "/usr/local/bin",
@@ -20,7 +20,7 @@ extension Persona {
     // One file represents all busybox applets. It also identifies the persona of an exported file system.
     if toolbox == .busybox { try? tree.write("/bin/busybox", contents: [], mode: 0o755, at: .zero) }
     if !config.workingDirectory.isEmpty { try? tree.makeDirectory(config.workingDirectory, parents: true, at: .zero) }
-    if hasDetailedFiles { addFileDetails(&tree) }
+    if hasDetailedFiles { addRealisticOwnersAndConfigFiles(&tree) }
     return tree
   }
 

@@ -5,7 +5,7 @@ import SimSockets
 extension Persona {
   /// Returns a container's services. Each has its default port, unless the container's arguments, environment or files
   /// configure another.
-  public func services(in context: ProgramEnvironment) -> [PersonaService] {
+  public func services(in context: ProgramEnvironment) -> [PersonaServerOrWorker] {
     services.map { service in
       guard let port = service.port else { return service }
       let number = service.server.listeningPort(default: port.number, in: context)
@@ -19,12 +19,12 @@ extension Persona {
 
 extension Persona {
   /// The image's web server, if the image is a reverse proxy.
-  private var proxySite: WebSite? {
+  private var proxySite: WebServerDefinition? {
     guard case .site(let site)? = services.first?.server, site.proxyKind != nil else { return nil }
     return site
   }
 
-  public var proxyKind: ProxyKind? {
+  public var proxyKind: ReverseProxyKind? {
     guard case .traefik? = proxySite?.proxyKind, let major = release?.drop(while: { $0 == "v" }).first?.wholeNumberValue
     else {
       return proxySite?.proxyKind
@@ -34,12 +34,12 @@ extension Persona {
 
   /// Returns the services of a reverse proxy with this configuration. There is one service for each port, plus one
   /// without a port, which makes the proxy start before its first request arrives. All run the same server.
-  public func services(for config: ProxyConfig, isReloaded: Bool) -> [PersonaService] {
+  public func reverseProxyServices(for config: ProxyConfig, isReloaded: Bool) -> [PersonaServerOrWorker] {
     guard var site = proxySite else { return [] }
     site.proxy = config
     site.isReloaded = isReloaded
     site.log = config.logsRequests ? site.log : nil
     site.bodyLimit = 64 << 20
-    return ([nil] + config.ports).map { PersonaService($0, .site(site)) }
+    return ([nil] + config.ports).map { PersonaServerOrWorker($0, .site(site)) }
   }
 }

@@ -14,6 +14,6 @@ extension Persona {
   }
 }
 
-extension ProgramStep {
+extension SimulatedProgramStep {
   fileprivate var pause: Duration? { if case .pause(let duration) = self { duration } else { nil } }
 }

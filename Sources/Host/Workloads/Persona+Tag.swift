@@ -4,7 +4,7 @@ extension Persona {
   /// Returns this persona adjusted for an image tag, with the tag's version and the tools of its variant.
   ///
   /// **Differs from Docker:** a tag variant such as `alpine` also has the tools of the image's default variant.
-  func adjustedForTag(_ tag: String?) -> Persona {
+  func adjustedForImageTag(_ tag: String?) -> Persona {
     guard let tag else { return self }
     var persona = self
     let version = tag.prefix { $0 != "-" }.drop { $0 == "v" }
@@ -14,7 +14,7 @@ extension Persona {
     }
     if tag.includes("alpine"), toolbox == .debian {
       persona.isAlpine = true
-      persona.extraTools += Toolbox.busyboxOnly.sorted()
+      persona.extraTools += StandardToolSet.busyboxOnly.sorted()
     } else if Persona.fullImages.contains(name), !tag.includes("slim") {
       persona.extraTools += ["curl", "wget", "git", "make", "gcc", "perl"]
     }

@@ -7,7 +7,7 @@ extension Persona {
   /// Returns whether the engine can run this command on behalf of a shell: either the image has the tool, or the image
   /// is unknown and the command starts a recognized server.
   public func canStartCommand(_ commandLine: [String]) -> Bool {
-    has(tool: commandLine.first.map(LocalImage.baseName) ?? "") || startsServer(commandLine)
+    has(tool: commandLine.first.map(LocallyBuiltImage.baseName) ?? "") || startsServer(commandLine)
   }
 
   /// Returns whether a command in an unknown image starts a recognized server, such as `caddy file-server`.
@@ -21,15 +21,17 @@ extension Persona {
   /// Returns the script, such as `app.py`, that a command passes to one of the image's interpreters; nil if there is
   /// none.
   public func scriptArgument(in commandLine: [String]) -> String? {
-    let commandLine = applyingEntryPoint(commandLine)
-    guard commandLine.count > 1, !commandLine[1].hasPrefix("-"), program(for: commandLine) == nil else { return nil }
-    let name = LocalImage.baseName(commandLine[0])
+    let commandLine = commandLineAfterEntrypoint(commandLine)
+    guard commandLine.count > 1, !commandLine[1].hasPrefix("-"), simulatedProgram(for: commandLine) == nil else {
+      return nil
+    }
+    let name = LocallyBuiltImage.baseName(commandLine[0])
     guard isInterpreter(name) else { return nil }
     return name == "npm" ? "package.json" : commandLine[1]
   }
 
   /// Returns the simulation of a container's main script: a generic server, or an error if the file does not exist.
-  public func program(ofScript path: String, fileExists: Bool) -> Shared<SimulatedProgram> {
+  public func simulatedProgram(ofScript path: String, fileExists: Bool) -> Shared<SimulatedProgram> {
     if fileExists { return fallbackProgram }
     let text = "can't open file '\(path)': [Errno 2] No such file or directory"
     return Shared(SimulatedProgram(prologue: [.writeError(text)], ending: .exit(2), onStop: .none))
@@ -37,11 +39,12 @@ extension Persona {
 
   /// Returns the simulation of a script that a shell passes to an interpreter. The script acts as a server if it is the
   /// container's main command, and otherwise exits.
-  func program(ofScriptIn command: ExternalCommand, files: FileTree, isMain: Bool) -> Shared<SimulatedProgram>? {
+  func simulatedProgram(ofScriptIn command: ExternalCommand, files: FileTree, isMain: Bool) -> Shared<SimulatedProgram>?
+  {
     guard let script = scriptArgument(in: command.arguments) else { return nil }
     let path = FileTree.absolutePath(script, from: command.directory)
     if !isMain, files.exists(path) { return Shared(SimulatedProgram(ending: .exit(0), onStop: .none)) }
-    return program(ofScript: path, fileExists: files.exists(path))
+    return simulatedProgram(ofScript: path, fileExists: files.exists(path))
   }
 
   /// Returns whether `program` is one of the image's programs that run until they are stopped.
@@ -60,7 +63,7 @@ extension Persona {
   }
 
   /// Returns the simulated program for a command that invokes, by its path, a binary file that was added to the image.
-  func program(forBinaryInvokedBy command: ExternalCommand, files: FileTree) -> Shared<SimulatedProgram>? {
+  func simulatedProgram(forBinaryInvokedBy command: ExternalCommand, files: FileTree) -> Shared<SimulatedProgram>? {
     guard let word = command.arguments.first, word.includes("/"),
       case .file(let bytes)? = files.entry(FileTree.absolutePath(word, from: command.directory))?.content,
       FileTree.isBinary(bytes)

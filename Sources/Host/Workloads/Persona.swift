@@ -48,7 +48,7 @@ public struct Persona: Equatable, Sendable {
   }
 
   /// The set of standard command-line tools that an image has.
-  public enum Toolbox: UInt8, Hashable, Sendable {
+  public enum StandardToolSet: UInt8, Hashable, Sendable {
     /// The image has no standard tools, only a single binary in an otherwise empty file system.
     case none
     /// Busybox and all its applets.
@@ -78,11 +78,11 @@ public struct Persona: Equatable, Sendable {
   public var release: String?
   /// Whether the tag marks the image as Alpine-based, regardless of its layers.
   var isAlpine = false
-  /// Whether the file system has realistic owners, modes and configuration files (see `addFileDetails`).
+  /// Whether the file system has realistic owners, modes and configuration files (see `addRealisticOwnersAndConfigFiles`).
   var hasDetailedFiles = true
   /// The image's executables. The default command runs the first.
   public var binaries: [Binary] = []
-  public var toolbox = Toolbox.debian
+  public var toolbox = StandardToolSet.debian
   /// Tools in addition to the toolbox, such as `curl`.
   public var extraTools: [String] = []
   /// Whether any command is accepted and behaves like the first entry of `binaries`. True for images that the simulator
@@ -95,7 +95,7 @@ public struct Persona: Equatable, Sendable {
   /// Files in addition to the standard ones.
   public var files: [File] = []
   /// The image's servers and background workers.
-  public var services: [PersonaService] = []
+  public var services: [PersonaServerOrWorker] = []
   /// The simulated program that runs for an executable file that was added to the image and is not recognized.
   public var fallbackProgram = Shared(SimulatedProgram(prologue: [.pause(.milliseconds(200)), .print("started")]))
 
@@ -114,13 +114,13 @@ public struct Persona: Equatable, Sendable {
 }
 
 /// A network program of a container: a server on a port, or a background worker without one.
-public struct PersonaService: Hashable, Sendable {
+public struct PersonaServerOrWorker: Hashable, Sendable {
   /// The default port; nil for a worker.
   public var port: ContainerPort?
-  public var server: ServerDescription
+  public var server: SimulatedServerDefinition
 
   /// Creates a server on a port, or a worker if `port` is nil.
-  public init(_ port: UInt16?, _ server: ServerDescription) {
+  public init(_ port: UInt16?, _ server: SimulatedServerDefinition) {
     self.port = port.map { ContainerPort($0) }
     self.server = server
   }
@@ -135,7 +135,7 @@ public enum ResolvedCommand: Equatable, Sendable {
 }
 
 /// The reason why a command cannot start in an image, with runc's error message.
-public enum LaunchError: Error, Hashable, Sendable {
+public enum CommandLaunchError: Error, Hashable, Sendable {
   /// A bare command name was not found in `PATH`.
   case notOnPath(String)
   /// The command's path does not exist.
@@ -171,12 +171,13 @@ public enum LaunchError: Error, Hashable, Sendable {
 extension Persona {
   /// Resolves a command line to a simulated program or a shell command of this image. An unknown program acts as a
   /// server if `isMain` is true (it is the container's main process), and otherwise exits successfully.
-  public func resolveCommand(_ commandLine: [String], isMain: Bool = true) throws(LaunchError) -> ResolvedCommand {
-    let commandLine = applyingEntryPoint(commandLine)
+  public func resolveCommand(_ commandLine: [String], isMain: Bool = true) throws(CommandLaunchError) -> ResolvedCommand
+  {
+    let commandLine = commandLineAfterEntrypoint(commandLine)
     guard let first = commandLine.first else { throw .notOnPath("") }
     let name = String(first.split(separator: "/").last ?? "")
     let isBare = !first.contains("/")
-    if let program = program(for: commandLine) { return .program(program) }
+    if let program = simulatedProgram(for: commandLine) { return .program(program) }
     if isBare || Persona.toolDirectories.contains(where: { first == $0 + name }) {
       if has(tool: name) {
         if let program = SimulatedProgram(plainCommand: commandLine) { return .program(Shared(program)) }
@@ -189,11 +190,11 @@ extension Persona {
   }
 
   /// Returns the persona's program that a command line invokes, if any.
-  func program(for commandLine: [String]) -> Shared<SimulatedProgram>? {
+  func simulatedProgram(for commandLine: [String]) -> Shared<SimulatedProgram>? {
     let name = commandLine.first?.split(separator: "/").last.map(String.init) ?? ""
     let arguments = Array(commandLine.dropFirst())
     let program = binaries.first { $0.names.contains(name) && ($0.arguments ?? arguments) == arguments }?.program
-    if program != nil || has(tool: name), let answer = InformationalCommand.makeProgram(commandLine, in: self) {
+    if program != nil || has(tool: name), let answer = PrintAndExitCommand.makeProgram(commandLine, in: self) {
       return Shared(answer)
     }
     return program

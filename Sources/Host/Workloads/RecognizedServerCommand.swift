@@ -7,7 +7,7 @@ public struct RecognizedServerCommand: Sendable {
   /// The command by which the server is recognized.
   public var name: String
   /// The simulated server and its port.
-  public var service: PersonaService
+  public var service: PersonaServerOrWorker
   /// Whether the command exits immediately and leaves the server running in the background.
   public var isDaemon = false
   /// The startup message. It is printed only on a terminal, because the real program buffers its output otherwise.
@@ -15,9 +15,9 @@ public struct RecognizedServerCommand: Sendable {
 
   /// Returns the server that a command line starts in `directory`, or nil if it is not a known server.
   public static func recognizeServer(_ commandLine: [String], in directory: String) -> RecognizedServerCommand? {
-    let commandLine = LocalImage.unwrapCommand(commandLine)
+    let commandLine = LocallyBuiltImage.strippingCommandWrappers(commandLine)
     guard let first = commandLine.first else { return nil }
-    let name = LocalImage.baseName(first)
+    let name = LocallyBuiltImage.baseName(first)
     let rest = Array(commandLine.dropFirst())
     func absolutePath(of argument: String?) -> String { FileTree.absolutePath(argument ?? ".", from: directory) }
     switch name {
@@ -69,7 +69,7 @@ public struct RecognizedServerCommand: Sendable {
     let folder = StaticFileDirectory(path(optionValue(of: ["-d", "--directory"], in: options)))
     var server = RecognizedServerCommand(
       name: "\(name) -m \(commandLine[flag + 1])",
-      service: PersonaService(port, .site(WebSite(.python, folder: folder, log: .python))))
+      service: PersonaServerOrWorker(port, .site(WebServerDefinition(.python, folder: folder, log: .python))))
     server.startupMessage = "Serving HTTP on 0.0.0.0 port \(port) (http://0.0.0.0:\(port)/) ..."
     return server
   }
@@ -80,7 +80,8 @@ public struct RecognizedServerCommand: Sendable {
     -> RecognizedServerCommand
   {
     RecognizedServerCommand(
-      name: name, service: PersonaService(port, .site(WebSite(flavor, folder: StaticFileDirectory(path)))))
+      name: name,
+      service: PersonaServerOrWorker(port, .site(WebServerDefinition(flavor, folder: StaticFileDirectory(path)))))
   }
 
   // MARK: Argument parsing
@@ -109,11 +110,11 @@ public struct RecognizedServerCommand: Sendable {
 extension RecognizedServerCommand {
   /// Returns the simulated program and services of a server that was installed with a package manager. They are copied
   /// from the persona of that server's official image.
-  static func installedPackageServer(named name: String, in image: LocalImage, basePersona base: Persona) -> (
-    SimulatedProgram, [PersonaService]
+  static func installedPackageServer(named name: String, in image: LocallyBuiltImage, basePersona base: Persona) -> (
+    SimulatedProgram, [PersonaServerOrWorker]
   )? {
-    guard let known = packages[name], base.extraTools.contains(name), base.program(for: [name]) == nil,
-      let persona = PersonaLibrary.servers.first(where: { $0.name == known && $0.tags.isEmpty }),
+    guard let known = packages[name], base.extraTools.contains(name), base.simulatedProgram(for: [name]) == nil,
+      let persona = ImagePersonaLibrary.servers.first(where: { $0.name == known && $0.tags.isEmpty }),
       let main = persona.binaries.first
     else { return nil }
     let services = persona.services.map { service in
@@ -121,7 +122,7 @@ extension RecognizedServerCommand {
       // Each distribution uses a different document root.
       let roots = ["/usr/share/nginx/html", "/var/lib/nginx/html", "/var/www/localhost/htdocs"]
       site.folder?.path = roots.first(where: image.files.exists) ?? "/var/www/html"
-      return PersonaService(service.port?.number, .site(site))
+      return PersonaServerOrWorker(service.port?.number, .site(site))
     }
     return (main.program.value, services)
   }

@@ -87,7 +87,7 @@ public struct ProcessStartOptions: Sendable {
   /// The maximum number of subprocesses; nil for no limit.
   public var processes: Int64?
   /// The ulimits that differ from the defaults.
-  public var limits = SortedMap<String, ProcessLimit>()
+  public var limits = SortedMap<String, ProcessResourceLimit>()
   /// The persona of the container's image.
   public var persona: Shared<Persona>
 
@@ -108,17 +108,17 @@ public struct ProcessStartOptions: Sendable {
 ///
 /// The process is a state machine. Its owner starts it, wakes it at `nextDeadline`, delivers input and signals, and
 /// performs its actions. It does nothing after `.exit`. The owner does not wake a frozen process; on resuming, it calls
-/// `delayDeadlines(for:)` with the elapsed time, so that the process's clock continues where it stopped.
+/// `postponeDeadlines(for:)` with the elapsed time, so that the process's clock continues where it stopped.
 public struct SimulatedProcess: Sendable {
   /// The shell's state. It is large, so it is stored out of line to keep the many processes without a shell small.
   private struct EmbeddedShell: Sendable {
     var shell: ShellProcess
     /// The persona's programs that the shell has started.
-    var programs: SortedMap<ExternalProcessID, ProgramExecution> = [:]
+    var programs: SortedMap<ExternalProcessID, RunningSimulatedProgram> = [:]
     let persona: Shared<Persona>
   }
 
-  private var program: ProgramExecution?
+  private var program: RunningSimulatedProgram?
   /// The state of the process's shell, as an array of zero or one element. The array keeps this large value on the
   /// heap, so that processes without a shell stay small.
   private var commands: [EmbeddedShell] = []
@@ -138,13 +138,13 @@ public struct SimulatedProcess: Sendable {
     signalsSuccessor = setting.signalsSuccessor
     user = UInt32(clamping: setting.user.userID)
     switch launch {
-    case .program(let steps): program = ProgramExecution(steps, at: now)
+    case .program(let steps): program = RunningSimulatedProgram(steps, at: now)
     case .command(let arguments):
       let persona = setting.persona.value
       var configuration = ShellProcess.Configuration(
         environment: setting.variables, directory: setting.directory, processID: setting.processID,
         isFirstProcess: setting.isInit, isTerminal: setting.isTerminal, hasTerminal: setting.hasTerminal,
-        user: setting.user, programs: persona.hostedTools, mortalPrograms: Persona.Toolbox.exitingOnSignal)
+        user: setting.user, programs: persona.hostedTools, mortalPrograms: Persona.StandardToolSet.exitingOnSignal)
       if let memory = setting.memory { configuration.memory = min(configuration.memory, Int(clamping: memory)) }
       if let count = setting.processes { configuration.processes = min(configuration.processes, Int(clamping: count)) }
       configuration.startUnixSeconds += setting.clockSkew.seconds
@@ -202,7 +202,7 @@ public struct SimulatedProcess: Sendable {
   }
 
   /// Accounts for time during which the process was frozen, by delaying all its deadlines.
-  public mutating func delayDeadlines(for duration: Duration) { frozenFor += duration }
+  public mutating func postponeDeadlines(by duration: Duration) { frozenFor += duration }
 
   /// Advances the process with one input, such as a timer, a signal or stdin data, and posts its actions to `out`.
   public mutating func step(
@@ -212,7 +212,7 @@ public struct SimulatedProcess: Sendable {
     let now = now - frozenFor
     if program != nil {
       switch input {
-      case .wake: program?.advance(to: now, hostname: hostname, into: &out)
+      case .wake: program?.runDueSteps(upTo: now, hostname: hostname, into: &out)
       case .signal(let signal):
         let asksToStop = isStopSignal(signal)
         program?.handleSignal(signal, isInit: isInit, isStopSignal: asksToStop, at: now, into: &out)
@@ -239,7 +239,7 @@ public struct SimulatedProcess: Sendable {
     }
     var inputs = [input.forShell]
     if case .signal(let signal) = input, signalsSuccessor,
-      let id = commands[0].shell.signalRecipient(for: Int(signal.number))
+      let id = commands[0].shell.externalProgramToSignal(for: Int(signal.number))
     {
       inputs = self.signalProgram(signal, to: id, isInit: isInit, at: now) ?? inputs
     }
@@ -248,7 +248,7 @@ public struct SimulatedProcess: Sendable {
     var actions = Outbox<ShellAction>()
     while !commands.isEmpty {
       // Programs advance only when the shell has no input left, lowest ID first.
-      if inputs.isEmpty { inputs = advancePrograms(at: now, hostname: hostname, into: &out) }
+      if inputs.isEmpty { inputs = advanceRunningPrograms(at: now, hostname: hostname, into: &out) }
       if inputs.isEmpty { return }
       commands[0].shell.step(inputs.removeFirst(), at: now, files: &files, rng: &rng, into: &actions)
       if commands[0].shell.takeOOMKillFlag() { out.post(.ranOutOfMemory) }
@@ -256,7 +256,7 @@ public struct SimulatedProcess: Sendable {
         switch action {
         case .write(let stream, let bytes): out.post(.write(stream == .output ? .output : .error, bytes))
         case .run(let id, let command):
-          if !startProgram(id: id, command: command, in: files, at: now) { out.post(.run(id, command)) }
+          if !tryStartProgram(id: id, command: command, in: files, at: now) { out.post(.run(id, command)) }
         case .feed(let id, let bytes): out.post(.feed(id, bytes))
         case .endFeed(let id): out.post(.endFeed(id))
         case .signal(let id, let number):
@@ -273,20 +273,20 @@ public struct SimulatedProcess: Sendable {
     }
   }
 
-  private mutating func startProgram(
+  private mutating func tryStartProgram(
     id: ExternalProcessID, command: ExternalCommand, in files: FileTree, at now: Instant
   ) -> Bool {
-    let persona = commands[0].persona.value.installing(PackageManager.installedPackages(in: files))
+    let persona = commands[0].persona.value.withPackagesInstalled(SimulatedPackageManager.installedPackages(in: files))
     let arguments = command.arguments
     let isMain = isMain && command.isLast
     guard
-      let program = persona.program(for: arguments)
+      let program = persona.simulatedProgram(for: arguments)
         ?? (persona.canStartCommand(arguments)
-          ? persona.program(ofScriptIn: command, files: files, isMain: isMain)
-          : persona.program(forBinaryInvokedBy: command, files: files)
+          ? persona.simulatedProgram(ofScriptIn: command, files: files, isMain: isMain)
+          : persona.simulatedProgram(forBinaryInvokedBy: command, files: files)
             ?? persona.programForUnknownImage(arguments, isMain: isMain))
     else { return false }
-    commands[0].programs[id] = ProgramExecution(program, at: now)
+    commands[0].programs[id] = RunningSimulatedProgram(program, at: now)
     return true
   }
 
@@ -297,24 +297,28 @@ public struct SimulatedProcess: Sendable {
     var out = Outbox<ProcessAction>()
     commands[0].programs[existing: id].handleSignal(
       signal, isInit: isInit, isStopSignal: isStopSignal(signal), at: now, into: &out)
-    return makeShellInputs(from: out, of: id)
+    return convertActionsToShellInputs(from: out, of: id)
   }
 
-  private mutating func advancePrograms(at now: Instant, hostname: String, into outbox: inout Outbox<ProcessAction>)
+  private mutating func advanceRunningPrograms(
+    at now: Instant, hostname: String, into outbox: inout Outbox<ProcessAction>
+  )
     -> [ShellInput]
   {
     for id in commands[0].programs.keys {
       guard let due = commands[0].programs[id]?.nextDeadline, due <= now else { continue }
       var out = Outbox<ProcessAction>()
-      commands[0].programs[existing: id].advance(to: now, hostname: hostname, into: &out)
+      commands[0].programs[existing: id].runDueSteps(upTo: now, hostname: hostname, into: &out)
       for case .checkProxy(let reloads) in out.actions { outbox.post(.checkProxy(reloads: reloads)) }
-      let shellInputs = makeShellInputs(from: out, of: id)
+      let shellInputs = convertActionsToShellInputs(from: out, of: id)
       if !shellInputs.isEmpty { return shellInputs }
     }
     return []
   }
 
-  private mutating func makeShellInputs(from out: Outbox<ProcessAction>, of id: ExternalProcessID) -> [ShellInput] {
+  private mutating func convertActionsToShellInputs(from out: Outbox<ProcessAction>, of id: ExternalProcessID)
+    -> [ShellInput]
+  {
     out.actions.compactMap { order in
       switch order {
       case .write(let stream, let bytes): return .wrote(id, stream == .output ? .output : .error, bytes)

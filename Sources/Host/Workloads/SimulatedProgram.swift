@@ -1,7 +1,7 @@
 import SimBase
 
 /// One step of a simulated program.
-public enum ProgramStep: Hashable, Sendable {
+public enum SimulatedProgramStep: Hashable, Sendable {
   /// Prints a line, replacing `{n}` by the 1-based loop iteration and `{hostname}` by the container's host name.
   case print(String)
   /// Prints a line on standard error.
@@ -16,7 +16,7 @@ public enum ProgramStep: Hashable, Sendable {
 /// are none, applies the `ending`.
 public struct SimulatedProgram: Hashable, Sendable {
   /// What a program does after its last step.
-  public enum Ending: Hashable, Sendable {
+  public enum BehaviorAfterLastStep: Hashable, Sendable {
     /// The program serves until it is stopped.
     case serve
     /// The program exits with this code.
@@ -33,17 +33,17 @@ public struct SimulatedProgram: Hashable, Sendable {
   }
 
   /// The steps that run once at startup.
-  public var prologue: [ProgramStep]
+  public var prologue: [SimulatedProgramStep]
   /// The steps that repeat forever; empty for none.
-  public var rounds: [ProgramStep]
+  public var rounds: [SimulatedProgramStep]
   /// What the program does after its startup steps (`prologue`), if it has no repeating steps (`rounds`).
-  public var ending: Ending
+  public var ending: BehaviorAfterLastStep
   /// The response to a stop signal.
   public var onStop: StopReaction
 
   /// Creates a simulated program. A program that has no steps starts serving immediately.
   public init(
-    prologue: [ProgramStep] = [], rounds: [ProgramStep] = [], ending: Ending = .serve,
+    prologue: [SimulatedProgramStep] = [], rounds: [SimulatedProgramStep] = [], ending: BehaviorAfterLastStep = .serve,
     onStop: StopReaction = .exits(0, after: .milliseconds(5))
   ) {
     self.prologue = prologue
@@ -94,7 +94,7 @@ extension SimulatedProgram {
 /// The program is executing steps (possibly paused), serving with no deadline, stopping with its exit scheduled, or
 /// finished. A loop iteration without a pause takes one millisecond, because simulated time could not advance
 /// otherwise.
-public struct ProgramExecution: Sendable {
+public struct RunningSimulatedProgram: Sendable {
   private let program: Shared<SimulatedProgram>
   /// The index of the next step to run, counting the startup steps (`prologue`) first and the repeating steps
   /// (`rounds`) after them.
@@ -118,7 +118,7 @@ public struct ProgramExecution: Sendable {
   }
 
   /// Runs the due steps, up to the next pause or the exit.
-  mutating func advance(to now: Instant, hostname: String, into out: inout Outbox<ProcessAction>) {
+  mutating func runDueSteps(upTo now: Instant, hostname: String, into out: inout Outbox<ProcessAction>) {
     guard let due = nextDeadline, due <= now else { return }
     if isStopping {
       exitProgram(code: stopCode, into: &out)
@@ -168,7 +168,7 @@ public struct ProgramExecution: Sendable {
   }
 
   private mutating func performStep(
-    _ step: ProgramStep, at now: Instant, hostname: String, into out: inout Outbox<ProcessAction>
+    _ step: SimulatedProgramStep, at now: Instant, hostname: String, into out: inout Outbox<ProcessAction>
   ) {
     switch step {
     case .print(let text): out.post(.write(.output, Array((expandPlaceholders(text, hostname: hostname) + "\n").utf8)))

@@ -2,7 +2,7 @@ import SimBase
 
 // The standard commands that images have. The simulated shell implements most, and the engine runs the rest.
 
-extension Persona.Toolbox {
+extension Persona.StandardToolSet {
   static let everywhere: Set<String> = [
     "[", "awk", "base64", "basename", "cat", "chmod", "chown", "cp", "cut", "date", "dd", "df", "dirname", "du", "echo",
     "egrep", "env", "expr", "false", "fgrep", "find", "grep", "gzip", "head", "hostname", "id", "kill", "ln", "ls",
@@ -52,13 +52,13 @@ extension Persona {
     if name == "apk" { return isOnAlpine }
     switch toolbox {
     case .none: return false
-    case .busybox: return Toolbox.everywhere.contains(name) || Toolbox.busyboxOnly.contains(name)
-    case .debian: return Toolbox.everywhere.contains(name) || Toolbox.debianOnly.contains(name)
+    case .busybox: return StandardToolSet.everywhere.contains(name) || StandardToolSet.busyboxOnly.contains(name)
+    case .debian: return StandardToolSet.everywhere.contains(name) || StandardToolSet.debianOnly.contains(name)
     }
   }
 
   /// The image's tools and programs that the shell must run as external commands.
   var hostedTools: [String] {
-    Toolbox.hosted.filter { has(tool: $0) } + binaries.flatMap { $0.arguments == nil ? $0.names : [] }
+    StandardToolSet.hosted.filter { has(tool: $0) } + binaries.flatMap { $0.arguments == nil ? $0.names : [] }
   }
 }

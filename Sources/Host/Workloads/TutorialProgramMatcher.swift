@@ -8,7 +8,7 @@ enum TutorialProgramMatcher {
   /// The persona that an image matches, and the reason for the match.
   struct PersonaMatch {
     var persona: Persona
-    var behaviour: LocalImage.BehaviourOrigin
+    var behaviour: LocallyBuiltImage.BehaviourInferenceSource
   }
 
   /// For each known tutorial, the strings that identify its program, and the name of the persona that simulates it.
@@ -21,10 +21,11 @@ enum TutorialProgramMatcher {
   /// Finds the persona for a locally built image. Tries, in order: a user-defined persona that matches the image's
   /// name, a persona that matches the program that the command runs, and a built-in persona that matches the image's
   /// name. Returns nil if none matches.
-  static func matchPersona(for commandLine: [String], of image: LocalImage, in library: PersonaLibrary) -> PersonaMatch?
+  static func matchPersona(for commandLine: [String], of image: LocallyBuiltImage, in library: ImagePersonaLibrary)
+    -> PersonaMatch?
   {
     for name in image.names {
-      if let own = library.userPersonas.first(where: { LocalImage.baseName($0.name) == name.lastComponent }) {
+      if let own = library.userPersonas.first(where: { LocallyBuiltImage.baseName($0.name) == name.lastComponent }) {
         return PersonaMatch(persona: own, behaviour: .name(like: own.name))
       }
     }
@@ -32,10 +33,10 @@ enum TutorialProgramMatcher {
       guard let (path, bytes) = image.findFile(word) else { continue }
       // A compiled program has no settings to read, and may have many megabytes.
       let text = bytes.prefix(512).contains(0) ? "" : String(decoding: bytes, as: UTF8.self)
-      let name = LocalImage.baseName(path)
+      let name = LocallyBuiltImage.baseName(path)
       let counter = text.includes("except") && text.includes("{visits}") ? "get-started" : "stackdemo"
       if let known = texts.first(where: { $0.words.allSatisfy(bytes.includes) })?.persona
-        ?? HitCounterSource(text).map({ _ in counter }),
+        ?? ParsedHitCounterApp(text).map({ _ in counter }),
         let persona = library.matchingPersona(named: known)
       {
         return PersonaMatch(
@@ -57,7 +58,7 @@ enum TutorialProgramMatcher {
       }
       return PersonaMatch(
         persona: adaptPersona(persona, toSource: "", commandLine: commandLine, image: image),
-        behaviour: .name(like: LocalImage.baseName(persona.name)))
+        behaviour: .name(like: LocallyBuiltImage.baseName(persona.name)))
     }
     return nil
   }
@@ -82,12 +83,14 @@ enum TutorialProgramMatcher {
 
   /// Adapts a persona to listen on the port that the program's source code, the command line or the image specifies. If
   /// the program is a hit counter, also adopts its page text and Redis settings.
-  private static func adaptPersona(_ persona: Persona, toSource text: String, commandLine: [String], image: LocalImage)
+  private static func adaptPersona(
+    _ persona: Persona, toSource text: String, commandLine: [String], image: LocallyBuiltImage
+  )
     -> Persona
   {
     guard persona.services.count == 1, let old = persona.services[0].port?.number else { return persona }
     var persona = persona
-    if let counter = HitCounterSource(text) {
+    if let counter = ParsedHitCounterApp(text) {
       let excuse = persona.name == "get-started" ? "<i>cannot connect to Redis, counter disabled</i>" : nil
       persona.services[0].server = .visitCounter(
         in: counter.host, counting: counter.key, page: counter.page, otherwise: excuse)
@@ -101,7 +104,7 @@ enum TutorialProgramMatcher {
         5_000
       } else { nil }
     guard let port = said ?? assumedPort, port != old else { return persona }
-    persona.services[0] = PersonaService(port, persona.services[0].server)
+    persona.services[0] = PersonaServerOrWorker(port, persona.services[0].server)
     persona.binaries = persona.binaries.map { binary in
       var program = binary.program.value
       program.prologue = program.prologue.map { step in

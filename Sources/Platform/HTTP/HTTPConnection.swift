@@ -25,7 +25,7 @@ package final class HTTPConnection: ChannelInboundHandler {
   }
 
   /// The policy of the listener that accepted this connection.
-  package let endpoint: ListenerPolicy
+  package let endpoint: ListenerAccessPolicy
   /// The ID that the `HTTPService` assigned to the request in progress.
   package var request: RequestID?
   /// The callbacks that receive a hijacked connection's bytes and its closing, when BuildKit or a real Docker engine
@@ -35,7 +35,7 @@ package final class HTTPConnection: ChannelInboundHandler {
   private let service: any HTTPService
   private let gate: HijackInputBuffer
   private let decoder: ByteToMessageHandler<HTTPRequestDecoder>
-  private let output: OutputQueue
+  private let output: ConnectionOutputQueue
   private(set) var context: ChannelHandlerContext?
   private var state = ConnectionPhase.idle
   private(set) var head = HTTPRequestHead(version: .http1_1, method: .GET, uri: "/")
@@ -55,20 +55,23 @@ package final class HTTPConnection: ChannelInboundHandler {
 
   private static let queueLimit = 64
 
-  private init(_ channel: any Channel, endpoint: ListenerPolicy, service: any HTTPService, gate: HijackInputBuffer) {
+  private init(
+    _ channel: any Channel, endpoint: ListenerAccessPolicy, service: any HTTPService, gate: HijackInputBuffer
+  ) {
     self.endpoint = endpoint
     self.service = service
     self.gate = gate
     isAdmitted = !endpoint.isOwnerOnly || PeerUserLookup.isPeerCurrentUserOrRoot(on: channel)
-    output = OutputQueue(channel, folder: endpoint.folder, limit: service.unreadLimit)
+    output = ConnectionOutputQueue(channel, folder: endpoint.folder, limit: service.unreadLimit)
     decoder = ByteToMessageHandler(HTTPRequestDecoder(leftOverBytesStrategy: .forwardBytes))
   }
 
   /// Adds the handlers of an HTTP server connection to a new channel's pipeline.
-  package static func install(on channel: any Channel, endpoint: ListenerPolicy, service: any HTTPService) throws {
+  package static func install(on channel: any Channel, endpoint: ListenerAccessPolicy, service: any HTTPService) throws
+  {
     let gate = HijackInputBuffer()
     let connection = HTTPConnection(channel, endpoint: endpoint, service: service, gate: gate)
-    gate.onFullnessChange = { [weak connection] in connection?.updateAutoRead() }
+    gate.onFullnessChange = { [weak connection] in connection?.pauseOrResumeReading() }
     let pipeline = channel.pipeline.syncOperations
     try pipeline.addHandlers([gate, connection.decoder, connection, HijackedBytesHandler(of: connection)])
   }
@@ -118,7 +121,7 @@ package final class HTTPConnection: ChannelInboundHandler {
     case (.receiving, .end): dispatchRequest()
     case (.waiting, _), (.streaming, _):
       queued.append(part)
-      updateAutoRead()
+      pauseOrResumeReading()
     case (.idle, _), (.receiving, _), (.hijacked, _), (.closing, _): break
     }
   }
@@ -130,7 +133,8 @@ package final class HTTPConnection: ChannelInboundHandler {
     if !isAdmitted {
       sendErrorAndClose(
         status: 403,
-        message: PeerUserLookup.isSupported ? ListenerPolicy.otherUserRefusal : ListenerPolicy.unknownUserRefusal)
+        message: PeerUserLookup.isSupported
+          ? ListenerAccessPolicy.otherUserRefusal : ListenerAccessPolicy.unknownUserRefusal)
     } else if head.version == .http1_1 && !head.headers.contains(name: "Host") {
       sendErrorAndClose(status: 400, message: "missing required Host header")
     } else if let reason = endpoint.originGuard?.rejectionReason(for: head.headers) {
@@ -160,7 +164,7 @@ package final class HTTPConnection: ChannelInboundHandler {
   private func dispatchRequest() {
     state = .waiting
     idleTimer.take()?.cancel()
-    if isUpgrade { gate.startBuffering() }
+    if isUpgrade { gate.startBufferingInput() }
     var request = EngineRequest(head.method.rawValue, head.uri)
     request.headers = head.headers.map { HTTPHeader($0.name, $0.value) }
     request.body = body
@@ -221,7 +225,7 @@ package final class HTTPConnection: ChannelInboundHandler {
 
   package func channelWritabilityChanged(context: ChannelHandlerContext) {
     if context.channel.isWritable && output.isBehind {
-      performWrite { () throws(LabError) in try output.sendBufferedOutput() }
+      writeOrCloseOnFailure { () throws(LabError) in try output.sendBufferedOutput() }
       // Close now if the response ended while output was still queued.
       if case .closing = state, !output.isBehind, delayedOutput == nil { closeAfterFlush() }
     }
@@ -229,7 +233,7 @@ package final class HTTPConnection: ChannelInboundHandler {
   }
 
   /// Pauses reading while too many requests or too much input or output is queued, and resumes it otherwise.
-  private func updateAutoRead() {
+  private func pauseOrResumeReading() {
     let listens = queued.count < HTTPConnection.queueLimit && !output.isFull && !gate.isFull
     if listens == isListening { return }
     isListening = listens
@@ -340,7 +344,7 @@ package final class HTTPConnection: ChannelInboundHandler {
     state = .idle
     let parts = queued
     queued = []
-    updateAutoRead()
+    pauseOrResumeReading()
     for part in parts { handleRequestPart(part) }
   }
 
@@ -368,7 +372,7 @@ package final class HTTPConnection: ChannelInboundHandler {
     }
     if wantsUpgrade { text += "Connection: Upgrade\r\nUpgrade: \(kind)\r\n" }
     state = .hijacked
-    gate.startBuffering()
+    gate.startBufferingInput()
     write(Array((text + "\r\n").utf8))
     delayedOutput = []
     isPipe = true
@@ -395,15 +399,15 @@ package final class HTTPConnection: ChannelInboundHandler {
   }
 
   private func write(_ bytes: [UInt8]) {
-    if context != nil { performWrite { () throws(LabError) in try output.write(bytes) } }
+    if context != nil { writeOrCloseOnFailure { () throws(LabError) in try output.write(bytes) } }
   }
 
   /// Runs a closure that writes to the client. If the closure throws, logs the error and closes the connection.
-  private func performWrite(_ writeOperation: () throws(LabError) -> Void) {
+  private func writeOrCloseOnFailure(_ writeOperation: () throws(LabError) -> Void) {
     do throws(LabError) {
       try writeOperation()
       updateBackpressure(isClientBehind: output.isBehind)
-      updateAutoRead()
+      pauseOrResumeReading()
     } catch {
       service.log("a client was disconnected during \(head.method) \(head.uri): \(error)")
       context?.close(promise: nil)

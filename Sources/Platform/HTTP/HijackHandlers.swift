@@ -20,7 +20,7 @@ final class HijackInputBuffer: ChannelInboundHandler {
   var onFullnessChange: () -> Void = {}
   private static let limit = 1 << 20
 
-  func startBuffering() { isHolding = true }
+  func startBufferingInput() { isHolding = true }
 
   func forwardBufferedInput() {
     isHolding = false

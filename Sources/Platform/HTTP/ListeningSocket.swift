@@ -27,7 +27,8 @@ package struct ListeningSocket {
     socketAddress.sin_family = sa_family_t(AF_INET)
     socketAddress.sin_port = number.bigEndian
     inet_pton(AF_INET, address, &socketAddress.sin_addr)
-    precondition(UInt32(bigEndian: socketAddress.sin_addr.s_addr) >> 24 == 127, "\(address) is not on the loopback interface")
+    precondition(
+      UInt32(bigEndian: socketAddress.sin_addr.s_addr) >> 24 == 127, "\(address) is not on the loopback interface")
     let file = socket(AF_INET, type, 0)
     if file < 0 { throw IOError(errnoCode: errno, reason: "socket") }
     _ = fcntl(file, F_SETFD, FD_CLOEXEC)

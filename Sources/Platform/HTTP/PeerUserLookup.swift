@@ -42,7 +42,7 @@ enum PeerUserLookup {
       if file < 0 { return nil }
       defer { close(file) }
       var bytes = [UInt8](repeating: 0, count: 512)
-      guard Files.writeAll(toDescriptor: file, bytes: Array(buffer: request)),
+      guard Files.tryWriteAll(toDescriptor: file, bytes: Array(buffer: request)),
         recv(file, &bytes, bytes.count, Int32(MSG_DONTWAIT)) >= 88
       else { return nil }
       let reply = ByteBuffer(bytes: bytes)

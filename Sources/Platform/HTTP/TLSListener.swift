@@ -8,19 +8,19 @@ import TLS
 /// Certificates are signed and OpenSSL is loaded only on the first connection. If OpenSSL is missing, the error is
 /// logged and sent to every client.
 package struct TLSListener: Sendable {
-  private let credentials: @Sendable () -> DockerCredentials
+  private let credentials: @Sendable () -> DockerTLSCredentials
   /// The TLS context that all connections share. It is nil until the first client connects.
   private let context: NIOLoopBoundBox<Result<TLSContext, TLSError>?>
 
   /// Creates a listener that presents the credentials' certificate and accepts clients signed by their authority.
-  package init(on loop: any EventLoop, credentials: @escaping @Sendable () -> DockerCredentials) {
+  package init(on loop: any EventLoop, credentials: @escaping @Sendable () -> DockerTLSCredentials) {
     self.credentials = credentials
     context = .makeEmptyBox(valueType: Result<TLSContext, TLSError>.self, eventLoop: loop)
   }
 
   /// Adds TLS to a server bootstrap that was configured for plain HTTP.
   package func addingTLS<Service: HTTPService>(
-    to plainBootstrap: ServerBootstrap, policy endpoint: ListenerPolicy, service: NIOLoopBound<Service>
+    to plainBootstrap: ServerBootstrap, policy endpoint: ListenerAccessPolicy, service: NIOLoopBound<Service>
   ) -> ServerBootstrap {
     plainBootstrap.childChannelInitializer { channel in
       channel.eventLoop.makeCompletedFuture {

@@ -19,7 +19,7 @@ package final class BinarySemaphore: Sendable {
 
   /// Waits for a signal for at most `duration`. Returns false on timeout.
   @discardableResult
-  package func wait(atMost duration: Duration) -> Bool {
+  package func waitUntilSignaled(atMost duration: Duration) -> Bool {
     guard lock.lock(whenValue: true, timeoutSeconds: Double(max(0, duration.nanoseconds)) / 1e9) else { return false }
     lock.unlock(withValue: false)
     return true

@@ -10,7 +10,7 @@ public enum BuildInfo {
   /// The release version.
   public static let version = "0.1.0"
 
-  /// The version of the lab folder format that this build writes; `LabFormat` lists the versions.
+  /// The version of the lab folder format that this build writes; `LabFolderFormat` lists the versions.
   public static let folderFormat: Int = 6
 
   /// Identifies this build of swarmlab by its version and by the executable's size and date. A lab's journal of
@@ -80,7 +80,7 @@ public enum CurrentProcess {
 
   /// Returns freed heap memory to the operating system. After a peak in memory use, such as a lab's start, glibc does
   /// not do this by itself.
-  package static func returnFreeMemory() {
+  package static func releaseFreeHeapMemoryToSystem() {
     guard let trim = dlsym(dlopen(nil, RTLD_NOW), "malloc_trim") else { return }
     _ = unsafeBitCast(trim, to: (@convention(c) (Int) -> Int32).self)(0)
   }

@@ -87,7 +87,7 @@ public enum ChildProcess {
   }
 
   /// Runs a `sh` command in a folder, with this process's standard error. Returns whether it exited with 0 in time.
-  package static func runShellCommand(_ command: String, in folder: String, timeout limit: Duration) -> Bool {
+  package static func shellCommandSucceeds(_ command: String, in folder: String, timeout limit: Duration) -> Bool {
     let commandLine = ["sh", "-c", #"cd -- "$1" && eval "$2""#, "sh", folder, command]
     guard let child = try? spawn("/bin/sh", commandLine: commandLine, fileDescriptors: [nil, nil, STDERR_FILENO]) else {
       return false

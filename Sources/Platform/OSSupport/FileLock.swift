@@ -50,7 +50,7 @@ public final class FileLock: Sendable {
 
   /// Replaces the locked file's contents with a line; returns false on failure. A concurrent reader of the first line
   /// sees either the old line or the new one.
-  package func replaceContents(with line: String) -> Bool {
+  package func tryReplaceContents(with line: String) -> Bool {
     let text = line + "\n"
     return pwrite(descriptor, text, text.utf8.count, 0) == text.utf8.count
       && ftruncate(descriptor, off_t(text.utf8.count)) == 0

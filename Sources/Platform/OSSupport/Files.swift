@@ -10,7 +10,7 @@ import SystemPackage
 public enum Files {
   /// Reads a whole file.
   public static func read(_ path: String) throws(LabError) -> [UInt8] {
-    try withPathInErrors(action: "read", path: path) {
+    try addingPathToErrors(action: "read", path: path) {
       let file = try FileDescriptor.open(FilePath(path), .readOnly, options: .closeOnExec)
       return try file.closeAfter {
         var bytes: [UInt8] = []
@@ -70,7 +70,7 @@ public enum Files {
   private static func writeAndRename(
     _ bytes: [UInt8], from draft: String, to path: String, synced: Bool, openDraft: () throws -> FileDescriptor
   ) throws(LabError) {
-    try withPathInErrors(action: "write", path: path) {
+    try addingPathToErrors(action: "write", path: path) {
       var isRenamed = false
       defer { if !isRenamed { unlink(draft) } }
       let file = try openDraft()
@@ -82,11 +82,11 @@ public enum Files {
       isRenamed = true
     }
     // Sync the directory, or a power loss may undo the rename. Not every file system supports this.
-    if synced { try? sync(parentFolder(of: path)) }
+    if synced { try? flushToDisk(parentFolder(of: path)) }
   }
 
   /// Runs `body` and converts a system error into a `LabError` that names the file.
-  private static func withPathInErrors<Result>(action: String, path: String, _ body: () throws -> Result)
+  private static func addingPathToErrors<Result>(action: String, path: String, _ body: () throws -> Result)
     throws(LabError)
     -> Result
   {
@@ -111,15 +111,15 @@ public enum Files {
   }
 
   /// Waits until the file's bytes are on the disk.
-  package static func sync(_ path: String) throws(LabError) {
-    try withPathInErrors(action: "sync", path: path) {
+  package static func flushToDisk(_ path: String) throws(LabError) {
+    try addingPathToErrors(action: "sync", path: path) {
       let file = try FileDescriptor.open(FilePath(path), .readOnly, options: .closeOnExec)
       try file.closeAfter { if fsync(file.rawValue) != 0 { throw Errno(rawValue: errno) } }
     }
   }
 
   /// Writes all the bytes to a file descriptor. On failure, sets `errno` and returns false.
-  package static func writeAll(toDescriptor file: Int32, bytes: [UInt8]) -> Bool {
+  package static func tryWriteAll(toDescriptor file: Int32, bytes: [UInt8]) -> Bool {
     do { try FileDescriptor(rawValue: file).writeAll(bytes) } catch {
       errno = (error as? Errno)?.rawValue ?? EIO
       return false
@@ -192,11 +192,11 @@ public enum Files {
   }
 
   /// Removes an empty folder, or a link to one. If it is not empty, returns its remaining entries.
-  package static func removeEmptyFolder(_ folder: String) throws(LabError) -> LeftoverFolder? {
+  package static func removeFolderOrListLeftovers(_ folder: String) throws(LabError) -> UndeletedFolderReport? {
     if rmdir(folder) == 0 || errno == ENOENT { return nil }
     let failure = errno
     let names = allEntryNames(in: folder).sorted()
-    if !names.isEmpty { return LeftoverFolder(folder: folder, names: names) }
+    if !names.isEmpty { return UndeletedFolderReport(folder: folder, names: names) }
     if failure == ENOTDIR && unlink(folder) == 0 { return nil }
     throw .system(doing: "remove", folder, failure)
   }
@@ -241,7 +241,7 @@ public enum Files {
 }
 
 /// A folder that was not removed because it holds files that do not belong to the lab.
-public struct LeftoverFolder: Sendable, Equatable, CustomStringConvertible {
+public struct UndeletedFolderReport: Sendable, Equatable, CustomStringConvertible {
   public var folder: String
   /// The names of the files that remain in the folder; empty if the folder was kept because the lab did not create it.
   public var names: [String]

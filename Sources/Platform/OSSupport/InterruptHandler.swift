@@ -12,17 +12,17 @@ import Synchronization
 public enum InterruptHandler {
   private static let raised = Atomic<Bool>(false)
 
-  /// Whether the user has pressed ^C since `catchSignal(_:)` was called.
+  /// Whether the user has pressed ^C since `installOneShotSignalHandler(_:)` was called.
   public static var isRaised: Bool { raised.load(ordering: .relaxed) }
 
   /// Catches SIGINT, SIGTERM and SIGHUP and ignores SIGPIPE, for work that needs cleaning up.
   package static func catchTerminationSignals() {
-    for number in [SIGINT, SIGTERM, SIGHUP] { catchSignal(number) }
+    for number in [SIGINT, SIGTERM, SIGHUP] { installOneShotSignalHandler(number) }
     signal(SIGPIPE, SIG_IGN)
   }
 
   /// Installs a one-shot handler that sets `isRaised` when the signal arrives.
-  public static func catchSignal(_ signalNumber: Int32 = SIGINT) {
+  public static func installOneShotSignalHandler(_ signalNumber: Int32 = SIGINT) {
     var action = sigaction()
     #if canImport(Darwin)
       action.__sigaction_u.__sa_handler = { _ in InterruptHandler.raised.store(true, ordering: .relaxed) }

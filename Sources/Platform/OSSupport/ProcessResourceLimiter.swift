@@ -30,12 +30,12 @@ package enum ProcessResourceLimiter {
     slicePeriod.store(slice * 100 / Int64(cpuPercent), ordering: .relaxed)
     allowedLead.store(Int64(burstSeconds) * 1_000_000_000 * 100 / Int64(cpuPercent), ordering: .relaxed)
     // Call once outside the handler, so that lazy statics are initialised before a signal arrives.
-    enforceLimits()
+    enforceCPUAndMemoryLimits()
     var action = sigaction()
     #if canImport(Darwin)
       action.__sigaction_u.__sa_handler = { _ in ProcessResourceLimiter.checkUsage() }
     #else
-      action.__sigaction_handler.sa_handler = { _ in ProcessResourceLimiter.enforceLimits() }
+      action.__sigaction_handler.sa_handler = { _ in ProcessResourceLimiter.enforceCPUAndMemoryLimits() }
     #endif
     action.sa_flags = SA_RESTART
     sigaction(SIGPROF, &action, nil)
@@ -50,7 +50,7 @@ package enum ProcessResourceLimiter {
   }
 
   /// Enforces the CPU and memory limits. It runs in a signal handler, so it must not allocate or lock.
-  private static func enforceLimits() {
+  private static func enforceCPUAndMemoryLimits() {
     let savedError = errno
     defer { errno = savedError }
     let parent = parent.load(ordering: .relaxed)

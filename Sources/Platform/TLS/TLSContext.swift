@@ -17,7 +17,7 @@ package final class TLSContext {
   let handle: OpenSSL.Handle
 
   /// Loads the credentials. Throws Docker's error messages for invalid certificates and keys.
-  package init(role: Role, credentials: DockerCredentials) throws(TLSError) {
+  package init(role: Role, credentials: DockerTLSCredentials) throws(TLSError) {
     library = try OpenSSL.load()
     self.role = role
     guard let handle = library.newContext(library.anyMethod()) else {
@@ -41,7 +41,7 @@ package final class TLSContext {
 
   deinit { library.freeContext(handle) }
 
-  private func loadCertificate(_ credentials: DockerCredentials) throws(TLSError) {
+  private func loadCertificate(_ credentials: DockerTLSCredentials) throws(TLSError) {
     if credentials.certificate.isEmpty { return }
     var chain = parseCertificates(fromPEM: credentials.certificate)[...]
     defer { for certificate in chain { library.freeCertificate(certificate) } }

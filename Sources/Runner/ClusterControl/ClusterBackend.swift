@@ -17,12 +17,12 @@ package protocol ClusterBackend: SchedulerClock {
   var nodes: [ClusterNode] { get }
   /// The names of the lab's initial nodes. In the shell of the simulated client machine, `docker` uses the first one.
   var firstNodeNames: [String] { get }
-  var summary: RunSummary { get }
+  var summary: ClusterRunSummary { get }
   /// The reason why the backend can no longer be used: the lab is gone, or the user has pressed Ctrl+C.
   var failure: LabError? { get }
 
   /// Starts an Engine API request to the Docker engine of a node or of the simulated client machine.
-  func startEngineRequest(_ request: EngineRequest, at location: CommandMachine) throws(EngineUnreachableError)
+  func startEngineRequest(_ request: EngineRequest, at location: CommandLocation) throws(EngineUnreachableError)
     -> any EngineHTTPExchange
   /// Performs a control command, and returns its result.
   func perform(_ command: ControlCommand, for program: any CLIHost & BlockingWaiter) throws(LabError) -> ControlReply
@@ -31,7 +31,7 @@ package protocol ClusterBackend: SchedulerClock {
 
   /// Returns a node's files, or nil if the backend cannot access them.
   func files(of node: String) -> FileTree?
-  func applyFileChanges(_ changes: FileChanges, toNode node: String) throws(LabError)
+  func applyFileChanges(_ changes: FileTreeChanges, toNode node: String) throws(LabError)
 
   /// Runs `body`. Once `delay` of wall time has passed, the cluster's clock skips ahead whenever `body` waits, instead
   /// of running in real time.
@@ -51,7 +51,7 @@ extension ClusterBackend {
   }
 
   package func files(of node: String) -> FileTree? { nil }
-  package func applyFileChanges(_ changes: FileChanges, toNode node: String) {}
+  package func applyFileChanges(_ changes: FileTreeChanges, toNode node: String) {}
   package func fastForwarding<Result>(after delay: Duration, _ body: () -> Result) -> Result { body() }
   package func close() {}
 }
@@ -69,7 +69,7 @@ package struct ClusterNode: Equatable {
 }
 
 /// The seed, trace hash, invariant violations and skipped commands of a run so far.
-package struct RunSummary: Sendable, Equatable {
+package struct ClusterRunSummary: Sendable, Equatable {
   package var seed: UInt64
   /// The hash of the simulation's event trace; nil if the run is not reproducible.
   package var traceHash: String?
@@ -105,7 +105,7 @@ package enum ControlCommand: Equatable {
   case clock(ClockOperation)
   case wait(Duration)
   /// Runs a network tool such as `curl`, `ping` or `load`, which writes to the calling program's streams.
-  case tool([String], at: CommandMachine)
+  case tool([String], at: CommandLocation)
   /// Runs `swarmlab experiment` with these arguments. The experiment uses its own simulated swarms, and reads its input
   /// files through the calling program.
   case experiment([String])
@@ -138,7 +138,7 @@ package enum ControlCommand: Equatable {
 
 extension CLIHost {
   /// Writes a tool's output file. On failure, prints the reason to standard error and returns false.
-  package func saveOutputFile(_ bytes: [UInt8], to path: String) -> Bool {
+  package func trySaveOutputFile(_ bytes: [UInt8], to path: String) -> Bool {
     do { try writeFile(path, contents: bytes) } catch {
       write(Array("cannot write \(path): \(error.reason)\n".utf8), to: .error)
       return false

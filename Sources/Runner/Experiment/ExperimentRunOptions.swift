@@ -49,7 +49,7 @@ package struct ExperimentRunOptions: ParsableArguments {
       throw ExperimentError.badInput("\(path) cannot be written: name a file in a folder that exists.")
     }
     let plans = try options.makePlans(reading: input, usesRealEngines: isReal)
-    let count = seeds ?? plans[0].design.seeds ?? (isReal ? 1 : 10)
+    let count = seeds ?? plans[0].spec.seeds ?? (isReal ? 1 : 10)
     let report = ExperimentReport(
       plans: plans, results: try run(plans, (0..<count).map { UInt64(seed) + UInt64($0) }), command: openCommand)
     host.write(Array((json ? report.json.text + "\n" : report.text).utf8), to: .output)

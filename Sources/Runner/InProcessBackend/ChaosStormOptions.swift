@@ -14,13 +14,13 @@ package struct ChaosStormOptions: ParsableArguments {
   var only: String?
   @Flag(
     help: ArgumentHelp("Override the seed's choice of fault types: all types, or only node and network failures."))
-  var breadth: FaultTypeRange?
+  var breadth: FaultTypeSelection?
   @Flag(help: "Print every step, also for a storm that passes.") var verbose = false
   @Flag(inversion: .prefixedNo, help: "Reduce a failing storm to the fewest steps that still fail.") var shrink =
     true
 
   /// Whether a storm uses all fault types, or only node and network failures.
-  enum FaultTypeRange: EnumerableFlag {
+  enum FaultTypeSelection: EnumerableFlag {
     case wide
     case narrow
   }
@@ -47,11 +47,11 @@ package struct ChaosStormOptions: ParsableArguments {
   }
 
   /// Runs the storms, and returns the exit code. `saveReport` receives the minimised report of each storm that fails.
-  package func runStorms(printLine: (String) -> Void, saveReport: (StormReport) throws -> Void) throws -> Int32 {
+  package func runStorms(printLine: (String) -> Void, saveReport: (FaultStormReport) throws -> Void) throws -> Int32 {
     var failed = 0
     var idle = 0
     for number in seed..<(seed + count) {
-      var plan = StormPlan(seed: number)
+      var plan = FaultStormParameters(seed: number)
       plan.managers = managers
       plan.workers = workers
       plan.only = steps
@@ -77,14 +77,14 @@ package struct ChaosStormOptions: ParsableArguments {
     return idle > 0 ? 2 : 0
   }
 
-  private func runStorm(_ plan: StormPlan) throws -> StormReport {
+  private func runStorm(_ plan: FaultStormParameters) throws -> FaultStormReport {
     do throws(SwarmSetupError) {
       var storm = try Storm(plan)
       return storm.run()
     } catch { throw ValidationError("the swarm could not be formed: \(error.reason)") }
   }
 
-  private func shrinkFailingPlan(_ plan: StormPlan) throws -> StormPlan? {
-    do throws(SwarmSetupError) { return try Storm.shrink(plan) } catch { return nil }
+  private func shrinkFailingPlan(_ plan: FaultStormParameters) throws -> FaultStormParameters? {
+    do throws(SwarmSetupError) { return try Storm.shrinkToMinimalFailingPlan(plan) } catch { return nil }
   }
 }

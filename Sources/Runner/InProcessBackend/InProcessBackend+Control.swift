@@ -15,7 +15,7 @@ extension InProcessBackend {
   {
     switch command {
     case .fault(let arguments):
-      defer { simulation.collectOutputs() }
+      defer { simulation.bufferResponsePartsIfAny() }
       do { return .fault(try simulation.injectFault(arguments)) } catch { throw error.labError }
     case .listFaults:
       return .faultTable([FaultParser.listingHeader] + FaultParser.activeFaultRows(of: simulation.world))
@@ -24,7 +24,8 @@ extension InProcessBackend {
       if isPaused { throw .refused(ClockCommandLimits.waitWhilePaused) }
       program.sleep(try validateAdvanceDuration(duration))
       return .done
-    case .experiment(let arguments): return .exitCode(try ParallelSeedRunner.runExperimentCommand(arguments, in: program))
+    case .experiment(let arguments):
+      return .exitCode(try ParallelSeedRunner.runExperimentCommand(arguments, in: program))
     case .storm(let arguments): return .exitCode(try ChaosStormOptions.runStormCommand(arguments, in: program))
     case .explain(let name):
       do { return .explanation(ExplanationReply(try Explanation(of: name, in: simulation).json)) } catch {
@@ -61,19 +62,20 @@ extension InProcessBackend {
   }
 
   private func runNetworkTool(
-    _ arguments: [String], at location: CommandMachine, for program: any CLIHost & BlockingWaiter
+    _ arguments: [String], at location: CommandLocation, for program: any CLIHost & BlockingWaiter
   )
     -> Int32
   {
     let host = location == .laptop ? nil : simulation.world.host(named: location.name)
     let id = simulation.startCommand(arguments, at: host.map(TrafficOrigin.node) ?? .outside)
     defer { simulation.closeRequest(id) }
-    while program.wait(until: { [self] in simulation.hasEnded(id) || !simulation[response: id].report.output.isEmpty })
-    {
-      let hasEnded = simulation.hasEnded(id)
+    while program.wait(until: { [self] in
+      simulation.hasResponseEnded(id) || !simulation[response: id].report.output.isEmpty
+    }) {
+      let hasEnded = simulation.hasResponseEnded(id)
       let report = exchange(&simulation[response: id].report, with: NetworkCommandResult())
       for (stream, bytes) in report.output { program.write(bytes, to: stream == .output ? .output : .error) }
-      for (path, bytes) in report.saved where !program.saveOutputFile(bytes, to: path) { return 1 }
+      for (path, bytes) in report.saved where !program.trySaveOutputFile(bytes, to: path) { return 1 }
       if hasEnded { return report.status ?? 1 }
     }
     return 130

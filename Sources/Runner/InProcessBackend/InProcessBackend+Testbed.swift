@@ -31,7 +31,7 @@ extension InProcessBackend: ExperimentBackend {
 
   package var haveFaultsHadEffect: Bool {
     simulation.world.effectiveFaults > 0
-      || simulation.world.faults.active.contains { simulation.world.describeEffect(of: $0).isAny }
+      || simulation.world.faults.active.contains { simulation.world.describeFaultImpact(of: $0).isAny }
   }
 
   package func injectFault(_ timedFault: FaultParser.TimedFault) {
@@ -52,12 +52,12 @@ extension InProcessBackend: ExperimentBackend {
         "load", url, "--list-losses", "--rate=\(probe.rate)", "--timeout=\(probe.timeout)",
         "--for=\(LoadTestOptions.maxRequests / Int64(probe.rate))s",
       ] + (probe.needsSuccess ? ["--needs-success"] : [])
-    return SimulatedProbe(
+    return SimulatedAvailabilityProbe(
       simulation.startCommand(arguments + (probe.hostHeader.map { ["--host=\($0)"] } ?? []), at: .outside), on: self)
   }
 }
 
-private final class SimulatedProbe: RunningProbe {
+private final class SimulatedAvailabilityProbe: RunningProbe {
   private let id: RequestID
   private let backend: InProcessBackend
 
@@ -66,7 +66,7 @@ private final class SimulatedProbe: RunningProbe {
     self.backend = backend
   }
 
-  func takeLosses() -> [(number: Int, outcome: ProbeFailure)] {
+  func takeLostRequests() -> [(number: Int, outcome: ProbeFailure)] {
     if backend.simulation[response: id].report.output.isEmpty { return [] }
     return exchange(&backend.simulation[response: id].report.output, with: []).compactMap { _, line in
       let digits = line.prefix { $0 != UInt8(ascii: " ") }

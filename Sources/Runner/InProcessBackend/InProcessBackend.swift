@@ -27,24 +27,24 @@ package final class InProcessBackend: ClusterBackend {
   private var timeInPauses: Duration = .zero
 
   /// Creates the nodes that a lab file declares, and forms their swarm if the file asks for one.
-  package convenience init(_ document: LabDocument, seed: UInt64, catalog: PersonaCatalog? = nil)
+  package convenience init(_ document: LabDocument, seed: UInt64, catalog: ImagePersonaCatalog? = nil)
     throws(SwarmSetupError)
   {
     let nodes = document.nodes.all.map {
-      WorldPlan.NodePlan(name: $0.name, ip: $0.address, daemon: document.daemons[$0.name] ?? DaemonFlags())
+      WorldConfiguration.NodePlan(name: $0.name, ip: $0.address, daemon: document.daemons[$0.name] ?? DaemonFlags())
     }
     try self.init(
       nodes, managers: document.nodes.managers, seed: seed,
-      catalog: catalog ?? PersonaCatalog(isStrict: document.hasStrictImages),
+      catalog: catalog ?? ImagePersonaCatalog(isStrict: document.hasStrictImages),
       checker: Simulation.collectingChecker)
   }
 
   package init(
-    _ nodes: [WorldPlan.NodePlan], managers: Int, seed: UInt64, catalog: PersonaCatalog,
+    _ nodes: [WorldConfiguration.NodePlan], managers: Int, seed: UInt64, catalog: ImagePersonaCatalog,
     checker: InvariantChecker? = nil,
     recorder: TraceRecorder? = nil
   ) throws(SwarmSetupError) {
-    var plan = WorldPlan(seed: seed, nodes: nodes)
+    var plan = WorldConfiguration(seed: seed, nodes: nodes)
     plan.engine = catalog.engine
     plan.engine.commands = .docker
     simulation = Simulation(plan, checker: checker)
@@ -61,7 +61,7 @@ package final class InProcessBackend: ClusterBackend {
 
   package var now: Instant { simulation.now }
   package var elapsed: Instant { now + timeInPauses }
-  package var date: Timestamp { Epoch.fixed.date(now) }
+  package var date: Timestamp { VirtualTimeEpoch.fixed.date(at: now) }
 
   package func idle(untilAlarm alarm: Instant?, orTimeout timeout: Instant?) {
     let limit = [alarm, timeout.map { $0 - timeInPauses }].compactMap { $0 }.min() ?? .distantFuture
@@ -79,20 +79,21 @@ package final class InProcessBackend: ClusterBackend {
     }
   }
 
-  package var summary: RunSummary {
-    var summary = RunSummary(seed: simulation.world.plan.seed, traceHash: simulation.world.traceHex)
+  package var summary: ClusterRunSummary {
+    var summary = ClusterRunSummary(seed: simulation.world.plan.seed, traceHash: simulation.world.traceHex)
     summary.violations = simulation.violations
     return summary
   }
 
-  package func startEngineRequest(_ request: EngineRequest, at location: CommandMachine) throws(EngineUnreachableError)
+  package func startEngineRequest(_ request: EngineRequest, at location: CommandLocation) throws(EngineUnreachableError)
     -> any EngineHTTPExchange
   {
     guard let host = location == .laptop ? simulation.world.laptop : simulation.world.host(named: location.name) else {
       throw EngineUnreachableError(reason: "there is no node \(location.name)")
     }
-    return SimulatedExchange(
-      simulation.openRequest(RequestDateRewriter.rewrite(request, with: .fixed), at: host), on: self)
+    return SimulatedHTTPExchange(
+      simulation.openRequest(RequestDateRewriter.convertingDatesToVirtualTime(in: request, epoch: .fixed), at: host),
+      on: self)
   }
 
   package func files(of node: String) -> FileTree? {
@@ -100,23 +101,23 @@ package final class InProcessBackend: ClusterBackend {
     return simulation.world.files(of: host)
   }
 
-  package func applyFileChanges(_ changes: FileChanges, toNode node: String) {
+  package func applyFileChanges(_ changes: FileTreeChanges, toNode node: String) {
     if let host = simulation.world.host(named: node) { simulation.acceptInput(.files(host, changes)) }
   }
 }
 
-private final class SimulatedExchange: EngineHTTPExchange {
+private final class SimulatedHTTPExchange: EngineHTTPExchange {
   private let id: RequestID
   private let backend: InProcessBackend
   /// A copy of the response, saved when the exchange was closed.
-  private var finalResponse: ResponseBuffer?
+  private var finalResponse: EngineResponseBuffer?
 
   init(_ id: RequestID, on backend: InProcessBackend) {
     self.id = id
     self.backend = backend
   }
 
-  private var response: ResponseBuffer { finalResponse ?? backend.simulation[response: id] }
+  private var response: EngineResponseBuffer { finalResponse ?? backend.simulation[response: id] }
 
   var head: EngineResponse? { response.head }
   var hasBytes: Bool { finalResponse == nil && !response.body.isEmpty }

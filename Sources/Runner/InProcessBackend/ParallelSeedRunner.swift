@@ -15,7 +15,7 @@ package enum ParallelSeedRunner {
     let state = NIOLockedValueBox((unclaimed: seeds[...], results: [UInt64: SeedResult]()))
     func simulateRemainingSeeds() {
       while let seed = state.withLockedValue({ $0.unclaimed.popFirst() }) {
-        let result = simulate(plans, seed: seed, progress: progress)
+        let result = simulateExperimentPlans(plans, seed: seed, progress: progress)
         state.withLockedValue { $0.results[seed] = result }
       }
     }
@@ -32,7 +32,9 @@ package enum ParallelSeedRunner {
     return state.withLockedValue { state in seeds.compactMap { state.results[$0] } }
   }
 
-  private static func simulate(_ plans: [ExperimentPlan], seed: UInt64, progress: () -> Void) -> SeedResult {
+  private static func simulateExperimentPlans(_ plans: [ExperimentPlan], seed: UInt64, progress: () -> Void)
+    -> SeedResult
+  {
     var result = SeedResult()
     for plan in plans {
       do {
@@ -51,7 +53,7 @@ package enum ParallelSeedRunner {
   /// swarms and does not advance the lab's clock.
   package static func runExperimentCommand(_ arguments: [String], in host: any CLIHost) throws(LabError) -> Int {
     do {
-      let command = try PromptExperimentCommand.parse(arguments).command
+      let command = try LabShellExperimentCommand.parse(arguments).command
       let code = try command.runAndReport(in: host, reading: ExperimentInputReader(host), openCommand: { _, _ in "" }) {
         plans, seeds in
         if seeds.count * plans.flatMap(\.scenarios).count > 1_000 {
@@ -62,16 +64,16 @@ package enum ParallelSeedRunner {
       }
       return Int(code)
     } catch let error as ExperimentError { throw error.labError } catch {
-      let code = PromptExperimentCommand.exitCode(for: error)
+      let code = LabShellExperimentCommand.exitCode(for: error)
       host.write(
-        Array((PromptExperimentCommand.fullMessage(for: error, columns: 80) + "\n").utf8),
+        Array((LabShellExperimentCommand.fullMessage(for: error, columns: 80) + "\n").utf8),
         to: code.isSuccess ? .output : .error)
       return Int(code.rawValue)
     }
   }
 }
 
-private struct PromptExperimentCommand: ParsableCommand {
+private struct LabShellExperimentCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "experiment", _superCommandName: "swarmlab")
 

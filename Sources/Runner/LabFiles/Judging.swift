@@ -10,7 +10,9 @@ extension OutputMatcher {
       file: file, line: command.line, machine: command.machine, script: substitutingBoundIDs(command.script),
       expected: command.expected.map(substitutingBoundIDs), actual: Self.splitOutputLines(output, exitStatus: status),
       status: status, verdict: .failed)
-    let actual = command.expected.contains(where: Self.isOptionalLine) ? step.actual : step.actualWithoutOptionalLines
+    let actual =
+      command.expected.contains(where: Self.isLineComparedOnlyIfExpected)
+      ? step.actual : step.actualWithoutOptionalLines
     // The output of a `swarmlab` command is compared only if the lab file shows some.
     let counts = !command.isSwarmlabCommand || !OutputMatcher.normalize(command.expected).isEmpty
     if counts ? matches(expected: command.expected, actual: actual, isUnordered: command.isUnordered) : status == 0 {
@@ -32,7 +34,7 @@ extension OutputMatcher {
 
   /// Returns whether a line is `swarmlab clock` status or a `load` outage. Such lines are compared only if the
   /// expected output contains a line of this kind.
-  fileprivate static func isOptionalLine(_ line: String) -> Bool {
+  fileprivate static func isLineComparedOnlyIfExpected(_ line: String) -> Bool {
     ClockCommand.lineLabels.contains { line.hasPrefix($0.trimmed() + "  ") }
       || line.hasPrefix("outage ") && line.hasSuffix(" s")
   }
@@ -44,7 +46,7 @@ extension OutputMatcher {
 }
 
 extension LabCommandResult {
-  var actualWithoutOptionalLines: [String] { actual.filter { !OutputMatcher.isOptionalLine($0) } }
+  var actualWithoutOptionalLines: [String] { actual.filter { !OutputMatcher.isLineComparedOnlyIfExpected($0) } }
 }
 
 extension LabCommand {

@@ -9,7 +9,7 @@ public struct LabDocument: Sendable, Equatable {
   /// The lab's title, from the front matter or the first heading.
   public var title: String
   /// The nodes that the lab starts with.
-  public var nodes: LabNodes
+  public var nodes: InitialLabNodes
   /// The seed on which the lab's transcript is expected to match; nil if the file sets none.
   public var seed: UInt64?
   /// Whether pulling an unknown image fails, as it would on Docker Hub: `images: strict`.
@@ -22,7 +22,7 @@ public struct LabDocument: Sendable, Equatable {
   /// The dockerd flags of each node, by node name: `dockerd:`.
   public var daemons = SortedMap<String, DaemonFlags>()
   /// The lab's commands, files, checks and solutions, in file order.
-  public var items: [LabItem]
+  public var items: [ExecutableLabItem]
   /// The lab file's original text, for display and for rewriting.
   public var source: DecodedTextFile
   /// The 1-based numbers of the lab file's prose lines, which excludes front matter, commands, outputs,
@@ -34,16 +34,16 @@ public struct LabDocument: Sendable, Equatable {
   public var notes: [PresenterNote] = []
 
   /// The exercise checks of the lab file, in file order.
-  public var checks: [LabCheck] { items.compactMap { if case .check(let check) = $0 { check } else { nil } } }
+  public var checks: [ExerciseCheck] { items.compactMap { if case .check(let check) = $0 { check } else { nil } } }
 
   /// Returns the solution of a check, or nil if the lab file has none.
-  public func solution(of check: LabCheck) -> LabSolution? {
+  public func solution(of check: ExerciseCheck) -> ExerciseSolution? {
     for case .solution(let script) in items where script.name == check.name { return script }
     return nil
   }
 
   /// Returns the deliberately wrong solutions of a check, after which the check must still fail.
-  public func wrongSolutions(of check: LabCheck) -> [LabSolution] {
+  public func wrongSolutions(of check: ExerciseCheck) -> [ExerciseSolution] {
     items.compactMap { if case .wrong(let script) = $0, script.name == check.name { script } else { nil } }
   }
 
@@ -54,7 +54,7 @@ public struct LabDocument: Sendable, Equatable {
 }
 
 /// The nodes that a lab starts with.
-public enum LabNodes: Sendable, Equatable {
+public enum InitialLabNodes: Sendable, Equatable {
   /// Named nodes that are not yet in a swarm. A node without an address gets a default one.
   case bare([LabNode])
   /// A swarm that is formed already.
@@ -77,7 +77,7 @@ public enum LabNodes: Sendable, Equatable {
   }
 
   /// Returns `count` nodes without a swarm, named `node1`, `node2`, …, at 10.99.0.11 and up.
-  public static func numberedNodes(_ count: Int) -> LabNodes {
+  public static func numberedNodes(_ count: Int) -> InitialLabNodes {
     .bare((0..<count).map { LabNode(name: "node\($0 + 1)", address: LabNode.defaultAddress(forNodeAt: $0)) })
   }
 }
@@ -99,17 +99,17 @@ public struct LabNode: Sendable, Equatable {
 }
 
 /// An executable element of a lab file: a command, a file to write, a check, or a check's solution.
-public enum LabItem: Sendable, Equatable {
+public enum ExecutableLabItem: Sendable, Equatable {
   /// A command with its expected output.
   case command(LabCommand)
   /// A file to write, at a path on the simulated client machine or at `node:path`.
-  case file(LabFileBlock)
+  case file(WriteFileBlock)
   /// An exercise's check: conditions that the cluster's state must meet.
-  case check(LabCheck)
+  case check(ExerciseCheck)
   /// The commands that solve an exercise, so that its check passes.
-  case solution(LabSolution)
+  case solution(ExerciseSolution)
   /// A wrong solution: commands after which a check must still fail.
-  case wrong(LabSolution)
+  case wrong(ExerciseSolution)
 }
 
 /// A command in a lab file, with its expected output.
@@ -117,7 +117,7 @@ public struct LabCommand: Sendable, Equatable {
   /// The 1-based line on which the command begins.
   public var line: Int
   /// The machine on which the command runs.
-  public var machine: CommandMachine
+  public var machine: CommandLocation
   /// The command's text for the shell, without prompts and continuation markers.
   public var script: String
   /// The expected output lines, including a status line such as `[exit 1]`.
@@ -131,21 +131,22 @@ public struct LabCommand: Sendable, Equatable {
 
   /// Returns the script without a trailing `# always` or `# any order` comment, which only `lab test` reads.
   package static func removingTestDirective(_ script: String) -> String {
-    guard ["always", "any order"].contains(PromptLine.trailingComment(script)), let mark = script.lastIndex(of: "#")
+    guard ["always", "any order"].contains(ShellPromptLine.trailingComment(script)),
+      let mark = script.lastIndex(of: "#")
     else {
       return script
     }
     let plain = script[..<mark].trimmed()
-    return ShellLanguage.isComplete(plain) ? plain : script
+    return ShellLanguageInfo.isComplete(plain) ? plain : script
   }
 }
 
 /// A `file` code block, which writes a file when the lab runs.
-public struct LabFileBlock: Sendable, Equatable {
+public struct WriteFileBlock: Sendable, Equatable {
   /// The 1-based line of the opening fence.
   public var line: Int
   /// The machine on which the file is written.
-  public var machine: CommandMachine
+  public var machine: CommandLocation
   /// The file's path, relative to the working directory of that machine's shell.
   public var path: String
   /// The file's contents.
@@ -161,17 +162,17 @@ public struct PresenterNote: Sendable, Equatable {
 }
 
 /// An exercise's check: a list of goals, each a command with the output that it must print.
-public struct LabCheck: Sendable, Equatable {
+public struct ExerciseCheck: Sendable, Equatable {
   /// The 1-based line of the opening fence.
   public var line: Int
   /// The name that links the check to its solutions.
   public var name: String
   /// The goals that must all be met, in order; never empty.
-  public var goals: [LabCheckGoal]
+  public var goals: [ExerciseCheckGoal]
 }
 
 /// One goal of a check.
-public struct LabCheckGoal: Sendable, Equatable {
+public struct ExerciseCheckGoal: Sendable, Equatable {
   /// A read-only command, with the output that it must print.
   public var command: LabCommand
   /// The hint that a student sees while the goal is not met: the text after `else:`.
@@ -179,7 +180,7 @@ public struct LabCheckGoal: Sendable, Equatable {
 }
 
 /// The commands of a correct or wrong solution. Their output is not compared.
-public struct LabSolution: Sendable, Equatable {
+public struct ExerciseSolution: Sendable, Equatable {
   /// The 1-based line of the opening fence.
   public var line: Int
   /// The name of the check that the solution belongs to.

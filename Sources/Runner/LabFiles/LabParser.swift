@@ -12,7 +12,7 @@ struct LabParser {
   private let lines: [String]
   private var at = 0
   private var document: LabDocument
-  private var prompts: [(prefix: String, machine: CommandMachine)] = []
+  private var prompts: [(prefix: String, machine: CommandLocation)] = []
 
   static func parse(_ text: DecodedTextFile) throws(LabFileError) -> LabDocument {
     var parser = LabParser(text)
@@ -153,7 +153,7 @@ struct LabParser {
   }
 
   /// Parses a `nodes:` value: `4`, `[manager, worker01=10.0.0.2]` or `{managers: 1, workers: 3}`.
-  private func parseNodes(_ value: String, line: Int) throws(LabFileError) -> LabNodes {
+  private func parseNodes(_ value: String, line: Int) throws(LabFileError) -> InitialLabNodes {
     if let count = Int(value) {
       guard (0...10_000).contains(count) else { throw LabFileError(line: line, "not a number of nodes: \(value)") }
       return .numberedNodes(count)
@@ -166,7 +166,8 @@ struct LabParser {
     throw LabFileError(line: line, "nodes must be a number, a list of names, or managers and workers, not \(value)")
   }
 
-  private func parseNodes(_ entries: [(key: String, value: String)], line: Int) throws(LabFileError) -> LabNodes {
+  private func parseNodes(_ entries: [(key: String, value: String)], line: Int) throws(LabFileError) -> InitialLabNodes
+  {
     if entries.contains(where: { $0.key == "managers" || $0.key == "workers" }) {
       var counts = (managers: 1, workers: 0)
       for (key, value) in entries {
@@ -200,7 +201,8 @@ struct LabParser {
     let marks = line.prefix { $0 == "`" }
     guard marks.count >= 3 else { return nil }
     let fields = line.dropFirst(marks.count).trimmed().split(separator: " ", maxSplits: 1).map(String.init)
-    return CodeFence(marks: String(marks), kind: fields.first ?? "", argument: fields.count > 1 ? fields[1].trimmed() : "")
+    return CodeFence(
+      marks: String(marks), kind: fields.first ?? "", argument: fields.count > 1 ? fields[1].trimmed() : "")
   }
 
   private mutating func readCodeBlock(_ fence: CodeFence) throws(LabFileError) {
@@ -214,7 +216,7 @@ struct LabParser {
     let inside = Array(lines[range])
     if !["console", "check", "solution", "wrong", "note"].contains(fence.kind) { document.prose += first + 1...at }
     switch fence.kind {
-    case "console": document.items += parseCommands(in: range).map(LabItem.command)
+    case "console": document.items += parseCommands(in: range).map(ExecutableLabItem.command)
     case "note": document.notes.append(PresenterNote(line: first + 1, lines: inside))
     case "file":
       if fence.argument.isEmpty { throw LabFileError(line: first + 1, "a file block needs a path: ```file PATH") }
@@ -225,7 +227,7 @@ struct LabParser {
         document.items.append(.check(try parseCheck(named: fence.argument, in: range, line: first + 1)))
         break
       }
-      let script = LabSolution(line: first + 1, name: fence.argument, commands: parseCommands(in: range))
+      let script = ExerciseSolution(line: first + 1, name: fence.argument, commands: parseCommands(in: range))
       if script.commands.isEmpty {
         throw LabFileError(line: first + 1, "a \(fence.kind) without commands does nothing")
       }
@@ -238,21 +240,21 @@ struct LabParser {
     line.hasPrefix(fence.marks) && line.allSatisfy { $0 == "`" || $0 == " " }
   }
 
-  private func parseFileBlock(argument: String, contents: [String], line: Int) -> LabFileBlock {
-    var machine = CommandMachine.laptop
+  private func parseFileBlock(argument: String, contents: [String], line: Int) -> WriteFileBlock {
+    var machine = CommandLocation.laptop
     var path = argument
     if let colon = argument.firstIndex(of: ":") {
       machine = .node(String(argument[..<colon]))
       path = String(argument[argument.index(after: colon)...])
     }
-    return LabFileBlock(line: line, machine: machine, path: path, text: contents.map { $0 + "\n" }.joined())
+    return WriteFileBlock(line: line, machine: machine, path: path, text: contents.map { $0 + "\n" }.joined())
   }
 
   // MARK: Checks and console blocks
 
   /// Parses a check: commands with their expected output, each followed by an `else:` line with a hint for the student.
-  private func parseCheck(named name: String, in range: Range<Int>, line: Int) throws(LabFileError) -> LabCheck {
-    var goals: [LabCheckGoal] = []
+  private func parseCheck(named name: String, in range: Range<Int>, line: Int) throws(LabFileError) -> ExerciseCheck {
+    var goals: [ExerciseCheckGoal] = []
     var start = range.lowerBound
     for index in range where lines[index].hasPrefix("else:") {
       let found = parseCommands(in: start..<index)
@@ -261,7 +263,7 @@ struct LabParser {
       }
       let message = lines[index].dropFirst(5).trimmed()
       if message.isEmpty { throw LabFileError(line: index + 1, "the sentence after else: is empty") }
-      goals.append(LabCheckGoal(command: command, message: message))
+      goals.append(ExerciseCheckGoal(command: command, message: message))
       start = index + 1
     }
     if let rest = parseCommands(in: start..<range.upperBound).first {
@@ -269,7 +271,7 @@ struct LabParser {
         line: rest.line, "this goal has no failure message: add a line `else: …` after what it must print")
     }
     if goals.isEmpty { throw LabFileError(line: line, "the check \(name) has no commands") }
-    return LabCheck(line: line, name: name, goals: goals)
+    return ExerciseCheck(line: line, name: name, goals: goals)
   }
 
   /// Parses the commands in a range of lines, each with the expected output that follows it.
@@ -277,23 +279,23 @@ struct LabParser {
     var found: [LabCommand] = []
     var index = range.lowerBound
     while index < range.upperBound {
-      guard let prompt = PromptLine(lines[index], knownPrompts: prompts) else {
+      guard let prompt = ShellPromptLine(lines[index], knownPrompts: prompts) else {
         index += 1
         continue
       }
       let first = index
       var script = prompt.command
       index += 1
-      while index < range.upperBound, !ShellLanguage.isComplete(script) {
-        script += "\n" + PromptLine.removingContinuationPrompt(lines[index])
+      while index < range.upperBound, !ShellLanguageInfo.isComplete(script) {
+        script += "\n" + ShellPromptLine.removingContinuationPrompt(lines[index])
         index += 1
       }
       let output = index
-      while index < range.upperBound, PromptLine(lines[index], knownPrompts: prompts) == nil { index += 1 }
-      let remark = PromptLine.trailingComment(script)
+      while index < range.upperBound, ShellPromptLine(lines[index], knownPrompts: prompts) == nil { index += 1 }
+      let remark = ShellPromptLine.trailingComment(script)
       found.append(
         LabCommand(
-          line: first + 1, machine: prompt.place, script: script, expected: Array(lines[output..<index]),
+          line: first + 1, machine: prompt.machine, script: script, expected: Array(lines[output..<index]),
           expectedLines: output + 1..<index + 1, isUnordered: remark.includes("any order"),
           isRequired: remark.includes("always")))
     }
@@ -302,18 +304,18 @@ struct LabParser {
 }
 
 /// A prompt at the beginning of a line, and the command after it.
-struct PromptLine: Equatable {
-  var place: CommandMachine
+struct ShellPromptLine: Equatable {
+  var machine: CommandLocation
   var command: String
 
   /// Parses a line. Returns nil if the line does not begin with a prompt.
-  init?(_ line: String, knownPrompts prompts: [(prefix: String, machine: CommandMachine)] = []) {
+  init?(_ line: String, knownPrompts prompts: [(prefix: String, machine: CommandLocation)] = []) {
     for (prefix, machine) in prompts where line.hasPrefix(prefix) {
       self.init(machine: machine, command: line.dropFirst(prefix.count).trimmed())
       return
     }
-    if let inner = PromptLine.parseBracketedPrompt(line) ?? PromptLine.parseUserAtHostPrompt(line)
-      ?? PromptLine.parseArrowPrompt(line) ?? PromptLine.parseShortPrompt(line)
+    if let inner = ShellPromptLine.parseBracketedPrompt(line) ?? ShellPromptLine.parseUserAtHostPrompt(line)
+      ?? ShellPromptLine.parseArrowPrompt(line) ?? ShellPromptLine.parseShortPrompt(line)
     {
       self = inner
     } else {
@@ -321,35 +323,35 @@ struct PromptLine: Equatable {
     }
   }
 
-  private init(machine: CommandMachine, command: String) {
-    self.place = machine
+  private init(machine: CommandLocation, command: String) {
+    self.machine = machine
     self.command = command
   }
 
   /// Parses a prompt of the form `[root@manager1 ~]# docker node ls`.
-  private static func parseBracketedPrompt(_ line: String) -> PromptLine? {
+  private static func parseBracketedPrompt(_ line: String) -> ShellPromptLine? {
     guard line.hasPrefix("["), let at = line.firstIndex(of: "@"), let end = line[at...].firstIndex(of: "]"),
       isUserOrHostName(line[line.index(after: line.startIndex)..<at])
     else { return nil }
     let inside = line[line.index(after: at)..<end].split(separator: " ", omittingEmptySubsequences: false)
     let rest = line[line.index(after: end)...]
     guard inside.count == 2, isUserOrHostName(inside[0]), rest.hasPrefix("#") || rest.hasPrefix("$") else { return nil }
-    return PromptLine(machine: .node(String(inside[0])), command: rest.dropFirst().trimmed())
+    return ShellPromptLine(machine: .node(String(inside[0])), command: rest.dropFirst().trimmed())
   }
 
   /// Parses a prompt of the form `docker@manager:~$ docker node ls`, optionally after `> `.
-  private static func parseUserAtHostPrompt(_ line: String) -> PromptLine? {
+  private static func parseUserAtHostPrompt(_ line: String) -> ShellPromptLine? {
     let text = line.hasPrefix("> ") ? line.dropFirst(2) : line[...]
     guard let at = text.firstIndex(of: "@"), let colon = text[at...].firstIndex(of: ":"),
       isUserOrHostName(text[..<at]), isUserOrHostName(text[text.index(after: at)..<colon]),
       let end = text[colon...].firstIndex(where: { $0 == "$" || $0 == "#" || $0 == " " }), text[end] != " "
     else { return nil }
     let name = String(text[text.index(after: at)..<colon])
-    return PromptLine(machine: .node(name), command: text[text.index(after: end)...].trimmed())
+    return ShellPromptLine(machine: .node(name), command: text[text.index(after: end)...].trimmed())
   }
 
   /// Parses a zsh prompt such as `(base) ➜ accountservice docker build .`, with or without the directory.
-  private static func parseArrowPrompt(_ line: String) -> PromptLine? {
+  private static func parseArrowPrompt(_ line: String) -> ShellPromptLine? {
     guard let arrow = line.firstIndex(of: "➜") else { return nil }
     let before = line[..<arrow].trimmed()
     guard before.isEmpty || (before.hasPrefix("(") && before.hasSuffix(")")) else { return nil }
@@ -357,23 +359,24 @@ struct PromptLine: Equatable {
     let fields = rest.split(separator: " ", maxSplits: 2).map(String.init)
     let isDirectory =
       fields.count > 1
-      && (fields[0].hasPrefix("~") || fields[0].hasPrefix("/") || (!isKnownCommand(fields[0]) && isKnownCommand(fields[1])))
-    return PromptLine(machine: .laptop, command: isDirectory ? fields.dropFirst().joined(separator: " ") : rest)
+      && (fields[0].hasPrefix("~") || fields[0].hasPrefix("/")
+        || (!isKnownCommand(fields[0]) && isKnownCommand(fields[1])))
+    return ShellPromptLine(machine: .laptop, command: isDirectory ? fields.dropFirst().joined(separator: " ") : rest)
   }
 
   private static func isKnownCommand(_ name: String) -> Bool {
     ["docker", "docker-machine", "docker-compose", "curl", "swarmlab", "git", "go", "ssh"].contains(name)
-      || ShellLanguage.ownCommands.contains(name)
+      || ShellLanguageInfo.ownCommands.contains(name)
   }
 
   /// Parses the short prompts `$ docker ps`, `$docker ps` and `> docker ps`.
-  private static func parseShortPrompt(_ line: String) -> PromptLine? {
+  private static func parseShortPrompt(_ line: String) -> ShellPromptLine? {
     if line == "$" || line == ">" { return nil }
     if line.hasPrefix("$ ") || line.hasPrefix("> ") {
-      return PromptLine(machine: .laptop, command: line.dropFirst(2).trimmed())
+      return ShellPromptLine(machine: .laptop, command: line.dropFirst(2).trimmed())
     }
     guard line.hasPrefix("$"), let next = line.dropFirst().first, next.isLowercase else { return nil }
-    return PromptLine(machine: .laptop, command: line.dropFirst().trimmed())
+    return ShellPromptLine(machine: .laptop, command: line.dropFirst().trimmed())
   }
 
   private static func isUserOrHostName(_ text: Substring) -> Bool {

@@ -8,7 +8,7 @@ package protocol LessonProgressStore: AnyObject {
   /// Returns a matcher that maps the IDs and tokens written in the lab file, including any in `text`, to the lab's own.
   func makeOutputMatcher(for text: String) -> OutputMatcher
   /// Records that a lab file's command was run or its file was written. `step` is nil for a file.
-  func recordItemRun(_ item: LabItem, result step: LabCommandResult?)
+  func recordItemRun(_ item: ExecutableLabItem, result step: LabCommandResult?)
 }
 
 /// Runs a lab file's commands in order on a backend, and compares their output with the expected output.
@@ -36,7 +36,7 @@ package final class LabRunner {
   private var steps: [LabCommandResult] = []
   /// The backend's summary of the run, saved when the runner is closed. Nil before then, and always nil if the runner
   /// uses shell sessions that it does not own.
-  private var finalSummary: RunSummary?
+  private var finalSummary: ClusterRunSummary?
   private var ownsPrompts: Bool = false
 
   /// Creates a runner with its own shells, on a backend whose nodes already exist.
@@ -71,29 +71,29 @@ package final class LabRunner {
   }
 
   /// Runs the whole lab and closes the runner. `afterCommand` is called with the result of every command.
-  package func runToEnd(afterCommand: (LabCommandResult) -> Void = { _ in }) -> LabReport {
+  package func runToEnd(afterCommand: (LabCommandResult) -> Void = { _ in }) -> LabRunReport {
     while let step = runNextCommand() { afterCommand(step) }
     close()
     return report
   }
 
   /// The report of the commands run so far.
-  package var report: LabReport {
-    LabReport(title: document.title, file: file, steps: steps, summary: finalSummary ?? backend.summary)
+  package var report: LabRunReport {
+    LabRunReport(title: document.title, file: file, steps: steps, summary: finalSummary ?? backend.summary)
   }
 
   /// Writes any files before the next command, and runs that command. Returns nil at the end of the lab.
   package func runNextCommand() -> LabCommandResult? {
     let count = steps.count
-    while steps.count == count, next < document.items.count, backend.failure == nil { advance(toItem: next + 1) }
+    while steps.count == count, next < document.items.count, backend.failure == nil { runItems(before: next + 1) }
     return steps.count > count ? steps.last : nil
   }
 
   /// Runs the remaining commands and writes the remaining files before the item at `index`.
-  func advance(toItem index: Int) {
+  func runItems(before index: Int) {
     while next < min(index, document.items.count), backend.failure == nil {
       switch document.items[next] {
-      case .file(let file): writeFile(file)
+      case .file(let file): writeFileReturningError(file)
       case .command(let command): steps.append(runCommand(command))
       case .check, .solution, .wrong: break
       }
@@ -105,7 +105,7 @@ package final class LabRunner {
 
   /// Returns a command's text, with the lab file's IDs and tokens replaced by this run's.
   package func resolvedScript(of command: LabCommand) -> String {
-    currentMatcher(for: command.script).substitutingBoundIDs(command.script)
+    makeOutputMatcher(for: command.script).substitutingBoundIDs(command.script)
   }
 
   /// Runs a command on its machine and compares its output, regardless of the runner's position in the lab.
@@ -117,7 +117,7 @@ package final class LabRunner {
   package func runCommand(_ command: LabCommand, typedAs typed: String? = nil, timeout limit: Duration?)
     -> LabCommandResult
   {
-    var bound = currentMatcher(for: command.script)
+    var bound = makeOutputMatcher(for: command.script)
     let step = runCommand(
       command, typedAs: typed, in: prompts.session(at: command.machine), timeout: limit, matcher: &bound)
     unifier = bound
@@ -143,34 +143,40 @@ package final class LabRunner {
 
   /// Writes a file on its machine, regardless of the runner's position. Returns an error message on failure.
   @discardableResult
-  package func writeFile(_ file: LabFileBlock) -> String? {
+  package func writeFileReturningError(_ file: WriteFileBlock) -> String? {
     let session = prompts.session(at: file.machine)
     let path = FileTree.absolutePath(file.path, from: session.directory)
-    let text = currentMatcher(for: file.text).substitutingBoundIDs(file.text)
-    if let error = session.files.write(Array(text.utf8), to: path) { return "\(file.path): \(error)" }
+    let text = makeOutputMatcher(for: file.text).substitutingBoundIDs(file.text)
+    if let error = session.files.writeFileReturningError(Array(text.utf8), to: path) { return "\(file.path): \(error)" }
     progress?.recordItemRun(.file(file), result: nil)
     return nil
   }
 
-  private func currentMatcher(for text: String) -> OutputMatcher { progress?.makeOutputMatcher(for: text) ?? unifier }
+  private func makeOutputMatcher(for text: String) -> OutputMatcher {
+    progress?.makeOutputMatcher(for: text) ?? unifier
+  }
 
   // MARK: Checks
 
   /// Runs a check's commands, and returns the unmet goals. After `delay` of wall time, waits are fast-forwarded.
-  package func evaluateCheck(_ check: LabCheck, fastForwardingAfter delay: Duration = .seconds(1)) -> CheckResult {
+  package func evaluateCheck(_ check: ExerciseCheck, fastForwardingAfter delay: Duration = .seconds(1))
+    -> ExerciseCheckResult
+  {
     // A check runs on copies of the shells and bindings: repeating it must give the same result, and a student may be
     // using the real shell.
-    var unifier = currentMatcher(for: check.goals.map(\.command.script).joined(separator: "\n"))
-    var copies: [CommandMachine: LabShellSession] = [:]
-    var finding = CheckResult(name: check.name, line: check.line, goals: check.goals.count, failures: [])
+    var unifier = makeOutputMatcher(for: check.goals.map(\.command.script).joined(separator: "\n"))
+    var copies: [CommandLocation: LabShellSession] = [:]
+    var finding = ExerciseCheckResult(name: check.name, line: check.line, goals: check.goals.count, failures: [])
     for goal in check.goals where backend.failure == nil || finding.isPassed {
       let machine = goal.command.machine
-      let session = copies[machine] ?? prompts.session(at: machine).copyForCheck()
+      let session = copies[machine] ?? prompts.session(at: machine).makeReadOnlyCopyForCheck()
       copies[machine] = session
       let step = backend.fastForwarding(after: delay) {
         runCommand(goal.command, in: session, timeout: options.commandTimeout, matcher: &unifier)
       }
-      if step.verdict == .failed { finding.failures.append(CheckResult.Failure(message: goal.message, step: step)) }
+      if step.verdict == .failed {
+        finding.failures.append(ExerciseCheckResult.Failure(message: goal.message, step: step))
+      }
       if case .skipped(let reason) = step.verdict { finding.skipReason = finding.skipReason ?? reason }
     }
     for machine in copies.keys.sorted() { copies[machine]?.close() }
@@ -181,7 +187,7 @@ package final class LabRunner {
   }
 
   /// Runs a solution's commands, ignoring their output.
-  func runSolution(_ solution: LabSolution) {
+  func runSolution(_ solution: ExerciseSolution) {
     for command in solution.commands where backend.failure == nil { _ = runCommand(command) }
   }
 }

@@ -5,7 +5,9 @@ extension LabTestResult {
   ///
   /// Students skip exercises and run checks at any time. So no check may pass on a fresh lab, each solution must work
   /// alone, and the transcript must match without any solution. This takes several runs, so it uses only one seed.
-  static func independenceProblems(of document: LabDocument, makeRunner: () throws -> LabRunner) rethrows -> [String] {
+  static func exerciseIndependenceProblems(of document: LabDocument, makeRunner: () throws -> LabRunner) rethrows
+    -> [String]
+  {
     let untouched = try makeRunner()
     let file = untouched.report.file
     let seed = untouched.report.summary.seed
@@ -15,7 +17,7 @@ extension LabTestResult {
     for case (let index, .check(let check)) in document.items.enumerated() where check != document.checks.first {
       guard let solution = document.solution(of: check) else { continue }
       let alone = try makeRunner()
-      alone.advance(toItem: index)
+      alone.runItems(before: index)
       alone.runSolution(solution)
       problems += unmetGoalMessages(for: check, on: alone, phaseDescription: "without the earlier exercises")
       alone.close()

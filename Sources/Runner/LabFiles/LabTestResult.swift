@@ -2,7 +2,7 @@ import ClusterControl
 import SimBase
 
 /// The result of evaluating an exercise's check.
-public struct CheckResult: Sendable, Equatable {
+public struct ExerciseCheckResult: Sendable, Equatable {
   /// A goal that is not met.
   public struct Failure: Sendable, Equatable {
     /// The hint shown to the student.
@@ -53,7 +53,7 @@ public struct LabTestResult: Sendable, Equatable {
   /// The path of the lab file.
   public var file: String
   /// The report from running the lab file's commands with the seed that the lab file specifies.
-  public var transcript: LabReport
+  public var transcript: LabRunReport
   /// A message for each defective check or broken invariant, with its file, line and seed.
   public var problems: [String]
   /// The match statistics of each command in the transcript.
@@ -82,7 +82,7 @@ public struct LabTestResult: Sendable, Equatable {
     var agreements = document.commands.map {
       OutputMatchStatistics(command: $0, runs: 0, differing: [], firstDifference: nil)
     }
-    var transcript = LabReport?.none
+    var transcript = LabRunReport?.none
     var problems = [String]()
     var skipped = [String]()
     var warnings: [String] = []
@@ -119,7 +119,7 @@ public struct LabTestResult: Sendable, Equatable {
           }
         }
       }
-      if asksIndependence { problems += try independenceProblems(of: document, makeRunner: makeFreshRunner) }
+      if asksIndependence { problems += try exerciseIndependenceProblems(of: document, makeRunner: makeFreshRunner) }
       for (index, step) in report.steps.enumerated() {
         agreements[index].runs += 1
         if step.verdict != .failed { continue }
@@ -139,7 +139,7 @@ public struct LabTestResult: Sendable, Equatable {
   private static func verifyChecks(on runner: LabRunner, file: String, seedDescription seed: String) -> [String] {
     var problems: [String] = []
     for case (let index, .check(let check)) in runner.document.items.enumerated() {
-      runner.advance(toItem: index)
+      runner.runItems(before: index)
       let head = "\(file)\(check.line): check \(check.name)"
       if runner.evaluateCheck(check).isPassed { problems.append("\(head) passes before its solution (\(seed))") }
       guard let solution = runner.document.solution(of: check) else {
@@ -149,12 +149,12 @@ public struct LabTestResult: Sendable, Equatable {
       runner.runSolution(solution)
       problems += unmetGoalMessages(for: check, on: runner, phaseDescription: "after its solution")
     }
-    runner.advance(toItem: runner.document.items.count)
+    runner.runItems(before: runner.document.items.count)
     return problems
   }
 
   /// Evaluates a check, and returns a message for each goal that is not met.
-  static func unmetGoalMessages(for check: LabCheck, on runner: LabRunner, phaseDescription: String) -> [String] {
+  static func unmetGoalMessages(for check: ExerciseCheck, on runner: LabRunner, phaseDescription: String) -> [String] {
     let file = runner.report.file
     let seed = runner.report.summary.seed
     return runner.evaluateCheck(check).failures.map {
@@ -166,10 +166,10 @@ public struct LabTestResult: Sendable, Equatable {
   private static func runWithSolutions(_ document: LabDocument, before index: Int, on runner: LabRunner) {
     for (position, item) in document.items[..<index].enumerated() {
       guard case .check(let check) = item, let solution = document.solution(of: check) else { continue }
-      runner.advance(toItem: position)
+      runner.runItems(before: position)
       runner.runSolution(solution)
     }
-    runner.advance(toItem: index)
+    runner.runItems(before: index)
   }
 
   /// The result as text: the problems, the match rate of commands that differ on some seeds, and the totals.
@@ -187,7 +187,7 @@ public struct LabTestResult: Sendable, Equatable {
     let unsteady = zip(transcript.steps, agreements).count {
       $0.verdict == .passed && $1.command.isRequired && !$1.differing.isEmpty
     }
-    let counts = LabReport.formatTotals(
+    let counts = LabRunReport.formatTotals(
       passed: transcript.passed - unsteady, failed: transcript.failed + unsteady,
       skipped: transcript.skips.count + skippedChecks.count)
     lines += ["\(counts); \(problems.count) faults in checks"] + transcript.traceLine

@@ -81,7 +81,9 @@ public struct OutputMatcher: Sendable {
     guard let first = wanted.first else { return found.isEmpty }
     switch first {
     case .variable(let name):
-      guard case .variable(let other)? = found.first, bindID(expected: name, actual: other) else { return false }
+      guard case .variable(let other)? = found.first, tryBindGeneratedID(expected: name, actual: other) else {
+        return false
+      }
       return matchSegments(expected: wanted.dropFirst(), actual: found.dropFirst())
     case .text(let text):
       guard let dots = text.firstRange(of: "...") else {
@@ -130,7 +132,7 @@ public struct OutputMatcher: Sendable {
     return nil
   }
 
-  private mutating func bindID(expected: String, actual: String) -> Bool {
+  private mutating func tryBindGeneratedID(expected: String, actual: String) -> Bool {
     if expected.utf8.count != actual.utf8.count { return false }
     if let known = boundValue(of: expected) { return known == actual }
     if let other = expectedNames[actual], other != expected { return false }
@@ -147,7 +149,7 @@ public struct OutputMatcher: Sendable {
   /// Removes the lines that comparisons ignore, and normalises ages, timestamps and whitespace in the others.
   public static func normalize(_ lines: [String]) -> [String] {
     RandomOutputNormalizer.normalizedLines(lines).filter { !OutputLineNormalizer.isProgressLine($0) }.map {
-      OutputLineNormalizer.normalize(RandomOutputNormalizer.normalize($0))
+      OutputLineNormalizer.normalize(RandomOutputNormalizer.maskRandomValues($0))
     }
   }
 }

@@ -39,7 +39,7 @@ enum RandomOutputNormalizer {
   }
 
   /// Replaces timings, interface numbers and random MAC addresses in a line with fixed placeholders.
-  static func normalize(_ line: String) -> String {
+  static func maskRandomValues(_ line: String) -> String {
     if line.includes(" dockerd: "), let time = line.firstMatch(of: /^.* dockerd: time="[^"]*"/) {
       return "<time>" + line[time.range.upperBound...]
     }

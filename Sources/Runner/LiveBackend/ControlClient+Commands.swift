@@ -11,7 +11,8 @@ extension ControlClient {
   /// Performs a control command on a running lab.
   package func perform(_ command: ControlCommand, for host: any CLIHost) throws(LabError) -> ControlReply {
     switch command {
-    case .fault(let arguments): return .fault(FaultOutcome(reply: try post("/chaos", ["words": .stringArray(arguments)])))
+    case .fault(let arguments):
+      return .fault(FaultOutcome(reply: try post("/chaos", ["words": .stringArray(arguments)])))
     case .listFaults: return .faultTable((try get("/chaos")["rows"].array ?? []).map(\.strings))
     case .clock(.status): return .clock(ClockStatus(try get("/clock")))
     case .clock(.pause): return .clock(ClockStatus(try post("/clock/pause")))
@@ -45,7 +46,7 @@ extension ControlClient {
     try post("/clock/advance", ["for": .string("\(duration.nanoseconds)ns")])
   }
 
-  private func runNetworkTool(_ arguments: [String], at location: CommandMachine, for host: any CLIHost)
+  private func runNetworkTool(_ arguments: [String], at location: CommandLocation, for host: any CLIHost)
     throws(LabError) -> Int
   {
     var code = Int64?.none
@@ -55,7 +56,7 @@ extension ControlClient {
       if let text = piece["output"].string, !text.isEmpty { host.write(Array(text.utf8), to: .output) }
       if let text = piece["errors"].string, !text.isEmpty { host.write(Array(text.utf8), to: .error) }
       if let path = piece["save"].string {
-        isSaved = host.saveOutputFile(Base64.decode(piece["content"].string ?? "") ?? [], to: path)
+        isSaved = host.trySaveOutputFile(Base64.decode(piece["content"].string ?? "") ?? [], to: path)
       }
       code = piece["code"].int ?? code
     }

@@ -11,7 +11,7 @@ import SimBase
 /// The backend for a running lab, whose server is another process with its own clock.
 package final class RunningLabBackend: ClusterBackend {
   package let folder: LabFolder
-  package let plan: LabPlan
+  package let plan: LabConfiguration
   package private(set) lazy var scheduler: CooperativeScheduler = CooperativeScheduler(self)
   /// The names of the lab's initial nodes; empty if the lab file creates its own machines.
   package var firstNodeNames: [String]
@@ -40,7 +40,7 @@ package final class RunningLabBackend: ClusterBackend {
     CurrentProcess.raiseDescriptorLimit()
   }
 
-  package var summary: RunSummary { RunSummary(seed: plan.seed) }
+  package var summary: ClusterRunSummary { ClusterRunSummary(seed: plan.seed) }
 
   package var nodes: [ClusterNode] {
     knownNodes = (fetchStatus("/status")["nodes"].array ?? []).map {
@@ -51,7 +51,7 @@ package final class RunningLabBackend: ClusterBackend {
 
   // MARK: Requests
 
-  package func startEngineRequest(_ request: EngineRequest, at location: CommandMachine) throws(EngineUnreachableError)
+  package func startEngineRequest(_ request: EngineRequest, at location: CommandLocation) throws(EngineUnreachableError)
     -> any EngineHTTPExchange
   {
     // Check the node's name first, so that an unknown name never becomes a socket path.
@@ -60,14 +60,14 @@ package final class RunningLabBackend: ClusterBackend {
     {
       throw EngineUnreachableError(reason: lack)
     }
-    let name = location == .laptop ? LabSockets.clientMachineName(avoiding: plan.nodes.map(\.name)) : location.name
+    let name = location == .laptop ? LabSocketFolder.clientMachineName(avoiding: plan.nodes.map(\.name)) : location.name
     return try startEngineRequest(request.markedAsUntrusted(), socket: folder.sockets.nodeSocketPath(forNode: name))
   }
 
   private func startEngineRequest(_ request: EngineRequest, socket: String) throws(EngineUnreachableError)
     -> any EngineHTTPExchange
   {
-    if plan.isConfined, !folder.sockets.belong(to: folder) {
+    if plan.isConfined, !folder.sockets.areOwned(by: folder) {
       throw EngineUnreachableError(reason: "the lab does not run")
     }
     let exchange = try EngineSocketConnector(.unix(socket)).startExchange(request, signalling: scheduler.wakeup)
@@ -112,7 +112,7 @@ package final class RunningLabBackend: ClusterBackend {
     return knownFiles[node]?.tree
   }
 
-  package func applyFileChanges(_ changes: FileChanges, toNode node: String) throws(LabError) {
+  package func applyFileChanges(_ changes: FileTreeChanges, toNode node: String) throws(LabError) {
     _ = try control.send(
       EngineRequest("POST", "/files", headers: [HTTPHeader("Swarmlab-Node", node)], body: changes.archived()))
   }
@@ -132,7 +132,7 @@ package final class RunningLabBackend: ClusterBackend {
 
   // MARK: Time
 
-  private var wall: Instant { Instant(nanoseconds: WallClock.system.monotonic()) }
+  private var wall: Instant { Instant(nanoseconds: SystemTimeSource.system.monotonic()) }
 
   private var presentClock: JSON {
     if wall - clock.readAt > .milliseconds(5) { _ = fetchStatus("/clock") }
@@ -146,7 +146,7 @@ package final class RunningLabBackend: ClusterBackend {
   /// The lab's date. It follows virtual time, so that programs see a fast-forward as elapsed time.
   package var date: Timestamp { zero + (now - .zero) }
   private lazy var zero: Timestamp =
-    (Timestamp(rfc3339: presentClock["date"].string ?? "") ?? WallClock.system.date()) + (.zero - now)
+    (Timestamp(rfc3339: presentClock["date"].string ?? "") ?? SystemTimeSource.system.date()) + (.zero - now)
 
   package func fastForwarding<Result>(after delay: Duration, _ body: () -> Result) -> Result {
     let before = fastForward
@@ -158,7 +158,7 @@ package final class RunningLabBackend: ClusterBackend {
   package func idle(untilAlarm alarm: Instant?, orTimeout timeout: Instant?) {
     var pause = timeout.map { $0 - elapsed } ?? .seconds(60)
     if let hurry = fastForward, wall >= hurry.from || isPaused {
-      if !scheduler.wakeup.wait(atMost: min(pause, .milliseconds(4))) {
+      if !scheduler.wakeup.waitUntilSignaled(atMost: min(pause, .milliseconds(4))) {
         advanceClockOneStep(atMost: min(pause, alarm.map { $0 - now } ?? pause))
         if plan.real != nil { notifyWaitObserver(isSleeping: alarm != nil) }
       }
@@ -170,7 +170,7 @@ package final class RunningLabBackend: ClusterBackend {
       pause = min(pause, .nanoseconds(Int64(isPaused ? 2e8 : min(2e8, max(1e6, left)))))
     }
     if waitObserver != nil { pause = min(pause, ClientWaitReason.reportInterval) }
-    if scheduler.wakeup.wait(atMost: min(pause, fastForward.map { $0.from - wall } ?? pause)) { return }
+    if scheduler.wakeup.waitUntilSignaled(atMost: min(pause, fastForward.map { $0.from - wall } ?? pause)) { return }
     if fastForward == nil { notifyWaitObserver(isSleeping: alarm != nil) }
   }
 

@@ -20,8 +20,9 @@ package final class ExperimentShardJob {
   private let context: String
 
   package init(context: String) throws(LabError) {
-    let file: BackendFile
-    do { file = try BackendFile("nodes: {swarm: {context: \(JSON.string(context).text)}}", path: "--on") } catch {
+    let file: RealSwarmConfigFile
+    do { file = try RealSwarmConfigFile("nodes: {swarm: {context: \(JSON.string(context).text)}}", path: "--on") } catch
+    {
       throw .undecided("--on: " + (error.message.split(separator: ": ", maxSplits: 1).last ?? ""))
     }
     self.context = context

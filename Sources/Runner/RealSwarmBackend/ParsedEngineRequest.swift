@@ -12,7 +12,7 @@ struct ParsedEngineRequest {
   let body: JSON?
 
   init(_ request: EngineRequest) {
-    let target = RequestTarget(request.target)
+    let target = HTTPRequestTarget(request.target)
     method = request.method.uppercased()
     path = target.path.split(separator: "/").map(String.init)
     query = target.query
@@ -50,7 +50,7 @@ struct ParsedEngineRequest {
 
   /// The image tags that the request creates.
   var newTags: [String] {
-    if path == ["build"] { return query.allValues("t") }
+    if path == ["build"] { return query.allValues(ofParameter: "t") }
     guard path == ["commit"] || kind == .images && ["tag", "create"].contains(action), !query["repo"].isEmpty else {
       return []
     }

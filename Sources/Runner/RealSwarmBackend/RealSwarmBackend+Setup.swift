@@ -8,7 +8,7 @@ import Simulation
 
 extension RealSwarmBackend {
   /// Connects to as many engines as a lab has nodes. Nothing is changed yet.
-  package convenience init(_ file: BackendFile, for nodes: LabNodes, hasDaemonFlags: Bool, seed: UInt64)
+  package convenience init(_ file: RealSwarmConfigFile, for nodes: InitialLabNodes, hasDaemonFlags: Bool, seed: UInt64)
     throws(LabError)
   {
     self.init(file, seed: seed)

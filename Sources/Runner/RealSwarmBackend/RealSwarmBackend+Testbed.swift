@@ -20,7 +20,7 @@ extension RealSwarmBackend: ExperimentBackend {
   package func makeRestorePoint() -> (() -> Void)? { nil }
 
   package func startProbe(_ probe: AvailabilityProbe, at entryNode: HostID) -> any RunningProbe {
-    SocketProbe(probe, address: members[entryNode.index].realAddress)
+    SocketAvailabilityProbe(probe, address: members[entryNode.index].realAddress)
   }
 
   /// Counts replicas by listing each engine's containers. It cannot detect tasks that are not listening yet.
@@ -46,7 +46,9 @@ extension RealSwarmBackend: ExperimentBackend {
       }
     }
     let leader = fetchList(from: observer, path: "/nodes")?.first { $0["ManagerStatus"]["Leader"] == true }
-    replicaCounts.leader = reachable.first { members[$0.index].engine.firstInfo["Name"] == leader?["Description"]["Hostname"] }
+    replicaCounts.leader = reachable.first {
+      members[$0.index].engine.firstInfo["Name"] == leader?["Description"]["Hostname"]
+    }
     guard replicaCounts.leader != nil, let objects = fetchList(from: observer, path: "/services?status=true") else {
       return replicaCounts
     }

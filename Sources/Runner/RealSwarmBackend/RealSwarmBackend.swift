@@ -16,35 +16,36 @@ package final class RealSwarmBackend: ClusterBackend {
     var realAddress: String
   }
 
-  let file: BackendFile
+  let file: RealSwarmConfigFile
   package private(set) lazy var scheduler: CooperativeScheduler = CooperativeScheduler(self)
-  package var summary: RunSummary
+  package var summary: ClusterRunSummary
   /// A message for each change that `close` could not undo.
   package private(set) var leftovers: [String] = []
   var members: [NodeAssignment] = []
   var ledger: EngineObjectTracker?
-  private(set) lazy var faults: FaultInjector = FaultInjector(self)
-  private let start: Int64 = WallClock.system.monotonic()
+  private(set) lazy var faults: RealSwarmFaultInjector = RealSwarmFaultInjector(self)
+  private let start: Int64 = SystemTimeSource.system.monotonic()
 
   /// The maximum time that a `wait` lasts on real engines. Lab files may wait for days of virtual time, and such waits
   /// are skipped on a real swarm.
   private static let longestWait: Duration = .seconds(900)
 
-  init(_ file: BackendFile, seed: UInt64) {
+  init(_ file: RealSwarmConfigFile, seed: UInt64) {
     self.file = file
-    summary = RunSummary(seed: seed)
+    summary = ClusterRunSummary(seed: seed)
   }
 
-  package var now: Instant { Instant(nanoseconds: WallClock.system.monotonic() - start) }
+  package var now: Instant { Instant(nanoseconds: SystemTimeSource.system.monotonic() - start) }
   package var elapsed: Instant { now }
-  package var date: Timestamp { WallClock.system.date() }
+  package var date: Timestamp { SystemTimeSource.system.date() }
   package var failure: LabError? { InterruptHandler.isRaised ? .interrupted("interrupted") : nil }
   package var firstNodeNames: [String] { members.map(\.name) }
   package var nodes: [ClusterNode] { members.map { ClusterNode(name: $0.name, address: $0.labAddress) } }
 
   package func idle(untilAlarm alarm: Instant?, orTimeout timeout: Instant?) {
     // A signal does not wake the scheduler, so poll for it ten times a second.
-    scheduler.wakeup.wait(atMost: [alarm, timeout].compactMap { $0.map { $0 - now } }.reduce(.milliseconds(100), min))
+    scheduler.wakeup.waitUntilSignaled(
+      atMost: [alarm, timeout].compactMap { $0.map { $0 - now } }.reduce(.milliseconds(100), min))
   }
 
   package func close() {
@@ -54,7 +55,7 @@ package final class RealSwarmBackend: ClusterBackend {
 
   /// Records that the current command is unsupported on real engines, and returns the error to throw.
   func recordSkippedCommand(_ reason: String, changesCluster: Bool) -> LabError {
-    summary.skips.append(RunSummary.SkippedCommand(reason, changesCluster: changesCluster))
+    summary.skips.append(ClusterRunSummary.SkippedCommand(reason, changesCluster: changesCluster))
     return .undecided("skipped: " + reason)
   }
 
@@ -69,7 +70,7 @@ package final class RealSwarmBackend: ClusterBackend {
     return map
   }
 
-  package func startEngineRequest(_ request: EngineRequest, at location: CommandMachine) throws(EngineUnreachableError)
+  package func startEngineRequest(_ request: EngineRequest, at location: CommandLocation) throws(EngineUnreachableError)
     -> any EngineHTTPExchange
   {
     func makeRefusalError(reason: String) -> EngineUnreachableError {

@@ -7,14 +7,14 @@ import SimBase
 
 /// A client for one real Docker engine that is listed in the `--backend` file.
 final class RemoteEngine {
-  let settings: BackendFile.Node
+  let settings: RealSwarmConfigFile.Node
   /// The engine's `/info` response from before the run.
   private(set) var firstInfo: JSON = .null
   private let endpoint: EngineSocketConnector
   private let scheduler: CooperativeScheduler
   private var apiVersion: APIVersion?
 
-  init(_ settings: BackendFile.Node, _ scheduler: CooperativeScheduler) throws(EngineUnreachableError) {
+  init(_ settings: RealSwarmConfigFile.Node, _ scheduler: CooperativeScheduler) throws(EngineUnreachableError) {
     self.settings = settings
     self.scheduler = scheduler
     endpoint = try EngineSocketConnector(
@@ -36,7 +36,7 @@ final class RemoteEngine {
   /// Starts a request, lowering its API version if the engine is older.
   func startRequest(_ request: EngineRequest) throws(EngineUnreachableError) -> any EngineHTTPExchange {
     var request = request
-    if let apiVersion, let requested = RequestTarget(request.target).version, requested > apiVersion {
+    if let apiVersion, let requested = HTTPRequestTarget(request.target).version, requested > apiVersion {
       request.target.replace("/v\(requested)/", with: "/v\(apiVersion)/", maxReplacements: 1)
     }
     return try endpoint.startExchange(request, signalling: scheduler.wakeup)

@@ -58,7 +58,7 @@ final class BuildJob {
     outcome = failure.map { .failure($0) } ?? .success(())
     cancelPendingWork()
     progress.report(.failed(BuildKitError(GRPCError.canceled.message)))
-    progress.end()
+    progress.finishStatusCall()
     gateway?.call.finish(.canceled)
     finishControlCall()
   }
@@ -105,7 +105,9 @@ final class BuildJob {
   private func sendBuildToEngine(_ engineRequest: BuildKitRequest, for request: BuildRequest) {
     hangUp = server.engine.sendRequest(EngineRequest("POST", BuildKitRequest.route, body: engineRequest.bytes)) {
       [self] lines in
-      for news in JSON.parseStream(lines).compactMap(BuildEvent.init) { handleBuildEvent(news, for: request) }
+      for news in JSON.parseStream(lines).compactMap(BuildKitProgressEvent.init) {
+        handleBuildEvent(news, for: request)
+      }
     } onEnd: { [self] refusal in
       // The engine ends its response once the image is on disk. Only then may the client learn of the image.
       guard refusal == nil, let image else {
@@ -115,7 +117,7 @@ final class BuildJob {
     }
   }
 
-  private func handleBuildEvent(_ event: BuildEvent, for request: BuildRequest) {
+  private func handleBuildEvent(_ event: BuildKitProgressEvent, for request: BuildRequest) {
     progress.report(event)
     switch event {
     case .built(let id):

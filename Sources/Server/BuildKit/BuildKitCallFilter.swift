@@ -21,7 +21,7 @@ public final class BuildKitCallFilter {
   public init() {}
 
   /// Inspects the client's next bytes and decides whether to forward them.
-  public func filter(_ bytes: [UInt8]) -> FilterDecision {
+  public func inspectClientBytes(_ bytes: [UInt8]) -> FilterDecision {
     names = []
     link.receive(bytes)
     return refusal.map(FilterDecision.refuse) ?? .pass(building: names)

@@ -53,7 +53,7 @@ final class BuildKitSession {
     call.onMessage(PBPacket.self) { [self] packet in
       for answer in transfer.receivePacket(packet) { call.send(answer) }
       receivedBytes = before + transfer.contentBytes
-      enforceSizeLimit(byteCount: before + transfer.expectedBytes)
+      checkSizeOrFailBuild(byteCount: before + transfer.expectedBytes)
     }
   }
 
@@ -71,11 +71,11 @@ final class BuildKitSession {
         return fail(BuildKitError("the context is not an archive that a lab can read: \(error.message)"))
       }
       receivedBytes += plain.count
-      if enforceSizeLimit(byteCount: receivedBytes) { resume(archive) }
+      if checkSizeOrFailBuild(byteCount: receivedBytes) { resume(archive) }
     }
     call.onMessage(PBChunk.self) { [self] piece in
       bytes += piece.data
-      enforceSizeLimit(byteCount: bytes.count)
+      checkSizeOrFailBuild(byteCount: bytes.count)
     }
   }
 
@@ -110,7 +110,7 @@ final class BuildKitSession {
 
   /// Returns whether the size is within the limit, and fails the build if it is not.
   @discardableResult
-  private func enforceSizeLimit(byteCount bytes: Int) -> Bool {
+  private func checkSizeOrFailBuild(byteCount bytes: Int) -> Bool {
     if bytes <= limitBytes { return true }
     fail(
       BuildKitError(

@@ -32,12 +32,12 @@ final class BuildProgressReporter {
     if isOver { call.finish() }
   }
 
-  func end() {
+  func finishStatusCall() {
     isOver = true
     watcher?.finish()
   }
 
-  func report(_ event: BuildEvent) {
+  func report(_ event: BuildKitProgressEvent) {
     // Clients order steps by timestamp, and simulated steps often take no time, so keep timestamps increasing.
     lastDate = max(engine.date, lastDate + .nanoseconds(1))
     let now = PBDate(lastDate)

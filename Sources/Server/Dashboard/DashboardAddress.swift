@@ -15,9 +15,12 @@ package struct DashboardAddress {
   /// Listens on the port that the lab's dashboard used before. If that port is in use, chooses a new port and generates
   /// a new secret key.
   init(of folder: LabFolder) throws(LabError) {
-    let stored = String(decoding: (try? Files.read(folder.dashboardPath)) ?? [], as: UTF8.self).split { $0.isWhitespace }
+    let stored = String(decoding: (try? Files.read(folder.dashboardPath)) ?? [], as: UTF8.self).split {
+      $0.isWhitespace
+    }
     let isKept = stored.count == 2 && stored[1].count == 24 && stored[1].allSatisfy(\.isHexDigit)
-    if isKept, let port = UInt16(stored[0]), let socket = try? ListeningSocket(on: "127.0.0.1", port: port, isUDP: false)
+    if isKept, let port = UInt16(stored[0]),
+      let socket = try? ListeningSocket(on: "127.0.0.1", port: port, isUDP: false)
     {
       self.socket = socket
       key = String(stored[1])

@@ -6,8 +6,8 @@ import NIOCore
 /// The interface through which the dashboard uses the lab's server. All calls are made on the server's event loop.
 package protocol DashboardHost: HTTPService {
   var loop: any EventLoop { get }
-  var plan: LabPlan { get }
-  var world: ServedSimulation { get }
+  var plan: LabConfiguration { get }
+  var world: LabServerSimulation { get }
   var limiter: ConnectionLimiter { get }
   /// The clock's speed, in virtual seconds per second of wall time.
   var speed: Double { get }

@@ -9,7 +9,7 @@ import SimBase
 
 /// Serves a lab's dashboard; docs/reference/feed.md has the routes.
 ///
-/// It belongs to no node, so it survives node failures. In addition to the `OriginGuard` checks, a request needs the
+/// It belongs to no node, so it survives node failures. In addition to the `CrossSiteRequestFilter` checks, a request needs the
 /// key and must not come from another origin, which includes pages that containers serve on `localhost:8080`. A
 /// sandboxed classroom lab listens on a Unix socket instead, and the class server makes these checks.
 package final class DashboardServer: HTTPService {
@@ -18,8 +18,8 @@ package final class DashboardServer: HTTPService {
   /// Whether the page may replace the lab with a new one, which ends this process.
   package var canRenew: Bool = false
   private unowned let server: any DashboardHost
-  private let feed: DashboardFeed
-  private let past: HistoryEndpoint
+  private let feed: DashboardEventStream
+  private let past: TimelineHistoryEndpoint
   private let lessonPath: String
   private var relays: [TerminalRelay] = []
   private let renewal: LessonRestartHandler
@@ -35,10 +35,10 @@ package final class DashboardServer: HTTPService {
     self.server = server
     address = server.plan.isConfined ? nil : try DashboardAddress(of: folder)
     renewal = LessonRestartHandler(loop: server.loop)
-    feed = DashboardFeed(server)
-    past = HistoryEndpoint(folder: folder.path, loop: server.loop)
+    feed = DashboardEventStream(server)
+    past = TimelineHistoryEndpoint(folder: folder.path, loop: server.loop)
     lessonPath = folder.lessonPath
-    let endpoint = ListenerPolicy(node: nil, pages: OriginGuard(nodes: []), folder: folder.path)
+    let endpoint = ListenerAccessPolicy(node: nil, pages: CrossSiteRequestFilter(nodes: []), folder: folder.path)
     let service = NIOLoopBound(self, eventLoop: server.loop)
     // No half-closure: a browser that closes its side has disconnected, and its request is cancelled.
     let bootstrap = ServerBootstrap(group: server.loop)
@@ -110,7 +110,7 @@ package final class DashboardServer: HTTPService {
   }
 
   /// Sends dashboard viewers a fresh snapshot after a rewind has replaced the simulation's state.
-  package func restartFeed() { feed.resendSnapshot() }
+  package func resendSnapshotToViewers() { feed.resendSnapshot() }
 
   /// Ends all child processes. Call it when the lab stops.
   package func stop() {

@@ -29,7 +29,8 @@ final class LessonRestartHandler {
     if asker != nil { return connection.sendErrorAndClose(status: 409, message: "the lab is already being recreated") }
     asker = connection
     let arguments = ["swarmlab", "renew"] + [body["id"].string].compactMap { $0 }
-    loop.offload { try Self.runAndCaptureStderr(arguments: arguments) }.assumeIsolated().whenComplete { [self] result in
+    loop.runOnSeparateThread { try Self.runAndCaptureStderr(arguments: arguments) }.assumeIsolated().whenComplete {
+      [self] result in
       // The child exited without stopping this server, so it has failed.
       switch result {
       case .success(let text): asker.take()?.sendErrorAndClose(status: 409, message: text)

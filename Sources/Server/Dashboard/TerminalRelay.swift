@@ -32,7 +32,7 @@ final class TerminalRelay: ChannelInboundHandler {
   }
 
   private func scheduleKeepAlivePing() {
-    loop.assumeIsolated().scheduleTask(in: DashboardFeed.keepAliveInterval) { [weak self] in
+    loop.assumeIsolated().scheduleTask(in: DashboardEventStream.keepAliveInterval) { [weak self] in
       guard let self, !isClosed else { return }
       // A page that has lost its network never closes the connection, and its process would leak.
       if unansweredPings == 2 { return close() }
@@ -95,7 +95,7 @@ final class TerminalRelay: ChannelInboundHandler {
       let pipes = NIOPipeBootstrap(group: loop)
         .channelInitializer { channel in
           channel.eventLoop.makeCompletedFuture {
-            try channel.pipeline.syncOperations.addHandler(TerminalOutputHandler(to: relay.value))
+            try channel.pipeline.syncOperations.addHandler(TerminalOutputForwarder(to: relay.value))
           }
         }
         .takingOwnershipOfDescriptors(input: output.reading, output: input.writing)
@@ -109,7 +109,7 @@ final class TerminalRelay: ChannelInboundHandler {
 }
 
 /// Forwards the terminal process's output to the browser's WebSocket.
-private final class TerminalOutputHandler: ChannelInboundHandler {
+private final class TerminalOutputForwarder: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
 
   private let relay: TerminalRelay

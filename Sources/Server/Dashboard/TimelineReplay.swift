@@ -14,12 +14,12 @@ public struct TimelineReplay {
 
   /// Replays the lab in a folder up to an instant, by default the instant in its stored state.
   public init(_ path: String, reaching instant: Instant?, report: @escaping (String) -> Void) throws(LabError) {
-    let folder = try RecordedHistory.findLabFolder(of: path)
-    let plan = try LabPlan.read(folder + "/lab.json")
+    let folder = try LabHistorySinceBoot.findLabFolder(of: path)
+    let plan = try LabConfiguration.read(folder + "/lab.json")
     StudentLimits.limitProcess(for: plan)
     // Read the instant before the journal, so that a running lab's journal has all inputs up to that instant.
-    let reached = instant ?? TimelineReplay.storedInstant(in: folder, plan: plan)
-    let past = try RecordedHistory(folder, plan)
+    let reached = instant ?? TimelineReplay.persistedVirtualTime(in: folder, plan: plan)
+    let past = try LabHistorySinceBoot(folder, plan)
     var film = TimelineRecording(initialFrame: past.world.fullTimelineFrame())
     let replay = JournalReplayer(world: past.world, build: past.journal.header.build, report: report) {
       for frame in past.world.takeCompletedFrames() { film.append(frame) }
@@ -33,7 +33,7 @@ public struct TimelineReplay {
       (past.number > 0, "The history begins with the lab's last start."),
       (film.hasLostBeginning, "The history is too long to keep whole, so its beginning is left out."),
       (past.journal.isDamaged, "The journal is damaged, and the history ends there."),
-      (past.journal.isFull, RecordedHistory.journalFullNotice),
+      (past.journal.isFull, LabHistorySinceBoot.journalFullNotice),
       (outcome.divergedAt != nil, "The journal does not replay exactly, so details may differ from what happened."),
     ]
     let remarks = shortfalls.filter(\.holds).map(\.words)
@@ -51,7 +51,7 @@ public struct TimelineReplay {
 
   /// Returns the virtual time recorded in the lab's state file. Returns zero if that file is unreadable, which makes
   /// the replay end at the last journaled input.
-  private static func storedInstant(in folder: String, plan: LabPlan) -> Instant {
+  private static func persistedVirtualTime(in folder: String, plan: LabConfiguration) -> Instant {
     let path = folder + "/disks"
     return (try? StateFile.read(path, bodies: BlobStore(folder + "/blobs")).decodeWorld(plan: plan, path: path).now)
       ?? .zero

@@ -61,7 +61,8 @@ struct CertificateFileWriter {
     return UnsignedCertificate(
       serial: UnsignedCertificate.serialNumber(of: key.publicKey), issuer: authority.subject,
       subject: DER.sequence(subject.flatMap { DER.set(DER.sequence($0, DER.printableString($1))) }),
-      notBefore: Epoch.fixed.date(certificate.notBefore), notAfter: Epoch.fixed.date(certificate.notAfter),
+      notBefore: VirtualTimeEpoch.fixed.date(at: certificate.notBefore),
+      notAfter: VirtualTimeEpoch.fixed.date(at: certificate.notAfter),
       publicKey: key.publicKey,
       extensions: [
         // Digital Signature, Key Encipherment.

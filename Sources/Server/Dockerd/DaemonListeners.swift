@@ -30,7 +30,8 @@ enum DaemonAddress: Equatable {
       throw .refused("invalid bind address (\(host)): the path is too long for a unix socket")
     }
     let socketAddress = host.hasPrefix("tcp://") ? String(host.dropFirst(6)) : host
-    guard !socketAddress.contains("/"), let address = NetAddress(socketAddress, defaultPort: isSecure ? 2376 : 2375) else {
+    guard !socketAddress.contains("/"), let address = NetAddress(socketAddress, defaultPort: isSecure ? 2376 : 2375)
+    else {
       throw .refused("invalid bind address (\(host)): write unix://PATH or tcp://ADDRESS:PORT")
     }
     let isLoopback = IPv4Address(address.ip)?.octets.first == 127
@@ -46,7 +47,8 @@ final class DaemonListeners: ChannelInboundHandler {
   private let addresses: [DaemonAddress]
   private let node: Int
   private let listeners: ListenerFactory
-  private var policies = ListenerPolicies(pages: OriginGuard(nodes: [LocalMachineInfo.hostname]), folder: ".")
+  private var policies = SharedListenerSettings(
+    pages: CrossSiteRequestFilter(nodes: [LocalMachineInfo.hostname]), folder: ".")
   private var secure: TLSListener?
   private var channels: [ObjectIdentifier: any Channel] = [:]
   private var isClosed = false
@@ -65,7 +67,7 @@ final class DaemonListeners: ChannelInboundHandler {
     func readSettingFile(_ name: String) throws(LabError) -> String {
       String(decoding: try Files.read(settings[name] ?? ""), as: UTF8.self)
     }
-    let credentials = try DockerCredentials(
+    let credentials = try DockerTLSCredentials(
       authority: readSettingFile("tlscacert"), certificate: readSettingFile("tlscert"),
       privateKey: readSettingFile("tlskey"))
     do { _ = try TLSContext(role: .server, credentials: credentials) } catch {

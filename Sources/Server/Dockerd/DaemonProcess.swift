@@ -22,7 +22,7 @@ public enum DaemonProcess {
     do throws(LabError) {
       let given = try DaemonSettings(commandLine: arguments)
       if given.isEnabled("help") {
-        printLine(DaemonOption.usage, to: 1)
+        printLine(DaemonOptionDefinition.usage, to: 1)
       } else if given.isEnabled("version") {
         printLine("Docker version \(EngineBuildInfo.version), build \(EngineBuildInfo.commit)", to: 1)
       } else {
@@ -56,7 +56,7 @@ public enum DaemonProcess {
     let log = try world.startNode(settings)
     var isStopping = false
     while let bytes = log.readWithoutBlocking() {
-      if bytes.isEmpty { usleep(20_000) } else { _ = Files.writeAll(toDescriptor: 2, bytes: bytes) }
+      if bytes.isEmpty { usleep(20_000) } else { _ = Files.tryWriteAll(toDescriptor: 2, bytes: bytes) }
       if !isStopping && wantsStop.load(ordering: .relaxed) {
         isStopping = true
         world.post(path: "/stop", settings: settings)
@@ -64,7 +64,7 @@ public enum DaemonProcess {
       if wantsReload.exchange(false, ordering: .relaxed) {
         do {
           var fresh = settings
-          fresh.reload(from: try readSettings())
+          fresh.copyReloadableSettings(from: try readSettings())
           world.post(path: "/reload", settings: fresh)
         } catch { printLine(DaemonLogLevel.error.formatLine("Error reloading configuration: \(error)")) }
       }
@@ -101,7 +101,7 @@ public enum DaemonProcess {
   }
 
   private static func printLine(_ line: String, to file: Int32 = 2) {
-    _ = Files.writeAll(toDescriptor: file, bytes: Array((line + "\n").utf8))
+    _ = Files.tryWriteAll(toDescriptor: file, bytes: Array((line + "\n").utf8))
   }
 }
 
@@ -112,6 +112,6 @@ enum DaemonLogLevel {
 
   /// Formats a log line as dockerd does.
   func formatLine(_ message: String) -> String {
-    "time=\"\(WallClock.system.date().rfc3339)\" level=\(self) msg=\(message.goQuoted)"
+    "time=\"\(SystemTimeSource.system.date().rfc3339)\" level=\(self) msg=\(message.goQuoted)"
   }
 }

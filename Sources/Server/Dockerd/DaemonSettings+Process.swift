@@ -20,7 +20,7 @@ extension DaemonSettings {
     func absolutePath(_ path: String) -> String { Files.absolutePath(path.hasPrefix("/") ? path : folder + "/" + path) }
     var all = self
     if let file = self["config-file"] {
-      do { try all.add(configuration: Files.read(absolutePath(file))) } catch {
+      do { try all.mergeDaemonJSON(Files.read(absolutePath(file))) } catch {
         throw .refused(Self.errorMessage(forFile: file, reason: "\(error)"))
       }
     }
@@ -58,7 +58,7 @@ extension DaemonSettings {
 
   /// Converts the settings to the simulated engine's flags.
   func makeDaemonFlags(engineID: String) throws(LabError) -> DaemonFlags {
-    var hosted = HostedDaemonSettings()
+    var hosted = DaemonProcessSettings()
     hosted.id = engineID
     hosted.dataRoot = dataRoot
     hosted.interfaces = LocalMachineInfo.interfaces

@@ -43,10 +43,10 @@ public final class DaemonSimulationServer {
   private static let timeout = TimeAmount.seconds(60)
 
   private let loop: any EventLoop
-  private let served: ServedSimulation
+  private let served: LabServerSimulation
   private let standIns: PlaceholderProcessPool
   private lazy var server = makeServer()
-  private var nodes: [HostID: HostedNode] = [:]
+  private var nodes: [HostID: DockerdProcessNode] = [:]
   /// The host ID of each data root seen so far, so that a restarted daemon is the same machine to the other nodes.
   private var hostsByDataRoot: [String: HostID] = [:]
   /// The deadline until which the process keeps running without any node.
@@ -60,12 +60,12 @@ public final class DaemonSimulationServer {
     CurrentProcess.raiseDescriptorLimit()
     let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
     let world = try loop.submit { NIOLoopBound(try DaemonSimulationServer(on: loop), eventLoop: loop) }.wait()
-    loop.scheduleRepeatedTask(initialDelay: .zero, delay: pollInterval) { _ in world.value.pollNodes() }
+    loop.scheduleRepeatedTask(initialDelay: .zero, delay: pollInterval) { _ in world.value.pollSignalsAndUpdateNodes() }
     try ServerBootstrap(group: loop)
       .childChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
           try HTTPConnection.install(
-            on: channel, endpoint: ListenerPolicy(node: nil, pages: nil, folder: "."), service: world.value)
+            on: channel, endpoint: ListenerAccessPolicy(node: nil, pages: nil, folder: "."), service: world.value)
         }
       }
       .bind(unixDomainSocketPath: socket, cleanupExistingSocketFile: true).wait().closeFuture.wait()
@@ -76,10 +76,10 @@ public final class DaemonSimulationServer {
     var engine = EngineConfig()
     engine.commands = .docker
     // The clock follows the calendar, so that instants stored on a disk mean the same in every later world.
-    let now = max(.zero, Epoch.fixed.instant(WallClock.system.date()))
+    let now = max(.zero, VirtualTimeEpoch.fixed.instant(at: SystemTimeSource.system.date()))
     let world = World(forDaemonsWith: engine, seed: .random(in: 0 ... .max), at: now)
     self.loop = loop
-    served = ServedSimulation(Simulation(world, checker: nil))
+    served = LabServerSimulation(Simulation(world, checker: nil))
     standIns = try PlaceholderProcessPool()
     served.delegate = self
     server.ports = PublishedPorts(server, beside: [""], folder: ".")
@@ -88,17 +88,17 @@ public final class DaemonSimulationServer {
   }
 
   private func makeServer() -> LabServer {
-    let plan = LabPlan(name: "daemons", seed: served.world.plan.seed, nodes: [], managers: 0)
+    let plan = LabConfiguration(name: "daemons", seed: served.world.plan.seed, nodes: [], managers: 0)
     return LabServer(plan: plan, world: served, loop: loop)
   }
 
-  private func pollNodes() {
+  private func pollSignalsAndUpdateNodes() {
     server.processPendingWork()
-    for (pid, signal) in standIns.takeSignals() {
+    for (pid, signal) in standIns.takeReceivedSignals() {
       for node in nodes.values { node.forwardSignal(signal, process: pid) }
     }
     for node in nodes.values {
-      if node.isOver { removeNode(node) } else { node.syncWithHost() }
+      if node.isOver { removeNode(node) } else { node.syncDiskProcessesAndPlugins() }
     }
     server.processPendingWork()
     if nodes.isEmpty && staysUntil < .now() {
@@ -109,7 +109,7 @@ public final class DaemonSimulationServer {
 
   // MARK: Starting and stopping nodes
 
-  private func hostedNode(of settings: DaemonSettings) -> HostedNode? {
+  private func hostedNode(of settings: DaemonSettings) -> DockerdProcessNode? {
     hostsByDataRoot[settings.dataRoot].flatMap { nodes[$0] }
   }
 
@@ -122,20 +122,20 @@ public final class DaemonSimulationServer {
       }
       removeNode(left)
     }
-    if hostedNode(of: settings) != nil { throw DataRoot.inUseError(settings.dataRoot) }
+    if hostedNode(of: settings) != nil { throw DataRoot.makeAlreadyInUseError(settings.dataRoot) }
     let host = hostsByDataRoot[settings.dataRoot] ?? HostID(served.world.plan.nodes.count)
-    let node = try HostedNode(settings, as: host, in: served, standIns: standIns, on: loop)
+    let node = try DockerdProcessNode(settings, as: host, in: served, standIns: standIns, on: loop)
     nodes[host] = node
     hostsByDataRoot[settings.dataRoot] = host
     try node.openListeners(for: daemon, on: server)
   }
 
-  private func removeNode(_ node: HostedNode) {
+  private func removeNode(_ node: DockerdProcessNode) {
     nodes[node.host] = nil
     node.tearDown()
     server.processPendingWork()
-    server.ports?.refresh()
-    node.releaseDaemon()
+    server.ports?.rescanChangedPorts()
+    node.closeSocketsAndEndDaemonLog()
   }
 }
 
@@ -164,7 +164,7 @@ extension DaemonSimulationServer: HTTPService {
   package func clientDidDisconnect(from connection: HTTPConnection) {
     guard let node = nodes.values.first(where: { $0.daemon === connection }) else { return }
     server.processPendingWork()
-    node.releaseDaemon()
+    node.closeSocketsAndEndDaemonLog()
     if node.isOver { removeNode(node) }
   }
 
@@ -181,19 +181,19 @@ extension DaemonSimulationServer: ServedSimulationDelegate {
     guard case .request(let id, let number, let request) = input, let node = nodes[HostID(number)] else {
       return accept()
     }
-    node.plugins.consultPlugin(before: request) { [self] refusal in
+    node.plugins.callPluginForCreateRequest(before: request) { [self] refusal in
       if let refusal { return server.rejectRequest(id, status: 500, message: refusal) }
       accept()
-      nodes[node.host]?.acquireResources()
+      nodes[node.host]?.acquireManagerPortAndSpareProcess()
       server.processPendingWork()
     }
   }
 
   package func didHandleEvent() {
-    if let host = served.world.touchedHost { nodes[host]?.acquireResources() }
+    if let host = served.world.touchedHost { nodes[host]?.acquireManagerPortAndSpareProcess() }
   }
 
   package func willDeliver(_ outputs: [EngineResponsePart]) {
-    if outputs.contains(where: \.acknowledges) { for node in nodes.values { node.persist() } }
+    if outputs.contains(where: \.acknowledges) { for node in nodes.values { node.persistToDataRoot() } }
   }
 }

@@ -16,17 +16,17 @@ final class DataRoot {
   /// The engine's UUID.
   let engineID: String
   /// The node's persistent state, as of the last read or write.
-  private(set) var disk = PersistedNode.new
+  private(set) var disk = PersistedNodeState.new
 
   private let path: String
   private var lock: FileLock?
   /// The open state file for each section of the node's disk, to which changes are appended. A section without an open
   /// file is written in full.
-  private var files: [PersistedNode.DiskSection: StateFile] = [:]
+  private var files: [PersistedNodeState.DiskSection: StateFile] = [:]
   private var credentials: NodeCredentials?
 
   /// Returns the error for a second daemon that uses the same data root.
-  static func inUseError(_ path: String) -> LabError {
+  static func makeAlreadyInUseError(_ path: String) -> LabError {
     .refused("failed to start daemon: another daemon has the data root \(path). Give each its own with --data-root.")
   }
 
@@ -38,10 +38,10 @@ final class DataRoot {
         "failed to start daemon: \(path) is the data root of a real Docker. Name another with --data-root.")
     }
     try Files.makeFolder(path + "/swarmlab")
-    if FileLock.isHeld(atPath: path + "/swarmlab/lock") { throw DataRoot.inUseError(path) }
+    if FileLock.isHeld(atPath: path + "/swarmlab/lock") { throw DataRoot.makeAlreadyInUseError(path) }
     lock = try FileLock(waitingFor: path + "/swarmlab/lock")
     engineID = try DataRoot.readOrCreateEngineID(at: path + "/engine-id")
-    for half in PersistedNode.DiskSection.allCases { try readStateFile(half) }
+    for half in PersistedNodeState.DiskSection.allCases { try readStateFile(half) }
   }
 
   /// Whether the data root has been deleted.
@@ -52,7 +52,7 @@ final class DataRoot {
     if isRemoved { return }
     let fresh = node.persistedState
     do {
-      for half in PersistedNode.DiskSection.allCases where !fresh.isUnchanged(half, since: disk) {
+      for half in PersistedNodeState.DiskSection.allCases where !fresh.isUnchanged(half, since: disk) {
         try writeStateFile(half, of: fresh)
       }
     } catch {
@@ -86,38 +86,42 @@ final class DataRoot {
     return String(decoding: try Files.read(path), as: UTF8.self).trimmed()
   }
 
-  private func folder(of part: PersistedNode.DiskSection) -> String {
+  private func folder(of part: PersistedNodeState.DiskSection) -> String {
     path + (part == .engine ? "/swarmlab" : "/swarm/raft")
   }
 
-  private func readStateFile(_ part: PersistedNode.DiskSection) throws(LabError) {
+  private func readStateFile(_ part: PersistedNodeState.DiskSection) throws(LabError) {
     let file = folder(of: part) + "/disk"
     let bodies = BlobStore(folder(of: part) + "/blobs")
     if !Files.exists(file) { return }
-    let content: StateFile.Content?
+    let content: StateFile.DecodedRecords?
     do { content = try StateFile.read(file, bodies: bodies) } catch {
       guard case .damaged = error else { throw error }
       content = nil
     }
-    guard let content, content.damage == nil, content.lost.isEmpty, disk.restoreFromChanges(content.changes, into: part)
+    guard let content, content.damage == nil, content.lost.isEmpty,
+      disk.tryRestoreFromChanges(content.changes, into: part)
     else {
       throw .refused(
         "failed to start daemon: \(file) is damaged. Put \(folder(of: part)) back from a copy, or remove it to start without "
           + "what it holds.")
     }
-    if content.repaired.isEmpty { bodies.removeUnused() }
+    if content.repaired.isEmpty { bodies.removeUnusedBlobs() }
   }
 
-  private func writeStateFile(_ part: PersistedNode.DiskSection, of persistedNode: PersistedNode) throws(LabError) {
+  private func writeStateFile(_ part: PersistedNodeState.DiskSection, of persistedNode: PersistedNodeState)
+    throws(LabError)
+  {
     if let file = files[part], !file.needsCompaction {
       return try file.appendChanges(
-        serverState: ServerState(), changes: persistedNode.encodeChanges(in: part, since: disk))
+        serverState: PersistedLabServerState(), changes: persistedNode.encodeChanges(in: part, since: disk))
     }
     let folder = folder(of: part)
     try Files.makeFolder(folder)
     let file = files[part] ?? StateFile(folder + "/disk", bodies: BlobStore(folder + "/blobs", retainsWhileInUse: true))
     try file.writeFullState(
-      serverState: ServerState(), simulationState: persistedNode.encodeChanges(in: part, since: PersistedNode()))
+      serverState: PersistedLabServerState(),
+      simulationState: persistedNode.encodeChanges(in: part, since: PersistedNodeState()))
     files[part] = file
   }
 }

@@ -17,21 +17,21 @@ import SwarmNode
 /// Source: moby/moby `pkg/plugins`, `volume/drivers/proxy.go`.
 final class LegacyPluginClient {
   /// A volume that a plugin has created or, if `container` is set, a mount of that volume.
-  private struct PluginVolumeUse: Hashable {
+  private struct VolumeOrMount: Hashable {
     var driver: String
     var volume: String
     var container: String?
   }
 
   /// Called when a plugin has been activated.
-  var found: (LegacyPlugin) -> Void = { _ in }
+  var found: (LegacyDockerPlugin) -> Void = { _ in }
   /// Called with the error message of a plugin call whose result no API request is waiting for.
   var writeError: (String) -> Void = { _ in }
 
   private let folders: [String]
   private let loop: any EventLoop
   private let thread = NIOThreadPool(numberOfThreads: 1)
-  private var claims: Set<PluginVolumeUse> = []
+  private var claims: Set<VolumeOrMount> = []
 
   /// Looks for plugins in this folder, or in Docker's standard folders if it is nil.
   init(in folder: String?, on loop: any EventLoop) {
@@ -44,19 +44,19 @@ final class LegacyPluginClient {
 
   /// Activates the plugins of the volumes that a daemon finds on its disk.
   func activateVolumePlugins(_ volumes: [Volume]) {
-    claims = Set(volumes.filter { $0.driver != "local" }.map { PluginVolumeUse(driver: $0.driver, volume: $0.name) })
+    claims = Set(volumes.filter { $0.driver != "local" }.map { VolumeOrMount(driver: $0.driver, volume: $0.name) })
     for driver in Set(claims.map(\.driver)) { activatePlugin(driver) { _ in } }
   }
 
   /// Calls the plugin that a create request names, if any. The completion handler gets the plugin's error or nil.
-  func consultPlugin(before request: EngineRequest, then resume: @escaping (String?) -> Void) {
+  func callPluginForCreateRequest(before request: EngineRequest, then resume: @escaping (String?) -> Void) {
     let isVolume = request.target.hasSuffix("/volumes/create")
     guard isVolume || request.target.hasSuffix("/networks/create"), let body = try? JSON.parse(request.body),
       let driver = body["Driver"].string, !(EngineVersion.networkDrivers + ["", "local"]).contains(driver),
       findPluginAddress(of: driver) != nil
     else { return resume(nil) }
     activatePlugin(driver) { [self] hasVolumes in
-      let claim = PluginVolumeUse(driver: driver, volume: body["Name"].string ?? "")
+      let claim = VolumeOrMount(driver: driver, volume: body["Name"].string ?? "")
       guard isVolume, hasVolumes, !claim.volume.isEmpty, !claims.contains(claim) else { return resume(nil) }
       callPlugin(
         named: driver, method: "VolumeDriver.Create", body: ["Name": body["Name"], "Opts": body["DriverOpts"]]
@@ -69,12 +69,12 @@ final class LegacyPluginClient {
   }
 
   /// Notifies plugins of the volumes that were created, mounted, unmounted or removed since the last call.
-  func syncVolumes(_ engine: Engine) {
-    var fresh: Set<PluginVolumeUse> = []
+  func notifyPluginsOfVolumeChanges(_ engine: Engine) {
+    var fresh: Set<VolumeOrMount> = []
     for volume in engine.volumes where volume.driver != "local" {
-      let users = engine.containerIDs(ofVolume: volume.name).filter { engine.container($0)?.state.isRunning == true }
+      let users = engine.containerIDs(usingVolume: volume.name).filter { engine.container($0)?.state.isRunning == true }
       for user in [nil] + users.map({ Optional($0.description) }) {
-        let claim = PluginVolumeUse(driver: volume.driver, volume: volume.name, container: user)
+        let claim = VolumeOrMount(driver: volume.driver, volume: volume.name, container: user)
         fresh.insert(claim)
         if claims.contains(claim) { continue }
         let options = JSON.object((volume.options ?? [:]).map { JSON.Field($0.key, .string($0.value)) })
@@ -87,7 +87,7 @@ final class LegacyPluginClient {
     claims = fresh
   }
 
-  private func notifyPlugin(action verb: String, about volumeUse: PluginVolumeUse, options: JSON = .null) {
+  private func notifyPlugin(action verb: String, about volumeUse: VolumeOrMount, options: JSON = .null) {
     let name = JSON.string(volumeUse.volume)
     let body: JSON = volumeUse.container.map { ["Name": name, "ID": .string($0)] } ?? ["Name": name, "Opts": options]
     callPlugin(named: volumeUse.driver, method: "VolumeDriver." + verb, body: body) { [self] _, refusal in

@@ -45,7 +45,7 @@ final class PlaceholderProcessPool {
   func killProcess(_ pid: Int) { if children.contains(pid_t(pid)) { kill(pid_t(pid), SIGKILL) } }
 
   /// Returns the signals that the placeholder processes have received since the last call. An exit counts as `KILL`.
-  func takeSignals() -> [(pid: Int, name: String)] {
+  func takeReceivedSignals() -> [(pid: Int, name: String)] {
     let text = String(unsafeUninitializedCapacity: 1 << 16) { max(0, read(reports.reading, $0.baseAddress, $0.count)) }
     var signals: [(pid: Int, name: String)] = []
     for fields in text.split(separator: "\n").map({ $0.split(separator: " ") }) where fields.count == 2 {

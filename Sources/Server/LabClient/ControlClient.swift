@@ -91,11 +91,11 @@ public struct ControlClient {
 extension LabFolders {
   /// Returns whether a `DOCKER_HOST` value points to a node of one of these labs.
   public func isLabHost(_ host: String) -> Bool {
-    host.hasPrefix("unix://" + runtime + "/") || lab(serving: host) != nil
+    host.hasPrefix("unix://" + runtime + "/") || labOwningDockerHost(host) != nil
   }
 
   /// Returns the lab whose node a `DOCKER_HOST` value points to.
-  package func lab(serving host: String) -> LabFolder? {
+  package func labOwningDockerHost(_ host: String) -> LabFolder? {
     // A stopped lab may have had the same addresses.
     let running = labs.filter(\.isRunning)
     return (running + labs).first { lab in

@@ -21,11 +21,11 @@ extension LabFolder {
   }
 
   /// Stops and removes the lab. Returns the unrelated files that were left in place.
-  public func stopAndRemove() throws(LabError) -> [LeftoverFolder] {
+  public func stopAndRemove() throws(LabError) -> [UndeletedFolderReport] {
     // A concurrent `up` may lock the lab first. Stop it too, a limited number of times.
     for _ in 0..<100 {
       try terminateLockHolder(timeout: LabFolder.removeTimeout)
-      let lock = try folders.lock()
+      let lock = try folders.acquireGlobalLock()
       defer { withExtendedLifetime(lock) {} }
       if !exists { return [] }  // Another `down` was quicker.
       if holder == nil { return try remove(under: lock) }

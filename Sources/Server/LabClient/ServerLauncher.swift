@@ -38,18 +38,18 @@ public struct ServerLauncher {
   public func launch(holding labLock: LabLock, onProgress: (String) -> Void, onNotice: (String) -> Void)
     throws(LabError)
   {
-    func launchAndProbe() throws(LabError) {
+    func launchAndVerifyServerResponds() throws(LabError) {
       try launchOnce(holding: labLock, onProgress: onProgress, onNotice: onNotice)
       _ = try ControlClient(folder).get("/clock")
     }
-    // Each crash makes the next start roll back further (`LabOpener.recoverFromCrashes`).
+    // Each crash makes the next start roll back further (`LabOpener.rollBackAfterRepeatedCrashes`).
     for _ in 0...LabOpener.rollbackSteps.count {
       let crashesBefore = folder.crashes
-      do { return try launchAndProbe() } catch {
+      do { return try launchAndVerifyServerResponds() } catch {
         if folder.crashes == crashesBefore || !Files.exists(folder.formedPath) { throw error }
       }
     }
-    try launchAndProbe()
+    try launchAndVerifyServerResponds()
   }
 
   /// Starts the server once, and waits until it says that it is ready.

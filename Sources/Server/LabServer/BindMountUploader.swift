@@ -39,11 +39,12 @@ final class BindMountUploader {
   init(log: @escaping (String) -> Void) { self.log = log }
 
   /// Returns the upload requests to submit before `request`. `binds` returns the existing containers' mount sources.
-  func uploadRequests(before request: EngineRequest, binds: () -> [String]) -> [EngineRequest] {
+  func fileUploadRequests(before request: EngineRequest, binds: () -> [String]) -> [EngineRequest] {
     guard BindMountUploader.mayReadFiles(request), request.header(EngineRequest.promptHeader) == nil else { return [] }
     let old = hasPrompts ? binds().filter(named.contains) : binds()
-    let sources = Set(old + BindMountUploader.bindMountSources(in: request)).filter(BindMountUploader.isUserPath)
-    rememberSources(sources)
+    let sources = Set(old + BindMountUploader.bindMountSources(in: request)).filter(
+      BindMountUploader.isNonSystemAbsolutePath)
+    persistUserMountSources(sources)
     return sources.sorted().compactMap(makeUploadRequest)
   }
 
@@ -51,17 +52,17 @@ final class BindMountUploader {
   /// lesson terminal has ever used the lab.
   func attachToLab(_ folder: LabFolder, binds: [String]) {
     self.folder = folder
-    if !hasPrompts { rememberSources(Set(binds.filter(BindMountUploader.isUserPath))) }
+    if !hasPrompts { persistUserMountSources(Set(binds.filter(BindMountUploader.isNonSystemAbsolutePath))) }
   }
 
   /// Forgets what was uploaded. Call it after a rewind, since the restored simulation may have other files.
-  func forgetUploads() { uploadedDigests = [:] }
+  func clearUploadedDigests() { uploadedDigests = [:] }
 
   /// Whether a lab file or a dashboard terminal has ever sent requests to the lab. If so, existing containers may have
   /// been created by untrusted commands.
   private var hasPrompts: Bool { folder.map { Files.exists($0.progressPath) } ?? false }
 
-  private func rememberSources(_ sources: Set<String>) {
+  private func persistUserMountSources(_ sources: Set<String>) {
     guard let folder, !named.isSuperset(of: sources) else { return }
     named.formUnion(sources)
     do {
@@ -86,15 +87,15 @@ final class BindMountUploader {
     return binds + mounts
   }
 
-  private static func isUserPath(_ path: String) -> Bool {
+  private static func isNonSystemAbsolutePath(_ path: String) -> Bool {
     path.hasPrefix("/") && path.contains { $0 != "/" && $0 != "." }
       && !systems.contains { path == $0 || path.hasPrefix($0 + "/") }
   }
 
   /// Returns the request that uploads a mount source, or nil if the source is unchanged, missing or too large.
   private func makeUploadRequest(_ source: String) -> EngineRequest? {
-    var reader = FolderReader(mostBytes: BindMountUploader.mostBytes, mostFiles: BindMountUploader.mostFiles)
-    guard reader.scan(at: source) else {
+    var reader = BindMountFolderReader(mostBytes: BindMountUploader.mostBytes, mostFiles: BindMountUploader.mostFiles)
+    guard reader.tryScanFiles(at: source) else {
       if reader.isFull, loggedAsTooLarge.insert(source).inserted {
         log(
           "\(source) is not shown to containers: it holds more than \(BindMountUploader.mostFiles) files or "
@@ -110,7 +111,7 @@ final class BindMountUploader {
 }
 
 /// Reads a file, or a folder recursively.
-private struct FolderReader {
+private struct BindMountFolderReader {
   private struct ScannedEntry {
     var path: String
     var name: String
@@ -132,7 +133,7 @@ private struct FolderReader {
   }
 
   /// Scans the path. Returns false if it is missing or exceeds the limits.
-  mutating func scan(at path: String) -> Bool {
+  mutating func tryScanFiles(at path: String) -> Bool {
     scanEntry(at: path, archivePath: "")
     if isFull || found.isEmpty { return false }
     var text = ""
@@ -165,7 +166,7 @@ private struct FolderReader {
       let kind: TarArchive.Item.Kind
       switch one.facts.st_mode & S_IFMT {
       case S_IFDIR: kind = .directory
-      case S_IFLNK: kind = .link(FolderReader.symlinkTarget(of: one.path))
+      case S_IFLNK: kind = .link(BindMountFolderReader.symlinkTarget(of: one.path))
       default:
         // Skip files that are unreadable or were deleted since the scan.
         guard let bytes = try? Files.read(one.path) else { continue }

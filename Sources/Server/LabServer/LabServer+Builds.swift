@@ -9,7 +9,7 @@ extension LabServer {
   /// Upgrades a connection to the node's BuildKit, or rejects a build request that would hang.
   ///
   /// Returns false if the request is not for BuildKit.
-  func handleBuildKitRequest(_ request: EngineRequest, from connection: HTTPConnection, on node: Int) -> Bool {
+  func tryHandleBuildKitRequest(_ request: EngineRequest, from connection: HTTPConnection, on node: Int) -> Bool {
     switch BuildKitServer.decideRouting(for: request) {
     case nil: return false
     case .refuse(let message): connection.sendErrorAndClose(status: 501, message: message)
@@ -65,7 +65,7 @@ private struct NodeBuildEngine: BuildEngine {
       }
       let number = server.registerRequest(replyingTo: .local(answer), engineRequest: request)
       id = number
-      server.pendingChanges[number] = server.rewinder?.record(request, isFromBuildKit: true)
+      server.pendingChanges[number] = server.rewinder?.recordUndoableRequest(request, isFromBuildKit: true)
       server.submitInput(.request(number, node: node, request))
     }
     return {

@@ -8,20 +8,20 @@ import SimBase
 import SwarmNode
 
 extension LabServer: HTTPService {
-  package var date: Timestamp { epoch.date(world.now()) }
+  package var date: Timestamp { epoch.date(at: world.now()) }
 
   package func handleRequest(_ request: EngineRequest, from connection: HTTPConnection) {
     guard let node = connection.endpoint.node else {
       handleControlRequest(request, from: connection)
       return
     }
-    consultRealEngine(about: request, from: connection, on: node) { [self] in
+    routeRequestThroughRealEngine(about: request, from: connection, on: node) { [self] in
       submitEngineRequest(request, from: connection, to: node)
     }
   }
 
   private func submitEngineRequest(_ request: EngineRequest, from connection: HTTPConnection, to node: Int) {
-    if handleBuildKitRequest(request, from: connection, on: node) { return }
+    if tryHandleBuildKitRequest(request, from: connection, on: node) { return }
     storeLargeBody(request.body) { [self] failure in
       guard connection.isWaiting else { return }  // The client has disconnected meanwhile.
       // A rewind may have taken the machine away under an open connection.
@@ -30,9 +30,9 @@ extension LabServer: HTTPService {
         return connection.sendErrorAndClose(
           status: 500, message: "nothing was changed, because it could not be stored: \(failure)")
       }
-      let change = rewinder?.record(request)
+      let change = rewinder?.recordUndoableRequest(request)
       if connection.endpoint.originGuard == nil, !plan.isConfined { syncBindMountedFiles(before: request, on: node) }
-      var request = RequestDateRewriter.rewrite(request, with: epoch)
+      var request = RequestDateRewriter.convertingDatesToVirtualTime(in: request, epoch: epoch)
       request.headers.removeAll { $0.name == EngineRequest.commandHeader }
       let id = registerRequest(replyingTo: .connection(connection), engineRequest: request)
       connection.request = id
@@ -49,7 +49,7 @@ extension LabServer: HTTPService {
     let isForNode = node != laptop
     if isForNode, !(request.target.prefix { $0 != "?" }).hasSuffix("/create") { return }
     let looking = isForNode ? EngineRequest("POST", "/start", headers: request.headers) : request
-    for showing in laptopFiles.uploadRequests(before: looking, binds: world.mountedPaths) {
+    for showing in laptopFiles.fileUploadRequests(before: looking, binds: world.bindMountedHostPaths) {
       submitInput(
         .request(
           registerRequest(replyingTo: .local(LocalResponseCollector()), engineRequest: showing), node: laptop, showing))
@@ -59,8 +59,10 @@ extension LabServer: HTTPService {
   /// Writes a large body to disk on another thread, then calls the completion handler. Other requests are not blocked,
   /// and may overtake this one.
   func storeLargeBody(_ body: [UInt8], then resume: @escaping (LabError?) -> Void) {
-    guard let store, body.count >= StoredBody.minimumSize, store.hasRoom(for: body.count) else { return resume(nil) }
-    StoredBody.store(body, in: store.bodies.folder, for: loop).assumeIsolated().whenComplete { result in
+    guard let store, body.count >= StoredBlob.minimumSize, store.journalHasRoom(forBodyOfSize: body.count) else {
+      return resume(nil)
+    }
+    StoredBlob.store(body, in: store.bodies.folder, for: loop).assumeIsolated().whenComplete { result in
       switch result {
       case .success(let stored):
         store.bodies.registerStoredBlob(stored)

@@ -26,7 +26,7 @@ import World
 /// | `GET /unmodelled` | what is in use and not modelled |
 /// | `POST /stop` | writes the lab's state and ends the process |
 ///
-/// Errors are a status and `{"message":"…"}`, as in the Engine API. `OriginGuard` rejects requests from web pages.
+/// Errors are a status and `{"message":"…"}`, as in the Engine API. `CrossSiteRequestFilter` rejects requests from web pages.
 extension LabServer: DashboardHost {
   package var speed: Double { pace.speed }
   package var isPaused: Bool { pace.isPaused }
@@ -51,8 +51,8 @@ extension LabServer: DashboardHost {
     case ("POST", "/clock/step"): stepClock(eventCount: body["events"].int ?? 1, replyingTo: connection)
     case ("POST", "/clock/rewind"): handleRewindRequest(body: body, from: connection)
     case ("POST", "/save"): handleSaveRequest(body: body, from: connection)
-    case ("GET", "/scene"): handleSceneRequest(from: connection)
-    case ("GET", "/specs"): handleSpecsRequest(from: connection)
+    case ("GET", "/scene"): sendCurrentTimelineFrame(to: connection)
+    case ("GET", "/specs"): handleSwarmSpecsRequest(from: connection)
     case ("POST", "/explain"): handleExplainRequest(subject: body["name"].string ?? "", from: connection)
     case ("POST", "/wait"): handleWaitRequest(duration: body["for"].string, from: connection)
     case ("GET", "/chaos"): sendJSONResponse(to: connection, body: faultsJSON)
@@ -108,7 +108,7 @@ extension LabServer: DashboardHost {
   }
 
   private var portsJSON: [UInt8] {
-    ports?.refresh()
+    ports?.rescanChangedPorts()
     return encodeJSONObject {
       if let proxy = ports?.proxy { $0.field("proxy", proxy) }
       writeNodeFields(&$0, withPorts: true)
@@ -123,7 +123,7 @@ extension LabServer: DashboardHost {
             $0.field("port", Int(entry.port.number))
             $0.field("node", machines[entry.port.node].name)
             if let endpoints = entry.place { $0.field("answersOn", endpoints) }
-            if let name = world.destinationName(entry.port) { $0.field("leadsTo", name) }
+            if let name = world.serviceOrContainerName(behind: entry.port) { $0.field("leadsTo", name) }
           }
         }
       }
@@ -149,7 +149,7 @@ extension LabServer: DashboardHost {
 
   func writeClockFields(_ writer: inout JSONWriter) {
     writer.field("now", world.now().description)
-    writer.field("date", epoch.date(world.now()).rfc3339)
+    writer.field("date", epoch.date(at: world.now()).rfc3339)
     writer.field("speed", pace.speed)
     writer.field("paused", pace.isPaused)
     writer.field("slipped", Duration.nanoseconds(pace.slipped).description)
@@ -183,7 +183,7 @@ extension LabServer: DashboardHost {
           $0.field("port", Int(entry.port.number))
           $0.field("protocol", entry.port.isUDP ? "udp" : "tcp")
           $0.field("answersOn", entry.places)
-          if let name = world.destinationName(entry.port) { $0.field("leadsTo", name) }
+          if let name = world.serviceOrContainerName(behind: entry.port) { $0.field("leadsTo", name) }
         }
       }
     }
@@ -217,14 +217,14 @@ extension LabServer: DashboardHost {
     if let failure = persistState(synced: true) {
       return sendErrorResponse(to: connection, status: 500, message: "the clock is set, but \(failure)")
     }
-    ports?.refresh()
+    ports?.rescanChangedPorts()
     sendJSONResponse(to: connection, body: clockJSON)
   }
 
   private func pauseClock(replyingTo connection: HTTPConnection) {
     endClockAdvance()
     pace.pause(at: world.now(), clock: clock)
-    forwardRealActions()
+    forwardActionsToRealEngine()
     persistAndRespond(to: connection)
   }
 
@@ -238,7 +238,7 @@ extension LabServer: DashboardHost {
     guard let speed, ClockCommandLimits.speeds.contains(speed) else {
       return sendErrorResponse(to: connection, status: 400, message: "a speed is a number from 0.001 to 1000000")
     }
-    if speed != 1, refuseIfContainersAreReal(actionName: "run at another speed", replyingTo: connection) { return }
+    if speed != 1, rejectIfLabHasRealContainers(actionName: "run at another speed", replyingTo: connection) { return }
     pace.setSpeed(speed, at: world.now(), clock: clock)
     processPendingWork()
     persistAndRespond(to: connection)
@@ -251,9 +251,9 @@ extension LabServer: DashboardHost {
     if world.now() + duration > .zero + InputLimits.virtualTime {
       return sendErrorResponse(to: connection, status: 400, message: ClockCommandLimits.tooFar)
     }
-    if refuseIfContainersAreReal(actionName: "jump ahead", replyingTo: connection) { return }
+    if rejectIfLabHasRealContainers(actionName: "jump ahead", replyingTo: connection) { return }
     if jump != nil { return sendErrorResponse(to: connection, status: 409, message: "the clock is advancing already") }
-    jump = ClockAdvance(from: world.now(), target: world.now() + duration, connection: connection)
+    jump = ClockAdvanceRequest(from: world.now(), target: world.now() + duration, connection: connection)
     processPendingWork()
   }
 
@@ -261,7 +261,7 @@ extension LabServer: DashboardHost {
     guard ClockCommandLimits.steps.contains(events) else {
       return sendErrorResponse(to: connection, status: 400, message: "a step takes 1 to 1000000 events")
     }
-    if refuseIfContainersAreReal(actionName: "go event by event", replyingTo: connection) { return }
+    if rejectIfLabHasRealContainers(actionName: "go event by event", replyingTo: connection) { return }
     if !pace.isPaused { pace.pause(at: world.now(), clock: clock) }
     for _ in 0..<events {
       guard let next = world.nextEventTime(), next - .zero < InputLimits.virtualTime,
@@ -298,7 +298,7 @@ extension LabServer: DashboardHost {
     if let failure = persistState(synced: true) {
       return sendErrorResponse(to: connection, status: 500, message: "it is done, but cannot be kept: \(failure)")
     }
-    ports?.refresh()
+    ports?.rescanChangedPorts()
     afterListenersOpen { [self] in
       sendJSONResponse(
         to: connection,

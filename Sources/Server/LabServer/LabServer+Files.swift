@@ -17,7 +17,7 @@ extension LabServer {
       return applyFileChanges(toNode: node, encodedChanges: request.body, replyingTo: connection)
     }
     let shown = world.nodeFiles(node)
-    let known = sentFiles[node].flatMap { $0.files.isCopy(of: shown) ? $0.mark : nil }
+    let known = sentFiles[node].flatMap { $0.files.isUnmodifiedCopy(of: shown) ? $0.mark : nil }
     if known != nil, known == request.header("If-None-Match") {
       return connection.sendResponse(EngineResponse(status: 304), body: [])
     }
@@ -27,10 +27,10 @@ extension LabServer {
   }
 
   private func applyFileChanges(toNode node: Int, encodedChanges body: [UInt8], replyingTo connection: HTTPConnection) {
-    guard let changes = FileChanges(archived: body) else {
+    guard let changes = FileTreeChanges(archived: body) else {
       return sendErrorResponse(to: connection, status: 400, message: "the body is not a list of file changes")
     }
-    rewinder?.record(change: "a change of files on \(machines[node].name)")
+    rewinder?.recordUndoableChange(summary: "a change of files on \(machines[node].name)")
     applyInputImmediately(.files(node: node, changes))
     if let error = persistState(synced: true) {
       return sendErrorResponse(to: connection, status: 500, message: "the files are changed, but \(error)")

@@ -18,15 +18,15 @@ extension LabServer {
   func enableRewind(in folder: LabFolder) {
     guard real == nil, let store else { return }
     applyPendingInputs()
-    rewinder = Rewinder(store, world, folder) { [unowned self] in Array(replies.keys) }
+    rewinder = LabRewinder(store, world, folder) { [unowned self] in Array(replies.keys) }
   }
 
   func handleRewindRequest(body: JSON, from connection: HTTPConnection) {
-    guard let rewinder = prepareRewinder(actionName: "go back", replyingTo: connection) else { return }
-    let outcome: Rewinder.CompletedRewind
+    guard let rewinder = rewinderOrRejectRequest(actionName: "go back", replyingTo: connection) else { return }
+    let outcome: LabRewinder.CompletedRewind
     let before = world.now()
     do throws(LabError) {
-      let target: Rewinder.RewindDestination =
+      let target: LabRewinder.RewindDestination =
         if body["undo"].bool == true {
           .undo
         } else if let duration = try Self.parseDuration(body["by"]) {
@@ -36,15 +36,15 @@ extension LabServer {
         }
       outcome = try rewinder.rewind(to: target)
     } catch { return sendErrorResponse(to: connection, error: error) }
-    pace.resetAnchor(at: world.now(), clock: clock)
-    laptopFiles.forgetUploads()
+    pace.anchorVirtualTimeToWallClock(at: world.now(), clock: clock)
+    laptopFiles.clearUploadedDigests()
     buildKits = [:]
     syncMachinesAfterRewind()
-    ports?.refreshAll()
+    ports?.rescanAllPorts()
     abortOpenRequests()
     // The clients that were connected at that instant no longer exist.
     for id in outcome.reached.openRequests { applyInputImmediately(.hangUp(id)) }
-    dashboard?.restartFeed()
+    dashboard?.resendSnapshotToViewers()
     let warning = outcome.historyError.map(Self.unsavedJournalWarning)
     if let warning { log(warning) }
     let fields = encodeJSONObject {
@@ -58,26 +58,28 @@ extension LabServer {
   }
 
   func handleSaveRequest(body: JSON, from connection: HTTPConnection) {
-    guard let rewinder = prepareRewinder(actionName: "be copied", replyingTo: connection) else { return }
+    guard let rewinder = rewinderOrRejectRequest(actionName: "be copied", replyingTo: connection) else { return }
     do throws(LabError) {
       // This brings the pace and the history's cost up to date. A failure is logged, and the copy is made from memory.
       persistState(synced: false)
-      let saved = try SavedLab.pack(rewinder, at: Self.parseDuration(body["at"]).map { .zero + $0 }, plan: plan)
+      let saved = try SavedLab.packRunningLab(
+        rewinder, at: Self.parseDuration(body["at"]).map { .zero + $0 }, plan: plan)
       let headers = [HTTPHeader("Content-Type", "application/x-tar"), HTTPHeader("Swarmlab-At", "\(saved.instant)")]
       connection.sendResponse(EngineResponse(status: 200, headers: headers), body: saved.file)
     } catch { sendErrorResponse(to: connection, error: error) }
   }
 
-  func handleSceneRequest(from connection: HTTPConnection) {
+  func sendCurrentTimelineFrame(to connection: HTTPConnection) {
     let world = world.simulation.world
-    sendJSONResponse(to: connection, body: Array(TimelineRecorder(world).fullFrame(at: world.now).json.text.utf8))
+    sendJSONResponse(
+      to: connection, body: Array(TimelineRecorder(world).frameWithAllRows(at: world.now).json.text.utf8))
   }
 
-  func handleSpecsRequest(from connection: HTTPConnection) {
+  func handleSwarmSpecsRequest(from connection: HTTPConnection) {
     let world = world.simulation.world
     sendJSONResponse(
       to: connection,
-      body: Array(JSON.array(TimelineRecorder(world).stores.flatMap(SwarmSpecExporter.exportObjects)).text.utf8))
+      body: Array(JSON.array(TimelineRecorder(world).stores.flatMap(SwarmSpecExporter.exportObjectSpecs)).text.utf8))
   }
 
   func handleExplainRequest(subject name: String, from connection: HTTPConnection) {
@@ -88,8 +90,10 @@ extension LabServer {
 
   /// Drains pending inputs and returns the rewinder. Rejects the request and returns nil if there is no rewinder or the
   /// clock is advancing.
-  private func prepareRewinder(actionName request: String, replyingTo connection: HTTPConnection) -> Rewinder? {
-    if refuseIfContainersAreReal(actionName: request, replyingTo: connection) { return nil }
+  private func rewinderOrRejectRequest(actionName request: String, replyingTo connection: HTTPConnection)
+    -> LabRewinder?
+  {
+    if rejectIfLabHasRealContainers(actionName: request, replyingTo: connection) { return nil }
     guard let rewinder else {
       sendErrorResponse(to: connection, status: 409, message: "this lab keeps no history, so it cannot \(request)")
       return nil
@@ -136,6 +140,6 @@ extension LabServer {
     pausedClients = [:]
     for id in open.keys { unregisterRequest(id) }
     for sleeper in sleepers { sendErrorResponse(to: sleeper.connection, status: 409, message: reason) }
-    for reply in open.values { reply.abort(reason) }
+    for reply in open.values { reply.abortRequestWithError(reason) }
   }
 }

@@ -9,7 +9,7 @@ extension LabServer {
   }
 
   /// Opens listeners for added machines and closes those of removed machines.
-  func syncMachines() {
+  func syncListenersWithMachines() {
     let mark = world.machinesRevision()
     if mark == machinesMark { return }
     machinesMark = mark
@@ -21,7 +21,7 @@ extension LabServer {
       if machine.exists { _ = endpoints?.openTLSPort(ofNode: number, machine: machine, plan: plan) }
     }
     if known.count > plan.nodes.count { machines = known }
-    syncListeners()
+    syncListenersWithNodeStates()
   }
 
   /// Updates the Engine API listeners after a rewind. The restored simulation may have fewer machines, or different
@@ -31,6 +31,6 @@ extension LabServer {
     for number in machines.indices.dropFirst(same) { _ = endpoints?.setListeners(ofNode: number, isOpen: false) }
     machines = plan.machines + machines.prefix(same).dropFirst(plan.machines.count)
     machinesMark = -1
-    syncMachines()
+    syncListenersWithMachines()
   }
 }

@@ -3,7 +3,7 @@ import LabStore
 import PortProxy
 
 extension LabServer: PortForwardingHost {
-  package func connect(_ client: any PortClient, to port: LabPort) -> RequestID {
+  package func connect(_ client: any PublishedPortClient, to port: NodePortEndpoint) -> RequestID {
     let id = registerRequest(replyingTo: .caller(client))
     enqueueInput(.connect(id, port))
     return id
@@ -19,10 +19,12 @@ extension LabServer: PortForwardingHost {
     enqueueInput(.hangUp(id))
   }
 
-  package func waitForDelivery(from client: any PortClient, connectionID id: RequestID) { pausedClients[id] = client }
+  package func waitForDelivery(from client: any PublishedPortClient, connectionID id: RequestID) {
+    pausedClients[id] = client
+  }
 
   /// Resumes reading from the paused clients whose data has crossed the simulated network.
-  func resumePausedClients() {
+  func resumeReadingFromPausedClients() {
     for (id, caller) in pausedClients where !world.hasDataInFlight(from: id) {
       pausedClients[id] = nil
       caller.resumeSending()

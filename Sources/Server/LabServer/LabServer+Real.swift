@@ -10,7 +10,7 @@ import RealContainers
 /// runtime's reports as inputs.
 extension LabServer {
   /// Starts the runtime that runs the lab's containers on a real Docker engine.
-  package func startRealRuntime(_ engine: RealEngineClient) {
+  package func startRealContainerRuntime(_ engine: RealEngineClient) {
     let server = NIOLoopBound(self, eventLoop: loop)
     let labSockets = (try? LabFolders.current())?.socketFolders ?? []
     real = RealContainerRuntime(
@@ -19,13 +19,13 @@ extension LabServer {
       [loop] node, report in
       loop.execute { server.value.enqueueInput(.real(node: node, report)) }
     }
-    real?.syncImages(dated: epoch) {}
+    real?.reportNewImagesToNodes(dated: epoch) {}
   }
 
   /// Sends the nodes' pending actions to the runtime, preceded by a snapshot of the nodes if they have changed.
-  func forwardRealActions() {
+  func forwardActionsToRealEngine() {
     guard let real else { return }
-    let actions = world.drainRealActions()
+    let actions = world.drainRealEngineActions()
     let mark = world.realNodesVersion &* 2 &+ (pace.isPaused ? 1 : 0)
     if mark != realMark || actions.contains(where: { if case .start = $0.order { true } else { false } }) {
       realMark = mark
@@ -35,7 +35,7 @@ extension LabServer {
   }
 
   /// Lets the real engine handle or prepare a request. `resume` passes the request on to the simulated node.
-  func consultRealEngine(
+  func routeRequestThroughRealEngine(
     about request: EngineRequest, from connection: HTTPConnection, on node: Int,
     forwardToSimulation resume: @escaping () -> Void
   ) {
@@ -47,7 +47,7 @@ extension LabServer {
           world.realEngineRouting(for: request, toNode: node) ?? .simulate, using: real, for: connection, on: node,
           forwardToSimulation: resume)
       }, eventLoop: loop)
-    real.syncImages(dated: epoch) { [loop] in loop.execute { decide.value() } }
+    real.reportNewImagesToNodes(dated: epoch) { [loop] in loop.execute { decide.value() } }
   }
 
   private func applyRequestRouting(
@@ -67,13 +67,13 @@ extension LabServer {
       connection.receiver = ({ passage.yield($0) }, { passage.finish() })
       let connection = NIOLoopBound(connection, eventLoop: loop)
       runtime.forwardRequest(passed, ofNode: node, input: input) { [loop] piece in
-        loop.submit { connection.value.relayResponsePart(piece) }
+        loop.submit { connection.value.tryWriteResponsePart(piece) }
       }
     }
   }
 
   /// Rejects a clock operation if the lab has real containers. Returns whether it rejected the request.
-  func refuseIfContainersAreReal(actionName request: String, replyingTo connection: HTTPConnection) -> Bool {
+  func rejectIfLabHasRealContainers(actionName request: String, replyingTo connection: HTTPConnection) -> Bool {
     if real == nil { return false }
     sendErrorResponse(
       to: connection, status: 409,
@@ -86,7 +86,7 @@ extension LabServer {
 
 extension HTTPConnection {
   /// Writes part of the real engine's response. Returns false if the client has disconnected.
-  fileprivate func relayResponsePart(_ part: RealEngineRequest.ResponsePart) -> Bool {
+  fileprivate func tryWriteResponsePart(_ part: RealEngineRequest.ResponsePart) -> Bool {
     if receiver == nil { return false }
     switch part {
     case .head(let head): beginStreaming(head)

@@ -7,7 +7,7 @@ extension LabServer {
   enum ReplyTarget {
     case connection(HTTPConnection)
     case local(LocalResponseCollector)
-    case caller(any PortClient)
+    case caller(any PublishedPortClient)
     case command(CommandOutputCollector)
 
     func respond(head: EngineResponse, body: [UInt8]) {
@@ -49,7 +49,7 @@ extension LabServer {
       }
     }
 
-    func end() {
+    func endResponseStream() {
       switch self {
       case .connection(let connection): connection.endStream()
       case .local(let answer): answer.isWhole = true
@@ -59,20 +59,20 @@ extension LabServer {
     }
 
     /// Ends a stream with an error.
-    func fail(_ message: String) {
+    func endStreamWithError(_ message: String) {
       switch self {
       case .connection(let connection): connection.failStream(message)
       case .local: respondWithError(status: 500, message: message)
-      case .caller, .command: end()
+      case .caller, .command: endResponseStream()
       }
     }
 
     /// Ends the request with an error, whether or not the response has begun.
-    func abort(_ reason: String) {
+    func abortRequestWithError(_ reason: String) {
       switch self {
       case .connection(let connection) where connection.isWaiting:
         connection.sendErrorAndClose(status: 503, message: reason)
-      case .connection, .local: fail(reason)
+      case .connection, .local: endStreamWithError(reason)
       case .caller: dropConnection()
       case .command(let run):
         run.write(Array("swarmlab: \(reason)\n".utf8), isError: true)

@@ -25,7 +25,7 @@ import World
 /// A request is journaled before it is simulated, and every input before its results are sent. A change is on disk
 /// before it is acknowledged (`LabStore`).
 package final class LabServer {
-  package var plan: LabPlan
+  package var plan: LabConfiguration
   /// The current machines, by node index.
   package var machines: [LabMachine]
   var machinesMark = -1
@@ -44,9 +44,9 @@ package final class LabServer {
   /// The dashboard's HTTP server, or nil until the listeners are bound.
   var dashboard: DashboardServer?
   /// The rewinder that restores earlier states of the lab, or nil if the lab cannot be rewound.
-  var rewinder: Rewinder?
+  var rewinder: LabRewinder?
   /// The open requests that the rewinder has recorded as changes.
-  var pendingChanges: [RequestID: CommandLog.PendingChange] = [:]
+  var pendingChanges: [RequestID: CommandLog.TentativeChange] = [:]
   /// Logs a bug in swarmlab itself.
   var logBug: (String) -> Void = { CurrentProcess.log($0) }
   /// Writes a line into the server's log.
@@ -58,11 +58,11 @@ package final class LabServer {
   /// Ends the process. It is called after the response to `POST /stop` is sent.
   package var end: () -> Void = {}
 
-  package let world: ServedSimulation
-  let clock: WallClock
-  var pace: ClockPacer
+  package let world: LabServerSimulation
+  let clock: SystemTimeSource
+  var pace: VirtualClockPacer
   /// The `clock advance` that is in progress.
-  var jump: ClockAdvance?
+  var jump: ClockAdvanceRequest?
   /// The `wait` requests and their target instants, in order of arrival.
   var waiting: [(until: Instant, connection: HTTPConnection)] = []
   /// When the server began, by the monotonic clock.
@@ -85,7 +85,7 @@ package final class LabServer {
   /// The number of clients whose output is queued because they read too slowly.
   package var slowReaderCount = 0
   /// The clients of published ports from which reading is paused until their data has crossed the simulated network.
-  var pausedClients: [RequestID: any PortClient] = [:]
+  var pausedClients: [RequestID: any PublishedPortClient] = [:]
   /// Whether a call of `processPendingWork` is already scheduled for the queued inputs.
   private var isTurnDue = false
   private var isPumping = false
@@ -101,7 +101,7 @@ package final class LabServer {
   private static let batch = 64
 
   /// A `clock advance` request, which runs the simulation at full speed up to `target`.
-  struct ClockAdvance {
+  struct ClockAdvanceRequest {
     let from: Instant
     let target: Instant
     let connection: HTTPConnection
@@ -109,7 +109,8 @@ package final class LabServer {
 
   /// Creates a server. `lastRequest` is the highest request number used since the lab's machines booted.
   package init(
-    plan: LabPlan, world: ServedSimulation, loop: any EventLoop, clock: WallClock = .system, store: LabStore? = nil,
+    plan: LabConfiguration, world: LabServerSimulation, loop: any EventLoop, clock: SystemTimeSource = .system,
+    store: LabStore? = nil,
     lastRequest: UInt64 = 0
   ) {
     self.plan = plan
@@ -120,22 +121,22 @@ package final class LabServer {
     self.store = store
     self.lastRequest = lastRequest
     startedAt = clock.monotonic()
-    pace = ClockPacer(speed: store?.serverState.speed ?? plan.speed, at: world.now(), clock)
+    pace = VirtualClockPacer(speed: store?.serverState.speed ?? plan.speed, at: world.now(), clock)
   }
 
   /// Starts pacing virtual time by the wall clock. Call it after the lab has been formed or restored.
   package func startClock() {
-    pace.resetAnchor(at: world.now(), clock: clock)
+    pace.anchorVirtualTimeToWallClock(at: world.now(), clock: clock)
     if store?.serverState.isPaused ?? false { pace.pause(at: world.now(), clock: clock) }
     hasBegun = true
     persistState(synced: true)
-    syncMachines()
-    ports?.refresh()
+    syncListenersWithMachines()
+    ports?.rescanChangedPorts()
     processPendingWork()
   }
 
   /// Closes the listeners of nodes that are down, and reopens those of nodes that are up again.
-  func syncListeners() {
+  func syncListenersWithNodeStates() {
     for (node, machine) in machines.enumerated() {
       opening += endpoints?.setListeners(ofNode: node, isOpen: machine.exists && world.isUp(node)) ?? []
     }
@@ -164,7 +165,7 @@ package final class LabServer {
   }
 
   /// The current mapping from virtual instants to calendar dates.
-  var epoch: Epoch { pace.currentEpoch(at: world.now(), clock: clock) }
+  var epoch: VirtualTimeEpoch { pace.currentEpoch(at: world.now(), clock: clock) }
 
   // MARK: Inputs
 
@@ -201,12 +202,12 @@ package final class LabServer {
   }
 
   /// Validates a fault and injects it if it is valid. No simulation event runs between the two steps.
-  func injectFault(arguments fault: [String]) -> FaultCheckResult {
+  func injectFault(arguments fault: [String]) -> FaultValidationResult {
     applyPendingInputs()
     while world.run(until: world.now(), atMost: LabServer.batch) == LabServer.batch {}
-    let verdict = world.check(fault: fault)
+    let verdict = world.validateFault(arguments: fault)
     if case .possible(let outcome) = verdict {
-      if outcome == .effective { rewinder?.record(fault: fault) }
+      if outcome == .effective { rewinder?.recordUndoableFault(arguments: fault) }
       applyInputImmediately(.fault(fault))
     }
     processPendingWork()
@@ -229,18 +230,18 @@ package final class LabServer {
         try store?.recordInput(input)
       } catch {
         logStoreError(error)
-        if rejectUnjournaledInput(input, because: error) { continue }
-        store?.markJournalGap()
+        if tryRejectUnjournaledRequest(input, because: error) { continue }
+        store?.markJournalIncomplete()
       }
       world.accept(input)
-      if case .fault = input { syncListeners() }
+      if case .fault = input { syncListenersWithNodeStates() }
     }
     // Flush the journal before any result of these inputs is sent.
     do throws(LabError) {
       try store?.flushJournal()
     } catch {
       logStoreError(error)
-      store?.markJournalGap()
+      store?.markJournalIncomplete()
     }
   }
 
@@ -253,11 +254,11 @@ package final class LabServer {
     isPumping = true
     // The time slice keeps the sockets responsive, so it uses the event loop's clock and not the lab's.
     let end = NIODeadline.now() + LabServer.slice
-    var isCaughtUp = runDueEvents(until: end)
+    var isCaughtUp = tryRunAllDueEvents(until: end)
     // At least once, or a long jump would keep every input waiting.
     while !inbox.isEmpty {
       applyPendingInputs()
-      isCaughtUp = runDueEvents(until: end)
+      isCaughtUp = tryRunAllDueEvents(until: end)
       if NIODeadline.now() >= end { break }
     }
     finishProcessingRound()
@@ -266,11 +267,11 @@ package final class LabServer {
   }
 
   private var horizon: Instant {
-    max(world.now(), min(jump?.target ?? pace.dueInstant(clock: clock), .zero + InputLimits.virtualTime))
+    max(world.now(), min(jump?.target ?? pace.virtualTimeDueNow(clock: clock), .zero + InputLimits.virtualTime))
   }
 
   /// Runs due events and delivers their responses until the deadline `end`. Returns whether no due event is left.
-  private func runDueEvents(until end: NIODeadline) -> Bool {
+  private func tryRunAllDueEvents(until end: NIODeadline) -> Bool {
     while true {
       let handled = world.run(until: horizon, atMost: LabServer.batch)
       deliverOutputs()
@@ -281,8 +282,8 @@ package final class LabServer {
 
   func deliverOutputs() {
     let outputs = world.drainOutputs()
-    syncMachines()
-    forwardRealActions()
+    syncListenersWithMachines()
+    forwardActionsToRealEngine()
     if outputs.isEmpty { return }
     let epoch = epoch
     var kept: [EngineResponsePart] = []
@@ -296,7 +297,7 @@ package final class LabServer {
       }
     }
     if kept.isEmpty { return }
-    refreshPorts(of: kept)
+    refreshPublishedPorts(of: kept)
     persistInBackground { [self] failure in
       let epoch = self.epoch
       for output in kept {
@@ -309,7 +310,7 @@ package final class LabServer {
 
   /// Opens newly published ports before these responses are sent, because a client may connect as soon as it learns
   /// that a container has started.
-  private func refreshPorts(of outputs: [EngineResponsePart]) {
+  private func refreshPublishedPorts(of outputs: [EngineResponsePart]) {
     guard let ports else { return }
     for output in outputs {
       if case .connection(let connection)? = replies[output.request], let node = connection.endpoint.node {
@@ -319,24 +320,30 @@ package final class LabServer {
   }
 
   /// Sends a response part to its client, if still connected. `failure` is set if the change could not be persisted.
-  private func sendResponsePart(_ output: EngineResponsePart, epoch: Epoch, persistenceError failure: LabError? = nil) {
+  private func sendResponsePart(
+    _ output: EngineResponsePart, epoch: VirtualTimeEpoch, persistenceError failure: LabError? = nil
+  ) {
     guard let reply = replies[output.request] else { return }
     switch output {
     case .answer(let id, let head, let body):
       if let change = pendingChanges[id], change.hadNoEffect(status: head.status, body: body, at: world.now()) {
-        rewinder?.withdrawChange(change)
+        rewinder?.removeIneffectiveChange(change)
       }
       unregisterRequest(id)
       if let failure, head.status < 400 {
         reply.respondWithError(status: 500, message: "it is done, but cannot be kept: \(failure)")
       } else {
-        reply.respond(head: head, body: body.rendered(with: epoch))
+        reply.respond(head: head, body: body.bytesWithFormattedDates(using: epoch))
       }
     case .head(_, let head): reply.beginStreaming(head)
-    case .bytes(_, let bytes): reply.send(bytes.rendered(with: epoch))
+    case .bytes(_, let bytes): reply.send(bytes.bytesWithFormattedDates(using: epoch))
     case .end(let id):
       unregisterRequest(id)
-      if let failure { reply.fail("it is done, but cannot be kept: \(failure)") } else { reply.end() }
+      if let failure {
+        reply.endStreamWithError("it is done, but cannot be kept: \(failure)")
+      } else {
+        reply.endResponseStream()
+      }
     case .closed(let id):
       unregisterRequest(id)
       reply.dropConnection()
@@ -371,15 +378,15 @@ package final class LabServer {
     if let jump {
       if now >= jump.target { endClockAdvance() }
     } else {
-      pace.recordProgress(reached: now, clock: clock)
+      pace.recordSimulatedTime(reached: now, clock: clock)
     }
     let done = waiting.filter { $0.until <= now }
     waiting.removeAll { $0.until <= now }
-    if !done.isEmpty { ports?.refresh() }
+    if !done.isEmpty { ports?.rescanChangedPorts() }
     for wait in done { sendJSONResponse(to: wait.connection, body: clockJSON) }
-    if !pausedClients.isEmpty { resumePausedClients() }
-    ports?.refreshIfDue()
-    if inbox.isEmpty { rewinder?.snapshotIfDue() }
+    if !pausedClients.isEmpty { resumeReadingFromPausedClients() }
+    ports?.rescanPortsIfDue()
+    if inbox.isEmpty { rewinder?.takeSnapshotIfDue() }
     let wall = clock.monotonic()
     if wall - lastPersistTime >= 1_000_000_000 {
       persistInBackground(synced: false) { _ in }
@@ -401,7 +408,7 @@ package final class LabServer {
   func endClockAdvance() {
     guard let jump else { return }
     self.jump = nil
-    pace.resetAnchor(at: world.now(), clock: clock)
+    pace.anchorVirtualTimeToWallClock(at: world.now(), clock: clock)
     persistAndRespond(to: jump.connection)
   }
 
@@ -414,7 +421,7 @@ package final class LabServer {
       // Wake at least once a second while the clock runs, to persist the current time.
       delay = 1_000_000_000
       let next = earliest(world.nextEventTime(), waiting.map(\.until).min())
-      if let due = next.flatMap(pace.wallTime) { delay = min(delay, max(50_000, due - clock.monotonic())) }
+      if let due = next.flatMap(pace.monotonicTimeWhenDue) { delay = min(delay, max(50_000, due - clock.monotonic())) }
       if pace.isPaused { return }
       if ports?.isScanPending ?? false { delay = min(delay, PublishedPorts.scanInterval.nanoseconds) }
     }
@@ -442,7 +449,7 @@ extension LabServer {
   @discardableResult
   package func persistState(synced: Bool) -> LabError? {
     guard let store else { return nil }
-    storeClockSettings()
+    copyClockSettingsToStore()
     do throws(LabError) {
       try store.persist(synced: synced)
       storeError = nil
@@ -458,15 +465,15 @@ extension LabServer {
     // A lab whose swarm was never formed is recreated, so nothing needs to be persisted until then.
     if isForming { return completion(nil) }
     guard let store, hasBegun else { return completion(persistState(synced: synced)) }
-    storeClockSettings()
+    copyClockSettingsToStore()
     store.persist(synced: synced, on: loop) { [self] failure in
       if let failure { logStoreError(failure) } else { storeError = nil }
       completion(failure)
-      loop.assumeIsolated().execute { store.releaseMemory() }
+      loop.assumeIsolated().execute { store.releaseUnreferencedBlobs() }
     }
   }
 
-  private func storeClockSettings() {
+  private func copyClockSettingsToStore() {
     lastPersistTime = clock.monotonic()
     store?.serverState.speed = pace.speed
     // Before `begin`, the pace does not yet reflect a pause that was persisted earlier.
@@ -474,9 +481,9 @@ extension LabServer {
   }
 
   /// Rejects a modifying request that could not be journaled. Returns false for inputs that cannot be rejected.
-  private func rejectUnjournaledInput(_ input: JournalInput, because failure: LabError) -> Bool {
+  private func tryRejectUnjournaledRequest(_ input: JournalInput, because failure: LabError) -> Bool {
     guard case .request(let id, _, _) = input, changes.contains(id), let reply = replies[id] else { return false }
-    if let change = pendingChanges[id] { rewinder?.withdrawChange(change) }
+    if let change = pendingChanges[id] { rewinder?.removeIneffectiveChange(change) }
     unregisterRequest(id)
     reply.respondWithError(status: 500, message: "nothing was changed, because it could not be stored: \(failure)")
     return true

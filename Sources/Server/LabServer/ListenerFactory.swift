@@ -37,10 +37,10 @@ package struct ListenerFactory: Sendable {
   /// The sockets that `bindAll` has bound.
   struct BoundSockets: Sendable {
     /// The access policies that all listeners share.
-    var policies: ListenerPolicies
+    var policies: SharedListenerSettings
     /// The lab's state folder.
     var folder: LabFolder
-    var sockets: LabSockets
+    var sockets: LabSocketFolder
     /// The Engine API addresses of each node, by node index.
     var endpoints: [NodeEndpoints] = []
     /// The listening sockets of each node.
@@ -48,9 +48,10 @@ package struct ListenerFactory: Sendable {
   }
 
   /// Binds the control socket and each node's Unix and TCP listeners. It blocks, so do not call it on the event loop.
-  func bindAll(in folder: LabFolder, plan: LabPlan) throws(LabError) -> BoundSockets {
-    let policies = ListenerPolicies(
-      pages: OriginGuard(nodes: plan.nodes.map(\.name)), folder: folder.path, allowsOtherUsers: allowsOtherUsers)
+  func bindAll(in folder: LabFolder, plan: LabConfiguration) throws(LabError) -> BoundSockets {
+    let policies = SharedListenerSettings(
+      pages: CrossSiteRequestFilter(nodes: plan.nodes.map(\.name)), folder: folder.path,
+      allowsOtherUsers: allowsOtherUsers)
     let (sockets, control) = try folder.createSocketFolder(for: plan) { sockets throws(LabError) in
       try bindUnixSocket(at: sockets.control, policy: policies.control)
     }
@@ -78,7 +79,7 @@ package struct ListenerFactory: Sendable {
     }
   }
 
-  private func bindUnixSocket(at path: String, policy: ListenerPolicy) throws(LabError) -> any Channel {
+  private func bindUnixSocket(at path: String, policy: ListenerAccessPolicy) throws(LabError) -> any Channel {
     do {
       return try makeServerBootstrap(policy: policy).bind(unixDomainSocketPath: path).wait()
     } catch {
@@ -87,7 +88,7 @@ package struct ListenerFactory: Sendable {
   }
 
   /// Binds port 2375 on the node's own loopback address, or a free port on systems that have only 127.0.0.1.
-  private func bindTCP(address: String, policy: ListenerPolicy) throws(LabError) -> (any Channel, String) {
+  private func bindTCP(address: String, policy: ListenerAccessPolicy) throws(LabError) -> (any Channel, String) {
     let host = address
     let port = LoopbackAddresses.portToBind(wellKnownPort: 2_375)
     do {
@@ -99,7 +100,7 @@ package struct ListenerFactory: Sendable {
     }
   }
 
-  package func makeServerBootstrap(policy: ListenerPolicy) -> ServerBootstrap {
+  package func makeServerBootstrap(policy: ListenerAccessPolicy) -> ServerBootstrap {
     let server = server
     return ServerBootstrap(group: loop)
       // A thousand clients may connect while the loop is busy. Many systems allow no larger backlog.
@@ -113,7 +114,7 @@ package struct ListenerFactory: Sendable {
       }
       .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
       .childChannelOption(.allowRemoteHalfClosure, value: true)
-      // Output for a slow reader is buffered in memory up to this limit, and beyond it on disk (`OutputQueue`).
+      // Output for a slow reader is buffered in memory up to this limit, and beyond it on disk (`ConnectionOutputQueue`).
       .childChannelOption(.writeBufferWaterMark, value: .init(low: 256 << 10, high: 1 << 20))
       .childChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
@@ -135,9 +136,9 @@ package final class NodeListeners {
   /// The Engine API addresses of each node, including nodes that are down.
   private(set) var nodeEndpoints: [NodeEndpoints]
   private let listeners: ListenerFactory
-  private let policies: ListenerPolicies
+  private let policies: SharedListenerSettings
   private let folder: LabFolder
-  private let sockets: LabSockets
+  private let sockets: LabSocketFolder
   /// Each node's listening sockets. The list is empty while the node is down or its sockets are being rebound.
   private var channels: [[any Channel]]
   private var isOpen: [Bool]
@@ -158,7 +159,7 @@ package final class NodeListeners {
   }
 
   /// Registers the listeners of a newly added machine. They open at the next `setListeners`.
-  package func addMachine(named name: String, number: Int, plan: LabPlan) {
+  package func addMachine(named name: String, number: Int, plan: LabConfiguration) {
     try? sockets.registerMachineSocket(name, for: folder)
     let tcp =
       plan.isConfined ? "" : "\(plan.loopbackAddress(of: number)):\(LoopbackAddresses.portToBind(wellKnownPort: 2_375))"
@@ -172,7 +173,7 @@ package final class NodeListeners {
   }
 
   /// Opens a node's TLS port 2376, which requires a client certificate from the lab's CA.
-  func openTLSPort(ofNode node: Int, machine: LabMachine, plan: LabPlan) -> EventLoopFuture<any Channel>? {
+  func openTLSPort(ofNode node: Int, machine: LabMachine, plan: LabConfiguration) -> EventLoopFuture<any Channel>? {
     let loopback = plan.loopbackAddress(of: node)
     if tlsListeners[node] != nil || machine.isLaptop || plan.isConfined { return nil }
     let addresses = [machine.address, loopback].compactMap { IPv4Address($0) }

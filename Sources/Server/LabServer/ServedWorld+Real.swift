@@ -8,11 +8,11 @@ import SwarmNode
 import World
 
 /// Gives the runtime for real containers access to the simulated nodes' state.
-extension ServedSimulation {
+extension LabServerSimulation {
   /// A value that changes whenever a node or one of its containers may have changed.
   var realNodesVersion: UInt64 {
     world.hosts.reduce(world.portsRevision) { version, host in
-      let faults: UInt64 = (world.isFrozen(host) ? 1 : 0) + (world.isCut(host) ? 2 : 0)
+      let faults: UInt64 = (world.isFrozen(host) ? 1 : 0) + (world.isDisconnectedByFault(host) ? 2 : 0)
       return version &* 31 &+ faults
     }
   }
@@ -23,7 +23,8 @@ extension ServedSimulation {
       let host = HostID(number)
       let node = world.node(host)
       return RealNodeSnapshot(
-        plan.name, node.engine, isUp: node.isUp, isHalted: isPaused || world.isFrozen(host), isCut: world.isCut(host))
+        plan.name, node.engine, isUp: node.isUp, isHalted: isPaused || world.isFrozen(host),
+        isCut: world.isDisconnectedByFault(host))
     }
   }
 

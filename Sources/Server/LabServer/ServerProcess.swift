@@ -33,7 +33,7 @@ public struct ServerProcess: Sendable {
   /// Serves the locked lab until SIGTERM, SIGINT or `stop`. `ready` is called once clients can connect.
   /// Blocks the calling thread, which must be the process's first and only one so far.
   public func run(holding labLock: LabLock, allowingOtherUsers: Bool, isForeground: Bool, ready: () -> Void) throws {
-    labLock.writeStatus(.starting)
+    labLock.tryWriteStatus(.starting)
     let plan = try folder.readPlan()
     StudentLimits.limitProcess(for: plan, isServer: true)
     CurrentProcess.raiseDescriptorLimit()
@@ -62,11 +62,11 @@ public struct ServerProcess: Sendable {
       server.value.dashboard?.canRenew = !isForeground
     }.wait()
     CrashReporter.watchForHang(cpuSeconds: 0)
-    CurrentProcess.returnFreeMemory()
+    CurrentProcess.releaseFreeHeapMemoryToSystem()
     try Files.remove(folder.beforeStartPath)
     for path in [folder.crashesPath, folder.copiedPath] { try Files.removeFile(path) }
     pthread_sigmask(SIG_BLOCK, &signals, nil)
-    labLock.writeStatus(.running)
+    labLock.tryWriteStatus(.running)
     ready()
 
     // No command can find a lab whose folder was deleted manually, so its server must notice that and exit.
@@ -76,7 +76,7 @@ public struct ServerProcess: Sendable {
     var signal: Int32 = 0
     sigwait(&signals, &signal)
     if !labLock.isAbandoned {
-      labLock.writeStatus(.stopping)
+      labLock.tryWriteStatus(.stopping)
       try loop.submit { try server.value.shutDownAndPersist() }.wait()
     }
     try bound.sockets.removeOwnSockets(plan)
@@ -85,7 +85,7 @@ public struct ServerProcess: Sendable {
 
   /// Binds all sockets. If the lab's loopback addresses are in use, the lab moves to a free address block, which does
   /// not affect the simulation's events.
-  private func bindAllSockets(using factory: ListenerFactory, plan: LabPlan) throws(LabError)
+  private func bindAllSockets(using factory: ListenerFactory, plan: LabConfiguration) throws(LabError)
     -> ListenerFactory.BoundSockets
   {
     var plan = plan
@@ -103,30 +103,32 @@ public struct ServerProcess: Sendable {
   }
 
   /// Creates the `LabServer` for a lab that has just been opened.
-  private func makeServer(of lab: LabOpener.OpenedLab, plan: LabPlan, on loop: any EventLoop) -> LabServer {
+  private func makeServer(of lab: LabOpener.OpenedLab, plan: LabConfiguration, on loop: any EventLoop) -> LabServer {
     let server = LabServer(
       plan: plan, world: lab.world, loop: loop, store: lab.store, lastRequest: lab.lastRequest)
-    server.laptopFiles.attachToLab(folder, binds: lab.world.mountedPaths())
+    server.laptopFiles.attachToLab(folder, binds: lab.world.bindMountedHostPaths())
     if plan.isConfined { server.unreadLimit = StudentLimits.unreadBytes }
     server.end = { kill(getpid(), SIGTERM) }
     return server
   }
 
-  private func startServing(_ server: LabServer, plan: LabPlan, listeners endpoints: NodeListeners, isWaking: Bool)
+  private func startServing(
+    _ server: LabServer, plan: LabConfiguration, listeners endpoints: NodeListeners, isWaking: Bool
+  )
     throws
   {
     server.plan.block = try folder.readPlan().block  // Binding may have moved the lab.
     server.endpoints = endpoints
     server.ports = PublishedPorts(server, beside: endpoints.nodeEndpoints.map(\.tcp), folder: folder.path)
-    if plan.isConfined { server.ports?.openProxy(at: folder.sockets.proxy) } else { server.ports?.openProxy() }
-    if isWaking { BootWaiter(server: server, plan: plan, remark: remark).run() }
+    if plan.isConfined { server.ports?.openHTTPProxy(at: folder.sockets.proxy) } else { server.ports?.openHTTPProxy() }
+    if isWaking { SwarmBootWaiter(server: server, plan: plan, remark: remark).run() }
     if !Files.exists(folder.formedPath) {
       try server.formSwarm(plan)
       if let failure = server.persistState(synced: true) { throw failure }
       try Files.removeFile(folder.unfinishedPath)
       try Files.write([], to: folder.formedPath)
     }
-    if let engine = plan.realEngine { server.startRealRuntime(engine) }
+    if let engine = plan.realEngine { server.startRealContainerRuntime(engine) }
     server.dashboard = try DashboardServer(server, folder)
     server.enableRewind(in: folder)
     server.startClock()

@@ -15,7 +15,7 @@ struct ProxyRequest: Equatable {
   /// The HTTP status and message with which the proxy rejects a request.
   struct RefusalError: Error, Equatable {
     var status: Int
-    var words: String
+    var message: String
   }
 
   init(_ head: HTTPRequestHead) throws(RefusalError) {
@@ -23,7 +23,7 @@ struct ProxyRequest: Equatable {
     guard isConnect || head.uri.lowercased().hasPrefix("http://") else {
       throw RefusalError(
         status: 400,
-        words:
+        message:
           "this is the lab's proxy: give its address to a program as http_proxy, as `swarmlab env NODE --proxy` does")
     }
     let target = head.uri.dropFirst(isConnect ? 0 : 7)
@@ -48,7 +48,7 @@ struct ProxyRequest: Equatable {
   }
 
   private static func invalidAuthorityError(_ text: Substring) -> RefusalError {
-    RefusalError(status: 400, words: "'\(text)' names no host and port")
+    RefusalError(status: 400, message: "'\(text)' names no host and port")
   }
 
   private static func parseAuthority(_ authority: Substring, defaultPort: UInt16) -> (host: String, port: UInt16)? {

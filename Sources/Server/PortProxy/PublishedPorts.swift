@@ -27,10 +27,10 @@ package final class PublishedPorts {
 
   /// The listening socket for one published port, with its address on the user's machine.
   private final class Listener {
-    let place: String
+    let address: String
     var channel: (any Channel)?
     var isWanted = true
-    init(_ address: String) { self.place = address }
+    init(_ address: String) { self.address = address }
   }
 
   /// The address of the lab's proxy, or nil if it could not be opened.
@@ -43,9 +43,9 @@ package final class PublishedPorts {
   /// The folder in which output for slow clients is buffered.
   private let folder: String
   /// The ports of each node at the last scan.
-  private var ports: [[LabPort]]
+  private var ports: [[NodePortEndpoint]]
   /// The entries of `ports`, indexed by listener key.
-  private var portsByKey: [ListenerKey: LabPort] = [:]
+  private var portsByKey: [ListenerKey: NodePortEndpoint] = [:]
   private var listeners: [ListenerKey: Listener] = [:]
   /// For each port that is forwarded from 127.0.0.1, the number of nodes on which that port is open.
   private var holders: [ListenerKey: Int] = [:]
@@ -53,7 +53,7 @@ package final class PublishedPorts {
   private var loggedPorts: Set<ListenerKey> = []
 
   private var mark: UInt64?
-  private var survey: (Int) -> [LabPort] = { _ in [] }
+  private var survey: (Int) -> [NodePortEndpoint] = { _ in [] }
   private var nextNode = 0
   private var nodesLeft = 0
   private var lastScanTime = NIODeadline.uptimeNanoseconds(0)
@@ -84,30 +84,30 @@ package final class PublishedPorts {
   // MARK: Scanning
 
   /// Scans for port changes for one time slice, unless the last scan was too recent.
-  package func refreshIfDue() {
+  package func rescanPortsIfDue() {
     let now = NIODeadline.now()
     isScanPending = now - lastScanTime < PublishedPorts.scanInterval
     if isScanPending { return }
-    refresh(until: now + PublishedPorts.slice)
+    rescanChangedPorts(until: now + PublishedPorts.slice)
     lastScanTime = .now()
     isScanPending = nodesLeft > 0
   }
 
   /// Rescans the open ports of every node whose ports may have changed.
-  package func refresh() { refresh(until: .distantFuture) }
+  package func rescanChangedPorts() { rescanChangedPorts(until: .distantFuture) }
 
   /// Scans all nodes unconditionally, as is needed after a rewind.
-  package func refreshAll() {
+  package func rescanAllPorts() {
     mark = nil
-    refresh()
+    rescanChangedPorts()
   }
 
   /// Rescans one node's open ports, and updates the listeners for them.
-  package func refreshPorts(ofNode node: Int) { updatePorts(ofNode: node, to: lab.world.beginPortScan()(node)) }
+  package func refreshPorts(ofNode node: Int) { updatePorts(ofNode: node, to: lab.world.makeNodePortLister()(node)) }
 
-  private func refresh(until end: NIODeadline) {
+  private func rescanChangedPorts(until end: NIODeadline) {
     let mark = lab.world.publishedPortsRevision()
-    if mark != self.mark { (self.mark, survey, nodesLeft) = (mark, lab.world.beginPortScan(), ports.count) }
+    if mark != self.mark { (self.mark, survey, nodesLeft) = (mark, lab.world.makeNodePortLister(), ports.count) }
     while nodesLeft > 0 {
       updatePorts(ofNode: nextNode, to: survey(nextNode))
       nextNode = (nextNode + 1) % ports.count
@@ -116,7 +116,7 @@ package final class PublishedPorts {
     }
   }
 
-  private func updatePorts(ofNode node: Int, to newPorts: [LabPort]) {
+  private func updatePorts(ofNode node: Int, to newPorts: [NodePortEndpoint]) {
     let old = ports[node]
     if newPorts == old { return }
     ports[node] = newPorts
@@ -144,7 +144,7 @@ package final class PublishedPorts {
   }
 
   /// Returns the lab port to which a listener forwards, or nil if that port has just closed.
-  private func destination(of listenerKey: ListenerKey) -> LabPort? {
+  private func destination(of listenerKey: ListenerKey) -> NodePortEndpoint? {
     // Ports of the laptop's own Docker come first, because real Docker would publish them on 127.0.0.1.
     let laptop = lab.plan.nodes.count
     for node in listenerKey.node.map({ [$0] }) ?? [laptop] + ports.indices.filter({ $0 != laptop })
@@ -173,7 +173,7 @@ package final class PublishedPorts {
       if let failure {
         logOnce(
           for: listenerKey,
-          message: "answers on \(listener.place): \(address):\(listenerKey.number) is not available (\(failure))")
+          message: "answers on \(listener.address): \(address):\(listenerKey.number) is not available (\(failure))")
       }
       startForwarding(from: socket, key: listenerKey, listener: listener)
     } catch {
@@ -222,7 +222,7 @@ package final class PublishedPorts {
     } else {
       serving = makeServerBootstrap { channel in
         let (ports, lab) = bound.value
-        try PortConnection.install(on: channel, host: lab, bufferFolder: folder) { [weak ports] in
+        try PublishedPortConnection.install(on: channel, host: lab, bufferFolder: folder) { [weak ports] in
           ports?.destination(of: listenerKey)
         }
       }.withBoundSocket(socket.file)
@@ -267,7 +267,7 @@ package final class PublishedPorts {
   }
 
   /// Opens the lab's proxy on an address in the lab's loopback block, or on a free port if only 127.0.0.1 exists.
-  package func openProxy() {
+  package func openHTTPProxy() {
     let address = LoopbackAddresses.proxyAddress(inAddressBlock: lab.plan.block)
     let numbers: [UInt16] = LoopbackAddresses.isSingleAddress ? [0] : [3_128, 0]
     let folder = folder
@@ -276,7 +276,7 @@ package final class PublishedPorts {
       guard let socket = try? ListeningSocket(on: address, port: number, isUDP: false) else { continue }
       proxy = "\(address):\(socket.number)"
       _ = makeServerBootstrap { channel in
-        try PortConnection.installProxy(on: channel, host: lab.value, bufferFolder: folder)
+        try PublishedPortConnection.installProxy(on: channel, host: lab.value, bufferFolder: folder)
       }
       .withBoundSocket(socket.file)
       return
@@ -285,10 +285,11 @@ package final class PublishedPorts {
   }
 
   /// Opens the proxy on a unix socket.
-  package func openProxy(at path: String) {
+  package func openHTTPProxy(at path: String) {
     let folder = folder
     let lab = NIOLoopBound(lab, eventLoop: lab.loop)
-    makeServerBootstrap { channel in try PortConnection.installProxy(on: channel, host: lab.value, bufferFolder: folder)
+    makeServerBootstrap { channel in
+      try PublishedPortConnection.installProxy(on: channel, host: lab.value, bufferFolder: folder)
     }
     .bind(unixDomainSocketPath: path).whenFailure { lab.value.log("the lab has no proxy: \($0)") }
   }
@@ -297,26 +298,26 @@ package final class PublishedPorts {
 
   /// The 20 published TCP ports with the lowest numbers, each listed for the first node on which it is open. `place` is
   /// the address at which the port can be reached on the user's machine.
-  package var firstHolders: [(port: LabPort, place: String?)] {
+  package var firstHolders: [(port: NodePortEndpoint, place: String?)] {
     holders.keys.filter { !$0.isUDP }.sorted { $0.number < $1.number }.prefix(20).compactMap { spot in
-      destination(of: spot).map { ($0, listeners[spot]?.place) }
+      destination(of: spot).map { ($0, listeners[spot]?.address) }
     }
   }
 
   /// Returns whether a port can be reached from outside its node.
-  func isOpen(_ port: LabPort) -> Bool {
+  func isOpen(_ port: NodePortEndpoint) -> Bool {
     refreshPorts(ofNode: port.node)
     return ports[port.node].contains(port)
   }
 
   /// Returns a node's ports with their addresses on the user's machine: the node's own loopback address, followed by
   /// 127.0.0.1 if that forwards to this node.
-  package func listeningAddresses(of node: Int) -> [(port: LabPort, places: [String])] {
+  package func listeningAddresses(of node: Int) -> [(port: NodePortEndpoint, places: [String])] {
     ports[node].map { port in
       let own = ListenerKey(node: node, number: port.number, isUDP: port.isUDP)
       let shared = ListenerKey(number: port.number, isUDP: port.isUDP)
       let isFirst = destination(of: shared)?.node == node
-      return (port, [listeners[own]?.place, isFirst ? listeners[shared]?.place : nil].compactMap { $0 })
+      return (port, [listeners[own]?.address, isFirst ? listeners[shared]?.address : nil].compactMap { $0 })
     }
   }
 }

@@ -8,7 +8,7 @@ final class UDPPortRelay: ChannelInboundHandler {
   typealias OutboundOut = AddressedEnvelope<ByteBuffer>
 
   /// The simulated connection that carries the UDP datagrams of one sender address.
-  private final class Flow: PortClient {
+  private final class SenderFlow: PublishedPortClient {
     let client: SocketAddress
     let channel: any Channel
     var connectionID: RequestID?
@@ -33,14 +33,14 @@ final class UDPPortRelay: ChannelInboundHandler {
   }
 
   private let lab: any PortForwardingHost
-  private let destination: () -> LabPort?
-  private var flows: [SocketAddress: Flow] = [:]
+  private let destination: () -> NodePortEndpoint?
+  private var flows: [SocketAddress: SenderFlow] = [:]
   private var sweep: Scheduled<Void>?
 
   private static let timeout = TimeAmount.seconds(60)
   private static let maximumFlows = 1_000
 
-  init(_ lab: any PortForwardingHost, to destination: @escaping () -> LabPort?) {
+  init(_ lab: any PortForwardingHost, to destination: @escaping () -> NodePortEndpoint?) {
     self.lab = lab
     self.destination = destination
   }
@@ -58,11 +58,11 @@ final class UDPPortRelay: ChannelInboundHandler {
   }
 
   /// Returns a client's flow, creating a new one if there is none or the lab has closed it.
-  private func findOrCreateFlow(of client: SocketAddress, _ context: ChannelHandlerContext) -> Flow? {
+  private func findOrCreateFlow(of client: SocketAddress, _ context: ChannelHandlerContext) -> SenderFlow? {
     if let flow = flows[client], flow.connectionID != nil { return flow }
     if flows.count >= UDPPortRelay.maximumFlows { removeIdleFlows() }
     guard flows.count < UDPPortRelay.maximumFlows, let port = destination() else { return nil }
-    let flow = Flow(client, context.channel)
+    let flow = SenderFlow(client, context.channel)
     flow.connectionID = lab.connect(flow, to: port)
     flows[client] = flow
     if sweep == nil { scheduleIdleFlowCleanup(on: context.eventLoop) }

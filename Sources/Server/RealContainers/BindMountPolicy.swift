@@ -42,33 +42,34 @@ public struct BindMountPolicy: Sendable {
     if source.split(separator: "/").contains("..") {
       return Refusal(message: "a real container cannot bind \(source): write the path without `..`", isFinal: true)
     }
-    if exposesEngine(source) {
+    if pathExposesContainerEngine(source) {
       return Refusal(
         message: "a real container cannot bind \(source), which would give it control of the real engine and its "
           + "machine: leave that mount out, or keep its image simulated", isFinal: true)
     }
-    if isShared(source) { return nil }
+    if isInsideSharedFolder(source) { return nil }
     return Refusal(
       message: "a real container may bind only what is shared with its lab, and \(source) is not, or is a link out of "
         + "it: use a volume, or make the lab with `--share \(source.shellWord)`", isFinal: false)
   }
 
-  private func isShared(_ path: String) -> Bool {
+  private func isInsideSharedFolder(_ path: String) -> Bool {
     let targets = shared.map(\.resolvingLinks)
-    return (shared + targets).contains(where: path.isWithin) && targets.contains(where: path.resolvingLinks.isWithin)
+    return (shared + targets).contains(where: path.isPathInside)
+      && targets.contains(where: path.resolvingLinks.isPathInside)
   }
 
   /// Whether a container that binds this path could reach a container engine through it.
-  public func exposesEngine(_ path: String) -> Bool {
+  public func pathExposesContainerEngine(_ path: String) -> Bool {
     let target = path.resolvingLinks
     let protected = protectedPaths.flatMap { [$0, $0.resolvingLinks] }
     for spelling in [path, target] {
       if Self.socketNames.contains(spelling.segments.last ?? "") { return true }
-      if protected.contains(where: { $0.isWithin(spelling) || spelling.isWithin($0) }) { return true }
+      if protected.contains(where: { $0.isPathInside(spelling) || spelling.isPathInside($0) }) { return true }
     }
     // A bind mount shows the same folder under another name, and a container's bind includes the mounts below it.
     let identities = protectedPaths.flatMap(\.resolvingLinks.ancestorsAndSelf).compactMap(FileIdentity.init(at:))
-    let shown = [target] + Self.mountPoints.filter { $0.isWithin(target) }
+    let shown = [target] + Self.mountPoints.filter { $0.isPathInside(target) }
     if shown.compactMap(FileIdentity.init(at:)).contains(where: identities.contains) { return true }
     let linked = protectedPaths.filter(Self.isHardLinkedSocket).compactMap(FileIdentity.init(at:))
     return !linked.isEmpty && Self.directoryContainsSocket(at: target, anyOf: linked)
@@ -108,7 +109,7 @@ public struct BindMountPolicy: Sendable {
 extension String {
   fileprivate var segments: [Substring] { split(separator: "/").filter { $0 != "." } }
 
-  fileprivate func isWithin(_ folder: String) -> Bool { segments.starts(with: folder.segments) }
+  fileprivate func isPathInside(_ folder: String) -> Bool { segments.starts(with: folder.segments) }
 
   /// The path's ancestors from the root down, followed by the path itself.
   fileprivate var ancestorsAndSelf: [String] {

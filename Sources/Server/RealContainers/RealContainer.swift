@@ -31,7 +31,7 @@ import SimBase
     self.runtime = runtime
   }
 
-  func report(_ report: RealEngineReport) { runtime.report(nodeNumber, report) }
+  func sendReportToSimulation(_ report: RealDockerEngineEvent) { runtime.report(nodeNumber, report) }
 
   // MARK: Desired state
 
@@ -74,7 +74,7 @@ import SimBase
     }
     let connection = try await attachAndStart(realID)
     isRunning = true
-    report(.started(processID))
+    sendReportToSimulation(.started(processID))
     plug?.startForwarding()
     await syncPauseStateAndLimits()
     return connection

@@ -35,7 +35,7 @@ public struct RealNodeSnapshot: Sendable {
   let engine: RealEngineClient
   let binds: BindMountPolicy
   let loop: any EventLoop
-  let report: @Sendable (_ node: Int, RealEngineReport) -> Void
+  let report: @Sendable (_ node: Int, RealDockerEngineEvent) -> Void
   let log: @Sendable (String) -> Void
   let plugImage: SidecarImage
   private(set) lazy var images = RealImageCatalog(engine)
@@ -59,7 +59,7 @@ public struct RealNodeSnapshot: Sendable {
   public nonisolated init(
     _ engine: RealEngineClient, build: String, labSockets: [String], on loop: any EventLoop,
     log: @escaping @Sendable (String) -> Void,
-    report: @escaping @Sendable (_ node: Int, RealEngineReport) -> Void
+    report: @escaping @Sendable (_ node: Int, RealDockerEngineEvent) -> Void
   ) {
     self.engine = engine
     self.loop = loop
@@ -79,7 +79,7 @@ public struct RealNodeSnapshot: Sendable {
   }
 
   /// Enqueues a node's action.
-  public nonisolated func submit(_ action: RealEngineAction, of node: Int) {
+  public nonisolated func submit(_ action: RealDockerEngineRequest, of node: Int) {
     enqueueWork { self.perform(action, of: node) }
   }
 
@@ -112,7 +112,7 @@ public struct RealNodeSnapshot: Sendable {
     if !volumesBefore.isSubset(of: volumeNames) { needsSweep = true }
   }
 
-  private func perform(_ action: RealEngineAction, of node: Int) {
+  private func perform(_ action: RealDockerEngineRequest, of node: Int) {
     switch action {
     case .fetch(let call, let reference, let login):
       pullImage(reference, registryAuth: login, callID: call, forNode: node)
@@ -128,7 +128,7 @@ public struct RealNodeSnapshot: Sendable {
   private func pullImage(_ reference: ImageReference, registryAuth login: String, callID call: Int, forNode node: Int) {
     fetching[node, default: [:]][call] = reference
     Task {
-      let outcome: RealEngineReport
+      let outcome: RealDockerEngineEvent
       do { outcome = .fetched(call: call, try await images.fetchImage(reference, registryAuth: login)) } catch {
         outcome = .notFetched(call: call, "\(error)")
       }
@@ -146,7 +146,7 @@ public struct RealNodeSnapshot: Sendable {
     processes[id] = RealProcess(id, in: container, exec: spec)
   }
 
-  private func endProcess(_ id: RealProcessID) { processes.removeValue(forKey: id)?.end() }
+  private func endProcess(_ id: RealProcessID) { processes.removeValue(forKey: id)?.closeStreamAndKillContainer() }
 
   /// Runs `start` once fewer than `concurrentStartLimit` starts are in progress.
   func withStartSlot<Value>(_ start: @RealContainerActor () async throws -> Value) async throws -> Value {

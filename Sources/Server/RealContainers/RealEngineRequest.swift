@@ -49,7 +49,7 @@ public struct RealEngineRequest: Sendable {
 
   /// Decides how to handle a request to a node. Returns nil if the real engine is not involved.
   ///
-  /// For a request about images, the result is valid only after `syncImages` has updated the node.
+  /// For a request about images, the result is valid only after `reportNewImagesToNodes` has updated the node.
   public static func decideRouting(for request: EngineRequest, at engine: Engine) -> RequestRouting? {
     guard let choice = engine.config.real else { return nil }
     let parts = request.pathParts
@@ -73,7 +73,7 @@ public struct RealEngineRequest: Sendable {
     }
     var allNames: [String] { engine.images.flatMap { engine.tagsAndDigests(of: $0.id).tags } }
     func realContainerID(_ key: String) -> ContainerID? {
-      (try? engine.container(.typed(key)).id).flatMap { engine.isReal($0) ? $0 : nil }
+      (try? engine.container(.typed(key)).id).flatMap { engine.runsOnRealDocker($0) ? $0 : nil }
     }
     let path = parts.joined(separator: "/")
     let makesImage =
@@ -82,7 +82,7 @@ public struct RealEngineRequest: Sendable {
     if makesImage, request.method == "POST", choice == .all {
       return forwardToRealEngine(
         resource: .engine, path: path, usedImageNames: ["build", "grpc"].contains(path) ? allNames : [],
-        createdImageNames: path == "build" ? query.allValues("t") : nil)
+        createdImageNames: path == "build" ? query.allValues(ofParameter: "t") : nil)
     }
     switch (request.method, parts.first, verb) {
     case ("GET", "containers", "stats"), ("GET", "containers", "top"), ("GET", "containers", "changes"),
@@ -90,7 +90,7 @@ public struct RealEngineRequest: Sendable {
       ("HEAD", "containers", "archive"), ("PUT", "containers", "archive"):
       return realContainerID(key).map { forwardToRealEngine(resource: .container($0), path: verb) }
     case ("POST", "exec", "resize"):
-      guard let exec = try? engine.findExec(key), engine.isReal(exec.container) else { return nil }
+      guard let exec = try? engine.findExec(key), engine.runsOnRealDocker(exec.container) else { return nil }
       return forwardToRealEngine(resource: .exec(exec.id), path: verb)
     case ("POST", "commit", _) where realContainerID(query["container"]) != nil:
       return .refuse(
@@ -98,7 +98,7 @@ public struct RealEngineRequest: Sendable {
     case ("GET", "images", "history"):
       return realImageID(key).map { forwardToRealEngine(resource: .engine, path: "images/\($0)/history") } ?? .simulate
     case ("GET", "images", "get"):
-      let requested = key.isEmpty ? query.allValues("names") : [key]
+      let requested = key.isEmpty ? query.allValues(ofParameter: "names") : [key]
       let familiar = requested.compactMap { try? ImageReference($0).familiar }
       let names = allNames.filter { name in familiar.contains { name == $0 || name.hasPrefix($0 + ":") } }
       return (requested + names).contains { realImageID($0) != nil }
@@ -141,7 +141,9 @@ extension RealContainerRuntime {
   public typealias Client = @Sendable (RealEngineRequest.ResponsePart) -> EventLoopFuture<Bool>
 
   /// Reports new images to the nodes, then calls the completion handler, even if the real engine is unreachable.
-  public nonisolated func syncImages(dated epoch: Epoch, then resume: @escaping @Sendable () -> Void) {
+  public nonisolated func reportNewImagesToNodes(
+    dated epoch: VirtualTimeEpoch, then resume: @escaping @Sendable () -> Void
+  ) {
     enqueueWork { [self] in
       images.epoch = epoch
       Task {
@@ -173,12 +175,12 @@ extension RealContainerRuntime {
           if forwardedRequest.idsByName.isEmpty {
             try await relayRequest(forwardedRequest, ofNode: node, input: input, to: client)
           } else {
-            try await images.withAliases(forwardedRequest.idsByName) { conflicts in
+            try await images.withTemporaryImageTags(forwardedRequest.idsByName) { conflicts in
               try reportTagConflicts(conflicts, for: forwardedRequest.request)
               try await relayRequest(forwardedRequest, ofNode: node, input: input, to: client)
             }
           }
-          if let names = forwardedRequest.madeNames { images.markForNextReport(names, on: node) }
+          if let names = forwardedRequest.madeNames { images.includeInNextImageReport(names, on: node) }
           _ = client(.end)
         } catch { _ = client(.failure("\(error)")) }
       }
@@ -228,7 +230,7 @@ extension RealContainerRuntime {
         if request.target.hasPrefix("/images/load") {
           let lines = JSON.parseStream(bytes).compactMap { $0["stream"].string }
           let names = lines.compactMap { $0.split(whereSeparator: \.isWhitespace).last.map(String.init) }
-          if !names.isEmpty { self.enqueueWork { self.images.markForNextReport(names, on: node) } }
+          if !names.isEmpty { self.enqueueWork { self.images.includeInNextImageReport(names, on: node) } }
         }
         var bytes = bytes
         for name in renamed where hasNames {
@@ -256,11 +258,11 @@ extension RealContainerRuntime {
         let verdict = try? await loop.submit { () -> BuildKitCallFilter.FilterDecision in
           guard let filter else { return .pass(building: []) }
           if filter.value == nil { filter.value = BuildKitCallFilter() }
-          return filter.value?.filter(bytes) ?? .refuse([])
+          return filter.value?.inspectClientBytes(bytes) ?? .refuse([])
         }.get()
         switch verdict ?? .refuse([]) {
         case .pass(let names):
-          if !names.isEmpty { images.markForNextReport(names, on: node) }
+          if !names.isEmpty { images.includeInNextImageReport(names, on: node) }
           connection.write(bytes)
         case .refuse(let answer):
           _ = client(.bytes(answer))

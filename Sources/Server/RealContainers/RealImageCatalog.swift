@@ -15,7 +15,7 @@ import Workloads
   private var aliasUsers: Int = 0
   private lazy var aliasLine: SerialWorkQueue = SerialWorkQueue()
   /// The mapping between the lab's virtual instants and calendar dates.
-  var epoch = Epoch.fixed
+  var epoch = VirtualTimeEpoch.fixed
 
   init(_ engine: RealEngineClient) { self.engine = engine }
 
@@ -36,14 +36,14 @@ import Workloads
 
   /// Includes these newly built or loaded image names in the next report to the node, even if the node had removed
   /// images with those names.
-  func markForNextReport(_ names: [String], on node: Int) {
+  func includeInNextImageReport(_ names: [String], on node: Int) {
     let names = Set(names.compactMap { try? ImageReference($0).withDefaultTag.familiar })
     reportedIDs[node] = reportedIDs[node]?.filter { names.isEmpty ? $0.key != $0.value : !names.contains($0.key) }
   }
 
   /// Temporarily adds a node's image tags to the real engine while `body` runs a build or save. `body` receives the
   /// tags that already refer to other images on the real engine.
-  func withAliases(
+  func withTemporaryImageTags(
     _ idsByName: [String: String], _ body: @RealContainerActor (_ conflicts: [String]) async throws -> Void
   ) async throws {
     aliasUsers += 1
@@ -62,7 +62,7 @@ import Workloads
       if let image = try await inspectImage(at: key, digest: reference.digest) { return image }
     }
     let target = "/images/create?fromImage=" + PercentEncoding.encode(name)
-    try await engine.sendAwaitingProgress(
+    try await engine.sendAndReturnLastProgressLine(
       EngineRequest("POST", target, headers: [HTTPHeader("X-Registry-Auth", login)]))
     guard let image = try await inspectImage(at: name, digest: reference.digest) else {
       throw RealEngineError("the real engine has pulled \(name), and shows no such image")
@@ -71,7 +71,7 @@ import Workloads
   }
 
   /// Reports to the nodes each image name that is new or now refers to another image.
-  func reportImages(toNodes nodes: [Int], using report: @Sendable (Int, RealEngineReport) -> Void) async throws {
+  func reportImages(toNodes nodes: [Int], using report: @Sendable (Int, RealDockerEngineEvent) -> Void) async throws {
     let choice = engine.settings.choice
     for row in try await engine.listAllImages() where row["Labels"][RealEngineClient.ownerLabel].isNull {
       guard let id = row["Id"].string else { continue }
@@ -97,6 +97,6 @@ import Workloads
     let date = shown["Created"].string.flatMap { $0.hasPrefix("20") ? Timestamp(rfc3339: $0) : nil }
     return Image(
       real: id, digest: digest ?? text, config: ImageConfig(inspectOutput: shown["Config"]) ?? ImageConfig(),
-      size: UInt64(clamping: shown["Size"].int ?? 0), created: epoch.instant(date ?? Timestamp(unixNanoseconds: 0)))
+      size: UInt64(clamping: shown["Size"].int ?? 0), created: epoch.instant(at: date ?? Timestamp(unixNanoseconds: 0)))
   }
 }

@@ -25,7 +25,7 @@ import Workloads
     self.exec = exec
     container.line.add { [self] in
       if isOver { return }
-      do { try await startProcess() } catch { return container.report(.failed(id, "\(error)")) }
+      do { try await startProcess() } catch { return container.sendReportToSimulation(.failed(id, "\(error)")) }
       Task { await relayOutput() }
     }
   }
@@ -72,7 +72,7 @@ import Workloads
   }
 
   /// Closes the process's stream and, unless it is an exec, kills the container.
-  func end() {
+  func closeStreamAndKillContainer() {
     isOver = true
     container.line.add { [self] in
       connection?.close()
@@ -84,11 +84,11 @@ import Workloads
     var frames = StreamFrameCodec()
     while let bytes = await connection?.read(), !isOver {
       for (kind, piece) in hasTerminal ? [(kind: UInt8(1), bytes: bytes)] : frames.decode(bytes) {
-        container.report(.wrote(id, kind == 1 ? .output : .error, piece))
+        container.sendReportToSimulation(.wrote(id, kind == 1 ? .output : .error, piece))
       }
       if exec == nil { await sleepFor(milliseconds: bytes.count / RealProcess.loggedBytesPerMillisecond) }
     }
-    do { try await waitAndReportExit() } catch { container.report(.failed(id, "\(error)")) }
+    do { try await waitAndReportExit() } catch { container.sendReportToSimulation(.failed(id, "\(error)")) }
   }
 
   /// Polls until the process has exited, and reports its exit code. It may close its output long before it exits.
@@ -98,7 +98,8 @@ import Workloads
       let shown = try await engine.requestJSON(method: "GET", target: path + "/json")
       let state = exec == nil ? shown["State"] : shown
       if state["Running"] == false, let code = state["ExitCode"].int {
-        return container.report(.exited(id, code: Int32(clamping: code), isOutOfMemory: state["OOMKilled"] == true))
+        return container.sendReportToSimulation(
+          .exited(id, code: Int32(clamping: code), isOutOfMemory: state["OOMKilled"] == true))
       }
       await sleepFor(milliseconds: pauseMilliseconds)
       pauseMilliseconds = min(500, pauseMilliseconds * 2)

@@ -41,5 +41,5 @@ extension Archive {
   }
 
   /// Encodes or decodes a list of Raft IDs.
-  public mutating func field(_ ids: inout [RaftID]) { list(&ids, blank: RaftID(1)) { $0.field(&$1) } }
+  public mutating func field(_ ids: inout [RaftID]) { archiveArray(&ids, blank: RaftID(1)) { $0.field(&$1) } }
 }

@@ -95,7 +95,7 @@ struct RaftLog<Payload: Sendable>: Sendable {
   /// Returns the index and term of the last entry at or before `index` whose term is at most `term`. This is the last
   /// entry that can match another log whose entry at `index` has that term. The returned term is 0 if the entry was
   /// compacted.
-  func findConflictByTerm(upTo index: UInt64, termAtMost term: UInt64) -> (index: UInt64, term: UInt64) {
+  func lastPossiblyMatchingEntry(upTo index: UInt64, termAtMost term: UInt64) -> (index: UInt64, term: UInt64) {
     var index = index
     while index > 0 {
       guard let ours = self.term(at: index) else { return (index, 0) }
@@ -174,7 +174,7 @@ struct RaftLog<Payload: Sendable>: Sendable {
   }
 
   /// Records that all entries have been returned in a `RaftReady` to be persisted.
-  mutating func markAllSaved() { firstUnsaved = lastIndex + 1 }
+  mutating func markAllEntriesHandedToStorage() { firstUnsaved = lastIndex + 1 }
 
   /// Replaces the whole log by the leader's snapshot, which is then to be persisted and applied.
   mutating func restore(_ snapshot: RaftSnapshot<Payload>) {
@@ -195,7 +195,8 @@ struct RaftLog<Payload: Sendable>: Sendable {
 
   /// Stores a local snapshot and drops the entries that it covers, except for the last `entryCount` of them. Returns
   /// false if the snapshot is outdated.
-  mutating func compact(to snapshot: RaftSnapshot<Payload>, keepingEntries entryCount: UInt64) -> Bool {
+  mutating func compactIfSnapshotIsNewer(to snapshot: RaftSnapshot<Payload>, keepingEntries entryCount: UInt64) -> Bool
+  {
     if isSnapshotPending || snapshot.index <= self.snapshot?.index ?? 0 { return false }
     precondition(snapshot.index <= applied, "a snapshot at \(snapshot.index) of a state machine at \(applied)")
     self.snapshot = snapshot

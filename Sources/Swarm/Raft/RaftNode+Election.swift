@@ -45,7 +45,7 @@ extension RaftNode {
     role = .leader
     leader = id
     if let own = peerIndex(of: id) {
-      peers[own].progress.becomeReplicate()
+      peers[own].progress.switchToReplicateMode()
       peers[own].progress.isRecentlyActive = true
     }
     // Uncommitted entries may include a membership change, so no new change is allowed until they are applied.
@@ -58,15 +58,15 @@ extension RaftNode {
 
   /// Starts an election, unless this member is already the leader or is not eligible. No election starts while a
   /// membership change is unapplied either, because the member would count votes against an outdated set of voters.
-  mutating func campaignIfAllowed(isLeadershipTransfer isTransfer: Bool, rng: inout SeededRNG) {
+  mutating func startElectionIfAllowed(isLeadershipTransfer isTransfer: Bool, rng: inout SeededRNG) {
     if role == .leader || !isPromotable || log.hasUnappliedChange { return }
     becomeCandidate(rng: &rng)
     for peer in peers {
       if peer.id == id {
         // Its own vote counts when it is durable, like any other.
-        selfAcknowledgements.append(SelfAcknowledgement(term: term, index: nil))
+        selfAcknowledgements.append(OwnVoteOrAppendAck(term: term, index: nil))
       } else {
-        send(.vote(lastIndex: log.lastIndex, lastTerm: log.lastTerm, isTransfer: isTransfer), to: peer.id)
+        enqueueMessage(.vote(lastIndex: log.lastIndex, lastTerm: log.lastTerm, isTransfer: isTransfer), to: peer.id)
       }
     }
   }
@@ -94,7 +94,7 @@ extension RaftNode {
   mutating func handleVoteRequest(from candidate: RaftID, lastIndex: UInt64, lastTerm: UInt64) {
     let isFree = vote == candidate || (vote == nil && leader == nil)
     let isGranted = isFree && log.isCandidateUpToDate(lastIndex: lastIndex, lastTerm: lastTerm)
-    send(.voteReply(isGranted: isGranted), to: candidate)
+    enqueueMessage(.voteReply(isGranted: isGranted), to: candidate)
     if isGranted {
       electionElapsedTicks = 0
       vote = candidate
@@ -104,7 +104,7 @@ extension RaftNode {
   // MARK: Keeping and handing over leadership
 
   /// Makes the leader step down if no majority of voters has responded since the last check.
-  mutating func checkQuorum(rng: inout SeededRNG) {
+  mutating func stepDownIfQuorumLost(rng: inout SeededRNG) {
     let active = peers.count { $0.progress.isRecentlyActive }
     if active < RaftQuorum.majority(of: peers.count) { becomeFollower(term: term, leader: nil, rng: &rng) }
     for index in peers.indices where peers[index].id != id { peers[index].progress.isRecentlyActive = false }
@@ -117,7 +117,7 @@ extension RaftNode {
   /// Source: Ongaro, "Consensus: Bridging Theory and Practice", §3.10.
   mutating func transferLeadership(to member: RaftID) {
     guard role == .leader else {
-      if role == .follower, let leader { send(.transferLeadership(to: member), to: leader) }
+      if role == .follower, let leader { enqueueMessage(.transferLeadership(to: member), to: leader) }
       return
     }
     guard let index = peerIndex(of: member), transferee != member else { return }
@@ -126,9 +126,9 @@ extension RaftNode {
     electionElapsedTicks = 0
     transferee = member
     if peers[index].progress.match == log.lastIndex {
-      send(.timeoutNow, to: member)
+      enqueueMessage(.timeoutNow, to: member)
     } else {
-      sendAppend(toPeerAt: index)
+      trySendAppend(toPeerAt: index)
     }
   }
 }

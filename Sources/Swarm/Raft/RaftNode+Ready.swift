@@ -46,9 +46,9 @@ extension RaftNode {
       reportedSoftState = newSoft
       if newSoft.role != .leader { isReadyToLead = false }
     }
-    outstanding = PendingReady(
+    outstanding = UnacknowledgedReadyBatch(
       ownPromises: selfAcknowledgements, lastIndex: log.lastIndex, snapshot: snapshot, committed: committed)
-    log.markAllSaved()
+    log.markAllEntriesHandedToStorage()
     messages = []
     messagesAfterPersist = []
     selfAcknowledgements = []
@@ -78,18 +78,18 @@ extension RaftNode {
     }
     if let snapshot = done.snapshot { log.markSnapshotApplied(at: snapshot.index) }
     if let last = done.committed.last { log.markApplied(upTo: max(last.index, log.applied)) }
-    campaignIfAlone(rng: &rng)
+    startElectionIfOnlyMember(rng: &rng)
   }
 
   /// Starts an election immediately if this is the only member, at the first start or after a restart.
   ///
   /// As in swarmkit, this is checked only once, after the first `RaftReady` that names any member. If a membership
   /// change is still unapplied then, no election starts until the election timeout.
-  private mutating func campaignIfAlone(rng: inout SeededRNG) {
+  private mutating func startElectionIfOnlyMember(rng: inout SeededRNG) {
     if !campaignsIfAlone || membership.members.isEmpty { return }
     campaignsIfAlone = false
     if membership.members.count == 1 && membership.members[0].id == id {
-      campaignIfAllowed(isLeadershipTransfer: false, rng: &rng)
+      startElectionIfAllowed(isLeadershipTransfer: false, rng: &rng)
     }
   }
 
@@ -115,11 +115,11 @@ extension RaftNode {
       precondition(!peers.isEmpty, "the last voter \(change.member) was removed")
     }
     if role != .leader || peerIndex(of: id) == nil { return }
-    if advanceCommitIndex() {
+    if advanceCommitIndexIfPossible() {
       // A smaller cluster needs fewer copies.
       broadcastAppend()
     } else {
-      for index in peers.indices where peers[index].id != id { sendAppend(toPeerAt: index, evenIfEmpty: false) }
+      for index in peers.indices where peers[index].id != id { trySendAppend(toPeerAt: index, evenIfEmpty: false) }
     }
     if let member = transferee, peerIndex(of: member) == nil { transferee = nil }
   }
@@ -144,8 +144,8 @@ extension RaftNode {
   ///
   /// Returns false, and does nothing, if a newer snapshot has arrived from the leader meanwhile.
   @discardableResult
-  public mutating func compact(to snapshot: RaftSnapshot<Payload>) -> Bool {
-    log.compact(to: snapshot, keepingEntries: config.keptEntries)
+  public mutating func compactLogIfSnapshotIsNewer(to snapshot: RaftSnapshot<Payload>) -> Bool {
+    log.compactIfSnapshotIsNewer(to: snapshot, keepingEntries: config.keptEntries)
   }
 }
 

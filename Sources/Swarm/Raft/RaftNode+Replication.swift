@@ -12,7 +12,7 @@ extension RaftNode {
   mutating func appendEntry(kind: RaftEntryKind, payload: Shared<Payload>?, size: Int) -> UInt64 {
     let entry = RaftEntry(term: term, index: log.lastIndex + 1, kind: kind, size: size, payload: payload)
     log.append(CollectionOfOne(entry))
-    selfAcknowledgements.append(SelfAcknowledgement(term: term, index: entry.index))
+    selfAcknowledgements.append(OwnVoteOrAppendAck(term: term, index: entry.index))
     return entry.index
   }
 
@@ -45,36 +45,36 @@ extension RaftNode {
   // MARK: Sending
 
   mutating func broadcastAppend() {
-    for index in peers.indices where peers[index].id != id { sendAppend(toPeerAt: index) }
+    for index in peers.indices where peers[index].id != id { trySendAppend(toPeerAt: index) }
   }
 
   mutating func sendHeartbeat(toPeerAt peerPosition: Int) {
     // Not beyond what the follower is known to have: it could not tell whether its entries there are the right ones.
     let commit = min(peers[peerPosition].progress.match, log.committed)
-    send(.heartbeat(commit: commit), to: peers[peerPosition].id)
+    enqueueMessage(.heartbeat(commit: commit), to: peers[peerPosition].id)
     peers[peerPosition].progress.sentCommit = commit
   }
 
   /// Sends a follower its missing entries, or a snapshot if they were compacted. If `evenIfEmpty` is true, an append
   /// without entries is sent to carry the commit index. Returns whether anything was sent.
   @discardableResult
-  mutating func sendAppend(toPeerAt peerPosition: Int, evenIfEmpty: Bool = true) -> Bool {
+  mutating func trySendAppend(toPeerAt peerPosition: Int, evenIfEmpty: Bool = true) -> Bool {
     if peers[peerPosition].progress.isPaused { return false }
     let next = peers[peerPosition].progress.next
     let previous = next - 1
-    guard let previousTerm = log.term(at: previous) else { return sendSnapshot(toPeerAt: peerPosition) }
+    guard let previousTerm = log.term(at: previous) else { return trySendSnapshot(toPeerAt: peerPosition) }
     var entries: [RaftEntry<Payload>] = []
     // With the window full only an empty append goes out: its answer frees the window if all that was in it got lost.
     let isWindowFull = peers[peerPosition].progress.inflight.count >= config.maxInflightMessages
     if !(isWindowFull && peers[peerPosition].progress.state == .replicate) {
       guard let found = log.entries(from: next, through: log.lastIndex, maxBytes: config.maxBytesPerMessage) else {
-        return sendSnapshot(toPeerAt: peerPosition)
+        return trySendSnapshot(toPeerAt: peerPosition)
       }
       entries = found
     }
     if entries.isEmpty && !evenIfEmpty { return false }
     let commit = log.committed
-    send(
+    enqueueMessage(
       .append(previousIndex: previous, previousTerm: previousTerm, entries: entries, commit: commit),
       to: peers[peerPosition].id)
     peers[peerPosition].progress.recordSentEntries(
@@ -84,13 +84,13 @@ extension RaftNode {
   }
 
   /// Sends the latest snapshot to a follower, but only if that follower has responded recently.
-  private mutating func sendSnapshot(toPeerAt peerPosition: Int) -> Bool {
+  private mutating func trySendSnapshot(toPeerAt peerPosition: Int) -> Bool {
     if !peers[peerPosition].progress.isRecentlyActive { return false }
     guard var snapshot = log.snapshot else { preconditionFailure("a log that was compacted has a snapshot") }
     // The snapshot may be older than the follower's membership, and would then not make it a voter.
     snapshot.voters = peers.map { $0.id }
-    peers[peerPosition].progress.becomeSnapshot(at: snapshot.index)
-    send(.snapshot(snapshot), to: peers[peerPosition].id)
+    peers[peerPosition].progress.switchToSnapshotMode(at: snapshot.index)
+    enqueueMessage(.snapshot(snapshot), to: peers[peerPosition].id)
     return true
   }
 
@@ -99,7 +99,7 @@ extension RaftNode {
   /// Advances the commit index to the highest entry that a majority has replicated, if that entry is from the current
   /// term (Raft §5.4.2). Returns whether the commit index advanced.
   @discardableResult
-  mutating func advanceCommitIndex() -> Bool {
+  mutating func advanceCommitIndexIfPossible() -> Bool {
     guard let agreed = RaftQuorum.committedIndex(matchIndexes: peers.lazy.map { $0.progress.match }),
       agreed > log.committed
     else {
@@ -113,30 +113,32 @@ extension RaftNode {
   mutating func handleAppendReply(matchIndex index: UInt64, from follower: RaftID) {
     guard role == .leader, let position = peerIndex(of: follower) else { return }
     peers[position].progress.isRecentlyActive = true
-    let didAdvance = peers[position].progress.recordAcknowledgement(upTo: index)
+    let didAdvance = peers[position].progress.recordAcknowledgementIfNew(upTo: index)
     let match = peers[position].progress.match
     let state = peers[position].progress.state
     // A probed follower that confirms its known match index also leaves the probe state: it was only unreachable.
     if !didAdvance && !(match == index && state == .probe) { return }
     switch state {
-    case .probe: peers[position].progress.becomeReplicate()
+    case .probe: peers[position].progress.switchToReplicateMode()
     case .snapshot:
       // The follower has caught up far enough to be served from the log again.
       if match + 1 >= log.firstIndex {
-        peers[position].progress.becomeProbe()
-        peers[position].progress.becomeReplicate()
+        peers[position].progress.switchToProbeMode()
+        peers[position].progress.switchToReplicateMode()
       }
-    case .replicate: peers[position].progress.freeInflight(upTo: index)
+    case .replicate: peers[position].progress.removeAcknowledgedAppends(upTo: index)
     }
-    if advanceCommitIndex() {
+    if advanceCommitIndexIfPossible() {
       broadcastAppend()
-    } else if follower != id && peers[position].progress.canRaiseCommit(to: log.committed) {
-      sendAppend(toPeerAt: position)
+    } else if follower != id && peers[position].progress.wouldAdvanceFollowerCommit(to: log.committed) {
+      trySendAppend(toPeerAt: position)
     }
     if follower == id { return }
     // The window may have room for several appends now.
-    while sendAppend(toPeerAt: position, evenIfEmpty: false) {}
-    if follower == transferee && peers[position].progress.match == log.lastIndex { send(.timeoutNow, to: follower) }
+    while trySendAppend(toPeerAt: position, evenIfEmpty: false) {}
+    if follower == transferee && peers[position].progress.match == log.lastIndex {
+      enqueueMessage(.timeoutNow, to: follower)
+    }
   }
 
   mutating func handleAppendRejection(
@@ -145,10 +147,10 @@ extension RaftNode {
     guard role == .leader, let position = peerIndex(of: follower) else { return }
     peers[position].progress.isRecentlyActive = true
     // Where this log's term is above the hint's, the logs cannot agree: one probe per term, not one per entry.
-    let hint = hintTerm > 0 ? log.findConflictByTerm(upTo: hintIndex, termAtMost: hintTerm).index : hintIndex
-    if !peers[position].progress.recordRejection(at: index, hint: hint) { return }
-    if peers[position].progress.state == .replicate { peers[position].progress.becomeProbe() }
-    sendAppend(toPeerAt: position)
+    let hint = hintTerm > 0 ? log.lastPossiblyMatchingEntry(upTo: hintIndex, termAtMost: hintTerm).index : hintIndex
+    if !peers[position].progress.recordRejectionUnlessStale(at: index, hint: hint) { return }
+    if peers[position].progress.state == .replicate { peers[position].progress.switchToProbeMode() }
+    trySendAppend(toPeerAt: position)
   }
 
   mutating func handleHeartbeatReply(from follower: RaftID) {
@@ -156,20 +158,20 @@ extension RaftNode {
     peers[index].progress.isRecentlyActive = true
     peers[index].progress.isFlowPaused = false
     if peers[index].progress.match < log.lastIndex || peers[index].progress.state == .probe {
-      sendAppend(toPeerAt: index)
+      trySendAppend(toPeerAt: index)
     }
   }
 
   mutating func handleUnreachableFollower(_ follower: RaftID) {
     guard role == .leader, let index = peerIndex(of: follower) else { return }
     // Of the appends sent ahead, some are most likely lost.
-    if peers[index].progress.state == .replicate { peers[index].progress.becomeProbe() }
+    if peers[index].progress.state == .replicate { peers[index].progress.switchToProbeMode() }
   }
 
   mutating func handleSnapshotSent(to follower: RaftID, succeeded: Bool) {
     guard role == .leader, let index = peerIndex(of: follower), peers[index].progress.state == .snapshot else { return }
     if !succeeded { peers[index].progress.pendingSnapshot = 0 }
-    peers[index].progress.becomeProbe()
+    peers[index].progress.switchToProbeMode()
     // The reply to the snapshot, or to the next heartbeat, resumes replication.
     peers[index].progress.isFlowPaused = true
   }
@@ -190,10 +192,10 @@ extension RaftNode {
     case .heartbeat(let commit):
       // The leader may have confused this member with another and overestimated its log; that must not trap.
       log.raiseCommitIndex(to: min(commit, log.lastIndex))
-      send(.heartbeatReply, to: message.from)
+      enqueueMessage(.heartbeatReply, to: message.from)
     case .snapshot(let snapshot):
-      let isRestored = restoreSnapshot(snapshot)
-      send(.appendReply(index: isRestored ? log.lastIndex : log.committed), to: message.from)
+      let isRestored = restoreSnapshotIfNeeded(snapshot)
+      enqueueMessage(.appendReply(index: isRestored ? log.lastIndex : log.committed), to: message.from)
     case .vote, .voteReply, .appendReply, .appendRejection, .heartbeatReply, .timeoutNow, .transferLeadership:
       preconditionFailure("not a leader's message")
     }
@@ -205,20 +207,20 @@ extension RaftNode {
   ) {
     if previousIndex < log.committed {
       // An old append. What is committed is known to agree.
-      send(.appendReply(index: log.committed), to: leader)
+      enqueueMessage(.appendReply(index: log.committed), to: leader)
     } else if let agreed = log.appendIfMatching(
       previousIndex: previousIndex, previousTerm: previousTerm, entries: entries, leaderCommit: commit)
     {
-      send(.appendReply(index: agreed), to: leader)
+      enqueueMessage(.appendReply(index: agreed), to: leader)
     } else {
       // All of the leader's log before its append is of that term or earlier: later terms here cannot match.
-      let hint = log.findConflictByTerm(upTo: min(previousIndex, log.lastIndex), termAtMost: previousTerm)
-      send(.appendRejection(index: previousIndex, hintIndex: hint.index, hintTerm: hint.term), to: leader)
+      let hint = log.lastPossiblyMatchingEntry(upTo: min(previousIndex, log.lastIndex), termAtMost: previousTerm)
+      enqueueMessage(.appendRejection(index: previousIndex, hintIndex: hint.index, hintTerm: hint.term), to: leader)
     }
   }
 
   /// Replaces the log with the leader's snapshot, unless the log already covers it. Returns whether it was replaced.
-  private mutating func restoreSnapshot(_ snapshot: RaftSnapshot<Payload>) -> Bool {
+  private mutating func restoreSnapshotIfNeeded(_ snapshot: RaftSnapshot<Payload>) -> Bool {
     if snapshot.index <= log.committed || !snapshot.voters.contains(id) { return false }
     if log.hasEntry(at: snapshot.index, term: snapshot.term) {
       log.raiseCommitIndex(to: snapshot.index)

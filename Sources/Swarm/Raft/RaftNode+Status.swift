@@ -42,7 +42,7 @@ extension RaftNode {
   /// Decides whether an incoming Raft message is processed, silently dropped, or rejected with a reply.
   ///
   /// Source: moby/swarmkit `manager/state/raft/raft.go` (`ProcessRaftMessage`).
-  public func disposition(of message: RaftMessage<Payload>) -> RaftMessageDisposition {
+  public func handlingDecision(for message: RaftMessage<Payload>) -> RaftMessageHandlingDecision {
     if membership.isRemoved(message.from) { return .senderIsRemoved }
     if message.to != id { return .misaddressed }
     if case .vote = message.kind { return membership[message.from] == nil ? .unknownCandidate : .checkCandidateFirst }
@@ -65,7 +65,7 @@ public struct RaftStatus: Hashable, Sendable {
 }
 
 /// How the caller of a `RaftNode` must handle an incoming Raft message.
-public enum RaftMessageDisposition: Hashable, Sendable {
+public enum RaftMessageHandlingDecision: Hashable, Sendable {
   /// Pass the message to `RaftNode.step`.
   case step
   /// Reply that the sender was removed, which makes the sender stop permanently.

@@ -61,10 +61,10 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   /// Votes and acknowledgements for other members, which may be sent only after the state is persisted.
   var messagesAfterPersist: [RaftMessage<Payload>] = []
   /// This member's votes and acknowledgements for itself, which count only after the state is persisted.
-  var selfAcknowledgements: [SelfAcknowledgement] = []
+  var selfAcknowledgements: [OwnVoteOrAppendAck] = []
   var savedHardState = RaftHardState()
   var reportedSoftState = RaftSoftState(role: .follower, leader: nil)
-  var outstanding: PendingReady?
+  var outstanding: UnacknowledgedReadyBatch?
   /// Whether this member is the leader and has applied its whole log, so that proposals may be made.
   var isReadyToLead = false
 
@@ -73,7 +73,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     var progress: RaftProgress
   }
 
-  struct SelfAcknowledgement: Sendable {
+  struct OwnVoteOrAppendAck: Sendable {
     let term: UInt64
     /// The index of the last log entry that this member acknowledges, or nil if this value represents a vote.
     let index: UInt64?
@@ -81,8 +81,8 @@ public struct RaftNode<Payload: Sendable>: Sendable {
 
   /// The parts of a `RaftReady` that the node remembers after the caller has taken it, until the caller calls
   /// `advance`.
-  struct PendingReady: Sendable {
-    let ownPromises: [SelfAcknowledgement]
+  struct UnacknowledgedReadyBatch: Sendable {
+    let ownPromises: [OwnVoteOrAppendAck]
     let lastIndex: UInt64
     let snapshot: RaftSnapshot<Payload>?
     let committed: [RaftEntry<Payload>]
@@ -172,7 +172,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     case .proposeChange(let change, let payload, let size):
       return proposeMembershipChange(change, payload: payload, size: size)
     case .transferLeadership(let member): transferLeadership(to: member)
-    case .campaign: campaignIfAllowed(isLeadershipTransfer: false, rng: &rng)
+    case .campaign: startElectionIfAllowed(isLeadershipTransfer: false, rng: &rng)
     case .unreachable(let member): handleUnreachableFollower(member)
     case .snapshotSent(let member, let succeeded): handleSnapshotSent(to: member, succeeded: succeeded)
     }
@@ -195,7 +195,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
       tickLeader(rng: &rng)
     } else if isPromotable && electionElapsedTicks >= electionTimeoutTicks {
       electionElapsedTicks = 0
-      campaignIfAllowed(isLeadershipTransfer: false, rng: &rng)
+      startElectionIfAllowed(isLeadershipTransfer: false, rng: &rng)
     }
   }
 
@@ -203,7 +203,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     heartbeatElapsedTicks += 1
     if electionElapsedTicks >= config.electionTicks {
       electionElapsedTicks = 0
-      checkQuorum(rng: &rng)
+      stepDownIfQuorumLost(rng: &rng)
       transferee = nil
     }
     if role == .leader && heartbeatElapsedTicks >= config.heartbeatTicks {
@@ -234,7 +234,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     case .appendRejection(let index, let hintIndex, let hintTerm):
       handleAppendRejection(rejectedIndex: index, hintIndex: hintIndex, hintTerm: hintTerm, from: message.from)
     case .heartbeatReply: handleHeartbeatReply(from: message.from)
-    case .timeoutNow: if role == .follower { campaignIfAllowed(isLeadershipTransfer: true, rng: &rng) }
+    case .timeoutNow: if role == .follower { startElectionIfAllowed(isLeadershipTransfer: true, rng: &rng) }
     case .transferLeadership(let member): transferLeadership(to: member)
     }
   }
@@ -247,7 +247,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   /// dropped.
   private mutating func replyToStaleLeader(_ message: RaftMessage<Payload>) {
     switch message.kind {
-    case .append, .heartbeat: send(.appendReply(index: 0), to: message.from)
+    case .append, .heartbeat: enqueueMessage(.appendReply(index: 0), to: message.from)
     case .vote, .voteReply, .appendReply, .appendRejection, .heartbeatReply, .snapshot, .timeoutNow,
       .transferLeadership:
       break
@@ -257,7 +257,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   // MARK: Sending
 
   /// Queues a message in the current term. Votes and acknowledgements are held until the state is persisted.
-  mutating func send(_ kind: RaftMessage<Payload>.Kind, to recipient: RaftID) {
+  mutating func enqueueMessage(_ kind: RaftMessage<Payload>.Kind, to recipient: RaftID) {
     let message = RaftMessage(from: id, to: recipient, term: term, kind: kind)
     switch kind {
     case .voteReply, .appendReply, .appendRejection: messagesAfterPersist.append(message)

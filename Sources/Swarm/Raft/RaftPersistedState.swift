@@ -60,7 +60,7 @@ public struct RaftPersistedState<Payload: Sendable>: Sendable {
   public var commit: UInt64 { max(min(hardState.commit, lastIndex), snapshot?.index ?? 0) }
 
   /// Applies a record. Returns false and changes nothing if the record cannot follow the previous records.
-  public mutating func applyRecord(_ record: RaftWALRecord<Payload>) -> Bool {
+  public mutating func tryApplyRecord(_ record: RaftWALRecord<Payload>) -> Bool {
     switch record {
     case .owner(let id): return id == owner
     case .hardState(let state): hardState = state
@@ -87,9 +87,9 @@ public struct RaftPersistedState<Payload: Sendable>: Sendable {
   }
 
   /// Applies the write-ahead log records of a `RaftReady` to this state.
-  public mutating func persist(_ records: [RaftWALRecord<Payload>]) {
+  public mutating func applyWALRecords(_ records: [RaftWALRecord<Payload>]) {
     for record in records {
-      let isKnown = applyRecord(record)
+      let isKnown = tryApplyRecord(record)
       precondition(isKnown, "a member's records follow each other")
     }
   }
@@ -180,7 +180,7 @@ extension RaftWALRecord: Archivable where Payload: Archivable {
   }
 
   private static func read(from a: inout Archive) -> RaftWALRecord {
-    func decodeField<Field: Archivable>(into placeholder: Field) -> Field {
+    func decodedField<Field: Archivable>(startingFrom placeholder: Field) -> Field {
       var field = placeholder
       a.field(&field)
       return field
@@ -192,9 +192,9 @@ extension RaftWALRecord: Archivable where Payload: Archivable {
       var owner = RaftID(1)
       a.field(&owner)
       return .owner(owner)
-    case 2: return .hardState(decodeField(into: RaftHardState()))
-    case 3: return .entry(decodeField(into: RaftEntry()))
-    case 4: return .snapshot(decodeField(into: RaftSnapshot()))
+    case 2: return .hardState(decodedField(startingFrom: RaftHardState()))
+    case 3: return .entry(decodedField(startingFrom: RaftEntry()))
+    case 4: return .snapshot(decodedField(startingFrom: RaftSnapshot()))
     case 5:
       var index: UInt64 = 0
       a.field(&index)

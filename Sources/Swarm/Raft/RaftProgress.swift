@@ -40,7 +40,7 @@ public struct RaftProgress: Hashable, Sendable {
   /// Whether sending to the follower is paused.
   public var isPaused: Bool { state == .snapshot || isFlowPaused }
 
-  private mutating func resetState(_ state: ReplicationMode) {
+  private mutating func resetForReplicationMode(_ state: ReplicationMode) {
     isFlowPaused = false
     pendingSnapshot = 0
     self.state = state
@@ -48,22 +48,22 @@ public struct RaftProgress: Hashable, Sendable {
   }
 
   /// Switches to the probe state, starting after the snapshot if one was sent, and otherwise after the match index.
-  mutating func becomeProbe() {
+  mutating func switchToProbeMode() {
     let sent = state == .snapshot ? pendingSnapshot : 0
-    resetState(.probe)
+    resetForReplicationMode(.probe)
     next = max(match, sent) + 1
     sentCommit = min(sentCommit, next - 1)
   }
 
   /// Starts pipelining appends, beginning after the match index.
-  mutating func becomeReplicate() {
-    resetState(.replicate)
+  mutating func switchToReplicateMode() {
+    resetForReplicationMode(.replicate)
     next = match + 1
   }
 
   /// Switches to the snapshot state, which pauses appends until the snapshot at this index has been delivered.
-  mutating func becomeSnapshot(at index: UInt64) {
-    resetState(.snapshot)
+  mutating func switchToSnapshotMode(at index: UInt64) {
+    resetForReplicationMode(.snapshot)
     pendingSnapshot = index
     next = index + 1
     sentCommit = index
@@ -86,10 +86,10 @@ public struct RaftProgress: Hashable, Sendable {
   }
 
   /// Returns whether sending this commit index could advance the follower's commit index.
-  func canRaiseCommit(to commit: UInt64) -> Bool { commit > sentCommit && sentCommit < next - 1 }
+  func wouldAdvanceFollowerCommit(to commit: UInt64) -> Bool { commit > sentCommit && sentCommit < next - 1 }
 
   /// Records that the follower's log matches up to `index`. Returns false if that was already known.
-  mutating func recordAcknowledgement(upTo index: UInt64) -> Bool {
+  mutating func recordAcknowledgementIfNew(upTo index: UInt64) -> Bool {
     if index <= match { return false }
     match = index
     next = max(next, index + 1)
@@ -98,13 +98,13 @@ public struct RaftProgress: Hashable, Sendable {
   }
 
   /// Removes the appends up to `index` from the in-flight window.
-  mutating func freeInflight(upTo index: UInt64) {
+  mutating func removeAcknowledgedAppends(upTo index: UInt64) {
     inflight.removeFirst(inflight.firstIndex { $0 > index } ?? inflight.count)
   }
 
   /// Lowers `next` to at most `hint + 1` after the follower rejected the append at `index`. Returns false if the
   /// rejection is stale.
-  mutating func recordRejection(at index: UInt64, hint: UInt64) -> Bool {
+  mutating func recordRejectionUnlessStale(at index: UInt64, hint: UInt64) -> Bool {
     if state == .replicate {
       if index <= match { return false }
       next = match + 1

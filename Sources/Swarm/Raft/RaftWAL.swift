@@ -86,7 +86,7 @@ public enum RaftWAL {
         throw .corrupt(offset: offset)
       }
       if case .owner(let id) = record, durable == nil { durable = RaftPersistedState(owner: id) }
-      guard durable?.applyRecord(record) == true else { throw .outOfOrder(offset: offset) }
+      guard durable?.tryApplyRecord(record) == true else { throw .outOfOrder(offset: offset) }
       offset = end
     }
     guard let durable else { throw .noOwner }

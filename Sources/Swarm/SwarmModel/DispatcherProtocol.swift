@@ -192,7 +192,7 @@ public struct TaskLogLine: Sendable {
 }
 
 /// A message from the log broker to a subscribed client.
-public enum LogReply: Sendable {
+public enum LogStreamMessage: Sendable {
   /// The next batch of log lines.
   case lines([TaskLogLine])
   /// The end of the log stream. The text lists the logs that could not be retrieved, and is empty if all were

@@ -35,7 +35,7 @@ public struct DriverSpec: Sendable, Equatable, Archivable {
 
   public mutating func archive(_ a: inout Archive) {
     a.field(&name)
-    a.optional(&options, blank: Labels()) { $0.field(&$1) }
+    a.archiveOptional(&options, blank: Labels()) { $0.field(&$1) }
   }
 }
 

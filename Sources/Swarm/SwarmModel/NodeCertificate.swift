@@ -19,7 +19,7 @@ public struct NodeTLSInfo: Sendable, Equatable, Archivable {
   }
 
   /// Returns whether the node's certificate was issued by the given root CA.
-  public func isIssued(by authority: RootCA) -> Bool {
+  public func isCertificateIssued(by authority: RootCA) -> Bool {
     issuerSubject == authority.subject && issuerPublicKey == authority.publicKey
   }
 

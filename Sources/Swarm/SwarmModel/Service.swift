@@ -145,7 +145,7 @@ public struct Service: StoreObject {
     a.field(&meta)
     a.field(&spec)
     a.field(&specVersion)
-    a.optional(&previousSpec, blank: Shared(ServiceSpec())) { $0.field(&$1) }
+    a.archiveOptional(&previousSpec, blank: Shared(ServiceSpec())) { $0.field(&$1) }
     a.field(&previousSpecVersion)
     a.field(&endpoint)
     a.field(&updateStatus)

@@ -132,7 +132,7 @@ public struct TaskTemplateContext: Sendable {
     return .record(
       type,
       [
-        .record(Self.service, [.string(serviceID), .string(serviceName), .strings(serviceLabels)]),
+        .record(Self.service, [.string(serviceID), .string(serviceName), .goStringMap(serviceLabels)]),
         .record(Self.node, [.string(nodeID), .string(hostname), platform]),
         .record(Self.task, [.string(taskID), .string(taskName), .string(slot)]),
       ])

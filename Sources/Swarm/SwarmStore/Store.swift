@@ -26,8 +26,8 @@ public struct Store: Sendable {
   /// Cluster volumes by ID.
   public private(set) var volumes = SortedMap<VolumeID, Shared<ClusterVolume>>()
 
-  private var tasksByService = SortedMap<IndexKey<ServiceID, TaskID>, Shared<SwarmTask>>()
-  private var tasksByNode = SortedMap<IndexKey<NodeID, TaskID>, Shared<SwarmTask>>()
+  private var tasksByService = SortedMap<SecondaryIndexKey<ServiceID, TaskID>, Shared<SwarmTask>>()
+  private var tasksByNode = SortedMap<SecondaryIndexKey<NodeID, TaskID>, Shared<SwarmTask>>()
   private var serviceNames = SortedMap<String, ServiceID>()
   private var networkNames = SortedMap<String, NetworkID>()
   private var secretNames = SortedMap<String, SecretID>()
@@ -39,12 +39,12 @@ public struct Store: Sendable {
 
   /// Tasks of a service, ascending by ID.
   public func tasks(of service: ServiceID) -> [Shared<SwarmTask>] {
-    scanIndex(tasksByService, from: IndexKey(service, TaskID(raw: 0))) { $0.major == service }
+    scanIndex(tasksByService, from: SecondaryIndexKey(service, TaskID(raw: 0))) { $0.major == service }
   }
 
   /// Tasks on a node, ascending by ID.
   public func tasks(on node: NodeID) -> [Shared<SwarmTask>] {
-    scanIndex(tasksByNode, from: IndexKey(node, TaskID(raw: 0))) { $0.major == node }
+    scanIndex(tasksByNode, from: SecondaryIndexKey(node, TaskID(raw: 0))) { $0.major == node }
   }
 
   /// Returns the service with this name, ignoring case.
@@ -152,17 +152,17 @@ public struct Store: Sendable {
     let old = tasks.replaceValue(forKey: task.id, with: new)
     // Most writes change neither service nor node: replacing the entry spares the index two shifts.
     if let service = old?.value.serviceID, service != task.serviceID {
-      tasksByService[IndexKey(service, task.id)] = nil
+      tasksByService[SecondaryIndexKey(service, task.id)] = nil
     }
-    if let node = old?.value.nodeID, node != task.nodeID { tasksByNode[IndexKey(node, task.id)] = nil }
-    if let service = task.serviceID { tasksByService[IndexKey(service, task.id)] = new }
-    if let node = task.nodeID { tasksByNode[IndexKey(node, task.id)] = new }
+    if let node = old?.value.nodeID, node != task.nodeID { tasksByNode[SecondaryIndexKey(node, task.id)] = nil }
+    if let service = task.serviceID { tasksByService[SecondaryIndexKey(service, task.id)] = new }
+    if let node = task.nodeID { tasksByNode[SecondaryIndexKey(node, task.id)] = new }
     return .task(old: old, new: new)
   }
 
   private mutating func removeFromIndexes(_ task: SwarmTask) {
-    if let service = task.serviceID { tasksByService[IndexKey(service, task.id)] = nil }
-    if let node = task.nodeID { tasksByNode[IndexKey(node, task.id)] = nil }
+    if let service = task.serviceID { tasksByService[SecondaryIndexKey(service, task.id)] = nil }
+    if let node = task.nodeID { tasksByNode[SecondaryIndexKey(node, task.id)] = nil }
   }
 
   private func scanIndex<Key: Comparable, Value>(
@@ -178,7 +178,7 @@ public struct Store: Sendable {
 }
 
 /// A secondary index key: the indexed value, followed by the object's ID.
-struct IndexKey<Major: Comparable & Sendable, Minor: Comparable & Sendable>: Comparable, Sendable {
+struct SecondaryIndexKey<Major: Comparable & Sendable, Minor: Comparable & Sendable>: Comparable, Sendable {
   let major: Major
   let minor: Minor
 
@@ -187,7 +187,7 @@ struct IndexKey<Major: Comparable & Sendable, Minor: Comparable & Sendable>: Com
     self.minor = minor
   }
 
-  static func < (a: IndexKey, b: IndexKey) -> Bool {
+  static func < (a: SecondaryIndexKey, b: SecondaryIndexKey) -> Bool {
     a.major != b.major ? a.major < b.major : a.minor < b.minor
   }
 }

@@ -65,7 +65,9 @@ public enum StoreChange: Sendable, Archivable {
   }
 
   private static func decodeChange(tag kind: UInt64, from a: inout Archive) -> StoreChange {
-    func decodePut<T: Archivable>(into placeholder: T, makeChange: (Shared<T>) -> StoreChange) -> StoreChange {
+    func decodePutChange<T: Archivable>(startingFrom placeholder: T, makeChange: (Shared<T>) -> StoreChange)
+      -> StoreChange
+    {
       var object = placeholder
       a.field(&object)
       return makeChange(Shared(object))
@@ -76,20 +78,20 @@ public enum StoreChange: Sendable, Archivable {
       return makeChange(id)
     }
     switch kind {
-    case 0: return decodePut(into: Cluster(), makeChange: StoreChange.putCluster)
-    case 1: return decodePut(into: Node(), makeChange: StoreChange.putNode)
+    case 0: return decodePutChange(startingFrom: Cluster(), makeChange: StoreChange.putCluster)
+    case 1: return decodePutChange(startingFrom: Node(), makeChange: StoreChange.putNode)
     case 2: return decodeRemoval(makeChange: StoreChange.removeNode)
-    case 3: return decodePut(into: Service(), makeChange: StoreChange.putService)
+    case 3: return decodePutChange(startingFrom: Service(), makeChange: StoreChange.putService)
     case 4: return decodeRemoval(makeChange: StoreChange.removeService)
-    case 5: return decodePut(into: SwarmTask(), makeChange: StoreChange.putTask)
+    case 5: return decodePutChange(startingFrom: SwarmTask(), makeChange: StoreChange.putTask)
     case 6: return decodeRemoval(makeChange: StoreChange.removeTask)
-    case 7: return decodePut(into: Network(), makeChange: StoreChange.putNetwork)
+    case 7: return decodePutChange(startingFrom: Network(), makeChange: StoreChange.putNetwork)
     case 8: return decodeRemoval(makeChange: StoreChange.removeNetwork)
-    case 9: return decodePut(into: Secret(), makeChange: StoreChange.putSecret)
+    case 9: return decodePutChange(startingFrom: Secret(), makeChange: StoreChange.putSecret)
     case 10: return decodeRemoval(makeChange: StoreChange.removeSecret)
-    case 11: return decodePut(into: Config(), makeChange: StoreChange.putConfig)
+    case 11: return decodePutChange(startingFrom: Config(), makeChange: StoreChange.putConfig)
     case 12: return decodeRemoval(makeChange: StoreChange.removeConfig)
-    case 13: return decodePut(into: ClusterVolume(), makeChange: StoreChange.putVolume)
+    case 13: return decodePutChange(startingFrom: ClusterVolume(), makeChange: StoreChange.putVolume)
     case 14: return decodeRemoval(makeChange: StoreChange.removeVolume)
     default:
       a.markCorrupt()

@@ -35,36 +35,36 @@ public struct Transaction: Sendable {
 
   /// Writes the cluster object.
   public mutating func put(_ cluster: Cluster) {
-    recordChange(.putCluster(withUpdatedMeta(cluster, isNew: store.cluster == nil)))
+    recordChange(.putCluster(withUpdatedVersionAndTimestamps(cluster, isNew: store.cluster == nil)))
   }
   /// Creates or updates a node.
   public mutating func put(_ node: Node) {
-    recordChange(.putNode(withUpdatedMeta(node, isNew: !store.nodes.contains(node.id))))
+    recordChange(.putNode(withUpdatedVersionAndTimestamps(node, isNew: !store.nodes.contains(node.id))))
   }
   /// Creates or updates a service.
   public mutating func put(_ service: Service) {
-    recordChange(.putService(withUpdatedMeta(service, isNew: !store.services.contains(service.id))))
+    recordChange(.putService(withUpdatedVersionAndTimestamps(service, isNew: !store.services.contains(service.id))))
   }
   /// Creates or updates a network.
   public mutating func put(_ network: Network) {
-    recordChange(.putNetwork(withUpdatedMeta(network, isNew: !store.networks.contains(network.id))))
+    recordChange(.putNetwork(withUpdatedVersionAndTimestamps(network, isNew: !store.networks.contains(network.id))))
   }
   /// Creates or updates a secret.
   public mutating func put(_ secret: Secret) {
-    recordChange(.putSecret(withUpdatedMeta(secret, isNew: !store.secrets.contains(secret.id))))
+    recordChange(.putSecret(withUpdatedVersionAndTimestamps(secret, isNew: !store.secrets.contains(secret.id))))
   }
   /// Creates or updates a config.
   public mutating func put(_ config: Config) {
-    recordChange(.putConfig(withUpdatedMeta(config, isNew: !store.configs.contains(config.id))))
+    recordChange(.putConfig(withUpdatedVersionAndTimestamps(config, isNew: !store.configs.contains(config.id))))
   }
   /// Creates or updates a cluster volume.
   public mutating func put(_ volume: ClusterVolume) {
-    recordChange(.putVolume(withUpdatedMeta(volume, isNew: !store.volumes.contains(volume.id))))
+    recordChange(.putVolume(withUpdatedVersionAndTimestamps(volume, isNew: !store.volumes.contains(volume.id))))
   }
 
-  /// Creates or updates a task on behalf of a component. If the component lacks the permission (`TaskPermissions`), the
+  /// Creates or updates a task on behalf of a component. If the component lacks the permission (`TaskWritePermissions`), the
   /// write is skipped and recorded in `refused`.
-  public mutating func put(_ task: SwarmTask, by writer: TaskWriter) {
+  public mutating func put(_ task: SwarmTask, by writer: TaskWritingComponent) {
     let old = store.tasks[task.id]
     let objection =
       old.map { writer.permissions.denialReason(forChanging: $0.value, to: task) }
@@ -72,7 +72,7 @@ public struct Transaction: Sendable {
     if let objection {
       refused.append(RejectedTaskWrite(writer, task.id, objection))
     } else {
-      recordChange(.putTask(withUpdatedMeta(task, isNew: old == nil)))
+      recordChange(.putTask(withUpdatedVersionAndTimestamps(task, isNew: old == nil)))
     }
   }
 
@@ -81,7 +81,7 @@ public struct Transaction: Sendable {
   /// Removes a service.
   public mutating func remove(_ id: ServiceID) { recordChange(.removeService(id)) }
   /// Removes a task on behalf of a component, which needs the permission. Does nothing if the task does not exist.
-  public mutating func remove(_ id: TaskID, by writer: TaskWriter) {
+  public mutating func remove(_ id: TaskID, by writer: TaskWritingComponent) {
     guard let task = store.tasks[id]?.value else { return }
     let objection = writer.permissions.denialReason(
       forDeleting: task, serviceExists: task.serviceID.map { store.services.contains($0) } ?? true,
@@ -102,7 +102,7 @@ public struct Transaction: Sendable {
   public mutating func remove(_ id: VolumeID) { recordChange(.removeVolume(id)) }
 
   /// Reads, modifies and writes a task. Does nothing if the task does not exist.
-  public mutating func update(_ id: TaskID, by writer: TaskWriter, _ change: (inout SwarmTask) -> Void) {
+  public mutating func update(_ id: TaskID, by writer: TaskWritingComponent, _ change: (inout SwarmTask) -> Void) {
     guard var task = store.tasks[id]?.value else { return }
     change(&task)
     put(task, by: writer)
@@ -112,7 +112,7 @@ public struct Transaction: Sendable {
     if store.apply(change) != nil { changes.append(change) }
   }
 
-  private func withUpdatedMeta<T: StoreObject>(_ object: consuming T, isNew: Bool) -> Shared<T> {
+  private func withUpdatedVersionAndTimestamps<T: StoreObject>(_ object: consuming T, isNew: Bool) -> Shared<T> {
     object.meta.version = version
     if isNew { object.meta.createdAt = now }
     object.meta.updatedAt = now

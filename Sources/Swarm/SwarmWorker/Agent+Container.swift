@@ -128,7 +128,7 @@ extension Agent {
   ///
   /// Source: moby/moby `daemon/container_operations_unix.go` (`setupSecretDir`), `daemon/cluster/convert/container.go`,
   /// `daemon/cluster/executor/container/executor.go` (`Controller`); moby/swarmkit `template/getter.go`, `expand.go`.
-  func secretAndConfigFiles(for task: SwarmTask) throws(TemplateError) -> [InjectedFile] {
+  func secretAndConfigFiles(for task: SwarmTask) throws(TemplateError) -> [SecretOrConfigFile] {
     guard let spec = task.spec.container else { return [] }
     func notFoundError(objectKind kind: String, id: String) -> TemplateError {
       TemplateError(message: "unable to get \(kind) from \(kind) store: \(kind) \(id) not found")
@@ -166,19 +166,19 @@ extension Agent {
         throw TemplateError(message: "\(prefix): \(error.message)")
       }
     }
-    var files: [InjectedFile] = []
+    var files: [SecretOrConfigFile] = []
     for (target, secret) in secrets {
       let bytes = try expandIfTemplated(
         secret.data, templateDriver: secret.templating, objectKind: "secret", id: secret.id.description)
       // A secret is one file however often it is mounted, so the last reference sets its owner and mode.
       let last = secrets.last { $0.object.id == secret.id }?.target ?? target
-      files.append(try InjectedFile(target: target, in: "/run/secrets/", contents: bytes, ownerAndModeFrom: last))
+      files.append(try SecretOrConfigFile(target: target, in: "/run/secrets/", contents: bytes, ownerAndModeFrom: last))
     }
     for (target, config) in configs {
       let bytes = try expandIfTemplated(
         config.data, templateDriver: config.templating, objectKind: "config", id: config.id.description)
       let last = configs.last { $0.object.id == config.id }?.target ?? target
-      files.append(try InjectedFile(target: target, in: "/", contents: bytes, ownerAndModeFrom: last))
+      files.append(try SecretOrConfigFile(target: target, in: "/", contents: bytes, ownerAndModeFrom: last))
     }
     return files
   }
@@ -221,7 +221,7 @@ extension Agent {
   }
 }
 
-extension InjectedFile {
+extension SecretOrConfigFile {
   /// Creates the file that holds a secret or config in a container. A relative target path is resolved below `folder`,
   /// and the file's owner and mode are taken from `permissionsTarget`.
   init(
@@ -241,7 +241,7 @@ extension InjectedFile {
   }
 }
 
-extension NetworkRecord {
+extension EngineNetworkState {
   /// Converts a swarm network into the engine's network record.
   public init(_ network: Network) {
     self.init(

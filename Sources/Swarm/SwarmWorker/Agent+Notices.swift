@@ -8,7 +8,7 @@ import SwarmModel
 extension Agent {
   /// Handles the notifications that the engine produced during a call from this agent, and forwards them to the node.
   mutating func dispatchEngineNotices(
-    _ notices: inout Outbox<EngineNotice>, at now: Instant, engine: inout Engine,
+    _ notices: inout Outbox<EngineClientNotification>, at now: Instant, engine: inout Engine,
     into out: inout Outbox<AgentAction>
   ) {
     for notice in notices.drain() {
@@ -18,18 +18,18 @@ extension Agent {
   }
 
   mutating func applyEngineNotice(
-    _ notice: EngineNotice, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+    _ notice: EngineClientNotification, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     switch notice {
     case .pulled(let pull, let error):
       guard let id = byPull.removeValue(pull) else { return }
       if let error { out.post(.log(LoggedError("pulling image failed", cause: error.message))) }
       createContainer(for: id, at: now, engine: &engine, into: &out)
-      advanceTask(id, at: now, engine: &engine, into: &out)
+      runTaskLifecycleSteps(id, at: now, engine: &engine, into: &out)
     case .started(let container):
       guard let id = byContainer[container], tasks[id]?.work == .starting else { return }
       handleContainerStarted(for: id, at: now, engine: &engine, into: &out)
-      advanceTask(id, at: now, engine: &engine, into: &out)
+      runTaskLifecycleSteps(id, at: now, engine: &engine, into: &out)
     case .startFailed(let container, let error):
       guard let id = byContainer[container], tasks[id]?.work == .starting else { return }
       tasks.update(id) { $0.work = .idle }
@@ -59,7 +59,7 @@ extension Agent {
     switch (runner.work, health) {
     case (.starting, .healthy):
       handleContainerStarted(for: id, at: now, engine: &engine, into: &out)
-      advanceTask(id, at: now, engine: &engine, into: &out)
+      runTaskLifecycleSteps(id, at: now, engine: &engine, into: &out)
     case (.starting, .unhealthy), (.running, .unhealthy):
       drainAndStopContainer(of: id, isUnhealthy: true, at: now, engine: &engine, into: &out)
     default: break
@@ -79,6 +79,6 @@ extension Agent {
       handleContainerStopped(for: id, exitCode: code, isUnhealthy: isUnhealthy, at: now, engine: engine, into: &out)
     case .idle, .awaitingNetworks, .pulling, .retrying, nil: return
     }
-    advanceTask(id, at: now, engine: &engine, into: &out)
+    runTaskLifecycleSteps(id, at: now, engine: &engine, into: &out)
   }
 }

@@ -75,10 +75,10 @@ extension Agent {
       return failTask(id, error: error.message, at: now, engine: engine, into: &out)
     }
     if let error = spec.credentialSpecError { return failTask(id, error: error, at: now, engine: engine, into: &out) }
-    var notices = Outbox<EngineNotice>()
+    var notices = Outbox<EngineClientNotification>()
     do throws(EngineError) {
       for attachment in task.networks where !attachment.network.value.isPredefined {
-        try engine.addSwarmNetwork(NetworkRecord(attachment.network.value), at: now, into: &notices)
+        try engine.addSwarmNetwork(EngineNetworkState(attachment.network.value), at: now, into: &notices)
       }
       let container = try engine.createContainer(
         makeEngineContainerSpec(for: task, expandedSpec: spec), at: now, into: &notices)
@@ -112,9 +112,9 @@ extension Agent {
       if !isUsed { engine.removeSwarmNetwork(record.id) }
     }
     for attachment in node.attachments where attachment.network.value.spec.isIngress {
-      var notices = Outbox<EngineNotice>()
+      var notices = Outbox<EngineClientNotification>()
       // An overlapping subnet leaves the node without the routing mesh, as in Docker.
-      try? engine.addSwarmNetwork(NetworkRecord(attachment.network.value), at: now, into: &notices)
+      try? engine.addSwarmNetwork(EngineNetworkState(attachment.network.value), at: now, into: &notices)
       engine.ensureGatewayBridge(at: now, into: &notices)
       dispatchEngineNotices(&notices, at: now, engine: &engine, into: &out)
     }

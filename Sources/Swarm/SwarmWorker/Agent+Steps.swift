@@ -9,7 +9,7 @@ import Workloads
 /// Source: moby/moby `daemon/cluster/executor/container/controller.go`, `adapter.go`.
 extension Agent {
   /// Advances a task through its lifecycle until a step has to wait or no step is left.
-  mutating func advanceTask(
+  mutating func runTaskLifecycleSteps(
     _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     while let runner = tasks[id], runner.work == .idle {
@@ -103,7 +103,7 @@ extension Agent {
       }
     }
     tasks.update(id) { $0.work = .starting }
-    var notices = Outbox<EngineNotice>()
+    var notices = Outbox<EngineClientNotification>()
     do throws(EngineError) {
       try engine.startContainer(.id(container), at: now, into: &notices)
     } catch {
@@ -200,7 +200,7 @@ extension Agent {
   ) {
     guard let runner = tasks[id], let container = runner.container else { return }
     tasks.update(id) { $0.work = .stopping(isUnhealthy: isUnhealthy) }
-    var notices = Outbox<EngineNotice>()
+    var notices = Outbox<EngineClientNotification>()
     do throws(EngineError) {
       try engine.stopContainer(
         .id(container), timeout: runner.task.value.spec.container?.stopGracePeriod, at: now, into: &notices)
@@ -248,7 +248,7 @@ extension Agent {
     guard let runner = tasks.removeValue(id) else { return }
     deadlines.cancel(id)
     networkWaits[id] = nil
-    var notices = Outbox<EngineNotice>()
+    var notices = Outbox<EngineClientNotification>()
     // A rejected task has no container, but may still have created networks on this node.
     if let container = runner.container {
       byContainer[container] = nil
@@ -262,7 +262,7 @@ extension Agent {
   private mutating func releaseNetworks(
     of task: SwarmTask, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
-    var notices = Outbox<EngineNotice>()
+    var notices = Outbox<EngineClientNotification>()
     for attachment in task.networks {
       engine.releaseSwarmNetwork(EngineNetworkID(attachment.network.value.id), at: now, into: &notices)
     }

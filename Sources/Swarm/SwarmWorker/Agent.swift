@@ -18,7 +18,7 @@ public struct Agent: Sendable {
 
   var tasks = SortedMap<TaskID, TaskRunner>()
   var byContainer = SortedMap<ContainerID, TaskID>()
-  var byPull = SortedMap<PullID, TaskID>()
+  var byPull = SortedMap<ImagePullID, TaskID>()
   var deadlines = DeadlineHeap<TaskID>()
   var secrets = SortedMap<SecretID, Shared<Secret>>()
   var configs = SortedMap<ConfigID, Shared<Config>>()
@@ -68,7 +68,7 @@ public struct Agent: Sendable {
   public var attachments: [NetworkAttachment] { nodeObject?.value.attachments ?? [] }
 
   /// Returns a description of a task's state and current work for reports, or nil for an unknown task.
-  public func summary(of task: TaskID) -> String? {
+  public func taskStateDescription(of task: TaskID) -> String? {
     tasks[task].map {
       "\($0.status.state.apiName), desired \($0.desired.apiName), \($0.work), session \(session.isActive)"
     }
@@ -89,27 +89,27 @@ public struct Agent: Sendable {
   ) {
     compactTaskRecords(into: &out)
     for (id, runner) in tasks {
-      withSession(into: &out) { $0.enqueueStatus(of: id, status: runner.status, at: now, into: &$1) }
+      updateSessionAndForwardActions(into: &out) { $0.enqueueStatus(of: id, status: runner.status, at: now, into: &$1) }
     }
-    for id in tasks.keys { advanceTask(id, at: now, engine: &engine, into: &out) }
-    withSession(into: &out) { $0.start(at: now, into: &$1) }
+    for id in tasks.keys { runTaskLifecycleSteps(id, at: now, engine: &engine, into: &out) }
+    updateSessionAndForwardActions(into: &out) { $0.start(at: now, into: &$1) }
   }
 
   /// Updates the node's description, which restarts the session if it has changed.
   public mutating func updateDescription(
     _ description: NodeDescription, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentAction>
   ) {
-    withSession(into: &out) { $0.updateDescription(description, at: now, rng: &rng, into: &$1) }
+    updateSessionAndForwardActions(into: &out) { $0.updateDescription(description, at: now, rng: &rng, into: &$1) }
   }
 
   /// Registers with the dispatcher once the connection to a manager is established.
   public mutating func handleConnected(at now: Instant, into out: inout Outbox<AgentAction>) {
-    withSession(into: &out) { $0.handleConnected(at: now, into: &$1) }
+    updateSessionAndForwardActions(into: &out) { $0.handleConnected(at: now, into: &$1) }
   }
 
   /// Backs off and reconnects after the connection to a manager failed or broke.
   public mutating func handleDisconnected(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentAction>) {
-    withSession(into: &out) { $0.handleDisconnected(at: now, rng: &rng, into: &$1) }
+    updateSessionAndForwardActions(into: &out) { $0.handleDisconnected(at: now, rng: &rng, into: &$1) }
   }
 
   /// Passes a dispatcher's reply to the session. The caller passes any resulting actions to `performSessionActions`.
@@ -148,7 +148,7 @@ public struct Agent: Sendable {
 
   /// Advances the affected task after an engine notification, such as a finished pull or an exited container.
   public mutating func handleEngineNotice(
-    _ notice: EngineNotice, at now: Instant, engine: inout Engine, rng: inout SeededRNG,
+    _ notice: EngineClientNotification, at now: Instant, engine: inout Engine, rng: inout SeededRNG,
     into out: inout Outbox<AgentAction>
   ) {
     applyEngineNotice(notice, at: now, engine: &engine, into: &out)
@@ -157,7 +157,9 @@ public struct Agent: Sendable {
   private mutating func publishLogLines(
     _ lines: [TaskLogLine], isDone: Bool, for subscription: UInt64, into out: inout Outbox<AgentAction>
   ) {
-    withSession(into: &out) { $0.publishLogLines(lines, isDone: isDone, for: subscription, into: &$1) }
+    updateSessionAndForwardActions(into: &out) {
+      $0.publishLogLines(lines, isDone: isDone, for: subscription, into: &$1)
+    }
   }
 
   /// Publishes a container's new log lines to the subscriptions that follow it.
@@ -190,7 +192,7 @@ public struct Agent: Sendable {
       if case .leavingNetworks(_, let isUnhealthy)? = tasks[id]?.work {
         stopContainer(of: id, isUnhealthy: isUnhealthy, at: now, engine: &engine, into: &out)
       }
-      advanceTask(id, at: now, engine: &engine, into: &out)
+      runTaskLifecycleSteps(id, at: now, engine: &engine, into: &out)
     }
   }
 
@@ -198,11 +200,11 @@ public struct Agent: Sendable {
   public mutating func handleSessionDeadline(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentAction>)
   {
     if let due = session.nextDeadline, due <= now {
-      withSession(into: &out) { $0.handleDeadline(at: now, rng: &rng, into: &$1) }
+      updateSessionAndForwardActions(into: &out) { $0.handleDeadline(at: now, rng: &rng, into: &$1) }
     }
   }
 
-  private mutating func withSession(
+  private mutating func updateSessionAndForwardActions(
     into out: inout Outbox<AgentAction>, _ body: (inout AgentSession, inout Outbox<AgentSession.Action>) -> Void
   ) {
     var actions = Outbox<AgentSession.Action>()
@@ -254,8 +256,10 @@ public struct Agent: Sendable {
     guard let known = tasks[id] else {
       tasks[id] = TaskRunner(task, status: task.value.status)
       persistTask(id, into: &out)
-      withSession(into: &out) { $0.enqueueStatus(of: id, status: task.value.status, at: now, into: &$1) }
-      advanceTask(id, at: now, engine: &engine, into: &out)
+      updateSessionAndForwardActions(into: &out) {
+        $0.enqueueStatus(of: id, status: task.value.status, at: now, into: &$1)
+      }
+      runTaskLifecycleSteps(id, at: now, engine: &engine, into: &out)
       return
     }
     // A desired state lower than the current one is stale.
@@ -264,8 +268,8 @@ public struct Agent: Sendable {
     tasks.update(id) { $0.task = task }
     if hasRisen {
       persistTask(id, into: &out)
-      cancelCurrentStep(id, at: now, engine: &engine, into: &out)
-      advanceTask(id, at: now, engine: &engine, into: &out)
+      cancelCurrentLifecycleStep(id, at: now, engine: &engine, into: &out)
+      runTaskLifecycleSteps(id, at: now, engine: &engine, into: &out)
     }
   }
 
@@ -279,12 +283,12 @@ public struct Agent: Sendable {
     gone.id = id
     gone.isRemoved = true
     appendTaskRecord(gone, into: &out)
-    cancelCurrentStep(id, at: now, engine: &engine, into: &out)
-    advanceTask(id, at: now, engine: &engine, into: &out)
+    cancelCurrentLifecycleStep(id, at: now, engine: &engine, into: &out)
+    runTaskLifecycleSteps(id, at: now, engine: &engine, into: &out)
   }
 
   /// Interrupts a task's current step after its desired state changed. A container that is stopping continues to stop.
-  private mutating func cancelCurrentStep(
+  private mutating func cancelCurrentLifecycleStep(
     _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
   ) {
     guard let runner = tasks[id] else { return }
@@ -300,7 +304,7 @@ public struct Agent: Sendable {
       if engine.config.behavesAsInFormat1 { return tasks.update(id) { $0.work = .idle } ?? () }
       tasks.update(id) { $0.work = .retrying }
       deadlines.set(id, to: now + Agent.retryDelay)
-      if !runner.isRemoved { reportInterruptedWait(id, at: now, into: &out) }
+      if !runner.isRemoved { reportInterruptedContainerWait(id, at: now, into: &out) }
     case .awaitingNetworks, .starting: if runner.desired >= .shutdown { tasks.update(id) { $0.work = .idle } }
     case .retrying, .idle, .leavingNetworks, .stopping: break
     }
@@ -310,7 +314,9 @@ public struct Agent: Sendable {
   /// that the task is still running, with exit code -1 and no ports.
   ///
   /// Source: moby/swarmkit `agent/exec/controller.go` (`Do`).
-  private mutating func reportInterruptedWait(_ id: TaskID, at now: Instant, into out: inout Outbox<AgentAction>) {
+  private mutating func reportInterruptedContainerWait(
+    _ id: TaskID, at now: Instant, into out: inout Outbox<AgentAction>
+  ) {
     tasks.update(id) { runner in
       runner.status.timestamp = now
       runner.status.container?.exitCode = -1
@@ -361,6 +367,6 @@ public struct Agent: Sendable {
   mutating func reportTaskStatus(_ id: TaskID, at now: Instant, into out: inout Outbox<AgentAction>) {
     guard let runner = tasks[id], !runner.isRemoved else { return }
     persistTaskStatus(id, into: &out)
-    withSession(into: &out) { $0.enqueueStatus(of: id, status: runner.status, at: now, into: &$1) }
+    updateSessionAndForwardActions(into: &out) { $0.enqueueStatus(of: id, status: runner.status, at: now, into: &$1) }
   }
 }

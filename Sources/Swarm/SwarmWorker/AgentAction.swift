@@ -20,7 +20,7 @@ public enum AgentAction: Sendable {
   case rewriteRecords([[UInt8]])
   /// Asks the node to forward an engine notification that one of the agent's own engine calls caused. API clients may
   /// be waiting for that notification.
-  case forwardEngineNotice(EngineNotice)
+  case forwardEngineNotice(EngineClientNotification)
   /// Asks the node to write this error to the Docker daemon's log.
   case log(LoggedError)
 }

@@ -87,7 +87,7 @@ struct LogPublisher: Sendable {
     subscriptionID id: UInt64, selector: LogSelector, runner: TaskRunner, node: NodeID, engine: inout Engine
   ) -> [TaskLogLine] {
     guard let container = runner.container else { return [] }
-    var selection = LogSelection()
+    var selection = ContainerLogFilter()
     selection.output = selector.output
     selection.error = selector.error
     selection.tail = selector.tail

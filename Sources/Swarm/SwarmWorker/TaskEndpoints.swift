@@ -8,24 +8,24 @@ extension SwarmTask {
   /// ingress network.
   ///
   /// Source: moby/moby `daemon/cluster/executor/container/container.go` (`serviceConfig`, `virtualIP`).
-  var endpointServices: SortedMap<EngineNetworkID, ServiceRecord> {
-    var services = SortedMap<EngineNetworkID, ServiceRecord>()
+  var endpointServices: SortedMap<EngineNetworkID, GossipedServiceRecord> {
+    var services = SortedMap<EngineNetworkID, GossipedServiceRecord>()
     guard let id = serviceID?.description else { return services }
     for attachment in networks where !attachment.network.value.isNodeLocal {
       let network = attachment.network.value
       let virtual = endpoint?.virtualIPs.first { $0.network == network.id }
       let ports = network.spec.isIngress ? meshPorts : []
       let names = network.spec.isIngress ? [] : [serviceSpec.value.annotations.name] + attachment.aliases
-      services[EngineNetworkID(network.id)] = ServiceRecord(
+      services[EngineNetworkID(network.id)] = GossipedServiceRecord(
         id: id, names: names, virtualAddress: virtual.flatMap { IPv4Address(String($0.addr.prefix { $0 != "/" })) },
         ports: ports)
     }
     return services
   }
 
-  private var meshPorts: [MeshPort] {
+  private var meshPorts: [RoutingMeshPort] {
     (endpoint?.ports ?? []).filter { $0.mode == .ingress }.map { port in
-      MeshPort(
+      RoutingMeshPort(
         published: UInt16(clamping: port.publishedPort), target: UInt16(clamping: port.targetPort),
         transport: TransportProtocol(name: port.protocol.apiName) ?? .tcp)
     }

@@ -10,13 +10,13 @@ import SwarmModel
 /// Source: moby/swarmkit `agent/exec/controller.go` (`Do`), `agent/task.go`.
 struct TaskRunner: Sendable {
   /// The lifecycle operation that the agent is currently performing or waiting on for a task.
-  enum ActiveStep: Sendable, Equatable {
+  enum InProgressOperation: Sendable, Equatable {
     /// No step is in progress, so the next step may start.
     case idle
     /// The node has no address yet on a network that the task joins.
     case awaitingNetworks(since: Instant)
     /// The image is being pulled.
-    case pulling(PullID)
+    case pulling(ImagePullID)
     /// The container is starting, or is running but not healthy yet.
     case starting
     /// The container is running, and the agent waits for it to exit.
@@ -41,7 +41,7 @@ struct TaskRunner: Sendable {
 
   var task: Shared<SwarmTask>
   var status: TaskStatus
-  var work = ActiveStep.idle
+  var work = InProgressOperation.idle
   var container: ContainerID?
   /// Whether the task is no longer assigned, so that its container must be removed and no more statuses are reported.
   var isRemoved = false
@@ -88,7 +88,7 @@ struct PersistedTaskRecord: Sendable, Archivable {
 
   mutating func archive(_ a: inout Archive) {
     a.field(&id)
-    a.optional(&task, blank: Shared(SwarmTask())) { $0.field(&$1) }
+    a.archiveOptional(&task, blank: Shared(SwarmTask())) { $0.field(&$1) }
     a.field(&status)
     a.field(&isRemoved)
   }

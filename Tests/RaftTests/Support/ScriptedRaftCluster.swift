@@ -198,7 +198,7 @@ struct ScriptedRaftCluster {
     network.removeAll { $0.to == id }
     for message in mine {
       guard let node = members[id]?.node else { continue }
-      switch node.disposition(of: message) {
+      switch node.handlingDecision(for: message) {
       case .step, .checkCandidateFirst: step(id, .message(message))
       case .misaddressed, .unknownCandidate: lines.append("\(name(id)) ignores \(message.text)")
       case .senderIsRemoved: lines.append("\(name(id)) tells \(name(message.from)) that it was removed")
@@ -269,7 +269,7 @@ struct ScriptedRaftCluster {
     }
     members.update(id) {
       RaftWAL.append([.snapshot(snapshot)], to: &$0.file)
-      _ = $0.node?.compact(to: snapshot)
+      _ = $0.node?.compactLogIfSnapshotIsNewer(to: snapshot)
     }
     lines.append("\(name(id)) snapshot \(snapshot.text), log from \(members[existing: id].node?.firstIndex ?? 0)")
   }

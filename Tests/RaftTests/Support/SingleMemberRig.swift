@@ -21,7 +21,7 @@ struct SingleMemberRig {
     let hard = RaftHardState(term: term ?? terms.last ?? 0, vote: vote, commit: 0)
     var records: [RaftWALRecord<TextPayload>] = [.hardState(hard)]
     for (place, term) in terms.enumerated() { records.append(.entry(Entry(UInt64(place) + 1, term))) }
-    for record in records { _ = durable.applyRecord(record) }
+    for record in records { _ = durable.tryApplyRecord(record) }
     rng = SeededRNG(seed: seed, label: "lone")
     node = Node(restarting: durable, config: config, at: .zero, rng: &rng)
     node.campaignsIfAlone = false
@@ -32,7 +32,7 @@ struct SingleMemberRig {
   @discardableResult
   mutating func drain() -> [Message] {
     while let ready = node.takeReady() {
-      durable.persist(ready.records)
+      durable.applyWALRecords(ready.records)
       sent += ready.messages
       applied += ready.committed
       node.advance(rng: &rng)

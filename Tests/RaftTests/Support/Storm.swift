@@ -93,7 +93,7 @@ struct Storm {
   }
 
   /// Draws the configuration and founds the cluster.
-  init(seed: UInt64, plantedBug: RaftPlantedBug? = nil) {
+  init(seed: UInt64, plantedBug: RaftDeliberateBug? = nil) {
     self.seed = seed
     rng = SeededRNG(seed: seed, label: "storm")
     conditions = LinkConditions(seed: seed)
@@ -358,7 +358,7 @@ struct Storm {
     guard let snapshot = seats[place].snapshot else { return }
     sync(place)
     seats[place].snapshot = nil
-    if seats[place].node?.compact(to: snapshot) == true { counts.compactions += 1 }
+    if seats[place].node?.compactLogIfSnapshotIsNewer(to: snapshot) == true { counts.compactions += 1 }
     // Half of the disks are tidied up: a new file that says the same.
     if rng.isTrue(withOdds: 1, in: 2),
       let durable = try? RaftWAL.replay(seats[place].file, payloadType: Op.self).durable
@@ -408,7 +408,7 @@ struct Storm {
       return report(message, succeeded: false)
     }
     let life = seats[place].life
-    switch seats[place].node?.disposition(of: message) {
+    switch seats[place].node?.handlingDecision(for: message) {
     case .step?: step(place, .message(message))
     case .checkCandidateFirst?:
       if isReachable(message.from, from: message.to) { step(place, .message(message)) }

@@ -23,7 +23,7 @@ struct FuzzCaseGenerator {
     samples = marked.map { $0.map { Int($0) != nil && $0.hasPrefix("+") ? String($0.dropFirst()) : $0 } }
     for (sample, parts) in marked.enumerated() {
       for part in stride(from: 1, to: parts.count, by: 2) {
-        let values = Self.boundaryVariants(of: parts[part])
+        let values = Self.boundaryValueMutations(of: parts[part])
         sweep += values.map { (sample, part, $0) }
       }
     }
@@ -31,7 +31,7 @@ struct FuzzCaseGenerator {
     rng.shuffle(&sweep)
   }
 
-  private static func boundaryVariants(of part: String) -> [String] {
+  private static func boundaryValueMutations(of part: String) -> [String] {
     guard Int(part) != nil else {
       return [0, 60, part.contains("\n") ? 200 : 5_000].map { String(repeating: part, count: $0) }
     }

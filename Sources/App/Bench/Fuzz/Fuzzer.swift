@@ -27,13 +27,15 @@ struct Fuzzer {
     cases = FuzzCaseGenerator(Array(samples.dropFirst()), seed: seed)
     cluster = try InProcessBackend(LabDocument("---\nnodes: {managers: 1, workers: 1}\n---\n"), seed: 1)
     snapshot = cluster.simulation
-    _ = runInput(samples[0])
+    _ = runAndReturnRejectionMessage(samples[0])
     snapshot = cluster.simulation
   }
 
   /// Throws unless every unmodified sample is accepted, because a sample that is always rejected tests little.
-  func checkSamples() throws {
-    let refusals = cases.originals.compactMap { sample in runInput(sample).map { "\(sample.prefix(70))\n  \($0)" } }
+  func requireSamplesAreAccepted() throws {
+    let refusals = cases.originals.compactMap { sample in
+      runAndReturnRejectionMessage(sample).map { "\(sample.prefix(70))\n  \($0)" }
+    }
     if !refusals.isEmpty { throw LabError.refused("samples are refused:\n" + refusals.joined(separator: "\n")) }
   }
 
@@ -43,35 +45,35 @@ struct Fuzzer {
       let input = cases[number]
       try Files.write(Array("\(number)\n\(input)\n".utf8), to: path, synced: false)
       alarm(UInt32(getenv("FUZZ_SECONDS").map { atoi($0) } ?? 60))
-      _ = runInput(input)
+      _ = runAndReturnRejectionMessage(input)
     }
   }
 
   /// Runs one fuzz input, advances the simulated clock and lists the resulting objects. Returns the error message if
   /// the swarm rejects the input, and nil otherwise.
-  private func runInput(_ input: String) -> String? {
+  private func runAndReturnRejectionMessage(_ input: String) -> String? {
     cluster.reset(to: snapshot)
     let refusal: String?
     do {
       let fields = input.split(separator: " ", maxSplits: 2).map(String.init)
       switch fields.first {
       case "GET", "POST":
-        refusal = try sendAPIRequest(
+        refusal = try sendRequestReturningRejection(
           method: fields[0], target: fields.dropFirst().first ?? "", body: fields.dropFirst(2).joined())
-      case "image:": refusal = try runPersona(yaml: input)
-      default: refusal = try runScript(input, on: cluster)
+      case "image:": refusal = try rejectionMessageFromImageBehavior(yaml: input)
+      default: refusal = try runScriptReturningRejection(input, on: cluster)
       }
     } catch { return "\(error)" }
     if refusal != nil { return refusal }
     cluster.simulation.advance(by: .seconds(7))
-    _ = try? sendAPIRequest(method: "POST", target: "/containers/new/stop")
+    _ = try? sendRequestReturningRejection(method: "POST", target: "/containers/new/stop")
     for path in ["/services?status=1", "/tasks", "/nodes", "/containers/json", "/containers/new/json"] {
-      _ = try? sendAPIRequest(method: "GET", target: path)
+      _ = try? sendRequestReturningRejection(method: "GET", target: path)
     }
     return nil
   }
 
-  private func sendAPIRequest(method: String, target: String, body: String = "") throws -> String? {
+  private func sendRequestReturningRejection(method: String, target: String, body: String = "") throws -> String? {
     var target = target
     if target.includes("VERSION") {
       let object = try cluster.simulation.send(
@@ -80,13 +82,14 @@ struct Fuzzer {
     }
     var request = Simulation.makeRequest(method, target, [:])
     request.body = Array(body.utf8)
-    let answer = try cluster.simulation.send(RequestDateRewriter.rewrite(request, with: .fixed), to: HostID(0))
+    let answer = try cluster.simulation.send(
+      RequestDateRewriter.convertingDatesToVirtualTime(in: request, epoch: .fixed), to: HostID(0))
     if answer.status >= 400 { return String(decoding: answer.body, as: UTF8.self) }
     return target.hasPrefix("/containers/create")
-      ? try sendAPIRequest(method: "POST", target: "/containers/new/start") : nil
+      ? try sendRequestReturningRejection(method: "POST", target: "/containers/new/start") : nil
   }
 
-  private func runScript(_ script: String, on host: InProcessBackend) throws -> String? {
+  private func runScriptReturningRejection(_ script: String, on host: InProcessBackend) throws -> String? {
     let prompt = script.hasPrefix("swarmlab") ? "$" : "[root@manager1 ~]#"
     let document = try LabDocument("---\nnodes: {managers: 1, workers: 1}\n---\n```console\n\(prompt) \(script)\n```\n")
     var options = LabRunner.Options()
@@ -95,9 +98,10 @@ struct Fuzzer {
     return lines.last?.hasPrefix("[exit") == true ? lines.suffix(4).joined(separator: "\n") : nil
   }
 
-  private func runPersona(yaml text: String) throws -> String? {
-    let catalog = try PersonaCatalog([PersonaFile(name: "fuzz.yml", text: text)], isStrict: false)
+  private func rejectionMessageFromImageBehavior(yaml text: String) throws -> String? {
+    let catalog = try ImagePersonaCatalog([ImagePersonaFile(name: "fuzz.yml", text: text)], isStrict: false)
     let host = try InProcessBackend(LabDocument("---\nnodes: [manager1]\n---\n"), seed: 1, catalog: catalog)
-    return try runScript("docker run -d -p 80:80 shop && sleep 3 && curl localhost/a && sleep 3", on: host)
+    return try runScriptReturningRejection(
+      "docker run -d -p 80:80 shop && sleep 3 && curl localhost/a && sleep 3", on: host)
   }
 }

@@ -11,8 +11,8 @@ struct ClassroomCommand: ParsableCommand {
     commandName: "class", abstract: "Teach a class: each student gets a swarm in the browser, from one link.",
     discussion: "Example:\n  swarmlab class up --lab 101 --listen 0.0.0.0",
     subcommands: [
-      ClassUpCommand.self, ClassStatusCommand.self, ClassStopCommand.self, ClassDownCommand.self,
-      ClassServeCommand.self,
+      StartClassroomCommand.self, ClassStatusCommand.self, ClassStopCommand.self, ClassDownCommand.self,
+      ServeClassroomCommand.self,
     ])
 
   struct ClassStatusCommand: ParsableCommand {
@@ -27,11 +27,11 @@ struct ClassroomCommand: ParsableCommand {
 
     func run() throws {
       let folder = try group.existingClassFolder()
-      let record = try ClassroomRecord(reading: folder)
+      let record = try PersistedClassroomState(reading: folder)
       let report = ClassroomProgressReport(record, in: folder)
       if csv {
-        report.problems.forEach(Terminal.writeError)
-        return Terminal.write(report.csv)
+        report.problems.forEach(CommandLineIO.writeError)
+        return CommandLineIO.write(report.csv)
       }
       try group.printClassStatus(folder, asJSON: json)
       if json || report.rows.isEmpty { return }
@@ -41,8 +41,8 @@ struct ClassroomCommand: ParsableCommand {
         let passed = "\(exercises.count(where: \.isPassed))/\(exercises.count)"
         rows.append([student.name, results.lesson, passed, results.failingExercise, results.section].map(\.printable))
       }
-      Terminal.printLine("")
-      Terminal.printTable(rows)
+      CommandLineIO.printLine("")
+      CommandLineIO.printTable(rows)
     }
   }
 
@@ -53,8 +53,8 @@ struct ClassroomCommand: ParsableCommand {
     @OptionGroup var group: ClassroomNameOption
 
     func run() throws {
-      try group.existingClassFolder().stop()
-      Terminal.printLine(
+      try group.existingClassFolder().stopServerAndLabs()
+      CommandLineIO.printLine(
         "\(group.title) is stopped. `\(group.suggestedCommandLine(subcommand: "up"))` starts it again.")
     }
   }
@@ -67,7 +67,7 @@ struct ClassroomCommand: ParsableCommand {
 
     func run() throws {
       try group.existingClassFolder().stopAndDelete()
-      Terminal.printLine("\(group.title) is gone.")
+      CommandLineIO.printLine("\(group.title) is gone.")
     }
   }
 }
@@ -81,7 +81,7 @@ struct ClassroomNameOption: ParsableArguments {
   var title: String { name == Self.standard ? "The class" : "Class \(name)" }
 
   func suggestedCommandLine(subcommand verb: String) -> String {
-    "\(Terminal.program) class \(verb)" + (name == Self.standard ? "" : " --name \(name)")
+    "\(CommandLineIO.program) class \(verb)" + (name == Self.standard ? "" : " --name \(name)")
   }
 
   func classFolder() throws -> ClassroomFolder {
@@ -99,10 +99,10 @@ struct ClassroomNameOption: ParsableArguments {
 
   /// Prints the class's state and links, and reports damaged or lost files on standard error.
   func printClassStatus(_ folder: ClassroomFolder, asJSON: Bool) throws {
-    let record = try ClassroomRecord(reading: folder)
+    let record = try PersistedClassroomState(reading: folder)
     let state = folder.server.status.rawValue
     let report = ClassroomProgressReport(record, in: folder)
-    report.problems.forEach(Terminal.writeError)
+    report.problems.forEach(CommandLineIO.writeError)
     if asJSON {
       let own: JSON = [
         "name": .string(name), "state": .string(state),
@@ -110,12 +110,12 @@ struct ClassroomNameOption: ParsableArguments {
         "listen": .string(record.listen.description), "teacherURL": .string(record.teacherURL),
         "log": .string(folder.server.logPath),
       ]
-      return Terminal.printLine(JSON.merging(own, report.json()).text)
+      return CommandLineIO.printLine(JSON.merging(own, report.json()).text)
     }
-    Terminal.printLine(
+    CommandLineIO.printLine(
       "\(title) is \(state) on \(record.listen): \(record.lesson.printable), \(record.students.count) of \(record.seats) "
         + "seats taken\(record.isOpen ? "" : ", closed to new students").")
-    Terminal.printLine(
+    CommandLineIO.printLine(
       "\nJoin link, for the students:  \(record.joinURL)\nTeacher's link, for you only: \(record.teacherURL)")
   }
 }

@@ -38,7 +38,7 @@ struct BuiltInDockerCommand: ParsableCommand {
   /// Runs the built-in docker CLI. Normally `splitCommandLine` intercepts `swarmlab docker …` before argument parsing,
   /// so this method runs only for command lines that it does not recognise.
   func run() throws {
-    throw BuiltInDockerRunner.run(
+    throw BuiltInDockerCLIRunner.run(
       arguments, dockerHost: try BuiltInDockerCommand.resolveDockerHost(ofLab: lab.name, arguments: arguments))
   }
 
@@ -62,8 +62,8 @@ struct BuiltInDockerCommand: ParsableCommand {
   private static func resolveDockerHost(ofLab name: String?) throws -> String {
     let folders = try LabFolders.current()
     let isStandard = name == nil || name == LabNameRules.standard
-    if isStandard, let host = Terminal.environmentVariable("DOCKER_HOST"), folders.isLabHost(host) { return host }
-    let own = name == nil ? Terminal.environmentVariable("SWARMLAB_LAB") : nil
+    if isStandard, let host = CommandLineIO.environmentVariable("DOCKER_HOST"), folders.isLabHost(host) { return host }
+    let own = name == nil ? CommandLineIO.environmentVariable("SWARMLAB_LAB") : nil
     let lab = name ?? LabNameRules.standard
     try LabNameRules.validate(lab, objectKind: "lab")
     let folder = try folders.existingLab(named: lab)

@@ -25,14 +25,14 @@ struct ChaosStormCommand: ParsableCommand {
   @OptionGroup var command: ChaosStormOptions
 
   func run() throws {
-    DebugBuildWarning.suggestOptimisedBuild()
-    let code = try command.runStorms(printLine: Terminal.printLine) { report in
+    DebugBuildWarning.printOptimisedBuildHint()
+    let code = try command.runStorms(printLine: CommandLineIO.printLine) { report in
       let path = "storm-\(report.plan.seed).lab.md"
-      if Files.exists(path) { return Terminal.printLine("not written: \(path) is there already") }
-      do { try OutputFile(path: path).create(with: Array(report.labFile.utf8)) } catch {
-        return Terminal.writeError("not written: \(error)")
+      if Files.exists(path) { return CommandLineIO.printLine("not written: \(path) is there already") }
+      do { try CommandOutputFile(path: path).create(with: Array(report.labFile.utf8)) } catch {
+        return CommandLineIO.writeError("not written: \(error)")
       }
-      Terminal.printLine("written: `\(Terminal.program) lab run \(path)` fails in the same way")
+      CommandLineIO.printLine("written: `\(CommandLineIO.program) lab run \(path)` fails in the same way")
     }
     if code != 0 { throw ExitCode(code) }
   }

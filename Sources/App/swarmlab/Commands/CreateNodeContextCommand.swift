@@ -27,15 +27,17 @@ struct CreateNodeContextCommand: ParsableCommand {
     } catch {
       throw LabError.refused("cannot create a Docker context: \(error.message). See `docker context ls`.")
     }
-    Terminal.printLine(name)
+    CommandLineIO.printLine(name)
     if !use {
-      Terminal.writeError("Try `docker --context \(name) info`, or `docker context use \(name)`.")
-    } else if Terminal.environmentVariable("DOCKER_HOST") != nil {
-      Terminal.writeError("DOCKER_HOST is set and overrides the current context: unset it.")
+      CommandLineIO.writeError("Try `docker --context \(name) info`, or `docker context use \(name)`.")
+    } else if CommandLineIO.environmentVariable("DOCKER_HOST") != nil {
+      CommandLineIO.writeError("DOCKER_HOST is set and overrides the current context: unset it.")
     }
   }
 }
 
 extension LabFolder {
-  var contexts: LabDockerContexts { LabDockerContexts(of: absolutePath, on: ProcessCLIHost(variables: [:])) }
+  var contexts: LabDockerContextManager {
+    LabDockerContextManager(of: absolutePath, on: RealTerminalCLIHost(variables: [:]))
+  }
 }

@@ -20,8 +20,9 @@ struct DashboardCommand: ParsableCommand {
   func run() throws {
     let address = try DashboardCommand.fetchDashboardURL(of: lab.existingLabFolder())
     try file.map(LabFileLoader.readLesson)?.save(in: lab.existingLabFolder())
-    Terminal.printLine(address)
-    if !noOpen, Terminal.isInteractive, let opener = DashboardCommand.opener.flatMap(Terminal.executablePath) {
+    CommandLineIO.printLine(address)
+    if !noOpen, CommandLineIO.isInteractive, let opener = DashboardCommand.opener.flatMap(CommandLineIO.executablePath)
+    {
       _ = try ChildProcess.spawn(opener, commandLine: [opener, address], fileDescriptors: [nil, nil, nil])
     }
   }
@@ -40,7 +41,7 @@ struct DashboardCommand: ParsableCommand {
     #if canImport(Darwin)
       "open"
     #else
-      ["DISPLAY", "WAYLAND_DISPLAY"].contains { Terminal.environmentVariable($0) != nil } ? "xdg-open" : nil
+      ["DISPLAY", "WAYLAND_DISPLAY"].contains { CommandLineIO.environmentVariable($0) != nil } ? "xdg-open" : nil
     #endif
   }
 }

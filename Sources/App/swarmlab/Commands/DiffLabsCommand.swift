@@ -31,13 +31,13 @@ struct DiffLabsCommand: ParsableCommand {
           "a": row.values[0].map(JSON.string) ?? .null, "b": row.values[1].map(JSON.string) ?? .null,
         ]
       }
-      return Terminal.printLine((["a": .string(a), "b": .string(b), "differences": .array(rows)] as JSON).text)
+      return CommandLineIO.printLine((["a": .string(a), "b": .string(b), "differences": .array(rows)] as JSON).text)
     }
     if differences.isEmpty {
-      return Terminal.printLine("Labs \(a) and \(b) have the same nodes, services, tasks and faults.")
+      return CommandLineIO.printLine("Labs \(a) and \(b) have the same nodes, services, tasks and faults.")
     }
     let rows = differences.map { ([$0.kind, $0.name, $0.field] + $0.values.map { $0 ?? "-" }).map(\.printable) }
-    Terminal.printTable([["KIND", "NAME", "FIELD", a, b]] + rows)
+    CommandLineIO.printTable([["KIND", "NAME", "FIELD", a, b]] + rows)
   }
 
   private func fetchInventory(ofLab name: String) throws -> LabInventory {
@@ -47,7 +47,7 @@ struct DiffLabsCommand: ParsableCommand {
       return LabInventory(scene: try client.get("/scene"), objects: try client.get("/specs").array ?? [])
     } catch {
       if error != .refused("page not found") { throw error }
-      let program = Terminal.program
+      let program = CommandLineIO.program
       throw LabError.refused(
         "lab \(name) is served by an earlier build, which does not report specs. `\(program) stop --name \(name)` and "
           + "`\(program) up --name \(name)` restart its nodes on this one.")

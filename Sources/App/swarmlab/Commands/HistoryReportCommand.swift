@@ -29,7 +29,9 @@ struct HistoryReportCommand: ParsableCommand {
 
   func validate() throws {
     if json == (file != nil) { throw ValidationError("Name a file to write, such as report.html, or use --json.") }
-    if let file, ![".html", ".htm"].contains(where: file.lowercased().hasSuffix), !OutputFile(path: file).isStream {
+    if let file, ![".html", ".htm"].contains(where: file.lowercased().hasSuffix),
+      !CommandOutputFile(path: file).isStream
+    {
       throw ValidationError("'\(file)' does not end in .html, so a browser would not show it. Try \(file).html.")
     }
   }
@@ -38,15 +40,15 @@ struct HistoryReportCommand: ParsableCommand {
     let history = try TimelineReplay(
       from ?? lab.existingLabFolder().path, reaching: reach.map(Instant.init(nanoseconds:))
     ) {
-      Terminal.showProgress($0)
+      CommandLineIO.showProgress($0)
     }
-    Terminal.showProgress("")
-    guard let file else { return Terminal.write(history.json + [0x0A], toDescriptor: STDOUT_FILENO) }
+    CommandLineIO.showProgress("")
+    guard let file else { return CommandLineIO.write(history.json + [0x0A], toDescriptor: STDOUT_FILENO) }
     let page = DashboardPageBuilder.reportHTML(embedding: history.json)
-    let output = OutputFile(path: file)
+    let output = CommandOutputFile(path: file)
     try output.write(page)
-    for remark in history.remarks { Terminal.writeError(remark) }
+    for remark in history.remarks { CommandLineIO.writeError(remark) }
     if output.isStream { return }
-    Terminal.printLine("Wrote \(file) (\(page.count >> 10) KiB). It opens in a browser and needs nothing else.")
+    CommandLineIO.printLine("Wrote \(file) (\(page.count >> 10) KiB). It opens in a browser and needs nothing else.")
   }
 }

@@ -19,14 +19,15 @@ struct LabDownCommand: ParsableCommand {
     let engine = (try? folder.readPlan())?.realEngine
     let remainders = try folder.stopAndRemove()
     do { try folder.contexts.removeAll() } catch {
-      Terminal.writeError("swarmlab: the lab's Docker contexts stay: \(error.message). Use `docker context rm -f`.")
+      CommandLineIO.writeError(
+        "swarmlab: the lab's Docker contexts stay: \(error.message). Use `docker context rm -f`.")
     }
     do throws(RealEngineError) { try engine?.removeLabResources() } catch {
       throw LabError.refused(
         "lab \(folder.name) is gone, but the objects with the label swarmlab.lab=\(folder.name) remain on its real engine: \(error). "
           + "The next lab of this name with real containers removes them.")
     }
-    Terminal.printLine("Lab \(folder.name) is gone.")
-    for remainder in remainders { Terminal.writeError("\(remainder)") }
+    CommandLineIO.printLine("Lab \(folder.name) is gone.")
+    for remainder in remainders { CommandLineIO.writeError("\(remainder)") }
   }
 }

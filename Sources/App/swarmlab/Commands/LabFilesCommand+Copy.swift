@@ -16,7 +16,7 @@ extension LabFilesCommand {
     func run() throws {
       guard let names = source == "all" ? BuiltInLabs.names : BuiltInLabs.resolveFileName(of: source).map({ [$0] })
       else {
-        throw LabError.refused("no built-in lab is called \(source). `\(Terminal.program) lab ls` lists them.")
+        throw LabError.refused("no built-in lab is called \(source). `\(CommandLineIO.program) lab ls` lists them.")
       }
       let isFolder = names.count > 1 || destination.hasSuffix("/") || Files.isFolder(destination)
       let paths = names.map { isFolder ? destination + (destination.hasSuffix("/") ? "" : "/") + $0 : destination }
@@ -25,8 +25,8 @@ extension LabFilesCommand {
       }
       for (name, path) in zip(names, paths) {
         try Files.makeFolder(Files.parentFolder(of: path), mode: 0o777)
-        try OutputFile(path: path).create(with: BuiltInLabs.contents(ofFile: name))
-        Terminal.printLine(path)
+        try CommandOutputFile(path: path).create(with: BuiltInLabs.contents(ofFile: name))
+        CommandLineIO.printLine(path)
       }
     }
   }

@@ -37,16 +37,16 @@ extension LabFilesCommand {
     }
 
     func run() throws {
-      let prompter = try notes.map(Self.makeNotesWriter)
+      let prompter = try notes.map(Self.makeSpeakerNotesWriter)
       // All files are read first, so that an invalid one is not discovered in the middle of a talk.
       let documents = try options.files.map(LabFileLoader.readDocument)
       for (file, document) in zip(options.files, documents) {
         let (performance, session) = try preparePlayback(of: document, in: file)
         defer { withExtendedLifetime(session) {} }
         if let prompter { performance.showNotes = prompter }
-        guard Terminal.isInteractive, Terminal.environmentVariable("TERM") != "dumb" else {
-          Terminal.writeError("Enter runs the command that is shown; or type one of your own, or `quit`.")
-          var player = LineModeLabPlayer(performance, show: Terminal.printLine) { readLine() }
+        guard CommandLineIO.isInteractive, CommandLineIO.environmentVariable("TERM") != "dumb" else {
+          CommandLineIO.writeError("Enter runs the command that is shown; or type one of your own, or `quit`.")
+          var player = LineModeLabPlayer(performance, show: CommandLineIO.printLine) { readLine() }
           try player.play()
           continue
         }
@@ -68,40 +68,40 @@ extension LabFilesCommand {
       }
       let catalog = try options.images.loadPersonaCatalog(of: document, in: file)
       let settings = try options.settings
-      let seed = options.seed ?? LabFileLoader.transcriptSeed(of: document)
+      let seed = options.seed ?? LabFileLoader.seedOfExpectedOutputs(of: document)
       let session = try name.map {
         try RunningLabOption.openSession(in: RunningLabOption.labFolder($0), for: LabFileLoader.readLesson(file))
       }
       if let start { try session?.goToSection(start) { _ in } }
-      if let name { PausedClockNotice.printIfPaused(try RunningLabOption.labFolder(name)) }
+      if let name { PausedClockWarningPrinter.printIfPaused(try RunningLabOption.labFolder(name)) }
       let performance = try LabPlayback(live: session?.runner) {
         LabRunner(
           document, file: file, on: try LabFileLoader.makeSimulatedBackend(document, seed: seed, catalog: catalog),
           options: settings
         )
       }
-      performance.rewindLive = session?.goBack(toLine:)
+      performance.rewindLive = session?.rewindLab(toLine:)
       if let start { performance.skip(to: start) }
       return (performance, session)
     }
 
     private static var stage: PresenterTerminal {
       PresenterTerminal(
-        hasStyles: (Terminal.environmentVariable("NO_COLOR") ?? "").isEmpty,
-        columns: { ProcessCLIHost(variables: [:]).terminalSize?.columns ?? 80 }, read: RawKeyboardInput.readByte,
-        write: Terminal.write)
+        hasStyles: (CommandLineIO.environmentVariable("NO_COLOR") ?? "").isEmpty,
+        columns: { RealTerminalCLIHost(variables: [:]).terminalSize?.columns ?? 80 }, read: RawKeyboardInput.readByte,
+        write: CommandLineIO.write)
     }
 
     /// Returns a function that writes speaker notes to the second terminal at `path`. The function never blocks, and
     /// does nothing if that terminal was closed.
-    private static func makeNotesWriter(at path: String) throws -> ([String]) -> Void {
+    private static func makeSpeakerNotesWriter(at path: String) throws -> ([String]) -> Void {
       if path.hasSuffix(".lab.md") {
         throw LabError.malformed("--notes \(path) would write into a lab. Name another file, or what `tty` prints.")
       }
       // The file is opened for reading too, so that a named pipe always has a reader.
       let file = open(path, O_RDWR | O_CREAT | O_APPEND | O_NOCTTY | O_NONBLOCK, 0o666)
       if file < 0 { throw LabError.system(doing: "write notes to", path, errno) }
-      return { lines in Terminal.write(Array((lines.joined(separator: "\n") + "\n\n").utf8), toDescriptor: file) }
+      return { lines in CommandLineIO.write(Array((lines.joined(separator: "\n") + "\n\n").utf8), toDescriptor: file) }
     }
   }
 }

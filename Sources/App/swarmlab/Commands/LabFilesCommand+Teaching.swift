@@ -17,7 +17,7 @@ extension LabFilesCommand {
       usage: "swarmlab lab check [<options>] [<file>] [<exercise> ...]",
       discussion: "Example:\n  swarmlab lab check")
     @OptionGroup var lab: RunningLabOption
-    @OptionGroup var backend: RealBackendOptions
+    @OptionGroup var backend: RealSwarmBackendOptions
     @Argument(
       help: "The lab file, unless the lab has one already, and then the exercises to check. (default: all exercises)")
     var words: [String] = []
@@ -34,7 +34,7 @@ extension LabFilesCommand {
       if let real = try backend.makeRealSwarmRunner() {
         let document = try LabFileLoader.readDocument(words[0])
         let checks = try Self.selectChecks(words.dropFirst(), of: document, file: words[0])
-        let engines = try real.connect(for: document, seed: LabFileLoader.transcriptSeed(of: document))
+        let engines = try real.connect(for: document, seed: LabFileLoader.seedOfExpectedOutputs(of: document))
         real.cleanUpOnInterrupt(engines)
         let runner = LabRunner(document, file: words[0], on: engines)
         let code = Self.runChecks(checks, with: runner)
@@ -48,15 +48,15 @@ extension LabFilesCommand {
       let checks = try Self.selectChecks(
         words.dropFirst(file == nil ? 0 : 1), of: lesson.document, file: file ?? lesson.path)
       let session = try LiveLabSession(folder, lesson: lesson)
-      session.observeWaits(with: PausedClockNotice.makeWaitObserver(of: folder))
+      session.observeWaits(with: PausedClockWarningPrinter.makePausedClockObserver(of: folder))
       guard let code = session.runner.map({ Self.runChecks(checks, with: $0) }), !code.isSuccess else { return }
-      PausedClockNotice.printIfPaused(folder)
-      if let mismatch = session.planMismatch { Terminal.writeError(mismatch.printable) }
+      PausedClockWarningPrinter.printIfPaused(folder)
+      if let mismatch = session.planMismatch { CommandLineIO.writeError(mismatch.printable) }
       throw code
     }
 
     private static func selectChecks(_ exercises: ArraySlice<String>, of document: LabDocument, file: String) throws
-      -> [LabCheck]
+      -> [ExerciseCheck]
     {
       let known = document.checks.map(\.name)
       if known.isEmpty {
@@ -69,15 +69,15 @@ extension LabFilesCommand {
       return document.checks.filter { exercises.isEmpty || exercises.contains($0.name) }
     }
 
-    private static func runChecks(_ checks: [LabCheck], with runner: LabRunner) -> ExitCode {
-      var findings: [CheckResult] = []
+    private static func runChecks(_ checks: [ExerciseCheck], with runner: LabRunner) -> ExitCode {
+      var findings: [ExerciseCheckResult] = []
       for check in checks {
         let finding = runner.evaluateCheck(check)
         if InterruptHandler.isRaised { return ExitCode(130) }
-        Terminal.printLine(finding.text.printable)
+        CommandLineIO.printLine(finding.text.printable)
         findings.append(finding)
       }
-      Terminal.printLine("\(findings.count(where: \.isPassed)) of \(findings.count) done")
+      CommandLineIO.printLine("\(findings.count(where: \.isPassed)) of \(findings.count) done")
       if findings.allSatisfy(\.isPassed) { return ExitCode(0) }
       return ExitCode(findings.allSatisfy(\.failures.isEmpty) ? 2 : 1)
     }
@@ -92,7 +92,7 @@ extension LabFilesCommand {
   }
 
   /// Moves a running lab to a step of its lesson, so that a student can catch up.
-  struct GoToStepCommand: ParsableCommand {
+  struct GoToLessonStepCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "goto",
       abstract: "Bring a running lab to the beginning of a step, solving the exercises on the way.",
@@ -120,8 +120,10 @@ extension LabFilesCommand {
         throw LabError.malformed(error.message)
       }
       if fresh { try RecreateLabCommand.recreateLab(folder, for: lesson) }
-      try RunningLabOption.openSession(in: folder, for: lesson).goToSection(step) { Terminal.printLine($0.printable) }
-      Terminal.printLine("Lab \(folder.name) is at: \(step.title.printable)")
+      try RunningLabOption.openSession(in: folder, for: lesson).goToSection(step) {
+        CommandLineIO.printLine($0.printable)
+      }
+      CommandLineIO.printLine("Lab \(folder.name) is at: \(step.title.printable)")
     }
   }
 }
@@ -151,8 +153,8 @@ struct RunningLabOption: ParsableArguments {
   /// session.
   static func openSession(in folder: LabFolder, for lesson: Lesson) throws -> LiveLabSession {
     let session = try LiveLabSession(folder, lesson: lesson)
-    session.observeWaits(with: PausedClockNotice.makeWaitObserver(of: folder))
-    try session.requireMatchingLab()
+    session.observeWaits(with: PausedClockWarningPrinter.makePausedClockObserver(of: folder))
+    try session.throwIfLabDoesNotMatchLesson()
     try lesson.save(in: folder)
     return session
   }

@@ -16,7 +16,7 @@ struct LabFilesCommand: ParsableCommand {
     discussion: "Example:\n  swarmlab lab ls\n  swarmlab lab run 101",
     subcommands: [
       RunLabFileCommand.self, TestLabFileCommand.self, PlayLabFileCommand.self, CheckExercisesCommand.self,
-      GoToStepCommand.self, BlessOutputsCommand.self, ListLabFilesCommand.self, CopyLabFileCommand.self,
+      GoToLessonStepCommand.self, UpdateExpectedOutputsCommand.self, ListLabFilesCommand.self, CopyLabFileCommand.self,
     ])
 
   /// Runs lab files, and prints where the actual output differs from the expected output.
@@ -26,7 +26,7 @@ struct LabFilesCommand: ParsableCommand {
       usage: "swarmlab lab run <file> ... [<options>]",
       discussion: "Example:\n  swarmlab lab run mine.lab.md --verbose")
     @OptionGroup var options: LabRunOptions
-    @OptionGroup var backend: RealBackendOptions
+    @OptionGroup var backend: RealSwarmBackendOptions
     @Flag(name: .shortAndLong, help: "Show every command as it is run.") var verbose = false
 
     func run() throws {
@@ -35,10 +35,10 @@ struct LabFilesCommand: ParsableCommand {
       var skipped = false
       for file in options.files {
         let report = try options.makeRunner(forLabFile: file, on: real).runToEnd { step in
-          if verbose { Terminal.printLine(([step.text] + step.actual.map { "  " + $0 }).joined(separator: "\n")) }
+          if verbose { CommandLineIO.printLine(([step.text] + step.actual.map { "  " + $0 }).joined(separator: "\n")) }
         }
-        if options.files.count > 1 { Terminal.printLine("\(file): \(report.title)") }
-        if !InterruptHandler.isRaised { Terminal.write(report.text) }
+        if options.files.count > 1 { CommandLineIO.printLine("\(file): \(report.title)") }
+        if !InterruptHandler.isRaised { CommandLineIO.write(report.text) }
         try real?.cleanUpLastRun()
         failed = failed || !report.isPassed
         skipped = skipped || !report.skips.isEmpty
@@ -56,7 +56,7 @@ struct LabFilesCommand: ParsableCommand {
         "Each check must fail before its solution and pass after it.\n\nExample:\n  swarmlab lab test mine.lab.md --seeds 20"
     )
     @OptionGroup var options: LabRunOptions
-    @OptionGroup var backend: RealBackendOptions
+    @OptionGroup var backend: RealSwarmBackendOptions
     @Option(parsing: .unconditional, help: "The number of seeds to try. (default: 5, or 1 with --backend)") var seeds:
       Int?
     @Flag(help: "Also fail if a solution does not work after one of the exercise's wrong answers.") var strict: Bool =
@@ -71,12 +71,12 @@ struct LabFilesCommand: ParsableCommand {
     func run() throws {
       let real = try backend.makeRealSwarmRunner()
       let seeds = seeds ?? (real == nil ? 5 : 1)
-      if seeds > 1, real == nil { DebugBuildWarning.suggestOptimisedBuild() }
+      if seeds > 1, real == nil { DebugBuildWarning.printOptimisedBuildHint() }
       var failed = false
       var skipped = false
       for file in options.files {
         let document = try LabFileLoader.readDocument(file)
-        let own = options.seed ?? LabFileLoader.transcriptSeed(of: document)
+        let own = options.seed ?? LabFileLoader.seedOfExpectedOutputs(of: document)
         let catalog = try options.images.loadPersonaCatalog(of: document, in: file)
         let others = (1...UInt64(seeds)).filter { $0 != own }.prefix(seeds - 1)
         let trial = try LabTestResult.testLab(
@@ -85,8 +85,8 @@ struct LabFilesCommand: ParsableCommand {
           try real?.prepareBackend(for: document, seed: seed)
             ?? LabFileLoader.makeSimulatedBackend(document, seed: seed, catalog: catalog)
         }
-        if options.files.count > 1 { Terminal.printLine("\(file): \(document.title)") }
-        if !InterruptHandler.isRaised { Terminal.write(trial.text) }
+        if options.files.count > 1 { CommandLineIO.printLine("\(file): \(document.title)") }
+        if !InterruptHandler.isRaised { CommandLineIO.write(trial.text) }
         try real?.cleanUpLastRun()
         failed = failed || !trial.isPassed || strict && !trial.warnings.isEmpty
         skipped = skipped || !trial.transcript.skips.isEmpty || !trial.skippedChecks.isEmpty
@@ -96,13 +96,13 @@ struct LabFilesCommand: ParsableCommand {
   }
 
   /// Replaces the expected outputs in lab files by the actual ones.
-  struct BlessOutputsCommand: ParsableCommand {
+  struct UpdateExpectedOutputsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "bless",
       abstract: "Replace the expected outputs in a lab file by the actual ones.",
       discussion: "Review the changes before you commit them.\n\nExample:\n  swarmlab lab bless mine.lab.md")
     @OptionGroup var options: LabRunOptions
-    @OptionGroup var backend: RealBackendOptions
+    @OptionGroup var backend: RealSwarmBackendOptions
 
     func run() throws {
       let real = try backend.makeRealSwarmRunner()
@@ -110,7 +110,7 @@ struct LabFilesCommand: ParsableCommand {
       for file in options.files {
         if BuiltInLabs.fallbackFileName(for: file) != nil {
           throw LabError.refused(
-            "\(file) is built in. `\(Terminal.program) lab copy \(file)` writes a copy that can be updated.")
+            "\(file) is built in. `\(CommandLineIO.program) lab copy \(file)` writes a copy that can be updated.")
         }
         let runner = try options.makeRunner(forLabFile: file, on: real)
         let report = runner.runToEnd()
@@ -120,9 +120,9 @@ struct LabFilesCommand: ParsableCommand {
           throw error.labError(inFile: file)
         }
         let count = report.steps.count(where: \.needsBlessing)
-        if count > 0 { try UserFile(path: file).overwriteInPlace(blessed.bytes) }
-        Terminal.printLine("\(file): \(count) of \(report.steps.count) outputs rewritten")
-        for step in report.skips { Terminal.printLine(step.text) }
+        if count > 0 { try UserEditedFile(path: file).overwriteInPlace(blessed.bytes) }
+        CommandLineIO.printLine("\(file): \(count) of \(report.steps.count) outputs rewritten")
+        for step in report.skips { CommandLineIO.printLine(step.text) }
         skipped = skipped || !report.skips.isEmpty
       }
       if skipped { throw ExitCode(2) }
@@ -140,10 +140,10 @@ struct LabFilesCommand: ParsableCommand {
       let named = files.isEmpty ? all.filter { $0.hasSuffix(".lab.md") } : files
       var rows = [["FILE", "TITLE"]]
       for file in named { rows.append([file, try LabFileLoader.readDocument(file).title]) }
-      Terminal.printTable(rows)
-      if files.isEmpty, Terminal.isInteractive {
-        Terminal.printLine(
-          "\nOpen one by its number: `\(Terminal.program) up --lab 101`. `lab copy 101` writes a copy to edit.")
+      CommandLineIO.printTable(rows)
+      if files.isEmpty, CommandLineIO.isInteractive {
+        CommandLineIO.printLine(
+          "\nOpen one by its number: `\(CommandLineIO.program) up --lab 101`. `lab copy 101` writes a copy to edit.")
       }
     }
   }
@@ -155,12 +155,12 @@ struct LabRunOptions: ParsableArguments {
   @Option(parsing: .unconditional, help: "The random seed. (default: the lab file's)") var seed: UInt64?
   @Option(help: ArgumentHelp("End a command after this much virtual time.", valueName: "duration"))
   var commandTimeout = "90s"
-  @OptionGroup var images: ImageOptions
+  @OptionGroup var images: SimulatedImageOptions
 
   /// Creates a runner for a lab file, on real engines or on a new simulated cluster.
-  func makeRunner(forLabFile file: String, on real: RealSwarmRunner? = nil) throws -> LabRunner {
+  func makeRunner(forLabFile file: String, on real: RealSwarmLabFileRunner? = nil) throws -> LabRunner {
     let document = try LabFileLoader.readDocument(file)
-    let seed = seed ?? LabFileLoader.transcriptSeed(of: document)
+    let seed = seed ?? LabFileLoader.seedOfExpectedOutputs(of: document)
     let settings = try settings
     let backend =
       try real?.prepareBackend(for: document, seed: seed)
@@ -187,9 +187,9 @@ enum LabFileLoader {
   static func readDocument(_ file: String) throws -> LabDocument {
     if !Files.exists(file), BuiltInLabs.resolveFileName(of: file) == nil {
       throw LabError.refused(
-        "cannot read \(file): no such file or directory. `\(Terminal.program) lab ls` lists the built-in labs.")
+        "cannot read \(file): no such file or directory. `\(CommandLineIO.program) lab ls` lists the built-in labs.")
     }
-    let text = try UserFile(path: file).read()
+    let text = try UserEditedFile(path: file).read()
     let document: LabDocument
     do throws(LabFileError) {
       document = try LabDocument(text)
@@ -207,14 +207,14 @@ enum LabFileLoader {
 
   /// Reads a lab file as a lesson. The result includes the file's path, which a running lab stores to find it again.
   static func readLesson(_ file: String) throws -> Lesson {
-    Lesson(try readDocument(file), at: BuiltInLabs.fallbackFileName(for: file) ?? Terminal.resolvingSymlinks(file))
+    Lesson(try readDocument(file), at: BuiltInLabs.fallbackFileName(for: file) ?? CommandLineIO.resolvingSymlinks(file))
   }
 
   /// Returns the random seed that was used when the lab file's expected outputs were recorded.
-  static func transcriptSeed(of document: LabDocument) -> UInt64 { document.seed ?? 7 }
+  static func seedOfExpectedOutputs(of document: LabDocument) -> UInt64 { document.seed ?? 7 }
 
   /// Creates a simulated cluster for a lab file.
-  static func makeSimulatedBackend(_ document: LabDocument, seed: UInt64, catalog: PersonaCatalog) throws
+  static func makeSimulatedBackend(_ document: LabDocument, seed: UInt64, catalog: ImagePersonaCatalog) throws
     -> any ClusterBackend
   {
     do throws(SwarmSetupError) {
@@ -225,10 +225,10 @@ enum LabFileLoader {
   }
 }
 
-extension ImageOptions {
+extension SimulatedImageOptions {
   /// Returns the descriptions of simulated images that a lab file uses. A relative path in the lab file is resolved
   /// against that file's folder.
-  func loadPersonaCatalog(of document: LabDocument, in file: String) throws -> PersonaCatalog {
+  func loadPersonaCatalog(of document: LabDocument, in file: String) throws -> ImagePersonaCatalog {
     let folder = file.lastIndex(of: "/").map { String(file[...$0]) } ?? ""
     let own = document.personas.map { $0.hasPrefix("/") ? $0 : folder + $0 }
     return try loadPersonaCatalog(strict: document.hasStrictImages, additionalPath: own)

@@ -21,29 +21,30 @@ struct LabStatusCommand: ParsableCommand {
       let plan = try folder.readPlan()
       let process = holder?.pid.map { " (process \($0))" } ?? ""
       let standing = (holder?.status ?? .stopped).rawValue
-      Terminal.printLine("Lab \(folder.name) is \(standing)\(process): \(plan.summary), seed \(plan.seed).")
+      CommandLineIO.printLine("Lab \(folder.name) is \(standing)\(process): \(plan.summary), seed \(plan.seed).")
       return
     }
     let status = try ControlClient(folder).get("/status")
     let unmodelled = (try? ControlClient(folder).get("/unmodelled"))?["notModelled"].array ?? []
     if json {
-      Terminal.printLine(JSON.object((status.fields ?? []) + [JSON.Field("notModelled", .array(unmodelled))]).text)
+      CommandLineIO.printLine(JSON.object((status.fields ?? []) + [JSON.Field("notModelled", .array(unmodelled))]).text)
       return
     }
-    Terminal.printLine(
+    CommandLineIO.printLine(
       "Lab \(folder.name) is running: \(try folder.readPlan().summary), seed \(status["seed"].string ?? "?").")
-    Terminal.printLine("process       \(status["pid"].int ?? 0), up for \(status["upFor"].string ?? "?")")
-    if let page = status["dashboard"].string { Terminal.printLine("dashboard     \(page)") }
-    Terminal.writeWithReadableTimes(ClockCommand.statusText(of: ClockStatus(status)))
+    CommandLineIO.printLine("process       \(status["pid"].int ?? 0), up for \(status["upFor"].string ?? "?")")
+    if let page = status["dashboard"].string { CommandLineIO.printLine("dashboard     \(page)") }
+    CommandLineIO.printWithReadableVirtualTimes(ClockCommand.statusText(of: ClockStatus(status)))
     if status["heldUp"].bool == true {
-      Terminal.printLine("held up       a client has stopped reading, so its output is buffered; the clock continues")
+      CommandLineIO.printLine(
+        "held up       a client has stopped reading, so its output is buffered; the clock continues")
     }
     for bug in status["bugs"].array ?? [] {
-      Terminal.printLine("BUG           this is a bug in swarmlab, please report it: \(bug.string ?? "?")")
+      CommandLineIO.printLine("BUG           this is a bug in swarmlab, please report it: \(bug.string ?? "?")")
     }
-    for line in unmodelled { Terminal.printLine("not modelled  \(line.string ?? "")") }
-    Terminal.printLine("trace         \(status["trace"].string ?? "?")")
-    Terminal.printLine("")
+    for line in unmodelled { CommandLineIO.printLine("not modelled  \(line.string ?? "")") }
+    CommandLineIO.printLine("trace         \(status["trace"].string ?? "?")")
+    CommandLineIO.printLine("")
     NodeTablePrinter.printNodes(status)
   }
 }
@@ -58,6 +59,6 @@ enum NodeTablePrinter {
         if node["engineStopped"].bool == true { "no engine" } else if node["up"].bool == false { "dead" } else { "up" }
       rows.append([node["name"].string ?? "", state] + address)
     }
-    Terminal.printTable(rows)
+    CommandLineIO.printTable(rows)
   }
 }

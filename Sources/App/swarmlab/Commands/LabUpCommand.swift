@@ -53,7 +53,7 @@ struct LabUpCommand: ParsableCommand {
       valueName: "nodes=flags"))
   var dockerd: [String] = []
   @Option(help: ArgumentHelp("Open a lab that `save` has written.", valueName: "file")) var from: String?
-  @OptionGroup var images: ImageOptions
+  @OptionGroup var images: SimulatedImageOptions
   @OptionGroup var real: RealContainerOptions
   @Option(parsing: .unconditional, help: "The random seed, 0 or more. (default: a random one, which is printed)")
   var seed: UInt64?
@@ -111,32 +111,32 @@ struct LabUpCommand: ParsableCommand {
   }
 
   func run() throws {
-    if (managers ?? 0) + (workers ?? 0) >= 200 { DebugBuildWarning.suggestOptimisedBuild() }
-    try startLab(saved: from.map(SavedLab.init(at:)), then: printSummary)
+    if (managers ?? 0) + (workers ?? 0) >= 200 { DebugBuildWarning.printOptimisedBuildHint() }
+    try startLabServer(saved: from.map(SavedLab.init(at:)), then: printLabSummary)
   }
 
   /// Starts the lab, and calls `ready` once its server responds. If `saved` is given, the lab is created from that
   /// copy.
-  func startLab(
-    saved: SavedLab? = nil, original: LabFolder? = nil, then ready: (LabFolder, LabPlan, _ isNew: Bool) -> Void
+  func startLabServer(
+    saved: SavedLab? = nil, original: LabFolder? = nil, then ready: (LabFolder, LabConfiguration, _ isNew: Bool) -> Void
   ) throws {
     // In the foreground, the server handles Ctrl+C itself.
-    if !foreground { InterruptHandler.catchSignal() }
+    if !foreground { InterruptHandler.installOneShotSignalHandler() }
     let folder = try lab.labFolder()
     try folder.folders.createDirectories()
     folder.waitUntilStopped()
-    if folder.isRunning, managers != nil || workers != nil, try addRequestedNodes(folder) { return }
+    if folder.isRunning, managers != nil || workers != nil, try addNodesIfMoreRequested(folder) { return }
     let lessonFile = try lesson.map(LabFileLoader.readLesson)
-    func migrateFilesAndReportReady(_ plan: LabPlan, isNew: Bool) {
+    func migrateFilesAndReportReady(_ plan: LabConfiguration, isNew: Bool) {
       // A session moves the files that an earlier build kept at the nodes' prompts.
       do { if Files.exists(folder.progressPath) { _ = try LiveLabSession(folder, lesson: nil) } } catch {
-        Terminal.writeError("swarmlab: the prompts' files could not be moved to their nodes: \(error)")
+        CommandLineIO.writeError("swarmlab: the prompts' files could not be moved to their nodes: \(error)")
       }
       ready(folder, plan, isNew)
     }
     let (hold, plan, isNew) = try lockOrCreateLab(folder, for: lessonFile, saved: saved)
     defer { withExtendedLifetime(hold) {} }
-    if isNew && seed == nil && lessonFile == nil && saved == nil { Terminal.writeError("seed \(plan.seed)") }
+    if isNew && seed == nil && lessonFile == nil && saved == nil { CommandLineIO.writeError("seed \(plan.seed)") }
     do {
       do throws(RealEngineError) { try plan.realEngine?.checkCompatibility() } catch {
         throw LabError.refused("\(error).")
@@ -145,65 +145,69 @@ struct LabUpCommand: ParsableCommand {
       try saved?.unpack(into: folder, original: original)
       if foreground {
         let process = ServerProcess(
-          try folder.enterAsWorkingDirectory(), report: { Terminal.writeError($0) }, remark: { Terminal.writeError($0) }
+          try folder.enterAsWorkingDirectory(), report: { CommandLineIO.writeError($0) },
+          remark: { CommandLineIO.writeError($0) }
         )
         try process.run(holding: hold, allowingOtherUsers: allowOtherUsers, isForeground: true) {
           migrateFilesAndReportReady(plan, isNew: isNew)
         }
       } else {
         try ServerLauncher(folder, allowingOtherUsers: allowOtherUsers).launch(
-          holding: hold, onProgress: { Terminal.showProgress($0) }, onNotice: { Terminal.writeError($0) })
-        Terminal.showProgress("")
+          holding: hold, onProgress: { CommandLineIO.showProgress($0) }, onNotice: { CommandLineIO.writeError($0) })
+        CommandLineIO.showProgress("")
         if isNew, let file {
-          try ComposeNonNodeServices(file: file, services: nonNodeServiceNames(in: file)).start(beside: folder)
+          try ComposeAuxiliaryServices(file: file, services: nonNodeServiceNames(in: file)).startServices(
+            forLab: folder)
         }
         migrateFilesAndReportReady(plan, isNew: isNew)
-        if !isNew { _ = try addRequestedNodes(folder) }
+        if !isNew { _ = try addNodesIfMoreRequested(folder) }
       }
     } catch {
-      Terminal.showProgress("")
+      CommandLineIO.showProgress("")
       if isNew && !isInterruption(error) { removeFailedLab(folder, isCopy: saved != nil) }
       throw error
     }
   }
 
-  private func nonNodeServiceNames(in file: String) throws -> [String] { try ComposeDindNodes(at: file).others }
+  private func nonNodeServiceNames(in file: String) throws -> [String] {
+    try ComposeDockerInDockerNodes(at: file).others
+  }
 
   /// Adds nodes until the lab has the requested `--managers` and `--workers`. Returns whether any node was added.
-  private func addRequestedNodes(_ folder: LabFolder) throws -> Bool {
+  private func addNodesIfMoreRequested(_ folder: LabFolder) throws -> Bool {
     let plan = try folder.readPlan()
     if plan.isBare || managers == nil && workers == nil { return false }
     let added = try LabNodeAdder(folder).addMissingNodes(
       managers: managers ?? plan.managers, workers: workers ?? plan.workers)
     if added.isEmpty { return false }
-    Terminal.printLine("Lab \(plan.name) has grown: \(added.joined(separator: ", ")).")
+    CommandLineIO.printLine("Lab \(plan.name) has grown: \(added.joined(separator: ", ")).")
     return true
   }
 
   /// Locks the lab, and creates its folder if there is none. An existing lab must match the options.
   private func lockOrCreateLab(_ folder: LabFolder, for lessonFile: Lesson?, saved: SavedLab?) throws -> (
-    LabLock, LabPlan, isNew: Bool
+    LabLock, LabConfiguration, isNew: Bool
   ) {
-    let lock = try folder.folders.lock()
+    let lock = try folder.folders.acquireGlobalLock()
     defer { withExtendedLifetime(lock) {} }
     if var plan = saved?.plan {
       plan.name = folder.name
       plan.block = try folder.folders.findFreeLoopbackBlock()
-      guard let hold = try folder.beginCopy(plan, under: lock) else {
+      guard let hold = try folder.createAndLockCopyFolder(plan, under: lock) else {
         throw LabError.refused(
-          "there is a lab \(folder.name) already. Choose another name, or remove it: `\(Terminal.program) down\(lab.nameArgument)`."
+          "there is a lab \(folder.name) already. Choose another name, or remove it: `\(CommandLineIO.program) down\(lab.nameArgument)`."
         )
       }
       return (hold, plan, true)
     }
     if let holder = folder.holder { throw LabError.alreadyRunning(folder.name, pid: holder.pid) }
     let existing = folder.hasContent ? try folder.readPlan() : nil
-    if let existing { try checkMatchesOptions(folder, existing, for: lessonFile) }
+    if let existing { try requireLabMatchesOptions(folder, existing, for: lessonFile) }
     let plan =
       try existing
       ?? makeLabPlan(
         folder, for: lessonFile, addressBlock: folder.folders.findFreeLoopbackBlock(),
-        seed: seed ?? lessonFile.map { LabFileLoader.transcriptSeed(of: $0.document) }
+        seed: seed ?? lessonFile.map { LabFileLoader.seedOfExpectedOutputs(of: $0.document) }
           ?? UInt64.random(in: 1...999_999_999))
     guard let hold = try folder.acquireLock(under: lock) else {
       throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
@@ -220,9 +224,9 @@ struct LabUpCommand: ParsableCommand {
   }
 
   /// Throws if the options describe a different lab from the existing one.
-  private func checkMatchesOptions(_ folder: LabFolder, _ plan: LabPlan, for lessonFile: Lesson?) throws {
+  private func requireLabMatchesOptions(_ folder: LabFolder, _ plan: LabConfiguration, for lessonFile: Lesson?) throws {
     let isSame =
-      try !describesLab || onlyRequestsMoreNodes(than: plan)
+      try !describesLab || requestsOnlyAdditionalNodes(than: plan)
       || plansAreEquivalent(plan, try makeLabPlan(folder, for: lessonFile, addressBlock: plan.block, seed: plan.seed))
     if !isSame || (seed ?? plan.seed) != plan.seed {
       throw LabError.madeDifferently(folder.name, what: "\(plan.summary) and seed \(plan.seed)")
@@ -231,7 +235,7 @@ struct LabUpCommand: ParsableCommand {
 
   /// Returns whether the options specify nothing but node counts, and those counts are at least the lab's current
   /// counts. In that case `up` adds any missing nodes to the existing lab.
-  private func onlyRequestsMoreNodes(than plan: LabPlan) -> Bool {
+  private func requestsOnlyAdditionalNodes(than plan: LabConfiguration) -> Bool {
     let asksForMore = (managers ?? plan.managers) >= plan.managers && (workers ?? plan.workers) >= plan.workers
     return !plan.isBare && !bare && !empty && file == nil && subnet == nil && dockerd.isEmpty && !images.areGiven
       && !real.areGiven && lesson == nil && asksForMore
@@ -249,12 +253,12 @@ struct LabUpCommand: ParsableCommand {
   /// Removes a new lab whose first start has failed, so that nothing is left behind.
   private func removeFailedLab(_ folder: LabFolder, isCopy: Bool) {
     do {
-      let lock = try folder.folders.lock()
+      let lock = try folder.folders.acquireGlobalLock()
       if isCopy || !Files.exists(folder.formedPath) { _ = try folder.remove(under: lock) }
-    } catch { Terminal.writeError("swarmlab: the unfinished lab \(folder.name) could not be removed: \(error)") }
+    } catch { CommandLineIO.writeError("swarmlab: the unfinished lab \(folder.name) could not be removed: \(error)") }
   }
 
-  private func plansAreEquivalent(_ existing: LabPlan, _ requested: LabPlan) -> Bool {
+  private func plansAreEquivalent(_ existing: LabConfiguration, _ requested: LabConfiguration) -> Bool {
     existing.nodes == requested.nodes && existing.managers == requested.managers
       && existing.catalog == requested.catalog
       && existing.real == requested.real
@@ -262,9 +266,9 @@ struct LabUpCommand: ParsableCommand {
 
   /// Builds a new lab's configuration from the command-line options, a Compose file or a lesson.
   func makeLabPlan(_ folder: LabFolder, for lessonFile: Lesson?, addressBlock block: Int, seed: UInt64) throws
-    -> LabPlan
+    -> LabConfiguration
   {
-    let nodes: [LabPlan.Node]
+    let nodes: [LabConfiguration.Node]
     var managerCount = 0
     if let lessonFile {
       managerCount = lessonFile.managers
@@ -272,16 +276,16 @@ struct LabUpCommand: ParsableCommand {
         lessonFile.initialNodes().map { ($0.name, $0.address) },
         daemonFlags: lessonFile.initialNodes().map { lessonFile.document.daemons[$0.name] ?? DaemonFlags() })
     } else if let file {
-      let compose = try ComposeDindNodes(at: file)
+      let compose = try ComposeDockerInDockerNodes(at: file)
       nodes = try makeNodePlans(compose.nodes.map { ($0.name, nil) }, daemonFlags: compose.nodes.map(\.daemon))
     } else if bare || empty {
       nodes = try makeNodePlans(node.map(parseNodeArgument))
     } else {
       managerCount = managers ?? 1
-      let names = LabPlan.defaultNodeNames(managers: managerCount, workers: workers ?? 3)
+      let names = LabConfiguration.defaultNodeNames(managers: managerCount, workers: workers ?? 3)
       nodes = try makeNodePlans(names.map { ($0, nil) })
     }
-    return LabPlan(
+    return LabConfiguration(
       name: folder.name, seed: seed, nodes: nodes, managers: managerCount, speed: speed ?? 1, block: block,
       catalog: try lessonFile.map { try images.loadPersonaCatalog(of: $0.document, in: $0.path) }
         ?? images.loadPersonaCatalog(),
@@ -300,10 +304,10 @@ struct LabUpCommand: ParsableCommand {
   /// Assigns addresses to the nodes that have none, and checks that the names are valid and unique.
   private func makeNodePlans(
     _ named: [(name: String, address: String?)], daemonFlags daemons: [DaemonFlags] = []
-  ) throws -> [LabPlan.Node] {
+  ) throws -> [LabConfiguration.Node] {
     let addresses = try NodeAddressAllocator(
       subnet: subnet ?? "192.168.99.0/24".subnetLargeEnough(forNodeCount: named.count))
-    var nodes: [LabPlan.Node] = []
+    var nodes: [LabConfiguration.Node] = []
     var seen: Set<String> = []
     for (index, entry) in named.enumerated() {
       try LabNameRules.validate(entry.name, objectKind: "node")
@@ -313,7 +317,7 @@ struct LabUpCommand: ParsableCommand {
       let own = index < daemons.count ? daemons[index] : DaemonFlags()
       let daemon = try DockerdOptionParser.daemonFlags(ofNode: entry.name, dockerdOptions: dockerd, baseFlags: own)
       nodes.append(
-        LabPlan.Node(
+        LabConfiguration.Node(
           name: entry.name, address: try entry.address ?? addresses.address(forNodeAt: index), daemon: daemon))
     }
     try DockerdOptionParser.validateNodePatterns(dockerd, nodeNames: nodes.map(\.name))
@@ -322,13 +326,13 @@ struct LabUpCommand: ParsableCommand {
 
   // MARK: Output
 
-  private func printSummary(_ folder: LabFolder, _ plan: LabPlan, isNew: Bool) {
-    Terminal.printLine("Lab \(plan.name) is up: \(plan.summary), seed \(plan.seed).")
-    if let real = plan.real { Terminal.printLine("Its real containers run on \(real.host).") }
+  private func printLabSummary(_ folder: LabFolder, _ plan: LabConfiguration, isNew: Bool) {
+    CommandLineIO.printLine("Lab \(plan.name) is up: \(plan.summary), seed \(plan.seed).")
+    if let real = plan.real { CommandLineIO.printLine("Its real containers run on \(real.host).") }
     if !isNew, let now = try? folder.readPlan(), now.block != plan.block {
-      Terminal.writeError(
+      CommandLineIO.writeError(
         "its loopback addresses have changed, since another program has the old ones: tcp://\(plan.loopbackAddress(of: 0)):2375 "
-          + "is now tcp://\(now.loopbackAddress(of: 0)):2375. `\(Terminal.program) ports\(lab.nameArgument)` shows all."
+          + "is now tcp://\(now.loopbackAddress(of: 0)):2375. `\(CommandLineIO.program) ports\(lab.nameArgument)` shows all."
       )
     }
     let sockets = folder.sockets
@@ -338,22 +342,24 @@ struct LabUpCommand: ParsableCommand {
       let address = status?["nodes"].array?.first { $0["name"].string == node.name }?["address"].string
       rows.append([node.name, address ?? node.address, sockets.dockerHost(forNode: node.name)])
     }
-    if !plan.nodes.isEmpty { Terminal.printTable(rows) }
+    if !plan.nodes.isEmpty { CommandLineIO.printTable(rows) }
     if plan.nodes.count > 20 {
-      Terminal.printLine("… and \(plan.nodes.count - 20) more: \(Terminal.program) ports\(lab.nameArgument)")
+      CommandLineIO.printLine("… and \(plan.nodes.count - 20) more: \(CommandLineIO.program) ports\(lab.nameArgument)")
     }
-    Terminal.printLine("")
-    if let page = status?["dashboard"].string { Terminal.printLine("Dashboard: \(page)") }
-    Terminal.printLine("Next:")
+    CommandLineIO.printLine("")
+    if let page = status?["dashboard"].string { CommandLineIO.printLine("Dashboard: \(page)") }
+    CommandLineIO.printLine("Next:")
     guard lesson == nil, let first = plan.nodes.first?.name else {
-      return Terminal.printLine("  \(Terminal.program) \(lesson == nil ? "shell" : "dashboard")\(lab.nameArgument)")
+      return CommandLineIO.printLine(
+        "  \(CommandLineIO.program) \(lesson == nil ? "shell" : "dashboard")\(lab.nameArgument)")
     }
     let docker = plan.isBare ? "docker swarm init" : "docker node ls"
-    if Terminal.hasProgram("docker") {
-      Terminal.printLine(
-        "  \(ShellDialect.ofCaller.evalStatement("\(Terminal.program) env\(lab.nameArgument) \(first)")) && \(docker)")
+    if CommandLineIO.hasProgram("docker") {
+      CommandLineIO.printLine(
+        "  \(ShellDialect.ofCaller.evalStatement("\(CommandLineIO.program) env\(lab.nameArgument) \(first)")) && \(docker)"
+      )
     } else {
-      Terminal.printLine("  \(Terminal.program) exec\(lab.nameArgument) \(first) \(docker)")
+      CommandLineIO.printLine("  \(CommandLineIO.program) exec\(lab.nameArgument) \(first) \(docker)")
     }
   }
 }

@@ -28,7 +28,7 @@ struct ListLabsCommand: ParsableCommand {
           }
         }
       }
-      Terminal.printLine(String(decoding: writer.bytes, as: UTF8.self))
+      CommandLineIO.printLine(String(decoding: writer.bytes, as: UTF8.self))
       return
     }
     var rows = [["LAB", "STATE", "NODES", "SEED"]]
@@ -38,6 +38,6 @@ struct ListLabsCommand: ParsableCommand {
         lab.name, lab.status.rawValue, plan?.summary ?? "?", plan.map { String($0.seed) } ?? "?",
       ])
     }
-    Terminal.printTable(rows)
+    CommandLineIO.printTable(rows)
   }
 }

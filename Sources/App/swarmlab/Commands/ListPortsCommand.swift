@@ -14,12 +14,12 @@ struct ListPortsCommand: ParsableCommand {
 
   func run() throws {
     let ports = try lab.makeControlClient().get("/ports")
-    if json { return Terminal.printLine(ports["nodes"].text) }
+    if json { return CommandLineIO.printLine(ports["nodes"].text) }
     NodeTablePrinter.printNodes(ports)
     let rows = ListPortsCommand.publishedPortRows(ports)
     if rows.isEmpty { return }
-    Terminal.printLine("")
-    Terminal.printTable([["NODE", "PUBLISHED", "ANSWERS HERE ON", "LEADS TO"]] + rows)
+    CommandLineIO.printLine("")
+    CommandLineIO.printTable([["NODE", "PUBLISHED", "ANSWERS HERE ON", "LEADS TO"]] + rows)
   }
 
   /// Returns a table row for each published port of each node.

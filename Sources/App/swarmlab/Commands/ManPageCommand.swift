@@ -13,11 +13,11 @@ struct ManPageCommand: ParsableCommand {
     file without commands), 64 for a usage error, and 130 if interrupted. `exec` and `docker` exit with their command's status.
     """
 
-  func run() throws { Terminal.printLine((markdown ? markdownLines : roffLines).joined(separator: "\n")) }
+  func run() throws { CommandLineIO.printLine((markdown ? markdownLines : roffLines).joined(separator: "\n")) }
 
   private var markdownLines: [String] {
     ["# Commands", "", "Generated from the parser by `make docs`.", "", "Exit status: " + Self.exitStatus]
-      + collectHelpSections().flatMap { ["", "## \($0.title)", "", "```text", $0.help + "```"] }
+      + collectCommandHelpSections().flatMap { ["", "## \($0.title)", "", "```text", $0.help + "```"] }
   }
 
   private var roffLines: [String] {
@@ -26,17 +26,17 @@ struct ManPageCommand: ParsableCommand {
       #"swarmlab \- a Docker Swarm cluster simulator"#,
       ".SH SYNOPSIS", ".B swarmlab", ".I command", "[options]", ".SH COMMANDS",
     ]
-    let body = collectHelpSections().flatMap { [".SS \($0.title)", ".nf", escapeForRoff($0.help), ".fi"] }
+    let body = collectCommandHelpSections().flatMap { [".SS \($0.title)", ".nf", escapeForRoff($0.help), ".fi"] }
     return head + body + [".SH EXIT STATUS", escapeForRoff(Self.exitStatus)]
   }
 
-  private func collectHelpSections(
+  private func collectCommandHelpSections(
     of command: any ParsableCommand.Type = SwarmlabCommand.self, title: String = "swarmlab"
   ) -> [(title: String, help: String)] {
     let help = SwarmlabCommand.helpMessage(for: command, columns: markdown ? 110 : 72)
     return [(title, help.hasSuffix("\n") ? help : help + "\n")]
       + command.configuration.subcommands.filter { $0.configuration.shouldDisplay }
-      .flatMap { collectHelpSections(of: $0, title: "\(title) \($0._commandName)") }
+      .flatMap { collectCommandHelpSections(of: $0, title: "\(title) \($0._commandName)") }
   }
 
   private func escapeForRoff(_ text: String) -> String {

@@ -25,21 +25,23 @@ struct NodeExecCommand: ParsableCommand {
     try folder.checkRunning()
     let arguments = command.first == "--" ? Array(command.dropFirst()) : command
     guard let program = arguments.first else {
-      Terminal.writeError(
+      CommandLineIO.writeError(
         "swarmlab: \(node): which command? `swarmlab exec \(node) docker ps`, or `sh` for a shell there.")
       throw ExitCode(64)
     }
     // docker runs in this process, so that `docker stack deploy -c` reads the user's files and not the node's.
     if program == "docker" {
-      throw BuiltInDockerRunner.run(Array(arguments.dropFirst()), dockerHost: folder.sockets.dockerHost(forNode: node))
+      throw BuiltInDockerCLIRunner.run(
+        Array(arguments.dropFirst()), dockerHost: folder.sockets.dockerHost(forNode: node))
     }
-    let flags = Terminal.isInteractive ? ["-i", "-t"] : ["-i"]
-    throw BuiltInDockerRunner.run(["exec"] + flags + [node] + arguments, dockerHost: try folder.clientMachineDockerHost())
+    let flags = CommandLineIO.isInteractive ? ["-i", "-t"] : ["-i"]
+    throw BuiltInDockerCLIRunner.run(
+      ["exec"] + flags + [node] + arguments, dockerHost: try folder.clientMachineDockerHost())
   }
 }
 
 /// Runs the built-in docker CLI in the user's terminal.
-enum BuiltInDockerRunner {
+enum BuiltInDockerCLIRunner {
   /// Runs a docker command line against an engine, and returns its exit status.
   static func run(_ arguments: [String], dockerHost host: String) -> ExitCode {
     ExitCode(
@@ -47,11 +49,11 @@ enum BuiltInDockerRunner {
   }
 
   /// Returns a `CLIHost` for this process's terminal, with `DOCKER_HOST` set to the given engine address.
-  static func makeTerminalHost(dockerHost host: String) -> ProcessCLIHost {
-    InterruptHandler.catchSignal()
-    if host == Terminal.environmentVariable("DOCKER_HOST") { return ProcessCLIHost(variables: [:]) }
+  static func makeTerminalHost(dockerHost host: String) -> RealTerminalCLIHost {
+    InterruptHandler.installOneShotSignalHandler()
+    if host == CommandLineIO.environmentVariable("DOCKER_HOST") { return RealTerminalCLIHost(variables: [:]) }
     // Variables that were set for another engine must not redirect the client.
-    return ProcessCLIHost(variables: [
+    return RealTerminalCLIHost(variables: [
       "DOCKER_HOST": host, "DOCKER_CONTEXT": .none, "DOCKER_TLS": .none, "DOCKER_TLS_VERIFY": .none,
       "DOCKER_CERT_PATH": .none, "DOCKER_API_VERSION": .none,
     ])

@@ -34,15 +34,16 @@ struct OpenShellCommand: ParsableCommand {
     try folder.checkRunning()
     let host = try node.map(folder.sockets.dockerHost) ?? folder.clientMachineDockerHost()
     let proxy = try ControlClient(folder).get("/ports")["proxy"].string
-    let environment = ShellEnvironment(folder: folder, lab: lab.name, node: node ?? "laptop", host: host, proxy: proxy)
+    let environment = LabShellEnvironment(
+      folder: folder, lab: lab.name, node: node ?? "laptop", host: host, proxy: proxy)
     // The user's own docker cannot explain that it waits for a paused clock.
-    PausedClockNotice.printIfPaused(folder)
+    PausedClockWarningPrinter.printIfPaused(folder)
     try environment.execShell()
   }
 }
 
 /// The environment of a shell that `swarmlab shell` opens.
-private struct ShellEnvironment {
+private struct LabShellEnvironment {
   let folder: LabFolder
   let lab: String
   let node: String
@@ -51,14 +52,14 @@ private struct ShellEnvironment {
 
   /// Replaces this process by the user's shell.
   func execShell() throws {
-    let shell = Terminal.environmentVariable("SHELL").flatMap { $0.isEmpty ? nil : $0 } ?? "/bin/sh"
+    let shell = CommandLineIO.environmentVariable("SHELL").flatMap { $0.isEmpty ? nil : $0 } ?? "/bin/sh"
     let start = try ShellLaunchSettings(of: shell, label: "\(lab):\(node)", host: host, in: folder.shellPath)
-    try ShellPathLinks.createLinks(in: folder)
+    try BuiltInProgramSymlinks.createLinks(in: folder)
     for (name, value) in variables + start.variables { setenv(name, value, 1) }
     for name in ShellLaunchSettings.conflictingVariables + ["SWARMLAB_CALLED_AS", ShellEnvCommand.savedVariable] {
       unsetenv(name)
     }
-    Terminal.writeError("docker is that of \(node) in lab \(lab) now; `exit` returns to your own shell.")
+    CommandLineIO.writeError("docker is that of \(node) in lab \(lab) now; `exit` returns to your own shell.")
     var commandLine: [UnsafeMutablePointer<CChar>?] = ([shell] + start.arguments).map { strdup($0) }
     commandLine.append(nil)
     execvp(shell, commandLine)
@@ -66,10 +67,10 @@ private struct ShellEnvironment {
   }
 
   private var variables: [(String, String)] {
-    let path = Terminal.environmentVariable("PATH") ?? "/usr/bin:/bin"
+    let path = CommandLineIO.environmentVariable("PATH") ?? "/usr/bin:/bin"
     var variables = [
       ("DOCKER_HOST", host), ("SWARMLAB_LAB", lab),
-      ("PATH", "\(folder.shellPath)/bin:\(path):\(ShellPathLinks.ownFolder)"),
+      ("PATH", "\(folder.shellPath)/bin:\(path):\(BuiltInProgramSymlinks.ownFolder)"),
       ("SWARMLAB_HOME", folder.folders.state),
       ("MACHINE_STORAGE_PATH", folder.shellPath + "/machine"),
     ]

@@ -21,7 +21,7 @@ struct RecreateLabCommand: ParsableCommand {
   func run() throws {
     // The server reads this process's standard error, and is stopped during the command.
     signal(SIGPIPE, SIG_IGN)
-    let folder = try LabFolder.ofWorkingDirectory()
+    let folder = try LabFolder.fromCurrentDirectory()
     let lesson = try RunningLabOption.loadLesson(lesson, of: folder)
     setenv("SWARMLAB_HOME", folder.folders.state, 1)
     chdir(folder.folders.state)
@@ -41,7 +41,7 @@ struct RecreateLabCommand: ParsableCommand {
     let hadShell = Files.exists(folder.shellPath)
     try lesson.recreateLab(in: folder, plan: plan) {
       try old?.realEngine?.removeLabResources()
-      if hadShell { try ShellPathLinks.createLinks(in: folder) }
+      if hadShell { try BuiltInProgramSymlinks.createLinks(in: folder) }
       if let page { try Files.write(page, to: folder.dashboardPath) }
     }
   }
@@ -49,8 +49,9 @@ struct RecreateLabCommand: ParsableCommand {
 
 extension LabUpCommand {
   /// Returns the plan that `up --lab` would create for a lesson.
-  static func makeLabPlan(for lesson: Lesson, in folder: LabFolder, addressBlock block: Int) throws -> LabPlan {
+  static func makeLabPlan(for lesson: Lesson, in folder: LabFolder, addressBlock block: Int) throws -> LabConfiguration
+  {
     try parse([]).makeLabPlan(
-      folder, for: lesson, addressBlock: block, seed: LabFileLoader.transcriptSeed(of: lesson.document))
+      folder, for: lesson, addressBlock: block, seed: LabFileLoader.seedOfExpectedOutputs(of: lesson.document))
   }
 }

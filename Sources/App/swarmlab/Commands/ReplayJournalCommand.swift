@@ -17,10 +17,11 @@ struct ReplayJournalCommand: ParsableCommand {
 
   func run() throws {
     let path = try file ?? lab.existingLabFolder().path
-    let history = try JournalReplayResult.replay(path) { Terminal.showProgress($0) }
-    Terminal.showProgress("")
-    if let shortfall = history.shortfall { Terminal.writeError(shortfall) }
-    Terminal.writeWithReadableTimes("\(history.inputs) inputs replayed, to \(history.end) s of virtual time\n")
-    Terminal.printLine("trace \(TraceHashFormatter.hexString(history.traceHash)) seed \(history.seed)")
+    let history = try JournalReplayResult.replay(path) { CommandLineIO.showProgress($0) }
+    CommandLineIO.showProgress("")
+    if let shortfall = history.shortfall { CommandLineIO.writeError(shortfall) }
+    CommandLineIO.printWithReadableVirtualTimes(
+      "\(history.inputs) inputs replayed, to \(history.end) s of virtual time\n")
+    CommandLineIO.printLine("trace \(TraceHashFormatter.hexString(history.traceHash)) seed \(history.seed)")
   }
 }

@@ -27,8 +27,9 @@ struct SaveLabCommand: ParsableCommand {
     }
     let (bytes, instant) = try client.exportSavedLab(at: nil)
     try SavedLabFile.write(bytes, to: file)
-    Terminal.writeWithReadableTimes(
-      "Lab \(lab.name) at \(instant) s is saved in \(file); `\(Terminal.program) up --from FILE` opens it.\n")
-    Terminal.printLine("The file holds the lab's secrets, join tokens and passwords unencrypted, removed ones too.")
+    CommandLineIO.printWithReadableVirtualTimes(
+      "Lab \(lab.name) at \(instant) s is saved in \(file); `\(CommandLineIO.program) up --from FILE` opens it.\n")
+    CommandLineIO.printLine(
+      "The file holds the lab's secrets, join tokens and passwords unencrypted, removed ones too.")
   }
 }

@@ -23,14 +23,17 @@ struct ServeLabCommand: ParsableCommand {
   func run() throws {
     try ServeLabCommand.runDetachedServer { ready in
       let folder = try lab.existingLabFolder()
-      guard let hold = try LabLock.inherited(folder) ?? folder.acquireLock(under: folder.folders.lock()) else {
+      guard
+        let hold = try LabLock.inheritedFromParentProcess(folder)
+          ?? folder.acquireLock(under: folder.folders.acquireGlobalLock())
+      else {
         throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
       }
       let process = ServerProcess(
-        try folder.enterAsWorkingDirectory(), report: { ServeLabCommand.reportToLauncher("progress \($0)") },
+        try folder.enterAsWorkingDirectory(), report: { ServeLabCommand.sendStartupStatusToParent("progress \($0)") },
         remark: {
           CurrentProcess.log($0)
-          ServeLabCommand.reportToLauncher("remark \($0)")
+          ServeLabCommand.sendStartupStatusToParent("remark \($0)")
         })
       try process.run(holding: hold, allowingOtherUsers: allowOtherUsers, isForeground: false, ready: ready)
     }
@@ -42,21 +45,21 @@ struct ServeLabCommand: ParsableCommand {
     var isReady = false
     do {
       try serve {
-        ServeLabCommand.reportToLauncher("ready")
+        ServeLabCommand.sendStartupStatusToParent("ready")
         close(ServerLauncher.reportDescriptor)
         isReady = true
       }
     } catch {
       // Once the server is ready, the descriptor is closed, and its number may belong to another file.
       if !isReady {
-        ServeLabCommand.reportToLauncher("failed \("\(error)".split(separator: "\n").joined(separator: " "))")
+        ServeLabCommand.sendStartupStatusToParent("failed \("\(error)".split(separator: "\n").joined(separator: " "))")
       }
-      Terminal.writeError("swarmlab: \(error)")
+      CommandLineIO.writeError("swarmlab: \(error)")
       throw ExitCode(1)
     }
   }
 
-  private static func reportToLauncher(_ line: String) {
+  private static func sendStartupStatusToParent(_ line: String) {
     let text = line + "\n"
     write(ServerLauncher.reportDescriptor, text, text.utf8.count)
   }

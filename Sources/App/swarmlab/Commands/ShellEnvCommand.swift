@@ -38,14 +38,14 @@ struct ShellEnvCommand: ParsableCommand {
   private var changed: [String] { ShellEnvCommand.dockerVariables + (proxy ? ShellEnvCommand.proxyVariables : []) }
 
   private var saved: [JSON.Field] {
-    let bytes = Terminal.environmentVariable(ShellEnvCommand.savedVariable).flatMap { Base64.decode($0) } ?? []
+    let bytes = CommandLineIO.environmentVariable(ShellEnvCommand.savedVariable).flatMap { Base64.decode($0) } ?? []
     return ((try? JSON.parse(bytes))?.fields ?? []).filter {
       (ShellEnvCommand.dockerVariables + ShellEnvCommand.proxyVariables).contains($0.key)
     }
   }
 
   func run() throws {
-    for line in try unset ? restoreStatements() : exportStatements() { Terminal.printLine(line) }
+    for line in try unset ? environmentRestoreStatements() : exportStatements() { CommandLineIO.printLine(line) }
   }
 
   private func exportStatements() throws -> [String] {
@@ -54,7 +54,7 @@ struct ShellEnvCommand: ParsableCommand {
     try folder.checkRunning()
     var saved = saved
     for name in changed where !saved.contains(where: { $0.key == name }) {
-      saved.append(JSON.Field(name, Terminal.environmentVariable(name).map(JSON.string) ?? .null))
+      saved.append(JSON.Field(name, CommandLineIO.environmentVariable(name).map(JSON.string) ?? .null))
     }
     var lines = [
       dialect.exportStatement(
@@ -66,17 +66,19 @@ struct ShellEnvCommand: ParsableCommand {
     let argumentText = [proxy ? "--proxy" : nil, node].compactMap { $0 }.map { " " + $0 }.joined()
     return lines + [
       "# Run this command to point docker at \(node ?? "the laptop's own Docker in the lab"):",
-      "# " + dialect.evalStatement("\(Terminal.program) env\(lab.nameArgument)\(argumentText)"),
+      "# " + dialect.evalStatement("\(CommandLineIO.program) env\(lab.nameArgument)\(argumentText)"),
     ]
   }
 
-  private func restoreStatements() -> [String] {
+  private func environmentRestoreStatements() -> [String] {
     let saved = saved
     if saved.isEmpty {
       // `env` has not run in this shell, so a DOCKER_HOST that the user or `swarmlab shell` set is left alone.
-      let isLabs = Terminal.environmentVariable("DOCKER_HOST").map { (try? LabFolders.current().isLabHost($0)) == true }
-      let clears = isLabs ?? (Terminal.environmentVariable("DOCKER_CONTEXT") == nil)
-      return clears && Terminal.environmentVariable("SWARMLAB_LAB") == nil ? [dialect.unsetStatement(changed)] : []
+      let isLabs = CommandLineIO.environmentVariable("DOCKER_HOST").map {
+        (try? LabFolders.current().isLabHost($0)) == true
+      }
+      let clears = isLabs ?? (CommandLineIO.environmentVariable("DOCKER_CONTEXT") == nil)
+      return clears && CommandLineIO.environmentVariable("SWARMLAB_LAB") == nil ? [dialect.unsetStatement(changed)] : []
     }
     // The semicolons are for `eval $(…)` without quotes, which joins the lines.
     let restored = saved.compactMap { field in
@@ -90,7 +92,7 @@ struct ShellEnvCommand: ParsableCommand {
   private func proxyExportStatements(of folder: LabFolder) throws -> [String] {
     guard let address = try ControlClient(folder).get("/ports")["proxy"].string else {
       throw LabError.refused(
-        "lab \(folder.name) has no proxy, since none of its loopback addresses had a port free. `\(Terminal.program) "
+        "lab \(folder.name) has no proxy, since none of its loopback addresses had a port free. `\(CommandLineIO.program) "
           + "ports\(lab.nameArgument)` shows where published ports answer without one.")
     }
     // Requests to the user's own local programs must bypass the lab's proxy.

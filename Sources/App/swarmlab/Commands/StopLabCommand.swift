@@ -15,6 +15,7 @@ struct StopLabCommand: ParsableCommand {
   func run() throws {
     let folder = try lab.existingLabFolder()
     try folder.stop()
-    Terminal.printLine("Lab \(folder.name) is stopped. `\(Terminal.program) up\(lab.nameArgument)` starts it again.")
+    CommandLineIO.printLine(
+      "Lab \(folder.name) is stopped. `\(CommandLineIO.program) up\(lab.nameArgument)` starts it again.")
   }
 }

@@ -29,8 +29,8 @@ struct ExperimentLabLauncher {
     }
     paused.run(until: paused.now)
     try launchLab(paused, of: plan, seed: seed)
-    let program = Terminal.program
-    Terminal.printLine(
+    let program = CommandLineIO.program
+    CommandLineIO.printLine(
       "Lab \(lab.name) is seed \(seed) of \"\(title)\", paused just before its fault. The run went on like this:"
         .printable)
     for step in result.performedSteps {
@@ -38,9 +38,9 @@ struct ExperimentLabLauncher {
       let line =
         tokens.count == 3 && tokens[0] == "swarmlab"
         ? "\(program) \(tokens[1])\(lab.nameArgument) \(tokens[2])" : step.command
-      Terminal.printLine("  \(line)\(step.time >= .seconds(1) ? "   # at \(step.time.tenths) s" : "")".printable)
+      CommandLineIO.printLine("  \(line)\(step.time >= .seconds(1) ? "   # at \(step.time.tenths) s" : "")".printable)
     }
-    Terminal.printLine(
+    CommandLineIO.printLine(
       "`\(program) clock resume\(lab.nameArgument)` lets time pass, as docker commands need; `\(program) dashboard\(lab.nameArgument)` shows the swarm."
     )
   }
@@ -49,8 +49,8 @@ struct ExperimentLabLauncher {
     let folder = try lab.labFolder()
     let hold = try writeLab(folder, with: simulation, of: experiment, seed: seed)
     try ServerLauncher(folder, allowingOtherUsers: false).launch(
-      holding: hold, onProgress: { Terminal.showProgress($0) }, onNotice: { Terminal.writeError($0) })
-    Terminal.showProgress("")
+      holding: hold, onProgress: { CommandLineIO.showProgress($0) }, onNotice: { CommandLineIO.writeError($0) })
+    CommandLineIO.showProgress("")
     withExtendedLifetime(hold) {}
   }
 
@@ -58,20 +58,20 @@ struct ExperimentLabLauncher {
     _ folder: LabFolder, with simulation: Simulation, of experiment: ExperimentPlan, seed: UInt64
   ) throws -> LabLock {
     try folder.folders.createDirectories()
-    let lock = try folder.folders.lock()
+    let lock = try folder.folders.acquireGlobalLock()
     defer { withExtendedLifetime(lock) {} }
-    let plan = LabPlan(
+    let plan = LabConfiguration(
       name: folder.name, seed: seed,
       nodes: experiment.cluster.machines.map { .init(name: $0.name, address: $0.ip, daemon: $0.daemon) },
       managers: experiment.cluster.managers, block: try folder.folders.findFreeLoopbackBlock(),
       catalog: experiment.images.catalog)
-    guard let hold = try folder.beginCopy(plan, under: lock) else {
+    guard let hold = try folder.createAndLockCopyFolder(plan, under: lock) else {
       throw LabError.refused(
-        "there is a lab \(lab.name) already. Add --name OTHER, or remove it: `\(Terminal.program) down\(lab.nameArgument)`."
+        "there is a lab \(lab.name) already. Add --name OTHER, or remove it: `\(CommandLineIO.program) down\(lab.nameArgument)`."
       )
     }
     do {
-      try LabOpener(folder, plan, progress: { _ in }, remark: { Terminal.writeError($0) })
+      try LabOpener(folder, plan, progress: { _ in }, remark: { CommandLineIO.writeError($0) })
         .importHistory(simulation.recorder?.inputs ?? [], end: simulation.now, traceHash: simulation.world.traceHash)
     } catch {
       // If this fails too, the folder is an abandoned copy, which a later command removes.

@@ -36,7 +36,7 @@ struct RunExperimentCommand: ParsableCommand {
   var on: String?
   @Option(help: ArgumentHelp("With --on: the container image that holds this build of swarmlab.", valueName: "name"))
   var image: String = "swarmlab"
-  @OptionGroup var backend: RealBackendOptions
+  @OptionGroup var backend: RealSwarmBackendOptions
 
   func validate() throws {
     if [open, on, backend.backend].compactMap({ $0 }).count > 1 {
@@ -49,7 +49,7 @@ struct RunExperimentCommand: ParsableCommand {
   }
 
   func run() throws {
-    let host = ProcessCLIHost(variables: [:])
+    let host = RealTerminalCLIHost(variables: [:])
     let input = ExperimentInputReader(host) { Files.isRegularFile($0) ? Files.size(of: $0) : nil }
     do {
       if let open {
@@ -57,11 +57,11 @@ struct RunExperimentCommand: ParsableCommand {
           open, seed: UInt64(command.seed))
       }
       let code = try command.runAndReport(
-        in: host, reading: input, usesRealEngines: backend.backend != nil, openCommand: commandLineToOpenRun
+        in: host, reading: input, usesRealEngines: backend.backend != nil, openCommand: commandLineToOpenRunAsLab
       ) {
-        try runPlans($0, seeds: $1, inputFiles: input.recorded)
+        try runExperiments($0, seeds: $1, inputFiles: input.recorded)
       }
-      try Terminal.throwIfOutputFailed()
+      try CommandLineIO.throwIfOutputFailed()
       if code != 0 { throw ExitCode(code) }
     } catch let error as ExperimentError {
       throw error.labError
@@ -71,31 +71,33 @@ struct RunExperimentCommand: ParsableCommand {
     }
   }
 
-  private func runPlans(_ plans: [ExperimentPlan], seeds: [UInt64], inputFiles files: RecordedExperimentInput) throws
+  private func runExperiments(_ plans: [ExperimentPlan], seeds: [UInt64], inputFiles files: RecordedExperimentInput)
+    throws
     -> [SeedResult]
   {
     let runsPerSeed = plans.flatMap(\.scenarios).count
     let bar = ProgressBar(total: seeds.count * runsPerSeed)
-    defer { Terminal.showProgress("") }
+    defer { CommandLineIO.showProgress("") }
     if let on {
-      let order = ExperimentShardCommand.JobInput(words: command.options.arguments, files: files, seeds: seeds)
-      return try ExperimentShardCommand.runSeedsAsJobs(
+      let order = RunExperimentShardCommand.ExperimentJobInput(
+        words: command.options.arguments, files: files, seeds: seeds)
+      return try RunExperimentShardCommand.runSeedsAsSwarmJobs(
         order, on: ExperimentShardJob(context: on), image: image, shards: command.jobs
       ) {
-        bar.advance(by: runsPerSeed)
+        bar.addCompletedRuns(by: runsPerSeed)
       }
     }
     guard let real = try backend.makeRealSwarmRunner() else {
-      DebugBuildWarning.suggestOptimisedBuild()
-      return ParallelSeedRunner.runPlans(plans, seeds: seeds, jobs: command.jobs) { bar.advance(by: 1) }
+      DebugBuildWarning.printOptimisedBuildHint()
+      return ParallelSeedRunner.runPlans(plans, seeds: seeds, jobs: command.jobs) { bar.addCompletedRuns(by: 1) }
     }
     return try seeds.map { seed in
       var result = SeedResult()
       for plan in plans {
-        let nodes = LabNodes.formed(managers: plan.design.managers, workers: plan.design.workers)
+        let nodes = InitialLabNodes.formed(managers: plan.spec.managers, workers: plan.spec.workers)
         result.runs += try plan.runAllScenarios(seed: seed, makeBackend: { try real.prepareBackend(nodes, seed: seed) })
         {
-          bar.advance(by: 1)
+          bar.addCompletedRuns(by: 1)
         }
         try real.cleanUpLastRun()
       }
@@ -103,10 +105,10 @@ struct RunExperimentCommand: ParsableCommand {
     }
   }
 
-  private func commandLineToOpenRun(scenario: String, seed: UInt64) -> String {
+  private func commandLineToOpenRunAsLab(scenario: String, seed: UInt64) -> String {
     if backend.backend != nil { return "" }
     let arguments = command.options.arguments + ["--open", scenario, "--seed", String(seed)]
-    return ([Terminal.program, "experiment"] + arguments.map(\.shellWord)).joined(separator: " ")
+    return ([CommandLineIO.program, "experiment"] + arguments.map(\.shellWord)).joined(separator: " ")
   }
 }
 
@@ -114,10 +116,10 @@ private struct ProgressBar: Sendable {
   let total: Int
   let finished: NIOLockedValueBox<Int> = NIOLockedValueBox(0)
 
-  func advance(by runs: Int) {
+  func addCompletedRuns(by runs: Int) {
     finished.withLockedValue { done in
       done += runs
-      Terminal.showProgress(
+      CommandLineIO.showProgress(
         "[\(String(repeating: "#", count: done * 30 / total).padded(to: 30))] \(done) of \(total) runs")
     }
   }

@@ -49,7 +49,7 @@ enum ComposeCommandsDelegatedToDocker {
   static let volumes = ComposeCommand(
     use: "volumes [OPTIONS] [SERVICE...]", short: "List volumes",
     options: [
-      Option("format", nil, default: "table", SharedOptions.tableFormat.usage),
+      Option("format", nil, default: "table", CommonCommandFlags.tableFormat.usage),
       Option("quiet", "q", .bool, "Only display volume names"),
     ],
     run: { (call: ComposeInvocation) throws(CLIError) in

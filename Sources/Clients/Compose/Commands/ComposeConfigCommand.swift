@@ -49,13 +49,13 @@ enum ComposeConfigCommand {
           .withSortedKeys, for: call)
     }
     let project = try call.loadProject(services: hasListingFlag(flags) ? [] : call.arguments, options: options)
-    if let lines = try listingLines(of: project, for: call) {
+    if let lines = try linesForListingFlag(of: project, for: call) {
       for line in lines { call.session.print(line) }
       return
     }
     if options.checksConsistency { try project.checkContainerNames() }
     try printDocument(
-      try ProjectDocumentWriter(project: project, isJSON: flags.stringValue("format") == "json").makeComposeDocument(),
+      try ComposeProjectEncoder(project: project, isJSON: flags.stringValue("format") == "json").makeComposeDocument(),
       for: call)
   }
 
@@ -64,7 +64,8 @@ enum ComposeConfigCommand {
   }
 
   /// Returns the lines that a flag such as `--services` lists, or nil if the whole file is to be printed.
-  private static func listingLines(of project: ComposeProject, for invocation: ComposeInvocation) throws(CLIError)
+  private static func linesForListingFlag(of project: ComposeProject, for invocation: ComposeInvocation)
+    throws(CLIError)
     -> [String]?
   {
     let flags = invocation.flags
@@ -83,7 +84,8 @@ enum ComposeConfigCommand {
     }
     if flags.isOn("images") { return project.services.map { project.imageName(of: $0.value) } }
     if flags.isOn("environment") {
-      let environment = try ProjectLocation(invocation.options, invocation.session, invocation.notices).environment
+      let environment = try ComposeProjectLocation(invocation.options, invocation.session, invocation.notices)
+        .environment
       return environment.fromFiles.map { "\($0.key)=\(environment[$0.key] ?? $0.value)" }
         + ["COMPOSE_PROJECT_NAME=\(project.name)"]
     }
@@ -111,7 +113,7 @@ enum ComposeConfigCommand {
 }
 
 /// Converts a loaded project back into a Compose document.
-struct ProjectDocumentWriter {
+struct ComposeProjectEncoder {
   let project: ComposeProject
   /// Whether the output is JSON, which sorts the top-level sections by name and has `null` where YAML omits a field.
   let isJSON: Bool

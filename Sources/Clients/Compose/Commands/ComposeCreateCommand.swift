@@ -92,8 +92,10 @@ enum ComposeCreateCommand {
     throws(CLIError)
   {
     try invocation.withProgress(title) { (progress) throws(CLIError) in
-      try ProjectReconciler(invocation, project, ComposeCreateFlags.makeCreateOptions(from: invocation), progress)
-        .createMissingResources()
+      try ComposeProjectReconciler(
+        invocation, project, ComposeCreateFlags.makeCreateOptions(from: invocation), progress
+      )
+      .createMissingResources()
     }
   }
 }

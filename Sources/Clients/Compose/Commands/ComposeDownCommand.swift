@@ -25,14 +25,14 @@ enum ComposeDownCommand {
     if !["", "all", "local"].contains(images) { throw CLIError("invalid value for --rmi: \(images.goQuoted)") }
     let (project, name) = try call.loadProjectOrName(services: call.arguments)
     try call.withProgress { (progress) throws(CLIError) in
-      try ProjectTeardown(call: call, progress: progress, file: project, name: name.lowercased())
+      try ComposeProjectRemover(call: call, progress: progress, file: project, name: name.lowercased())
         .removeProjectResources()
     }
   }
 }
 
 /// Runs the steps of `docker compose down`: removes containers, networks, images and volumes.
-private struct ProjectTeardown {
+private struct ComposeProjectRemover {
   let call: ComposeInvocation
   let progress: ComposeProgressDisplay
   /// The project loaded from the Compose files, or nil if only its name is known.

@@ -26,7 +26,7 @@ enum ComposeEventsCommand {
     defer { stream.close() }
     var lines = LineBuffer()
     while !call.session.host.isInterrupted, let bytes = stream.read() {
-      for line in lines.extractLines(bytes) {
+      for line in lines.appendAndTakeCompleteLines(bytes) {
         if let event = try? JSON.parse(Array(line.utf8)) { printEvent(event, for: call) }
       }
     }
@@ -51,7 +51,8 @@ enum ComposeEventsCommand {
     }
     let micros = String(date.unixNanoseconds % 1_000_000_000 / 1000)
     let time = "\(date.dateAndTime(separator: " ")).\(String(repeating: "0", count: 6 - micros.count))\(micros)"
-    let attributeText = own.map { "\($0.key)=\(ComposeValueNormalizer.scalarToString($0.value))" }.joined(separator: ", ")
+    let attributeText = own.map { "\($0.key)=\(ComposeValueNormalizer.scalarToString($0.value))" }.joined(
+      separator: ", ")
     invocation.session.print("\(time) container \(action) \(id) (\(attributeText))\n")
   }
 }
@@ -73,7 +74,7 @@ enum ComposeWaitCommand {
       var status: Int32 = 0
       for replica in replicas {
         let answer = try call.engine.openStream(method: "POST", path: "/containers/\(replica.id)/wait")
-        status = try ContainerAttachment.readExitStatus(fromWaitResponse: answer)
+        status = try ContainerStreamAttacher.readExitStatus(fromWaitResponse: answer)
         call.session.print("container \(replica.id.goQuoted) exited with status code \(status)")
       }
       if call.flags.isOn("down-project") {

@@ -38,6 +38,7 @@ enum ComposeExecCommand {
     for key in ["user", "workdir"] where flags.isSet(key) { arguments += ["--" + key, flags.stringValue(key)] }
     for variable in flags.allValues("env") { arguments += ["--env", variable] }
     try call.session.runCommand(
-      ContainerExecCommand.command, path: "docker exec", arguments: arguments + [replica.id] + call.arguments.dropFirst())
+      ContainerExecCommand.command, path: "docker exec",
+      arguments: arguments + [replica.id] + call.arguments.dropFirst())
   }
 }

@@ -43,7 +43,7 @@ enum ComposeLogsCommand {
     }
     let replicas = try call.engine.listComposeContainers(
       ComposeContainerQuery(project: name.lowercased(), services: services, number: number))
-    let follower = LogFollower(call, project: name, services: services)
+    let follower = ComposeLogFollower(call, project: name, services: services)
     defer { follower.close() }
     if call.form == .standalone { follower.printAttachingMessage(replicas.sorted { $0.name < $1.name }) }
     for replica in replicas.sorted(by: { $0.name < $1.name }) {

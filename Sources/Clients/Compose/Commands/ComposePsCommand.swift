@@ -12,7 +12,7 @@ enum ComposePsCommand {
     options: [
       Option("all", "a", .bool, "Show all stopped containers (including those created by the run command)"),
       Option("filter", nil, "Filter services by a property (supported filters: status)"),
-      Option("format", nil, default: "table", SharedOptions.tableFormat.usage),
+      Option("format", nil, default: "table", CommonCommandFlags.tableFormat.usage),
       Option("no-trunc", nil, .bool, "Don't truncate output"),
       Option("orphans", nil, .bool, default: "true", "Include orphaned services (not declared by project)")
         .withDefaultValueNote("(default true)"),
@@ -22,7 +22,7 @@ enum ComposePsCommand {
         "Filter services by status. Values: [paused | restarting | removing | running | dead | created | exited]"),
     ], legacy: LegacyComposePsCommand.run, run: run)
 
-  private static let listing = ListFormatter(
+  private static let listing = ListCommandFormatter(
     headers: [
       ("ID", "CONTAINER ID"), ("Name", "NAME"), ("Project", "PROJECT"), ("Service", "SERVICE"), ("Image", "IMAGE"),
       ("Command", "COMMAND"), ("CreatedAt", "CREATED AT"), ("RunningFor", "CREATED"), ("Ports", "PORTS"),

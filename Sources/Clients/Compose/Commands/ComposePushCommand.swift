@@ -50,7 +50,7 @@ enum ComposePushCommand {
     let stream = try invocation.engine.openStream(
       method: "POST", path: "/images/\(pathEscaped(reference.familiarName))/push", query: query, body: .object([]),
       headers: [login])
-    try JSONMessageStream(stream).forEach { message throws(CLIError) in
+    try ImageProgressMessageReader(stream).forEachMessage { message throws(CLIError) in
       guard let progress, let id = message["id"].string, !id.isEmpty else { return }
       let status = message["status"].string ?? ""
       let detail = message["progressDetail"]
@@ -83,9 +83,9 @@ enum ComposePullCommand {
     var project = try call.loadProject(services: call.arguments)
     if !flags.isOn("include-deps") { project = try project.selectingServices(call.arguments, including: .none) }
     try call.withProgress("Pulling") { (progress) throws(CLIError) in
-      var supply = ProjectImageProvider(call: call, project: project)
+      var supply = ComposeImageProvisioner(call: call, project: project)
       supply.isQuiet = flags.isOn("quiet")
-      try supply.inspectLocalImages()
+      try supply.recordLocalImageIDs()
       var pulled: [String: String] = [:]
       var toBuild: [String] = []
       for (name, service) in project.services {

@@ -55,7 +55,7 @@ enum ComposeRunCommand {
       try engine.post("/containers/\(id)/start")
       return call.session.print(id)
     }
-    let attachment = ContainerAttachment(
+    let attachment = ContainerStreamAttacher(
       id: id, hasInput: flags.isOn("interactive"), hasOutput: true, hasErrors: true, isTerminal: shouldAllocateTTY(call)
     )
     let condition = flags.isOn("rm") ? "removed" : "next-exit"
@@ -81,8 +81,8 @@ enum ComposeRunCommand {
       options.removesOrphans = invocation.flags.isOn("remove-orphans")
       options.ignoresOrphans = invocation.isEnvironmentFlagSet("COMPOSE_IGNORE_ORPHANS")
       options.isQuiet = invocation.flags.isOn("quiet-pull")
-      try ProjectReconciler(invocation, project, options, progress).createMissingResources()
-      try ServiceStarter(call: invocation, project: project, progress: progress).startAllServices()
+      try ComposeProjectReconciler(invocation, project, options, progress).createMissingResources()
+      try ComposeServiceStarter(call: invocation, project: project, progress: progress).startAllServices()
     }
   }
 
@@ -98,12 +98,12 @@ enum ComposeRunCommand {
     service.setField("stdin_open", to: .bool(flags.isOn("interactive")))
     if !flags.isOn("service-ports") {
       var ports: [JSON] = []
-      for text in flags.allValues("publish") { ports += try ShortSyntaxExpander.parsePorts(text) }
+      for text in flags.allValues("publish") { ports += try ComposeShortSyntaxExpander.parsePorts(text) }
       service.setField("ports", to: ports.isEmpty ? nil : .array(ports))
     }
     var volumes = service["volumes"].array ?? []
     for text in flags.allValues("volume") {
-      let mount = try ShortSyntaxExpander.parseMount(.string(text))
+      let mount = try ComposeShortSyntaxExpander.parseMount(.string(text))
       volumes.append(
         try ComposePathResolver(
           folder: invocation.session.host.workingDirectory,
@@ -162,9 +162,9 @@ enum ComposeRunCommand {
       alone.services[service.name]?.setField("pull_policy", to: .string(flags.stringValue("pull")))
     }
     let images = try invocation.withProgress { (progress) throws(CLIError) in
-      var supply = ProjectImageProvider(call: invocation, project: alone)
+      var supply = ComposeImageProvisioner(call: invocation, project: alone)
       supply.isQuiet = flags.isOn("quiet-pull")
-      let images = try supply.ensureImages(progress: progress)
+      let images = try supply.pullOrBuildMissingImages(progress: progress)
       let resources = ProjectResourceProvisioner(call: invocation, project: alone, progress: progress)
       _ = (try resources.ensureNetworks(), try resources.ensureVolumes())
       return images
@@ -173,7 +173,7 @@ enum ComposeRunCommand {
       let quiet = ComposeProgressDisplay(session: invocation.session, mode: .quiet, title: "")
       let replicas = try invocation.engine.listComposeContainers(
         ComposeContainerQuery(project: project.name, oneOffs: .with))
-      try DependencyWaiter(call: invocation, project: project, progress: quiet)
+      try ServiceDependencyWaiter(call: invocation, project: project, progress: quiet)
         .wait(for: service.dependencies, by: service.name, among: replicas)
     }
     // The slug must be unique. A hash of the time and the arguments replaces Compose's random value.
@@ -184,14 +184,14 @@ enum ComposeRunCommand {
     let name =
       given.isEmpty
       ? [project.name, service.name, "run", String(slug.prefix(12))].joined(separator: separator) : given
-    var request = ComposeContainerCreateRequest(project: project, service: service, number: nil, name: name)
+    var request = ComposeCreateRequestBuilder(project: project, service: service, number: nil, name: name)
     request.imageID = images[project.imageName(of: service)] ?? ""
     request.labels = [(ComposeLabel.oneOff, "True"), (ComposeLabel.slug, slug)]
     request.hasAliases = flags.isOn("use-aliases")
     request.takesInput = flags.isOn("interactive") && !flags.isOn("detach")
     request.removesItself = flags.isOn("rm")
     let replica = try invocation.engine.createComposeContainer(request, named: name) { invocation.notices.warn($0) }
-    try InlineSecretWriter(call: invocation, project: project, service: service).copySecretsAndConfigs(
+    try InlineSecretAndConfigCopier(call: invocation, project: project, service: service).copySecretsAndConfigs(
       intoContainer: replica.id)
     return replica.id
   }

@@ -26,9 +26,9 @@ enum ComposeScaleCommand {
         project.services[name]?.scale = count
       }
       try call.withProgress { (progress) throws(CLIError) in
-        try ProjectReconciler(call, project, ComposeCreateOptions(services: counts.keys), progress)
+        try ComposeProjectReconciler(call, project, ComposeCreateOptions(services: counts.keys), progress)
           .createMissingResources()
-        try ServiceStarter(call: call, project: project, progress: progress).startAllServices()
+        try ComposeServiceStarter(call: call, project: project, progress: progress).startAllServices()
       }
     })
 }

@@ -48,7 +48,7 @@ enum ComposeStartCommand {
       }
       guard let project else { return }
       try call.withProgress { (progress) throws(CLIError) in
-        try ServiceStarter(call: call, project: project, progress: progress).startAllServices()
+        try ComposeServiceStarter(call: call, project: project, progress: progress).startAllServices()
       }
     })
 }
@@ -73,7 +73,7 @@ enum ComposeRestartCommand {
       let containers = ContainerStopper(engine: call.engine, progress: progress)
       for wave in project.dependencyLevels {
         for name in wave {
-          try DependencyWaiter(call: call, project: project, progress: progress)
+          try ServiceDependencyWaiter(call: call, project: project, progress: progress)
             .wait(for: project.services[name]?.dependencies ?? SortedMap(), by: name, among: replicas)
         }
         let own = replicas.filter { wave.contains($0.service) }

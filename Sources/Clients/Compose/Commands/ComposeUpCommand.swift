@@ -91,10 +91,10 @@ enum ComposeUpCommand {
 
   private static func startDetached(_ project: ComposeProject, invocation: ComposeInvocation) throws(CLIError) {
     try invocation.withProgress { (progress) throws(CLIError) in
-      let convergence = ProjectReconciler(
+      let convergence = ComposeProjectReconciler(
         invocation, project, ComposeCreateFlags.makeCreateOptions(from: invocation), progress)
       try convergence.createMissingResources()
-      var starting = ServiceStarter(call: invocation, project: convergence.project, progress: progress)
+      var starting = ComposeServiceStarter(call: invocation, project: convergence.project, progress: progress)
       starting.waitsForAll = invocation.flags.isOn("wait")
       if invocation.flags.intValue("wait-timeout") > 0 {
         starting.timeout = .seconds(invocation.flags.intValue("wait-timeout"))
@@ -108,7 +108,7 @@ enum ComposeUpCommand {
   private static func startAttached(_ project: ComposeProject, invocation: ComposeInvocation) throws(CLIError) {
     try ComposeCreateCommand.createContainers(of: project, invocation: invocation, progressTitle: "Running")
     let followed = try servicesWithShownOutput(in: project, invocation: invocation)
-    let follower = LogFollower(
+    let follower = ComposeLogFollower(
       invocation, project: project.name, services: invocation.arguments.isEmpty ? [] : followed)
     follower.separatesErrors = true
     defer { follower.close() }
@@ -124,12 +124,12 @@ enum ComposeUpCommand {
     }
     try follower.subscribeToEvents()
     let quiet = ComposeProgressDisplay(session: invocation.session, mode: .quiet, title: "")
-    var starting = ServiceStarter(call: invocation, project: project, progress: quiet)
-    starting.onPoll = { () throws(CLIError) in while try follower.poll() {} }
+    var starting = ComposeServiceStarter(call: invocation, project: project, progress: quiet)
+    starting.onPoll = { () throws(CLIError) in while try follower.printAvailableOutputIfAny() {} }
     do throws(CLIError) { try starting.startAllServices() } catch { if error.status != 130 { throw error } }
     var isStopping = false
     while !follower.isFinished {
-      if try follower.poll() { continue }
+      if try follower.printAvailableOutputIfAny() { continue }
       let isInterrupted = invocation.session.host.isInterrupted
       if !isStopping, isInterrupted || aborts && firstExit != nil {
         isStopping = true
@@ -168,7 +168,8 @@ enum ComposeUpCommand {
   }
 
   private static func attachToContainers(
-    ofServices services: [String], in project: ComposeProject, follower: LogFollower, invocation: ComposeInvocation
+    ofServices services: [String], in project: ComposeProject, follower: ComposeLogFollower,
+    invocation: ComposeInvocation
   ) throws(CLIError) {
     let replicas = try invocation.engine.listComposeContainers(ComposeContainerQuery(project: project.name))
       .filter { services.contains($0.service) }.sorted { $0.name < $1.name }

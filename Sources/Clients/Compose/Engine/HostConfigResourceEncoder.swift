@@ -24,7 +24,7 @@ struct HostConfigResourceEncoder {
     if let processors = service["cpus"].double {
       host[field: "NanoCpus"] = .int(Int64(saturating: processors * 1_000_000_000))
     }
-    addLimits(service["deploy"]["resources"], to: &host)
+    addResourceLimitsAndReservations(service["deploy"]["resources"], to: &host)
     if let logging = service.json[field: "logging"] {
       host[field: "LogConfig"] = ["Type": .string(logging["driver"].string ?? ""), "Config": logging["options"]]
     }
@@ -63,7 +63,7 @@ struct HostConfigResourceEncoder {
     ("mem_swappiness", "MemorySwappiness"), ("shm_size", "ShmSize"),
   ]
 
-  private func addLimits(_ resources: JSON, to host: inout JSON) {
+  private func addResourceLimitsAndReservations(_ resources: JSON, to host: inout JSON) {
     let limits = resources["limits"]
     let reservations = resources["reservations"]
     if let size = limits["memory"].string.flatMap({ Int64($0) }) { host[field: "Memory"] = .int(size) }

@@ -19,8 +19,9 @@ struct ServiceMountConverter {
     for volume in service["volumes"].array ?? [] where !taken.contains(volume["target"].string ?? "") {
       if let text = formatBindString(volume) { binds.append(text) } else { mounts.append(makeMountSpec(volume)) }
     }
-    mounts += try fileMounts(section: "secrets", definitions: project.secrets, defaultFolder: "/run/secrets/")
-    mounts += try fileMounts(section: "configs", definitions: project.configs, defaultFolder: "/")
+    mounts += try secretOrConfigBindMounts(
+      section: "secrets", definitions: project.secrets, defaultFolder: "/run/secrets/")
+    mounts += try secretOrConfigBindMounts(section: "configs", definitions: project.configs, defaultFolder: "/")
     return (binds, mounts)
   }
 
@@ -77,7 +78,9 @@ struct ServiceMountConverter {
 
   /// Returns bind mounts for the secrets or configs that come from a file. Secrets and configs from other sources are
   /// not mounted, but copied into the container before it starts.
-  private func fileMounts(section key: String, definitions known: SortedMap<String, JSON>, defaultFolder folder: String)
+  private func secretOrConfigBindMounts(
+    section key: String, definitions known: SortedMap<String, JSON>, defaultFolder folder: String
+  )
     throws(CLIError) -> [JSON]
   {
     var result: [JSON] = []

@@ -55,7 +55,7 @@ enum LegacyComposeBuildCommand {
   }
 }
 
-extension ProjectImageProvider {
+extension ComposeImageProvisioner {
   /// Pulls as docker-compose 1.29 did: prints the service's name, then the output of `docker pull`.
   func pullWithLegacyOutput(_ service: ComposeProjectService) throws(CLIError) -> String? {
     let image = service.image ?? ""

@@ -11,7 +11,7 @@ import YAML
 struct ComposeFileMerger {
   let session: CLISession
   let notices: WarningPrinter
-  var environment: ProjectEnvironment
+  var environment: ComposeProjectVariables
   /// The directory that `include` paths are relative to.
   let folder: String
   var interpolates = true
@@ -26,7 +26,7 @@ struct ComposeFileMerger {
   /// The files merged so far, in long syntax.
   private(set) var document = JSON.object([])
 
-  init(session: CLISession, notices: WarningPrinter, environment: ProjectEnvironment, folder: String) {
+  init(session: CLISession, notices: WarningPrinter, environment: ComposeProjectVariables, folder: String) {
     self.session = session
     self.notices = notices
     self.environment = environment
@@ -108,7 +108,7 @@ struct ComposeFileMerger {
     for reset in resets.paths {
       document = ComposeResetTagCollector.removingValue(atPath: reset.parts[...], from: document)
     }
-    document = try ListDeduplicator.deduplicated(try ComposeOverrideRules.merged(base: document, override: file))
+    document = try ComposeListDeduplicator.deduplicated(try ComposeOverrideRules.merged(base: document, override: file))
     if !isExtendedFile {
       if let message = ComposeSchemaValidator.validationError(about: document) {
         throw CLIError("validating \(path): \(message)")
@@ -120,7 +120,8 @@ struct ComposeFileMerger {
       }
       document[field: "version"] = nil
     }
-    document = try ListDeduplicator.deduplicated(try ShortSyntaxExpander.expanded(document) { notices.warn($0) })
+    document = try ComposeListDeduplicator.deduplicated(
+      try ComposeShortSyntaxExpander.expanded(document) { notices.warn($0) })
   }
 
   // MARK: Extends

@@ -7,7 +7,7 @@ import SimBase
 /// Source: compose-spec/compose-go `loader/normalize.go`.
 struct ComposeNormalizer {
   let name: String
-  let environment: ProjectEnvironment
+  let environment: ComposeProjectVariables
 
   func normalize(_ document: JSON) throws(CLIError) -> JSON {
     var document = document
@@ -49,12 +49,12 @@ struct ComposeNormalizer {
         build[field: "dockerfile"] = "Dockerfile"
       }
       if let arguments = build[field: "args"] {
-        build[field: "args"] = resolvingUnsetVariables(arguments, keepsEmpty: false)
+        build[field: "args"] = fillingUnsetVariablesFromEnvironment(arguments, keepsEmpty: false)
       }
       service[field: "build"] = build
     }
     if let variables = service[field: "environment"] {
-      service[field: "environment"] = resolvingUnsetVariables(variables, keepsEmpty: true)
+      service[field: "environment"] = fillingUnsetVariablesFromEnvironment(variables, keepsEmpty: true)
     }
     let found = impliedDependencies(service)
     if !found.isEmpty {
@@ -81,9 +81,9 @@ struct ComposeNormalizer {
 
   /// Gives each variable that is listed without a value its value from the project's environment. A variable that is
   /// unset there too is removed, unless `keepsEmpty` is true.
-  private func resolvingUnsetVariables(_ json: JSON, keepsEmpty: Bool) -> JSON {
+  private func fillingUnsetVariablesFromEnvironment(_ json: JSON, keepsEmpty: Bool) -> JSON {
     var result: [JSON.Field] = []
-    for field in ComposeValueNormalizer.toObject(json).fields ?? [] {
+    for field in ComposeValueNormalizer.keyValuePairsAsObject(json).fields ?? [] {
       if !field.value.isNull {
         result.append(field)
       } else if let value = environment[field.key] {

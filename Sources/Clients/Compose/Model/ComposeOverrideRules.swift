@@ -10,7 +10,7 @@ enum ComposeOverrideRules {
   static func merged(base old: JSON, override new: JSON, at path: ComposeKeyPath = ComposeKeyPath()) throws(CLIError)
     -> JSON
   {
-    if let special = try mergedBySpecialRule(base: old, override: new, at: path) { return special }
+    if let special = try mergedByFieldSpecificRule(base: old, override: new, at: path) { return special }
     if new.isNull { return old }
     switch old {
     case .object:
@@ -35,15 +35,18 @@ enum ComposeOverrideRules {
   private static let hosts = ["services.*.extra_hosts", "services.*.build.extra_hosts"]
 
   /// Merges a field that has its own merge rule. Returns nil for all other fields.
-  private static func mergedBySpecialRule(base old: JSON, override new: JSON, at path: ComposeKeyPath) throws(CLIError)
+  private static func mergedByFieldSpecificRule(base old: JSON, override new: JSON, at path: ComposeKeyPath)
+    throws(CLIError)
     -> JSON?
   {
     if path.parts.count < 3 { return nil }
     if replaced.contains(where: path.matches) { return new }
-    if sequences.contains(where: path.matches) { return .array(keyValueList(old) + keyValueList(new)) }
+    if sequences.contains(where: path.matches) {
+      return .array(sortedKeyValueStrings(old) + sortedKeyValueStrings(new))
+    }
     if hosts.contains(where: path.matches) {
-      let known = keyValueList(old)
-      return .array(known + keyValueList(new).filter { !known.contains($0) })
+      let known = sortedKeyValueStrings(old)
+      return .array(known + sortedKeyValueStrings(new).filter { !known.contains($0) })
     }
     if path.matches("networks.*.ipam.config") { return mergeAddressPools(base: old, override: new) }
     if path.matches("services.*.build") {
@@ -90,7 +93,7 @@ enum ComposeOverrideRules {
   }
 
   /// Converts a mapping into a sorted list of `KEY=value` strings. A list is returned unchanged.
-  private static func keyValueList(_ json: JSON) -> [JSON] {
+  private static func sortedKeyValueStrings(_ json: JSON) -> [JSON] {
     if json.string != nil { return [json] }
     guard let fields = json.fields else { return json.array ?? [] }
     let pairs = fields.flatMap { field -> [String] in
@@ -115,7 +118,7 @@ enum ComposeOverrideRules {
 }
 
 /// Removes duplicates from merged lists: a later element replaces an earlier one with the same key.
-enum ListDeduplicator {
+enum ComposeListDeduplicator {
   private static let pairs = [
     "networks.*.labels", "services.*.annotations", "services.*.build.args", "services.*.build.additional_contexts",
     "services.*.build.tags", "services.*.build.labels", "services.*.cap_add", "services.*.cap_drop",
@@ -153,8 +156,12 @@ enum ListDeduplicator {
 
   private static func keyExtractor(forListAt path: ComposeKeyPath) -> ((JSON) -> String?)? {
     if pairs.contains(where: path.matches) { return { scalarText($0).splitOnce("=")?.before ?? scalarText($0) } }
-    if path.matches("services.*.volumes") { return { $0["target"].string ?? shortSyntaxTarget($0, defaultIndex: 0) } }
-    if path.matches("services.*.devices") { return { $0["target"].string ?? shortSyntaxTarget($0, defaultIndex: 0) } }
+    if path.matches("services.*.volumes") {
+      return { $0["target"].string ?? shortSyntaxMountTarget($0, defaultIndex: 0) }
+    }
+    if path.matches("services.*.devices") {
+      return { $0["target"].string ?? shortSyntaxMountTarget($0, defaultIndex: 0) }
+    }
     if path.matches("services.*.configs") { return { fileMountTarget($0, defaultFolder: "") } }
     if path.matches("services.*.secrets") { return { fileMountTarget($0, defaultFolder: "/run/secrets") } }
     if path.matches("services.*.env_file") { return { $0["path"].string ?? scalarText($0) } }
@@ -172,7 +179,7 @@ enum ListDeduplicator {
 
   private static func scalarText(_ json: JSON) -> String { ComposeValueNormalizer.scalarToString(json) }
 
-  private static func shortSyntaxTarget(_ json: JSON, defaultIndex: Int) -> String {
+  private static func shortSyntaxMountTarget(_ json: JSON, defaultIndex: Int) -> String {
     let parts = scalarText(json).split(separator: ":").map(String.init)
     return parts.count > 1 ? parts[1] : parts.first ?? ""
   }

@@ -74,7 +74,7 @@ struct ComposeProject: Sendable {
   {
     var seen: Set<String> = []
     var order: [String] = []
-    func visitService(named name: String, isRequired: Bool) throws(CLIError) {
+    func selectServiceAndRelated(named name: String, isRequired: Bool) throws(CLIError) {
       guard let service = services[name] else {
         if isRequired { throw CLIError("no such service: \(name)") }
         return
@@ -83,17 +83,17 @@ struct ComposeProject: Sendable {
       switch reach {
       case .dependencies:
         for (other, dependency) in service.dependencies {
-          try visitService(named: other, isRequired: dependency.isRequired)
+          try selectServiceAndRelated(named: other, isRequired: dependency.isRequired)
         }
       case .dependents:
         for (other, value) in services where value.dependencies.contains(name) {
-          try visitService(named: other, isRequired: true)
+          try selectServiceAndRelated(named: other, isRequired: true)
         }
       case .none: break
       }
       order.append(name)
     }
-    for name in roots.isEmpty ? services.keys : roots { try visitService(named: name, isRequired: true) }
+    for name in roots.isEmpty ? services.keys : roots { try selectServiceAndRelated(named: name, isRequired: true) }
     return order
   }
 
@@ -128,7 +128,9 @@ struct ComposeProject: Sendable {
   /// The project without the networks, volumes, secrets and configs that no service uses.
   var withoutUnusedResources: ComposeProject {
     var result = self
-    func filterUsedResources(_ table: SortedMap<String, JSON>, referencedKeys used: (ComposeProjectService) -> [String])
+    func resourcesUsedByServices(
+      _ table: SortedMap<String, JSON>, referencedKeys used: (ComposeProjectService) -> [String]
+    )
       -> SortedMap<
         String, JSON
       >
@@ -137,10 +139,12 @@ struct ComposeProject: Sendable {
       return SortedMap(table.filter { names.contains($0.key) }.map { ($0.key, $0.value) })
     }
     func sourceNames(_ json: JSON) -> [String] { (json.array ?? []).compactMap { $0["source"].string } }
-    result.networks = filterUsedResources(networks) { $0.networks }
-    result.volumes = filterUsedResources(volumes) { $0.volumes }
-    result.secrets = filterUsedResources(secrets) { sourceNames($0["secrets"]) + sourceNames($0["build"]["secrets"]) }
-    result.configs = filterUsedResources(configs) { sourceNames($0["configs"]) }
+    result.networks = resourcesUsedByServices(networks) { $0.networks }
+    result.volumes = resourcesUsedByServices(volumes) { $0.volumes }
+    result.secrets = resourcesUsedByServices(secrets) {
+      sourceNames($0["secrets"]) + sourceNames($0["build"]["secrets"])
+    }
+    result.configs = resourcesUsedByServices(configs) { sourceNames($0["configs"]) }
     return result
   }
 

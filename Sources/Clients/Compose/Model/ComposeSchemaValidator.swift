@@ -105,7 +105,7 @@ struct ComposeSchemaValidator {
     case "text", "span": if !isText { recordError(at: path, message: "must be a string") }
     case "name":
       guard let text = value.string else { return recordError(at: path, message: "must be a string") }
-      if !hasNamePattern(text) {
+      if !containsValidResourceName(text) {
         recordError(at: path, message: "'\(text)' does not match pattern '[a-zA-Z0-9][a-zA-Z0-9_.-]+'")
       }
     case "truth": if !isText, value.bool == nil { recordError(at: path, message: "must be a boolean or string") }
@@ -155,7 +155,7 @@ struct ComposeSchemaValidator {
   }
 
   /// Returns whether `[a-zA-Z0-9][a-zA-Z0-9_.-]+` matches anywhere in `text`; the schema's pattern is not anchored.
-  private func hasNamePattern(_ text: String) -> Bool {
+  private func containsValidResourceName(_ text: String) -> Bool {
     let bytes = Array(text.utf8)
     return bytes.indices.dropLast().contains { index in
       isWordByte(bytes[index]) && (isWordByte(bytes[index + 1]) || "_.-".utf8.contains(bytes[index + 1]))

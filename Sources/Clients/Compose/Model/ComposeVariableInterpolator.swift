@@ -6,7 +6,7 @@ import SimBase
 ///
 /// Source: compose-spec/compose-go `interpolation/interpolation.go`, `loader/interpolate.go`.
 struct ComposeVariableInterpolator {
-  let environment: ProjectEnvironment
+  let environment: ComposeProjectVariables
   let notices: WarningPrinter
 
   /// Returns the value with its variables substituted.

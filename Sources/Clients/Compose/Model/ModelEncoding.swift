@@ -18,7 +18,7 @@ struct CanonicalComposeEncoder {
       let settled = try written.map { (json) throws(CLIError) in
         try encodeValue(ofType: field.kind, value: json, at: "\(keyPath).\(field.name)")
       }
-      if let settled, survivesOmitEmpty(settled, field: field) {
+      if let settled, isKeptByGoOmitEmpty(settled, field: field) {
         result.append(.init(field.name, settled))
       } else if field.isAlwaysInJSON, isJSON {
         result.append(
@@ -32,7 +32,7 @@ struct CanonicalComposeEncoder {
 
   /// Returns whether Go's JSON encoder would write this value for a field tagged `omitempty`. Zero values are omitted,
   /// except in fields that are pointers in Go.
-  private func survivesOmitEmpty(_ value: JSON, field: ComposeSpecSchema.Field) -> Bool {
+  private func isKeptByGoOmitEmpty(_ value: JSON, field: ComposeSpecSchema.Field) -> Bool {
     switch value {
     case .null: return false
     case .bool(let truth): return truth || field.keepsZero
@@ -112,7 +112,7 @@ struct CanonicalComposeEncoder {
       return makeOrderedMapping(ComposeValueNormalizer.toStringMap(value).map { .init($0.key, .string($0.value)) })
     case "environment":
       return makeOrderedMapping(
-        (ComposeValueNormalizer.toObject(value).fields ?? []).sorted { $0.key < $1.key }.map {
+        (ComposeValueNormalizer.keyValuePairsAsObject(value).fields ?? []).sorted { $0.key < $1.key }.map {
           .init($0.key, $0.value.isNull ? .null : .string(ComposeValueNormalizer.scalarToString($0.value)))
         })
     case "hosts": return jsonArray(try formatExtraHosts(value).sorted())

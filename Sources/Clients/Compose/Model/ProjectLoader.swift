@@ -9,24 +9,24 @@ import YAML
 struct ProjectLoader {
   let session: CLISession
   let notices: WarningPrinter
-  let options: ProjectOptions
-  private(set) var place: ProjectLocation
-  private var environment: ProjectEnvironment
+  let options: ComposeProjectOptions
+  private(set) var projectLocation: ComposeProjectLocation
+  private var environment: ComposeProjectVariables
   private let name: String
 
   /// Finds and reads the project's Compose files. Throws if there are none.
-  init(options: ProjectOptions, session: CLISession, warningPrinter: WarningPrinter) throws(CLIError) {
+  init(options: ComposeProjectOptions, session: CLISession, warningPrinter: WarningPrinter) throws(CLIError) {
     self.options = options
     self.session = session
     self.notices = warningPrinter
     if let name = options.name, normalizeProjectName(name) != name { throw Self.invalidNameError(name) }
-    place = try ProjectLocation(options, session, warningPrinter)
-    environment = place.environment
+    projectLocation = try ComposeProjectLocation(options, session, warningPrinter)
+    environment = projectLocation.environment
     var contents: [String: [UInt8]] = [:]
-    for path in place.files { contents[path] = try Self.readComposeFile(at: path, in: session) }
+    for path in projectLocation.files { contents[path] = try Self.readComposeFile(at: path, in: session) }
     self.contents = contents
     name = try Self.resolveProjectName(
-      options: options, location: place, fileContents: contents, environment: environment,
+      options: options, location: projectLocation, fileContents: contents, environment: environment,
       warningPrinter: warningPrinter)
     environment.fixed["COMPOSE_PROJECT_NAME"] = name
   }
@@ -49,8 +49,9 @@ struct ProjectLoader {
 
   /// Returns the project name from `-p`, else `COMPOSE_PROJECT_NAME`, else a file's `name`, else the directory.
   private static func resolveProjectName(
-    options: ProjectOptions, location projectLocation: ProjectLocation, fileContents contents: [String: [UInt8]],
-    environment: ProjectEnvironment,
+    options: ComposeProjectOptions, location projectLocation: ComposeProjectLocation,
+    fileContents contents: [String: [UInt8]],
+    environment: ComposeProjectVariables,
     warningPrinter: WarningPrinter
   ) throws(CLIError) -> String {
     if let name = options.name, !name.isEmpty { return name }
@@ -83,8 +84,8 @@ struct ProjectLoader {
     var project = try makeProject(of: document)
     project = project.withProfiles(profiles)
     if options.checksConsistency { try ProjectValidator(project: project).validate() }
-    if options.resolvesEnvironment { try resolveEnvironment(&project) }
-    try resolveLabels(&project)
+    if options.resolvesEnvironment { try loadServiceEnvFiles(&project) }
+    try loadServiceLabelFiles(&project)
     return project
   }
 
@@ -95,24 +96,27 @@ struct ProjectLoader {
 
   /// Returns the files merged into one document in long syntax.
   func loadMergedDocument() throws(CLIError) -> JSON {
-    var file = ComposeFileMerger(session: session, notices: notices, environment: environment, folder: place.folder)
+    var file = ComposeFileMerger(
+      session: session, notices: notices, environment: environment, folder: projectLocation.folder)
     file.interpolates = options.interpolates
     file.isLegacy = options.isLegacy
-    for path in place.files { try file.mergeFile(contents[path] ?? [], from: path) }
+    for path in projectLocation.files { try file.mergeFile(contents[path] ?? [], from: path) }
     var document = ComposeFileDefaults.applyingDefaults(file.document)
     try ComposeFileDefaults.validateAttributes(document)
     if options.resolvesPaths {
-      document = try ComposePathResolver(folder: place.folder, home: session.host.environmentVariable("HOME") ?? "")
-        .resolvingPaths(
-          document)
+      document = try ComposePathResolver(
+        folder: projectLocation.folder, home: session.host.environmentVariable("HOME") ?? ""
+      )
+      .resolvingPaths(
+        document)
     }
     return document
   }
 
   private func makeProject(of document: JSON) throws(CLIError) -> ComposeProject {
     var project = ComposeProject(name: name)
-    project.folder = place.folder
-    project.files = place.files
+    project.folder = projectLocation.folder
+    project.files = projectLocation.files
     project.environmentFiles = options.environmentFiles
     if options.isLegacy || options.isCompatible || environment.isVariableTrue("COMPOSE_COMPATIBILITY") {
       project.separator = "_"
@@ -145,7 +149,7 @@ struct ProjectLoader {
   }
 
   /// Loads each service's `label_file`. The service's own `labels` take precedence.
-  private func resolveLabels(_ project: inout ComposeProject) throws(CLIError) {
+  private func loadServiceLabelFiles(_ project: inout ComposeProject) throws(CLIError) {
     for (key, service) in project.services where !service["label_file"].isNull {
       var labels = SortedMap<String, String>()
       for path in service["label_file"].stringElements {
@@ -165,7 +169,7 @@ struct ProjectLoader {
   }
 
   /// Loads each service's `env_file`. The service's own `environment` takes precedence.
-  private func resolveEnvironment(_ project: inout ComposeProject) throws(CLIError) {
+  private func loadServiceEnvFiles(_ project: inout ComposeProject) throws(CLIError) {
     for key in project.services.keys {
       guard var service = project.services[key] else { continue }
       let own = service["environment"]

@@ -44,7 +44,7 @@ struct VariableSubstitutor {
         rest.removeFirst()
         value.append("$")
       } else if next == "{" {
-        value += try expandBraces(&rest)
+        value += try expandBracedVariable(&rest)
       } else if Self.isNameStart(next) {
         let name = String(rest.prefix(while: Self.isNameCharacter))
         rest = rest.dropFirst(name.count)
@@ -69,7 +69,7 @@ struct VariableSubstitutor {
     return ""
   }
 
-  private mutating func expandBraces(_ rest: inout Substring) throws(InterpolationError) -> String {
+  private mutating func expandBracedVariable(_ rest: inout Substring) throws(InterpolationError) -> String {
     var depth = 0
     let end = rest.firstIndex { character in
       if character == "{" { depth += 1 }

@@ -42,7 +42,7 @@ enum BuilderPruneCommand {
     use: "prune", short: "Remove build cache",
     options: [
       Option("all", "a", .bool, "Remove all unused build cache, not just dangling ones"),
-      Option("filter", nil, .filter, "Provide filter values (e.g. \"until=24h\")"), SharedOptions.force,
+      Option("filter", nil, .filter, "Provide filter values (e.g. \"until=24h\")"), CommonCommandFlags.force,
       Option("keep-storage", nil, .bytes, "Amount of disk space to keep for cache"),
     ], run: run)
 

@@ -9,13 +9,13 @@ package enum ImageBuildCommand {
   package static let command = CLICommand(
     use: "build [OPTIONS] PATH | URL | -", short: "Build an image from a Dockerfile",
     aliases: ["docker image build", "docker build", "docker builder build"], arity: .exactly(1),
-    options: BuildOptions.all, run: run)
+    options: ImageBuildFlags.all, run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     let session = call.session
     let isQuiet = call.flags.isOn("quiet")
     let path = call.arguments[0]
-    var query = BuildOptions.makeBuildQuery(call.flags)
+    var query = ImageBuildFlags.makeBuildQuery(call.flags)
     let named = call.flags.stringValue("file")
     var context: [UInt8] = []
     if path.includes("://") {
@@ -56,7 +56,7 @@ package enum ImageBuildCommand {
 }
 
 /// The flags of `docker build`, and their conversion into query parameters.
-enum BuildOptions {
+enum ImageBuildFlags {
   static let all: [Option] = [
     Option("add-host", nil, .list, "Add a custom host-to-IP mapping (\"host:ip\")"),
     Option("build-arg", nil, .list, "Set build-time variables"),

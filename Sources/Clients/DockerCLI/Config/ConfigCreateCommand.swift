@@ -23,7 +23,7 @@ enum ConfigCreateCommand {
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     var spec = GoValue.zero("swarm.ConfigSpec")
     spec["Name"] = .string(call.arguments[0])
-    spec["Labels"] = .strings(call.flags.keyValueMap("label"))
+    spec["Labels"] = .goStringMap(call.flags.keyValueMap("label"))
     let path = call.arguments[1]
     do throws(CLIError) {
       spec["Data"] = .bytes(try SecretOrConfigCommands.readData(of: path, in: call.session))

@@ -29,7 +29,7 @@ package enum ContainerAttachCommand {
       throw CLIError("You cannot attach to a restarting container, wait until it is running")
     }
     let config = container["Config"]
-    var attachment = ContainerAttachment(
+    var attachment = ContainerStreamAttacher(
       id: container["Id"].string ?? "", hasInput: !call.flags.isOn("no-stdin") && config["OpenStdin"].bool == true,
       hasOutput: true, hasErrors: true, isTerminal: config["Tty"].bool == true)
     attachment.forwardsInterrupt = call.flags.isOn("sig-proxy")

@@ -150,7 +150,7 @@ package enum ContainerCopyCommand {
     let engine = invocation.session.engine()
     let resource = "/containers/\(pathEscaped(container))/archive"
     var destination = CopyDestination(path: target)
-    if let mode = try? engine.fetchPathMode(endpoint: resource, path: target) {
+    if let mode = try? engine.fetchFileModeInContainer(endpoint: resource, path: target) {
       destination.isThere = true
       destination.isFolder = mode & 1 << 31 != 0
     }
@@ -162,8 +162,11 @@ package enum ContainerCopyCommand {
     } else {
       let source = host.absolutePath(path)
       let isFolder = host.isFolder(source)
-      if !host.fileExists(source) { throw CLIError("lstat \(lstatErrorPath(source)): no such file or directory") }
-      let landing = try destinationPath(of: source + (path.hasSuffix("/.") ? "/." : ""), isFolder: isFolder, at: destination)
+      if !host.fileExists(source) {
+        throw CLIError("lstat \(pathForLstatErrorMessage(source)): no such file or directory")
+      }
+      let landing = try destinationPath(
+        of: source + (path.hasSuffix("/.") ? "/." : ""), isFolder: isFolder, at: destination)
       folder = parentFolder(landing)
       var archive = TarArchive()
       let name = landing.split(separator: "/").last.map(String.init) ?? "."
@@ -181,7 +184,7 @@ package enum ContainerCopyCommand {
   /// slash, so `/a` is shown as `//a`.
   ///
   /// Source: moby/go-archive `copy.go` (`CopyInfoSourcePath`).
-  private static func lstatErrorPath(_ path: String) -> String {
+  private static func pathForLstatErrorMessage(_ path: String) -> String {
     let path = cleanPath(path)
     return parentFolder(path) + "/" + (path.split(separator: "/").last ?? "")
   }
@@ -195,7 +198,7 @@ package enum ContainerCopyCommand {
 
 extension DaemonClient {
   /// Returns the mode of a path in a container, as Go `os.FileMode` bits.
-  fileprivate func fetchPathMode(endpoint resource: String, path: String) throws(CLIError) -> Int64 {
+  fileprivate func fetchFileModeInContainer(endpoint resource: String, path: String) throws(CLIError) -> Int64 {
     let answer = try send(method: "HEAD", path: resource, query: ["path": path])
     let stat = Base64.decode(answer.header("X-Docker-Container-Path-Stat") ?? "") ?? []
     return (try? JSON.parse(stat))?["mode"].int ?? 0

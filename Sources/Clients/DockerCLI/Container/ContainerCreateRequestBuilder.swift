@@ -30,17 +30,17 @@ struct ContainerCreateRequestBuilder {
     config["StdinOnce"] = .bool(hasInput && config["AttachStdin"].isTrue)
     let environment = try EnvVariableReader.collectVariables(
       files: flags.allValues("env-file"), flags: flags.allValues("env"), in: host)
-    config["Env"] = stringsOrNil(environment)
-    config["Cmd"] = stringsOrNil(command)
+    config["Env"] = goStringSliceOrNil(environment)
+    config["Cmd"] = goStringSliceOrNil(command)
     if let health = try ServiceSpecFieldBuilder.makeHealthcheck(flags) { config["Healthcheck"] = health }
     config["Image"] = .string(image)
     config["WorkingDir"] = .string(flags.stringValue("workdir"))
     if flags.isSet("entrypoint") {
       let entrypoint = flags.stringValue("entrypoint")
-      config["Entrypoint"] = .strings([entrypoint])
+      config["Entrypoint"] = .stringSlice([entrypoint])
     }
     config["MacAddress"] = .string(flags.stringValue("mac-address"))
-    config["Labels"] = .strings(parseKeyValuePairs(try readLabelFiles() + flags.allValues("label")))
+    config["Labels"] = .goStringMap(parseKeyValuePairs(try readLabelFiles() + flags.allValues("label")))
     config["StopSignal"] = .string(flags.stringValue("stop-signal"))
     if flags.isSet("stop-timeout") { config["StopTimeout"] = .int(flags.intValue("stop-timeout")) }
     let (binds, anonymous) = try parseVolumeFlags()
@@ -54,7 +54,7 @@ struct ContainerCreateRequestBuilder {
     return config.json
   }
 
-  private func stringsOrNil(_ texts: [String]) -> GoValue { .strings(texts.isEmpty ? nil : texts) }
+  private func goStringSliceOrNil(_ texts: [String]) -> GoValue { .stringSlice(texts.isEmpty ? nil : texts) }
 
   private func makeGoStringSet(_ keys: [String]) -> GoValue {
     .map(.any, SortedMap(keys.map { ($0, GoValue.map(.any, SortedMap())) }))
@@ -82,7 +82,7 @@ struct ContainerCreateRequestBuilder {
     var bindings = SortedMap<String, GoValue>()
     do throws(FlagError) {
       for text in flags.allValues("publish") {
-        let mapping = try PortMapping(text.includes("target=") ? Self.shortPortSyntax(text) : text)
+        let mapping = try PortMapping(text.includes("target=") ? Self.convertToShortPortSyntax(text) : text)
         for target in mapping.targets {
           let key = "\(target)/\(mapping.transport)"
           exposed.insert(key)
@@ -114,7 +114,7 @@ struct ContainerCreateRequestBuilder {
   }
 
   /// Converts `target=80,published=8080,protocol=udp` to `8080:80/udp`.
-  private static func shortPortSyntax(_ text: String) throws(FlagError) -> String {
+  private static func convertToShortPortSyntax(_ text: String) throws(FlagError) -> String {
     guard let port = try PublishFlagParser.parse(text).first else { return text }
     let published = port["PublishedPort"].integer ?? 0
     return (published == 0 ? "" : "\(published):") + "\(port["TargetPort"].printed)/\(port["Protocol"].printed)"
@@ -122,16 +122,18 @@ struct ContainerCreateRequestBuilder {
 
   private func makeHostConfig(binds: [String], bindings: GoValue) throws(CLIError) -> GoValue {
     var config = GoType.structure(containerStructs["container.HostConfig"]).zero
-    func setListField(_ field: String, fromFlag flag: String) { config[field] = stringsOrNil(flags.allValues(flag)) }
+    func setListField(_ field: String, fromFlag flag: String) {
+      config[field] = goStringSliceOrNil(flags.allValues(flag))
+    }
     func setStringField(_ field: String, fromFlag flag: String) { config[field] = .string(flags.stringValue(flag)) }
     func setSizeField(_ field: String, fromFlag flag: String) {
       config[field] = .int(flags.stringValue(flag) == "-1" ? -1 : flags.byteSizeValue(flag))
     }
     func setIntField(_ field: String, fromFlag flag: String) { config[field] = .int(flags.intValue(flag)) }
-    config["Binds"] = stringsOrNil(binds)
+    config["Binds"] = goStringSliceOrNil(binds)
     config["PortBindings"] = bindings
     config["LogConfig"]["Type"] = .string(flags.stringValue("log-driver"))
-    config["LogConfig"]["Config"] = .strings(flags.keyValueMap("log-opt"))
+    config["LogConfig"]["Config"] = .goStringMap(flags.keyValueMap("log-opt"))
     if flags.stringValue("log-driver") == "none", !flags.allValues("log-opt").isEmpty {
       throw CLIError("invalid logging opts for driver none")
     }
@@ -143,14 +145,14 @@ struct ContainerCreateRequestBuilder {
     setStringField("VolumeDriver", fromFlag: "volume-driver")
     setListField("VolumesFrom", fromFlag: "volumes-from")
     config["ConsoleSize"] = .slice(.int, [.int(0), .int(0)])
-    config["Annotations"] = .strings(flags.keyValueMap("annotation"))
-    config["CapAdd"] = stringsOrNil(normalizedCapabilities(flags.allValues("cap-add")))
-    config["CapDrop"] = stringsOrNil(normalizedCapabilities(flags.allValues("cap-drop")))
+    config["Annotations"] = .goStringMap(flags.keyValueMap("annotation"))
+    config["CapAdd"] = goStringSliceOrNil(normalizedCapabilities(flags.allValues("cap-add")))
+    config["CapDrop"] = goStringSliceOrNil(normalizedCapabilities(flags.allValues("cap-drop")))
     setStringField("CgroupnsMode", fromFlag: "cgroupns")
     for (field, flag) in [("DNS", "dns"), ("DNSOptions", "dns-option"), ("DNSSearch", "dns-search")] {
-      config[field] = .strings(flags.allValues(flag))
+      config[field] = .stringSlice(flags.allValues(flag))
     }
-    config["ExtraHosts"] = stringsOrNil(
+    config["ExtraHosts"] = goStringSliceOrNil(
       flags.allValues("add-host").compactMap(parseHostMapping).map { "\($0.name):\($0.address)" })
     setListField("GroupAdd", fromFlag: "group-add")
     for (field, flag) in [
@@ -165,22 +167,22 @@ struct ContainerCreateRequestBuilder {
     config["ReadonlyRootfs"] = .bool(flags.isOn("read-only"))
     // The CLI translates this option into empty `MaskedPaths` and `ReadonlyPaths`.
     let unconfined = "systempaths=unconfined"
-    config["SecurityOpt"] = stringsOrNil(flags.allValues("security-opt").filter { $0 != unconfined })
+    config["SecurityOpt"] = goStringSliceOrNil(flags.allValues("security-opt").filter { $0 != unconfined })
     if flags.allValues("security-opt").contains(unconfined) {
-      for field in ["MaskedPaths", "ReadonlyPaths"] { config[field] = .strings([]) }
+      for field in ["MaskedPaths", "ReadonlyPaths"] { config[field] = .stringSlice([]) }
     }
     setStringField("ContainerIDFile", fromFlag: "cidfile")
-    config["StorageOpt"] = .strings(flags.keyValueMap("storage-opt"))
-    config["Tmpfs"] = .strings(
+    config["StorageOpt"] = .goStringMap(flags.keyValueMap("storage-opt"))
+    config["Tmpfs"] = .goStringMap(
       SortedMap(flags.allValues("tmpfs").map { $0.splitOnce(":").map { ($0.before, $0.after) } ?? ($0, "") }))
     setSizeField("ShmSize", fromFlag: "shm-size")
-    config["Sysctls"] = .strings(flags.keyValueMap("sysctl"))
+    config["Sysctls"] = .goStringMap(flags.keyValueMap("sysctl"))
     setIntField("CPUShares", fromFlag: "cpu-shares")
     setSizeField("Memory", fromFlag: "memory")
     config["NanoCPUs"] = .int((try? parseCPUCount(flags.stringValue("cpus"))) ?? 0)
     config["BlkioWeight"] = .uint(flags.uintValue("blkio-weight"))
     for kind in ["WeightDevice", "DeviceReadBps", "DeviceWriteBps", "DeviceReadIOps", "DeviceWriteIOps"] {
-      config["Blkio" + kind] = .strings([])
+      config["Blkio" + kind] = .stringSlice([])
     }
     for (field, flag) in [
       ("CPUPeriod", "cpu-period"), ("CPUQuota", "cpu-quota"), ("CPURealtimePeriod", "cpu-rt-period"),
@@ -293,18 +295,18 @@ struct ContainerCreateRequestBuilder {
     for (index, network) in all.enumerated() {
       var endpoint = GoValue.zero("network.EndpointSettings")
       let aliases = (network?.aliases ?? []) + (index == 0 ? flags.allValues("network-alias") : [])
-      endpoint["Aliases"] = stringsOrNil(aliases)
-      if let options = network?.driverOptions, !options.isEmpty { endpoint["DriverOpts"] = .strings(options) }
+      endpoint["Aliases"] = goStringSliceOrNil(aliases)
+      if let options = network?.driverOptions, !options.isEmpty { endpoint["DriverOpts"] = .goStringMap(options) }
       if index == 0 {
         let links = flags.allValues("link")
-        if networks.first != nil, !links.isEmpty { endpoint["Links"] = .strings(links) }
+        if networks.first != nil, !links.isEmpty { endpoint["Links"] = .stringSlice(links) }
         let ip = flags.stringValue("ip")
         let ip6 = flags.stringValue("ip6")
         let local = flags.allValues("link-local-ip")
         if !ip.isEmpty || !ip6.isEmpty || !local.isEmpty {
           endpoint["IPAMConfig"]["IPv4Address"] = .string(ip)
           endpoint["IPAMConfig"]["IPv6Address"] = .string(ip6)
-          endpoint["IPAMConfig"]["LinkLocalIPs"] = .strings(local)
+          endpoint["IPAMConfig"]["LinkLocalIPs"] = .stringSlice(local)
         }
         endpoint["MacAddress"] = .string(flags.stringValue("mac-address"))
       }

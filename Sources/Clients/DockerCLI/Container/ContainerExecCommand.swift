@@ -44,7 +44,7 @@ package enum ContainerExecCommand {
         .init("Tty", .bool(isTerminal)), consoleSize, .init("AttachStdin", .bool(hasInput)),
         .init("AttachStderr", .bool(!isDetached)), .init("AttachStdout", .bool(!isDetached)),
         .init("Detach", .bool(isDetached)), .init("DetachKeys", .string(flags.stringValue("detach-keys"))),
-        .init("Env", GoValue.strings(environment.isEmpty ? nil : environment).json),
+        .init("Env", GoValue.stringSlice(environment.isEmpty ? nil : environment).json),
         .init("WorkingDir", .string(flags.stringValue("workdir"))),
         .init("Cmd", .array(call.arguments.dropFirst().map { .string($0) })),
       ]))
@@ -57,7 +57,7 @@ package enum ContainerExecCommand {
     }
     let headers = [HTTPHeader("Connection", "Upgrade"), HTTPHeader("Upgrade", "tcp")]
     let stream = try engine.openStream(method: "POST", path: "/exec/\(id)/start", body: start, headers: headers)
-    try ContainerAttachment(id: id, hasInput: hasInput, hasOutput: true, hasErrors: true, isTerminal: isTerminal)
+    try ContainerStreamAttacher(id: id, hasInput: hasInput, hasOutput: true, hasErrors: true, isTerminal: isTerminal)
       .relayStreams(stream, in: session)
     let status = try engine.get("/exec/\(id)/json")["ExitCode"].int ?? 0
     if status != 0 { throw CLIError("", status: Int32(truncatingIfNeeded: status)) }

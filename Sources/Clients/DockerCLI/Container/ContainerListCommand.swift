@@ -15,10 +15,10 @@ package enum ContainerListCommand {
       Option("no-trunc", nil, .bool, "Don't truncate output"),
       Option("latest", "l", .bool, "Show the latest created container (includes all states)"),
       Option("last", "n", .int, default: "-1", "Show n last created containers (includes all states)"),
-      SharedOptions.tableFormat, SharedOptions.filter,
+      CommonCommandFlags.tableFormat, CommonCommandFlags.filter,
     ], run: run)
 
-  package static let listing = ListFormatter(
+  package static let listing = ListCommandFormatter(
     headers: [
       ("ID", "CONTAINER ID"), ("Names", "NAMES"), ("Image", "IMAGE"), ("Command", "COMMAND"),
       ("CreatedAt", "CREATED AT"), ("RunningFor", "CREATED"), ("Ports", "PORTS"), ("State", "STATE"),

@@ -5,7 +5,7 @@ enum ContainerLogsCommand {
   static let command = CLICommand(
     use: "logs [OPTIONS] CONTAINER", short: "Fetch the logs of a container",
     aliases: ["docker container logs", "docker logs"], arity: .exactly(1),
-    options: LogOptions.options + [
+    options: LogsCommandFlags.options + [
       Option(
         "until", nil,
         "Show logs before a timestamp (e.g. \"2013-01-02T13:23:37Z\") or relative (e.g. \"42m\" for 42 minutes)")
@@ -13,7 +13,7 @@ enum ContainerLogsCommand {
     run: { (call: CommandInvocation) throws(CLIError) in
       let engine = call.session.engine()
       let container = try engine.get("/containers/\(pathEscaped(call.arguments[0]))/json")
-      var query = try LogOptions.makeLogsQuery(call)
+      var query = try LogsCommandFlags.makeLogsQuery(call)
       if let until = call.flags.valueIfGiven("until") {
         query["until"] = try parseTimeFlag(until, now: call.session.now, flagName: "until")
       }

@@ -5,7 +5,7 @@ enum ContainerPruneCommand {
   static let command = CLICommand(
     use: "prune [OPTIONS]", short: "Remove all stopped containers",
     options: [
-      SharedOptions.force, Option("filter", nil, .filter, "Provide filter values (e.g. \"until=<timestamp>\")"),
+      CommonCommandFlags.force, Option("filter", nil, .filter, "Provide filter values (e.g. \"until=<timestamp>\")"),
     ],
     run: { (call: CommandInvocation) throws(CLIError) in
       let question = "WARNING! This will remove all stopped containers.\nAre you sure you want to continue?"

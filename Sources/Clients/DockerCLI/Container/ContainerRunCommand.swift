@@ -10,7 +10,7 @@ enum ContainerRunCommand {
   static let run = CLICommand(
     use: "run [OPTIONS] IMAGE [COMMAND] [ARG...]", short: "Create and run a new container from an image",
     aliases: ["docker container run", "docker run"], arity: .atLeast(1),
-    options: ContainerRunOptions.shared + ContainerRunOptions.run + [help], endsFlagsAtArgument: true,
+    options: ContainerRunFlags.shared + ContainerRunFlags.run + [help], endsFlagsAtArgument: true,
     run: { (call: CommandInvocation) throws(CLIError) in
       do throws(CLIError) { try createAndStartContainer(call) } catch {
         throw addingUsageHint(to: error, invocation: call)
@@ -20,7 +20,7 @@ enum ContainerRunCommand {
   static let create = CLICommand(
     use: "create [OPTIONS] IMAGE [COMMAND] [ARG...]", short: "Create a new container",
     aliases: ["docker container create", "docker create"], arity: .atLeast(1),
-    options: ContainerRunOptions.shared + ContainerRunOptions.create + [help], endsFlagsAtArgument: true,
+    options: ContainerRunFlags.shared + ContainerRunFlags.create + [help], endsFlagsAtArgument: true,
     run: { (call: CommandInvocation) throws(CLIError) in
       do throws(CLIError) {
         call.session.print(try createContainer(call, isAttached: true))
@@ -74,7 +74,7 @@ enum ContainerRunCommand {
       return
     }
     let chosen = flags.allValues("attach").map { $0.lowercased() }
-    var attachment = ContainerAttachment(
+    var attachment = ContainerStreamAttacher(
       id: id, hasInput: flags.isOn("interactive"), hasOutput: chosen.isEmpty || chosen.contains("stdout"),
       hasErrors: chosen.isEmpty || chosen.contains("stderr"), isTerminal: flags.isOn("tty"))
     attachment.forwardsInterrupt = flags.isOn("sig-proxy")

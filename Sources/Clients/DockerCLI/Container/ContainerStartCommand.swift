@@ -39,7 +39,7 @@ enum ContainerStartCommand {
   private static func startAttached(_ invocation: CommandInvocation, engine: DaemonClient) throws(CLIError) {
     let container = try engine.get("/containers/\(pathEscaped(invocation.arguments[0]))/json")
     let config = container["Config"]
-    let attachment = ContainerAttachment(
+    let attachment = ContainerStreamAttacher(
       id: container["Id"].string ?? "",
       hasInput: invocation.flags.isOn("interactive") && config["OpenStdin"].bool == true,
       hasOutput: true, hasErrors: true, isTerminal: config["Tty"].bool == true)

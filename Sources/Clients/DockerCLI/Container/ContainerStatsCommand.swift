@@ -11,10 +11,10 @@ package enum ContainerStatsCommand {
     options: [
       Option("all", "a", .bool, "Show all containers (default shows just running)"),
       Option("no-stream", nil, .bool, "Disable streaming stats and only pull the first result"),
-      Option("no-trunc", nil, .bool, "Do not truncate output"), SharedOptions.tableFormat,
+      Option("no-trunc", nil, .bool, "Do not truncate output"), CommonCommandFlags.tableFormat,
     ], run: run)
 
-  private static let listing = ListFormatter(
+  private static let listing = ListCommandFormatter(
     headers: [
       ("ID", "CONTAINER ID"), ("Container", "CONTAINER"), ("Name", "NAME"), ("CPUPerc", "CPU %"),
       ("MemUsage", "MEM USAGE / LIMIT"), ("MemPerc", "MEM %"), ("NetIO", "NET I/O"), ("BlockIO", "BLOCK I/O"),

@@ -2,7 +2,7 @@ import EngineTypes
 import SimBase
 
 /// The flags shared by the `logs` commands, and their conversion into query parameters.
-package enum LogOptions {
+package enum LogsCommandFlags {
   package static let options: [Option] = [
     Option("follow", "f", .bool, "Follow log output"),
     Option(
@@ -57,7 +57,7 @@ package struct ContainerOutputReader {
   /// Calls `body` with each chunk and its target stream, until `body` returns false or the output ends.
   ///
   /// Throws if the engine sends an error frame.
-  package func forEach(_ body: ([UInt8], CLIStream) -> Bool) throws(CLIError) {
+  package func forEachChunk(_ body: ([UInt8], CLIStandardStream) -> Bool) throws(CLIError) {
     var frames = LogFrameDecoder(isFramed: isFramed)
     while let more = stream.read() {
       for (bytes, target) in frames.decode(more) { if !body(bytes, target) { return } }
@@ -67,7 +67,7 @@ package struct ContainerOutputReader {
 
   /// Copies the container's output to the session's standard output and error.
   package func copy(to session: CLISession) throws(CLIError) {
-    try forEach { bytes, target in
+    try forEachChunk { bytes, target in
       session.host.write(bytes, to: target)
       return !session.host.isInterrupted
     }
@@ -84,10 +84,10 @@ package struct LogFrameDecoder {
   package init(isFramed: Bool) { self.isFramed = isFramed }
 
   /// Appends `bytes` and returns the frames that are now complete, each with its target stream.
-  package mutating func decode(_ bytes: [UInt8]) -> [([UInt8], CLIStream)] {
+  package mutating func decode(_ bytes: [UInt8]) -> [([UInt8], CLIStandardStream)] {
     guard isFramed else { return bytes.isEmpty ? [] : [(bytes, .output)] }
     pending += bytes
-    var result: [([UInt8], CLIStream)] = []
+    var result: [([UInt8], CLIStandardStream)] = []
     var start = 0
     while pending.count - start >= 8 {
       let size = pending[start + 4..<start + 8].reduce(0) { $0 << 8 | Int($1) }

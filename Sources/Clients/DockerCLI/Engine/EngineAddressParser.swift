@@ -37,7 +37,8 @@ package enum EngineAddressParser {
     let path = text.dropFirst(address.count)
     // An IPv6 address is enclosed in brackets.
     let name =
-      address.hasPrefix("[") ? address.prefix { $0 != "]" } + "]" : address[..<(address.lastIndex(of: ":") ?? address.endIndex)]
+      address.hasPrefix("[")
+      ? address.prefix { $0 != "]" } + "]" : address[..<(address.lastIndex(of: ":") ?? address.endIndex)]
     let rest = address.dropFirst(name.count)
     guard rest.isEmpty || rest.hasPrefix(":") && rest.dropFirst().allSatisfy({ $0.isASCII && $0.isNumber }) else {
       throw FlagError(

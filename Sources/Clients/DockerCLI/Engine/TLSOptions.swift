@@ -22,7 +22,7 @@ package struct TLSOptions: Sendable {
   }
 
   /// Reads the CA certificate, client certificate and key from their files.
-  func loadCredentials(in host: any CLIHost) throws(CLIError) -> DockerCredentials {
+  func loadCredentials(in host: any CLIHost) throws(CLIError) -> DockerTLSCredentials {
     var texts: [String] = []
     for path in paths {
       do throws(HostFileError) {
@@ -36,7 +36,7 @@ package struct TLSOptions: Sendable {
       texts[1] = ""
       texts[2] = ""
     }
-    return DockerCredentials(authority: texts[0], certificate: texts[1], privateKey: texts[2])
+    return DockerTLSCredentials(authority: texts[0], certificate: texts[1], privateKey: texts[2])
   }
 
   /// Removes the quotes that command substitution leaves around a path: `docker $(docker-machine config myvm1) ps`.

@@ -4,7 +4,7 @@ import SimBase
 /// Go struct declarations for the request that creates a container.
 ///
 /// Source: docker/docker 28.5 `api/types/container/config.go`, `hostconfig.go`.
-let containerStructs = GoSchema(
+let containerStructs = GoStructDeclarations(
   """
   mount.DriverConfig
     Name string?

@@ -23,13 +23,13 @@ struct DockerTemplateFunctions: TemplateFunctions {
       return isForHeaders ? value : .string(value.json.text)
     case "lower": return try transformTextArgument(of: call) { $0.lowercased() }
     case "upper": return try transformTextArgument(of: call) { $0.uppercased() }
-    case "title": return try transformTextArgument(of: call, using: capitalized)
+    case "title": return try transformTextArgument(of: call, using: capitalizingEachWord)
     case "split":
       if isForHeaders { return call.arguments.first ?? .none }
       _ = try call.requireArguments(count: 2)
       let text = try call.stringArgument()
       let separator = try call.stringArgument(at: 1)
-      return .strings(separator.isEmpty ? text.map { String($0) } : text.splitKeepingEmpty(separatedBy: separator))
+      return .stringSlice(separator.isEmpty ? text.map { String($0) } : text.splitKeepingEmpty(separatedBy: separator))
     case "join":
       if isForHeaders { return call.arguments.first ?? .none }
       guard case .slice(.string, let list) = try call.requireArguments(count: 2)[0] else {
@@ -73,12 +73,12 @@ extension Template {
   ///
   /// If the template fails, the text rendered before the error is returned, because the real CLI ignores that error.
   func renderHeader(on value: GoValue) -> String {
-    partialOutput(on: value, functions: DockerTemplateFunctions.headers)
+    outputUntilFirstError(on: value, functions: DockerTemplateFunctions.headers)
   }
 }
 
 /// Returns `text` with the first letter of each word in upper case.
-private func capitalized(_ text: String) -> String {
+private func capitalizingEachWord(_ text: String) -> String {
   var result = ""
   var atStart = true
   for character in text {

@@ -4,7 +4,7 @@ import SimBase
 /// The Go structs that the CLI uses to decode the engine's responses and encode its requests.
 ///
 /// Source: docker/docker 28.5 `api/types`.
-let engineStructs = GoSchema(
+let engineStructs = GoStructDeclarations(
   commonStructs, nodeStructs, serviceStructs, clusterStructs, networkStructs, volumeStructs)
 
 /// Go struct declarations shared by several object types, and those for events.

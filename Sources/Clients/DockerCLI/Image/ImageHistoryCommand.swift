@@ -11,13 +11,13 @@ enum ImageHistoryCommand {
     options: [
       Option("human", "H", .bool, default: "true", "Print sizes and dates in human readable format"),
       Option("quiet", "q", .bool, "Only show image IDs"),
-      Option("no-trunc", nil, .bool, "Don't truncate output"), SharedOptions.tableFormat,
+      Option("no-trunc", nil, .bool, "Don't truncate output"), CommonCommandFlags.tableFormat,
       Option(
         "platform", nil,
         "Show history for the given platform. Formatted as \"os[/arch[/variant]]\" (e.g., \"linux/amd64\")"),
     ], run: run)
 
-  private static let listing = ListFormatter(
+  private static let listing = ListCommandFormatter(
     headers: [
       ("ID", "IMAGE"), ("CreatedSince", "CREATED"), ("CreatedAt", "CREATED AT"), ("CreatedBy", "CREATED BY"),
       ("Size", "SIZE"), ("Comment", "COMMENT"),

@@ -13,7 +13,7 @@ enum ImageListCommand {
       Option("quiet", "q", .bool, "Only show image IDs"),
       Option("all", "a", .bool, "Show all images (default hides intermediate images)"),
       Option("no-trunc", nil, .bool, "Don't truncate output"), Option("digests", nil, .bool, "Show digests"),
-      SharedOptions.tableFormat, SharedOptions.filter,
+      CommonCommandFlags.tableFormat, CommonCommandFlags.filter,
       Option("tree", nil, .bool, "List multi-platform images as a tree (EXPERIMENTAL)"),
     ], run: run)
 
@@ -23,7 +23,7 @@ enum ImageListCommand {
     ("VirtualSize", "VIRTUAL SIZE"), ("SharedSize", "SHARED SIZE"), ("UniqueSize", "UNIQUE SIZE"),
   ]
 
-  static let listing = ListFormatter(
+  static let listing = ListCommandFormatter(
     headers: headers, table: "{{.Repository}}\t{{.Tag}}\t{{.ID}}\t{{.CreatedSince}}\t{{.Size}}",
     raw: "repository: {{.Repository}}\ntag: {{.Tag}}\nimage_id: {{.ID}}\ncreated_at: {{.CreatedAt}}\n"
       + "virtual_size: {{.Size}}\n", rawQuiet: "image_id: {{.ID}}")

@@ -7,7 +7,7 @@ enum ImagePruneCommand {
   static let command = CLICommand(
     use: "prune [OPTIONS]", short: "Remove unused images",
     options: [
-      SharedOptions.force, Option("all", "a", .bool, "Remove all unused images, not just dangling ones"),
+      CommonCommandFlags.force, Option("all", "a", .bool, "Remove all unused images, not just dangling ones"),
       Option("filter", nil, .filter, "Provide filter values (e.g. \"until=<timestamp>\")"),
     ], run: run)
 

@@ -33,7 +33,7 @@ package enum ImagePullCommand {
 
   /// Pulls an image and prints its progress unless `isQuiet`.
   package static func pullImage(
-    _ reference: ImageReference, platform: String, in session: CLISession, to stream: CLIStream, isQuiet: Bool
+    _ reference: ImageReference, platform: String, in session: CLISession, to stream: CLIStandardStream, isQuiet: Bool
   ) throws(CLIError) {
     var query: URLQueryParameters = ["fromImage": reference.name]
     if let tag = reference.digest ?? reference.tag { query["tag"] = tag }

@@ -8,12 +8,12 @@ enum ImageSearchCommand {
   static let command = CLICommand(
     use: "search [OPTIONS] TERM", short: "Search Docker Hub for images", arity: .exactly(1),
     options: [
-      SharedOptions.filter, Option("format", nil, "Pretty-print search using a Go template"),
+      CommonCommandFlags.filter, Option("format", nil, "Pretty-print search using a Go template"),
       Option("limit", nil, .int, "Max number of search results"),
       Option("no-trunc", nil, .bool, "Don't truncate output"),
     ], run: run)
 
-  private static let listing = ListFormatter(
+  private static let listing = ListCommandFormatter(
     headers: [
       ("Name", "NAME"), ("Description", "DESCRIPTION"), ("StarCount", "STARS"), ("IsOfficial", "OFFICIAL"),
       ("IsAutomated", "AUTOMATED"),

@@ -40,10 +40,10 @@ enum InspectResponseConverter {
       ("StorageOpt", .map(.string, nil)), ("Annotations", .map(.string, nil)),
     ],
     "Swarm": [
-      ("Nodes", .int(0)), ("Managers", .int(0)), ("Warnings", .strings([String]?.none)),
+      ("Nodes", .int(0)), ("Managers", .int(0)), ("Warnings", .stringSlice([String]?.none)),
       ("Cluster", .pointer(.structure(GoStruct(name: "swarm.ClusterInfo", fields: [])), nil)),
     ],
-    "system.dockerInfo": [("ProductLicense", .string("")), ("ServerErrors", .strings([String]?.none))],
+    "system.dockerInfo": [("ProductLicense", .string("")), ("ServerErrors", .stringSlice([String]?.none))],
   ]
   private static let nothing = GoValue.pointer(.any, nil)
   /// The Go type names that template errors show, by field name, for the structs whose type is not named after their

@@ -23,13 +23,13 @@ enum NetworkConnectCommands {
       var address = GoValue.zero("network.EndpointIPAMConfig")
       address["IPv4Address"] = .string(flags.stringValue("ip"))
       address["IPv6Address"] = .string(flags.stringValue("ip6"))
-      address["LinkLocalIPs"] = .strings(flags.allValues("link-local-ip"))
+      address["LinkLocalIPs"] = .stringSlice(flags.allValues("link-local-ip"))
       var endpoint = GoValue.zero("network.EndpointSettings")
       endpoint["IPAMConfig"] = address
       let links = flags.allValues("link")
-      endpoint["Links"] = .strings(links.isEmpty ? nil : links)
-      endpoint["Aliases"] = .strings(flags.allValues("alias"))
-      endpoint["DriverOpts"] = .strings(flags.keyValueMap("driver-opt"))
+      endpoint["Links"] = .stringSlice(links.isEmpty ? nil : links)
+      endpoint["Aliases"] = .stringSlice(flags.allValues("alias"))
+      endpoint["DriverOpts"] = .goStringMap(flags.keyValueMap("driver-opt"))
       endpoint["GwPriority"] = .int(flags.intValue("gw-priority"))
       try call.session.engine().post(
         "/networks/\(pathEscaped(call.arguments[0]))/connect",

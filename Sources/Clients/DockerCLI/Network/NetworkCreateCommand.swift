@@ -39,11 +39,11 @@ enum NetworkCreateCommand {
     for (flag, field) in [
       ("internal", "Internal"), ("attachable", "Attachable"), ("ingress", "Ingress"), ("config-only", "ConfigOnly"),
     ] { request[field] = .bool(flags.isOn(flag)) }
-    request["Options"] = .strings(flags.keyValueMap("opt"))
-    request["Labels"] = .strings(flags.keyValueMap("label"))
+    request["Options"] = .goStringMap(flags.keyValueMap("opt"))
+    request["Labels"] = .goStringMap(flags.keyValueMap("label"))
     if flags.isSet("config-from") { request["ConfigFrom"]["Network"] = .string(flags.stringValue("config-from")) }
     request["IPAM"]["Driver"] = .string(flags.stringValue("ipam-driver"))
-    request["IPAM"]["Options"] = .strings(flags.keyValueMap("ipam-opt"))
+    request["IPAM"]["Options"] = .goStringMap(flags.keyValueMap("ipam-opt"))
     request["IPAM"]["Config"] = try makeIPAMConfigs(flags)
     let answer = try call.session.engine().post("/networks/create", body: request.json)
     if let warning = answer["Warning"].string, !warning.isEmpty { call.session.warn(warning) }
@@ -86,7 +86,7 @@ enum NetworkCreateCommand {
       let subnet = try containingSubnet(of: address, among: subnets, addressKind: "aux-address \(address)")
       var addresses = configs[subnet]?["AuxAddress"].textMap ?? SortedMap()
       addresses[name] = address
-      configs[existing: subnet]["AuxAddress"] = .strings(addresses)
+      configs[existing: subnet]["AuxAddress"] = .goStringMap(addresses)
     }
     return .slice(type, configs.values)
   }

@@ -10,11 +10,11 @@ enum NetworkListCommand {
     otherNames: ["list"],
     options: [
       Option("quiet", "q", .bool, "Only display network IDs"),
-      Option("no-trunc", nil, .bool, "Do not truncate the output"), SharedOptions.tableFormat,
+      Option("no-trunc", nil, .bool, "Do not truncate the output"), CommonCommandFlags.tableFormat,
       Option("filter", "f", .filter, "Provide filter values (e.g. \"driver=bridge\")"),
     ], run: run)
 
-  private static let listing = ListFormatter(
+  private static let listing = ListCommandFormatter(
     headers: [
       ("ID", "NETWORK ID"), ("Name", "NAME"), ("Driver", "DRIVER"), ("Scope", "SCOPE"), ("IPv4", "IPV4"),
       ("IPv6", "IPV6"), ("Internal", "INTERNAL"), ("Labels", "LABELS"), ("CreatedAt", "CREATED AT"),

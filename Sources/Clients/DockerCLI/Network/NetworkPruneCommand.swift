@@ -5,7 +5,7 @@ enum NetworkPruneCommand {
   static let command = CLICommand(
     use: "prune [OPTIONS]", short: "Remove all unused networks",
     options: [
-      SharedOptions.force, Option("filter", nil, .filter, "Provide filter values (e.g. \"until=<timestamp>\")"),
+      CommonCommandFlags.force, Option("filter", nil, .filter, "Provide filter values (e.g. \"until=<timestamp>\")"),
     ],
     run: { (call: CommandInvocation) throws(CLIError) in
       let question =

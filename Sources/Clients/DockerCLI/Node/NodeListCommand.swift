@@ -8,9 +8,9 @@ enum NodeListCommand {
   static let command = CLICommand(
     use: "ls [OPTIONS]", short: "List nodes in the swarm",
     aliases: ["docker node ls", "docker node list"], otherNames: ["list"],
-    options: [SharedOptions.quietIDs, SharedOptions.tableFormat, SharedOptions.filter], run: run)
+    options: [CommonCommandFlags.quietIDs, CommonCommandFlags.tableFormat, CommonCommandFlags.filter], run: run)
 
-  private static let listing = ListFormatter(
+  private static let listing = ListCommandFormatter(
     headers: [
       ("ID", "ID"), ("Self", ""), ("Hostname", "HOSTNAME"), ("Status", "STATUS"), ("Availability", "AVAILABILITY"),
       ("ManagerStatus", "MANAGER STATUS"), ("EngineVersion", "ENGINE VERSION"), ("TLSStatus", "TLS STATUS"),

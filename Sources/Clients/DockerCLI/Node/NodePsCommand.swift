@@ -8,7 +8,7 @@ enum NodePsCommand {
     use: "ps [OPTIONS] [NODE...]", short: "List tasks running on one or more nodes, defaults to current node",
     arity: .any,
     options: TaskTablePrinter.options + [
-      SharedOptions.taskFormat, Option("quiet", "q", .bool, "Only display task IDs"),
+      CommonCommandFlags.taskFormat, Option("quiet", "q", .bool, "Only display task IDs"),
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {

@@ -26,7 +26,7 @@ enum NodeUpdateCommand {
     for key in flags.allValues("label-rm") {
       if labels.removeValue(key) == nil { throw CLIError("key \(key) doesn't exist in node's labels") }
     }
-    if flags.isAnySet("label-add", "label-rm") { node["Spec"]["Labels"] = .strings(labels) }
+    if flags.isAnySet("label-add", "label-rm") { node["Spec"]["Labels"] = .goStringMap(labels) }
     try sendNodeUpdate(node, to: engine)
     call.session.print(name)
   }

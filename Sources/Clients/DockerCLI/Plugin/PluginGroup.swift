@@ -27,7 +27,7 @@ enum PluginCommands {
     otherNames: ["list"],
     options: [
       Option("quiet", "q", .bool, "Only display plugin IDs"),
-      Option("no-trunc", nil, .bool, "Don't truncate output"), SharedOptions.tableFormat,
+      Option("no-trunc", nil, .bool, "Don't truncate output"), CommonCommandFlags.tableFormat,
       Option("filter", "f", .filter, "Provide filter values (e.g. \"enabled=true\")"),
     ], run: runList)
 
@@ -126,7 +126,7 @@ enum PluginCommands {
         invocation: call)
     })
 
-  private static let listing = ListFormatter(
+  private static let listing = ListCommandFormatter(
     headers: [
       ("ID", "ID"), ("Name", "NAME"), ("Description", "DESCRIPTION"), ("Enabled", "ENABLED"),
       ("PluginReference", "PLUGIN REFERENCE"),

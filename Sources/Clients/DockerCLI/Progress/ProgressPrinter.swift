@@ -23,7 +23,7 @@ package struct ProgressPrinter {
 
   private let session: CLISession
   private let isQuiet: Bool
-  private let stream: CLIStream
+  private let stream: CLIStandardStream
   private let isTerminal: Bool
   private let width: Int
   /// The last image ID that a build reported.
@@ -35,7 +35,8 @@ package struct ProgressPrinter {
   private var lines: [String: Int] = [:]
   private var isBelowNotice: Bool = false
 
-  package init(session: CLISession, isQuiet: Bool = false, holdsBack: Bool = false, stream: CLIStream = .output) {
+  package init(session: CLISession, isQuiet: Bool = false, holdsBack: Bool = false, stream: CLIStandardStream = .output)
+  {
     self.session = session
     bufferedOutput = holdsBack ? "" : nil
     self.isQuiet = isQuiet

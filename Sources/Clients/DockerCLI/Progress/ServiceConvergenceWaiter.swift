@@ -37,13 +37,13 @@ struct ServiceConvergenceWaiter {
         monitor = .nanoseconds(duration)
       }
       if updater == nil { updater = try makeTaskProgressDisplay(of: object) }
-      if try checkUpdateStatus(object["UpdateStatus"]) { return }
+      if try checkUpdateHasCompleted(object["UpdateStatus"]) { return }
       if isConverged, let since = convergedAt, engine.now - since >= monitor {
         printer.showStatus(id: "verify", status: "Service \(service) converged")
         if let rollbackMessage { printer.printLine(id: "rollback", status: rollbackMessage) }
         return
       }
-      isConverged = try pollTaskProgress(ofService: object)
+      isConverged = try showProgressAndCheckConvergence(ofService: object)
       if isConverged, !object["JobStatus"].isNull {
         printer.printLine(id: "", status: "job complete")
         return
@@ -62,7 +62,7 @@ struct ServiceConvergenceWaiter {
 
   /// Reads the service's `UpdateStatus` and tracks rollbacks. Returns true if the update has completed and the wait
   /// should end; throws if the update or rollback is paused.
-  private mutating func checkUpdateStatus(_ status: JSON) throws(CLIError) -> Bool {
+  private mutating func checkUpdateHasCompleted(_ status: JSON) throws(CLIError) -> Bool {
     let message = status["Message"].string ?? ""
     switch status["State"].string ?? "" {
     case "updating": isRollingBack = false
@@ -81,7 +81,7 @@ struct ServiceConvergenceWaiter {
   }
 
   /// Fetches tasks and nodes and shows their progress. Returns whether the service has converged.
-  private mutating func pollTaskProgress(ofService object: JSON) throws(CLIError) -> Bool {
+  private mutating func showProgressAndCheckConvergence(ofService object: JSON) throws(CLIError) -> Bool {
     let filters = APIListFilters(("service", object["ID"].string ?? service), ("_up-to-date", "true"))
     let tasks = try engine.get("/tasks", query: filters.query).array ?? []
     var activeNodes = Set<String>()

@@ -65,7 +65,7 @@ struct TaskProgressSnapshot {
   /// Returns whether the progress display should show this task rather than `other`, which has the same slot. The task
   /// whose desired state comes earlier in the task lifecycle is shown; if those are equal, the task whose current state
   /// comes earlier.
-  func supersedes(_ other: TaskProgressSnapshot) -> Bool {
+  func takesDisplayPriority(over other: TaskProgressSnapshot) -> Bool {
     let mine = Self.stateRank(desired)
     let theirs = Self.stateRank(other.desired)
     return mine == theirs ? Self.stateRank(state) < Self.stateRank(other.state) : mine < theirs
@@ -114,7 +114,7 @@ private struct ReplicatedServiceProgressDisplay: TaskProgressDisplay {
     }
     var bySlot = SortedMap<Int64, TaskProgressSnapshot>()
     for task in tasks where task.isKnown {
-      if let other = bySlot[task.slot], !task.supersedes(other) { continue }
+      if let other = bySlot[task.slot], !task.takesDisplayPriority(over: other) { continue }
       if !task.node.isEmpty, !activeNodes.contains(task.node) { continue }
       bySlot[task.slot] = task
     }
@@ -148,7 +148,7 @@ private struct GlobalServiceProgressDisplay: TaskProgressDisplay {
   ) throws(CLIError) -> Bool {
     var byNode = SortedMap<String, TaskProgressSnapshot>()
     for task in tasks where task.isKnown {
-      if let other = byNode[task.node], !task.supersedes(other) { continue }
+      if let other = byNode[task.node], !task.takesDisplayPriority(over: other) { continue }
       byNode[task.node] = task
     }
     if !isInitialized {

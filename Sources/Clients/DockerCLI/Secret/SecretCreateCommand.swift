@@ -16,7 +16,7 @@ enum SecretCreateCommand {
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     var spec = GoValue.zero("swarm.SecretSpec")
     spec["Name"] = .string(call.arguments[0])
-    spec["Labels"] = .strings(call.flags.keyValueMap("label"))
+    spec["Labels"] = .goStringMap(call.flags.keyValueMap("label"))
     let driver = call.flags.stringValue("driver")
     if !driver.isEmpty {
       if call.arguments.count > 1 { throw CLIError("When using secret driver secret data must be empty") }

@@ -19,14 +19,15 @@ struct SecretOrConfigCommands: Sendable {
   var list: CLICommand {
     CLICommand(
       use: "ls [OPTIONS]", short: "List \(kind)s", aliases: ["docker \(kind) ls", "docker \(kind) list"],
-      otherNames: ["list"], options: [SharedOptions.quietIDs, SharedOptions.tableFormat, SharedOptions.filter],
+      otherNames: ["list"],
+      options: [CommonCommandFlags.quietIDs, CommonCommandFlags.tableFormat, CommonCommandFlags.filter],
       run: { (call: CommandInvocation) throws(CLIError) in try runList(call) })
   }
 
   var inspect: CLICommand {
     CLICommand(
       use: "inspect [OPTIONS] \(title) [\(title)...]", short: "Display detailed information on one or more \(kind)s",
-      arity: .atLeast(1), options: [InspectOutputPrinter.formatOption, SharedOptions.pretty],
+      arity: .atLeast(1), options: [InspectOutputPrinter.formatOption, CommonCommandFlags.pretty],
       run: { (call: CommandInvocation) throws(CLIError) in try runInspect(call) })
   }
 
@@ -75,7 +76,7 @@ struct SecretOrConfigCommands: Sendable {
       if isSecret { fields.append(("Driver", .string(object["Spec"]["Driver"]["Name"].string ?? ""))) }
       return TableRow("\(kind).\(kind)Context", fields, labels: labels)
     }
-    let listing = ListFormatter(
+    let listing = ListCommandFormatter(
       headers: [
         ("ID", "ID"), ("Name", "NAME"), ("Driver", "DRIVER"), ("CreatedAt", "CREATED"), ("UpdatedAt", "UPDATED"),
         ("Labels", "LABELS"),

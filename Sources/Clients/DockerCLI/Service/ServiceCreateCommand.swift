@@ -7,7 +7,8 @@ import SimBase
 enum ServiceCreateCommand {
   static let command = CLICommand(
     use: "create [OPTIONS] IMAGE [COMMAND] [ARG...]", short: "Create a new service", arity: .atLeast(1),
-    options: ServiceOptions.create + ServiceOptions.sharedOptions(showsDefaults: true), endsFlagsAtArgument: true,
+    options: ServiceCreateAndUpdateFlags.create + ServiceCreateAndUpdateFlags.sharedOptions(showsDefaults: true),
+    endsFlagsAtArgument: true,
     run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
@@ -17,7 +18,8 @@ enum ServiceCreateCommand {
       flags: flags, session: session, image: call.arguments[0], arguments: Array(call.arguments.dropFirst()))
     var spec = try builder.makeServiceSpec()
     for (flag, field) in [("secret", "Secrets"), ("config", "Configs")] {
-      let references = try ServiceSpecFieldBuilder.parseFileReferences(flags.allValues(flag), kind: flag, in: session)
+      let references = try ServiceSpecFieldBuilder.parseSecretOrConfigReferences(
+        flags.allValues(flag), kind: flag, in: session)
       spec["TaskTemplate"]["ContainerSpec"][field] = ServiceSpecFieldBuilder.makeReferenceSlice(references, kind: flag)
     }
     try ServiceSpecFieldBuilder.resolveCredentialSpec(

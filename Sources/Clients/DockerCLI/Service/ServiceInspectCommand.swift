@@ -7,7 +7,7 @@ import SimBase
 enum ServiceInspectCommand {
   static let command = CLICommand(
     use: "inspect [OPTIONS] SERVICE [SERVICE...]", short: "Display detailed information on one or more services",
-    arity: .atLeast(1), options: [InspectOutputPrinter.formatOption, SharedOptions.pretty], run: run)
+    arity: .atLeast(1), options: [InspectOutputPrinter.formatOption, CommonCommandFlags.pretty], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     let engine = call.session.engine()

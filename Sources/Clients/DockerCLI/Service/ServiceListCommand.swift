@@ -8,9 +8,9 @@ enum ServiceListCommand {
   static let command = CLICommand(
     use: "ls [OPTIONS]", short: "List services", aliases: ["docker service ls", "docker service list"],
     otherNames: ["list"],
-    options: [SharedOptions.quietIDs, SharedOptions.tableFormat, SharedOptions.filter], run: run)
+    options: [CommonCommandFlags.quietIDs, CommonCommandFlags.tableFormat, CommonCommandFlags.filter], run: run)
 
-  static let listing = ListFormatter(
+  static let listing = ListCommandFormatter(
     headers: [
       ("ID", "ID"), ("Name", "NAME"), ("Mode", "MODE"), ("Replicas", "REPLICAS"), ("Image", "IMAGE"),
       ("Ports", "PORTS"),

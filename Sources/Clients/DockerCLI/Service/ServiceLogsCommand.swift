@@ -12,7 +12,7 @@ enum ServiceLogsCommand {
       Option("no-trunc", nil, .bool, "Do not truncate output"),
       Option("raw", nil, .bool, "Do not neatly format logs"),
       Option("no-task-ids", nil, .bool, "Do not include task IDs in output"),
-    ] + LogOptions.options, run: run)
+    ] + LogsCommandFlags.options, run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     let engine = call.session.engine()
@@ -37,7 +37,7 @@ enum ServiceLogsCommand {
       }
     }
     if isTTY, !isRaw { throw CLIError("tty service logs only supported with --raw") }
-    var query = try LogOptions.makeLogsQuery(call)
+    var query = try LogsCommandFlags.makeLogsQuery(call)
     if !isRaw { query["details"] = "1" }
     let stream = try engine.openStream(method: "GET", path: "/\(path)/\(pathEscaped(name))/logs", query: query)
     defer { stream.close() }
@@ -46,7 +46,7 @@ enum ServiceLogsCommand {
     }
     var lines = ServiceLogFormatter(call: call, padding: padding)
     var failure: CLIError?
-    try ContainerOutputReader(stream: stream, isFramed: true).forEach { bytes, target in
+    try ContainerOutputReader(stream: stream, isFramed: true).forEachChunk { bytes, target in
       do throws(CLIError) {
         call.session.host.write(try lines.formatLine(bytes), to: target)
       } catch {

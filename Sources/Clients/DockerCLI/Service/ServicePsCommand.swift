@@ -7,7 +7,7 @@ enum ServicePsCommand {
   static let command = CLICommand(
     use: "ps [OPTIONS] SERVICE [SERVICE...]", short: "List the tasks of one or more services", arity: .atLeast(1),
     options: TaskTablePrinter.options + [
-      SharedOptions.taskFormat, Option("quiet", "q", .bool, "Only display task IDs"),
+      CommonCommandFlags.taskFormat, Option("quiet", "q", .bool, "Only display task IDs"),
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {

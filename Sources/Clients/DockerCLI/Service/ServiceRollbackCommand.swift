@@ -7,7 +7,7 @@ import SimBase
 enum ServiceRollbackCommand {
   static let command = CLICommand(
     use: "rollback [OPTIONS] SERVICE", short: "Revert changes to a service's configuration", arity: .exactly(1),
-    options: [SharedOptions.quietProgress, SharedOptions.detach], run: run)
+    options: [CommonCommandFlags.quietProgress, CommonCommandFlags.detach], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     let engine = call.session.engine()

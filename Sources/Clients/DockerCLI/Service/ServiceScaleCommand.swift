@@ -7,7 +7,7 @@ import SimBase
 enum ServiceScaleCommand {
   static let command = CLICommand(
     use: "scale SERVICE=REPLICAS [SERVICE=REPLICAS...]", short: "Scale one or multiple replicated services",
-    arity: .atLeast(1), options: [SharedOptions.detach], run: run)
+    arity: .atLeast(1), options: [CommonCommandFlags.detach], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     func isScaleSpecifier(_ text: String) -> Bool {

@@ -14,7 +14,7 @@ struct ServiceSpecBuilder {
   func makeServiceSpec() throws(CLIError) -> GoValue {
     var spec = GoValue.zero("swarm.ServiceSpec")
     spec["Name"] = .string(flags.stringValue("name"))
-    spec["Labels"] = .strings(flags.keyValueMap("label"))
+    spec["Labels"] = .goStringMap(flags.keyValueMap("label"))
     spec["Mode"] = try makeServiceMode()
     var task = GoValue.zero("swarm.TaskSpec")
     task["ContainerSpec"] = try makeContainerSpec()
@@ -25,7 +25,7 @@ struct ServiceSpecBuilder {
     task["Networks"] = try makeNetworkAttachments()
     if flags.isSet("log-driver"), !flags.stringValue("log-driver").isEmpty {
       task["LogDriver"]["Name"] = .string(flags.stringValue("log-driver"))
-      task["LogDriver"]["Options"] = .strings(flags.keyValueMap("log-opt"))
+      task["LogDriver"]["Options"] = .goStringMap(flags.keyValueMap("log-opt"))
     }
     spec["TaskTemplate"] = task
     let changes = ["update", "rollback"].map { ServiceSpecFieldBuilder.makeUpdateConfig(flags, prefix: $0, over: nil) }
@@ -73,13 +73,13 @@ struct ServiceSpecBuilder {
 
   private func makeContainerSpec() throws(CLIError) -> GoValue {
     var spec = GoValue.zero("swarm.ContainerSpec")
-    func setListField(_ field: String, to texts: [String]) { spec[field] = .strings(texts.isEmpty ? nil : texts) }
+    func setListField(_ field: String, to texts: [String]) { spec[field] = .stringSlice(texts.isEmpty ? nil : texts) }
     spec["Image"] = .string(image)
     setListField("Args", to: arguments)
     setListField("Command", to: (try? splitShellWords(flags.stringValue("entrypoint"))) ?? [])
     setListField("Env", to: try environmentVariables())
     spec["Hostname"] = .string(flags.stringValue("hostname"))
-    spec["Labels"] = .strings(flags.keyValueMap("container-label"))
+    spec["Labels"] = .goStringMap(flags.keyValueMap("container-label"))
     spec["Dir"] = .string(flags.stringValue("workdir"))
     spec["User"] = .string(flags.stringValue("user"))
     setListField("Groups", to: flags.allValues("group"))
@@ -90,16 +90,16 @@ struct ServiceSpecBuilder {
       .structure(engineStructs["mount.Mount"]),
       flags.allValues("mount").compactMap { try? MountFlagParser.parse($0, host: session.host) })
     spec["DNSConfig"] = .zero("swarm.DNSConfig")
-    spec["DNSConfig"]["Nameservers"] = .strings(flags.allValues("dns"))
-    spec["DNSConfig"]["Search"] = .strings(flags.allValues("dns-search"))
-    spec["DNSConfig"]["Options"] = .strings(flags.allValues("dns-option"))
+    spec["DNSConfig"]["Nameservers"] = .stringSlice(flags.allValues("dns"))
+    spec["DNSConfig"]["Search"] = .stringSlice(flags.allValues("dns-search"))
+    spec["DNSConfig"]["Options"] = .stringSlice(flags.allValues("dns-option"))
     setListField("Hosts", to: flags.allValues("host").compactMap(parseHostMapping).map { "\($0.address) \($0.name)" })
     if flags.isSet("stop-grace-period") {
       spec["StopGracePeriod"] = .duration(flags.durationValue("stop-grace-period"))
     }
     if let health = try ServiceSpecFieldBuilder.makeHealthcheck(flags) { spec["Healthcheck"] = health }
     spec["Isolation"] = .string(flags.stringValue("isolation"))
-    spec["Sysctls"] = .strings(flags.keyValueMap("sysctl"))
+    spec["Sysctls"] = .goStringMap(flags.keyValueMap("sysctl"))
     let capabilities = effectiveCapabilities(add: flags.allValues("cap-add"), drop: flags.allValues("cap-drop"))
     setListField("CapabilityAdd", to: capabilities.add)
     setListField("CapabilityDrop", to: capabilities.drop)
@@ -148,7 +148,7 @@ struct ServiceSpecBuilder {
 
   private func makePlacement() -> GoValue {
     var placement = GoValue.zero("swarm.Placement")
-    placement["Constraints"] = .strings(flags.allValues("constraint"))
+    placement["Constraints"] = .stringSlice(flags.allValues("constraint"))
     placement["Preferences"] = ServiceSpecFieldBuilder.parsePlacementPreferences(flags.allValues("placement-pref"))
     placement["MaxReplicas"] = .uint(flags.uintValue("replicas-max-per-node"))
     return placement

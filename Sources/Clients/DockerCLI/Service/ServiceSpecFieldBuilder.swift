@@ -57,12 +57,12 @@ enum ServiceSpecFieldBuilder {
     var health = GoValue.zero("container.HealthConfig")
     if flags.isOn("no-healthcheck") {
       if isGiven { throw CLIError("--no-healthcheck conflicts with --health-* options") }
-      health["Test"] = .strings(["NONE"])
+      health["Test"] = .stringSlice(["NONE"])
       return health
     }
     guard isGiven else { return nil }
     let command = flags.stringValue("health-cmd")
-    if !command.isEmpty { health["Test"] = .strings(["CMD-SHELL", command]) }
+    if !command.isEmpty { health["Test"] = .stringSlice(["CMD-SHELL", command]) }
     applyHealthTimingFlags(flags, to: &health)
     if flags.isSet("health-start-interval") {
       health["StartInterval"] = .duration(flags.durationValue("health-start-interval"))
@@ -171,8 +171,8 @@ enum ServiceSpecFieldBuilder {
     do throws(FlagError) { value = try NetworkFlagValue(text) } catch { throw error.failure }
     var attachment = GoValue.zero("swarm.NetworkAttachmentConfig")
     attachment["Target"] = .string(try fetchNetworkID(value.name, in: session))
-    attachment["Aliases"] = .strings(value.aliases.isEmpty ? nil : value.aliases)
-    attachment["DriverOpts"] = .strings(value.driverOptions)
+    attachment["Aliases"] = .stringSlice(value.aliases.isEmpty ? nil : value.aliases)
+    attachment["DriverOpts"] = .goStringMap(value.driverOptions)
     return attachment
   }
 
@@ -181,7 +181,8 @@ enum ServiceSpecFieldBuilder {
   }
 
   /// Parses `--secret` or `--config` values (`kind`) into references, looking up their IDs on the engine.
-  static func parseFileReferences(_ texts: [String], kind: String, in session: CLISession) throws(CLIError) -> [GoValue]
+  static func parseSecretOrConfigReferences(_ texts: [String], kind: String, in session: CLISession) throws(CLIError)
+    -> [GoValue]
   {
     var values: [SecretOrConfigFlagValue] = []
     for text in texts {
@@ -189,11 +190,11 @@ enum ServiceSpecFieldBuilder {
         throw error.failure
       }
     }
-    return try resolveFileReferences(values, kind: kind, in: session)
+    return try resolveSecretOrConfigReferences(values, kind: kind, in: session)
   }
 
   /// Looks up the IDs of secrets or configs and returns references to them.
-  static func resolveFileReferences(
+  static func resolveSecretOrConfigReferences(
     _ values: [SecretOrConfigFlagValue], kind: String, in session: CLISession
   ) throws(CLIError) -> [GoValue] {
     if values.isEmpty { return [] }

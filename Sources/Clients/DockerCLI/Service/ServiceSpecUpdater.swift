@@ -22,7 +22,9 @@ struct ServiceSpecUpdater {
       spec["Mode"]["Replicated"]["Replicas"] = .uint(flags.uintValue("replicas"))
     }
     for (prefix, field) in [("update", "UpdateConfig"), ("rollback", "RollbackConfig")] {
-      if let config = ServiceSpecFieldBuilder.makeUpdateConfig(flags, prefix: prefix, over: dereferenced(spec[field])) {
+      if let config = ServiceSpecFieldBuilder.makeUpdateConfig(
+        flags, prefix: prefix, over: dereferencedIfNonEmpty(spec[field]))
+      {
         spec[field] = config
       }
     }
@@ -30,14 +32,14 @@ struct ServiceSpecUpdater {
     if flags.isAnySet("publish-add", "publish-rm") { updatePublishedPorts(&spec["EndpointSpec"]) }
     for (kind, field) in [("secret", "Secrets"), ("config", "Configs")] {
       let current = spec["TaskTemplate"]["ContainerSpec"][field]
-      spec["TaskTemplate"]["ContainerSpec"][field] = try updatedFileReferences(current, kind: kind)
+      spec["TaskTemplate"]["ContainerSpec"][field] = try updatedSecretOrConfigReferences(current, kind: kind)
     }
     try ServiceSpecFieldBuilder.resolveCredentialSpec(
       flags: flags, containerSpec: &spec["TaskTemplate"]["ContainerSpec"], in: session)
   }
 
   /// Dereferences a Go pointer. Returns nil for a nil pointer or an empty value.
-  private func dereferenced(_ value: GoValue) -> GoValue? {
+  private func dereferencedIfNonEmpty(_ value: GoValue) -> GoValue? {
     if case .pointer(_, let target) = value { target } else { value.isTrue ? value : nil }
   }
 
@@ -48,7 +50,7 @@ struct ServiceSpecUpdater {
       ("stop-signal", "StopSignal"),
     ] where flags.isSet(flag) { spec[field] = .string(flags.stringValue(flag)) }
     for (flag, field) in [("args", "Args"), ("entrypoint", "Command")] where flags.isSet(flag) {
-      spec[field] = .strings((try? splitShellWords(flags.stringValue(flag))) ?? [])
+      spec[field] = .stringSlice((try? splitShellWords(flags.stringValue(flag))) ?? [])
     }
     for (flag, field) in [("tty", "TTY"), ("read-only", "ReadOnly"), ("init", "Init")] where flags.isSet(flag) {
       spec[field] = .bool(flags.isOn(flag))
@@ -87,7 +89,9 @@ struct ServiceSpecUpdater {
       task["Resources"]["Reservations"]["MemoryBytes"] = .int(flags.byteSizeValue("reserve-memory"))
     }
     if flags.isAnySet("generic-resource-add", "generic-resource-rm") { try updateGenericResources(&task) }
-    if let policy = ServiceSpecFieldBuilder.makeRestartPolicy(flags, over: dereferenced(task["RestartPolicy"])) {
+    if let policy = ServiceSpecFieldBuilder.makeRestartPolicy(
+      flags, over: dereferencedIfNonEmpty(task["RestartPolicy"]))
+    {
       task["RestartPolicy"] = policy
     }
     if flags.isAnySet("constraint-add", "constraint-rm") {
@@ -100,7 +104,7 @@ struct ServiceSpecUpdater {
     if flags.isSet("log-driver"), !flags.stringValue("log-driver").isEmpty {
       var driver = GoValue.zero("swarm.Driver")
       driver["Name"] = .string(flags.stringValue("log-driver"))
-      driver["Options"] = .strings(flags.keyValueMap("log-opt"))
+      driver["Options"] = .goStringMap(flags.keyValueMap("log-opt"))
       task["LogDriver"] = driver
     }
     if flags.isOn("force") { task["ForceUpdate"] = .uint(UInt64(task["ForceUpdate"].integer ?? 0) + 1) }
@@ -116,7 +120,7 @@ struct ServiceSpecUpdater {
     var entries = field.textMap
     for key in flags.allValues(flag + "-rm") { entries.removeValue(key) }
     for (key, value) in flags.keyValueMap(flag + "-add") { entries[key] = value }
-    field = .strings(entries)
+    field = .goStringMap(entries)
   }
 
   /// Updates a string list from its `-add` and `-rm` flags, then sorts it. Duplicates are kept, as in Docker, unless
@@ -126,7 +130,7 @@ struct ServiceSpecUpdater {
     guard flags.isAnySet(flag + "-add", flag + "-rm") else { return }
     let removed = flags.allValues(flag + "-rm")
     let texts = (field.texts + flags.allValues(flag + "-add")).filter { !removed.contains($0) }
-    field = .strings(eachOnce ? Set(texts).sorted() : texts.sorted())
+    field = .stringSlice(eachOnce ? Set(texts).sorted() : texts.sorted())
   }
 
   private func updateEnvironment(_ spec: inout GoValue) throws(CLIError) {
@@ -143,7 +147,7 @@ struct ServiceSpecUpdater {
         variables.append(variable)
       }
     }
-    spec["Env"] = .strings(variables)
+    spec["Env"] = .stringSlice(variables)
   }
 
   private func updateMounts(_ spec: inout GoValue) throws(CLIError) {
@@ -195,7 +199,7 @@ struct ServiceSpecUpdater {
     hosts += flags.allValues("host-add").compactMap(parseHostMapping).map { "\($0.address) \($0.name)" }
     var distinct: [String] = []
     for entry in hosts where !distinct.contains(entry) { distinct.append(entry) }
-    spec["Hosts"] = .strings(distinct)
+    spec["Hosts"] = .stringSlice(distinct)
   }
 
   private func updateHealthcheck(_ spec: inout GoValue) throws(CLIError) {
@@ -203,12 +207,12 @@ struct ServiceSpecUpdater {
       if let none = try ServiceSpecFieldBuilder.makeHealthcheck(flags) { spec["Healthcheck"] = none }
       return
     }
-    var health = dereferenced(spec["Healthcheck"]) ?? .zero("container.HealthConfig")
+    var health = dereferencedIfNonEmpty(spec["Healthcheck"]) ?? .zero("container.HealthConfig")
     if health["Test"].texts.first == "NONE" { health["Test"] = .slice(.string, nil) }
     ServiceSpecFieldBuilder.applyHealthTimingFlags(flags, to: &health)
     if flags.isSet("health-cmd") {
       let command = flags.stringValue("health-cmd")
-      health["Test"] = .strings(command.isEmpty ? nil : ["CMD-SHELL", command])
+      health["Test"] = .stringSlice(command.isEmpty ? nil : ["CMD-SHELL", command])
     }
     spec["Healthcheck"] = health
   }
@@ -228,18 +232,18 @@ struct ServiceSpecUpdater {
     for name in toDrop where adds.remove(name) == nil { drops.insert(name) }
     for name in toAdd where drops.remove(name) == nil { adds.insert(name) }
     let settled = effectiveCapabilities(add: adds.sorted(), drop: drops.sorted())
-    spec["CapabilityAdd"] = .strings(settled.add)
-    spec["CapabilityDrop"] = .strings(settled.drop)
+    spec["CapabilityAdd"] = .stringSlice(settled.add)
+    spec["CapabilityDrop"] = .stringSlice(settled.drop)
   }
 
   private func updateGenericResources(_ task: inout GoValue) throws(CLIError) {
     var resources = task["Resources"]["Reservations"]["GenericResources"].elements
-    func resourceKind(_ resource: GoValue) -> String { resource["DiscreteResourceSpec"]["Kind"].string ?? "" }
+    func genericResourceKind(_ resource: GoValue) -> String { resource["DiscreteResourceSpec"]["Kind"].string ?? "" }
     let added = try ServiceSpecFieldBuilder.parseGenericResources(flags.allValues("generic-resource-add")).elements
-    resources.removeAll { added.map(resourceKind).contains(resourceKind($0)) }
+    resources.removeAll { added.map(genericResourceKind).contains(genericResourceKind($0)) }
     resources += added
     for name in flags.allValues("generic-resource-rm") {
-      guard let index = resources.firstIndex(where: { resourceKind($0) == name }) else {
+      guard let index = resources.firstIndex(where: { genericResourceKind($0) == name }) else {
         throw CLIError("could not find generic-resource `\(name)` to remove it")
       }
       resources.remove(at: index)
@@ -285,7 +289,7 @@ struct ServiceSpecUpdater {
         mode.isEmpty ? "ingress" : mode
       )
     }
-    func portKey(_ port: GoValue) -> String {
+    func portComparisonKey(_ port: GoValue) -> String {
       let w = portFields(port)
       return "\(w.published):\(w.target)/\(w.transport)/\(w.mode)"
     }
@@ -295,18 +299,19 @@ struct ServiceSpecUpdater {
       let mine = portFields(port)
       return !removed.contains { $0.target == mine.target && $0.transport == mine.transport && $0.mode == mine.mode }
     }
-    let known = Set(current.map(portKey))
+    let known = Set(current.map(portComparisonKey))
     ports += flags.allValues("publish-add").flatMap { (try? PublishFlagParser.parse($0)) ?? [] }.filter {
-      !known.contains(portKey($0))
+      !known.contains(portComparisonKey($0))
     }
-    endpoint["Ports"].elements = ports.sorted { portKey($0) < portKey($1) }
+    endpoint["Ports"].elements = ports.sorted { portComparisonKey($0) < portComparisonKey($1) }
   }
 
-  private func updatedFileReferences(_ current: GoValue, kind: String) throws(CLIError) -> GoValue {
+  private func updatedSecretOrConfigReferences(_ current: GoValue, kind: String) throws(CLIError) -> GoValue {
     let removed = flags.allValues("\(kind)-rm")
     let name = kind == "secret" ? "SecretName" : "ConfigName"
     let kept = current.elements.filter { !removed.contains($0[name].string ?? "") }
-    let added = try ServiceSpecFieldBuilder.parseFileReferences(flags.allValues("\(kind)-add"), kind: kind, in: session)
+    let added = try ServiceSpecFieldBuilder.parseSecretOrConfigReferences(
+      flags.allValues("\(kind)-add"), kind: kind, in: session)
     return ServiceSpecFieldBuilder.makeReferenceSlice(kept + added, kind: kind)
   }
 }

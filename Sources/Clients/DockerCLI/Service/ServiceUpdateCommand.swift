@@ -7,7 +7,8 @@ import SimBase
 enum ServiceUpdateCommand {
   static let command = CLICommand(
     use: "update [OPTIONS] SERVICE", short: "Update a service", arity: .exactly(1),
-    options: ServiceOptions.update + ServiceOptions.sharedOptions(showsDefaults: false), run: run)
+    options: ServiceCreateAndUpdateFlags.update + ServiceCreateAndUpdateFlags.sharedOptions(showsDefaults: false),
+    run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     let flags = call.flags

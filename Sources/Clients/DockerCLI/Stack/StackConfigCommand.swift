@@ -19,7 +19,7 @@ enum StackConfigCommand {
     })
 
   private static func makeComposeDocument(_ file: MergedStackFile) -> JSON {
-    func encodeSection(_ entries: SortedMap<String, JSON>, schema record: StackSchemaRecord) -> JSON {
+    func encodeSection(_ entries: SortedMap<String, JSON>, schema record: StackMappingSchema) -> JSON {
       YAMLWriter.sortedMapping(entries.map { .init($0.key, canonicalValue($0.value, as: .record(record))) })
     }
     var fields: [JSON.Field] = [

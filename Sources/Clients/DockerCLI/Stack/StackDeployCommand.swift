@@ -20,7 +20,7 @@ enum StackDeployCommand {
       Option(
         "detach", "d", .bool, default: "true",
         "Exit immediately instead of waiting for the stack services to converge"),
-      SharedOptions.quietProgress,
+      CommonCommandFlags.quietProgress,
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
@@ -69,7 +69,7 @@ enum StackDeployCommand {
   ) throws(CLIError) {
     let services = try session.engine().get("/services", query: namespace.filters.query).array ?? []
     let gone = services.filter { !file.services.contains(namespace.unprefixedName($0["Spec"]["Name"].string ?? "")) }
-    _ = StackRemoveCommand.removeServices(gone, in: session)
+    _ = StackRemoveCommand.tryRemoveServices(gone, in: session)
   }
 }
 
@@ -139,8 +139,8 @@ private struct StackDeployer {
     var request = GoValue.zero("network.CreateRequest")
     request["Name"] = .string(name)
     request["Driver"] = .string(json["driver"].string ?? "overlay")
-    request["Labels"] = .strings(namespace.addingStackLabel(json["labels"]))
-    if !json["driver_opts"].isNull { request["Options"] = .strings(json["driver_opts"].stringMap) }
+    request["Labels"] = .goStringMap(namespace.addingStackLabel(json["labels"]))
+    if !json["driver_opts"].isNull { request["Options"] = .goStringMap(json["driver_opts"].stringMap) }
     request["Internal"] = .bool(json["internal"].bool ?? false)
     request["Attachable"] = .bool(json["attachable"].bool ?? false)
     let ipam = json["ipam"]
@@ -169,10 +169,10 @@ private struct StackDeployer {
       let full = namespace.fullName(of: json, key: name)
       var spec = GoValue.zero(kind == "secret" ? "swarm.SecretSpec" : "swarm.ConfigSpec")
       spec["Name"] = .string(full)
-      spec["Labels"] = .strings(namespace.addingStackLabel(json["labels"]))
+      spec["Labels"] = .goStringMap(namespace.addingStackLabel(json["labels"]))
       if let driver = json["driver"].string, kind == "secret" {
         spec["Driver"]["Name"] = .string(driver)
-        spec["Driver"]["Options"] = .strings(json["driver_opts"].stringMap)
+        spec["Driver"]["Options"] = .goStringMap(json["driver_opts"].stringMap)
       } else {
         spec["Data"] = .bytes(try session.host.contents(of: json["file"].string ?? ""))
       }

@@ -7,9 +7,9 @@ import SimBase
 enum StackListCommand {
   static let command = CLICommand(
     use: "ls [OPTIONS]", short: "List stacks", aliases: ["docker stack ls", "docker stack list"],
-    otherNames: ["list"], options: [SharedOptions.tableFormat], run: run)
+    otherNames: ["list"], options: [CommonCommandFlags.tableFormat], run: run)
 
-  private static let listing = ListFormatter(
+  private static let listing = ListCommandFormatter(
     headers: [("Name", "NAME"), ("Services", "SERVICES")], table: "{{.Name}}\t{{.Services}}")
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {

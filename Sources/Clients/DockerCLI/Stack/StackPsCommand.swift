@@ -7,7 +7,7 @@ enum StackPsCommand {
   static let command = CLICommand(
     use: "ps [OPTIONS] STACK", short: "List the tasks in the stack", arity: .exactly(1),
     options: TaskTablePrinter.options + [
-      SharedOptions.tableFormat, Option("quiet", "q", .bool, "Only display task IDs"),
+      CommonCommandFlags.tableFormat, Option("quiet", "q", .bool, "Only display task IDs"),
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {

@@ -25,18 +25,18 @@ enum StackRemoveCommand {
         call.session.warn("Nothing found in stack: \(name)")
         continue
       }
-      var removedAll = removeServices(services, in: call.session)
+      var removedAll = tryRemoveServices(services, in: call.session)
       for (kind, objects) in [("secret", secrets), ("config", configs)] {
         for object in objects {
           let id = object["ID"].string ?? ""
-          if !removeObject(kind: kind, id: id, name: object["Spec"]["Name"].string ?? "", in: call.session) {
+          if !tryRemoveObject(kind: kind, id: id, name: object["Spec"]["Name"].string ?? "", in: call.session) {
             removedAll = false
           }
         }
       }
       for network in networks {
         let id = network["Id"].string ?? ""
-        if !removeObject(kind: "network", id: id, name: network["Name"].string ?? "", in: call.session) {
+        if !tryRemoveObject(kind: "network", id: id, name: network["Name"].string ?? "", in: call.session) {
           removedAll = false
         }
       }
@@ -50,18 +50,18 @@ enum StackRemoveCommand {
   }
 
   /// Removes services in name order. Returns whether all of them were removed.
-  static func removeServices(_ services: [JSON], in session: CLISession) -> Bool {
+  static func tryRemoveServices(_ services: [JSON], in session: CLISession) -> Bool {
     let sorted = services.sorted { ($0["Spec"]["Name"].string ?? "") < ($1["Spec"]["Name"].string ?? "") }
     var removedAll = true
     for service in sorted
     where
-      !removeObject(
+      !tryRemoveObject(
         kind: "service", id: service["ID"].string ?? "", name: service["Spec"]["Name"].string ?? "", in: session)
     { removedAll = false }
     return removedAll
   }
 
-  private static func removeObject(kind: String, id: String, name: String, in session: CLISession) -> Bool {
+  private static func tryRemoveObject(kind: String, id: String, name: String, in session: CLISession) -> Bool {
     session.print("Removing \(kind) \(name)")
     do throws(CLIError) {
       try session.engine().delete("/\(kind)s/\(id)")

@@ -10,13 +10,13 @@ extension StackServiceConverter {
       spec[field] = .string(service[key].string ?? "")
     }
     func copyBoolField(fromKey key: String, toField field: String) { spec[field] = .bool(service[key].bool ?? false) }
-    func stringsOrNil(_ texts: [String]) -> GoValue { .strings(texts.isEmpty ? nil : texts) }
+    func goStringSliceOrNil(_ texts: [String]) -> GoValue { .stringSlice(texts.isEmpty ? nil : texts) }
     copyStringField(fromKey: "image", toField: "Image")
-    spec["Labels"] = .strings(namespace.addingStackLabel(service["labels"]))
-    spec["Command"] = stringsOrNil(service["entrypoint"].stringElements)
-    spec["Args"] = stringsOrNil(service["command"].stringElements)
+    spec["Labels"] = .goStringMap(namespace.addingStackLabel(service["labels"]))
+    spec["Command"] = goStringSliceOrNil(service["entrypoint"].stringElements)
+    spec["Args"] = goStringSliceOrNil(service["command"].stringElements)
     copyStringField(fromKey: "hostname", toField: "Hostname")
-    spec["Env"] = stringsOrNil(formatEnvironment(service["environment"]))
+    spec["Env"] = goStringSliceOrNil(formatEnvironment(service["environment"]))
     copyStringField(fromKey: "working_dir", toField: "Dir")
     copyStringField(fromKey: "user", toField: "User")
     if let isInit = service["init"].bool { spec["Init"] = .bool(isInit) }
@@ -25,23 +25,24 @@ extension StackServiceConverter {
     copyBoolField(fromKey: "stdin_open", toField: "OpenStdin")
     copyBoolField(fromKey: "read_only", toField: "ReadOnly")
     if let grace = decodeDuration(service["stop_grace_period"]) { spec["StopGracePeriod"] = .duration(grace) }
-    spec["Hosts"] = stringsOrNil(convertExtraHosts(service["extra_hosts"]))
+    spec["Hosts"] = goStringSliceOrNil(convertExtraHosts(service["extra_hosts"]))
     let dns = service["dns"].stringElements
     let search = service["dns_search"].stringElements
     if !service["dns"].isNull || !service["dns_search"].isNull {
-      spec["DNSConfig"]["Nameservers"] = stringsOrNil(dns)
-      spec["DNSConfig"]["Search"] = stringsOrNil(search)
+      spec["DNSConfig"]["Nameservers"] = goStringSliceOrNil(dns)
+      spec["DNSConfig"]["Search"] = goStringSliceOrNil(search)
     }
     copyStringField(fromKey: "isolation", toField: "Isolation")
-    spec["Sysctls"] = .strings(service["sysctls"].stringMap)
+    spec["Sysctls"] = .goStringMap(service["sysctls"].stringMap)
     let capabilities = effectiveCapabilities(
       add: service["cap_add"].stringElements, drop: service["cap_drop"].stringElements)
-    spec["CapabilityAdd"] = stringsOrNil(capabilities.add)
-    spec["CapabilityDrop"] = stringsOrNil(capabilities.drop)
+    spec["CapabilityAdd"] = goStringSliceOrNil(capabilities.add)
+    spec["CapabilityDrop"] = goStringSliceOrNil(capabilities.drop)
     spec["Ulimits"].elements = convertUlimits(service["ulimits"])
     spec["Secrets"] = makeSortedReferenceSlice(
-      try resolveFileReferences(service["secrets"], kind: "secret", definitions: file.secrets), kind: "secret")
-    var configs = try resolveFileReferences(service["configs"], kind: "config", definitions: file.configs)
+      try resolveSecretOrConfigReferences(service["secrets"], kind: "secret", definitions: file.secrets), kind: "secret"
+    )
+    var configs = try resolveSecretOrConfigReferences(service["configs"], kind: "config", definitions: file.configs)
     if let key = service["credential_spec"]["config"].string {
       configs.append(
         try ServiceSpecFieldBuilder.makeRuntimeConfigReference(
@@ -81,10 +82,10 @@ extension StackServiceConverter {
     var health = GoValue.zero("container.HealthConfig")
     if json["disable"].bool == true {
       if !json["test"].isZero { throw CLIError("test and disable can't be set at the same time") }
-      health["Test"] = .strings(["NONE"])
+      health["Test"] = .stringSlice(["NONE"])
       return health
     }
-    health["Test"] = .strings(json["test"].stringElements)
+    health["Test"] = .stringSlice(json["test"].stringElements)
     for (key, field) in [
       ("interval", "Interval"), ("timeout", "Timeout"), ("start_period", "StartPeriod"),
       ("start_interval", "StartInterval"),
@@ -109,7 +110,9 @@ extension StackServiceConverter {
   }
 
   /// Returns references to a service's secrets or configs, looking up their IDs on the engine.
-  private func resolveFileReferences(_ json: JSON, kind: String, definitions declared: SortedMap<String, JSON>)
+  private func resolveSecretOrConfigReferences(
+    _ json: JSON, kind: String, definitions declared: SortedMap<String, JSON>
+  )
     throws(CLIError)
     -> [GoValue]
   {
@@ -123,7 +126,7 @@ extension StackServiceConverter {
       value.mode = entry["mode"].int.map { UInt64(clamping: $0) } ?? 0o444
       values.append(value)
     }
-    return try ServiceSpecFieldBuilder.resolveFileReferences(values, kind: kind, in: session)
+    return try ServiceSpecFieldBuilder.resolveSecretOrConfigReferences(values, kind: kind, in: session)
   }
 
   private func fullObjectName(ofKey key: String, kind: String, definitions declared: SortedMap<String, JSON>)

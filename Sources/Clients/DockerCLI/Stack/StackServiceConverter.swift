@@ -17,7 +17,7 @@ struct StackServiceConverter {
     var labels = namespace.addingStackLabel(deploy["labels"])
     labels[StackNamespace.imageLabel] = service["image"].string ?? ""
     spec["Name"] = .string(namespace.prefixedName(name))
-    spec["Labels"] = .strings(labels)
+    spec["Labels"] = .goStringMap(labels)
     // The steps that can fail run in Docker's order, so that the same error is reported first.
     var container = try makeContainerSpec(service)
     spec["Mode"] = try convertServiceMode(deploy)
@@ -33,7 +33,7 @@ struct StackServiceConverter {
     let logging = service["logging"]
     if !logging.isNull {
       task["LogDriver"]["Name"] = .string(logging["driver"].string ?? "")
-      task["LogDriver"]["Options"] = .strings(logging["options"].stringMap)
+      task["LogDriver"]["Options"] = .goStringMap(logging["options"].stringMap)
     }
     spec["TaskTemplate"] = task
     if let config = convertUpdateConfig(deploy["update_config"]) { spec["UpdateConfig"] = config }
@@ -121,7 +121,7 @@ struct StackServiceConverter {
 
   private func convertPlacement(_ json: JSON) -> GoValue {
     var placement = GoValue.zero("swarm.Placement")
-    placement["Constraints"] = .strings(json["constraints"].stringElements)
+    placement["Constraints"] = .stringSlice(json["constraints"].stringElements)
     placement["Preferences"] = ServiceSpecFieldBuilder.parsePlacementPreferences(
       (json["preferences"].array ?? []).map { "spread=" + ($0["spread"].string ?? "") })
     placement["MaxReplicas"] = .uint(UInt64(clamping: json["max_replicas_per_node"].int ?? 0))
@@ -153,8 +153,8 @@ struct StackServiceConverter {
       if Self.isUserDefined(network: target) { aliases.append(service) }
       var attachment = type.zero
       attachment["Target"] = .string(target)
-      attachment["Aliases"] = .strings(aliases.isEmpty ? nil : aliases)
-      attachment["DriverOpts"] = .strings(network.value["driver_opts"].stringMap)
+      attachment["Aliases"] = .stringSlice(aliases.isEmpty ? nil : aliases)
+      attachment["DriverOpts"] = .goStringMap(network.value["driver_opts"].stringMap)
       attachments.append(attachment)
     }
     return .slice(type, attachments.sorted { ($0["Target"].string ?? "") < ($1["Target"].string ?? "") })

@@ -7,7 +7,7 @@ import SimBase
 enum StackServicesCommand {
   static let command = CLICommand(
     use: "services [OPTIONS] STACK", short: "List the services in the stack", arity: .exactly(1),
-    options: [SharedOptions.quietIDs, SharedOptions.tableFormat, SharedOptions.filter], run: run)
+    options: [CommonCommandFlags.quietIDs, CommonCommandFlags.tableFormat, CommonCommandFlags.filter], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     let namespace = try StackNamespace(call.arguments[0])

@@ -4,7 +4,7 @@ import SimBase
 /// Normalizes values that Compose files allow in several syntaxes.
 package enum ComposeValueNormalizer {
   /// Converts `K: v` or `- K=v` to an object. A `- K` without a value becomes null.
-  package static func toObject(_ json: JSON) -> JSON {
+  package static func keyValuePairsAsObject(_ json: JSON) -> JSON {
     guard let elements = json.array else { return json.fields == nil ? .object([]) : json }
     return .object(
       elements.map { element in
@@ -30,6 +30,6 @@ package enum ComposeValueNormalizer {
 
   /// Converts `K: v` or `- K=v` to a map of strings.
   package static func toStringMap(_ json: JSON) -> SortedMap<String, String> {
-    SortedMap((toObject(json).fields ?? []).map { ($0.key, scalarToString($0.value)) })
+    SortedMap((keyValuePairsAsObject(json).fields ?? []).map { ($0.key, scalarToString($0.value)) })
   }
 }

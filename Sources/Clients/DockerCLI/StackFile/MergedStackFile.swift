@@ -4,7 +4,7 @@ import SimBase
 /// The Compose files of a stack, merged and in long syntax.
 ///
 /// All files are parsed (`ParsedStackFile`). Each is then interpolated (`StackFileInterpolator`), validated
-/// (`StackFileValidator`), decoded (`StackFileDecoder`), resolved (`StackEntryResolver`) and merged over the earlier
+/// (`StackFileValidator`), decoded (`StackFileDecoder`), resolved (`StackFileEntryResolver`) and merged over the earlier
 /// ones (`StackServiceMerger`). The engine is not contacted, so a file that is rejected here has created nothing.
 ///
 /// Source: docker/cli `cli/compose/loader/loader.go`, `cli/command/stack/loader/loader.go`.
@@ -12,7 +12,7 @@ struct MergedStackFile {
   /// Describes a top-level section of a stack file other than `services`. Its `kind` is the singular of its key, such
   /// as `network` for `networks:`.
   typealias Section = (
-    kind: String, record: StackSchemaRecord, entries: WritableKeyPath<MergedStackFile, SortedMap<String, JSON>>
+    kind: String, record: StackMappingSchema, entries: WritableKeyPath<MergedStackFile, SortedMap<String, JSON>>
   )
 
   let version: String
@@ -49,7 +49,7 @@ struct MergedStackFile {
       if document.version != version {
         throw CLIError("version mismatched between two composefiles : \(version) and \(document.version)")
       }
-      try unsupportedKeys.recordKeys(in: document.root, explainsErrors: explains)
+      try unsupportedKeys.recordKeysAndRejectForbidden(in: document.root, explainsErrors: explains)
       let root =
         interpolates ? try StackFileInterpolator(host: session.host).interpolateDocument(document.root) : document.root
       guard let minor = (0...13).first(where: { document.version == "3.\($0)" }) else {
@@ -58,7 +58,7 @@ struct MergedStackFile {
       try StackFileValidator.validateDocument(root, minorVersion: minor)
       let decoder = StackFileDecoder(session: session, dates: document.dates)
       try mergeEntries(
-        of: root, resolver: StackEntryResolver(folder: folder, minor: minor, decoder: decoder, session: session))
+        of: root, resolver: StackFileEntryResolver(folder: folder, minor: minor, decoder: decoder, session: session))
       if index == 0 { extensions = (root.fields ?? []).filter { $0.key.hasPrefix("x-") } }
     }
   }
@@ -77,15 +77,15 @@ struct MergedStackFile {
 
   /// Adds one stack file to the result. Each service is merged over its definition from earlier files, whereas a
   /// network, volume, secret or config replaces the earlier one of the same name.
-  private mutating func mergeEntries(of root: JSON, resolver: StackEntryResolver) throws(CLIError) {
+  private mutating func mergeEntries(of root: JSON, resolver: StackFileEntryResolver) throws(CLIError) {
     for entry in root["services"].fields ?? [] {
-      let service = try resolver.resolveService(entry.value)
+      let service = try resolver.resolveServiceEnvironmentAndMounts(entry.value)
       services[entry.key] =
         services[entry.key].map { StackServiceMerger.mergeServices(base: $0, override: service) } ?? service
     }
     for section in Self.sections {
       for entry in root[section.kind + "s"].fields ?? [] {
-        self[keyPath: section.entries][entry.key] = try resolver.resolveObject(entry, in: section)
+        self[keyPath: section.entries][entry.key] = try resolver.resolveResourceNameAndPath(entry, in: section)
       }
     }
   }

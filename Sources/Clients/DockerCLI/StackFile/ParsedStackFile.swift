@@ -19,7 +19,7 @@ struct ParsedStackFile {
       pairs.allSatisfy({ (try? $0.key.resolvedScalar()) == $0.key.text.map(YAMLScalar.text) })
     else { throw CLIError("top-level object must be a mapping") }
     do throws(YAMLError) { root = try JSON(node) } catch { throw CLIError(error.message) }
-    try scanScalars(in: node)
+    try recordDatesAndRejectNonFinite(in: node)
   }
 
   /// The file format version. A missing version or `3` means the newest, 3.13.
@@ -30,10 +30,10 @@ struct ParsedStackFile {
 
   /// Walks the YAML node, records the scalars that are dates, and throws for an infinite or NaN number. JSON can
   /// represent neither dates nor such numbers.
-  private mutating func scanScalars(in node: YAMLNode) throws(CLIError) {
+  private mutating func recordDatesAndRejectNonFinite(in node: YAMLNode) throws(CLIError) {
     switch node.content {
-    case .sequence(let elements): for element in elements { try scanScalars(in: element) }
-    case .mapping(let pairs): for pair in pairs { try scanScalars(in: pair.value) }
+    case .sequence(let elements): for element in elements { try recordDatesAndRejectNonFinite(in: element) }
+    case .mapping(let pairs): for pair in pairs { try recordDatesAndRejectNonFinite(in: pair.value) }
     case .scalar:
       let scalar = try? node.resolvedScalar()
       if case .date(let text) = scalar { dates.append(text) }

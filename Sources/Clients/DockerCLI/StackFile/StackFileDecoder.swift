@@ -18,7 +18,7 @@ struct StackFileDecoder {
   }
 
   /// Returns a section's entry in long syntax. Throws all decoding errors together, each with its path.
-  func decodeEntry(_ value: JSON, as record: StackSchemaRecord, at keyPath: String = "") throws(CLIError) -> JSON {
+  func decodeEntry(_ value: JSON, as record: StackMappingSchema, at keyPath: String = "") throws(CLIError) -> JSON {
     var decoder = self
     let result = decoder.decodeValue(value, as: .record(record), at: keyPath)
     if decoder.errors.isEmpty { return result }
@@ -27,7 +27,7 @@ struct StackFileDecoder {
 
   private mutating func decodeValue(_ value: JSON, as valueType: StackValueType, at keyPath: String) -> JSON {
     do throws(FlagError) { return try expandToLongSyntax(value, as: valueType, at: keyPath) } catch {
-      return recordDecodingError(error, at: keyPath)
+      return recordDecodingErrorReturningNull(error, at: keyPath)
     }
   }
 
@@ -39,11 +39,11 @@ struct StackFileDecoder {
     case .truth, .fraction, .external: return value
     case .text:
       if goTypeName(value) == "string" { return value }
-      return recordError(
+      return recordErrorReturningNull(
         "'\(keyPath)' expected type 'string', got unconvertible type '\(goTypeName(value))', value: '\(ComposeValueNormalizer.scalarToString(value))'"
       )
     case .unsigned where value.double ?? 0 < 0:
-      return recordError("cannot parse '\(keyPath)', \(value.text) overflows uint")
+      return recordErrorReturningNull("cannot parse '\(keyPath)', \(value.text) overflows uint")
     case .signed, .unsigned: return .int(value.int ?? Int64(exactly: (value.double ?? 0).rounded(.towardZero)) ?? 0)
     case .duration:
       guard let duration = Duration(go: value.string ?? "") else {
@@ -60,7 +60,8 @@ struct StackFileDecoder {
     case .labels, .options:
       return .object(ComposeValueNormalizer.toStringMap(value).map { .init($0.key, .string($0.value)) })
     case .variables:
-      let variables = SortedMap((ComposeValueNormalizer.toObject(value).fields ?? []).map { ($0.key, $0.value) })
+      let variables = SortedMap(
+        (ComposeValueNormalizer.keyValuePairsAsObject(value).fields ?? []).map { ($0.key, $0.value) })
       return .object(
         variables.map {
           .init($0.key, $0.value.isNull ? .null : .string(ComposeValueNormalizer.scalarToString($0.value)))
@@ -87,9 +88,9 @@ struct StackFileDecoder {
     }
   }
 
-  private mutating func decodeFields(_ value: JSON, as record: StackSchemaRecord, at keyPath: String) -> JSON {
+  private mutating func decodeFields(_ value: JSON, as record: StackMappingSchema, at keyPath: String) -> JSON {
     guard value.fields != nil || value.isNull else {
-      return recordError("'\(keyPath)' expected a map, got '\(goTypeName(value))'")
+      return recordErrorReturningNull("'\(keyPath)' expected a map, got '\(goTypeName(value))'")
     }
     var result: [JSON.Field] = []
     for field in record.fields where field.keeping != .never && !value[field.key].isNull {
@@ -139,7 +140,7 @@ struct StackFileDecoder {
   private mutating func decodeMount(_ entry: JSON, at keyPath: String) -> JSON {
     guard let text = entry.string else { return decodeFields(entry, as: StackFileSchema.mount, at: keyPath) }
     do throws(FlagError) { return try VolumeShortSyntaxParser.expandToLongSyntax(of: text) } catch {
-      return recordDecodingError(error, at: keyPath)
+      return recordDecodingErrorReturningNull(error, at: keyPath)
     }
   }
 
@@ -152,17 +153,17 @@ struct StackFileDecoder {
     case .int(0): .object([])
     case .int, .null: entry
     case .object: decodeFields(entry, as: StackFileSchema.ulimit, at: keyPath)
-    default: recordDecodingError(FlagError("invalid type \(goTypeName(entry)) for ulimits"), at: keyPath)
+    default: recordDecodingErrorReturningNull(FlagError("invalid type \(goTypeName(entry)) for ulimits"), at: keyPath)
     }
   }
 
   // MARK: Errors
 
-  private mutating func recordDecodingError(_ failure: FlagError, at keyPath: String) -> JSON {
-    recordError("error decoding '\(keyPath)': \(failure.reason)")
+  private mutating func recordDecodingErrorReturningNull(_ failure: FlagError, at keyPath: String) -> JSON {
+    recordErrorReturningNull("error decoding '\(keyPath)': \(failure.reason)")
   }
 
-  private mutating func recordError(_ text: String) -> JSON {
+  private mutating func recordErrorReturningNull(_ text: String) -> JSON {
     errors.append(text)
     return .null
   }

@@ -5,7 +5,7 @@
 enum StackFileSchema {
   private typealias Key = StackSchemaField
 
-  static let service = StackSchemaRecord(
+  static let service = StackMappingSchema(
     extendsSince: 7,
     [
       Key("build", .build), uniqueStringListField("cap_add"), uniqueStringListField("cap_drop"),
@@ -32,7 +32,7 @@ enum StackFileSchema {
       Key("working_dir"),
     ])
 
-  static let build = StackSchemaRecord(
+  static let build = StackMappingSchema(
     openSince: 11,
     [
       Key("context"), Key("dockerfile"), Key("args", .variables), Key("labels", .labels, since: 3),
@@ -41,11 +41,11 @@ enum StackFileSchema {
       Key("target", since: 4), Key("shm_size", kept: .never, since: 5, rule: StackValidationRule(.integer, .string)),
     ])
 
-  static let port = StackSchemaRecord([
+  static let port = StackMappingSchema([
     Key("mode"), Key("target", .unsigned), Key("published", .unsigned), Key("protocol"),
   ])
 
-  static let mount = StackSchemaRecord(
+  static let mount = StackMappingSchema(
     required: ["type"],
     [
       Key("type"), Key("source"), Key("target"), Key("read_only", .truth), Key("consistency"),
@@ -59,18 +59,18 @@ enum StackFileSchema {
         kept: .always, since: 6),
     ])
 
-  static let reference = StackSchemaRecord(
+  static let reference = StackMappingSchema(
     openSince: 0,
     [
       Key("source"), Key("target"), Key("uid", title: "UID"), Key("gid", title: "GID"),
       Key("mode", .unsigned, kept: .always, rule: StackValidationRule(.number)),
     ])
 
-  static let attachment = StackSchemaRecord([
+  static let attachment = StackMappingSchema([
     uniqueStringListField("aliases"), Key("driver_opts", .options, since: 13), Key("ipv4_address"), Key("ipv6_address"),
   ])
 
-  static let ulimit = StackSchemaRecord(required: ["soft", "hard"], [Key("soft", .signed), Key("hard", .signed)])
+  static let ulimit = StackMappingSchema(required: ["soft", "hard"], [Key("soft", .signed), Key("hard", .signed)])
 
   private static let logging = recordRejectingUnknownKeys(
     Key("driver"),
@@ -87,7 +87,7 @@ enum StackFileSchema {
 
   // MARK: Deployment
 
-  private static let deploy = StackSchemaRecord([
+  private static let deploy = StackMappingSchema([
     Key("mode"), Key("replicas", .unsigned, kept: .always), labels, Key("update_config", update, kept: .always),
     Key("rollback_config", update, kept: .always, since: 7),
     Key(
@@ -123,7 +123,7 @@ enum StackFileSchema {
 
   // MARK: Networks, volumes, secrets and configs
 
-  static let network = StackSchemaRecord(
+  static let network = StackMappingSchema(
     extendsSince: 7,
     [
       Key("name", since: 5), Key("driver"), Key("driver_opts", .options),
@@ -134,7 +134,7 @@ enum StackFileSchema {
       Key("internal", .truth), Key("attachable", .truth, since: 2), labels,
     ])
 
-  static let volume = StackSchemaRecord(
+  static let volume = StackMappingSchema(
     extendsSince: 7,
     [
       Key("name", since: 4), Key("driver"), Key("driver_opts", .options), Key("external", .external), labels,
@@ -146,12 +146,12 @@ enum StackFileSchema {
   ])
   static let config = makeSecretOrConfigRecord(driverFields: [])
 
-  private static func makeSecretOrConfigRecord(driverFields drivers: [Key]) -> StackSchemaRecord {
+  private static func makeSecretOrConfigRecord(driverFields drivers: [Key]) -> StackMappingSchema {
     let common = [
       Key("name", since: 5), Key("file"), Key("external", .external, rule: .externalFieldRule(allowsUnknownKeys: true)),
       labels,
     ]
-    return StackSchemaRecord(extendsSince: 7, common + drivers + [Key("template_driver", since: 8)])
+    return StackMappingSchema(extendsSince: 7, common + drivers + [Key("template_driver", since: 8)])
   }
 
   private static let cluster = recordIgnoringUnknownKeys(
@@ -179,9 +179,9 @@ enum StackFileSchema {
   }
 
   private static func recordRejectingUnknownKeys(_ fields: Key...) -> StackValueType {
-    .record(StackSchemaRecord(fields))
+    .record(StackMappingSchema(fields))
   }
   private static func recordIgnoringUnknownKeys(_ fields: Key...) -> StackValueType {
-    .record(StackSchemaRecord(openSince: 0, fields))
+    .record(StackMappingSchema(openSince: 0, fields))
   }
 }

@@ -45,7 +45,8 @@ struct StackFileValidator {
       if allowedValues.contains(value.string ?? "") { break }
       // gojsonschema's message repeats the path.
       recordError(
-        at: path, message: "\(path) must be one of the following: \(allowedValues.map(\.goQuoted).joined(separator: ", "))")
+        at: path,
+        message: "\(path) must be one of the following: \(allowedValues.map(\.goQuoted).joined(separator: ", "))")
     case .elements(let element, let areDistinct):
       let elements = value.array ?? []
       for (index, held) in elements.enumerated() { validate(held, against: element, at: "\(path).\(index)") }
@@ -65,7 +66,7 @@ struct StackFileValidator {
     score += value.isNull || value.bool != nil ? 3 : 4
   }
 
-  private mutating func validate(_ fields: [JSON.Field], against record: StackSchemaRecord, at path: String) {
+  private mutating func validate(_ fields: [JSON.Field], against record: StackMappingSchema, at path: String) {
     for key in record.required {
       if fields.contains(where: { $0.key == key }) {
         score += 1

@@ -16,7 +16,7 @@ enum StackServiceMerger {
     return service
   }
 
-  private static func mergeRecords(base old: JSON, override new: JSON, schema record: StackSchemaRecord) -> JSON {
+  private static func mergeRecords(base old: JSON, override new: JSON, schema record: StackMappingSchema) -> JSON {
     var result = mergedExtensions(old, .object(record.extensionFields(of: new)))
     for field in record.fields {
       result[field: field.key] =

@@ -11,7 +11,7 @@ struct StackValidationRule: Sendable {
     case notNegative
     case word([String])
     case elements(StackValidationRule, areDistinct: Bool)
-    case fields(StackSchemaRecord)
+    case fields(StackMappingSchema)
     /// A mapping whose entries must satisfy the rule if their keys match the pattern. Other entries are rejected if
     /// `refusesOthers` is true, and otherwise ignored.
     case entries(KeyPattern, StackValidationRule, refusesOthers: Bool)
@@ -46,7 +46,7 @@ struct StackValidationRule: Sendable {
     self.demand = demand
   }
 
-  init(_ record: StackSchemaRecord) { self.init(.mapping, demand: .fields(record)) }
+  init(_ record: StackMappingSchema) { self.init(.mapping, demand: .fields(record)) }
 
   /// Creates the default rule for a value type.
   init(for valueType: StackValueType) {
@@ -97,7 +97,7 @@ struct StackValidationRule: Sendable {
       makeSectionField("secrets", entryRule: Self(StackFileSchema.secret), sinceMinorVersion: 1),
       makeSectionField("configs", entryRule: Self(StackFileSchema.config), sinceMinorVersion: 3),
     ]
-    return Self(StackSchemaRecord(extendsSince: 4, fields))
+    return Self(StackMappingSchema(extendsSince: 4, fields))
   }()
 
   static let any = StackValidationRule()
@@ -129,7 +129,7 @@ struct StackValidationRule: Sendable {
 
   static func externalFieldRule(allowsUnknownKeys isOpen: Bool) -> StackValidationRule {
     Self(
-      .boolean, .mapping, demand: .fields(StackSchemaRecord(openSince: isOpen ? 0 : .max, [StackSchemaField("name")])))
+      .boolean, .mapping, demand: .fields(StackMappingSchema(openSince: isOpen ? 0 : .max, [StackSchemaField("name")])))
   }
 
   private static func listRule(_ element: StackValidationRule, distinct: Bool = false) -> StackValidationRule {

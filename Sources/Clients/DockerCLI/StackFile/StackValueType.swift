@@ -38,11 +38,11 @@ indirect enum StackValueType: Sendable {
   /// The `external` field: a boolean, or the deprecated mapping `{name: …}`.
   case external
   case list(StackValueType)
-  case record(StackSchemaRecord)
+  case record(StackMappingSchema)
 }
 
 /// The schema of a mapping in a stack file: its known keys, in the order in which docker writes them.
-struct StackSchemaRecord: Sendable {
+struct StackMappingSchema: Sendable {
   let fields: [StackSchemaField]
   /// The first stack file format, given as the `x` of `3.x`, in which unknown keys of this mapping are ignored.
   let ignoresUnknownKeysSince: Int
@@ -66,7 +66,7 @@ struct StackSchemaRecord: Sendable {
   }
 }
 
-/// A field of a `StackSchemaRecord`.
+/// A field of a `StackMappingSchema`.
 struct StackSchemaField: Sendable {
   /// The condition under which a field of a stack file is kept in the decoded result.
   enum ValueRetention {

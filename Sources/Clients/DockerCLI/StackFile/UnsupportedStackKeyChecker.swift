@@ -32,7 +32,7 @@ struct UnsupportedStackKeyChecker {
   ]
 
   /// Records the service keys of a file. Throws for a forbidden key; the error includes advice if `explainsErrors`.
-  mutating func recordKeys(in document: JSON, explainsErrors explains: Bool) throws(CLIError) {
+  mutating func recordKeysAndRejectForbidden(in document: JSON, explainsErrors explains: Bool) throws(CLIError) {
     for service in document["services"].fields ?? [] { keys.formUnion((service.value.fields ?? []).map(\.key)) }
     guard let found = formatKeyReasons(by: Self.forbidden) else { return }
     throw CLIError(

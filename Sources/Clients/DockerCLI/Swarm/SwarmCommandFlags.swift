@@ -124,7 +124,7 @@ enum SwarmCommandFlags {
     }
     if !hasProtocol { throw FlagError("the external-ca option needs a protocol= parameter") }
     if !hasURL { throw FlagError("the external-ca option needs a url= parameter") }
-    authority["Options"] = .strings(options)
+    authority["Options"] = .goStringMap(options)
     return .pointer(.structure(engineStructs["swarm.ExternalCA"]), authority)
   }
 }

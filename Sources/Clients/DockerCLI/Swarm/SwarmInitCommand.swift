@@ -33,7 +33,7 @@ enum SwarmInitCommand {
     request["AdvertiseAddr"] = .string(flags.stringValue("advertise-addr"))
     request["DataPathAddr"] = .string(flags.stringValue("data-path-addr"))
     request["DataPathPort"] = .uint(flags.uintValue("data-path-port"))
-    request["DefaultAddrPool"] = .strings(pools.map(normalizeAddressPool))
+    request["DefaultAddrPool"] = .stringSlice(pools.map(normalizeAddressPool))
     request["ForceNewCluster"] = .bool(flags.isOn("force-new-cluster"))
     request["AutoLockManagers"] = .bool(flags.isOn("autolock"))
     request["SubnetSize"] = .uint(flags.uintValue("default-addr-pool-mask-length"))

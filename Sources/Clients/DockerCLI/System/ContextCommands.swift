@@ -25,7 +25,7 @@ enum ContextCommands {
     use: "ls [OPTIONS]", short: "List contexts", aliases: ["docker context ls", "docker context list"],
     otherNames: ["list"],
     options: [
-      SharedOptions.tableFormat, Option("quiet", "q", .bool, "Only show context names"),
+      CommonCommandFlags.tableFormat, Option("quiet", "q", .bool, "Only show context names"),
     ], run: runList)
 
   static let use = CLICommand(
@@ -92,7 +92,7 @@ enum ContextCommands {
           name: name, description: record["Metadata"]["Description"].string ?? "", host: host,
           isCurrent: current == name))
     }
-    let listing = ListFormatter(
+    let listing = ListCommandFormatter(
       headers: [
         ("Name", "NAME"), ("Current", ""), ("Description", "DESCRIPTION"), ("DockerEndpoint", "DOCKER ENDPOINT"),
         ("Error", "ERROR"),

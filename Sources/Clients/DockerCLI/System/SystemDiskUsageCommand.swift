@@ -8,10 +8,10 @@ enum SystemDiskUsageCommand {
   static let command = CLICommand(
     use: "df [OPTIONS]", short: "Show docker disk usage",
     options: [
-      Option("verbose", "v", .bool, "Show detailed information on space usage"), SharedOptions.tableFormat,
+      Option("verbose", "v", .bool, "Show detailed information on space usage"), CommonCommandFlags.tableFormat,
     ], run: run)
 
-  private static let listing = ListFormatter(
+  private static let listing = ListCommandFormatter(
     headers: [
       ("Type", "TYPE"), ("TotalCount", "TOTAL"), ("Active", "ACTIVE"), ("Size", "SIZE"),
       ("Reclaimable", "RECLAIMABLE"),
@@ -105,7 +105,7 @@ enum SystemDiskUsageCommand {
   private static func printJSON(_ usage: JSON, in session: CLISession) throws(CLIError) {
     let now = session.now
     func formatJSONList(named name: String, rows: [TableRow]) throws(CLIError) -> String {
-      let listing = ListFormatter(headers: [], table: "")
+      let listing = ListCommandFormatter(headers: [], table: "")
       let lines = try listing.formatRows(rows, format: "json", quiet: false).split(separator: "\n")
       return "\"\(name)\":[\(lines.joined(separator: ","))]"
     }
@@ -138,7 +138,7 @@ enum SystemDiskUsageCommand {
   private static func printVerboseUsage(_ usage: JSON, in session: CLISession) throws(CLIError) {
     let now = session.now
     func formatSection(
-      title: String, formatter listing: ListFormatter, tableTemplate table: String, rows: [TableRow]
+      title: String, formatter listing: ListCommandFormatter, tableTemplate table: String, rows: [TableRow]
     ) throws(CLIError) -> String {
       var listing = listing
       listing.table = table
@@ -149,7 +149,7 @@ enum SystemDiskUsageCommand {
     let containers = (usage["Containers"].array ?? []).map {
       ContainerListCommand.makeTableRow($0, isTruncated: true, now: now)
     }
-    let cache = ListFormatter(
+    let cache = ListCommandFormatter(
       headers: [
         ("ID", "CACHE ID"), ("CacheType", "CACHE TYPE"), ("Size", "SIZE"), ("CreatedSince", "CREATED"),
         ("LastUsedSince", "LAST USED"), ("UsageCount", "USAGE"), ("Shared", "SHARED"),

@@ -10,7 +10,7 @@ enum SystemEventsCommand {
     aliases: ["docker system events", "docker events"],
     options: [
       Option("since", nil, "Show all events created since timestamp"),
-      Option("until", nil, "Stream events until this timestamp"), SharedOptions.filter,
+      Option("until", nil, "Stream events until this timestamp"), CommonCommandFlags.filter,
       Option("format", nil, InspectOutputPrinter.formatOption.usage),
     ], run: run)
 

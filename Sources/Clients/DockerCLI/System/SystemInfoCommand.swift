@@ -153,7 +153,9 @@ private struct ServerInfoFormatter {
     appendLine("  Raft:")
     let raft = spec["Raft"]
     appendLine("   Snapshot Interval: \(raft["SnapshotInterval"].int ?? 0)")
-    if let snapshotCount = raft["KeepOldSnapshots"].int { appendLine("   Number of Old Snapshots to Retain: \(snapshotCount)") }
+    if let snapshotCount = raft["KeepOldSnapshots"].int {
+      appendLine("   Number of Old Snapshots to Retain: \(snapshotCount)")
+    }
     appendLine("   Heartbeat Tick: \(raft["HeartbeatTick"].int ?? 0)")
     appendLine("   Election Tick: \(raft["ElectionTick"].int ?? 0)")
     appendLine("  Dispatcher:")

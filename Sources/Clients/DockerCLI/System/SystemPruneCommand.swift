@@ -8,7 +8,7 @@ enum SystemPruneCommand {
   static let command = CLICommand(
     use: "prune [OPTIONS]", short: "Remove unused data",
     options: [
-      SharedOptions.force, Option("all", "a", .bool, "Remove all unused images not just dangling ones"),
+      CommonCommandFlags.force, Option("all", "a", .bool, "Remove all unused images not just dangling ones"),
       Option("volumes", nil, .bool, "Prune anonymous volumes"),
       Option("filter", nil, .filter, "Provide filter values (e.g. \"label=<key>=<value>\")"),
     ], run: run)

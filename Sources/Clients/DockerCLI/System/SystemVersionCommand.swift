@@ -24,7 +24,8 @@ enum SystemVersionCommand {
       if let server { call.session.write(TabWriter(minimum: 20, padding: 1).alignColumns(formatServerSection(server))) }
     } else {
       let document = JSON.object([
-        .init("Client", clientVersionJSON(call.session)), .init("Server", server.map(withReadableDates) ?? .null),
+        .init("Client", clientVersionJSON(call.session)),
+        .init("Server", server.map(formattingComponentBuildTimes) ?? .null),
       ])
       do throws(CLIError) {
         call.session.write(
@@ -89,7 +90,7 @@ enum SystemVersionCommand {
   }
 
   /// Reformats each component's `BuildTime` for display. The older top-level `BuildTime` is left unchanged.
-  private static func withReadableDates(_ server: JSON) -> JSON {
+  private static func formattingComponentBuildTimes(_ server: JSON) -> JSON {
     func transformField(of json: JSON, key: String, using body: (JSON) -> JSON) -> JSON {
       .object((json.fields ?? []).map { $0.key == key ? .init(key, body($0.value)) : $0 })
     }

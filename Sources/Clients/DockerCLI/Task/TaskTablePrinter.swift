@@ -11,7 +11,7 @@ struct TaskTablePrinter {
     Option("filter", "f", .filter, "Filter output based on conditions provided"),
   ]
 
-  private static let listing = ListFormatter(
+  private static let listing = ListCommandFormatter(
     headers: [
       ("ID", "ID"), ("Name", "NAME"), ("Image", "IMAGE"), ("Node", "NODE"), ("DesiredState", "DESIRED STATE"),
       ("CurrentState", "CURRENT STATE"), ("Error", "ERROR"), ("Ports", "PORTS"),

@@ -30,7 +30,7 @@ package final class CLISession {
   package let plugins: [DockerPlugin]
   private var connected: DaemonClient?
   private var firstLogged: Timestamp?
-  private var credentials: DockerCredentials?
+  private var credentials: DockerTLSCredentials?
 
   package init(host: any CLIHost, globals: GlobalOptions, plugins: [DockerPlugin] = []) {
     self.host = host
@@ -114,7 +114,7 @@ package final class CLISession {
   }
 
   /// Validates the engine address and loads the TLS certificates. Throws if either is invalid or missing.
-  package func checkEndpoint() throws(CLIError) {
+  package func validateEngineAddressAndTLS() throws(CLIError) {
     do throws(FlagError) {
       if let written = configuredAddress { _ = try EngineAddressParser.parseAddress(written) }
     } catch {

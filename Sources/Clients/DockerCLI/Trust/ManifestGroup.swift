@@ -17,8 +17,9 @@ extension DockerCommandTree {
       """,
     isExperimental: true,
     children: [
-      ManifestCommands.annotate, ManifestCommands.create, ManifestCommands.inspect, ManifestCommands.push,
-      ManifestCommands.remove,
+      ImageManifestCommands.annotate, ImageManifestCommands.create, ImageManifestCommands.inspect,
+      ImageManifestCommands.push,
+      ImageManifestCommands.remove,
     ])
 }
 
@@ -27,7 +28,7 @@ extension DockerCommandTree {
 /// **Differs from Docker:** a lab's registries are reachable only by its simulated engines, so the CLI never finds a
 /// manifest.
 /// Source: docker/cli `cli/command/manifest`.
-enum ManifestCommands {
+enum ImageManifestCommands {
   private static let insecure = Option(
     "insecure", nil, .bool, "Allow communication with an insecure registry")
 

@@ -6,11 +6,11 @@ extension DockerCommandTree {
     subcommands: [
       .group(
         name: "key", summary: "Manage keys for signing Docker images",
-        subcommands: [TrustCommands.generateKey, TrustCommands.loadKey]),
+        subcommands: [ImageTrustCommands.generateKey, ImageTrustCommands.loadKey]),
       .group(
         name: "signer", summary: "Manage entities who can sign Docker images",
-        subcommands: [TrustCommands.addSigner, TrustCommands.removeSigner]),
-      TrustCommands.inspect, TrustCommands.revoke, TrustCommands.sign,
+        subcommands: [ImageTrustCommands.addSigner, ImageTrustCommands.removeSigner]),
+      ImageTrustCommands.inspect, ImageTrustCommands.revoke, ImageTrustCommands.sign,
     ])
 }
 
@@ -18,10 +18,10 @@ extension DockerCommandTree {
 ///
 /// **Differs from Docker:** there is no Notary server, so no image is signed or can be signed.
 /// Source: docker/cli `cli/command/trust`.
-enum TrustCommands {
+enum ImageTrustCommands {
   static let inspect = CLICommand(
     use: "inspect IMAGE[:TAG] [IMAGE[:TAG]...]", short: "Return low-level information about keys and signatures",
-    arity: .atLeast(1), options: [SharedOptions.pretty],
+    arity: .atLeast(1), options: [CommonCommandFlags.pretty],
     run: { (call: CommandInvocation) throws(CLIError) in
       let isPretty = call.flags.isOn("pretty")
       if !isPretty { call.session.print("[]") }

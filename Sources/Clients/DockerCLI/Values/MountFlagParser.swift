@@ -67,13 +67,13 @@ enum MountFlagParser {
       var labels = mount["VolumeOptions"]["Labels"].textMap
       let (name, text) = value.splitOnce("=") ?? (value, "")
       labels[name] = text
-      mount["VolumeOptions"]["Labels"] = .strings(labels)
+      mount["VolumeOptions"]["Labels"] = .goStringMap(labels)
     case "volume-driver": mount["VolumeOptions"]["DriverConfig"]["Name"] = .string(value)
     case "volume-opt":
       var options = mount["VolumeOptions"]["DriverConfig"]["Options"].textMap
       let (name, text) = value.splitOnce("=") ?? (value, "")
       options[name] = text
-      mount["VolumeOptions"]["DriverConfig"]["Options"] = .strings(options)
+      mount["VolumeOptions"]["DriverConfig"]["Options"] = .goStringMap(options)
     case "image-subpath": mount["ImageOptions"]["Subpath"] = .string(value)
     case "tmpfs-size":
       guard let size = try? parseByteSize(value) else { throw FlagError("invalid value for \(key): \(value)") }

@@ -38,7 +38,7 @@ enum VolumeCreateCommand {
     }
     var request: [JSON.Field] = [.init("Driver", .string(flags.stringValue("driver")))]
     func appendMapField(key: String, map: SortedMap<String, String>) {
-      if !map.isEmpty { request.append(.init(key, GoValue.strings(map).json)) }
+      if !map.isEmpty { request.append(.init(key, GoValue.goStringMap(map).json)) }
     }
     appendMapField(key: "DriverOpts", map: flags.keyValueMap("opt"))
     appendMapField(key: "Labels", map: flags.keyValueMap("label"))
@@ -91,7 +91,7 @@ enum VolumeCreateCommand {
         let parts = segment.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
         segments[String(parts[0])] = parts.count > 1 ? String(parts[1]) : ""
       }
-      return JSON.object([.init("Segments", GoValue.strings(segments).json)])
+      return JSON.object([.init("Segments", GoValue.goStringMap(segments).json)])
     }
     return [.init(key, .array(topologies))]
   }

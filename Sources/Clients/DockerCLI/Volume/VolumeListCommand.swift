@@ -9,13 +9,13 @@ package enum VolumeListCommand {
     use: "ls [OPTIONS]", short: "List volumes", aliases: ["docker volume ls", "docker volume list"],
     otherNames: ["list"],
     options: [
-      Option("quiet", "q", .bool, "Only display volume names"), SharedOptions.tableFormat,
+      Option("quiet", "q", .bool, "Only display volume names"), CommonCommandFlags.tableFormat,
       Option("filter", "f", .filter, "Provide filter values (e.g. \"dangling=true\")"),
       Option("cluster", nil, .bool, "Display only cluster volumes, and use cluster volume list formatting")
         .requiringRole(.manager),
     ], run: run)
 
-  package static let listing = ListFormatter(
+  package static let listing = ListCommandFormatter(
     headers: [
       ("Name", "VOLUME NAME"), ("Driver", "DRIVER"), ("Scope", "SCOPE"), ("Mountpoint", "MOUNTPOINT"),
       ("Labels", "LABELS"), ("Links", "LINKS"), ("Size", "SIZE"), ("Availability", "AVAILABILITY"),
@@ -43,7 +43,7 @@ package enum VolumeListCommand {
     let labels = parseLabelMap(volume["Labels"])
     let unknown = GoValue.string("N/A")
     let cluster = volume["ClusterVolume"]
-    func clusterFieldValue(_ value: String) -> GoValue { cluster.isNull ? unknown : .string(value) }
+    func valueIfClusterVolume(_ value: String) -> GoValue { cluster.isNull ? unknown : .string(value) }
     return TableRow(
       "formatter.volumeContext",
       [
@@ -52,9 +52,9 @@ package enum VolumeListCommand {
         ("Labels", .string(joinedLabels(labels))),
         ("Links", usage["RefCount"].int.map { .string(String($0)) } ?? unknown),
         ("Size", usage["Size"].int.map { .string(formatDecimalSize(Double($0))) } ?? unknown),
-        ("Availability", clusterFieldValue(cluster["Spec"]["Availability"].string ?? "")),
-        ("Group", clusterFieldValue(cluster["Spec"]["Group"].string ?? "")),
-        ("Status", clusterFieldValue(formatClusterStatus(cluster))),
+        ("Availability", valueIfClusterVolume(cluster["Spec"]["Availability"].string ?? "")),
+        ("Group", valueIfClusterVolume(cluster["Spec"]["Group"].string ?? "")),
+        ("Status", valueIfClusterVolume(formatClusterStatus(cluster))),
       ], labels: labels)
   }
 

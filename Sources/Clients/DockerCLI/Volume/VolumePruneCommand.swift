@@ -7,7 +7,7 @@ enum VolumePruneCommand {
   static let command = CLICommand(
     use: "prune [OPTIONS]", short: "Remove unused local volumes",
     options: [
-      Option("all", "a", .bool, "Remove all unused volumes, not just anonymous ones"), SharedOptions.force,
+      Option("all", "a", .bool, "Remove all unused volumes, not just anonymous ones"), CommonCommandFlags.force,
       Option("filter", nil, .filter, "Provide filter values (e.g. \"label=<label>\")"),
     ], run: run)
 

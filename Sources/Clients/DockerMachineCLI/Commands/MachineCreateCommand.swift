@@ -111,7 +111,7 @@ enum MachineCreateCommand {
       session.log([text], ofMachine: name)
     }
     session.log(formatDriverMessages(driver.createMessages), ofMachine: name)
-    let maker = MachineContainerCreator(name: name, driver: driver, flags: invocation.flags, inventory: inventory)
+    let maker = MachineDindContainerCreator(name: name, driver: driver, flags: invocation.flags, inventory: inventory)
     do throws(CLIError) {
       if let notice = try maker.createAndStart() { session.log([notice], ofMachine: name) }
     } catch {
@@ -122,7 +122,7 @@ enum MachineCreateCommand {
     session.log("Detecting operating system of created instance...")
     do throws(CLIError) {
       let machine = try inventory.requireMachine(name)
-      try ProvisionCommands.provisionMachine(machine, in: invocation, announcing: driver)
+      try MachineProvisionCommands.provisionMachine(machine, in: invocation, announcing: driver)
       try session.store.saveTLSFiles(
         try inventory.downloadClientCertificates(of: machine), in: session.store.certificates)
     } catch {

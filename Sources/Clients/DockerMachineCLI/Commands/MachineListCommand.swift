@@ -34,7 +34,7 @@ enum MachineListCommand {
     var output = ""
     defer { call.session.write(isTable ? TabWriter(minimum: 5, padding: 3).alignColumns(output) : output) }
     do throws(TemplateError) {
-      let template = try Template(format + "\n", functions: EmptyTemplateFunctions())
+      let template = try Template(format + "\n", functions: EmptyTemplateFunctionSet())
       if isTable { output += try template.execute(on: MachineListRow.headers) }
       for machine in machines {
         let row = MachineListRow(
@@ -48,7 +48,7 @@ enum MachineListCommand {
 }
 
 /// An empty function set: the templates of `ls` have only Go's built-in functions.
-private struct EmptyTemplateFunctions: TemplateFunctions {
+private struct EmptyTemplateFunctionSet: TemplateFunctions {
   let names: [String] = []
   func result(of call: TemplateFunctionCall) throws(TemplateFunctionError) -> GoValue { .none }
 }

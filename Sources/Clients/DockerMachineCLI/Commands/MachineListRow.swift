@@ -11,7 +11,7 @@ struct MachineListRow {
   let value: GoValue
 
   /// Builds a machine's row, querying its engine for the version. `host` is the value of `DOCKER_HOST`.
-  init(_ machine: Machine, among all: [Machine], host: String, in inventory: MachineInventory) {
+  init(_ machine: Machine, among all: [Machine], host: String, in inventory: LabMachineController) {
     let begin = inventory.engine.now
     var version = "Unknown"
     var failure = ""
@@ -37,7 +37,7 @@ struct MachineListRow {
 
   /// The column headers of `docker-machine ls` by field name, as the Go map from which a template renders the header
   /// line.
-  static let headers = GoValue.strings(
+  static let headers = GoValue.goStringMap(
     SortedMap([
       ("Name", "NAME"), ("Active", "ACTIVE"), ("ActiveHost", "ACTIVE_HOST"), ("ActiveSwarm", "ACTIVE_SWARM"),
       ("DriverName", "DRIVER"), ("State", "STATE"), ("URL", "URL"), ("SwarmOptions", "SWARM_OPTIONS"),

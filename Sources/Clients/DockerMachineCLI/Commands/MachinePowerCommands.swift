@@ -50,7 +50,7 @@ enum MachinePowerCommands {
       } else {
         try startMachine(machine, in: call)
       }
-      try ProvisionCommands.waitForEngine(of: machine, in: call)
+      try MachineProvisionCommands.waitForEngine(of: machine, in: call)
     }
     call.session.log("Restarted \(mayHaveMoved)")
   }
@@ -66,7 +66,7 @@ enum MachinePowerCommands {
     try invocation.inventory.start(machine)
     printStartMessages(machine, in: invocation)
     invocation.session.log("Machine \(machine.name.goQuoted) was started.")
-    try ProvisionCommands.waitForEngine(of: machine, in: invocation)
+    try MachineProvisionCommands.waitForEngine(of: machine, in: invocation)
   }
 
   /// Prints the driver's messages for starting a machine.

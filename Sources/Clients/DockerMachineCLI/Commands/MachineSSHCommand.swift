@@ -32,7 +32,7 @@ enum MachineSSHCommand {
     let host = call.session.host
     let (wantsTerminal, arguments) = parseSSHOptions(in: Array(call.arguments.dropFirst()))
     let isShell = arguments.isEmpty
-    var program = MachineExecCommand(isShell ? ["sh", "-l"] : ["sh", "-c", arguments.joined(separator: " ")])
+    var program = MachineExecRequest(isShell ? ["sh", "-l"] : ["sh", "-c", arguments.joined(separator: " ")])
     program.isTerminal = wantsTerminal ?? (isShell && host.isTerminal(.input))
     program.size = program.isTerminal ? host.terminalSize : nil
     // Without a TTY, terminal input is not attached, so that the command does not wait for the user to send EOF.
@@ -44,8 +44,8 @@ enum MachineSSHCommand {
     if isShell, program.isTerminal, MachineDriver.forMachine(machine).hasImage { call.session.write(greeting) }
     let status = try program.run(in: machine, of: call.inventory) { (stream) throws(CLIError) in
       if program.isTerminal { return host.relayTerminal(with: stream) }
-      if program.hasInput { host.sendInput(to: stream) } else { stream.closeWriting() }
-      try ContainerOutputReader(stream: stream, isFramed: true).forEach { bytes, target in
+      if program.hasInput { host.copyStandardInput(to: stream) } else { stream.closeWriting() }
+      try ContainerOutputReader(stream: stream, isFramed: true).forEachChunk { bytes, target in
         host.write(bytes, to: target)
         return !host.isInterrupted
       }

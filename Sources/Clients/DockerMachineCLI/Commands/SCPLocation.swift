@@ -23,7 +23,7 @@ enum SCPLocation {
   }
 
   /// Returns whether the path is a directory, or nil if it does not exist.
-  private func isFolder() throws(CLIError) -> Bool? {
+  private func isFolderIfExists() throws(CLIError) -> Bool? {
     switch self {
     case .here(let host, let path):
       let path = cleanPath(host.absolutePath(path))
@@ -39,7 +39,7 @@ enum SCPLocation {
 
   /// Returns a tar archive of the file or directory at the path, with the root item first.
   func makeArchive() throws(CLIError) -> TarArchive {
-    if try isFolder() == nil { throw CLIError("\(path): No such file or directory") }
+    if try isFolderIfExists() == nil { throw CLIError("\(path): No such file or directory") }
     switch self {
     case .here(let host, let path):
       var archive = TarArchive()
@@ -55,11 +55,12 @@ enum SCPLocation {
 
   /// Returns the parent directory and the name that the file or directory `name` will have after it is copied to this
   /// location.
-  func destination(of name: String, isFolder isCopyFolder: Bool) throws(CLIError) -> (folder: String, name: String) {
+  func copyDestination(of name: String, isFolder isCopyFolder: Bool) throws(CLIError) -> (folder: String, name: String)
+  {
     var whole = path
     if case .here(let host, _) = self { whole = host.absolutePath(path) }
     let bare = cleanPath(whole)
-    let there = try isFolder()
+    let there = try isFolderIfExists()
     if there == true { return (bare, name) }
     if there == false, isCopyFolder { throw CLIError("\(path): Not a directory") }
     if there == nil, !isCopyFolder, path.hasSuffix("/") { throw CLIError("\(path): Is a directory") }

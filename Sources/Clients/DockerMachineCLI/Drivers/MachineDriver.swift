@@ -39,7 +39,7 @@ struct MachineDriver: Sendable {
 
   /// Returns whether the value of a `create` flag may be stored in the lab. Cloud drivers receive passwords and keys,
   /// also from the environment, and those must not be stored.
-  static func isSafeToStore(_ flag: String) -> Bool {
+  static func isFlagSafeToStore(_ flag: String) -> Bool {
     MachineCreateFlags.shared.contains { $0.name == flag }
       || ["virtualbox-", "hyperv-", "generic-"].contains { flag.hasPrefix($0) }
   }
@@ -61,12 +61,12 @@ struct MachineDriver: Sendable {
   }
 
   static let all: [MachineDriver] = [
-    makeDriver(name: "virtualbox", flagTable: DriverFlags.virtualbox) {
+    makeDriver(name: "virtualbox", flagTable: MachineDriverFlagTables.virtualbox) {
       $0.system = "boot2docker"
       $0.startMessages = ["Check network to re-create if needed...", "Waiting for an IP..."]
       $0.createMessages = [copying, "Creating VirtualBox VM...", "Creating SSH key...", "Starting the VM..."]
     },
-    makeDriver(name: "hyperv", flagTable: DriverFlags.hyperv) {
+    makeDriver(name: "hyperv", flagTable: MachineDriverFlagTables.hyperv) {
       $0.system = "boot2docker"
       $0.startMessages = ["Waiting for host to start..."]
       $0.stopMessages = ["Waiting for host to stop..."]
@@ -75,21 +75,23 @@ struct MachineDriver: Sendable {
         "Starting VM...",
       ]
     },
-    makeDriver(name: "generic", flagTable: DriverFlags.generic) {
+    makeDriver(name: "generic", flagTable: MachineDriverFlagTables.generic) {
       $0.requiredFlags = [(["generic-ip-address"], "generic driver requires the --generic-ip-address option")]
       $0.unsupportedMessage = { "generic driver does not support \($0)" }
     },
-    makeDriver(name: "none", flagTable: DriverFlags.none) {
+    makeDriver(name: "none", flagTable: MachineDriverFlagTables.none) {
       $0.requiredFlags = [(["url"], "--url option is required when no driver is selected")]
       let past = ["start": "started", "stop": "stopped", "kill": "killed", "restart": "restarted"]
       $0.unsupportedMessage = { "hosts without a driver cannot be \(past[$0] ?? $0)" }
     },
-    makeDriver(name: "amazonec2", flagTable: DriverFlags.amazonec2) { $0.createMessages = ["Launching instance..."] },
-    makeDriver(name: "azure", flagTable: DriverFlags.azure) {
+    makeDriver(name: "amazonec2", flagTable: MachineDriverFlagTables.amazonec2) {
+      $0.createMessages = ["Launching instance..."]
+    },
+    makeDriver(name: "azure", flagTable: MachineDriverFlagTables.azure) {
       $0.preCreateMessages = ["Completed machine pre-create checks."]
       $0.requiredFlags = [(["azure-subscription-id"], "azure driver requires the \"azure-subscription-id\" option.")]
     },
-    makeDriver(name: "digitalocean", flagTable: DriverFlags.digitalocean) {
+    makeDriver(name: "digitalocean", flagTable: MachineDriverFlagTables.digitalocean) {
       $0.requiredFlags = [
         (["digitalocean-access-token"], "digitalocean driver requires the --digitalocean-access-token option")
       ]
@@ -98,7 +100,7 @@ struct MachineDriver: Sendable {
         "Waiting for IP address to be assigned to the Droplet...",
       ]
     },
-    makeDriver(name: "exoscale", flagTable: DriverFlags.exoscale) {
+    makeDriver(name: "exoscale", flagTable: MachineDriverFlagTables.exoscale) {
       $0.requiredFlags = [
         (
           ["exoscale-api-key", "exoscale-api-secret-key"],
@@ -109,13 +111,13 @@ struct MachineDriver: Sendable {
         "Querying exoscale for the requested parameters...", "Generate an SSH keypair...", "Spawn exoscale host...",
       ]
     },
-    makeDriver(name: "google", flagTable: DriverFlags.google) {
+    makeDriver(name: "google", flagTable: MachineDriverFlagTables.google) {
       $0.requiredFlags = [(["google-project"], "no Google Cloud Project name specified (--google-project)")]
       $0.preCreateMessages = ["Check that the project exists", "Check if the instance already exists"]
       $0.createMessages = ["Generating SSH Key", "Creating host..."]
     },
-    makeDriver(name: "openstack", flagTable: DriverFlags.openstack),
-    makeDriver(name: "rackspace", flagTable: DriverFlags.rackspace) {
+    makeDriver(name: "openstack", flagTable: MachineDriverFlagTables.openstack),
+    makeDriver(name: "rackspace", flagTable: MachineDriverFlagTables.rackspace) {
       $0.requiredFlags = [("Region", "OS_REGION_NAME", "region"), ("Username", "OS_USERNAME", "username")].map {
         (
           ["rackspace-\($0.2)"],
@@ -123,18 +125,18 @@ struct MachineDriver: Sendable {
         )
       }
     },
-    makeDriver(name: "softlayer", flagTable: DriverFlags.softlayer) {
+    makeDriver(name: "softlayer", flagTable: MachineDriverFlagTables.softlayer) {
       $0.createMessages = [
         "Creating SSH key...", "Waiting for host to become available", "Getting Host IP",
         "Waiting for host setup transactions to complete",
       ]
     },
-    makeDriver(name: "vmwarefusion", flagTable: DriverFlags.vmwarefusion) {
+    makeDriver(name: "vmwarefusion", flagTable: MachineDriverFlagTables.vmwarefusion) {
       $0.system = "boot2docker"
       $0.startMessages = ["Starting NAME...", "Waiting for VM to come online..."]
       $0.createMessages = [copying, "Creating SSH key...", "Creating VM..."]
     },
-    makeDriver(name: "vmwarevcloudair", flagTable: DriverFlags.vmwarevcloudair) {
+    makeDriver(name: "vmwarevcloudair", flagTable: MachineDriverFlagTables.vmwarevcloudair) {
       $0.requiredFlags = [
         (
           ["username", "password", "vdcid", "publicip"].map { "vmwarevcloudair-" + $0 },
@@ -147,7 +149,7 @@ struct MachineDriver: Sendable {
         "Waiting for the VM to power on and run the customization script...",
       ]
     },
-    makeDriver(name: "vmwarevsphere", flagTable: DriverFlags.vmwarevsphere) {
+    makeDriver(name: "vmwarevsphere", flagTable: MachineDriverFlagTables.vmwarevsphere) {
       $0.system = "boot2docker"
       $0.startMessages = ["Waiting for VMware Tools to come online..."]
       $0.createMessages = [
@@ -159,7 +161,9 @@ struct MachineDriver: Sendable {
   private static let copying = "Copying ISO to FOLDER/boot2docker.iso..."
 
   /// Returns the driver's messages with a machine's name, paths and flag values filled in.
-  func fillPlaceholders(in lines: [String], machineName name: String, flags: MachineFlags, store: MachineStore)
+  func fillPlaceholders(
+    in lines: [String], machineName name: String, flags: MachineFlags, store: MachineStorageDirectory
+  )
     -> [String]
   {
     let image = store.root + "/cache/boot2docker.iso"
@@ -172,4 +176,4 @@ struct MachineDriver: Sendable {
 }
 
 /// The flag definitions of each driver, one flag per line.
-enum DriverFlags {}
+enum MachineDriverFlagTables {}

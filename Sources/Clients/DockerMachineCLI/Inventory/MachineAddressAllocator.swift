@@ -10,7 +10,7 @@ struct MachineAddressAllocator {
   private var taken: Set<IPv4Address> = []
 
   /// Reads the network's subnet and its used addresses from the engine.
-  init(in inventory: MachineInventory) throws(CLIError) {
+  init(in inventory: LabMachineController) throws(CLIError) {
     let network = try inventory.engine.get("/networks/\(Machine.network)")
     let pool = network["IPAM"]["Config"][0]
     guard let text = pool["Subnet"].string, let subnet = IPv4Subnet(text) else {

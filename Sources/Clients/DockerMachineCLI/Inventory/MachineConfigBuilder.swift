@@ -7,7 +7,7 @@ import SimBase
 /// Source: docker/machine v0.16.2 `libmachine/host/host.go`, `drivers/virtualbox/virtualbox.go` (`Driver`).
 struct MachineConfigBuilder {
   let machine: Machine
-  let store: MachineStore
+  let store: MachineStorageDirectory
 
   /// The flags that the machine was created with, plus docker-machine's defaults for all other flags.
   private var flags: MachineFlags {
@@ -35,9 +35,9 @@ struct MachineConfigBuilder {
   }
 
   private func driverFields(_ flags: MachineFlags) -> [JSON.Field] {
-    func stringFlagJSON(_ name: String) -> JSON { .string(flags.stringValue(name)) }
-    func intFlagJSON(_ name: String) -> JSON { .int(Int64(flags.intValue(name))) }
-    func boolFlagJSON(_ name: String) -> JSON { .bool(flags.isOn(name)) }
+    func stringFlagValueAsJSON(_ name: String) -> JSON { .string(flags.stringValue(name)) }
+    func intFlagValueAsJSON(_ name: String) -> JSON { .int(Int64(flags.intValue(name))) }
+    func boolFlagValueAsJSON(_ name: String) -> JSON { .bool(flags.isOn(name)) }
     let isLocal = ["virtualbox", "hyperv", "swarmlab"].contains(machine.driver)
     let folder = store.machineFolder(of: machine.name)
     let base: [JSON.Field] = [
@@ -45,41 +45,46 @@ struct MachineConfigBuilder {
       .init("MachineName", .string(machine.name)),
       .init("SSHUser", .string(isLocal ? "docker" : "root")), .init("SSHPort", 22),
       .init("SSHKeyPath", .string(machine.driver == "none" ? "" : folder + "/id_rsa")),
-      .init("StorePath", .string(store.root)), .init("SwarmMaster", boolFlagJSON("swarm-master")),
-      .init("SwarmHost", stringFlagJSON("swarm-host")), .init("SwarmDiscovery", stringFlagJSON("swarm-discovery")),
+      .init("StorePath", .string(store.root)), .init("SwarmMaster", boolFlagValueAsJSON("swarm-master")),
+      .init("SwarmHost", stringFlagValueAsJSON("swarm-host")),
+      .init("SwarmDiscovery", stringFlagValueAsJSON("swarm-discovery")),
     ]
     switch machine.driver {
     case "virtualbox":
       return base + [
         .init("VBoxManager", .object([])), .init("HostInterfaces", .object([])),
-        .init("CPU", intFlagJSON("virtualbox-cpu-count")), .init("Memory", intFlagJSON("virtualbox-memory")),
-        .init("DiskSize", intFlagJSON("virtualbox-disk-size")),
-        .init("NatNicType", stringFlagJSON("virtualbox-nat-nictype")),
-        .init("Boot2DockerURL", stringFlagJSON("virtualbox-boot2docker-url")),
-        .init("Boot2DockerImportVM", stringFlagJSON("virtualbox-import-boot2docker-vm")),
-        .init("HostDNSResolver", boolFlagJSON("virtualbox-host-dns-resolver")),
-        .init("HostOnlyCIDR", stringFlagJSON("virtualbox-hostonly-cidr")),
-        .init("HostOnlyNicType", stringFlagJSON("virtualbox-hostonly-nictype")),
-        .init("HostOnlyPromiscMode", stringFlagJSON("virtualbox-hostonly-nicpromisc")),
-        .init("UIType", stringFlagJSON("virtualbox-ui-type")),
-        .init("HostOnlyNoDHCP", boolFlagJSON("virtualbox-hostonly-no-dhcp")),
-        .init("NoShare", boolFlagJSON("virtualbox-no-share")),
+        .init("CPU", intFlagValueAsJSON("virtualbox-cpu-count")),
+        .init("Memory", intFlagValueAsJSON("virtualbox-memory")),
+        .init("DiskSize", intFlagValueAsJSON("virtualbox-disk-size")),
+        .init("NatNicType", stringFlagValueAsJSON("virtualbox-nat-nictype")),
+        .init("Boot2DockerURL", stringFlagValueAsJSON("virtualbox-boot2docker-url")),
+        .init("Boot2DockerImportVM", stringFlagValueAsJSON("virtualbox-import-boot2docker-vm")),
+        .init("HostDNSResolver", boolFlagValueAsJSON("virtualbox-host-dns-resolver")),
+        .init("HostOnlyCIDR", stringFlagValueAsJSON("virtualbox-hostonly-cidr")),
+        .init("HostOnlyNicType", stringFlagValueAsJSON("virtualbox-hostonly-nictype")),
+        .init("HostOnlyPromiscMode", stringFlagValueAsJSON("virtualbox-hostonly-nicpromisc")),
+        .init("UIType", stringFlagValueAsJSON("virtualbox-ui-type")),
+        .init("HostOnlyNoDHCP", boolFlagValueAsJSON("virtualbox-hostonly-no-dhcp")),
+        .init("NoShare", boolFlagValueAsJSON("virtualbox-no-share")),
         .init("DNSProxy", .bool(!flags.isOn("virtualbox-no-dns-proxy"))),
-        .init("NoVTXCheck", boolFlagJSON("virtualbox-no-vtx-check")),
-        .init("ShareFolder", stringFlagJSON("virtualbox-share-folder")),
+        .init("NoVTXCheck", boolFlagValueAsJSON("virtualbox-no-vtx-check")),
+        .init("ShareFolder", stringFlagValueAsJSON("virtualbox-share-folder")),
       ]
     case "hyperv":
       return base + [
-        .init("Boot2DockerURL", stringFlagJSON("hyperv-boot2docker-url")),
-        .init("VSwitch", stringFlagJSON("hyperv-virtual-switch")),
-        .init("DiskSize", intFlagJSON("hyperv-disk-size")), .init("MemSize", intFlagJSON("hyperv-memory")),
-        .init("CPU", intFlagJSON("hyperv-cpu-count")), .init("MacAddr", stringFlagJSON("hyperv-static-macaddress")),
-        .init("VLanID", intFlagJSON("hyperv-vlan-id")),
-        .init("DisableDynamicMemory", boolFlagJSON("hyperv-disable-dynamic-memory")),
+        .init("Boot2DockerURL", stringFlagValueAsJSON("hyperv-boot2docker-url")),
+        .init("VSwitch", stringFlagValueAsJSON("hyperv-virtual-switch")),
+        .init("DiskSize", intFlagValueAsJSON("hyperv-disk-size")),
+        .init("MemSize", intFlagValueAsJSON("hyperv-memory")),
+        .init("CPU", intFlagValueAsJSON("hyperv-cpu-count")),
+        .init("MacAddr", stringFlagValueAsJSON("hyperv-static-macaddress")),
+        .init("VLanID", intFlagValueAsJSON("hyperv-vlan-id")),
+        .init("DisableDynamicMemory", boolFlagValueAsJSON("hyperv-disable-dynamic-memory")),
       ]
     case "generic":
       return base + [
-        .init("EnginePort", intFlagJSON("generic-engine-port")), .init("SSHKey", stringFlagJSON("generic-ssh-key")),
+        .init("EnginePort", intFlagValueAsJSON("generic-engine-port")),
+        .init("SSHKey", stringFlagValueAsJSON("generic-ssh-key")),
       ]
     case "none": return base + [.init("URL", .string(machine.url))]
     default: return base
@@ -88,27 +93,27 @@ struct MachineConfigBuilder {
 
   private func engineOptionsJSON(_ flags: MachineFlags) -> JSON {
     [
-      "ArbitraryFlags": listFlagJSON(in: flags, named: "engine-opt"), "Dns": .null, "GraphDir": "",
-      "Env": listFlagJSON(in: flags, named: "engine-env"),
-      "Ipv6": false, "InsecureRegistry": listFlagJSON(in: flags, named: "engine-insecure-registry"),
-      "Labels": listFlagJSON(in: flags, named: "engine-label"), "LogLevel": "",
+      "ArbitraryFlags": listFlagValuesAsJSON(in: flags, named: "engine-opt"), "Dns": .null, "GraphDir": "",
+      "Env": listFlagValuesAsJSON(in: flags, named: "engine-env"),
+      "Ipv6": false, "InsecureRegistry": listFlagValuesAsJSON(in: flags, named: "engine-insecure-registry"),
+      "Labels": listFlagValuesAsJSON(in: flags, named: "engine-label"), "LogLevel": "",
       "StorageDriver": .string(flags.stringValue("engine-storage-driver")), "SelinuxEnabled": false, "TlsVerify": true,
-      "RegistryMirror": listFlagJSON(in: flags, named: "engine-registry-mirror"),
+      "RegistryMirror": listFlagValuesAsJSON(in: flags, named: "engine-registry-mirror"),
       "InstallURL": .string(flags.stringValue("engine-install-url")),
     ]
   }
 
   private func swarmOptionsJSON(_ flags: MachineFlags) -> JSON {
-    func swarmFlagJSON(_ name: String) -> JSON { .string(flags.stringValue("swarm-" + name)) }
+    func swarmFlagValueAsJSON(_ name: String) -> JSON { .string(flags.stringValue("swarm-" + name)) }
     let isMaster = flags.isOn("swarm-master")
     return [
-      "IsSwarm": .bool(flags.isOn("swarm") || isMaster), "Address": swarmFlagJSON("addr"),
-      "Discovery": swarmFlagJSON("discovery"),
-      "Agent": .bool(flags.isOn("swarm")), "Master": .bool(isMaster), "Host": swarmFlagJSON("host"),
-      "Image": swarmFlagJSON("image"),
-      "Strategy": swarmFlagJSON("strategy"), "Heartbeat": 0, "Overcommit": 0,
-      "ArbitraryFlags": listFlagJSON(in: flags, named: "swarm-opt"),
-      "ArbitraryJoinFlags": listFlagJSON(in: flags, named: "swarm-join-opt"), "Env": .null,
+      "IsSwarm": .bool(flags.isOn("swarm") || isMaster), "Address": swarmFlagValueAsJSON("addr"),
+      "Discovery": swarmFlagValueAsJSON("discovery"),
+      "Agent": .bool(flags.isOn("swarm")), "Master": .bool(isMaster), "Host": swarmFlagValueAsJSON("host"),
+      "Image": swarmFlagValueAsJSON("image"),
+      "Strategy": swarmFlagValueAsJSON("strategy"), "Heartbeat": 0, "Overcommit": 0,
+      "ArbitraryFlags": listFlagValuesAsJSON(in: flags, named: "swarm-opt"),
+      "ArbitraryJoinFlags": listFlagValuesAsJSON(in: flags, named: "swarm-join-opt"), "Env": .null,
       "IsExperimental": .bool(flags.isOn("swarm-experimental")),
     ]
   }
@@ -122,12 +127,12 @@ struct MachineConfigBuilder {
       "ServerCertPath": .string(folder + "/server.pem"), "ServerKeyPath": .string(folder + "/server-key.pem"),
       "ClientKeyPath": .string(certificates + "/key.pem"), "ServerCertRemotePath": "", "ServerKeyRemotePath": "",
       "ClientCertPath": .string(certificates + "/cert.pem"),
-      "ServerCertSANs": listFlagJSON(in: flags, named: "tls-san"),
+      "ServerCertSANs": listFlagValuesAsJSON(in: flags, named: "tls-san"),
       "StorePath": .string(folder),
     ]
   }
 
-  private func listFlagJSON(in flags: MachineFlags, named name: String) -> JSON {
+  private func listFlagValuesAsJSON(in flags: MachineFlags, named name: String) -> JSON {
     .array(flags.allValues(name).map { .string($0) })
   }
 }

@@ -8,7 +8,7 @@ struct MachineHomeDirectory {
   static let path = "/home/docker"
 
   let machine: Machine
-  let inventory: MachineInventory
+  let inventory: LabMachineController
 
   /// Creates the home directory if it is missing; the `docker:dind` image does not have it.
   func createIfMissing() throws(CLIError) {

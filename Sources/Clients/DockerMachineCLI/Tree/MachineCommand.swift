@@ -16,11 +16,13 @@ struct MachineCommand: Sendable {
   static let all: [MachineCommand] = [
     MachineQueryCommands.active, MachineEnvCommand.config, MachineCreateCommand.command, MachineEnvCommand.command,
     MachineInspectCommand.command,
-    MachineQueryCommands.address, MachinePowerCommands.kill, MachineListCommand.command, ProvisionCommands.provision,
-    ProvisionCommands.regenerate, MachinePowerCommands.restart, MachineRemoveCommand.command, MachineSSHCommand.command,
+    MachineQueryCommands.address, MachinePowerCommands.kill, MachineListCommand.command,
+    MachineProvisionCommands.provision,
+    MachineProvisionCommands.regenerate, MachinePowerCommands.restart, MachineRemoveCommand.command,
+    MachineSSHCommand.command,
     MachineSCPCommand.command, MachineMountCommand.command, MachinePowerCommands.start, MachineQueryCommands.status,
     MachinePowerCommands.stop,
-    ProvisionCommands.upgrade, MachineQueryCommands.url, MachineQueryCommands.version,
+    MachineProvisionCommands.upgrade, MachineQueryCommands.url, MachineQueryCommands.version,
   ]
 
   static let oneName = "Argument is a machine name."
@@ -34,7 +36,7 @@ struct MachineInvocation {
   var flags: MachineFlags
   var arguments: [String]
 
-  var inventory: MachineInventory { session.inventory }
+  var inventory: LabMachineController { session.inventory }
 
   /// Prints the command's help to standard output and returns an error with the given message.
   func usageError(_ message: String) -> CLIError {
@@ -50,7 +52,7 @@ struct MachineInvocation {
   }
 
   /// Returns the machine for a command that accepts at most one name.
-  func singleTargetMachine() throws(CLIError) -> Machine {
+  func onlyTargetMachineOrDefault() throws(CLIError) -> Machine {
     if arguments.count > 1 { throw CLIError("Error: Expected one machine name as an argument") }
     return try targetMachine()
   }

@@ -4,7 +4,7 @@ import SimBase
 
 /// A BuildKit client's build request, together with all files and secrets fetched from the client for it.
 ///
-/// The whole build is one HTTP request, so a lab records it as one input. The response is a stream of ``BuildEvent``.
+/// The whole build is one HTTP request, so a lab records it as one input. The response is a stream of ``BuildKitProgressEvent``.
 public struct BuildKitRequest: Sendable {
   /// The options of BuildKit's Dockerfile frontend: `target`, `build-arg:NAME`, `context:NAME`.
   public var options: SortedMap<String, String>

@@ -144,7 +144,7 @@ public struct BuildStageGraph: Sendable {
   {
     var sources: [StageInput] = []
     for name in instruction.flagValues(of: "from")
-      + instruction.flagValues(of: "mount").compactMap({ try? RunMount($0).from })
+      + instruction.flagValues(of: "mount").compactMap({ try? DockerfileRunMount($0).from })
     {
       sources.append(try resolveSource(from: name, inStage: stage))
     }
@@ -200,7 +200,7 @@ public struct BuildStageGraph: Sendable {
       if from != nil { showsNames = true }
     }
     for text in step.instruction.flagValues(of: "mount") {
-      let mount = try RunMount(text)
+      let mount = try DockerfileRunMount(text)
       showsNames = true
       if mount.kind == .secret, !secrets.contains(mount.id) { secrets.append(mount.id) }
       if mount.kind == .bind {

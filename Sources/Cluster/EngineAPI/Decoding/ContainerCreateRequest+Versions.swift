@@ -24,7 +24,9 @@ extension ContainerCreateRequest {
 
   /// Moves a container-wide MAC address to the container's main network. Older clients send the address this way; for
   /// newer clients, returns a deprecation warning.
-  mutating func migrateMACAddress(_ address: String, for version: APIVersion) throws(JSONDecodingError) -> String? {
+  mutating func migrateMACAddressReturningWarning(_ address: String, for version: APIVersion) throws(JSONDecodingError)
+    -> String?
+  {
     let isOld = version < APIVersion("1.44")
     if address.isEmpty {
       // Older engines ignored per-network MAC addresses.
@@ -54,7 +56,7 @@ extension ContainerCreateRequest {
 
   /// Moves `eth0` sysctls to the main network's driver options, because the interface does not exist yet when container
   /// sysctls are applied. Returns a warning if any were moved.
-  mutating func migrateInterfaceSysctls(for version: APIVersion) throws(JSONDecodingError) -> String? {
+  mutating func migrateSysctlsReturningWarning(for version: APIVersion) throws(JSONDecodingError) -> String? {
     let option = "com.docker.network.endpoint.sysctls"
     let mode = spec.host.value.effectiveNetworkMode
     if mode == "host" || mode.hasPrefix("container:") { return nil }

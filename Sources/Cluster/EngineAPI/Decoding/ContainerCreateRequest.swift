@@ -22,7 +22,7 @@ struct ContainerCreateRequest {
     let fields = try JSONObjectDecoder(json, goType: "container.CreateRequest")
     var config = try ContainerConfig(fields.embedded)
     let hostFields = try fields.nestedObject("HostConfig") ?? .emptyObject(goType: "HostConfig")
-    try hostFields.checkMachineLimits()
+    try hostFields.validateResourceLimits()
     var host = try HostConfig(hostFields, for: version)
     if version < APIVersion("1.25") { host.autoRemove = false }
     // If swap is not specified, a container gets as much swap as memory.
@@ -46,10 +46,11 @@ struct ContainerCreateRequest {
     warnings += try hostFields.blockIOWeightWarnings()
     try applyLegacyNetworkRules(for: version)
     if let warning = host.volumeDriverWarning(for: version) { warnings.append(warning) }
-    if let warning = try migrateMACAddress(try fields.embedded.decodeString("MacAddress"), for: version) {
+    if let warning = try migrateMACAddressReturningWarning(try fields.embedded.decodeString("MacAddress"), for: version)
+    {
       warnings.append(warning)
     }
-    if let warning = try migrateInterfaceSysctls(for: version) { warnings.append(warning) }
+    if let warning = try migrateSysctlsReturningWarning(for: version) { warnings.append(warning) }
   }
 }
 
@@ -82,7 +83,7 @@ extension ContainerCreateRequest {
   /// Rejects a request body that contains no `container.Config` field.
   static func checkHasConfig(_ json: JSON) throws(JSONDecodingError) {
     let fields = try JSONObjectDecoder(json, goType: "container.CreateRequest")
-    if !configNames.contains(where: { fields.isPresent($0) }) {
+    if !configNames.contains(where: { fields.hasField($0) }) {
       throw .malformed("config cannot be empty in order to create a container")
     }
   }

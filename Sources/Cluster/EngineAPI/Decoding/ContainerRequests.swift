@@ -95,7 +95,7 @@ public struct LogOptions: Sendable, Equatable {
   }
 
   /// Throws if `tail` is invalid. Only service logs use this check; container logs treat an invalid value as `all`.
-  public func checkTail() throws(APIError) {
+  public func validateTailParameter() throws(APIError) {
     if tail.isEmpty || tail == "all" { return }
     guard let number = Int(tail) else {
       throw APIError(.system, "tail value must be a positive integer or \"all\"")

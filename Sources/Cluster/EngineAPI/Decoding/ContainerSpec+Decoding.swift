@@ -29,13 +29,13 @@ extension ContainerSpec {
     }
     let wanted = try fields.decodeString("Isolation").lowercased()
     isolation = ["hyperv", "process"].contains(wanted) ? wanted : "default"
-    try decodeLimits(fields, version: version)
+    try decodeSysctlsCapabilitiesAndLimits(fields, version: version)
     dns = try fields.nestedObject("DNSConfig", goType: "DNSConfig").map { fields throws(JSONDecodingError) in
       try DNSConfig(fields)
     }
     privileges =
       try fields.nestedObject("Privileges", goType: "Privileges").map { fields throws(JSONDecodingError) in
-        try PrivilegesNormalizer.normalizedJSONText(fields, version: version)
+        try ServicePrivilegesNormalizer.normalizedJSONText(fields, version: version)
       } ?? ""
     for config in try fields.nestedObjects("Configs", goType: "*ConfigReference") {
       configs.append(try ConfigReference(config, version: version))
@@ -48,7 +48,9 @@ extension ContainerSpec {
   }
 
   /// Decodes sysctls, capabilities, ulimits and the OOM score, ignoring fields newer than the client's API version.
-  private mutating func decodeLimits(_ fields: JSONObjectDecoder, version: APIVersion) throws(JSONDecodingError) {
+  private mutating func decodeSysctlsCapabilitiesAndLimits(_ fields: JSONObjectDecoder, version: APIVersion)
+    throws(JSONDecodingError)
+  {
     if version >= APIVersion("1.40") { sysctls = try fields.decodeStringMap("Sysctls") }
     if version >= APIVersion("1.41") {
       capabilityAdd = try fields.decodeStrings("CapabilityAdd")
@@ -179,7 +181,7 @@ extension Mount.VolumeOptions {
 }
 
 /// Normalises a service's `Privileges` object, which the model stores as the JSON text that Docker would write.
-private enum PrivilegesNormalizer {
+private enum ServicePrivilegesNormalizer {
   static func normalizedJSONText(_ fields: JSONObjectDecoder, version: APIVersion) throws(JSONDecodingError) -> String {
     let credential = try fields.nestedObject("CredentialSpec", goType: "CredentialSpec").map {
       fields throws(JSONDecodingError) in

@@ -57,7 +57,9 @@ extension HostConfig {
       for binding in bindings.array ?? [] {
         let bindingDecoder = try JSONObjectDecoder(binding, goType: "nat.PortBinding")
         requested.append(
-          PortBinding(port, hostAddress: try bindingDecoder.decodeString("HostIp"), hostPort: try bindingDecoder.decodeString("HostPort"))
+          PortBinding(
+            port, hostAddress: try bindingDecoder.decodeString("HostIp"),
+            hostPort: try bindingDecoder.decodeString("HostPort"))
         )
       }
     }

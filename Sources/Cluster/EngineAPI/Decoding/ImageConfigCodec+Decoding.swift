@@ -37,7 +37,7 @@ extension ImageConfigCodec {
 
   /// Parses an RFC 3339 date in an image config.
   static func parseDate(_ json: JSON) -> Instant {
-    json.string.flatMap { Timestamp(rfc3339: $0) }.map(Epoch.fixed.instant) ?? .zero
+    json.string.flatMap { Timestamp(rfc3339: $0) }.map(VirtualTimeEpoch.fixed.instant) ?? .zero
   }
 
   /// Returns the layer digests of an image config, without `sha256:`.

@@ -58,7 +58,7 @@ public struct ImageBuildRequest: Sendable, Equatable {
   public var alwaysRemoves: Bool
 
   init(_ query: URLQuery, _ request: EngineRequest) throws(APIError) {
-    tags = query.allValues("t").filter { !$0.isEmpty }
+    tags = query.allValues(ofParameter: "t").filter { !$0.isEmpty }
     dockerfile = query["dockerfile"].isEmpty ? "Dockerfile" : query["dockerfile"]
     isQuiet = query.boolValue("q")
     ignoresCache = query.boolValue("nocache")
@@ -77,7 +77,7 @@ public struct ImageBuildRequest: Sendable, Equatable {
     }
     remote = query["remote"]
     networkMode = query["networkmode"]
-    extraHosts = query.allValues("extrahosts").flatMap { $0.split(separator: ",").map(String.init) }
+    extraHosts = query.allValues(ofParameter: "extrahosts").flatMap { $0.split(separator: ",").map(String.init) }
     let sources = ((try? JSON.parse(query["cachefrom"]))?.array ?? []).compactMap(\.string)
     cacheSources = sources.isEmpty ? nil : sources
     pulls = query.boolValue("pull")
@@ -146,9 +146,9 @@ public enum DiskUsageKind: String, Sendable, CaseIterable {
   case buildCache = "build-cache"
 
   static func parseRequestedKinds(_ query: URLQuery) throws(APIError) -> [DiskUsageKind] {
-    if !query.contains("type") { return allCases }
+    if !query.hasParameter("type") { return allCases }
     var kinds: [DiskUsageKind] = []
-    for word in query.allValues("type") {
+    for word in query.allValues(ofParameter: "type") {
       guard let kind = DiskUsageKind(rawValue: word) else {
         throw APIError(.invalidParameter, "unknown object type: \(word)")
       }

@@ -48,7 +48,7 @@ struct JSONObjectDecoder {
   var embedded: JSONObjectDecoder { JSONObjectDecoder(json: json, path: "", package: package) }
 
   /// Returns whether a field is present, even if it is `null`.
-  func isPresent(_ key: String) -> Bool {
+  func hasField(_ key: String) -> Bool {
     let folded = key.lowercased()
     return json.fields?.contains { $0.key.lowercased() == folded } ?? false
   }
@@ -182,7 +182,7 @@ struct JSONObjectDecoder {
     let value = json.field(key)
     if value.isNull { return nil }
     guard value.fields != nil else {
-      throw typeMismatchError(key: key, value: value, expectedGoType: qualifiedTypeName(type))
+      throw typeMismatchError(key: key, value: value, expectedGoType: packageQualifiedGoTypeName(type))
     }
     return JSONObjectDecoder(json: value, path: "\(path).\(key)", package: package)
   }
@@ -193,7 +193,7 @@ struct JSONObjectDecoder {
     let value = json.field(key)
     if value.isNull { return [] }
     let isPointer = type.hasPrefix("*")
-    let name = qualifiedTypeName(isPointer ? String(type.dropFirst()) : type)
+    let name = packageQualifiedGoTypeName(isPointer ? String(type.dropFirst()) : type)
     guard let elements = value.array else {
       throw typeMismatchError(key: key, value: value, expectedGoType: "[]\(isPointer ? "*" : "")\(name)")
     }
@@ -208,7 +208,7 @@ struct JSONObjectDecoder {
   }
 
   /// Qualifies a Go type name with the root struct's package, unless it already has a package.
-  private func qualifiedTypeName(_ type: String) -> String { type.includes(".") ? type : "\(package).\(type)" }
+  private func packageQualifiedGoTypeName(_ type: String) -> String { type.includes(".") ? type : "\(package).\(type)" }
 
   /// Returns a field's raw JSON value; `null` if absent.
   func rawJSON(forKey key: String) -> JSON { json.field(key) }

@@ -84,7 +84,7 @@ public struct NetworkCreateRequest: Sendable, Equatable {
   public var isSwarmScoped: Bool { !isConfigOnly && (driver == "overlay" || scope == "swarm") }
 
   /// The control API request that creates this network as a swarm network.
-  public var control: ControlRequest {
+  public var control: ControlAPIRequest {
     var spec = NetworkSpec()
     spec.annotations = Annotations(name: name, labels: labels)
     spec.driver = DriverSpec(name: driver, options: options.orNil)

@@ -55,7 +55,7 @@ extension SecretOrConfigSpec {
   }
 }
 
-extension ClusterSettings {
+extension ClusterSpecPatch {
   /// Decodes a cluster spec. The default task log driver is dropped, because the control API has no field for it.
   ///
   /// Source: moby/moby `daemon/cluster/convert/swarm.go`.
@@ -83,7 +83,7 @@ extension ClusterSettings {
     if let authority = try fields.nestedObject("CAConfig", goType: "CAConfig") {
       nodeCertExpiry = try authority.decodeDuration("NodeCertExpiry")
       forceRotate = try authority.decodeUInt("ForceRotate")
-      externalCAs = try ClusterSettings.normalizedExternalCAsJSON(of: authority)
+      externalCAs = try ClusterSpecPatch.normalizedExternalCAsJSON(of: authority)
       for external in try authority.nestedObjects("ExternalCAs", goType: "ExternalCA") {
         externalCACerts.append(try external.decodeString("CACert"))
       }

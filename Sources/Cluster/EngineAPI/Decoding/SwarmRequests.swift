@@ -18,7 +18,7 @@ public struct SwarmInitParameters: Sendable, Equatable {
   /// Whether to create a single-manager cluster from the existing state.
   public var forceNewCluster: Bool
   /// The settings to apply to the cluster's spec once it exists.
-  public var settings: ClusterSettings
+  public var settings: ClusterSpecPatch
   /// Whether autolock is enabled from the start, so that restarted managers need the unlock key.
   public var autoLockManagers: Bool
   /// The node's initial availability for tasks: active, pause or drain.
@@ -63,7 +63,7 @@ extension SwarmInitParameters {
     subnetSize = version < APIVersion("1.39") ? 0 : try fields.decodeUInt32("SubnetSize")
     dataPathPort = version < APIVersion("1.40") ? 0 : try fields.decodeUInt32("DataPathPort")
     // Type errors are reported before invalid values.
-    settings = try ClusterSettings(spec)
+    settings = try ClusterSpecPatch(spec)
     listenAddress = try SwarmParameterParser.normalizeListenAddress(listen)
     availability = try SwarmParameterParser.parseAvailability(word)
     if subnetSize == 0 { subnetSize = 24 }

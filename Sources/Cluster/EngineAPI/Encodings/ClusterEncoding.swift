@@ -16,7 +16,7 @@ extension JSONWriter {
 
   /// Writes the cluster fields that `docker info` also shows: all except the join tokens.
   mutating func writeClusterInfo(_ cluster: Cluster) {
-    writeIDAndMeta(cluster.id, cluster.meta)
+    writeIDVersionAndTimestamps(cluster.id, cluster.meta)
     object("Spec") { $0.writeClusterSpec(cluster.spec) }
     object("TLSInfo") { writer in
       writer.writeTLSInfo(NodeTLSInfo(root: cluster.rootCA.certificate, issuer: cluster.signingCA))

@@ -8,7 +8,7 @@ extension JSONWriter {
   /// Source: moby/moby `daemon/cluster/convert/volume.go` (`VolumeFromGRPC`), `api/types/volume/cluster_volume.go`.
   mutating func writeVolume(_ volume: ClusterVolume) {
     object("ClusterVolume") { writer in
-      writer.writeIDAndMeta(volume.id, volume.meta)
+      writer.writeIDVersionAndTimestamps(volume.id, volume.meta)
       writer.object("Spec") { $0.writeClusterVolumeSpec(volume.spec) }
     }
     field("CreatedAt") { $0.writeDate(volume.meta.createdAt, as: .quotedGo) }

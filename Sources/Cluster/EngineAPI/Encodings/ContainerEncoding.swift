@@ -58,7 +58,7 @@ struct ContainerResponseModel {
   /// A container's endpoint and its network. For a network that has not been resolved yet, only the name is known.
   struct NetworkEndpoint {
     let name: String
-    let record: NetworkRecord?
+    let record: EngineNetworkState?
     let endpoint: EngineEndpoint
     /// The network's ID; empty until the endpoint is first set up, unless the container belongs to a task.
     let networkID: String
@@ -77,7 +77,7 @@ struct ContainerResponseModel {
   }
 
   /// Returns the container's DNS names on a network; nil on the predefined networks.
-  func dnsNames(on networkEndpoint: NetworkEndpoint) -> [String]? {
+  func dnsNames(for networkEndpoint: NetworkEndpoint) -> [String]? {
     let endpoint = networkEndpoint.endpoint
     if networkEndpoint.record?.isPredefined ?? true || !endpoint.hasDNSNames { return nil }
     var names: [String] = []
@@ -205,7 +205,7 @@ extension JSONWriter {
     field("IPv6Gateway", hasGateway ? block6?.gateway.ipv6Text ?? "" : "")
     field("GlobalIPv6Address", endpoint.ipv6Address(on: record)?.ipv6Text ?? "")
     field("GlobalIPv6PrefixLen", block6?.subnet.length ?? 0)
-    writeFieldOrNull("DNSNames", strings: inList ? nil : view.dnsNames(on: networkEndpoint))
+    writeFieldOrNull("DNSNames", strings: inList ? nil : view.dnsNames(for: networkEndpoint))
   }
 
   /// Writes a string array field, or `null` if the array is nil or empty.

@@ -65,11 +65,11 @@ extension EventMessage {
       guard let node = (new ?? old)?.value else { return nil }
       let name = node.spec.annotations.name
       self.init("node", node.id, node.meta, name.isEmpty ? node.hostname : name, old == nil, new == nil, now)
-      if let old, new != nil { addChangeAttributes(from: old.value, to: node) }
+      if let old, new != nil { addAttributesForChangedFields(from: old.value, to: node) }
     case .service(let old, let new):
       guard let service = (new ?? old)?.value else { return nil }
       self.init("service", service.id, service.meta, service.name, old == nil, new == nil, now)
-      if let old, new != nil { addChangeAttributes(from: old.value, to: service) }
+      if let old, new != nil { addAttributesForChangedFields(from: old.value, to: service) }
     case .network(let old, let new):
       guard let network = (new ?? old)?.value else { return nil }
       self.init("network", network.id, network.meta, network.spec.annotations.name, old == nil, new == nil, now)
@@ -102,14 +102,14 @@ extension EventMessage {
       type: type, action: action, id: id.description, attributes: ["name": name], scope: "swarm", at: instant)
   }
 
-  private mutating func addChangeAttributes(from old: Node, to new: Node) {
+  private mutating func addAttributesForChangedFields(from old: Node, to new: Node) {
     addAttributesIfChanged(
       name: "availability", oldValue: old.spec.availability.apiName, newValue: new.spec.availability.apiName)
     addAttributesIfChanged(name: "role", oldValue: old.role.apiName, newValue: new.role.apiName)
     addAttributesIfChanged(name: "state", oldValue: old.status.state.apiName, newValue: new.status.state.apiName)
   }
 
-  private mutating func addChangeAttributes(from old: Service, to new: Service) {
+  private mutating func addAttributesForChangedFields(from old: Service, to new: Service) {
     let before = old.spec.value
     let after = new.spec.value
     if let was = before.task.container?.image, let now = after.task.container?.image {

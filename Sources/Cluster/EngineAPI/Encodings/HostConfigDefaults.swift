@@ -54,20 +54,20 @@ extension JSONWriter {
     writeUnlessEmpty("Sysctls", host.sysctls)
     field("Runtime", host.runtime.isEmpty ? "runc" : host.runtime)
     field("Isolation", host.isolation)
-    writeResources(host)
-    if let mounts = host.mounts, !mounts.isEmpty { writeObjectArray("Mounts", mounts) { $0.writeMountOption($1) } }
-    writeProtectedPaths(
+    writeResourceLimits(of: host)
+    if let mounts = host.mounts, !mounts.isEmpty { writeObjectArray("Mounts", mounts) { $0.writeRequestedMount($1) } }
+    writePathsUnlessPrivileged(
       "MaskedPaths", paths: host.displayOnly.maskedPaths ?? HostConfigDefaults.maskedPaths, hostConfig: host)
-    writeProtectedPaths(
+    writePathsUnlessPrivileged(
       "ReadonlyPaths", paths: host.displayOnly.readonlyPaths ?? HostConfigDefaults.readonlyPaths, hostConfig: host)
     if let usesInit = host.usesInit { field("Init", usesInit) }
   }
 
-  private mutating func writeProtectedPaths(_ key: StaticString, paths: [String], hostConfig host: HostConfig) {
+  private mutating func writePathsUnlessPrivileged(_ key: StaticString, paths: [String], hostConfig host: HostConfig) {
     if host.isPrivileged { writeNullField(key) } else { field(key, paths) }
   }
 
-  private mutating func writeResources(_ host: HostConfig) {
+  private mutating func writeResourceLimits(of host: HostConfig) {
     field("CpuShares", host.cpuShares)
     field("Memory", host.memory)
     field("NanoCpus", host.nanoCPUs)
@@ -140,7 +140,7 @@ extension JSONWriter {
   }
 
   /// Writes the extra options of a tmpfs mount.
-  mutating func writeTmpfsOptions(_ details: AdvancedMountOptions) {
+  mutating func writeTmpfsOptions(_ details: ExtraMountOptions) {
     if details.memoryOptions.isEmpty { return }
     field("Options") { writer in
       writer.array(details.memoryOptions) {
@@ -150,7 +150,7 @@ extension JSONWriter {
   }
 
   /// Writes a mount as the client requested it.
-  private mutating func writeMountOption(_ mount: EngineMount) {
+  private mutating func writeRequestedMount(_ mount: EngineMount) {
     field("Type", mount.kind.text)
     writeUnlessEmpty("Source", mount.source)
     writeUnlessEmpty("Target", mount.target)

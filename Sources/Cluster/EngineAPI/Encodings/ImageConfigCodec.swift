@@ -21,7 +21,7 @@ enum ImageConfigCodec {
     writer.object { writer in
       writer.field("architecture", "amd64")
       writer.writeUnlessEmpty("author", image.author)
-      writer.object("config") { $0.writeDocumentConfig(image.config) }
+      writer.object("config") { $0.writeImageConfigObject(image.config) }
       writer.field("created", image.created)
       writer.writeUnlessEmpty("docker_version", image.dockerVersion)
       writer.writeObjectArray("history", image.history) { writer, step in
@@ -48,7 +48,7 @@ enum ImageConfigCodec {
         }
       }
     }
-    return writer.content.rendered(with: .fixed)
+    return writer.content.bytesWithFormattedDates(using: .fixed)
   }
 }
 
@@ -66,7 +66,7 @@ extension Image {
 extension JSONWriter {
   /// Writes the `config` object of an image's config document. The object has the same fields as a container's config,
   /// although images use few of them.
-  fileprivate mutating func writeDocumentConfig(_ config: ImageConfig) {
+  fileprivate mutating func writeImageConfigObject(_ config: ImageConfig) {
     for key in ["Hostname", "Domainname"] as [StaticString] { field(key, "") }
     field("User", config.user)
     for key in ["AttachStdin", "AttachStdout", "AttachStderr"] as [StaticString] { field(key, false) }

@@ -20,8 +20,8 @@ struct ImageResponseModel {
   init(_ image: Image, _ engine: Engine) {
     self.image = image
     (tags, digests) = engine.tagsAndDigests(of: image.id)
-    containers = engine.containerCount(of: image.id)
-    taggedAt = engine.lastTagged(image.id)
+    containers = engine.containerCount(usingImage: image.id)
+    taggedAt = engine.lastTagTime(image.id)
   }
 
   private init(_ view: ImageResponseModel, tags: [String], digests: [String]) {
@@ -104,7 +104,7 @@ extension JSONWriter {
       writer.field("Config") { writer in
         writer.writeSortedObject { writer in
           writer.writeImageConfig(view)
-          if version < APIVersion("1.50") { writer.writeEmptyContainerOnlyFields() }
+          if version < APIVersion("1.50") { writer.writeUnusedContainerConfigFields() }
         }
       }
     }
@@ -124,7 +124,7 @@ extension JSONWriter {
     for key in ["Entrypoint", "OnBuild", "Labels"] as [StaticString] { writeNullField(key) }
   }
 
-  private mutating func writeEmptyContainerOnlyFields() {
+  private mutating func writeUnusedContainerConfigFields() {
     for key in ["AttachStderr", "AttachStdin", "AttachStdout", "OpenStdin", "StdinOnce", "Tty"] as [StaticString] {
       field(key, false)
     }
@@ -149,7 +149,7 @@ extension JSONWriter {
   }
 
   /// Writes the untagged names and deleted IDs that an image removal produced.
-  mutating func writeRemovals(_ removals: [Engine.ImageRemoval]) {
+  mutating func writeImageRemovals(_ removals: [Engine.ImageDeleteResponseItem]) {
     array(removals) { writer, removal in
       writer.object { writer in
         switch removal {

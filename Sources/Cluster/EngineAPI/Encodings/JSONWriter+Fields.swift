@@ -50,17 +50,17 @@ extension JSONWriter {
     if let whole = Int64(exactly: value) { field(key, whole) } else { field(key) { $0.writeRaw(value.description) } }
   }
   /// Writes a swarm object version as `{"Index": n}`, or `{}` for 0.
-  mutating func writeVersion(_ key: StaticString, _ index: UInt64) {
+  mutating func writeObjectVersion(_ key: StaticString, _ index: UInt64) {
     object(key) { $0.writeUnlessZero("Index", index) }
   }
   /// Writes the ID, version and timestamps that every swarm object begins with.
-  mutating func writeIDAndMeta<Tag>(_ id: ID<Tag>, _ meta: ObjectMeta) {
+  mutating func writeIDVersionAndTimestamps<Tag>(_ id: ID<Tag>, _ meta: ObjectMeta) {
     field("ID", id.description)
-    self.writeMeta(meta)
+    self.writeVersionAndTimestamps(meta)
   }
   /// Writes a swarm object's version and timestamps.
-  mutating func writeMeta(_ meta: ObjectMeta) {
-    writeVersion("Version", meta.version)
+  mutating func writeVersionAndTimestamps(_ meta: ObjectMeta) {
+    writeObjectVersion("Version", meta.version)
     field("CreatedAt", meta.createdAt)
     field("UpdatedAt", meta.updatedAt)
   }

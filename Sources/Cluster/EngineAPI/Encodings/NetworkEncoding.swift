@@ -155,11 +155,11 @@ extension JSONWriter {
         writer.field("Name", peer.name)
         writer.field("IP", peer.address)
       }
-      if !network.services.isEmpty { writer.object("Services") { $0.writeServices(network.services) } }
+      if !network.services.isEmpty { writer.object("Services") { $0.writeNetworkServices(network.services) } }
     }
   }
 
-  private mutating func writeServices(_ services: [NetworkServiceResponseModel]) {
+  private mutating func writeNetworkServices(_ services: [NetworkServiceResponseModel]) {
     for service in services {
       field(named: service.name) { writer in
         writer.object { writer in
@@ -212,7 +212,7 @@ extension JSONWriter {
 
   /// Writes the fields of a swarm network as it is embedded in tasks.
   mutating func writeSwarmNetwork(_ network: Network) {
-    writeIDAndMeta(network.id, network.meta)
+    writeIDVersionAndTimestamps(network.id, network.meta)
     object("Spec") { writer in
       writer.writeAnnotations(network.spec.annotations)
       // The control plane's own ingress network has a driver without a name.

@@ -5,10 +5,10 @@ import SwarmModel
 
 extension JSONWriter {
   /// Writes a node as `GET /nodes/{id}` returns it. Source: moby/moby `daemon/cluster/convert/node.go`.
-  mutating func writeNode(_ report: NodeReport) {
+  mutating func writeNode(_ report: NodeWithManagerStatus) {
     let node = report.node.value
     object { writer in
-      writer.writeIDAndMeta(node.id, node.meta)
+      writer.writeIDVersionAndTimestamps(node.id, node.meta)
       writer.object("Spec") { writer in
         writer.writeAnnotations(node.spec.annotations)
         writer.field("Role", node.spec.desiredRole.apiName)

@@ -5,13 +5,13 @@ import SwarmModel
 
 extension JSONWriter {
   /// Writes a service as `GET /services/{id}` returns it. Source: moby/moby `daemon/cluster/convert/service.go`.
-  mutating func writeService(_ report: ServiceReport) {
+  mutating func writeService(_ report: ServiceWithTaskCounts) {
     let service = report.service.value
     object { writer in
-      writer.writeIDAndMeta(service.id, service.meta)
+      writer.writeIDVersionAndTimestamps(service.id, service.meta)
       writer.object("Spec") { $0.writeServiceSpec(service.spec.value) }
       writer.writeIfPresent("PreviousSpec", service.previousSpec) { $0.writeServiceSpec($1.value) }
-      writer.object("Endpoint") { $0.writeEndpoint(service.endpoint) }
+      writer.object("Endpoint") { $0.writeServiceEndpoint(service.endpoint) }
       writer.writeIfPresent("UpdateStatus", service.updateStatus) { $0.writeUpdateStatus($1) }
       writer.writeIfPresent("ServiceStatus", report.status) { writer, status in
         writer.field("RunningTasks", status.running)
@@ -19,7 +19,7 @@ extension JSONWriter {
         writer.field("CompletedTasks", status.completed)
       }
       writer.writeIfPresent("JobStatus", service.jobStatus) { writer, status in
-        writer.writeVersion("JobIteration", status.iteration)
+        writer.writeObjectVersion("JobIteration", status.iteration)
         writer.field("LastExecution", status.lastExecution)
       }
     }
@@ -36,14 +36,14 @@ extension JSONWriter {
   mutating func writeServiceSpec(_ spec: ServiceSpec) {
     writeAnnotations(spec.annotations)
     object("TaskTemplate") { $0.writeTaskSpec(spec.task, withRuntime: true) }
-    object("Mode") { $0.writeMode(spec.mode) }
+    object("Mode") { $0.writeServiceMode(spec.mode) }
     writeIfPresent("UpdateConfig", spec.update) { $0.writeUpdateConfig($1) }
     writeIfPresent("RollbackConfig", spec.rollback) { $0.writeUpdateConfig($1) }
-    writeNetworks(spec.networks)
+    writeNetworkAttachmentConfigs(spec.networks)
     writeIfPresent("EndpointSpec", spec.endpoint) { $0.writeEndpointSpec($1) }
   }
 
-  private mutating func writeMode(_ mode: ServiceMode) {
+  private mutating func writeServiceMode(_ mode: ServiceMode) {
     switch mode {
     case .replicated(let replicas): object("Replicated") { $0.field("Replicas", replicas) }
     case .global: object("Global") { _ in }
@@ -72,7 +72,7 @@ extension JSONWriter {
 
   /// Writes a service's `Endpoint`. For a service that needs no addresses, the endpoint's spec is written as empty,
   /// regardless of the endpoint spec that the service was created with.
-  private mutating func writeEndpoint(_ endpoint: ServiceEndpoint?) {
+  private mutating func writeServiceEndpoint(_ endpoint: ServiceEndpoint?) {
     object("Spec") { writer in
       if let spec = endpoint?.spec { writer.writeEndpointSpec(spec) }
     }

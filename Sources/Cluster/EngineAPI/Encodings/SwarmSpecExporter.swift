@@ -11,7 +11,7 @@ package enum SwarmSpecExporter {
   ///
   /// Each has `kind`, `id`, `name` and `fields`. The data of a config or a secret is left out, and `digest` has its
   /// SHA-256.
-  package static func exportObjects(in store: Store) -> [JSON] {
+  package static func exportObjectSpecs(in store: Store) -> [JSON] {
     var objects: [JSON] = []
     func appendObject(
       kind: String, id: some CustomStringConvertible, name: String, fields: JSON, data: [UInt8]? = nil
@@ -25,20 +25,22 @@ package enum SwarmSpecExporter {
       let keys = ["Spec", "DefaultAddrPool", "SubnetSize", "DataPathPort"]
       appendObject(
         kind: "swarm", id: cluster.id, name: cluster.spec.annotations.name,
-        fields: selectFields(keys) { $0.writeSwarm(cluster) })
+        fields: selectJSONFields(keys) { $0.writeSwarm(cluster) })
     }
     for node in store.nodes.values {
       appendObject(
         kind: "node", id: node.value.id, name: node.value.description?.hostname ?? "",
-        fields: selectFields { $0.writeNode(NodeReport(node)) })
+        fields: selectJSONFields { $0.writeNode(NodeWithManagerStatus(node)) })
     }
     for service in store.services.values.map(\.value) {
       let spec = service.spec.value
-      let written = selectFields { writer in writer.object { $0.object("Spec") { $0.writeServiceSpec(spec) } } }
+      let written = selectJSONFields { writer in writer.object { $0.object("Spec") { $0.writeServiceSpec(spec) } } }
       appendObject(kind: "service", id: service.id, name: spec.annotations.name, fields: written)
     }
     for network in store.networks.values.map(\.value) {
-      let written = selectFields(["Spec", "IPAMOptions"]) { writer in writer.object { $0.writeSwarmNetwork(network) } }
+      let written = selectJSONFields(["Spec", "IPAMOptions"]) { writer in
+        writer.object { $0.writeSwarmNetwork(network) }
+      }
       appendObject(kind: "network", id: network.id, name: network.spec.annotations.name, fields: written)
     }
     for volume in store.volumes.values.map(\.value) {
@@ -54,18 +56,20 @@ package enum SwarmSpecExporter {
       withoutData.data = []
       appendObject(
         kind: "config", id: config.id, name: config.annotations.name,
-        fields: selectFields { $0.writeConfig(withoutData) }, data: config.data)
+        fields: selectJSONFields { $0.writeConfig(withoutData) }, data: config.data)
     }
     for secret in store.secrets.values.map(\.value) where !secret.isInternal {
       appendObject(
-        kind: "secret", id: secret.id, name: secret.annotations.name, fields: selectFields { $0.writeSecret(secret) },
+        kind: "secret", id: secret.id, name: secret.annotations.name,
+        fields: selectJSONFields { $0.writeSecret(secret) },
         data: secret.data)
     }
     return objects
   }
 
   /// Returns the selected top-level fields of the document that `write` produces.
-  private static func selectFields(_ keys: [String] = ["Spec"], writtenBy write: (inout JSONWriter) -> Void) -> JSON {
+  private static func selectJSONFields(_ keys: [String] = ["Spec"], writtenBy write: (inout JSONWriter) -> Void) -> JSON
+  {
     let whole = makeJSONDocument(write)
     return .object(keys.map { JSON.Field($0, whole[$0]) })
   }
@@ -73,6 +77,6 @@ package enum SwarmSpecExporter {
   private static func makeJSONDocument(_ write: (inout JSONWriter) -> Void) -> JSON {
     var writer = JSONWriter()
     write(&writer)
-    return (try? JSON.parse(writer.content.rendered(with: .fixed))) ?? .null
+    return (try? JSON.parse(writer.content.bytesWithFormattedDates(using: .fixed))) ?? .null
   }
 }

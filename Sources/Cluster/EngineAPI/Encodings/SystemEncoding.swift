@@ -40,7 +40,7 @@ public struct EngineInfo: Sendable, Equatable {
   public var volumeDrivers = ["local"]
   /// The daemon's command-line flags. `daemon.hosted` is set if it runs as a real process instead of inside a lab.
   public var daemon: DaemonFlags = DaemonFlags()
-  public var hosted: HostedDaemonSettings? { daemon.hosted }
+  public var hosted: DaemonProcessSettings? { daemon.hosted }
   /// The number of clients subscribed to events.
   public var eventListeners = 0
   /// The engine's clock.
@@ -101,7 +101,7 @@ public struct EngineSwarmInfo: Sendable, Equatable {
   /// The managers that the node knows.
   public var remoteManagers: [Peer] = []
   /// The cluster summary from the control API; nil on workers, and when there is no leader.
-  public var summary: SwarmSummary?
+  public var summary: SwarmInfoSummary?
 
   /// Creates the info of a node that is not in a swarm.
   public init() {}
@@ -145,16 +145,16 @@ extension SimulatedAPIResponse {
         writer.object("Platform") { $0.field("Name", "Docker Engine - Community") }
         writer.field("Components") { writer in
           writer.array { writer in
-            writer.writeComponent(name: "Engine", version: EngineBuildInfo.version) {
+            writer.writeVersionComponent(name: "Engine", version: EngineBuildInfo.version) {
               $0.writeEngineDetails(architecture: architecture)
             }
-            writer.writeComponent(name: "containerd", version: EngineBuildInfo.containerd.version) { writer in
+            writer.writeVersionComponent(name: "containerd", version: EngineBuildInfo.containerd.version) { writer in
               writer.field("GitCommit", EngineBuildInfo.containerd.commit)
             }
-            writer.writeComponent(name: "runc", version: EngineBuildInfo.runc.version) {
+            writer.writeVersionComponent(name: "runc", version: EngineBuildInfo.runc.version) {
               $0.field("GitCommit", EngineBuildInfo.runc.commit)
             }
-            writer.writeComponent(name: "docker-init", version: EngineBuildInfo.dockerInit.version) { writer in
+            writer.writeVersionComponent(name: "docker-init", version: EngineBuildInfo.dockerInit.version) { writer in
               writer.field("GitCommit", EngineBuildInfo.dockerInit.commit)
             }
           }
@@ -180,7 +180,7 @@ extension SimulatedAPIResponse {
 }
 
 extension JSONWriter {
-  fileprivate mutating func writeComponent(
+  fileprivate mutating func writeVersionComponent(
     name: String, version: String, details: (inout JSONWriter) -> Void
   ) {
     object { writer in
@@ -210,14 +210,14 @@ extension JSONWriter {
       writer.field("ContainersPaused", info.containersPaused)
       writer.field("ContainersStopped", info.containersStopped)
       writer.field("Images", info.images)
-      writer.writeStorageDriver()
+      writer.writeStorageDriverInfo()
       writer.object("Plugins") { writer in
         writer.field("Volume", info.volumeDrivers)
         writer.field("Network", EngineVersion.networkDrivers)
         writer.writeNullField("Authorization")
         writer.field("Log", Engine.logDrivers)
       }
-      writer.writeKernelFeatures(version, isDebugging: info.daemon.settings.isEnabled("debug"))
+      writer.writeKernelFeatures(for: version, isDebugging: info.daemon.settings.isEnabled("debug"))
       writer.field("SystemTime", info.now)
       writer.field("LoggingDriver", info.daemon.logDriver)
       writer.field("CgroupDriver", "cgroupfs")
@@ -242,10 +242,10 @@ extension JSONWriter {
       writer.field("Labels", info.labels)
       writer.field("ExperimentalBuild", info.daemon.settings.isEnabled("experimental"))
       writer.field("ServerVersion", EngineBuildInfo.version)
-      writer.writeRuntimes(version)
+      writer.writeContainerRuntimes(for: version)
       writer.object("Swarm") { $0.writeSwarmInfo(info.swarm) }
       writer.field("LiveRestoreEnabled", info.daemon.restoresLive)
-      writer.writeComponents(version)
+      writer.writeRuntimeAndSecurityInfo(for: version)
       if info.swarm.warnings.isEmpty {
         writer.writeNullField("Warnings")
       } else {
@@ -254,7 +254,7 @@ extension JSONWriter {
     }
   }
 
-  private mutating func writeStorageDriver() {
+  private mutating func writeStorageDriverInfo() {
     field("Driver", "overlay2")
     field("DriverStatus") { writer in
       let rows = [
@@ -265,7 +265,7 @@ extension JSONWriter {
     }
   }
 
-  private mutating func writeKernelFeatures(_ version: APIVersion, isDebugging: Bool) {
+  private mutating func writeKernelFeatures(for version: APIVersion, isDebugging: Bool) {
     let abilities: [StaticString] = [
       "MemoryLimit", "SwapLimit", "KernelMemoryTCP", "CpuCfsPeriod", "CpuCfsQuota", "CPUShares", "CPUSet", "PidsLimit",
       "IPv4Forwarding",
@@ -310,7 +310,7 @@ extension JSONWriter {
     }
   }
 
-  private mutating func writeRuntimes(_ version: APIVersion) {
+  private mutating func writeContainerRuntimes(for version: APIVersion) {
     object("Runtimes") { writer in
       for key in ["io.containerd.runc.v2", "runc"] as [StaticString] {
         writer.object(key) { writer in
@@ -324,19 +324,19 @@ extension JSONWriter {
     field("DefaultRuntime", "runc")
   }
 
-  private mutating func writeComponentCommit(_ key: StaticString, commitID id: String, for version: APIVersion) {
+  private mutating func writeComponentGitCommit(_ key: StaticString, commitID id: String, for version: APIVersion) {
     object(key) { writer in
       writer.field("ID", id)
       if version < APIVersion("1.49") { writer.writeUnlessEmpty("Expected", id) }
     }
   }
 
-  private mutating func writeComponents(_ version: APIVersion) {
+  private mutating func writeRuntimeAndSecurityInfo(for version: APIVersion) {
     field("Isolation", "")
     field("InitBinary", "docker-init")
-    writeComponentCommit("ContainerdCommit", commitID: EngineBuildInfo.containerd.commit, for: version)
-    writeComponentCommit("RuncCommit", commitID: EngineBuildInfo.runc.commit, for: version)
-    writeComponentCommit("InitCommit", commitID: EngineBuildInfo.dockerInit.commit, for: version)
+    writeComponentGitCommit("ContainerdCommit", commitID: EngineBuildInfo.containerd.commit, for: version)
+    writeComponentGitCommit("RuncCommit", commitID: EngineBuildInfo.runc.commit, for: version)
+    writeComponentGitCommit("InitCommit", commitID: EngineBuildInfo.dockerInit.commit, for: version)
     field("SecurityOptions", [version < APIVersion("1.25") ? "seccomp" : "name=seccomp,profile=builtin"])
     if version >= APIVersion("1.49") { object("FirewallBackend") { $0.field("Driver", "iptables") } }
     field("CDISpecDirs", ["/etc/cdi", "/var/run/cdi"])

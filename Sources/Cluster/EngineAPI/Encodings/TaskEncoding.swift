@@ -6,7 +6,7 @@ extension JSONWriter {
   /// Writes a task as `GET /tasks/{id}` returns it. Source: moby/moby `daemon/cluster/convert/task.go`.
   mutating func writeTask(_ task: SwarmTask) {
     object { writer in
-      writer.writeIDAndMeta(task.id, task.meta)
+      writer.writeIDVersionAndTimestamps(task.id, task.meta)
       writer.field("Labels", Labels())
       writer.object("Spec") { $0.writeTaskSpec(task.spec, withRuntime: false) }
       if let service = task.serviceID { writer.field("ServiceID", service.description) }
@@ -19,7 +19,7 @@ extension JSONWriter {
         writer.writeUnlessEmpty("Addresses", attachment.addresses)
       }
       writer.writeGenericResources(task.assignedGenericResources)
-      if let iteration = task.jobIteration { writer.writeVersion("JobIteration", iteration) }
+      if let iteration = task.jobIteration { writer.writeObjectVersion("JobIteration", iteration) }
       writer.writeNullField("Volumes")
     }
   }
@@ -54,7 +54,7 @@ extension JSONWriter {
       writer.writeIfPresent("Window", policy.window)
     }
     writeIfPresent("Placement", spec.placement) { $0.writePlacement($1) }
-    writeNetworks(spec.networks)
+    writeNetworkAttachmentConfigs(spec.networks)
     writeIfPresent("LogDriver", spec.logDriver) { $0.writeDriver($1) }
     field("ForceUpdate", spec.forceUpdate)
     switch spec.runtime {
@@ -64,7 +64,7 @@ extension JSONWriter {
   }
 
   /// Writes the requested network attachments.
-  mutating func writeNetworks(_ networks: [NetworkAttachmentConfig]) {
+  mutating func writeNetworkAttachmentConfigs(_ networks: [NetworkAttachmentConfig]) {
     writeUnlessEmpty("Networks", networks) { writer, network in
       writer.writeUnlessEmpty("Target", network.target)
       writer.writeUnlessEmpty("Aliases", network.aliases)

@@ -17,11 +17,11 @@ public enum EngineCall: Sendable {
   /// A `GET /info` request.
   case info
   /// A control API request, and how to encode its reply. Only an active manager accepts it.
-  case control(ControlRequest, ReplyEncoding)
+  case control(ControlAPIRequest, ControlReplyHTTPEncoding)
   /// An error that only an active manager returns; other nodes respond that they are not managers.
   case managerRefusal(APIError)
   /// A change to the node's own swarm membership: init, join, leave or unlock.
-  case swarm(SwarmCall)
+  case swarm(SwarmMembershipCall)
   /// An operation on local or swarm networks.
   case network(NetworkCall)
   /// A request for a service's or task's logs.
@@ -39,7 +39,7 @@ public enum EngineCall: Sendable {
 }
 
 /// How a control API reply is encoded as an HTTP response.
-public enum ReplyEncoding: Sendable, Equatable {
+public enum ControlReplyHTTPEncoding: Sendable, Equatable {
   /// Status 200 without a body.
   case empty
   /// Status 204 without a body.
@@ -57,7 +57,7 @@ public enum ReplyEncoding: Sendable, Equatable {
 }
 
 /// An Engine API call that changes the node's own swarm membership.
-public enum SwarmCall: Sendable {
+public enum SwarmMembershipCall: Sendable {
   /// Initialises a swarm. If the body was invalid, the result holds the error, which is returned only if the node is
   /// not already in a swarm.
   case initialize(Result<SwarmInitParameters, APIError>)

@@ -17,23 +17,25 @@ public struct RoutedRequest: Sendable {
 /// Source: moby/moby `daemon/server/server.go`, `daemon/server/router`.
 public enum EngineRouter {
   /// The routes, grouped by first path segment. Within a group, the first match wins.
-  private static let table: [String: [Route]] = {
-    var table: [String: [Route]] = [:]
+  private static let table: [String: [EngineAPIRoute]] = {
+    var table: [String: [EngineAPIRoute]] = [:]
     for route in routes { table[route.firstSegment, default: []].append(route) }
     return table
   }()
 
   /// Every route in the order in which they are tried.
-  static let routes: [Route] = systemRoutes + pluginRoutes + swarmRoutes + networkRoutes + containerRoutes + imageRoutes
+  static let routes: [EngineAPIRoute] =
+    systemRoutes + pluginRoutes + swarmRoutes + networkRoutes + containerRoutes + imageRoutes
 
   /// Finds the route for a request and decodes its parameters.
   public static func route(_ request: EngineRequest) -> RoutedRequest {
-    let target = RequestTarget(request.target)
+    let target = HTTPRequestTarget(request.target)
     let version = target.version ?? .newest
     return RoutedRequest(version: version, call: decodeCall(request, target: target, version: version))
   }
 
-  private static func decodeCall(_ request: EngineRequest, target: RequestTarget, version: APIVersion) -> EngineCall {
+  private static func decodeCall(_ request: EngineRequest, target: HTTPRequestTarget, version: APIVersion) -> EngineCall
+  {
     if request.method == "OPTIONS" { return .answered(.emptyResponse()) }
     if let clean = target.cleanTarget {
       var answer = SimulatedAPIResponse.pageNotFound
@@ -50,7 +52,7 @@ public enum EngineRouter {
       }
       do throws(RouteError) {
         return try route.makeCall(
-          MatchedRequest(names: names, query: target.query, request: request, version: version))
+          RouteMatchedRequest(names: names, query: target.query, request: request, version: version))
       } catch {
         switch error {
         case .refused(let error): return .answered(.errorResponse(error))

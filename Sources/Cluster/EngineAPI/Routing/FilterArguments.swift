@@ -42,7 +42,7 @@ public struct FilterArguments: Sendable, Equatable {
   /// The values of a filter, sorted; empty if the filter is not used.
   public subscript(name: String) -> [String] { fields[name]?.keys ?? [] }
   /// Returns whether a filter with this name is used.
-  public func contains(_ name: String) -> Bool { fields.contains(name) }
+  public func hasFilter(named name: String) -> Bool { fields.contains(name) }
 
   /// Throws if any filter name is not in `accepted`.
   func validateNames(_ accepted: String...) throws(APIError) {
@@ -60,7 +60,7 @@ public struct FilterArguments: Sendable, Equatable {
 
   /// Parses a Boolean filter such as `dangling=true`; nil if the filter is not used.
   func parseBool(ofFilter name: String) throws(APIError) -> Bool? {
-    guard contains(name) else { return nil }
+    guard hasFilter(named: name) else { return nil }
     let values = self[name]
     if values.count == 1 {
       if ["1", "true"].contains(values[0]) { return true }

@@ -30,7 +30,7 @@ public struct NetworkListFilter: Sendable, Equatable {
   }
 
   /// The control API request that lists swarm networks. Its name filter matches whole names only.
-  public var control: ControlRequest {
+  public var control: ControlAPIRequest {
     var filter = NetworkFilter()
     filter.names = filters["name"]
     if filter.names.isEmpty { filter.idPrefixes = filters["id"] }

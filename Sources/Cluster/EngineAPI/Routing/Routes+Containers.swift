@@ -5,47 +5,53 @@ import SimBase
 
 extension EngineRouter {
   /// The Engine API routes for containers and exec processes.
-  static let containerRoutes: [Route] = containerReads + containerLifecycle + containerFiles + execRoutes
+  static let containerRoutes: [EngineAPIRoute] = containerReads + containerLifecycle + containerFiles + execRoutes
 
   private static let containerReads = [
-    Route("GET", "/containers/json") { input throws(RouteError) in
-      .container(.list(try input.withRouteError { () throws(APIError) in try ContainerListOptions(input.query) }))
+    EngineAPIRoute("GET", "/containers/json") { input throws(RouteError) in
+      .container(
+        .list(try input.rethrowingAsRouteError { () throws(APIError) in try ContainerListOptions(input.query) }))
     },
-    Route("GET", "/containers/{*}/json") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/containers/{*}/json") { input throws(RouteError) in
       .container(.inspect(input.name, withSize: input.query.boolValue("size")))
     },
-    Route("GET", "/containers/{*}/logs") { input throws(RouteError) in
-      let options = try input.withRouteError { () throws(APIError) in try LogOptions(input.query) }
+    EngineAPIRoute("GET", "/containers/{*}/logs") { input throws(RouteError) in
+      let options = try input.rethrowingAsRouteError { () throws(APIError) in try LogOptions(input.query) }
       if !options.stdout && !options.stderr {
         throw .refused(APIError(.invalidParameter, "Bad parameters: you must choose at least one stream"))
       }
       return .container(.logs(input.name, options))
     },
-    Route("GET", "/containers/{*}/top") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/containers/{*}/top") { input throws(RouteError) in
       .container(.top(input.name, arguments: input.query["ps_args"]))
     },
-    Route("GET", "/containers/{*}/changes") { input throws(RouteError) in .container(.changes(input.name)) },
-    Route("GET", "/containers/{*}/stats") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/containers/{*}/changes") { input throws(RouteError) in .container(.changes(input.name)) },
+    EngineAPIRoute("GET", "/containers/{*}/stats") { input throws(RouteError) in
       .container(
         .stats(
           input.name, isStream: input.query.boolValue("stream", default: true),
           isOneShot: input.query.boolValue("one-shot")))
     },
-    Route("GET", "/containers/{*}/export") { input throws(RouteError) in .container(.export(input.name)) },
-    Route("GET", "/containers/{*}/attach/ws") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/containers/{*}/export") { input throws(RouteError) in .container(.export(input.name)) },
+    EngineAPIRoute("GET", "/containers/{*}/attach/ws") { input throws(RouteError) in
       let options = AttachOptions(input.query, input.request)
       return .container(
         .attachWebSocket(input.name, options, handshake: WebSocket.handshakeHeaders(for: input.request)))
     },
-    Route("GET", "/containers/{*}/checkpoints") { input throws(RouteError) in throw .refused(.onlyExperimental) },
-    Route("POST", "/containers/{*}/checkpoints") { input throws(RouteError) in throw .refused(.onlyExperimental) },
-    Route("DELETE", "/containers/{*}/checkpoints/{}") { input throws(RouteError) in throw .refused(.onlyExperimental) },
+    EngineAPIRoute("GET", "/containers/{*}/checkpoints") { input throws(RouteError) in throw .refused(.onlyExperimental)
+    },
+    EngineAPIRoute("POST", "/containers/{*}/checkpoints") { input throws(RouteError) in
+      throw .refused(.onlyExperimental)
+    },
+    EngineAPIRoute("DELETE", "/containers/{*}/checkpoints/{}") { input throws(RouteError) in
+      throw .refused(.onlyExperimental)
+    },
   ]
 
   private static let containerLifecycle = [
-    Route("POST", "/containers/create") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/containers/create") { input throws(RouteError) in
       let config = try input.parseJSONBody(isRequired: true)
-      try input.withRouteError { () throws(APIError) in
+      try input.rethrowingAsRouteError { () throws(APIError) in
         do throws(JSONDecodingError) { try ContainerCreateRequest.checkHasConfig(config) } catch {
           throw APIError(error)
         }
@@ -53,38 +59,40 @@ extension EngineRouter {
       return .container(
         .create(name: input.query["name"], platform: input.query["platform"], config: config))
     },
-    Route("POST", "/containers/prune") { input throws(RouteError) in .container(.prune(try input.parseFilters())) },
-    Route("POST", "/containers/{*}/start") { input throws(RouteError) in .container(.start(input.name)) },
-    Route("POST", "/containers/{*}/stop") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/containers/prune") { input throws(RouteError) in
+      .container(.prune(try input.parseFilters()))
+    },
+    EngineAPIRoute("POST", "/containers/{*}/start") { input throws(RouteError) in .container(.start(input.name)) },
+    EngineAPIRoute("POST", "/containers/{*}/stop") { input throws(RouteError) in
       .container(.stop(input.name, signal: input.signal, seconds: try input.parseStopTimeoutSeconds()))
     },
-    Route("POST", "/containers/{*}/restart") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/containers/{*}/restart") { input throws(RouteError) in
       .container(.restart(input.name, signal: input.signal, seconds: try input.parseStopTimeoutSeconds()))
     },
-    Route("POST", "/containers/{*}/kill") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/containers/{*}/kill") { input throws(RouteError) in
       .container(.kill(input.name, signal: input.query["signal"]))
     },
-    Route("POST", "/containers/{*}/pause") { input throws(RouteError) in .container(.pause(input.name)) },
-    Route("POST", "/containers/{*}/unpause") { input throws(RouteError) in .container(.unpause(input.name)) },
-    Route("POST", "/containers/{*}/rename") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/containers/{*}/pause") { input throws(RouteError) in .container(.pause(input.name)) },
+    EngineAPIRoute("POST", "/containers/{*}/unpause") { input throws(RouteError) in .container(.unpause(input.name)) },
+    EngineAPIRoute("POST", "/containers/{*}/rename") { input throws(RouteError) in
       .container(.rename(input.name, to: input.query["name"]))
     },
-    Route("POST", "/containers/{*}/wait") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/containers/{*}/wait") { input throws(RouteError) in
       .container(
-        .wait(input.name, try input.withRouteError { () throws(APIError) in try WaitCondition(input.query) }))
+        .wait(input.name, try input.rethrowingAsRouteError { () throws(APIError) in try WaitCondition(input.query) }))
     },
-    Route("POST", "/containers/{*}/attach") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/containers/{*}/attach") { input throws(RouteError) in
       .container(.attach(input.name, AttachOptions(input.query, input.request)))
     },
-    Route("POST", "/containers/{*}/resize") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/containers/{*}/resize") { input throws(RouteError) in
       .container(
         .resize(input.name, height: try input.parseTerminalDimension("h"), width: try input.parseTerminalDimension("w"))
       )
     },
-    Route("POST", "/containers/{*}/update") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/containers/{*}/update") { input throws(RouteError) in
       .container(.update(input.name, config: try input.parseJSONBody()))
     },
-    Route("DELETE", "/containers/{*}") { input throws(RouteError) in
+    EngineAPIRoute("DELETE", "/containers/{*}") { input throws(RouteError) in
       let query = input.query
       return .container(
         .remove(
@@ -93,22 +101,22 @@ extension EngineRouter {
   ]
 
   private static let containerFiles = [
-    Route("HEAD", "/containers/{*}/archive") { input throws(RouteError) in
+    EngineAPIRoute("HEAD", "/containers/{*}/archive") { input throws(RouteError) in
       .container(.statPath(input.name, path: try input.requiredPathParameter()))
     },
-    Route("GET", "/containers/{*}/archive") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/containers/{*}/archive") { input throws(RouteError) in
       .container(.getArchive(input.name, path: try input.requiredPathParameter()))
     },
-    Route("PUT", "/containers/{*}/archive") { input throws(RouteError) in
+    EngineAPIRoute("PUT", "/containers/{*}/archive") { input throws(RouteError) in
       .container(.putArchive(input.name, path: try input.requiredPathParameter(), archive: input.request.body))
     },
   ]
 
   private static let execRoutes = [
-    Route("POST", "/containers/{*}/exec") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/containers/{*}/exec") { input throws(RouteError) in
       .container(.exec(input.name, try input.decodeBody { json throws(JSONDecodingError) in try ExecConfig(json) }))
     },
-    Route("POST", "/exec/{*}/start") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/exec/{*}/start") { input throws(RouteError) in
       let (detach, tty) = try input.decodeBody { json throws(JSONDecodingError) in
         let fields = try JSONObjectDecoder(json, goType: "container.ExecStartOptions")
         return (try fields.decodeBool("Detach"), try fields.decodeBool("Tty"))
@@ -116,16 +124,16 @@ extension EngineRouter {
       let upgrades = input.request.header("Upgrade") != nil
       return .exec(.start(input.name, detach: detach, tty: tty, upgrades: upgrades))
     },
-    Route("POST", "/exec/{*}/resize") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/exec/{*}/resize") { input throws(RouteError) in
       .exec(
         .resize(input.name, height: try input.parseTerminalDimension("h"), width: try input.parseTerminalDimension("w"))
       )
     },
-    Route("GET", "/exec/{*}/json") { input throws(RouteError) in .exec(.inspect(input.name)) },
+    EngineAPIRoute("GET", "/exec/{*}/json") { input throws(RouteError) in .exec(.inspect(input.name)) },
   ]
 }
 
-extension MatchedRequest {
+extension RouteMatchedRequest {
   /// The requested stop signal; nil for the container's own.
   fileprivate var signal: String? { query["signal"].isEmpty ? nil : query["signal"] }
 

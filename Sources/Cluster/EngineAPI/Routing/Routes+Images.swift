@@ -7,97 +7,103 @@ import SwarmModel
 
 extension EngineRouter {
   /// The Engine API routes for images, builds, registries and volumes.
-  static let imageRoutes: [Route] = imageReads + imageChanges + volumeRoutes
+  static let imageRoutes: [EngineAPIRoute] = imageReads + imageChanges + volumeRoutes
 
   private static let imageReads = [
-    Route("GET", "/images/json") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/images/json") { input throws(RouteError) in
       let filters = try input.parseFilters()
-      try input.withRouteError { () throws(APIError) in
+      try input.rethrowingAsRouteError { () throws(APIError) in
         try filters.validateNames("dangling", "label", "before", "since", "reference", "until")
         _ = try filters.parseBool(ofFilter: "dangling")
       }
       let query = input.query
       return .image(.list(all: query.boolValue("all"), sharedSize: query.boolValue("shared-size"), filters))
     },
-    Route("GET", "/images/search") { input throws(RouteError) in
-      .image(.search(try input.withRouteError { () throws(APIError) in try ImageSearchRequest(input.query) }))
+    EngineAPIRoute("GET", "/images/search") { input throws(RouteError) in
+      .image(.search(try input.rethrowingAsRouteError { () throws(APIError) in try ImageSearchRequest(input.query) }))
     },
-    Route("GET", "/images/get") { input throws(RouteError) in .image(.save(input.query.allValues("names"))) },
-    Route("GET", "/images/{*}/get") { input throws(RouteError) in .image(.save([input.name])) },
-    Route("GET", "/images/{*}/json") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/images/get") { input throws(RouteError) in
+      .image(.save(input.query.allValues(ofParameter: "names")))
+    },
+    EngineAPIRoute("GET", "/images/{*}/get") { input throws(RouteError) in .image(.save([input.name])) },
+    EngineAPIRoute("GET", "/images/{*}/json") { input throws(RouteError) in
       .image(.inspect(input.name, platform: input.version < APIVersion("1.49") ? "" : input.query["platform"]))
     },
-    Route("GET", "/images/{*}/history") { input throws(RouteError) in .image(.history(input.name)) },
-    Route("GET", "/distribution/{*}/json") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/images/{*}/history") { input throws(RouteError) in .image(.history(input.name)) },
+    EngineAPIRoute("GET", "/distribution/{*}/json") { input throws(RouteError) in
       .image(.distribution(input.name, registryAuth: input.registryAuth))
     },
   ]
 
   private static let imageChanges = [
-    Route("POST", "/images/create") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/images/create") { input throws(RouteError) in
       let query = input.query
       if !query["fromImage"].isEmpty { return .image(.pull(ImagePullRequest(query, input.request))) }
       return .image(
         .importArchive(ImageImportRequest(query, changes: input.changes, archive: input.request.body)))
     },
-    Route("POST", "/images/prune") { input throws(RouteError) in .image(.prune(try input.parseFilters())) },
-    Route("POST", "/images/{*}/push") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/images/prune") { input throws(RouteError) in .image(.prune(try input.parseFilters())) },
+    EngineAPIRoute("POST", "/images/{*}/push") { input throws(RouteError) in
       .image(.push(input.name, tag: input.query["tag"], registryAuth: input.registryAuth))
     },
-    Route("POST", "/images/{*}/tag") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/images/{*}/tag") { input throws(RouteError) in
       .image(.tag(input.name, repository: input.query["repo"], tag: input.query["tag"]))
     },
-    Route("DELETE", "/images/{*}") { input throws(RouteError) in
+    EngineAPIRoute("DELETE", "/images/{*}") { input throws(RouteError) in
       .image(.remove(input.name, force: input.query.boolValue("force"), keepsParents: input.query.boolValue("noprune")))
     },
-    Route("POST", "/build") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/build") { input throws(RouteError) in
       .image(
-        .build(try input.withRouteError { () throws(APIError) in try ImageBuildRequest(input.query, input.request) }))
+        .build(
+          try input.rethrowingAsRouteError { () throws(APIError) in try ImageBuildRequest(input.query, input.request) })
+      )
     },
-    Route("POST", BuildKitRequest.route) { input throws(RouteError) in .image(.solve(input.request.body)) },
-    Route("POST", "/commit") { input throws(RouteError) in
+    EngineAPIRoute("POST", BuildKitRequest.route) { input throws(RouteError) in .image(.solve(input.request.body)) },
+    EngineAPIRoute("POST", "/commit") { input throws(RouteError) in
       .image(.commit(ImageCommitRequest(input.query, changes: input.changes, config: try input.parseJSONBody())))
     },
-    Route("POST", "/images/load") { input throws(RouteError) in .image(.load(input.request.body)) },
-    Route("POST", "/build/cancel") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/images/load") { input throws(RouteError) in .image(.load(input.request.body)) },
+    EngineAPIRoute("POST", "/build/cancel") { input throws(RouteError) in
       if input.query["id"].isEmpty { throw .refused(APIError(.invalidParameter, "build ID not provided")) }
       return .answered(.emptyResponse())
     },
-    Route("POST", "/session") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/session") { input throws(RouteError) in
       throw .refused(
         input.buildKitUnsupportedError(fallback: APIError(.invalidParameter, "no upgrade proto in request")))
     },
-    Route("POST", "/grpc") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/grpc") { input throws(RouteError) in
       throw .refused(input.buildKitUnsupportedError(fallback: APIError(.system, "no upgrade proto in request")))
     },
   ]
 
   private static let volumeRoutes = [
-    Route("GET", "/volumes") { input throws(RouteError) in
-      let filters = try input.withRouteError { () throws(APIError) in
+    EngineAPIRoute("GET", "/volumes") { input throws(RouteError) in
+      let filters = try input.rethrowingAsRouteError { () throws(APIError) in
         do throws(APIError) { return try FilterArguments(input.query["filters"]) } catch {
           throw APIError(error.cause, "error reading volume filters: \(error.message)")
         }
       }
-      try input.withRouteError { () throws(APIError) in
+      try input.rethrowingAsRouteError { () throws(APIError) in
         try filters.validateNames("dangling", "name", "driver", "label")
         _ = try filters.parseBool(ofFilter: "dangling")
       }
       return .volume(.list(filters, knowsSwarm: input.supportsClusterVolumes))
     },
-    Route("POST", "/volumes/create") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/volumes/create") { input throws(RouteError) in
       .volume(
         .create(
           try input.decodeBody { json throws(JSONDecodingError) in
             try VolumeCreateRequest(json, version: input.version)
           }))
     },
-    Route("POST", "/volumes/prune") { input throws(RouteError) in .volume(.prune(try input.parseFilters())) },
-    Route("GET", "/volumes/") { _ throws(RouteError) in throw .refused(APIError(.notFound, "volume  not found")) },
-    Route("GET", "/volumes/{*}") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/volumes/prune") { input throws(RouteError) in .volume(.prune(try input.parseFilters())) },
+    EngineAPIRoute("GET", "/volumes/") { _ throws(RouteError) in
+      throw .refused(APIError(.notFound, "volume  not found"))
+    },
+    EngineAPIRoute("GET", "/volumes/{*}") { input throws(RouteError) in
       .volume(.inspect(input.name, knowsSwarm: input.supportsClusterVolumes))
     },
-    Route("PUT", "/volumes/{*}") { input throws(RouteError) in
+    EngineAPIRoute("PUT", "/volumes/{*}") { input throws(RouteError) in
       let request = try input.decodeBody { json throws(JSONDecodingError) in
         try JSONObjectDecoder(json, goType: "volume.UpdateOptions").nestedObject("Spec", goType: "ClusterVolumeSpec")?
           .decodeString(
@@ -105,17 +111,17 @@ extension EngineRouter {
       }
       return .volume(.update(input.name, version: input.query["version"], request.flatMap(Availability.init(name:))))
     },
-    Route("DELETE", "/volumes/{*}") { input throws(RouteError) in
+    EngineAPIRoute("DELETE", "/volumes/{*}") { input throws(RouteError) in
       .volume(
         .remove(input.name, force: input.query.boolValue("force"), knowsSwarm: input.supportsClusterVolumes))
     },
   ]
 }
 
-extension MatchedRequest {
+extension RouteMatchedRequest {
   /// The Dockerfile instructions in the `changes` parameters, one per line.
   fileprivate var changes: [String] {
-    query.allValues("changes").flatMap { $0.split(separator: "\n").map(String.init) }
+    query.allValues(ofParameter: "changes").flatMap { $0.split(separator: "\n").map(String.init) }
   }
 
   /// Returns the error for a BuildKit route called from inside a lab, where BuildKit's protocol is not supported.

@@ -7,11 +7,11 @@ import SwarmModel
 
 extension EngineRouter {
   /// The Engine API routes for the swarm, nodes, services, tasks, secrets and configs.
-  static let swarmRoutes: [Route] =
+  static let swarmRoutes: [EngineAPIRoute] =
     membershipRoutes + nodeRoutes + serviceRoutes + taskRoutes + secretRoutes + configRoutes
 
   private static let membershipRoutes = [
-    Route("POST", "/swarm/init") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/swarm/init") { input throws(RouteError) in
       let version = input.version
       return .swarm(
         .initialize(
@@ -19,21 +19,23 @@ extension EngineRouter {
             try SwarmInitParameters(json, version: version)
           }))
     },
-    Route("POST", "/swarm/join") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/swarm/join") { input throws(RouteError) in
       .swarm(
         .join(try input.decodeBodyDeferringErrors { json throws(JSONDecodingError) in try SwarmJoinParameters(json) }))
     },
-    Route("POST", "/swarm/leave") { input throws(RouteError) in .swarm(.leave(force: input.query.boolValue("force"))) },
-    Route("POST", "/swarm/unlock") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/swarm/leave") { input throws(RouteError) in
+      .swarm(.leave(force: input.query.boolValue("force")))
+    },
+    EngineAPIRoute("POST", "/swarm/unlock") { input throws(RouteError) in
       let key = try input.decodeBody { json throws(JSONDecodingError) in
         try JSONObjectDecoder(json, goType: "swarm.UnlockRequest").decodeString("UnlockKey")
       }
       return .swarm(.unlock(key: key))
     },
-    Route("GET", "/swarm") { input throws(RouteError) in .control(.getCluster, .object) },
-    Route("GET", "/swarm/unlockkey") { input throws(RouteError) in .control(.getUnlockKey, .object) },
-    Route("POST", "/swarm/update") { input throws(RouteError) in
-      let later = try input.decodeBodyDeferringErrors { json throws(JSONDecodingError) in try ClusterSettings(json) }
+    EngineAPIRoute("GET", "/swarm") { input throws(RouteError) in .control(.getCluster, .object) },
+    EngineAPIRoute("GET", "/swarm/unlockkey") { input throws(RouteError) in .control(.getUnlockKey, .object) },
+    EngineAPIRoute("POST", "/swarm/update") { input throws(RouteError) in
+      let later = try input.decodeBodyDeferringErrors { json throws(JSONDecodingError) in try ClusterSpecPatch(json) }
       let version = try input.parseObjectVersion(objectType: "swarm")
       var rotation = KeyRotationOptions()
       rotation.workerToken = try input.parseRotationFlag("rotateWorkerToken")
@@ -47,13 +49,13 @@ extension EngineRouter {
   ]
 
   private static let nodeRoutes = [
-    Route("GET", "/nodes") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/nodes") { input throws(RouteError) in
       let filters = try input.parseFilters()
       return .control(
-        .listNodes(try input.withManagerOnlyError { () throws(APIError) in try NodeFilter(filters) }), .object)
+        .listNodes(try input.rethrowingAsManagerOnlyError { () throws(APIError) in try NodeFilter(filters) }), .object)
     },
-    Route("GET", "/nodes/{}") { input throws(RouteError) in .control(.getNode(input.name), .object) },
-    Route("POST", "/nodes/{}/update") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/nodes/{}") { input throws(RouteError) in .control(.getNode(input.name), .object) },
+    EngineAPIRoute("POST", "/nodes/{}/update") { input throws(RouteError) in
       let later = try input.decodeBodyDeferringErrors { json throws(JSONDecodingError) in try NodeSpec(json) }
       let version = try input.parseObjectVersion(objectType: "node")
       switch later {
@@ -61,34 +63,34 @@ extension EngineRouter {
       case .failure(let error): return .managerRefusal(error)
       }
     },
-    Route("DELETE", "/nodes/{}") { input throws(RouteError) in
+    EngineAPIRoute("DELETE", "/nodes/{}") { input throws(RouteError) in
       .control(.removeNode(input.name, force: input.query.boolValue("force")), .empty)
     },
   ]
 
   private static let serviceRoutes = [
-    Route("GET", "/services") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/services") { input throws(RouteError) in
       let filters = try input.parseFilters()
       let withStatus =
         input.version >= APIVersion("1.41")
-        ? try input.withRouteError { () throws(APIError) in try input.query.parseStrictBool("status") } : false
-      let filter = try input.withManagerOnlyError { () throws(APIError) in try ServiceFilter(filters) }
+        ? try input.rethrowingAsRouteError { () throws(APIError) in try input.query.parseStrictBool("status") } : false
+      let filter = try input.rethrowingAsManagerOnlyError { () throws(APIError) in try ServiceFilter(filters) }
       return .control(.listServices(filter, withStatus: withStatus), .object)
     },
-    Route("POST", "/services/create") { input throws(RouteError) in
-      switch try input.decodeServiceSubmission() {
+    EngineAPIRoute("POST", "/services/create") { input throws(RouteError) in
+      switch try input.decodeServiceSpecWithRegistryAuth() {
       case .success(let submission): return .control(.createService(submission), .serviceCreated)
       case .failure(let error): return .managerRefusal(error)
       }
     },
-    Route("GET", "/services/{}") { input throws(RouteError) in
-      let insertDefaults = try input.withRouteError { () throws(APIError) in
+    EngineAPIRoute("GET", "/services/{}") { input throws(RouteError) in
+      let insertDefaults = try input.rethrowingAsRouteError { () throws(APIError) in
         try input.query.parseStrictBool("insertDefaults")
       }
       return .control(.getService(input.name, insertDefaults: insertDefaults), .object)
     },
-    Route("POST", "/services/{}/update") { input throws(RouteError) in
-      let later = try input.decodeServiceSubmission()
+    EngineAPIRoute("POST", "/services/{}/update") { input throws(RouteError) in
+      let later = try input.decodeServiceSpecWithRegistryAuth()
       let version = try input.parseObjectVersion(objectType: "service")
       switch later {
       case .success(let submission):
@@ -99,84 +101,94 @@ extension EngineRouter {
       case .failure(let error): return .managerRefusal(error)
       }
     },
-    Route("DELETE", "/services/{}") { input throws(RouteError) in .control(.removeService(input.name), .empty) },
-    Route("GET", "/services/{}/logs") { input throws(RouteError) in try input.makeSwarmLogsCall(.service(input.name)) },
+    EngineAPIRoute("DELETE", "/services/{}") { input throws(RouteError) in .control(.removeService(input.name), .empty)
+    },
+    EngineAPIRoute("GET", "/services/{}/logs") { input throws(RouteError) in
+      try input.makeSwarmLogsCall(.service(input.name))
+    },
   ]
 
   private static let taskRoutes = [
-    Route("GET", "/tasks") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/tasks") { input throws(RouteError) in
       let filters = try input.parseFilters()
       return .control(
-        .listTasks(try input.withManagerOnlyError { () throws(APIError) in try TaskFilter(filters) }), .object)
+        .listTasks(try input.rethrowingAsManagerOnlyError { () throws(APIError) in try TaskFilter(filters) }), .object)
     },
-    Route("GET", "/tasks/{}") { input throws(RouteError) in .control(.getTask(input.name), .object) },
-    Route("GET", "/tasks/{}/logs") { input throws(RouteError) in try input.makeSwarmLogsCall(.task(input.name)) },
+    EngineAPIRoute("GET", "/tasks/{}") { input throws(RouteError) in .control(.getTask(input.name), .object) },
+    EngineAPIRoute("GET", "/tasks/{}/logs") { input throws(RouteError) in try input.makeSwarmLogsCall(.task(input.name))
+    },
   ]
 
   private static let secretRoutes = [
-    Route("GET", "/secrets") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/secrets") { input throws(RouteError) in
       let filters = try input.parseFilters()
-      let filter = try input.withManagerOnlyError { () throws(APIError) in
+      let filter = try input.rethrowingAsManagerOnlyError { () throws(APIError) in
         try filters.validateNames("names", "name", "id", "label")
         return SecretOrConfigFilter(filters)
       }
       return .control(.listSecrets(filter), .object)
     },
-    Route("POST", "/secrets/create") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/secrets/create") { input throws(RouteError) in
       .control(
         .createSecret(try input.decodeBody { json throws(JSONDecodingError) in try SecretOrConfigSpec(json) }), .created
       )
     },
-    Route("GET", "/secrets/{}") { input throws(RouteError) in .control(.getSecret(input.name), .object) },
-    Route("POST", "/secrets/{}/update") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/secrets/{}") { input throws(RouteError) in .control(.getSecret(input.name), .object) },
+    EngineAPIRoute("POST", "/secrets/{}/update") { input throws(RouteError) in
       let draft = try input.decodeBody { json throws(JSONDecodingError) in try SecretOrConfigSpec(json) }
-      let version = try input.withRouteError { () throws(APIError) in
+      let version = try input.rethrowingAsRouteError { () throws(APIError) in
         try input.query.parseSecretOrConfigVersion(objectType: "secret")
       }
       return .control(.updateSecret(input.name, version: version, draft), .empty)
     },
-    Route("DELETE", "/secrets/{}") { input throws(RouteError) in .control(.removeSecret(input.name), .noContent) },
+    EngineAPIRoute("DELETE", "/secrets/{}") { input throws(RouteError) in
+      .control(.removeSecret(input.name), .noContent)
+    },
   ]
 
   private static let configRoutes = [
-    Route("GET", "/configs") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/configs") { input throws(RouteError) in
       let filters = try input.parseFilters()
-      let filter = try input.withManagerOnlyError { () throws(APIError) in
+      let filter = try input.rethrowingAsManagerOnlyError { () throws(APIError) in
         try filters.validateNames("name", "id", "label")
         return SecretOrConfigFilter(filters)
       }
       return .control(.listConfigs(filter), .object)
     },
-    Route("POST", "/configs/create") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/configs/create") { input throws(RouteError) in
       let draft = try input.decodeBody { json throws(JSONDecodingError) in
         try SecretOrConfigSpec(json, goType: "swarm.ConfigSpec")
       }
       return .control(.createConfig(draft), .created)
     },
-    Route("GET", "/configs/{}") { input throws(RouteError) in .control(.getConfig(input.name), .object) },
-    Route("POST", "/configs/{}/update") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/configs/{}") { input throws(RouteError) in .control(.getConfig(input.name), .object) },
+    EngineAPIRoute("POST", "/configs/{}/update") { input throws(RouteError) in
       let draft = try input.decodeBody { json throws(JSONDecodingError) in
         try SecretOrConfigSpec(json, goType: "swarm.ConfigSpec")
       }
-      let version = try input.withRouteError { () throws(APIError) in
+      let version = try input.rethrowingAsRouteError { () throws(APIError) in
         try input.query.parseSecretOrConfigVersion(objectType: "config")
       }
       return .control(.updateConfig(input.name, version: version, draft), .empty)
     },
-    Route("DELETE", "/configs/{}") { input throws(RouteError) in .control(.removeConfig(input.name), .noContent) },
+    EngineAPIRoute("DELETE", "/configs/{}") { input throws(RouteError) in
+      .control(.removeConfig(input.name), .noContent)
+    },
   ]
 }
 
-extension MatchedRequest {
+extension RouteMatchedRequest {
   /// Decodes a service spec and adds the client's registry credentials to it.
-  fileprivate func decodeServiceSubmission() throws(RouteError) -> Result<ServiceSubmission, APIError> {
+  fileprivate func decodeServiceSpecWithRegistryAuth() throws(RouteError) -> Result<
+    ServiceSpecWithLocalNetworks, APIError
+  > {
     try decodeBodyDeferringErrors { json throws(JSONDecodingError) in
       var spec = try ServiceSpec(json, version: version)
       if let auth = request.header("X-Registry-Auth"), case .container(var container) = spec.task.runtime {
         container.registryAuth = auth
         spec.task.runtime = .container(container)
       }
-      return ServiceSubmission(spec)
+      return ServiceSpecWithLocalNetworks(spec)
     }
   }
 
@@ -257,7 +269,7 @@ extension TaskFilter {
     services = filters["service"]
     nodes = filters["node"]
     isUpToDate = !filters["_up-to-date"].isEmpty
-    if filters.contains("runtime") { runtimes = filters["runtime"] }
+    if filters.hasFilter(named: "runtime") { runtimes = filters["runtime"] }
     for word in filters["desired-state"] where !word.isEmpty {
       guard let state = TaskState.allCases.first(where: { $0.apiName == word.lowercased() }) else {
         throw APIError(.system, "Invalid desired-state filter: '\(word)'")

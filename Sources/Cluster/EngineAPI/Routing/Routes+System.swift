@@ -6,20 +6,21 @@ import SimBase
 extension EngineRouter {
   /// The engine-wide API routes, such as `/_ping`, `/info` and `/events`.
   static let systemRoutes = [
-    Route("GET", "/_ping") { input throws(RouteError) in .ping },
-    Route("HEAD", "/_ping") { input throws(RouteError) in .ping },
-    Route("GET", "/version") { input throws(RouteError) in .version },
-    Route("GET", "/info") { input throws(RouteError) in .info },
-    Route("GET", "/events") { input throws(RouteError) in
-      .system(.events(try input.withRouteError { () throws(APIError) in try EventsQuery(input.query) }))
+    EngineAPIRoute("GET", "/_ping") { input throws(RouteError) in .ping },
+    EngineAPIRoute("HEAD", "/_ping") { input throws(RouteError) in .ping },
+    EngineAPIRoute("GET", "/version") { input throws(RouteError) in .version },
+    EngineAPIRoute("GET", "/info") { input throws(RouteError) in .info },
+    EngineAPIRoute("GET", "/events") { input throws(RouteError) in
+      .system(.events(try input.rethrowingAsRouteError { () throws(APIError) in try EventsQuery(input.query) }))
     },
-    Route("GET", "/system/df") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/system/df") { input throws(RouteError) in
       .system(
         .diskUsage(
-          try input.withRouteError { () throws(APIError) in try DiskUsageKind.parseRequestedKinds(input.query) }))
+          try input.rethrowingAsRouteError { () throws(APIError) in try DiskUsageKind.parseRequestedKinds(input.query) }
+        ))
     },
-    Route("POST", "/auth") { input throws(RouteError) in
-      try input.withRouteError { () throws(APIError) in
+    EngineAPIRoute("POST", "/auth") { input throws(RouteError) in
+      try input.rethrowingAsRouteError { () throws(APIError) in
         let json = try RequestBodyParser.parseFirstJSONDocument(of: input.request)
         do throws(JSONDecodingError) {
           let fields = try JSONObjectDecoder(json, goType: "registry.AuthConfig")
@@ -35,12 +36,12 @@ extension EngineRouter {
       }
     },
     // Not a Docker route: the lab server uploads the laptop's files here, for containers on the laptop's engine.
-    Route("PUT", "/lab/files") { input throws(RouteError) in
+    EngineAPIRoute("PUT", "/lab/files") { input throws(RouteError) in
       .system(.uploadHostFiles(input.query["path"], archive: input.request.body))
     },
-    Route("POST", "/build/prune") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/build/prune") { input throws(RouteError) in
       let filters = try input.parseFilters()
-      try input.withRouteError { () throws(APIError) in
+      try input.rethrowingAsRouteError { () throws(APIError) in
         do throws(APIError) {
           try filters.validateNames(
             "description", "id", "inuse", "label", "label!", "parent", "private", "shared", "type", "until",

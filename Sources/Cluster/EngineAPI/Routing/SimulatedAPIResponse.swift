@@ -68,10 +68,10 @@ public struct SimulatedAPIResponse: Sendable, Equatable {
   }
 
   /// Returns the value of the first header with this name, ignoring case.
-  public func headerValue(_ name: String) -> String? { headers.value(of: name) }
+  public func headerValue(named name: String) -> String? { headers.value(of: name) }
 
   /// Returns the response as sent to the client, with instants converted to dates using `epoch`.
-  public func rendered(with epoch: Epoch) -> EngineResponse {
-    EngineResponse(status: status, headers: headers, body: body.rendered(with: epoch))
+  public func rendered(with epoch: VirtualTimeEpoch) -> EngineResponse {
+    EngineResponse(status: status, headers: headers, body: body.bytesWithFormattedDates(using: epoch))
   }
 }

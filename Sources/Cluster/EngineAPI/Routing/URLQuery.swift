@@ -25,9 +25,9 @@ public struct URLQuery: Sendable, Equatable {
   /// The first value of a parameter; empty if it is absent.
   public subscript(name: String) -> String { pairs.first { $0.name == name }?.value ?? "" }
   /// Returns all values of a parameter, in order.
-  public func allValues(_ name: String) -> [String] { pairs.filter { $0.name == name }.map(\.value) }
+  public func allValues(ofParameter name: String) -> [String] { pairs.filter { $0.name == name }.map(\.value) }
   /// Returns whether a parameter is present.
-  public func contains(_ name: String) -> Bool { pairs.contains { $0.name == name } }
+  public func hasParameter(_ name: String) -> Bool { pairs.contains { $0.name == name } }
 
   /// Parses a Boolean parameter as most routes do: anything but empty, `0`, `no`, `false` and `none` is true.
   public func boolValue(_ name: String) -> Bool {
@@ -35,7 +35,7 @@ public struct URLQuery: Sendable, Equatable {
   }
 
   /// Parses a Boolean parameter, and returns the given default if the parameter is not present.
-  public func boolValue(_ name: String, default absent: Bool) -> Bool { contains(name) ? boolValue(name) : absent }
+  public func boolValue(_ name: String, default absent: Bool) -> Bool { hasParameter(name) ? boolValue(name) : absent }
 
   /// Parses a Boolean parameter as Go's `ParseBool` does; false if absent or empty, nil if invalid.
   func strictBoolValue(_ name: String) -> Bool? {

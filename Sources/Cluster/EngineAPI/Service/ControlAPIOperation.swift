@@ -6,20 +6,20 @@ import SwarmNode
 
 /// A control API request in progress, which the node passes to the leader.
 struct ControlAPIOperation: EngineOperation {
-  private let request: ControlRequest
-  private let shape: ReplyEncoding
+  private let request: ControlAPIRequest
+  private let shape: ControlReplyHTTPEncoding
 
-  init(_ request: ControlRequest, _ shape: ReplyEncoding) {
+  init(_ request: ControlAPIRequest, _ shape: ControlReplyHTTPEncoding) {
     self.request = request
     self.shape = shape
   }
 
-  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
     if let refusal = node.swarmStatus.notManagerError {
       context.respond(.errorResponse(refusal))
     } else {
       let networks = node.engine.networks.filter { !$0.isSwarm }.map { record in
-        ServiceSubmission.LocalNetwork(
+        ServiceSpecWithLocalNetworks.EngineLocalNetwork(
           id: record.id.description, name: record.name, isPredefined: record.isPredefined)
       }
       node.sendControlRequest(request.withLocalNetworks(networks), for: context.id, at: context.now)
@@ -27,7 +27,7 @@ struct ControlAPIOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = operationEvent else { return }
     context.respond(SimulatedAPIResponse(completion.controlResult, as: shape))
@@ -36,7 +36,7 @@ struct ControlAPIOperation: EngineOperation {
 
 extension SwarmNode.SwarmRequestResult {
   /// The control API's reply, or the error that prevented the request from being sent.
-  var controlResult: Result<ControlReply, APIError> {
+  var controlResult: Result<ControlAPIReply, APIError> {
     switch self {
     case .control(let result): result
     case .refused(let error): .failure(APIError(error))

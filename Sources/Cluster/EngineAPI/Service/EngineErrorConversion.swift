@@ -20,7 +20,7 @@ extension APIError {
 }
 
 /// Runs `body` and converts any `EngineError` that it throws to an `APIError`.
-func withAPIError<Result>(_ body: () throws(EngineError) -> Result) throws(APIError) -> Result {
+func rethrowingAsAPIError<Result>(_ body: () throws(EngineError) -> Result) throws(APIError) -> Result {
   do { return try body() } catch { throw APIError(error) }
 }
 
@@ -28,16 +28,16 @@ extension SwarmNode {
   /// Runs a mutating engine call for a request, and converts its error to an `APIError`.
   mutating func callEngine<Result>(
     at now: Instant,
-    _ change: (inout Engine, inout Outbox<EngineNotice>) throws(EngineError) -> Result
+    _ change: (inout Engine, inout Outbox<EngineClientNotification>) throws(EngineError) -> Result
   ) throws(APIError) -> Result {
-    do { return try changeEngine(at: now, change) } catch { throw APIError(error) }
+    do { return try mutateEngineAndDeliverEvents(at: now, change) } catch { throw APIError(error) }
   }
 
   /// Runs a mutating engine call that cannot fail.
   mutating func updateEngine(
-    at now: Instant, _ change: (inout Engine, inout Outbox<EngineNotice>) -> Void
+    at now: Instant, _ change: (inout Engine, inout Outbox<EngineClientNotification>) -> Void
   ) {
-    changeEngine(at: now, change)
+    mutateEngineAndDeliverEvents(at: now, change)
   }
 }
 

@@ -9,7 +9,7 @@ import SwarmNode
 
 extension EngineInfo {
   /// Builds a node's `docker info` data. `summary` is the cluster summary, which only a manager has.
-  init(_ node: SwarmNode, summary: Result<SwarmSummary, APIError>?, at now: Instant) {
+  init(_ node: SwarmNode, summary: Result<SwarmInfoSummary, APIError>?, at now: Instant) {
     self.init()
     let digits = Array(hexText(SHA256.digest("engine \(node.host.number) \(node.hostname)".utf8).prefix(16)))
     id = [0..<8, 8..<12, 12..<16, 16..<20, 20..<32].map { String(digits[$0]) }.joined(separator: "-")

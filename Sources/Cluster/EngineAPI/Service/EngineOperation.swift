@@ -10,10 +10,10 @@ import SwarmStore
 /// drops it when it finishes or its client disconnects.
 protocol EngineOperation: Sendable {
   /// Starts the operation and does the work that needs no waiting.
-  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode)
+  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode)
   /// Advances the operation in response to an event from the node, the client or its own deadline.
   mutating func handleEvent(
-    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode)
+    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode)
   /// Releases the operation's resources on the node, such as followed logs or an exec's input, after the client
   /// disconnects.
   mutating func releaseResources(at now: Instant, on node: inout SwarmNode)
@@ -29,11 +29,11 @@ extension EngineOperation {
 }
 
 /// An input that resumes an API request in progress: a reply, an engine or store event, client input, or a deadline.
-enum OperationEvent: Sendable {
+enum EngineOperationInput: Sendable {
   /// The result of the operation's control API, membership or logs request.
   case completion(SwarmNode.SwarmRequestResult)
   /// An event from the node's engine.
-  case notice(EngineNotice)
+  case notice(EngineClientNotification)
   /// A change in the manager's cluster store.
   case store(StoreEvent)
   /// Bytes received from the client.
@@ -45,7 +45,7 @@ enum OperationEvent: Sendable {
 }
 
 /// The context of one step of an operation: the request ID, the current time, and the outbox for the response.
-struct OperationContext {
+struct EngineOperationContext {
   /// The request being answered.
   let id: RequestID
   /// The current simulated time.

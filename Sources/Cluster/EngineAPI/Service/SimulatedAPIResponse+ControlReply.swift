@@ -7,14 +7,16 @@ extension SimulatedAPIResponse {
   /// Converts a control API reply or error to an HTTP response.
   ///
   /// Traps if the reply does not fit the encoding, because the router chose both the request and the encoding.
-  public init(_ result: Result<ControlReply, APIError>, as encoding: ReplyEncoding) {
+  public init(_ result: Result<ControlAPIReply, APIError>, as encoding: ControlReplyHTTPEncoding) {
     switch result {
     case .failure(let error): self = .errorResponse(error)
     case .success(let reply): self = SimulatedAPIResponse.encodeControlReply(reply, as: encoding)
     }
   }
 
-  private static func encodeControlReply(_ reply: ControlReply, as encoding: ReplyEncoding) -> SimulatedAPIResponse {
+  private static func encodeControlReply(_ reply: ControlAPIReply, as encoding: ControlReplyHTTPEncoding)
+    -> SimulatedAPIResponse
+  {
     switch (encoding, reply) {
     case (.empty, _): return .emptyResponse()
     case (.noContent, _): return .emptyResponse(204)
@@ -48,11 +50,11 @@ extension JSONWriter {
   }
 
   /// Writes the objects of a control API reply. An empty list is written as `[]`, not `null`.
-  fileprivate mutating func writeControlReply(_ reply: ControlReply) {
+  fileprivate mutating func writeControlReply(_ reply: ControlAPIReply) {
     switch reply {
     case .node(let report): writeNode(report)
     case .nodes(let reports): array(reports) { $0.writeNode($1) }
-    case .service(let service): self.writeService(ServiceReport(service))
+    case .service(let service): self.writeService(ServiceWithTaskCounts(service))
     case .services(let reports): array(reports) { $0.writeService($1) }
     case .task(let task): self.writeTask(task.value)
     case .tasks(let tasks): array(tasks) { $0.writeTask($1.value) }

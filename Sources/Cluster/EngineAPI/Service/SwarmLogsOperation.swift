@@ -22,12 +22,12 @@ struct SwarmLogsOperation: EngineOperation {
     self.version = version
   }
 
-  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
     if let refusal = node.swarmStatus.notManagerError {
       context.respond(.errorResponse(refusal))
       return
     }
-    let request: ControlRequest =
+    let request: ControlAPIRequest =
       switch call.subject {
       case .service(let text): .getService(text, insertDefaults: false)
       case .task(let text): .getTask(text)
@@ -36,7 +36,7 @@ struct SwarmLogsOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = operationEvent else { return }
     if case .logs(let reply) = completion {
@@ -45,7 +45,7 @@ struct SwarmLogsOperation: EngineOperation {
     }
     if case .success = completion.controlResult {
       if let error = call.timeParseError { return context.respond(.errorResponse(error)) }
-      do { try call.options.checkTail() } catch { return context.respond(.errorResponse(error)) }
+      do { try call.options.validateTailParameter() } catch { return context.respond(.errorResponse(error)) }
     }
     switch completion.controlResult {
     case .failure(let error): context.respond(.errorResponse(error))
@@ -58,10 +58,12 @@ struct SwarmLogsOperation: EngineOperation {
   }
 
   private mutating func subscribeToLogs(
-    taskSpec spec: TaskSpec, _ context: inout OperationContext, on node: inout SwarmNode,
+    taskSpec spec: TaskSpec, _ context: inout EngineOperationContext, on node: inout SwarmNode,
     configureSelector choose: (inout LogSelector) -> Void
   ) {
-    do throws(APIError) { try call.options.checkTail() } catch { return context.respond(.errorResponse(error)) }
+    do throws(APIError) { try call.options.validateTailParameter() } catch {
+      return context.respond(.errorResponse(error))
+    }
     var selector = LogSelector()
     choose(&selector)
     selector.follow = call.options.follow
@@ -71,17 +73,18 @@ struct SwarmLogsOperation: EngineOperation {
     selector.since = call.options.since
     isRaw = spec.container?.tty ?? false
     isStreaming = true
-    context.beginStream(headers: [OutputFrameEncoder(isRaw: isRaw).contentType(for: version)])
+    context.beginStream(headers: [ContainerOutputFrameEncoder(isRaw: isRaw).contentType(for: version)])
     node.subscribeToLogs(selector, for: context.id, at: context.now)
   }
 
-  private func forwardLogs(_ reply: LogReply, _ context: inout OperationContext) {
+  private func forwardLogs(_ reply: LogStreamMessage, _ context: inout EngineOperationContext) {
     switch reply {
     case .lines(let lines): for line in lines { context.sendBody(encodeLogFrame(line)) }
     case .ended(let message):
       if !message.isEmpty {
         context.sendBody(
-          StreamFrameEncoder.encodeSystemError("Error grabbing logs: rpc error: code = Unknown desc = \(message)\n"))
+          MultiplexedStreamEncoder.encodeSystemError(
+            "Error grabbing logs: rpc error: code = Unknown desc = \(message)\n"))
       }
       context.finishStream()
     }
@@ -102,7 +105,7 @@ struct SwarmLogsOperation: EngineOperation {
     }
     content.append(line.text.utf8)
     if isRaw { return content }
-    return StreamFrameEncoder.encodeFrame(
+    return MultiplexedStreamEncoder.encodeFrame(
       content, stream: line.isError ? 2 : 1, timestampCount: call.options.timestamps ? 1 : 0)
   }
 }
@@ -117,7 +120,7 @@ func formatLogDetails(_ attributes: Labels) -> String {
 /// Encodes the frames of a multiplexed stream: a stream byte, three zero bytes, the length, then the content.
 ///
 /// Source: moby/moby `pkg/stdcopy/stdcopy.go`.
-enum StreamFrameEncoder {
+enum MultiplexedStreamEncoder {
   /// The width of a date in a log line: RFC 3339 with nine decimals.
   private static let dateWidth = 30
 

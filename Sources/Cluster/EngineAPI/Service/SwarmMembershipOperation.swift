@@ -17,12 +17,12 @@ struct SwarmMembershipOperation: EngineOperation {
     case settling(NodeID)
   }
 
-  private let call: SwarmCall
+  private let call: SwarmMembershipCall
   private var phase = Phase.begun
 
-  init(_ call: SwarmCall) { self.call = call }
+  init(_ call: SwarmMembershipCall) { self.call = call }
 
-  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
     do throws(APIError) {
       switch call {
       case .initialize(let parameters):
@@ -45,7 +45,7 @@ struct SwarmMembershipOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = operationEvent else { return }
     switch (phase, completion) {
@@ -77,14 +77,15 @@ extension SwarmInitRequest {
   /// Source: moby/moby `daemon/cluster/listen_addr.go`.
   init(_ parameters: SwarmInitParameters, on node: SwarmNode) throws(APIError) {
     self.init()
-    let listen = try NodeInterfaces(node).resolveListenAddress(parameters.listenAddress)
+    let listen = try NodeNetworkInterfaces(node).resolveListenAddress(parameters.listenAddress)
     listenPort = listen.port
     if node.hosted != nil { listenIP = listen.ip }
-    if !NodeInterfaces(node).canBind(listen) {
+    if !NodeNetworkInterfaces(node).canBind(listen) {
       throw .listenError(on: listen, reason: "cannot assign requested address")
     }
-    advertiseAddr = try NodeInterfaces(node).resolveAdvertiseAddress(parameters.advertiseAddress, port: listen.port)
-    try NodeInterfaces(node).validateDataPathAddress(parameters.dataPathAddress)
+    advertiseAddr = try NodeNetworkInterfaces(node).resolveAdvertiseAddress(
+      parameters.advertiseAddress, port: listen.port)
+    try NodeNetworkInterfaces(node).validateDataPathAddress(parameters.dataPathAddress)
     try parameters.validatePoolsAndPort()
     availability = parameters.availability
     addressPool = parameters.defaultAddressPool
@@ -97,11 +98,12 @@ extension SwarmInitRequest {
 extension SwarmJoinRequest {
   /// Creates the node's join request from the API parameters, resolving addresses against the machine's interfaces.
   init(_ parameters: SwarmJoinParameters, on node: SwarmNode) throws(APIError) {
-    let listen = try NodeInterfaces(node).resolveListenAddress(parameters.listenAddress)
+    let listen = try NodeNetworkInterfaces(node).resolveListenAddress(parameters.listenAddress)
     // If the address cannot be resolved, the leader uses the source address of the join request.
     let given = parameters.advertiseAddress
-    let advertise = given.isEmpty ? nil : try? NodeInterfaces(node).resolveAdvertiseAddress(given, port: listen.port)
-    try NodeInterfaces(node).validateDataPathAddress(parameters.dataPathAddress)
+    let advertise =
+      given.isEmpty ? nil : try? NodeNetworkInterfaces(node).resolveAdvertiseAddress(given, port: listen.port)
+    try NodeNetworkInterfaces(node).validateDataPathAddress(parameters.dataPathAddress)
     guard let first = parameters.remoteAddresses.first,
       var remote = NetAddress(first, defaultPort: SwarmNode.managerPort)
     else { throw APIError(.invalidParameter, "at least 1 RemoteAddr is required to join") }

@@ -10,7 +10,7 @@ struct SystemInfoOperation: EngineOperation {
   /// The client's API version.
   let version: APIVersion
 
-  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
     if node.swarmStatus == .manager {
       node.sendControlRequest(.summarize, for: context.id, at: context.now)
     } else {
@@ -19,7 +19,7 @@ struct SystemInfoOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = operationEvent else { return }
     switch completion.controlResult {

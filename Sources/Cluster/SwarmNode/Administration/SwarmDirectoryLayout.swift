@@ -32,7 +32,7 @@ enum SwarmDirectoryLayout {
     var header = header
     var records = records
     a.field(&header)
-    a.list(&records, blank: []) { $0.field(&$1) }
+    a.archiveArray(&records, blank: []) { $0.field(&$1) }
     return a.exactBytes
   }
 
@@ -43,7 +43,7 @@ enum SwarmDirectoryLayout {
     var records = [[UInt8]]()
     a.field(&found)
     if found != header { return nil }
-    a.list(&records, blank: []) { $0.field(&$1) }
+    a.archiveArray(&records, blank: []) { $0.field(&$1) }
     return a.isValid && a.isAtEnd ? records : nil
   }
 }
@@ -60,15 +60,15 @@ extension SwarmNode {
   public var hasFolderEdits: Bool { disk.recordCount(inFile: Self.editsFile) > 0 }
 
   /// The machine's files as a shell sees them, including the swarm directory.
-  public var filesForShell: FileTree { addingSwarmFolder(to: engine.filesForShell) }
+  public var filesForShell: FileTree { addingSwarmDirectory(to: engine.filesForShell) }
 
   /// Applies writes to the machine's files. Every change that a shell, `docker cp` or the editor makes to a node goes
   /// through this method.
-  public mutating func applyFileChanges(_ changes: FileChanges) {
+  public mutating func applyFileChanges(_ changes: FileTreeChanges) {
     guard changes.overlaps(SwarmDirectoryLayout.root) else { return engine.applyFileChanges(changes) }
     let edited = editedPaths
     let own = engine.machineFiles
-    let before = addingSwarmFolder(to: own)
+    let before = addingSwarmDirectory(to: own)
     engine.machineFiles = before
     engine.applyFileChanges(changes)
     for path in SwarmDirectoryLayout.files where !edited.contains(path) {
@@ -85,7 +85,7 @@ extension SwarmNode {
     }
   }
 
-  private func addingSwarmFolder(to machineFiles: FileTree) -> FileTree {
+  private func addingSwarmDirectory(to machineFiles: FileTree) -> FileTree {
     guard let identity = storedIdentity else { return machineFiles }
     var files = machineFiles
     let edited = editedPaths
@@ -108,7 +108,7 @@ extension SwarmNode {
       fresh.remove(name)
       guard let bytes = try? files.read(path) else { continue }
       guard let records = SwarmDirectoryLayout.decodeRecords(in: bytes) else { throw Self.damagedFileError(in: path) }
-      fresh.replace(name, with: records)
+      fresh.replaceFileContents(name, with: records)
       fresh.sync(name)
     }
     var identity = fresh.records(inFile: Self.identityFile).first.flatMap { NodeIdentity(archived: $0) }
@@ -123,9 +123,9 @@ extension SwarmNode {
     let isSameNode = identity != nil && identity?.node == storedIdentity?.node
     disk = fresh
     if let identity {
-      disk.replace(Self.identityFile, with: [identity.archived()])
+      disk.replaceFileContents(Self.identityFile, with: [identity.archived()])
       disk.sync(Self.identityFile)
-      saveAddress()
+      saveIPAddressToDisk()
     } else {
       for name in SwarmDirectoryLayout.recordFiles.values { disk.remove(name) }
     }

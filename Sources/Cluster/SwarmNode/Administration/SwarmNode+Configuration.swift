@@ -7,7 +7,7 @@ import SimKernel
 /// Loads the daemon's configuration from the machine's files.
 extension SwarmNode {
   /// Reads `daemon.json` and the data root before `boot`. Returns false, and logs why, if the daemon cannot start.
-  public mutating func loadDaemonConfiguration(with flags: DaemonFlags, at now: Instant) -> Bool {
+  public mutating func tryLoadDaemonConfiguration(with flags: DaemonFlags, at now: Instant) -> Bool {
     do throws(DaemonFlags.ConfigurationError) {
       let configured = try flags.mergingConfigFile(from: engine.machineFiles)
       // A user who moves the data root intends to keep the state, so the edits are discarded.

@@ -9,7 +9,7 @@ extension SwarmNode {
   /// Docker's data root.
   ///
   /// Returns the directory in which that copy is saved, in case it was a backup that the user meant to restore.
-  public mutating func setAsideStaleSwarmState(_ dataRoot: FileTree, at now: Instant) -> String? {
+  public mutating func setAsideStaleSwarmDirectory(_ dataRoot: FileTree, at now: Instant) -> String? {
     guard hasFolderEdits, let identity = storedIdentity else { return nil }
     let edited = editedPaths
     let isFromCopy = edited.allSatisfy { path in

@@ -4,7 +4,7 @@ import SimKernel
 
 /// Simulates `firewall-cmd` for the zone `public` and the sources of the zone `trusted`. Source: firewalld 1.3.
 extension World {
-  mutating func runFirewallCmd(_ command: NodeCommand) throws(NodeCommandError) -> NodeCommandReply {
+  mutating func runFirewallCmd(_ command: NodeAdminCommand) throws(NodeAdminCommandError) -> NodeCommandReply {
     let host = command.host
     let tool = FirewallTool.firewalld
     // A fault that closes a port makes firewalld appear to be running.
@@ -65,12 +65,13 @@ extension World {
     return reply
   }
 
-  private static func parseFirewalldRule(option: String, value: String, zone: String, command: NodeCommand)
-    throws(NodeCommandError) -> FirewallRule
+  private static func parseFirewalldRule(option: String, value: String, zone: String, command: NodeAdminCommand)
+    throws(NodeAdminCommandError) -> FirewallRule
   {
     let fields = option.split(separator: "-")
     guard fields.count == 2, ["add", "remove", "query"].contains(fields[0]),
-      zone == "trusted" ? fields[1] == "source" : zone == "public" && ["port", "service", "protocol"].contains(fields[1])
+      zone == "trusted"
+        ? fields[1] == "source" : zone == "public" && ["port", "service", "protocol"].contains(fields[1])
     else {
       throw command.unsupportedError(
         "\(option) in the zone \(zone)",

@@ -39,7 +39,7 @@ extension World {
     _ rules: [FirewallRule], of tool: FirewallTool, on host: HostID, newRules: [FirewallRule]
   ) {
     saveFirewallRules(rules, at: tool.activePath, on: host)
-    changeRunningMachines { $0.installFirewalls(of: host) }
+    updateRunningMachinesAndGossip { $0.installFirewalls(of: host) }
     let opened = newRules.filter { $0.action == "allow" }.flatMap { $0.filterRules ?? [] }
     for active in faults.active {
       guard let port = active.fault.closedPort, active.fault.hosts == [host] else { continue }

@@ -5,27 +5,27 @@ import SimKernel
 import SwarmNode
 
 /// A line of a node's system journal.
-struct JournalLine {
+struct SystemdJournalLine {
   let instant: Instant
   let speaker: String
   let message: String
   let isError: Bool
 
   func formatted(hostname: String) -> String {
-    let date = Epoch.fixed.date(instant).rfc1123Text(zone: "UTC").split(separator: " ")
+    let date = VirtualTimeEpoch.fixed.date(at: instant).rfc1123Text(zone: "UTC").split(separator: " ")
     return "\(date[2]) \(date[1]) \(date[4]) \(hostname) \(speaker): \(message)\n"
   }
 }
 
 extension EngineJournal.Entry {
   /// The journal lines that systemd and dockerd write for this entry. Source: systemd 252; a real 28.5.2 engine.
-  var lines: [JournalLine] {
-    func makeSystemdLine(_ text: String, isError: Bool = false) -> JournalLine {
-      JournalLine(instant: instant, speaker: "systemd[1]", message: text, isError: isError)
+  var lines: [SystemdJournalLine] {
+    func makeSystemdLine(_ text: String, isError: Bool = false) -> SystemdJournalLine {
+      SystemdJournalLine(instant: instant, speaker: "systemd[1]", message: text, isError: isError)
     }
-    func makeDockerdLine(level: String, text: String) -> JournalLine {
-      let message = "time=\"\(Epoch.fixed.date(instant).rfc3339Nano)\" level=\(level) \(text)"
-      return JournalLine(instant: instant, speaker: "dockerd", message: message, isError: level == "error")
+    func makeDockerdLine(level: String, text: String) -> SystemdJournalLine {
+      let message = "time=\"\(VirtualTimeEpoch.fixed.date(at: instant).rfc3339Nano)\" level=\(level) \(text)"
+      return SystemdJournalLine(instant: instant, speaker: "dockerd", message: message, isError: level == "error")
     }
     let unit = "docker.service - Docker Application Container Engine"
     switch event {
@@ -49,7 +49,7 @@ extension EngineJournal.Entry {
     case .failed(let reason):
       return [
         makeSystemdLine("Starting \(unit)..."),
-        JournalLine(instant: instant, speaker: "dockerd", message: reason, isError: true),
+        SystemdJournalLine(instant: instant, speaker: "dockerd", message: reason, isError: true),
         makeSystemdLine("docker.service: Main process exited, code=exited, status=1/FAILURE"),
         makeSystemdLine("Failed to start \(unit).", isError: true),
       ]
@@ -58,7 +58,7 @@ extension EngineJournal.Entry {
 }
 
 /// The parsed options of a `journalctl` command.
-private struct JournalQuery {
+private struct JournalctlOptions {
   var count: Int = .max
   var since: Instant = .zero
   var follows: Bool = false
@@ -66,14 +66,15 @@ private struct JournalQuery {
   var wantsErrors: Bool = false
   var isBare: Bool = false
 
-  init(_ command: NodeCommand, at now: Instant) throws(NodeCommandError) {
+  init(_ command: NodeAdminCommand, at now: Instant) throws(NodeAdminCommandError) {
     var arguments = command.arguments.flatMap(Self.splitOptions)[...]
     while let option = arguments.popFirst() {
       switch option {
       case "-u", "--unit":
         if ["docker", "docker.service"].contains(arguments.popFirst()) { continue }
         throw command.unsupportedError("this unit's log", use: "use `-u docker`")
-      case "-n", "--lines": count = arguments.first.flatMap { UInt16($0) } == nil ? 10 : Int(arguments.removeFirst()) ?? 10
+      case "-n", "--lines":
+        count = arguments.first.flatMap { UInt16($0) } == nil ? 10 : Int(arguments.removeFirst()) ?? 10
       case "-S", "--since":
         guard let instant = Self.parseSinceTime(arguments.popFirst() ?? "", at: now) else {
           throw command.unsupportedError("this time", use: "write it as '10 minutes ago'")
@@ -111,8 +112,8 @@ private struct JournalQuery {
 }
 
 extension World {
-  func runJournalctl(_ command: inout NodeCommand) throws(NodeCommandError) -> NodeCommandReply {
-    let query = try JournalQuery(command, at: now)
+  func runJournalctl(_ command: inout NodeAdminCommand) throws(NodeAdminCommandError) -> NodeCommandReply {
+    let query = try JournalctlOptions(command, at: now)
     let entries = self[command.host].journal.entries
     let seen = command.progress
     command.progress = entries.last?.number ?? 0

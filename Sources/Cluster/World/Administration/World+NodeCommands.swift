@@ -6,7 +6,7 @@ import SimSockets
 import SwarmNode
 
 /// A running node administration command, such as `systemctl` or `ufw`.
-struct NodeCommand: Sendable {
+struct NodeAdminCommand: Sendable {
   let name: String
   let arguments: [String]
   let host: HostID
@@ -19,17 +19,17 @@ struct NodeCommand: Sendable {
     self.host = host
   }
 
-  func failure(_ text: String, code: Int32 = 1) -> NodeCommandError {
-    NodeCommandError(message: text, code: code)
+  func failure(_ text: String, code: Int32 = 1) -> NodeAdminCommandError {
+    NodeAdminCommandError(message: text, code: code)
   }
 
-  func unsupportedError(_ what: String, use remedy: String) -> NodeCommandError {
+  func unsupportedError(_ what: String, use remedy: String) -> NodeAdminCommandError {
     failure("\(name): \(what) is not modelled; \(remedy)")
   }
 }
 
 /// The failure of a node administration command: its message for standard error, and its exit code.
-struct NodeCommandError: Error {
+struct NodeAdminCommandError: Error {
   let message: String
   let code: Int32
 }
@@ -41,18 +41,22 @@ extension World {
   private static let rebootTime: Duration = .seconds(20)
 
   mutating func resumeNodeCommand(id: Int) {
-    guard var command = nodeCommands.removeValue(id), self[laptop].engine.isNodeCommandPending(id: id) else { return }
+    guard var command = nodeCommands.removeValue(id), self[laptop].engine.isNodeAdminCommandPending(id: id) else {
+      return
+    }
     let reply: NodeCommandReply
     do { reply = try runNodeCommand(&command) } catch {
       reply = NodeCommandReply(error: error.message + "\n", code: error.code)
     }
-    changeEngine(of: laptop) { $0.answerNodeCommand(id: id, with: reply, at: $1, into: &$2) }
+    changeEngine(of: laptop) { $0.answerNodeAdminCommand(id: id, with: reply, at: $1, into: &$2) }
     if reply.code != nil { return }
     nodeCommands[id] = command
     queue.schedule(.nodeCommand(id), at: now + .milliseconds(250), causedBy: 0)
   }
 
-  private mutating func runNodeCommand(_ command: inout NodeCommand) throws(NodeCommandError) -> NodeCommandReply {
+  private mutating func runNodeCommand(_ command: inout NodeAdminCommand) throws(NodeAdminCommandError)
+    -> NodeCommandReply
+  {
     switch command.name {
     case "systemctl", "service": return try runSystemctl(&command)
     case "journalctl": return try runJournalctl(&command)
@@ -69,20 +73,21 @@ extension World {
     return NodeCommandReply()
   }
 
-  private mutating func runShutdownCommand(_ command: NodeCommand) throws(NodeCommandError) {
+  private mutating func runShutdownCommand(_ command: NodeAdminCommand) throws(NodeAdminCommandError) {
     let arguments = command.arguments
     let isLater = command.name == "shutdown" && !arguments.contains { ["now", "0", "+0"].contains($0) }
     if isLater || !arguments.allSatisfy(["now", "0", "+0", "-r", "-h", "-P", "-p", "--reboot", "--poweroff"].contains) {
       throw command.unsupportedError("this form", use: "use `reboot` or `shutdown -h now`")
     }
-    switchOff(command.host, rebooting: command.name == "reboot" || arguments.contains("-r") || arguments.contains("--reboot"))
+    switchOff(
+      command.host, rebooting: command.name == "reboot" || arguments.contains("-r") || arguments.contains("--reboot"))
   }
 
   mutating func switchOff(_ host: HostID, rebooting: Bool) {
     applyFault(FaultParser.TimedFault(fault: .stop(host), duration: rebooting ? Self.rebootTime : nil))
   }
 
-  private func runExportfs(_ command: NodeCommand) throws(NodeCommandError) -> NodeCommandReply {
+  private func runExportfs(_ command: NodeAdminCommand) throws(NodeAdminCommandError) -> NodeCommandReply {
     guard command.arguments.allSatisfy({ $0.first == "-" && $0.dropFirst().allSatisfy("arvs".contains) }) else {
       throw command.unsupportedError("this form", use: "a node serves the folders in /etc/exports, so edit that file")
     }

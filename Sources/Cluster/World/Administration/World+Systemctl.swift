@@ -21,7 +21,7 @@ extension World {
     }
   }
 
-  mutating func runSystemctl(_ command: inout NodeCommand) throws(NodeCommandError) -> NodeCommandReply {
+  mutating func runSystemctl(_ command: inout NodeAdminCommand) throws(NodeAdminCommandError) -> NodeCommandReply {
     let options = command.arguments.filter { $0.first == "-" }
     let plain = command.arguments.filter { $0.first != "-" }
     if let other = options.first(where: { !["--now", "--no-pager", "-l", "--full", "-q", "--quiet"].contains($0) }) {
@@ -54,9 +54,9 @@ extension World {
   }
 
   private mutating func runUnitAction(
-    _ verb: String, on unit: SystemdUnit, hasNowFlag isNow: Bool, command: inout NodeCommand
+    _ verb: String, on unit: SystemdUnit, hasNowFlag isNow: Bool, command: inout NodeAdminCommand
   )
-    throws(NodeCommandError) -> NodeCommandReply
+    throws(NodeAdminCommandError) -> NodeCommandReply
   {
     let host = command.host
     switch (verb, unit) {
@@ -91,18 +91,19 @@ extension World {
   }
 
   /// Starts, stops or restarts the node's engine. A stop waits until the engine is down.
-  private mutating func runDockerUnitAction(_ verb: String, command: inout NodeCommand) throws(NodeCommandError)
+  private mutating func runDockerUnitAction(_ verb: String, command: inout NodeAdminCommand)
+    throws(NodeAdminCommandError)
     -> NodeCommandReply
   {
     let host = command.host
     if verb != "start", command.progress == nil, self[host].isUp, !nodeSlots[host].isStopping {
       nodeSlots[host].runsWithoutEngine = true
-      beginStop(of: host)
+      beginGracefulStop(of: host)
     }
     command.progress = 0
     if nodeSlots[host].isStopping { return NodeCommandReply(code: nil) }
     if verb == "stop" || self[host].isUp { return NodeCommandReply() }
-    changeRunningMachines { $0.startMachine(host) }
+    updateRunningMachinesAndGossip { $0.startMachine(host) }
     if self[host].isUp { return NodeCommandReply() }
     throw command.failure(
       "Job for docker.service failed because the control process exited with error code.\n"
@@ -133,7 +134,8 @@ extension World {
       case "failed": ("×", "Result: exit-code")
       default: ("○", "dead")
       }
-    let since = Epoch.fixed.date(self[host].journal.lastChange?.instant ?? .zero).dateAndTime(separator: " ")
+    let since = VirtualTimeEpoch.fixed.date(at: self[host].journal.lastChange?.instant ?? .zero).dateAndTime(
+      separator: " ")
     let head = """
       \(mark) docker.service - Docker Application Container Engine
            Loaded: loaded (/lib/systemd/system/docker.service; enabled; preset: enabled)

@@ -4,7 +4,7 @@ import SimKernel
 
 /// Simulates `ufw` for incoming IPv4 traffic. Source: ufw 0.36.
 extension World {
-  mutating func runUFW(_ command: NodeCommand) throws(NodeCommandError) -> NodeCommandReply {
+  mutating func runUFW(_ command: NodeAdminCommand) throws(NodeAdminCommandError) -> NodeCommandReply {
     let host = command.host
     let arguments = command.arguments.filter { $0 != "--force" }
     let isOn = faults.contains(.firewall(host, .ufw))
@@ -13,7 +13,8 @@ extension World {
     let output: String
     switch arguments.first {
     case "status":
-      return NodeCommandReply(output: isOn ? Self.formatUFWStatus(of: rules, style: arguments.last) : "Status: inactive\n")
+      return NodeCommandReply(
+        output: isOn ? Self.formatUFWStatus(of: rules, style: arguments.last) : "Status: inactive\n")
     case "enable":
       setFirewall(.ufw, isOn: true, on: host)
       output = "Firewall is active and enabled on system startup"
@@ -39,8 +40,8 @@ extension World {
     return NodeCommandReply(output: output + "\n")
   }
 
-  private static func editUFWRules(_ all: inout [FirewallRule], arguments: [String], command: NodeCommand)
-    throws(NodeCommandError) -> String
+  private static func editUFWRules(_ all: inout [FirewallRule], arguments: [String], command: NodeAdminCommand)
+    throws(NodeAdminCommandError) -> String
   {
     let policy = all.filter { $0.target == "default" }
     let number = arguments.dropFirst().first.flatMap { Int($0) }
@@ -73,7 +74,8 @@ extension World {
   }
 
   /// Parses a rule such as `allow 2377/tcp` or `allow from 10.0.0.0/24 to any port 2377 proto tcp`.
-  private static func parseUFWRule(_ arguments: ArraySlice<String>, command: NodeCommand) throws(NodeCommandError)
+  private static func parseUFWRule(_ arguments: ArraySlice<String>, command: NodeAdminCommand)
+    throws(NodeAdminCommandError)
     -> FirewallRule
   {
     let refusal = command.unsupportedError(

@@ -69,8 +69,8 @@ extension Fault: Archivable {
     default: break
     }
     a.field(&kind)
-    a.list(&some, blank: HostID(0)) { $0.field(&$1.number) }
-    a.list(&others, blank: HostID(0)) { $0.field(&$1.number) }
+    a.archiveArray(&some, blank: HostID(0)) { $0.field(&$1.number) }
+    a.archiveArray(&others, blank: HostID(0)) { $0.field(&$1.number) }
     a.field(&amount)
     if kind == .task || kind == .registry { a.field(&texts) }
     if !a.isReading { return }

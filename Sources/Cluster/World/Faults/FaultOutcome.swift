@@ -14,7 +14,7 @@ public enum FaultOutcome: Sendable, Equatable {
   public init(of actions: [FaultParser.TimedFault], in cluster: any FaultTargetCluster) {
     let faults = actions.map(\.fault)
     let lasting = cluster.activeFaults
-    if faults.contains(where: { Self.wouldChangeCluster(cluster, fault: $0) }) {
+    if faults.contains(where: { Self.wouldFaultChangeCluster(cluster, fault: $0) }) {
       self = .effective
     } else if let obstacle = lasting.first(where: { active in
       faults.contains { Self.doesFault(active.fault, preventRemedy: $0) }
@@ -40,7 +40,7 @@ public enum FaultOutcome: Sendable, Equatable {
 
   public var isMoot: Bool { if case .ineffective = self { true } else { false } }
 
-  private static func wouldChangeCluster(_ cluster: any FaultTargetCluster, fault: Fault) -> Bool {
+  private static func wouldFaultChangeCluster(_ cluster: any FaultTargetCluster, fault: Fault) -> Bool {
     let isNew = !cluster.activeFaults.contains { $0.fault == fault }
     return switch fault {
     case .wipe: true

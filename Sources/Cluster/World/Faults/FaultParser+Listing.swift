@@ -10,7 +10,7 @@ extension FaultParser {
     world.faults.active.map { active in
       [
         active.id.description, commandText(for: active.fault, in: world), "\((world.now - active.since).seconds) s",
-        active.until.map { "\(($0 - world.now).seconds) s" } ?? "", world.describeEffect(of: active).text,
+        active.until.map { "\(($0 - world.now).seconds) s" } ?? "", world.describeFaultImpact(of: active).text,
       ]
     }
   }

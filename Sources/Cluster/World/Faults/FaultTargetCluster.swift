@@ -24,7 +24,7 @@ public protocol FaultTargetCluster {
   func labels(of host: HostID) -> [String]
   /// Returns a service's tasks that are running and desired to run; nil if there is no such service. Throws if the
   /// swarm's state is unavailable.
-  func runningTasks(ofService name: String) throws(FaultParser.ParseError) -> [TaskTarget]?
+  func runningTasks(ofService name: String) throws(FaultParser.ParseError) -> [FaultTargetTask]?
 }
 
 public enum SwarmRole: Sendable {
@@ -32,7 +32,7 @@ public enum SwarmRole: Sendable {
 }
 
 /// A running task that a fault can target.
-public struct TaskTarget: Sendable {
+public struct FaultTargetTask: Sendable {
   /// The suffix of the task's name: its slot number, or the node's hostname for a global service.
   let slot: String
   let host: HostID
@@ -83,17 +83,17 @@ extension World: FaultTargetCluster {
     return self[host].engine.config.daemon.labels + (node?.value.spec.annotations.labels.map { "\($0)=\($1)" } ?? [])
   }
 
-  public func runningTasks(ofService name: String) throws(FaultParser.ParseError) -> [TaskTarget]? {
+  public func runningTasks(ofService name: String) throws(FaultParser.ParseError) -> [FaultTargetTask]? {
     guard let store = leaders.first.flatMap({ self[$0].store }) else {
       throw FaultParser.ParseError(reason: "the swarm has no leader, so the nodes of \(name) are unknown")
     }
     guard let service = store.service(named: name) else { return nil }
     let byID = SortedMap(hosts.compactMap { host in self[host].nodeID.map { ($0, host) } })
-    return store.tasks(of: service.value.id).map(\.value).compactMap { task -> TaskTarget? in
+    return store.tasks(of: service.value.id).map(\.value).compactMap { task -> FaultTargetTask? in
       guard task.status.state == .running, task.desiredState <= .complete, let host = task.nodeID.flatMap({ byID[$0] })
       else { return nil }
       let container = self[host].containerID(of: task.id).flatMap { self[host].engine.container($0) }
-      return TaskTarget(
+      return FaultTargetTask(
         slot: task.slot > 0 ? String(task.slot) : hostname(of: host), host: host, container: container?.id,
         hasHealthCheck: container?.health != nil)
     }

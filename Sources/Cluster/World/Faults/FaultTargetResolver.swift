@@ -45,7 +45,9 @@ struct FaultTargetResolver {
   }
 
   /// Returns the running tasks, with short names, that a selector such as `web`, `web.1` or `random(2,web)` matches.
-  mutating func resolveTasks(_ selector: String) throws(FaultParser.ParseError) -> [(name: String, task: TaskTarget)] {
+  mutating func resolveTasks(_ selector: String) throws(FaultParser.ParseError) -> [(
+    name: String, task: FaultTargetTask
+  )] {
     var name = selector
     var amount = "100%"
     if selector.hasPrefix("one("), selector.hasSuffix(")") {
@@ -151,7 +153,9 @@ struct FaultTargetResolver {
   }
 
   /// Returns the running tasks of a service (`web`) or of one of its slots (`web.1`).
-  private func runningTasks(named text: String) throws(FaultParser.ParseError) -> [(name: String, task: TaskTarget)] {
+  private func runningTasks(named text: String) throws(FaultParser.ParseError) -> [(
+    name: String, task: FaultTargetTask
+  )] {
     var name = text
     var tasks = try cluster.runningTasks(ofService: text)
     if tasks == nil, let dot = text.lastIndex(of: ".") {

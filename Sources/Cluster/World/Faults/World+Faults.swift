@@ -8,7 +8,7 @@ import SwarmNode
 /// Injects and heals faults.
 extension World {
   /// Returns a description of the fault's effect so far, and whether it has had any effect.
-  public func describeEffect(of active: ActiveFault) -> (text: String, isAny: Bool) {
+  public func describeFaultImpact(of active: ActiveFault) -> (text: String, isAny: Bool) {
     let hits = faultHits[active.id, default: 0] + affectedMessageCount(of: active.fault)
     switch active.fault {
     case .kill, .powerCut, .stop, .wipe: return ("down for \((now - active.since).seconds) s", true)
@@ -49,16 +49,16 @@ extension World {
   private mutating func dispatchFault(_ timedFault: FaultParser.TimedFault) {
     if timedFault.fault.isRemedy { healFaults(where: timedFault.fault.healsFault) }
     switch timedFault.fault {
-    case .kill(let host): if crashMachine(host, losingPower: false) { activateFault(timedFault) }
-    case .powerCut(let host): if crashMachine(host, losingPower: true) { activateFault(timedFault) }
+    case .kill(let host): if crashMachineIfPoweredOn(host, losingPower: false) { activateFault(timedFault) }
+    case .powerCut(let host): if crashMachineIfPoweredOn(host, losingPower: true) { activateFault(timedFault) }
     case .stop(let host):
-      if !isOn(host) || nodeSlots[host].isStopping { return }
+      if !isPoweredOn(host) || nodeSlots[host].isStopping { return }
       activateFault(timedFault)
       nodeSlots[host].runsWithoutEngine = false
-      beginStop(of: host)
+      beginGracefulStop(of: host)
     case .wipe(let host):
       // A machine that is already down can be wiped too.
-      let isNew = crashMachine(host, losingPower: false)
+      let isNew = crashMachineIfPoweredOn(host, losingPower: false)
       stepNode(host, cause: 0) { slot, _, _ in slot.node.wipeDisk() }
       if isNew { activateFault(timedFault) }
       healFaults { if case .firewall(host, _) = $0.fault { true } else { false } }
@@ -72,7 +72,7 @@ extension World {
       thaw(host)
       updateLaptopContainer(of: host, isFrozen: false)
     case .task(let fault, let host, let container, _):
-      if !self[host].engine.isAlive(container) || faults.contains(timedFault.fault) { return }
+      if !self[host].engine.isMainProcessRunning(container) || faults.contains(timedFault.fault) { return }
       if fault.isPersistent { activateFault(timedFault) }
       changeEngine(of: host) { $0.injectFault(fault, into: container, at: $1, into: &$2) }
     case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort, .slow, .lossy, .narrowMTU, .fullDisk, .skew,
@@ -88,7 +88,11 @@ extension World {
   /// Removes the task faults on this node whose containers have exited.
   mutating func endFaultsOfDeadTasks(on host: HostID) {
     let dead = faults.active.filter { active in
-      if case .task(_, host, let container, _) = active.fault { !self[host].engine.isAlive(container) } else { false }
+      if case .task(_, host, let container, _) = active.fault {
+        !self[host].engine.isMainProcessRunning(container)
+      } else {
+        false
+      }
     }
     if !dead.isEmpty { effectiveFaults += faults.remove(where: dead.contains).count }
   }
@@ -103,7 +107,7 @@ extension World {
 
   mutating func healFaults(where shouldHeal: (ActiveFault) -> Bool) {
     for ended in faults.remove(where: shouldHeal) {
-      if describeEffect(of: ended).isAny { effectiveFaults += 1 }
+      if describeFaultImpact(of: ended).isAny { effectiveFaults += 1 }
       faultHits[ended.id] = nil
       switch ended.fault {
       case .kill(let host), .powerCut(let host), .stop(let host), .wipe(let host): boot(host)
@@ -117,8 +121,11 @@ extension World {
     }
   }
 
-  mutating func changeEngine(of host: HostID, _ change: (inout Engine, Instant, inout Outbox<EngineNotice>) -> Void) {
-    stepNode(host, cause: 0) { slot, now, _ in slot.node.changeEngine(at: now) { change(&$0, now, &$1) } }
+  mutating func changeEngine(
+    of host: HostID, _ change: (inout Engine, Instant, inout Outbox<EngineClientNotification>) -> Void
+  ) {
+    stepNode(host, cause: 0) { slot, now, _ in slot.node.mutateEngineAndDeliverEvents(at: now) { change(&$0, now, &$1) }
+    }
   }
 
   /// Recomputes the network or machine state that this fault affects, from all active faults combined.
@@ -142,9 +149,9 @@ extension World {
     var condition = MachineFaultState()
     condition.isDiskFull = faults.contains(.fullDisk(host))
     for case .skew(host, let duration) in faults.active.map(\.fault) { condition.clockSkew += duration }
-    nodeSlots[host].node.setMachineCondition(condition)
+    nodeSlots[host].node.setMachineFaultState(condition)
     guard hasLaptop, let container = fleet.container(of: host) else { return }
-    nodeSlots[laptop].node.changeFiles { $0.setMachineFaults(condition, ofNode: container) }
+    nodeSlots[laptop].node.modifyFilesOnEngineDisk { $0.setMachineFaults(condition, ofNode: container) }
   }
 
   private mutating func updatePortBlock(port: UInt16, of host: HostID) {

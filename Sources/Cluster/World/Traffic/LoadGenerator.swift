@@ -3,11 +3,11 @@ import SimSockets
 
 /// The `load` program. It sends requests at a fixed rate, each on a new connection, and counts the responses by status
 /// and responding container.
-struct LoadGenerator: NetProgram {
+struct LoadGenerator: SimulatedNetworkProgram {
   /// A request in flight.
   private struct PendingRequest: Sendable {
     let began: Instant
-    var reader = WebMessageReader(isAnswer: true)
+    var reader = HTTPMessageReader(isAnswer: true)
     var answerer = ""
   }
 
@@ -44,7 +44,8 @@ struct LoadGenerator: NetProgram {
   }
 
   mutating func step(
-    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     switch event {
     case .started:
@@ -83,13 +84,15 @@ struct LoadGenerator: NetProgram {
     }
   }
 
-  private mutating func startSending(to address: IPv4Address, at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func startSending(
+    to address: IPv4Address, at now: Instant, into out: inout Outbox<NetworkProgramAction>
+  ) {
     self.address = address
     began = now
     sendDueRequests(at: now, into: &out)
   }
 
-  private mutating func sendDueRequests(at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func sendDueRequests(at now: Instant, into out: inout Outbox<NetworkProgramAction>) {
     while let first = pending.first, first.value.began + plan.timeout <= now {
       finishRequest(on: .outgoing(first.key), outcome: "timed out", at: now, into: &out)
     }
@@ -101,20 +104,20 @@ struct LoadGenerator: NetProgram {
   }
 
   private mutating func handleReceivedBytes(
-    _ bytes: [UInt8], on socket: SocketNumber, at now: Instant, into out: inout Outbox<NetAction>
+    _ bytes: [UInt8], on socket: SocketNumber, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     guard case .outgoing(let number) = socket, pending.contains(number) else { return }
     // A probe needs only the status, and a response arrives in one piece.
     if plan.listsLosses, bytes.starts(with: "HTTP/1.1 200 ".utf8) {
       return finishRequest(on: socket, outcome: "200", at: now, into: &out)
     }
-    let answers = pending.update(number) { request -> [WebMessage]? in try? request.reader.parse(bytes) } ?? nil
+    let answers = pending.update(number) { request -> [HTTPWireMessage]? in try? request.reader.parse(bytes) } ?? nil
     guard let answers else { return finishRequest(on: socket, outcome: "no HTTP", at: now, into: &out) }
     if let answer = answers.first { finishRequest(on: socket, outcome: answer.start, at: now, into: &out) }
   }
 
   private mutating func finishRequest(
-    on socket: SocketNumber, outcome: String, at now: Instant, into out: inout Outbox<NetAction>
+    on socket: SocketNumber, outcome: String, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     guard case .outgoing(let number) = socket, let request = pending.removeValue(number) else { return }
     out.post(.close(socket))
@@ -128,7 +131,7 @@ struct LoadGenerator: NetProgram {
     if sent == plan.requests && pending.isEmpty { reportAndExit(code: 0, into: &out) }
   }
 
-  private mutating func reportAndExit(code: Int32, into out: inout Outbox<NetAction>) {
+  private mutating func reportAndExit(code: Int32, into out: inout Outbox<NetworkProgramAction>) {
     if isOver { return }
     isOver = true
     if code == 6 || plan.listsLosses { return out.post(.exit(code)) }

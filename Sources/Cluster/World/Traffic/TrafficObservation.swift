@@ -11,7 +11,7 @@ public enum TrafficObservation: Sendable {
   /// A node resolved a name to these addresses.
   case nameResolved(String, [IPv4Address], by: HostID)
   /// A request has ended.
-  case requestEnded(ObservedRequest)
+  case requestEnded(ObservedTrafficRequest)
 }
 
 extension World {
@@ -20,7 +20,7 @@ extension World {
 
   /// Returns whether enough time has passed since a container was removed from its service's load balancer that gossip
   /// must have told `node` about the removal.
-  public func shouldHaveLearnedOfRemoval(node: HostID, container: ContainerID, containerHost owner: HostID) -> Bool {
+  public func isRemovalGossipOverdue(node: HostID, container: ContainerID, containerHost owner: HostID) -> Bool {
     guard traffic.gossip.isGossipHealthy(observer: node, owner: owner),
       let gone = traffic.endpoints.departureTime(of: container)
     else {
@@ -31,8 +31,8 @@ extension World {
 
   /// Returns whether this DNS name has ever belonged to the address. Names on the asking node's local networks are not
   /// tracked, so the result is always true for addresses on those networks.
-  public func hasAddressEverHadName(_ address: IPv4Address, name: String, askedBy node: HostID) -> Bool {
-    traffic.endpoints.isKnown(address, as: name)
+  public func hasNameEverResolvedTo(_ address: IPv4Address, name: String, askedBy node: HostID) -> Bool {
+    traffic.endpoints.hasRecentlyResolved(to: address, forName: name)
       || self[node].engine.networks.contains { !$0.isSwarm && $0.subnet?.contains(address) ?? false }
   }
 }

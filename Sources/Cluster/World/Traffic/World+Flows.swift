@@ -11,7 +11,7 @@ import Workloads
 /// Opens connections and transfers data on them.
 extension World {
   /// Performs the pending network calls of a node's programs.
-  mutating func performNetworkCalls(from host: HostID) {
+  mutating func performProgramNetworkCalls(from host: HostID) {
     for call in nodeSlots[host].node.drainNetworkCalls() {
       switch call {
       case .order(let program, let container, let order):
@@ -23,15 +23,15 @@ extension World {
 
   /// Performs one network action of a program.
   mutating func performNetworkAction(
-    _ action: NetAction, of sender: NetworkEventDelivery.Recipient, from origin: TrafficOrigin
+    _ action: NetworkProgramAction, of sender: InFlightNetworkEvent.Recipient, from origin: TrafficOrigin
   ) {
-    if forwardToEngine(action, of: sender) { return }
+    if tryForwardToEngine(action, of: sender) { return }
     switch action {
     case .ask(let socket, let request, let streams):
-      sendGuestRequest(request, streams: streams, for: sender, on: socket, from: origin)
+      sendProgramRequestToEngine(request, streams: streams, for: sender, on: socket, from: origin)
     case .resolve(let question):
       let (answer, delay) = resolveName(question, from: origin)
-      traffic.scheduleDelivery(NetworkEventDelivery(to: sender, event: .resolved(question, answer)), at: now + delay)
+      traffic.scheduleDelivery(InFlightNetworkEvent(to: sender, event: .resolved(question, answer)), at: now + delay)
     case .dial(let socket, let target, let transport):
       openConnection(sender.connectionEnd(for: socket), from: origin, to: target, over: transport)
     case .send(let socket, let bytes): sendSegment(.bytes(bytes), from: sender.connectionEnd(for: socket))
@@ -53,15 +53,15 @@ extension World {
     over transport: TransportProtocol
   ) {
     traffic.lastFlow += 1
-    let id = FlowID(number: traffic.lastFlow)
-    traffic.flows[id] = TrafficConnection(origin: origin, target: target, transport: transport, caller: caller)
+    let id = SimulatedConnectionID(number: traffic.lastFlow)
+    traffic.flows[id] = SimulatedConnection(origin: origin, target: target, transport: transport, caller: caller)
     traffic.sockets[caller] = id
     sendSYN(id)
   }
 
   /// Sends or retransmits the caller's SYN. A retry goes to the same task while the load balancer still lists that
   /// task, and otherwise to another task.
-  mutating func sendSYN(_ id: FlowID) {
+  mutating func sendSYN(_ id: SimulatedConnectionID) {
     guard let flow = traffic.flows[id], !flow.isOpen else { return }
     traffic.flows.update(id) { $0.synCount += 1 }
     traffic.previousBackend = flow.missed?.container
@@ -70,13 +70,13 @@ extension World {
     case .reached(let listener, let path):
       guard isPathOpen(path) else { return handleBlockedSYN(id, on: path) }
       traffic.flows.update(id) { flow in
-        flow.way = path
+        flow.path = path
         flow.listener = listener
       }
       traffic.schedule.append((.arrive(id), now + oneWayLatency(of: path)))
     case .refused(let path):
       guard isPathOpen(path) else { return handleBlockedSYN(id, on: path) }
-      recordFailedAttempt(of: id)
+      recordFailedConnectionAttempt(of: id)
       failConnection(id, with: .refused, at: now + oneWayLatency(of: path) + oneWayLatency(of: path))
     case .silence: scheduleSYNRetry(id)
     case .noRoute: failConnection(id, with: .noRoute, at: now + World.arpTimeout)
@@ -84,7 +84,7 @@ extension World {
     }
   }
 
-  private mutating func handleBlockedSYN(_ id: FlowID, on networkPath: NetworkPath) {
+  private mutating func handleBlockedSYN(_ id: SimulatedConnectionID, on networkPath: NetworkPath) {
     if isRejectedByFirewall(networkPath) {
       failConnection(id, with: .noRoute, at: now + oneWayLatency(of: networkPath) + oneWayLatency(of: networkPath))
     } else {
@@ -93,8 +93,8 @@ extension World {
   }
 
   /// Schedules the next SYN. Like Linux, it retries after 1, 3, 7, … seconds and gives up after 127.
-  private mutating func scheduleSYNRetry(_ id: FlowID) {
-    recordFailedAttempt(of: id)
+  private mutating func scheduleSYNRetry(_ id: SimulatedConnectionID) {
+    recordFailedConnectionAttempt(of: id)
     let synCount = traffic.flows[id]?.synCount ?? 0
     let wait = Duration.seconds(1 << Int64(max(0, synCount - 1)))
     if synCount > 6 {
@@ -104,32 +104,32 @@ extension World {
     }
   }
 
-  private mutating func failConnection(_ id: FlowID, with failure: ConnectFailure, at instant: Instant) {
+  private mutating func failConnection(_ id: SimulatedConnectionID, with failure: ConnectFailure, at instant: Instant) {
     guard let flow = traffic.flows[id] else { return }
     traffic.scheduleDelivery(
-      NetworkEventDelivery(to: flow.caller.recipient, event: .failed(flow.caller.socket, failure), flow: (id, true)),
+      InFlightNetworkEvent(to: flow.caller.recipient, event: .failed(flow.caller.socket, failure), flow: (id, true)),
       at: instant)
   }
 
   /// Handles the arrival of the caller's SYN at the listener.
-  mutating func receiveSYN(_ id: FlowID) {
+  mutating func receiveSYN(_ id: SimulatedConnectionID) {
     guard let flow = traffic.flows[id], let listener = flow.listener else { return }
-    if !isOn(listener.host) { return scheduleSYNRetry(id) }
+    if !isPoweredOn(listener.host) { return scheduleSYNRetry(id) }
     if let container = listener.container {
       let now = now
-      let program = withUplink(listener.host) { slot in
-        slot.node.changeEngine(at: now) { engine, out in
+      let program = withNodeAttachedToNetwork(listener.host) { slot in
+        slot.node.mutateEngineAndDeliverEvents(at: now) { engine, out in
           engine.listeningProgram(of: container, on: listener.port, at: now, into: &out)
         }
       }
-      guard let program else { return failConnection(id, with: .refused, at: now + oneWayLatency(of: flow.way)) }
+      guard let program else { return failConnection(id, with: .refused, at: now + oneWayLatency(of: flow.path)) }
       let socket = SocketNumber.accepted(Int(id.number))
       let end = TrafficConnectionEnd.program(listener.host, program, socket)
       traffic.sockets[end] = id
       traffic.flows.update(id) { $0.answerer = end }
       let caller = SocketAddress(listener.source, UInt16(32_768 + id.number % 28_000))
       if let run = self[listener.host].engine.realMainProcessID(of: container) {
-        let offer = RealIncomingConnection(
+        let offer = InboundRealContainerConnection(
           socket, to: ListeningPort(listener.port.number, flow.transport), from: caller)
         realActions.append((listener.host, .offerConnection(run, offer)))
         if flow.transport == .tcp { return traffic.flows.update(id) { $0.isOffered = true } ?? () }
@@ -143,31 +143,32 @@ extension World {
 
   /// Establishes or fails a connection that a real container has just accepted or refused.
   private mutating func completeRealContainerHandshake(
-    _ id: FlowID, flow: TrafficConnection, reply segment: Segment, from end: TrafficConnectionEnd
+    _ id: SimulatedConnectionID, flow: SimulatedConnection, reply segment: ConnectionSegment,
+    from end: TrafficConnectionEnd
   ) {
     traffic.flows.update(id) { $0.isOffered = false }
     if case .bytes = segment { return establishConnection(id, flow: flow) }
     traffic.sockets[end] = nil
     if traffic.sockets[flow.caller] == nil { traffic.flows[id] = nil }
-    failConnection(id, with: .refused, at: now + oneWayLatency(of: flow.way))
+    failConnection(id, with: .refused, at: now + oneWayLatency(of: flow.path))
   }
 
-  private mutating func establishConnection(_ id: FlowID, flow: TrafficConnection) {
+  private mutating func establishConnection(_ id: SimulatedConnectionID, flow: SimulatedConnection) {
     let now = now
     traffic.flows.update(id) {
       $0.isOpen = true
       $0.outbound.lastArrival = now
     }
     traffic.scheduleDelivery(
-      NetworkEventDelivery(to: flow.caller.recipient, event: .connected(flow.caller.socket), flow: (id, true)),
-      at: now + oneWayLatency(of: flow.way))
+      InFlightNetworkEvent(to: flow.caller.recipient, event: .connected(flow.caller.socket), flow: (id, true)),
+      at: now + oneWayLatency(of: flow.path))
     flushSegments(id, fromCaller: true)
   }
 
   // MARK: Data transfer
 
   /// Sends data, a FIN or a RST from one end of a connection.
-  mutating func sendSegment(_ segment: Segment, from end: TrafficConnectionEnd) {
+  mutating func sendSegment(_ segment: ConnectionSegment, from end: TrafficConnectionEnd) {
     guard let id = traffic.sockets[end], let flow = traffic.flows[id] else { return }
     let fromCaller = flow.caller == end
     if flow.isOffered, !fromCaller { return completeRealContainerHandshake(id, flow: flow, reply: segment, from: end) }
@@ -184,7 +185,7 @@ extension World {
   }
 
   /// Closes one end of a connection. That end receives nothing more, and the peer gets a FIN or RST.
-  mutating func closeConnectionEnd(_ end: TrafficConnectionEnd, with segment: Segment) {
+  mutating func closeConnectionEnd(_ end: TrafficConnectionEnd, with segment: ConnectionSegment) {
     sendSegment(segment, from: end)
     guard let id = traffic.sockets.removeValue(end), let flow = traffic.flows[id] else { return }
     if flow.caller == end, flow.transport == .tcp { recordRequestOutcome(on: id, flow: flow, as: .unanswered) }
@@ -195,23 +196,23 @@ extension World {
   }
 
   /// Sends the segments waiting in one direction, or schedules a retransmission if the path is blocked.
-  private mutating func flushSegments(_ id: FlowID, fromCaller: Bool) {
+  private mutating func flushSegments(_ id: SimulatedConnectionID, fromCaller: Bool) {
     guard let flow = traffic.flows[id], flow.isOpen, !flow[fromCaller].waiting.isEmpty, !flow[fromCaller].isResending
     else { return }
     if hasIdleTimedOut(flow) { return handleIdleTimeout(id, flow: flow, fromCaller: fromCaller) }
-    guard isPathOpen(flow.way), !flow.isDead else { return scheduleRetransmission(id, fromCaller: fromCaller) }
+    guard isPathOpen(flow.path), !flow.isDead else { return scheduleRetransmission(id, fromCaller: fromCaller) }
     guard let end = fromCaller ? flow.answerer : flow.caller else {
       // A machine's own port discards all data.
       return traffic.flows.update(id) { $0[fromCaller].waiting = [] } ?? ()
     }
     var waiting = flow[fromCaller].waiting[...]
     // The IP and TCP headers take 52 bytes.
-    while let cargo = waiting.first, fitsMTU(cargo.size + 52, through: flow.way) {
+    while let cargo = waiting.first, fitsMTU(cargo.size + 52, through: flow.path) {
       waiting.removeFirst()
-      let arrival = max(now + oneWayLatency(of: flow.way), traffic.flows[existing: id][fromCaller].lastArrival)
+      let arrival = max(now + oneWayLatency(of: flow.path), traffic.flows[existing: id][fromCaller].lastArrival)
       traffic.flows.update(id) { $0[fromCaller].lastArrival = arrival }
       traffic.scheduleDelivery(
-        NetworkEventDelivery(to: end.recipient, event: cargo.event(on: end.socket), flow: (id, !fromCaller)),
+        InFlightNetworkEvent(to: end.recipient, event: cargo.event(on: end.socket), flow: (id, !fromCaller)),
         at: arrival)
     }
     traffic.flows.update(id) { flow in
@@ -222,8 +223,8 @@ extension World {
   }
 
   /// Returns whether the load balancer has dropped the connection because it was idle for too long.
-  private func hasIdleTimedOut(_ flow: TrafficConnection) -> Bool {
-    guard flow.way.isBalanced, flow.transport == .tcp,
+  private func hasIdleTimedOut(_ flow: SimulatedConnection) -> Bool {
+    guard flow.path.isBalanced, flow.transport == .tcp,
       now - max(flow.outbound.lastArrival, flow.inbound.lastArrival) > World.idleLimit
     else { return false }
     let answerer = flow.listener.flatMap { listener in
@@ -236,16 +237,16 @@ extension World {
   }
 
   /// Handles data on an expired connection: the caller's data gets a reset, and the server's data is lost.
-  private mutating func handleIdleTimeout(_ id: FlowID, flow: TrafficConnection, fromCaller: Bool) {
+  private mutating func handleIdleTimeout(_ id: SimulatedConnectionID, flow: SimulatedConnection, fromCaller: Bool) {
     guard fromCaller else { return scheduleRetransmission(id, fromCaller: false) }
     traffic.flows.update(id) { $0.outbound.waiting = [] }
     traffic.scheduleDelivery(
-      NetworkEventDelivery(to: flow.caller.recipient, event: .reset(flow.caller.socket), flow: (id, true)),
+      InFlightNetworkEvent(to: flow.caller.recipient, event: .reset(flow.caller.socket), flow: (id, true)),
       at: now + .microseconds(50))
   }
 
   /// Schedules a retransmission, after 200 ms at first and then with exponential backoff.
-  private mutating func scheduleRetransmission(_ id: FlowID, fromCaller: Bool) {
+  private mutating func scheduleRetransmission(_ id: SimulatedConnectionID, fromCaller: Bool) {
     traffic.flows.update(id) { flow in
       flow[fromCaller].isResending = true
       flow[fromCaller].resends += 1
@@ -255,11 +256,11 @@ extension World {
       (.resend(id, fromCaller: fromCaller), now + .milliseconds(100) * (1 << Int64(min(resends, 10)))))
   }
 
-  mutating func retransmit(_ id: FlowID, fromCaller: Bool) {
+  mutating func retransmit(_ id: SimulatedConnectionID, fromCaller: Bool) {
     guard let flow = traffic.flows[id] else { return }
     traffic.flows.update(id) { $0[fromCaller].isResending = false }
     // Once gossip has dropped the peer node, the next packet reaches a host that does not know the connection.
-    let isForgotten = flow.way.legs.contains {
+    let isForgotten = flow.path.legs.contains {
       !traffic.gossip.considersAlive(observer: $0.from, owner: $0.to, at: now)
     }
     if isForgotten || flow[fromCaller].resends > World.maxRetransmissions {
@@ -274,7 +275,7 @@ extension World {
 
   /// Delivers a network event to its recipient. If data arrives at a closed end of a connection, the other end is
   /// reset.
-  mutating func completeDelivery(_ delivery: NetworkEventDelivery, cause: UInt64) {
+  mutating func deliverEventOrResetPeer(_ delivery: InFlightNetworkEvent, cause: UInt64) {
     guard let (id, toCaller) = delivery.flow else {
       return deliverNetworkEvent(to: delivery.to, event: delivery.event, cause: cause)
     }
@@ -288,7 +289,7 @@ extension World {
       }
       return
     }
-    if toCaller { observeCallerEvent(delivery.event, on: id, flow: flow) }
+    if toCaller { recordOutcomeFromCallerEvent(delivery.event, on: id, flow: flow) }
     switch delivery.event {
     case .failed, .reset:
       traffic.sockets[end] = nil
@@ -301,8 +302,8 @@ extension World {
   // MARK: Closing
 
   /// Cleans up after a program exits: closes the connections that it opened, and resets those that it accepted.
-  mutating func closeSockets(of owner: NetworkEventDelivery.Recipient) {
-    endGuestRequests(of: owner)
+  mutating func closeSockets(of owner: InFlightNetworkEvent.Recipient) {
+    disconnectEngineRequests(of: owner)
     for (end, _) in traffic.sockets.entries(from: owner.connectionEnd(for: .outgoing(.min))) {
       guard end.recipient == owner else { break }
       if case .accepted = end.socket {
@@ -314,7 +315,7 @@ extension World {
   }
 
   /// Ends the connections of a node that has died. Peers get a reset, unless `silently` is set or the path is blocked.
-  mutating func dropConnections(of host: HostID, silently: Bool) {
+  mutating func dropConnectionsOfDeadNode(of host: HostID, silently: Bool) {
     func isOnDeadNode(_ end: TrafficConnectionEnd?) -> Bool {
       if case .program(host, _, _)? = end { true } else { false }
     }
@@ -326,12 +327,12 @@ extension World {
         traffic.flows[id] = nil
         continue
       }
-      if silently || !isPathOpen(flow.way) {
+      if silently || !isPathOpen(flow.path) {
         traffic.flows.update(id) { $0.isDead = true }
       } else {
         traffic.scheduleDelivery(
-          NetworkEventDelivery(to: other.recipient, event: .reset(other.socket), flow: (id, other == flow.caller)),
-          at: now + oneWayLatency(of: flow.way))
+          InFlightNetworkEvent(to: other.recipient, event: .reset(other.socket), flow: (id, other == flow.caller)),
+          at: now + oneWayLatency(of: flow.path))
       }
     }
   }
@@ -346,7 +347,7 @@ extension World {
   private static let maxRetransmissions = 15
 }
 
-extension NetworkEventDelivery.Recipient {
+extension InFlightNetworkEvent.Recipient {
   /// Returns the connection end for one of this recipient's sockets.
   func connectionEnd(for socket: SocketNumber) -> TrafficConnectionEnd {
     switch self {
@@ -359,7 +360,7 @@ extension NetworkEventDelivery.Recipient {
 
 extension TrafficConnectionEnd {
   /// The program or external client at this end.
-  var recipient: NetworkEventDelivery.Recipient {
+  var recipient: InFlightNetworkEvent.Recipient {
     switch self {
     case .program(let host, let program, _): .program(host, program)
     case .hostCommand(let request, _): .hostCommand(request)
@@ -376,10 +377,10 @@ extension TrafficConnectionEnd {
   }
 }
 
-extension Segment {
+extension ConnectionSegment {
   fileprivate var size: Int { if case .bytes(let bytes) = self { bytes.count } else { 0 } }
 
-  fileprivate func event(on socket: SocketNumber) -> NetEvent {
+  fileprivate func event(on socket: SocketNumber) -> NetworkProgramEvent {
     switch self {
     case .bytes(let bytes): .received(socket, bytes)
     case .finish: .finished(socket)

@@ -8,8 +8,8 @@ import SwarmNode
 
 /// An Engine API request from a program inside the lab to its own machine, such as `docker ps` on a node or in a
 /// container that mounts the Docker socket.
-struct InLabAPIRequest: Sendable {
-  let speaker: NetworkEventDelivery.Recipient
+struct ProgramEngineAPIRequest: Sendable {
+  let speaker: InFlightNetworkEvent.Recipient
   let socket: SocketNumber
   let streams: Bool
   /// The inputs in transit to the engine, oldest first.
@@ -31,25 +31,27 @@ extension World {
   private static let socketTime = Duration.microseconds(20)
 
   /// Sends a program's Engine API request to its machine's engine.
-  mutating func sendGuestRequest(
-    _ request: EngineRequest, streams: Bool, for sender: NetworkEventDelivery.Recipient, on socket: SocketNumber,
+  mutating func sendProgramRequestToEngine(
+    _ request: EngineRequest, streams: Bool, for sender: InFlightNetworkEvent.Recipient, on socket: SocketNumber,
     from origin: TrafficOrigin
   ) {
-    guard let host = engineHost(of: origin) else {
+    guard let host = nodeWithDockerSocket(for: origin) else {
       return traffic.scheduleDelivery(
-        NetworkEventDelivery(to: sender, event: .answered(socket, nil)), at: now + World.socketTime)
+        InFlightNetworkEvent(to: sender, event: .answered(socket, nil)), at: now + World.socketTime)
     }
     traffic.lastGuestRequest += 1
     let id = RequestID(RequestID.firstGuestID + traffic.lastGuestRequest)
-    let input = SimulationInput.request(id, node: host, RequestDateRewriter.rewrite(request, with: .fixed))
-    traffic.guestRequests[id] = InLabAPIRequest(speaker: sender, socket: socket, streams: streams, inTransit: [input])
+    let input = SimulationInput.request(
+      id, node: host, RequestDateRewriter.convertingDatesToVirtualTime(in: request, epoch: .fixed))
+    traffic.guestRequests[id] = ProgramEngineAPIRequest(
+      speaker: sender, socket: socket, streams: streams, inTransit: [input])
     traffic.schedule.append((.guestInputArrives(id), now + World.socketTime))
   }
 
   /// Returns the node whose Docker socket is available at the origin. Returns nil for an external machine, and for a
   /// container that does not mount the socket.
-  private func engineHost(of origin: TrafficOrigin) -> HostID? {
-    switch effectiveOrigin(origin) {
+  private func nodeWithDockerSocket(for origin: TrafficOrigin) -> HostID? {
+    switch resolvingNodeContainerToNode(origin) {
     case .node(let host): return host
     case .container(let host, let id):
       let hasSocket = self[host].engine.container(id)?.mounts.contains { $0.source.hasSuffix("/docker.sock") } ?? false
@@ -59,20 +61,23 @@ extension World {
   }
 
   /// Forwards a program's send or close to the Docker engine. Returns false if the socket is not an Engine API socket.
-  mutating func forwardToEngine(_ action: NetAction, of sender: NetworkEventDelivery.Recipient) -> Bool {
+  mutating func tryForwardToEngine(_ action: NetworkProgramAction, of sender: InFlightNetworkEvent.Recipient) -> Bool {
     if traffic.guestRequests.isEmpty { return false }
     func findRequest(on socket: SocketNumber) -> RequestID? {
       traffic.guestRequests.first { $0.value.speaker == sender && $0.value.socket == socket }?.key
     }
     switch action {
-    case .send(let socket, let bytes): return enqueueGuestInput(for: findRequest(on: socket)) { .bytes($0, bytes) }
-    case .finish(let socket): return enqueueGuestInput(for: findRequest(on: socket)) { .closeWriting($0) }
-    case .close(let socket), .reset(let socket): return enqueueGuestInput(for: findRequest(on: socket)) { .hangUp($0) }
+    case .send(let socket, let bytes): return tryEnqueueProgramInput(for: findRequest(on: socket)) { .bytes($0, bytes) }
+    case .finish(let socket): return tryEnqueueProgramInput(for: findRequest(on: socket)) { .closeWriting($0) }
+    case .close(let socket), .reset(let socket):
+      return tryEnqueueProgramInput(for: findRequest(on: socket)) { .hangUp($0) }
     default: return false
     }
   }
 
-  private mutating func enqueueGuestInput(for id: RequestID?, makeInput input: (RequestID) -> SimulationInput) -> Bool {
+  private mutating func tryEnqueueProgramInput(for id: RequestID?, makeInput input: (RequestID) -> SimulationInput)
+    -> Bool
+  {
     guard let id else { return false }
     traffic.guestRequests.update(id) { $0.inTransit.append(input(id)) }
     traffic.schedule.append((.guestInputArrives(id), now + World.socketTime))
@@ -80,63 +85,70 @@ extension World {
   }
 
   /// Disconnects the open Engine API requests of a program that has exited.
-  mutating func endGuestRequests(of sender: NetworkEventDelivery.Recipient) {
+  mutating func disconnectEngineRequests(of sender: InFlightNetworkEvent.Recipient) {
     for (id, guestRequest) in traffic.guestRequests where guestRequest.speaker == sender {
-      _ = enqueueGuestInput(for: id) { .hangUp($0) }
+      _ = tryEnqueueProgramInput(for: id) { .hangUp($0) }
     }
   }
 
   /// Delivers the next in-transit part of an Engine API request to the Docker engine. The request comes from a program
   /// that runs inside the lab.
-  mutating func deliverGuestInput(_ id: RequestID) {
+  mutating func deliverProgramInputToEngine(_ id: RequestID) {
     guard let input = traffic.guestRequests[id]?.inTransit.first else { return }
     traffic.guestRequests.update(id) { $0.inTransit.removeFirst() }
-    performInput(input)
+    applyInputOrDeferIfFrozen(input)
     if case .hangUp = input { traffic.guestRequests[id] = nil }
   }
 
   /// Forwards the engine's output to the program that made the request.
-  mutating func forwardToGuest(_ output: EngineResponsePart) {
+  mutating func forwardResponseToProgram(_ output: EngineResponsePart) {
     let id = output.request
     guard let guestRequest = traffic.guestRequests[id] else { return }
     if output.isLast { traffic.guestRequests[id] = nil }
-    if guestRequest.streams { return streamToGuest(guestRequest, part: output) }
+    if guestRequest.streams { return streamResponseToProgram(guestRequest, part: output) }
     switch output {
     case .answer(_, var response, let bytes):
-      response.body = bytes.rendered(with: .fixed)
-      notifyGuest(guestRequest, of: .answered(guestRequest.socket, response))
+      response.body = bytes.bytesWithFormattedDates(using: .fixed)
+      scheduleEventForAPICaller(guestRequest, of: .answered(guestRequest.socket, response))
     case .head(_, let head): traffic.guestRequests.update(id) { $0.head = head }
-    case .bytes(_, let bytes): traffic.guestRequests.update(id) { $0.body += bytes.rendered(with: .fixed) }
+    case .bytes(_, let bytes):
+      traffic.guestRequests.update(id) { $0.body += bytes.bytesWithFormattedDates(using: .fixed) }
     case .end:
       var response = guestRequest.head
       response?.body = guestRequest.body
-      notifyGuest(guestRequest, of: .answered(guestRequest.socket, response))
-    case .closed: notifyGuest(guestRequest, of: .answered(guestRequest.socket, nil))
+      scheduleEventForAPICaller(guestRequest, of: .answered(guestRequest.socket, response))
+    case .closed: scheduleEventForAPICaller(guestRequest, of: .answered(guestRequest.socket, nil))
     case .wrote, .saved, .exited: break
     }
   }
 
-  private mutating func streamToGuest(_ guestRequest: InLabAPIRequest, part output: EngineResponsePart) {
+  private mutating func streamResponseToProgram(
+    _ guestRequest: ProgramEngineAPIRequest, part output: EngineResponsePart
+  ) {
     switch output {
     case .answer(_, let head, let bytes):
-      notifyGuest(guestRequest, of: .answered(guestRequest.socket, head))
-      notifyGuest(guestRequest, of: .received(guestRequest.socket, bytes.rendered(with: .fixed)))
-      notifyGuest(guestRequest, of: .finished(guestRequest.socket))
+      scheduleEventForAPICaller(guestRequest, of: .answered(guestRequest.socket, head))
+      scheduleEventForAPICaller(
+        guestRequest, of: .received(guestRequest.socket, bytes.bytesWithFormattedDates(using: .fixed)))
+      scheduleEventForAPICaller(guestRequest, of: .finished(guestRequest.socket))
     case .head(let id, let head):
       traffic.guestRequests.update(id) { $0.head = head }
-      notifyGuest(guestRequest, of: .answered(guestRequest.socket, head))
+      scheduleEventForAPICaller(guestRequest, of: .answered(guestRequest.socket, head))
     case .bytes(_, let bytes):
-      notifyGuest(guestRequest, of: .received(guestRequest.socket, bytes.rendered(with: .fixed)))
-    case .end: notifyGuest(guestRequest, of: .finished(guestRequest.socket))
+      scheduleEventForAPICaller(
+        guestRequest, of: .received(guestRequest.socket, bytes.bytesWithFormattedDates(using: .fixed)))
+    case .end: scheduleEventForAPICaller(guestRequest, of: .finished(guestRequest.socket))
     case .closed:
-      notifyGuest(
+      scheduleEventForAPICaller(
         guestRequest,
         of: guestRequest.head == nil ? .answered(guestRequest.socket, nil) : .finished(guestRequest.socket))
     case .wrote, .saved, .exited: break
     }
   }
 
-  private mutating func notifyGuest(_ guestRequest: InLabAPIRequest, of event: NetEvent) {
-    traffic.scheduleDelivery(NetworkEventDelivery(to: guestRequest.speaker, event: event), at: now + World.socketTime)
+  private mutating func scheduleEventForAPICaller(
+    _ guestRequest: ProgramEngineAPIRequest, of event: NetworkProgramEvent
+  ) {
+    traffic.scheduleDelivery(InFlightNetworkEvent(to: guestRequest.speaker, event: event), at: now + World.socketTime)
   }
 }

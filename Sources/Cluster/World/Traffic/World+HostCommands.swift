@@ -9,9 +9,9 @@ import SwarmNode
 import Workloads
 
 /// A program, such as `curl`, that a user runs directly on a node or outside the nodes rather than in a container.
-struct HostCommand: Sendable {
+struct MachineNetworkCommand: Sendable {
   let origin: TrafficOrigin
-  var machine: any NetProgram
+  var machine: any SimulatedNetworkProgram
   /// Whether this is a `load` run whose report names the responding containers.
   var wantsAnswerers: Bool = false
   /// The time of the program's next scheduled wake-up.
@@ -24,7 +24,7 @@ extension World {
   /// Starts a network command such as `curl` on a machine. Its output and exit code are sent as the response to request
   /// `id`.
   mutating func startHostCommand(_ commandLine: [String], for id: RequestID, at origin: TrafficOrigin) {
-    let machine: any NetProgram
+    let machine: any SimulatedNetworkProgram
     var wantsAnswerers = false
     if commandLine.first == "load" {
       do throws(LoadTestOptions.ArgumentError) {
@@ -39,17 +39,17 @@ extension World {
     } else {
       return failHostCommand(id, reason: "\(commandLine.first ?? ""): command not found", exitCode: 127)
     }
-    traffic.hostCommands[id] = HostCommand(origin: origin, machine: machine, wantsAnswerers: wantsAnswerers)
+    traffic.hostCommands[id] = MachineNetworkCommand(origin: origin, machine: machine, wantsAnswerers: wantsAnswerers)
     stepHostCommand(id, with: .started)
   }
 
   private mutating func failHostCommand(_ id: RequestID, reason: String, exitCode code: Int32) {
-    emitOutput(.wrote(id, .error, Array((reason + "\n").utf8)))
-    emitOutput(.exited(id, code))
+    emitNonEngineOutput(.wrote(id, .error, Array((reason + "\n").utf8)))
+    emitNonEngineOutput(.exited(id, code))
   }
 
   /// Reports to a `load` run which container accepted its connection.
-  private mutating func reportResponder(of id: RequestID, on socket: SocketNumber) {
+  private mutating func reportRespondingContainer(of id: RequestID, on socket: SocketNumber) {
     guard traffic.hostCommands.read(id, { $0.wantsAnswerers }) == true,
       var load = traffic.hostCommands[id]?.machine as? LoadGenerator,
       let flow = traffic.sockets[.hostCommand(id, socket)],
@@ -64,21 +64,21 @@ extension World {
   }
 
   /// Passes an event to a command that runs directly on a machine, and performs the network actions that it returns.
-  mutating func stepHostCommand(_ id: RequestID, with event: NetEvent) {
-    if case .connected(let socket) = event { reportResponder(of: id, on: socket) }
+  mutating func stepHostCommand(_ id: RequestID, with event: NetworkProgramEvent) {
+    if case .connected(let socket) = event { reportRespondingContainer(of: id, on: socket) }
     // Read only the origin: copying the whole command would copy its program's state at every event.
     guard let origin = traffic.hostCommands.read(id, { $0.origin }) else { return }
-    var actions = Outbox<NetAction>()
+    var actions = Outbox<NetworkProgramAction>()
     let now = now
     let context = programContext(of: origin)
     traffic.hostCommands.update(id) { $0.machine.step(event, in: context, at: now, into: &actions) }
     for action in actions.drain() {
       switch action {
-      case .write(let stream, let bytes): emitOutput(.wrote(id, stream == .output ? .output : .error, bytes))
-      case .save(let path, let bytes): emitOutput(.saved(id, path: path, bytes))
+      case .write(let stream, let bytes): emitNonEngineOutput(.wrote(id, stream == .output ? .output : .error, bytes))
+      case .save(let path, let bytes): emitNonEngineOutput(.saved(id, path: path, bytes))
       case .exit(let code):
         endHostCommand(id)
-        emitOutput(.exited(id, code))
+        emitNonEngineOutput(.exited(id, code))
       default: performNetworkAction(action, of: .hostCommand(id), from: origin)
       }
     }
@@ -89,7 +89,7 @@ extension World {
   }
 
   /// Wakes a host command whose deadline has come, unless the deadline has moved since.
-  mutating func wakeHostCommand(_ id: RequestID) {
+  mutating func wakeHostCommandIfDue(_ id: RequestID) {
     guard let armed = traffic.hostCommands.read(id, { $0.armed }), armed <= now else { return }
     traffic.hostCommands.update(id) { $0.armed = nil }
     stepHostCommand(id, with: .due)
@@ -111,7 +111,7 @@ extension World {
   // MARK: Connections from outside
 
   /// Routes a client's input to its raw connection or host command. Returns false if the request is neither.
-  mutating func handleClientInput(_ input: SimulationInput) -> Bool {
+  mutating func tryRouteClientInput(_ input: SimulationInput) -> Bool {
     switch input {
     case .bytes(let id, let bytes): return forwardClientData(of: id, asSegment: .bytes(bytes), orAsEvent: .input(bytes))
     case .closeWriting(let id): return forwardClientData(of: id, asSegment: .finish, orAsEvent: .inputEnded)
@@ -126,7 +126,9 @@ extension World {
     }
   }
 
-  private mutating func forwardClientData(of id: RequestID, asSegment segment: Segment, orAsEvent event: NetEvent)
+  private mutating func forwardClientData(
+    of id: RequestID, asSegment segment: ConnectionSegment, orAsEvent event: NetworkProgramEvent
+  )
     -> Bool
   {
     if traffic.sockets[.caller(id)] != nil {
@@ -139,26 +141,28 @@ extension World {
   }
 
   /// Converts an event on an external client's raw connection into a response part, and queues it for that client.
-  private mutating func notifyClient(_ id: RequestID, of event: NetEvent) {
+  private mutating func queueEventForExternalClient(_ id: RequestID, of event: NetworkProgramEvent) {
     switch event {
-    case .received(_, let bytes): emitOutput(.bytes(id, DatePlaceholderBuffer(bytes)))
+    case .received(_, let bytes): emitNonEngineOutput(.bytes(id, DatePlaceholderBuffer(bytes)))
     case .finished:
-      emitOutput(.end(id))
+      emitNonEngineOutput(.end(id))
       closeConnectionEnd(.caller(id), with: .finish)
-    case .failed, .reset: emitOutput(.closed(id))
+    case .failed, .reset: emitNonEngineOutput(.closed(id))
     default: break
     }
   }
 
   /// Delivers a network event to a program or an external client. A frozen node queues the event.
-  mutating func deliverNetworkEvent(to recipient: NetworkEventDelivery.Recipient, event: NetEvent, cause: UInt64) {
+  mutating func deliverNetworkEvent(
+    to recipient: InFlightNetworkEvent.Recipient, event: NetworkProgramEvent, cause: UInt64
+  ) {
     switch recipient {
-    case .caller(let id): notifyClient(id, of: event)
+    case .caller(let id): queueEventForExternalClient(id, of: event)
     case .hostCommand(let id): stepHostCommand(id, with: event)
     case .program(let host, let program):
       if nodeSlots[host].isFrozen { return nodeSlots[host].deferredEvents.append(.news(program, event)) }
       stepNode(host, cause: cause) { slot, now, _ in
-        slot.node.changeEngine(at: now) { engine, out in
+        slot.node.mutateEngineAndDeliverEvents(at: now) { engine, out in
           engine.handleNetworkEvent(event, for: program, at: now, into: &out)
         }
       }

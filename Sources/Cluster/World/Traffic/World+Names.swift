@@ -11,11 +11,11 @@ extension World {
   mutating func resolveName(_ question: DNSLookup, from origin: TrafficOrigin) -> (DNSLookupResult, after: Duration) {
     let quick = Duration.microseconds(150) + traffic.rng.duration(in: .zero ..< .microseconds(100))
     if question.kind == .host, question.name.lowercased() == "localhost" { return (.addresses([.loopback]), quick) }
-    let origin = effectiveOrigin(origin)
+    let origin = resolvingNodeContainerToNode(origin)
     guard case .container(let host, let id) = origin, let container = self[host].engine.networkNamespaceOwner(of: id),
       container.host.value.effectiveNetworkMode != "host"
     else {
-      if [.host, .a].contains(question.kind), let found = machineAddress(named: question.name, seenFrom: origin.host) {
+      if [.host, .a].contains(question.kind), let found = resolveMachineName(question.name, seenFrom: origin.host) {
         return (.addresses([found]), quick)
       }
       return resolveExternally(question, from: origin, localLatency: quick, isRefused: true)
@@ -24,7 +24,7 @@ extension World {
     {
       return (.addresses([found]), quick)
     }
-    let networks = namedNetworks(of: container, on: host)
+    let networks = dnsSearchNetworks(of: container, on: host)
     if let answer = EmbeddedDNSResolver.answer(question, on: networks, rng: &traffic.rng) {
       if case .addresses(let found) = answer {
         traffic.observations.append(.nameResolved(question.name, found, by: host))
@@ -37,12 +37,12 @@ extension World {
 
   /// Resolves a name as a machine would see it. The name may be another machine's, or that of a container on the
   /// simulated client machine that shares a Docker network with this machine.
-  func machineAddress(named name: String, seenFrom host: HostID?) -> IPv4Address? {
+  func resolveMachineName(_ name: String, seenFrom host: HostID?) -> IPv4Address? {
     if let node = hosts.first(where: { self[$0].hostname == name }) ?? self.host(named: name) {
       return address(of: node)
     }
     guard let host else { return nil }
-    for record in sharedNetworks(of: host) {
+    for record in attachedLaptopNetworks(of: host) {
       let known = self[laptop].engine.localDNSRecords(of: record.id).first { $0.names.contains(name) }
       if let known { return known.address }
     }
@@ -51,7 +51,7 @@ extension World {
 
   /// Returns the networks on which a container's DNS queries are resolved, overlay networks first. The ingress network
   /// and the default bridge have no DNS names.
-  private mutating func namedNetworks(of container: Container, on host: HostID) -> [DNSSearchNetwork] {
+  private mutating func dnsSearchNetworks(of container: Container, on host: HostID) -> [DNSSearchNetwork] {
     var overlays = [DNSSearchNetwork]()
     var others = [DNSSearchNetwork]()
     for endpoint in container.endpoints where endpoint.isUp {
@@ -62,7 +62,7 @@ extension World {
         overlays.append(DNSSearchNetwork(name: record.name, view: networkView(of: record.id, at: host)))
       } else {
         let records = self[host].engine.localDNSRecords(of: record.id)
-        others.append(DNSSearchNetwork(name: record.name, view: NetworkView(records, on: host)))
+        others.append(DNSSearchNetwork(name: record.name, view: NodeViewOfSwarmNetwork(records, on: host)))
       }
     }
     return overlays + others
@@ -101,7 +101,7 @@ extension World {
   /// Sends a program's ping to an address. An unreachable target sends no reply.
   mutating func sendPing(
     sequenceNumber number: Int, to address: IPv4Address, hops: Int, size: Int,
-    for sender: NetworkEventDelivery.Recipient, from origin: TrafficOrigin
+    for sender: InFlightNetworkEvent.Recipient, from origin: TrafficOrigin
   ) {
     guard let (path, extra) = pingPath(from: origin, to: address), isPathOpen(path), fitsMTU(size + 28, through: path)
     else {
@@ -113,7 +113,7 @@ extension World {
     let isExpired = hops <= path.legs.count + (extra > .zero ? 3 : 0)
     let router = origin.host.map { self.address(of: $0) } ?? World.outsideAddress
     traffic.scheduleDelivery(
-      NetworkEventDelivery(
+      InFlightNetworkEvent(
         to: sender, event: .echoed(number, from: isExpired ? router : address, after: time, isExpired: isExpired)),
       at: now + time)
   }
@@ -121,7 +121,7 @@ extension World {
   private mutating func pingPath(from origin: TrafficOrigin, to address: IPv4Address) -> (NetworkPath, extra: Duration)?
   {
     if address.isLoopback { return (NetworkPath(), .zero) }
-    let origin = effectiveOrigin(origin)
+    let origin = resolvingNodeContainerToNode(origin)
     if case .container(let host, let id) = origin, let container = self[host].engine.networkNamespaceOwner(of: id),
       container.host.value.effectiveNetworkMode != "host"
     {
@@ -145,7 +145,7 @@ extension World {
       if !self[host].engine.hasExternalConnectivity(container) { return nil }
     }
     if let other = self.host(at: address) {
-      if !isOn(other) { return nil }
+      if !isPoweredOn(other) { return nil }
       return (
         origin.host.map { NetworkPath().addingLink(from: $0, to: other, port: 0, over: .udp) } ?? NetworkPath(), .zero
       )
@@ -162,7 +162,7 @@ extension World {
   /// Returns whether the address is on a Docker network that this machine shares with containers on the simulated
   /// client machine, and belongs to a container or to the gateway of that network.
   private func sharesNetwork(_ host: HostID, withAddress address: IPv4Address) -> Bool {
-    sharedNetworks(of: host).contains { record in
+    attachedLaptopNetworks(of: host).contains { record in
       record.gateway == address || self[laptop].engine.container(at: address, on: record.id) != nil
     }
   }

@@ -10,12 +10,13 @@ import Workloads
 /// Maintains each node's view of the swarm's networks.
 extension World {
   /// Returns a node's view of a network. The view is built on demand and cached until endpoints or gossip change.
-  mutating func networkView(of network: EngineNetworkID, at node: HostID) -> NetworkView {
-    let key = NetworkViewKey(node: node, network: network)
+  mutating func networkView(of network: EngineNetworkID, at node: HostID) -> NodeViewOfSwarmNetwork {
+    let key = NetworkViewCacheKey(node: node, network: network)
     let endpoints = traffic.endpoints.revision
     let gossip = traffic.gossip.revision
     if let known = traffic.cachedViews[key], known.endpoints == endpoints, known.gossip == gossip { return known.view }
-    let view = NetworkView(of: network, from: node, table: traffic.endpoints, gossip: traffic.gossip, at: now)
+    let view = NodeViewOfSwarmNetwork(
+      of: network, from: node, table: traffic.endpoints, gossip: traffic.gossip, at: now)
     if traffic.gossip.hasConverged(traffic.endpoints, by: now) {
       traffic.cachedViews[key] = CachedNetworkView(view: view, endpoints: endpoints, gossip: gossip)
     }
@@ -48,9 +49,11 @@ extension World {
     for host in hosts {
       traffic.gossip.setPacketLoss(of: host, percent: network.lossPercent(at: host))
       let isBlocked = network.isPortBlocked(SwarmNode.gossipPort, at: host, isUDP: false)
-      guard traffic.gossip.setBulkSync(of: host, isEnabled: !isBlocked, at: now) else { continue }
+      guard traffic.gossip.setBulkSyncIfChanged(of: host, isEnabled: !isBlocked, at: now) else { continue }
       let now = now
-      withUplink(host) { $0.node.changeEngine(at: now) { engine, _ in engine.isGossipBlocked = isBlocked } }
+      withNodeAttachedToNetwork(host) {
+        $0.node.mutateEngineAndDeliverEvents(at: now) { engine, _ in engine.isGossipBlocked = isBlocked }
+      }
     }
     var clusters = SortedMap<ClusterID, [HostID]>()
     for (host, cluster) in traffic.clusters { clusters[cluster, default: []].append(host) }

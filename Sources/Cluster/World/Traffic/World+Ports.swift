@@ -9,14 +9,14 @@ import SwarmNode
 import Workloads
 
 /// A port on which a node accepts traffic for a container or service.
-public struct NodePort: Hashable, Comparable, Sendable {
+public struct OpenNodePort: Hashable, Comparable, Sendable {
   public var number: UInt16
   public var transport: TransportProtocol
   /// The node address that the port is bound to; `0.0.0.0` for all addresses.
   public var address: IPv4Address
 
   /// Orders ports by number, then protocol, then address.
-  public static func < (a: NodePort, b: NodePort) -> Bool {
+  public static func < (a: OpenNodePort, b: OpenNodePort) -> Bool {
     (a.number, a.transport, a.address) < (b.number, b.transport, b.address)
   }
 }
@@ -41,7 +41,9 @@ extension World {
   }
 
   /// Returns the name of the service or container behind a node's port; nil if there currently is none.
-  public mutating func backendName(of port: SocketAddress, over transport: TransportProtocol, at host: HostID)
+  public mutating func serviceOrContainerName(
+    of port: SocketAddress, over transport: TransportProtocol, at host: HostID
+  )
     -> String?
   {
     for record in self[host].engine.networks where record.isIngress {
@@ -74,7 +76,7 @@ extension Container {
 /// for all of them.
 public struct OpenPortLister: Sendable {
   private let isShared: Bool
-  private var meshes = SortedMap<EngineNetworkID, [MeshPort]>()
+  private var meshes = SortedMap<EngineNetworkID, [RoutingMeshPort]>()
 
   /// Creates a lister for the world's current state.
   public init(of world: World) {
@@ -84,17 +86,17 @@ public struct OpenPortLister: Sendable {
 
   /// Returns a node's ports that lead to containers, sorted and without duplicates: those published on the routing mesh
   /// or the node, and those listened on in the host network.
-  public mutating func openPorts(of host: HostID, in world: inout World) -> [NodePort] {
+  public mutating func openPorts(of host: HostID, in world: inout World) -> [OpenNodePort] {
     if !world[host].isUp { return [] }
-    var ports = SortedMap<NodePort, Bool>()
+    var ports = SortedMap<OpenNodePort, Bool>()
     for record in world[host].engine.networks where record.isIngress {
       let known = isShared ? meshes[record.id] : nil
       let mesh = known ?? world.networkView(of: record.id, at: host).meshPorts
       meshes[record.id] = mesh
-      for port in mesh { ports[NodePort(number: port.published, transport: port.transport, address: .any)] = true }
+      for port in mesh { ports[OpenNodePort(number: port.published, transport: port.transport, address: .any)] = true }
     }
     for port in world[host].engine.publishedPorts {
-      ports[NodePort(number: port.hostPort, transport: port.port.transport, address: port.address)] = true
+      ports[OpenNodePort(number: port.hostPort, transport: port.port.transport, address: port.address)] = true
     }
     return ports.keys
   }

@@ -8,9 +8,9 @@ import SwarmNode
 import Workloads
 
 /// The result of routing a connection.
-enum RouteResult: Sendable {
+enum ConnectionRoutingResult: Sendable {
   /// The connection reaches a listener.
-  case reached(ConnectionListener, NetworkPath)
+  case reached(ConnectionDestination, NetworkPath)
   /// The address exists, but nothing listens on the port.
   case refused(NetworkPath)
   /// The packets are dropped without a reply.
@@ -22,7 +22,7 @@ enum RouteResult: Sendable {
 }
 
 /// The container or machine that accepts a connection, and the source address that it sees.
-struct ConnectionListener: Sendable {
+struct ConnectionDestination: Sendable {
   var host: HostID
   /// The container that accepts the connection. Nil if the port belongs to the machine itself, which accepts
   /// connections but never replies.
@@ -43,9 +43,9 @@ extension World {
   static let overlayPort: UInt16 = 4789
 
   mutating func routeConnection(from origin: TrafficOrigin, to target: SocketAddress, over transport: TransportProtocol)
-    -> RouteResult
+    -> ConnectionRoutingResult
   {
-    switch effectiveOrigin(origin) {
+    switch resolvingNodeContainerToNode(origin) {
     case .container(let host, let id): return routeFromContainer(id, on: host, to: target, over: transport)
     case .node(let host): return routeFromNode(host, to: target, over: transport)
     case .outside:
@@ -62,15 +62,16 @@ extension World {
 
   /// Returns the node itself as the origin if the given origin is the container that represents that node on the
   /// simulated client machine. Returns any other origin unchanged.
-  func effectiveOrigin(_ origin: TrafficOrigin) -> TrafficOrigin {
-    if case .container(let host, let container) = origin, let machine = representedNode(container, on: host) {
+  func resolvingNodeContainerToNode(_ origin: TrafficOrigin) -> TrafficOrigin {
+    if case .container(let host, let container) = origin, let machine = nodeRepresentedByContainer(container, on: host)
+    {
       return .node(machine)
     }
     return origin
   }
 
   private mutating func routeFromNode(_ host: HostID, to target: SocketAddress, over transport: TransportProtocol)
-    -> RouteResult
+    -> ConnectionRoutingResult
   {
     if target.ip.isLoopback || target.ip == address(of: host) {
       return routeToHostPort(host, at: target, over: transport, from: target.ip, pathSoFar: NetworkPath())
@@ -95,8 +96,8 @@ extension World {
   /// that both are attached to.
   private mutating func routeToClientMachineContainer(
     from host: HostID, to target: SocketAddress, over transport: TransportProtocol
-  ) -> RouteResult? {
-    for record in sharedNetworks(of: host) where record.subnet?.contains(target.ip) ?? false {
+  ) -> ConnectionRoutingResult? {
+    for record in attachedLaptopNetworks(of: host) where record.subnet?.contains(target.ip) ?? false {
       if target.ip == record.gateway {
         return routeToHostPort(laptop, at: target, over: transport, from: address(of: host), pathSoFar: NetworkPath())
       }
@@ -106,7 +107,7 @@ extension World {
   }
 
   /// Returns the Docker networks of the simulated client machine that this machine is attached to.
-  func sharedNetworks(of host: HostID) -> [NetworkRecord] {
+  func attachedLaptopNetworks(of host: HostID) -> [EngineNetworkState] {
     guard hasLaptop, let id = fleet.container(of: host), let container = self[laptop].engine.container(id) else {
       return []
     }
@@ -117,7 +118,7 @@ extension World {
 
   private mutating func routeFromContainer(
     _ id: ContainerID, on host: HostID, to target: SocketAddress, over transport: TransportProtocol
-  ) -> RouteResult {
+  ) -> ConnectionRoutingResult {
     guard let container = self[host].engine.networkNamespaceOwner(of: id) else { return .silence }
     let own = container.endpoints.compactMap(\.address)
     if container.host.value.effectiveNetworkMode == "host" { return routeFromNode(host, to: target, over: transport) }
@@ -158,10 +159,12 @@ extension World {
   private mutating func routeOnOverlay(
     _ network: EngineNetworkID, from address: IPv4Address, on host: HostID, to target: SocketAddress,
     over transport: TransportProtocol
-  ) -> RouteResult {
+  ) -> ConnectionRoutingResult {
     let picture = networkView(of: network, at: host)
     if let rotation = picture.tasks(behind: target.ip) {
-      guard let endpoint = pickBackend(from: rotation, on: network, at: host) else { return .refused(NetworkPath()) }
+      guard let endpoint = pickLoadBalancerBackend(from: rotation, on: network, at: host) else {
+        return .refused(NetworkPath())
+      }
       let source = self[host].loadBalancerAddress(on: network) ?? address
       return routeToOverlayEndpoint(
         endpoint, port: target.port, over: transport, from: source, on: host, pathSoFar: NetworkPath().balanced)
@@ -173,9 +176,9 @@ extension World {
   }
 
   /// Returns the next task of a node's load balancer; nil if no task accepts new connections.
-  private mutating func pickBackend(
+  private mutating func pickLoadBalancerBackend(
     from rotation: ServiceBackends, on network: EngineNetworkID, at host: HostID
-  ) -> NetworkView.KnownEndpoint? {
+  ) -> NodeViewOfSwarmNetwork.KnownEndpoint? {
     if let before = traffic.previousBackend,
       let endpoint = rotation.endpoints.first(where: { $0.record.container == before })
     {
@@ -188,11 +191,11 @@ extension World {
 
   /// Routes to a container on an overlay network, tunnelling to its node if necessary.
   private mutating func routeToOverlayEndpoint(
-    _ knownEndpoint: NetworkView.KnownEndpoint, port: UInt16, over transport: TransportProtocol,
+    _ knownEndpoint: NodeViewOfSwarmNetwork.KnownEndpoint, port: UInt16, over transport: TransportProtocol,
     from source: IPv4Address,
     on host: HostID,
     pathSoFar: NetworkPath
-  ) -> RouteResult {
+  ) -> ConnectionRoutingResult {
     let pathSoFar = pathSoFar.addingTunnel(from: host, to: knownEndpoint.owner, on: knownEndpoint.record.network)
     guard self[knownEndpoint.owner].isUp,
       let container = self[knownEndpoint.owner].engine.container(knownEndpoint.record.container),
@@ -204,9 +207,9 @@ extension World {
 
   /// Routes to a container on one of a machine's local networks.
   private mutating func routeToLocalContainer(
-    _ target: SocketAddress, of record: NetworkRecord, on host: HostID, over transport: TransportProtocol,
+    _ target: SocketAddress, of record: EngineNetworkState, on host: HostID, over transport: TransportProtocol,
     from source: IPv4Address
-  ) -> RouteResult {
+  ) -> ConnectionRoutingResult {
     guard let container = self[host].engine.container(at: target.ip, on: record.id) else { return .noRoute }
     return routeToListener(
       on: container, port: target.port, over: transport, at: host, from: source, pathSoFar: NetworkPath())
@@ -216,14 +219,14 @@ extension World {
     on container: ContainerID, port number: UInt16, over transport: TransportProtocol, at host: HostID,
     from source: IPv4Address,
     pathSoFar: NetworkPath
-  ) -> RouteResult {
-    if let machine = representedNode(container, on: host) {
+  ) -> ConnectionRoutingResult {
+    if let machine = nodeRepresentedByContainer(container, on: host) {
       return routeToHostPort(
         machine, at: SocketAddress(address(of: machine), number), over: transport, from: source, pathSoFar: pathSoFar)
     }
     let port = ContainerPort(number, transport)
     guard self[host].engine.isListening(container, on: port) else { return .refused(pathSoFar) }
-    return .reached(ConnectionListener(host: host, container: container, port: port, source: source), pathSoFar)
+    return .reached(ConnectionDestination(host: host, container: container, port: port, source: source), pathSoFar)
   }
 
   // MARK: At a node's own ports
@@ -232,12 +235,14 @@ extension World {
   private mutating func routeToHostPort(
     _ host: HostID, at target: SocketAddress, over transport: TransportProtocol, from source: IPv4Address,
     pathSoFar: NetworkPath
-  ) -> RouteResult {
-    if !isOn(host) { return .silence }
+  ) -> ConnectionRoutingResult {
+    if !isPoweredOn(host) { return .silence }
     if self[host].isUp, let ingress = self[host].engine.ingressNetwork,
       let mesh = networkView(of: ingress, at: host).tasks(behind: target.port, over: transport)
     {
-      guard let endpoint = pickBackend(from: mesh.rotation, on: ingress, at: host) else { return .refused(pathSoFar) }
+      guard let endpoint = pickLoadBalancerBackend(from: mesh.rotation, on: ingress, at: host) else {
+        return .refused(pathSoFar)
+      }
       let source = self[host].loadBalancerAddress(on: ingress) ?? source
       return routeToOverlayEndpoint(
         endpoint, port: mesh.port, over: transport, from: source, on: host, pathSoFar: pathSoFar.balanced)
@@ -267,7 +272,7 @@ extension World {
     }
     if transport == .tcp, self[host].ownPorts.contains(target.port) {
       let port = ContainerPort(target.port, transport)
-      return .reached(ConnectionListener(host: host, container: nil, port: port, source: source), pathSoFar)
+      return .reached(ConnectionDestination(host: host, container: nil, port: port, source: source), pathSoFar)
     }
     return .refused(pathSoFar)
   }
@@ -276,12 +281,14 @@ extension World {
 
   /// Returns the node that has this IP address in the lab's network.
   public func host(at ip: IPv4Address) -> HostID? {
-    addresses.firstIndex(of: ip).map { HostID($0) }.flatMap { fleet.gone.contains($0) ? lastHost(at: ip) : $0 }
+    addresses.firstIndex(of: ip).map { HostID($0) }.flatMap {
+      fleet.gone.contains($0) ? newestHost(withAddress: ip) : $0
+    }
   }
 
   /// Returns the most recently added node with this IP address. Several nodes match if a removed machine's address was
   /// reused.
-  private func lastHost(at ip: IPv4Address) -> HostID? { hosts.last { addresses[$0.index] == ip } }
+  private func newestHost(withAddress ip: IPv4Address) -> HostID? { hosts.last { addresses[$0.index] == ip } }
 
   func address(of host: HostID) -> IPv4Address { addresses[host.index] }
 }

@@ -10,7 +10,7 @@ import SimBase
 /// Source: moby/moby `daemon/command/config.go`; moby/swarmkit `api/genericresource/parse.go`.
 public struct DaemonFlags: Sendable, Equatable {
   /// A generic resource that tasks can reserve in addition to CPU and memory.
-  public enum Resource: Sendable, Equatable {
+  public enum GenericNodeResource: Sendable, Equatable {
     /// A count of interchangeable units.
     case discrete(kind: String, count: Int64)
     /// A set of individually named units.
@@ -35,11 +35,11 @@ public struct DaemonFlags: Sendable, Equatable {
   public private(set) var arguments: [String] = []
   package private(set) var settings: DaemonSettings = DaemonSettings()
   /// The generic resources that tasks can reserve, sorted by kind.
-  public private(set) var resources: [Resource] = []
+  public private(set) var resources: [GenericNodeResource] = []
   public private(set) var cpus: Int?
   public private(set) var memoryBytes: UInt64?
   /// Extra settings of a daemon that runs as a process on the user's machine; nil on a lab node.
-  public var hosted: HostedDaemonSettings?
+  public var hosted: DaemonProcessSettings?
 
   public init() {}
 
@@ -95,7 +95,7 @@ public struct DaemonFlags: Sendable, Equatable {
     var all = settings
     var flags = self
     do throws(ConfigurationError) {
-      try all.add(configuration: bytes)
+      try all.mergeDaemonJSON(bytes)
       flags = try DaemonFlags(all)
     } catch { throw ConfigurationError(text: DaemonSettings.errorMessage(forFile: path, reason: error.text)) }
     var host = HostConfig()
@@ -112,7 +112,7 @@ public struct DaemonFlags: Sendable, Equatable {
   /// Returns these flags with the settings that SIGHUP reloads taken from `other`.
   public func withReloadableSettings(from other: DaemonFlags) -> DaemonFlags {
     var flags = self
-    flags.settings.reload(from: other.settings)
+    flags.settings.copyReloadableSettings(from: other.settings)
     return flags
   }
 
@@ -147,7 +147,9 @@ public struct DaemonFlags: Sendable, Equatable {
     return arguments
   }
 
-  private static func parseGenericResource(kind: String, values: [String]) throws(ConfigurationError) -> Resource {
+  private static func parseGenericResource(kind: String, values: [String]) throws(ConfigurationError)
+    -> GenericNodeResource
+  {
     if values.count == 1, let count = Int64(values[0]) {
       if count < 0 {
         throw ConfigurationError(text: "could not parse GenericResource: cannot ask for negative resource \(kind)")

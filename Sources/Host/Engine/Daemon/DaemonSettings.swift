@@ -24,7 +24,7 @@ package struct DaemonSettings: Sendable, Equatable {
 
   /// The names of the options that are set but have no effect in the simulation.
   package var ignoredOptions: [String] {
-    DaemonOption.all.filter { $0.help == nil && values.contains($0.name) }.map(\.name)
+    DaemonOptionDefinition.all.filter { $0.help == nil && values.contains($0.name) }.map(\.name)
   }
 
   // MARK: Parsing
@@ -47,7 +47,7 @@ package struct DaemonSettings: Sendable, Equatable {
   }
 
   private static func parseOption(in argument: String) throws(DaemonFlags.ConfigurationError) -> (
-    DaemonOption, value: String?
+    DaemonOptionDefinition, value: String?
   ) {
     guard argument.first == "-", let letter = argument.dropFirst().first else {
       throw .init(text: "\"dockerd\" accepts no argument(s).")
@@ -55,16 +55,18 @@ package struct DaemonSettings: Sendable, Equatable {
     let tail = argument.dropFirst(2)
     if letter == "-" {
       let parts = tail.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
-      guard let option = DaemonOption.named(parts[0]) else { throw .init(text: "unknown flag: --\(parts[0])") }
+      guard let option = DaemonOptionDefinition.named(parts[0]) else {
+        throw .init(text: "unknown flag: --\(parts[0])")
+      }
       return (option, parts.dropFirst().first)
     }
-    guard let option = DaemonOption.letters[letter].flatMap(DaemonOption.named) else {
+    guard let option = DaemonOptionDefinition.letters[letter].flatMap(DaemonOptionDefinition.named) else {
       throw .init(text: "unknown shorthand flag: '\(letter)' in \(argument)")
     }
     return (option, tail.isEmpty ? nil : String(tail.dropFirst(tail.first == "=" ? 1 : 0)))
   }
 
-  private mutating func add(_ value: String, to option: DaemonOption) throws(DaemonFlags.ConfigurationError) {
+  private mutating func add(_ value: String, to option: DaemonOptionDefinition) throws(DaemonFlags.ConfigurationError) {
     func syntaxError(goParserName parser: String) -> DaemonFlags.ConfigurationError {
       .init(
         text:
@@ -79,14 +81,14 @@ package struct DaemonSettings: Sendable, Equatable {
   }
 
   /// Parses a `daemon.json` and adds its settings.
-  package mutating func add(configuration bytes: [UInt8]) throws(DaemonFlags.ConfigurationError) {
+  package mutating func mergeDaemonJSON(_ bytes: [UInt8]) throws(DaemonFlags.ConfigurationError) {
     let bytes = Array(DecodedTextFile(bytes).text.utf8)
     if bytes.allSatisfy({ $0 <= 0x20 }) { return }
     let document: JSON
     do { document = try JSON.parse(bytes) } catch { throw .init(text: error.message) }
     guard let fields = document.fields else { throw .init(text: "it does not hold a JSON object") }
     for field in fields where !field.value.isNull {
-      guard let option = DaemonOption.option(forConfigKey: field.key) else {
+      guard let option = DaemonOptionDefinition.option(forConfigKey: field.key) else {
         throw .init(text: "the following directives don't match any configuration option: \(field.key)")
       }
       let texts = try Self.parseValues(of: field, for: option)
@@ -101,7 +103,8 @@ package struct DaemonSettings: Sendable, Equatable {
     }
   }
 
-  private static func parseValues(of field: JSON.Field, for option: DaemonOption) throws(DaemonFlags.ConfigurationError)
+  private static func parseValues(of field: JSON.Field, for option: DaemonOptionDefinition) throws(DaemonFlags
+    .ConfigurationError)
     -> [String]
   {
     func typeMismatchError(_ value: JSON, expectedType type: String) -> DaemonFlags.ConfigurationError {
@@ -136,7 +139,7 @@ package struct DaemonSettings: Sendable, Equatable {
   }
 
   /// Copies from `other` the settings that can be reloaded while the daemon runs.
-  package mutating func reload(from other: DaemonSettings) {
+  package mutating func copyReloadableSettings(from other: DaemonSettings) {
     for name in ["debug", "insecure-registry", "label", "shutdown-timeout"] { values[name] = other.values[name] }
   }
 }

@@ -4,17 +4,17 @@ import SimSockets
 import Workloads
 
 /// An engine's volatile state for the processes that run on the real Docker engine.
-struct RealProcessState: Sendable {
-  var owners: SortedMap<RealProcessID, ProcessOwner> = [:]
-  var actions: [RealEngineAction] = []
+struct RealDockerProcessTracker: Sendable {
+  var owners: SortedMap<RealProcessID, ContainerProcessKey> = [:]
+  var actions: [RealDockerEngineRequest] = []
 
-  func process(of owner: ProcessOwner) -> RealProcessID? { owners.first { $0.value == owner }?.key }
+  func process(of owner: ContainerProcessKey) -> RealProcessID? { owners.first { $0.value == owner }?.key }
 }
 
 /// Containers whose processes run on a real Docker engine.
 ///
 /// This engine still owns their names, states, logs, events, restart policies, grace periods and health status. An idle
-/// placeholder represents each real process: its input is forwarded as a `RealEngineAction`, and each
+/// placeholder represents each real process: its input is forwarded as a `RealDockerEngineRequest`, and each
 /// `RealEngineReport` is handled as if it came from the placeholder. SIGKILL ends the placeholder at once, without
 /// waiting for a report, so a hung real engine cannot block a node.
 extension Engine {
@@ -25,15 +25,17 @@ extension Engine {
   public var hasRealActions: Bool { !memory.real.actions.isEmpty }
 
   /// Removes and returns the pending actions for the real engine, oldest first.
-  public mutating func drainRealActions() -> [RealEngineAction] {
+  public mutating func drainRealDockerRequests() -> [RealDockerEngineRequest] {
     defer { memory.real.actions = [] }
     return memory.real.actions
   }
 
   /// Returns whether a container runs on the real Docker engine.
-  public func isReal(_ id: ContainerID) -> Bool { config.real != nil && disk.numbers[id].map(isReal) ?? false }
+  public func runsOnRealDocker(_ id: ContainerID) -> Bool {
+    config.real != nil && disk.numbers[id].map(runsOnRealDocker) ?? false
+  }
 
-  func isReal(_ containerNumber: ContainerNumber) -> Bool {
+  func runsOnRealDocker(_ containerNumber: ContainerNumber) -> Bool {
     guard config.real != nil, let container = disk.containers[containerNumber],
       !memory.buildSteps.contains(containerNumber)
     else {
@@ -52,9 +54,11 @@ extension Engine {
   }
 
   /// The desired state of each of this engine's real containers.
-  public var realPlans: [RealContainerDesiredState] { disk.containers.keys.filter(isReal).map(makeRealContainerPlan) }
+  public var realPlans: [RealContainerDesiredState] {
+    disk.containers.keys.filter(runsOnRealDocker).map(realContainerDesiredState)
+  }
 
-  private func makeRealContainerPlan(of containerNumber: ContainerNumber) -> RealContainerDesiredState {
+  private func realContainerDesiredState(of containerNumber: ContainerNumber) -> RealContainerDesiredState {
     let container = disk.containers[existing: containerNumber]
     let endpoints = container.endpoints + (container.gatewayEndpoint.map { [$0] } ?? [])
     let interfaces: [RealContainerDesiredState.Interface] = endpoints.compactMap { endpoint in
@@ -75,7 +79,7 @@ extension Engine {
   // MARK: Actions
 
   /// Asks the real engine to start a container, which stays in the starting phase until `.started` is reported.
-  mutating func requestRealStart(of containerNumber: ContainerNumber) {
+  mutating func requestStartOnRealDocker(of containerNumber: ContainerNumber) {
     let id: RealProcessID = randomID()
     memory.real.owners[id] = .main(containerNumber)
     memory.real.actions.append(.start(id, disk.containers[existing: containerNumber].id))
@@ -83,17 +87,17 @@ extension Engine {
   }
 
   /// Asks the real engine to run an exec. Does nothing for a simulated container.
-  mutating func requestRealExec(
-    _ id: ExecID, spec: ExecSpec, for owner: ProcessOwner, in containerNumber: ContainerNumber
+  mutating func requestExecOnRealDocker(
+    _ id: ExecID, spec: ExecSpec, for owner: ContainerProcessKey, in containerNumber: ContainerNumber
   ) {
-    guard isReal(containerNumber) else { return }
+    guard runsOnRealDocker(containerNumber) else { return }
     memory.real.owners[id] = owner
     memory.real.actions.append(.exec(id, disk.containers[existing: containerNumber].id, spec))
   }
 
   /// Forwards a signal or stdin data to a process on the real Docker engine. Returns false if the input was not
   /// forwarded and the simulated process must handle it.
-  mutating func forwardToRealProcess(_ input: ProcessInput, to owner: ProcessOwner) -> Bool {
+  mutating func tryForwardToRealProcess(_ input: ProcessInput, to owner: ContainerProcessKey) -> Bool {
     guard let id = memory.real.process(of: owner) else { return false }
     if case .wake = input { return false }
     if case .signal(.kill) = input { return false }
@@ -102,7 +106,7 @@ extension Engine {
   }
 
   /// Ends a real process. Later reports about it are ignored.
-  mutating func endRealProcess(of owner: ProcessOwner) {
+  mutating func endRealProcess(of owner: ContainerProcessKey) {
     guard let id = memory.real.process(of: owner) else { return }
     memory.real.owners[id] = nil
     memory.real.actions.append(.end(id))
@@ -110,7 +114,7 @@ extension Engine {
 
   /// Returns the ID of the placeholder program that carries the simulated network traffic of a container running on the
   /// real Docker engine.
-  func realPlaceholderProgram(of containerNumber: ContainerNumber) -> NetworkProgramID? {
+  func placeholderProgramForRealContainer(of containerNumber: ContainerNumber) -> NetworkProgramID? {
     memory.real.process(of: .main(containerNumber)).flatMap { id in
       memory.programs.first { $0.value.role == .real(id) }?.key
     }
@@ -120,8 +124,8 @@ extension Engine {
 
   /// Applies a start, output, exit or image report from the real Docker engine. Reports about ended processes are
   /// ignored.
-  public mutating func handleRealReport(
-    _ report: RealEngineReport, at now: Instant, into out: inout Outbox<EngineNotice>
+  public mutating func handleRealDockerEvent(
+    _ report: RealDockerEngineEvent, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
     switch report {
     case .image(let image, let name):
@@ -136,7 +140,8 @@ extension Engine {
       handleRegistryReply(to: .init(number: call), reply: .failed(why), at: now, into: &out)
     case .started(let id):
       guard case .main(let number)? = memory.real.owners[id] else { return }
-      _ = registerProgram(RunningNetworkProgram(container: number, role: .real(id), machine: PlaceholderProgram()))
+      _ = registerNetworkProgram(
+        RunningNetworkProgram(container: number, role: .real(id), machine: NoOpNetworkProgram()))
       startMainProcess(of: number, at: now, into: &out)
     case .failed(let id, let why): handleRealProcessFailure(id, reason: why, at: now, into: &out)
     case .wrote(let id, let stream, let bytes):
@@ -145,7 +150,9 @@ extension Engine {
       performActions(
         ofRealProcess: id, actions: (isOutOfMemory ? [.ranOutOfMemory] : []) + [.exit(code)], at: now, into: &out)
     case .performedNetworkAction(let id, let order):
-      guard case .main(let number)? = memory.real.owners[id], let program = realPlaceholderProgram(of: number) else {
+      guard case .main(let number)? = memory.real.owners[id],
+        let program = placeholderProgramForRealContainer(of: number)
+      else {
         return
       }
       memory.networkCalls.append(.order(program, in: disk.containers[existing: number].id, order))
@@ -153,7 +160,8 @@ extension Engine {
   }
 
   private mutating func performActions(
-    ofRealProcess id: RealProcessID, actions: [ProcessAction], at now: Instant, into out: inout Outbox<EngineNotice>
+    ofRealProcess id: RealProcessID, actions: [ProcessAction], at now: Instant,
+    into out: inout Outbox<EngineClientNotification>
   ) {
     guard let owner = memory.real.owners[id] else { return }
     for action in actions { _ = performProcessAction(action, of: owner, at: now, into: &out) }
@@ -161,7 +169,7 @@ extension Engine {
   }
 
   private mutating func handleRealProcessFailure(
-    _ id: RealProcessID, reason: String, at now: Instant, into out: inout Outbox<EngineNotice>
+    _ id: RealProcessID, reason: String, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
     let writeMessage = ProcessAction.write(.error, Array((reason + "\n").utf8))
     guard case .main(let number)? = memory.real.owners[id] else {

@@ -37,5 +37,7 @@ extension Image {
   }
 
   /// Whether the image is stored on the real Docker engine instead of being simulated.
-  public var isReal: Bool { personaTag == Image.realTag && persona == PersonaLibrary.scratch.name && !isLocallyCreated }
+  public var isReal: Bool {
+    personaTag == Image.realTag && persona == ImagePersonaLibrary.scratch.name && !isLocallyCreated
+  }
 }

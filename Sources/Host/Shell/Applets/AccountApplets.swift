@@ -15,7 +15,7 @@ enum AccountApplets {
     ]
 
     init(_ arguments: [String]) {
-      var reader = OptionReader(arguments)
+      var reader = CommandLineOptionReader(arguments)
       while let option = reader.nextOption() {
         let (name, value) = splitAssignment(option)
         options[name] = value ?? (ParsedArguments.withValue.contains(name) ? reader.takeOptionValue() : "")
@@ -36,12 +36,12 @@ enum AccountApplets {
   static func addGroup(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     let parsed = ParsedArguments(invocation.arguments)
     let groups = AccountFile.readGroupFile(in: invocation.files)
-    guard let name = parsed.operands.first else { return invocation.fail("missing operand") }
+    guard let name = parsed.operands.first else { return invocation.failWithError("missing operand") }
     if parsed.operands.count > 1 {
       return addUserToGroups(name, groupNames: [parsed.operands[1]], invocation: &invocation)
     }
     if groups.findEntry(nameOrID: name) != nil {
-      return parsed["f"] == nil ? invocation.fail("group '\(name)' in use") : .done(0)
+      return parsed["f"] == nil ? invocation.failWithError("group '\(name)' in use") : .done(0)
     }
     let number = parsed["g", "--gid"].flatMap { UInt32($0) } ?? parsed.firstUnusedID(in: groups)
     return rewriteFileLines(at: "/etc/group", invocation: &invocation) { $0 + ["\(name):x:\(number):"] }
@@ -52,15 +52,15 @@ enum AccountApplets {
     let isShadows = invocation.name == "useradd"
     let users = AccountFile.readPasswdFile(in: invocation.files)
     let groups = AccountFile.readGroupFile(in: invocation.files)
-    guard let name = parsed.operands.first else { return invocation.fail("missing operand") }
+    guard let name = parsed.operands.first else { return invocation.failWithError("missing operand") }
     if parsed.operands.count > 1, users.findEntry(nameOrID: name) != nil {
       return addUserToGroups(name, groupNames: [parsed.operands[1]], invocation: &invocation)
     }
-    if users.findEntry(nameOrID: name) != nil { return invocation.fail("user '\(name)' in use") }
+    if users.findEntry(nameOrID: name) != nil { return invocation.failWithError("user '\(name)' in use") }
     let number = parsed["u", "--uid"].flatMap { UInt32($0) } ?? parsed.firstUnusedID(in: users)
     let requested = parsed[isShadows ? "g" : "G", "--gid", "--ingroup"]
     let known = groups.numericID(of: requested ?? name)
-    if let requested, known == nil { return invocation.fail("unknown group \(requested)") }
+    if let requested, known == nil { return invocation.failWithError("unknown group \(requested)") }
     let group = known ?? (groups.entryForID(Int(number)) == nil ? number : parsed.firstUnusedID(in: groups))
     let home = parsed["d", "h", "--home", "--home-dir"] ?? "/home/\(name)"
     do throws(FileError) {
@@ -74,7 +74,7 @@ enum AccountApplets {
         try invocation.files.setOwner(of: home, user: number, group: group)
       }
     } catch {
-      return invocation.fail("/etc/passwd: \(error.message)")
+      return invocation.failWithError("/etc/passwd: \(error.message)")
     }
     let others = isShadows ? parsed["G", "--groups"] ?? "" : ""
     return addUserToGroups(name, groupNames: others.split(separator: ",").map(String.init), invocation: &invocation)
@@ -87,7 +87,7 @@ enum AccountApplets {
   {
     let groups = AccountFile.readGroupFile(in: invocation.files)
     if let unknown = names.first(where: { groups.findEntry(nameOrID: $0) == nil }) {
-      return invocation.fail("unknown group \(unknown)")
+      return invocation.failWithError("unknown group \(unknown)")
     }
     return rewriteFileLines(at: "/etc/group", invocation: &invocation) { lines in
       lines.map { line in
@@ -101,18 +101,19 @@ enum AccountApplets {
   ///
   /// **Differs from Docker:** whichever hash is asked for, it writes SHA-1, which the lab's registries can check.
   static func runHtpasswd(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
-    var reader = OptionReader(invocation.arguments)
+    var reader = CommandLineOptionReader(invocation.arguments)
     var letters: [String] = []
     while let letter = reader.nextOption() {
       if letter == "C" { _ = reader.takeOptionValue() } else { letters.append(letter) }
     }
     let operands = reader.operands
     guard letters.contains("b"), operands.count == (letters.contains("n") ? 2 : 3) else {
-      return invocation.fail("only `-nb USER PASSWORD` and `[-c] -b FILE USER PASSWORD` are modelled", exitStatus: 2)
+      return invocation.failWithError(
+        "only `-nb USER PASSWORD` and `[-c] -b FILE USER PASSWORD` are modelled", exitStatus: 2)
     }
     let user = operands[operands.count - 2]
     let line = "\(user):{SHA}\(Base64.encode(SHA1.digest(operands[operands.count - 1].utf8)))"
-    if letters.contains("n") { return PrintApplets.printTextAndExit(line + "\n", invocation: &invocation) }
+    if letters.contains("n") { return InfoPrintingApplets.printTextAndExit(line + "\n", invocation: &invocation) }
     invocation.sink.writeError("Adding password for user \(user)")
     return rewriteFileLines(at: invocation.absolutePath(of: operands[0]), invocation: &invocation) { lines in
       lines.filter { !letters.contains("c") && !$0.hasPrefix(user + ":") } + [line]
@@ -127,7 +128,7 @@ enum AccountApplets {
       try invocation.files.write(path, contents: lines.flatMap { ($0 + "\n").utf8 }, at: invocation.now)
       return .done(0)
     } catch {
-      return invocation.fail("\(path): \(error.message)")
+      return invocation.failWithError("\(path): \(error.message)")
     }
   }
 }

@@ -32,7 +32,7 @@ enum Applet: String, CaseIterable, Sendable {
     func absolutePath(of path: String) -> String { FileTree.absolutePath(path, from: directory) }
 
     /// Writes `name: message` to standard error and returns a result with the exit status.
-    mutating func fail(_ message: String, exitStatus status: Int = 1) -> StartResult {
+    mutating func failWithError(_ message: String, exitStatus status: Int = 1) -> StartResult {
       sink.writeError("\(name): \(message)")
       return .done(status)
     }
@@ -45,7 +45,7 @@ enum Applet: String, CaseIterable, Sendable {
     case filter(any StreamFilter, [String])
     /// The applet is `dd`, which reads from `from` and writes to `to` instead of standard input and output where those
     /// are given.
-    case copy(BlockCopyFilter, from: BlockCopyFilter.FileLocation?, to: BlockCopyFilter.FileLocation?)
+    case copy(DDApplet, from: DDApplet.FileLocation?, to: DDApplet.FileLocation?)
     case sleep(Duration)
     case yes([UInt8])
     /// Another command runs instead of the applet, optionally with different variables, as with `env`.
@@ -68,56 +68,56 @@ enum Applet: String, CaseIterable, Sendable {
     case .cat: CatFilter.start(&invocation)
     case .chmod: FileApplets.runChmod(&invocation)
     case .chown: FileApplets.runChown(&invocation)
-    case .column: ColumnFilter.start(&invocation)
+    case .column: ColumnApplet.start(&invocation)
     case .sync: .done(0)
     case .cp: FileApplets.runCp(&invocation)
     case .cut: CutFilter.start(&invocation)
     case .date: DateApplet.start(&invocation)
-    case .dd: BlockCopyFilter.start(&invocation)
+    case .dd: DDApplet.start(&invocation)
     case .dirname: PathApplets.runDirname(&invocation)
-    case .echo: PrintApplets.runEcho(&invocation)
+    case .echo: InfoPrintingApplets.runEcho(&invocation)
     case .egrep, .fgrep, .grep: GrepFilter.start(&invocation)
-    case .env: PrintApplets.runEnv(&invocation)
+    case .env: InfoPrintingApplets.runEnv(&invocation)
     case .envsubst: .filter(EnvsubstFilter(invocation), [])
     case .expr: ExprApplet.start(&invocation)
     case .find: FindApplet.start(&invocation)
     case .head: HeadFilter.start(&invocation)
-    case .id: PrintApplets.runId(&invocation)
+    case .id: InfoPrintingApplets.runId(&invocation)
     case .ln: FileApplets.runLn(&invocation)
-    case .ls: ListApplet.start(&invocation)
-    case .md5sum: invocation.fail("not simulated; use sha256sum")
+    case .ls: LsApplet.start(&invocation)
+    case .md5sum: invocation.failWithError("not simulated; use sha256sum")
     case .mkdir: FileApplets.runMkdir(&invocation)
     case .mktemp: FileApplets.runMktemp(&invocation)
     case .mv: FileApplets.runMv(&invocation)
-    case .nl: LineNumberFilter.start(&invocation)
-    case .nproc: PrintApplets.printTextAndExit("2", invocation: &invocation)
+    case .nl: NlApplet.start(&invocation)
+    case .nproc: InfoPrintingApplets.printTextAndExit("2", invocation: &invocation)
     case .paste: PasteFilter.start(&invocation)
-    case .printenv: PrintApplets.runPrintenv(&invocation)
+    case .printenv: InfoPrintingApplets.runPrintenv(&invocation)
     case .printf: PrintfApplet.start(&invocation)
     case .readlink, .realpath: PathApplets.runRealpath(&invocation)
-    case .rev: .filter(ReverseFilter(), invocation.arguments)
+    case .rev: .filter(RevApplet(), invocation.arguments)
     case .rm: FileApplets.runRm(&invocation)
     case .rmdir: FileApplets.runRmdir(&invocation)
     case .sed: SedFilter.start(&invocation)
-    case .seq: SequenceFilter.start(&invocation)
+    case .seq: SeqApplet.start(&invocation)
     case .sha256sum: .filter(SHA256SumFilter(), invocation.arguments)
     case .sleep: Applet.runSleep(&invocation)
     case .sort: SortFilter.start(&invocation)
     case .stat: FileApplets.runStat(&invocation)
-    case .tac: .filter(TacFilter(), invocation.arguments)
+    case .tac: .filter(TacApplet(), invocation.arguments)
     case .tail: TailFilter.start(&invocation)
     case .tee: TeeFilter.start(&invocation)
     case .touch: FileApplets.runTouch(&invocation)
-    case .tr: TranslateFilter.start(&invocation)
+    case .tr: TrApplet.start(&invocation)
     case .tty:
       invocation.terminals.contains(0)
-        ? PrintApplets.printTextAndExit("/dev/pts/0", invocation: &invocation)
-        : PrintApplets.printTextAndExit("not a tty", invocation: &invocation, status: 1)
-    case .uname: PrintApplets.runUname(&invocation)
+        ? InfoPrintingApplets.printTextAndExit("/dev/pts/0", invocation: &invocation)
+        : InfoPrintingApplets.printTextAndExit("not a tty", invocation: &invocation, status: 1)
+    case .uname: InfoPrintingApplets.runUname(&invocation)
     case .uniq: UniqFilter.start(&invocation)
     case .usleep: Applet.runUsleep(&invocation)
     case .wc: WordCountFilter.start(&invocation)
-    case .whoami: PrintApplets.runWhoami(&invocation)
+    case .whoami: InfoPrintingApplets.runWhoami(&invocation)
     case .xargs: XargsFilter.start(&invocation)
     case .yes:
       .yes(Array(((invocation.arguments.isEmpty ? "y" : invocation.arguments.joined(separator: " ")) + "\n").utf8))
@@ -125,10 +125,10 @@ enum Applet: String, CaseIterable, Sendable {
   }
 
   private static func runSleep(_ invocation: inout AppletInvocation) -> StartResult {
-    if invocation.arguments.isEmpty { return invocation.fail("missing operand") }
+    if invocation.arguments.isEmpty { return invocation.failWithError("missing operand") }
     var total = Duration.zero
     for word in invocation.arguments {
-      guard let duration = parseSleepDuration(word) else { return invocation.fail("invalid number '\(word)'") }
+      guard let duration = parseSleepDuration(word) else { return invocation.failWithError("invalid number '\(word)'") }
       if duration == .forever { return .sleep(.forever) }
       total += duration
     }
@@ -138,7 +138,7 @@ enum Applet: String, CaseIterable, Sendable {
   private static func runUsleep(_ invocation: inout AppletInvocation) -> StartResult {
     guard let word = invocation.arguments.first else { return .sleep(.zero) }
     guard let count = Int64(word), count >= 0, count < 4_294_967_296 else {
-      return invocation.fail("invalid number '\(word)'")
+      return invocation.failWithError("invalid number '\(word)'")
     }
     return .sleep(.microseconds(count))
   }

@@ -41,7 +41,7 @@ struct TailBuffer: Sendable {
   }
 
   /// Appends input and returns the older bytes that were dropped from the buffer.
-  mutating func append(_ newBytes: [UInt8]) -> ArraySlice<UInt8> {
+  mutating func appendReturningDroppedBytes(_ newBytes: [UInt8]) -> ArraySlice<UInt8> {
     bytes += newBytes
     if bytes.count < limit { return [] }
     let cut = start

@@ -39,12 +39,12 @@ struct Base64Filter: StreamFilter {
 
   static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = Base64Filter()
-    var reader = OptionReader(invocation.arguments)
+    var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() {
       switch option {
       case "d", "D", "--decode": filter.decodes = true
       case "w": filter.width = reader.takeOptionValue().flatMap { Int($0) } ?? 76
-      default: return invocation.fail("invalid option -- '\(option)'")
+      default: return invocation.failWithError("invalid option -- '\(option)'")
       }
     }
     return .filter(filter, reader.operands)
@@ -58,7 +58,7 @@ struct Base64Filter: StreamFilter {
     if bytes.count >= TailBuffer.block { convertBufferedBytes(count: bytes.count - bytes.count % 3, into: &output) }
   }
 
-  mutating func finishOutput(into output: inout AppletOutput) -> Int? {
+  mutating func finishAndReturnExitStatus(into output: inout AppletOutput) -> Int? {
     convertBufferedBytes(count: bytes.count, into: &output)
     if !decodes && width > 0 && column > 0 { output.out.append(newlineByte) }
     return hasFailed ? 1 : 0

@@ -2,10 +2,10 @@ import SimBase
 
 /// The `cut` applet.
 struct CutFilter: LineFilter {
-  private enum SelectionUnit { case bytes, fields }
+  private enum FieldOrByteSelection { case bytes, fields }
 
   var pendingInput = ByteQueue()
-  private var unit = SelectionUnit.fields
+  private var unit = FieldOrByteSelection.fields
   private var ranges: [ClosedRange<Int>] = []
   private var delimiter = UInt8(ascii: "\t")
   private var outputDelimiter: [UInt8]?
@@ -13,23 +13,25 @@ struct CutFilter: LineFilter {
 
   static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = CutFilter()
-    var reader = OptionReader(invocation.arguments)
+    var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() {
       switch option {
       case "c", "b", "f":
         filter.unit = option == "f" ? .fields : .bytes
         guard let ranges = CutFilter.parseRanges(reader.takeOptionValue() ?? "") else {
-          return invocation.fail("invalid range")
+          return invocation.failWithError("invalid range")
         }
         filter.ranges = ranges
       case "d": filter.delimiter = reader.takeOptionValue()?.utf8.first ?? 0
       case "s": filter.onlyDelimited = true
       default:
-        guard option.hasPrefix("--output-delimiter=") else { return invocation.fail("invalid option -- '\(option)'") }
+        guard option.hasPrefix("--output-delimiter=") else {
+          return invocation.failWithError("invalid option -- '\(option)'")
+        }
         filter.outputDelimiter = Array(option.dropFirst("--output-delimiter=".count).utf8)
       }
     }
-    if filter.ranges.isEmpty { return invocation.fail("expected a list of bytes, characters, or fields") }
+    if filter.ranges.isEmpty { return invocation.failWithError("expected a list of bytes, characters, or fields") }
     return .filter(filter, reader.operands)
   }
 

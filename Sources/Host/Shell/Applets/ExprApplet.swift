@@ -4,7 +4,7 @@ import SimBase
 struct ExprApplet {
   private struct EvaluationError: Error { var message: String }
 
-  private let words: [String]
+  private let arguments: [String]
   private var at = 0
   /// The number of open parentheses.
   private var depth = 0
@@ -13,15 +13,15 @@ struct ExprApplet {
     var expr = ExprApplet(words: invocation.arguments)
     do throws(EvaluationError) {
       let value = try expr.evaluatePrecedenceLevel(0)
-      if expr.at < expr.words.count { throw EvaluationError(message: "syntax error") }
+      if expr.at < expr.arguments.count { throw EvaluationError(message: "syntax error") }
       invocation.sink.print(value)
       return .done(value.isEmpty || value == "0" ? 1 : 0)
     } catch {
-      return invocation.fail(error.message, exitStatus: 2)
+      return invocation.failWithError(error.message, exitStatus: 2)
     }
   }
 
-  private init(words: [String]) { self.words = words }
+  private init(words: [String]) { self.arguments = words }
 
   private static let levels = [
     ["|"], ["&"], ["=", "==", "!=", "<", "<=", ">", ">="], ["+", "-"], ["*", "/", "%"], [":"],
@@ -30,8 +30,8 @@ struct ExprApplet {
   private mutating func evaluatePrecedenceLevel(_ level: Int) throws(EvaluationError) -> String {
     if level == ExprApplet.levels.count { return try evaluatePrimary() }
     var left = try evaluatePrecedenceLevel(level + 1)
-    while at < words.count, ExprApplet.levels[level].contains(words[at]) {
-      let sign = words[at]
+    while at < arguments.count, ExprApplet.levels[level].contains(arguments[at]) {
+      let sign = arguments[at]
       at += 1
       left = try applyOperator(sign, left: left, right: try evaluatePrecedenceLevel(level + 1))
     }
@@ -39,19 +39,19 @@ struct ExprApplet {
   }
 
   private mutating func evaluatePrimary() throws(EvaluationError) -> String {
-    guard at < words.count else { throw EvaluationError(message: "syntax error") }
-    let word = words[at]
+    guard at < arguments.count else { throw EvaluationError(message: "syntax error") }
+    let word = arguments[at]
     at += 1
-    if word == "length", at < words.count {
+    if word == "length", at < arguments.count {
       at += 1
-      return String(words[at - 1].unicodeScalars.count)
+      return String(arguments[at - 1].unicodeScalars.count)
     }
     guard word == "(" else { return word }
     depth += 1
     defer { depth -= 1 }
     if depth > 100 { throw EvaluationError(message: "expression nested too deeply") }
     let value = try evaluatePrecedenceLevel(0)
-    guard at < words.count, words[at] == ")" else { throw EvaluationError(message: "syntax error") }
+    guard at < arguments.count, arguments[at] == ")" else { throw EvaluationError(message: "syntax error") }
     at += 1
     return value
   }

@@ -5,16 +5,16 @@ enum FileApplets {
   static func runMkdir(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var parents = false
     var mode: UInt16 = 0o755
-    var reader = OptionReader(invocation.arguments)
+    var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() {
       switch option {
       case "p": parents = true
       case "m": mode = reader.takeOptionValue().flatMap { UInt16($0, radix: 8) } ?? mode
       case "v": break
-      default: return invocation.fail("unrecognized option: \(option)")
+      default: return invocation.failWithError("unrecognized option: \(option)")
       }
     }
-    if reader.operands.isEmpty { return invocation.fail("missing operand") }
+    if reader.operands.isEmpty { return invocation.failWithError("missing operand") }
     return forEachOperand(reader.operands, invocation: &invocation) { invocation, word throws(FileError) in
       try invocation.files.makeDirectory(
         invocation.absolutePath(of: word), parents: parents, mode: mode, at: invocation.now)
@@ -26,16 +26,16 @@ enum FileApplets {
   static func runRm(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var isRecursive = false
     var isForced = false
-    var reader = OptionReader(invocation.arguments)
+    var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() {
       switch option {
       case "r", "R": isRecursive = true
       case "f": isForced = true
       case "i", "v": break
-      default: return invocation.fail("unrecognized option: \(option)")
+      default: return invocation.failWithError("unrecognized option: \(option)")
       }
     }
-    if reader.operands.isEmpty { return isForced ? .done(0) : invocation.fail("missing operand") }
+    if reader.operands.isEmpty { return isForced ? .done(0) : invocation.failWithError("missing operand") }
     return forEachOperand(reader.operands, invocation: &invocation) { invocation, word throws(FileError) in
       let path = invocation.absolutePath(of: word)
       if isForced && invocation.files.entryWithoutFollowingLink(path) == nil { return }
@@ -59,7 +59,7 @@ enum FileApplets {
 
   static func runTouch(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var creates = true
-    var reader = OptionReader(invocation.arguments)
+    var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() { if option == "c" { creates = false } }
     return forEachOperand(reader.operands, invocation: &invocation) { invocation, word throws(FileError) in
       let path = invocation.absolutePath(of: word)
@@ -71,7 +71,7 @@ enum FileApplets {
 
   static func runCp(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var isRecursive = false
-    var reader = OptionReader(invocation.arguments)
+    var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() { if ["r", "R", "a"].contains(option) { isRecursive = true } }
     return forEachSourceAndTarget(reader.operands, invocation: &invocation) {
       invocation, source, target throws(FileError) in
@@ -100,7 +100,7 @@ enum FileApplets {
   }
 
   static func runMv(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
-    var reader = OptionReader(invocation.arguments)
+    var reader = CommandLineOptionReader(invocation.arguments)
     while reader.nextOption() != nil {}
     return forEachSourceAndTarget(reader.operands, invocation: &invocation) {
       invocation, source, target throws(FileError) in
@@ -113,12 +113,12 @@ enum FileApplets {
   static func runLn(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var isSymbolic = false
     var isForced = false
-    var reader = OptionReader(invocation.arguments)
+    var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() {
       if option == "s" { isSymbolic = true }
       if option == "f" { isForced = true }
     }
-    guard let source = reader.operands.first else { return invocation.fail("missing operand") }
+    guard let source = reader.operands.first else { return invocation.failWithError("missing operand") }
     let operands = reader.operands.count > 1 ? reader.operands : [source, "."]
     return forEachSourceAndTarget(operands, invocation: &invocation, keepsSourceUnresolved: true) {
       invocation, source, target throws(FileError) in
@@ -137,10 +137,12 @@ enum FileApplets {
 
   static func runChmod(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var arguments = invocation.arguments.filter { !recursionFlags.contains($0) }
-    guard arguments.count > 1 else { return invocation.fail("missing operand") }
+    guard arguments.count > 1 else { return invocation.failWithError("missing operand") }
     let mode = arguments.removeFirst()
-    if applyingChmodMode(currentMode: 0, modeText: mode) == nil { return invocation.fail("invalid mode '\(mode)'") }
-    return forEachOperand(includingDescendants(arguments, invocation: invocation), invocation: &invocation) {
+    if applyingChmodMode(currentMode: 0, modeText: mode) == nil {
+      return invocation.failWithError("invalid mode '\(mode)'")
+    }
+    return forEachOperand(addingDescendantsIfRecursive(arguments, invocation: invocation), invocation: &invocation) {
       invocation, word throws(FileError) in
       let path = invocation.absolutePath(of: word)
       guard let entry = invocation.files.entry(path) else { throw .notFound }
@@ -153,20 +155,20 @@ enum FileApplets {
 
   static func runChown(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var arguments = invocation.arguments.filter { !recursionFlags.contains($0) }
-    guard arguments.count > 1 else { return invocation.fail("missing operand") }
+    guard arguments.count > 1 else { return invocation.failWithError("missing operand") }
     let names = arguments.removeFirst().split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(
       String.init)
     var user: UInt32?
     var group: UInt32?
     if !names[0].isEmpty {
       user = AccountFile.readPasswdFile(in: invocation.files).numericID(of: names[0])
-      if user == nil { return invocation.fail("unknown user \(names[0])") }
+      if user == nil { return invocation.failWithError("unknown user \(names[0])") }
     }
     if names.count > 1, !names[1].isEmpty {
       group = AccountFile.readGroupFile(in: invocation.files).numericID(of: names[1])
-      if group == nil { return invocation.fail("unknown group \(names[1])") }
+      if group == nil { return invocation.failWithError("unknown group \(names[1])") }
     }
-    return forEachOperand(includingDescendants(arguments, invocation: invocation), invocation: &invocation) {
+    return forEachOperand(addingDescendantsIfRecursive(arguments, invocation: invocation), invocation: &invocation) {
       invocation, word throws(FileError) in
       let path = invocation.absolutePath(of: word)
       guard let entry = invocation.files.entryWithoutFollowingLink(path) else { throw .notFound }
@@ -179,14 +181,14 @@ enum FileApplets {
   private static let recursionFlags = ["-R", "-Rf", "-fR", "-hR", "-Rh", "--recursive"]
 
   /// Returns the paths and, if the command has a recursive flag, all their descendants except symbolic links.
-  private static func includingDescendants(_ paths: [String], invocation: Applet.AppletInvocation) -> [String] {
+  private static func addingDescendantsIfRecursive(_ paths: [String], invocation: Applet.AppletInvocation) -> [String] {
     guard invocation.arguments.contains(where: { recursionFlags.contains($0) }) else { return paths }
     return paths.flatMap { word in
       let inside = ((try? invocation.files.listDirectory(invocation.absolutePath(of: word))) ?? []).map {
         "\(word)/\($0)"
       }
       return [word]
-        + includingDescendants(
+        + addingDescendantsIfRecursive(
           inside.filter {
             invocation.files.entryWithoutFollowingLink(invocation.absolutePath(of: $0))?.isLink == false
           }, invocation: invocation)
@@ -221,7 +223,7 @@ enum FileApplets {
 
   static func runMktemp(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var isDirectory = false
-    var reader = OptionReader(invocation.arguments)
+    var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() { if option == "d" { isDirectory = true } }
     let template = reader.operands.first ?? "/tmp/tmp.XXXXXX"
     var stem = template
@@ -240,18 +242,18 @@ enum FileApplets {
           try invocation.files.write(path, contents: [], mode: 0o600, at: invocation.now)
         }
       } catch {
-        return invocation.fail("\(template): \(error.message)")
+        return invocation.failWithError("\(template): \(error.message)")
       }
       invocation.sink.print(path)
       return .done(0)
     }
-    return invocation.fail("\(template): File exists")
+    return invocation.failWithError("\(template): File exists")
   }
 
   static func runStat(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var format = "%n: %F, %s bytes, mode %a"
     var follows = false
-    var reader = OptionReader(invocation.arguments)
+    var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() {
       if option == "c" { format = reader.takeOptionValue() ?? format }
       if option == "L" { follows = true }
@@ -311,10 +313,10 @@ enum FileApplets {
     perform action: TransferAction,
     errorMessage: (_ source: String, _ target: String, _ isSourceReadable: Bool) -> String
   ) -> Applet.StartResult {
-    guard operands.count > 1, let last = operands.last else { return invocation.fail("missing operand") }
+    guard operands.count > 1, let last = operands.last else { return invocation.failWithError("missing operand") }
     let target = invocation.absolutePath(of: last)
     let goesInside = invocation.files.isDirectory(target)
-    if operands.count > 2 && !goesInside { return invocation.fail("\(last): Not a directory") }
+    if operands.count > 2 && !goesInside { return invocation.failWithError("\(last): Not a directory") }
     var status = 0
     for word in operands.dropLast() {
       let name = word.split(separator: "/").last.map(String.init) ?? word

@@ -12,14 +12,14 @@ enum FindApplet {
     var depths = 0...Int.max
     while let word = arguments.popFirst() {
       if word == "-print" { continue }
-      guard let value = arguments.popFirst() else { return invocation.fail("missing argument to '\(word)'") }
+      guard let value = arguments.popFirst() else { return invocation.failWithError("missing argument to '\(word)'") }
       switch word {
       case "-name": name = GlobPattern(value)
       case "-path": path = GlobPattern(value)
       case "-type": kind = value
       case "-maxdepth": depths = depths.lowerBound...max(depths.lowerBound, Int(value) ?? 0)
       case "-mindepth": depths = min(Int(value) ?? 0, depths.upperBound)...depths.upperBound
-      default: return invocation.fail("unrecognized: \(word)")
+      default: return invocation.failWithError("unrecognized: \(word)")
       }
     }
     var status = 0

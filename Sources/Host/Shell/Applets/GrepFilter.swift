@@ -33,7 +33,7 @@ struct GrepFilter: LineFilter {
     var ignoresCase = false
     var isRecursive = false
     var names: Bool?
-    var reader = OptionReader(invocation.arguments)
+    var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() {
       switch option {
       case "v": filter.inverts = true
@@ -62,12 +62,12 @@ struct GrepFilter: LineFilter {
         filter.before = filter.after
       default:
         if option.hasPrefix("--color") { continue }
-        return invocation.fail("unrecognized option: \(option)", exitStatus: 2)
+        return invocation.failWithError("unrecognized option: \(option)", exitStatus: 2)
       }
     }
     var operands = reader.operands
     if texts.isEmpty {
-      if operands.isEmpty { return invocation.fail("missing pattern", exitStatus: 2) }
+      if operands.isEmpty { return invocation.failWithError("missing pattern", exitStatus: 2) }
       texts = operands.removeFirst().split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
     }
     do throws(PosixRegex.CompileError) {
@@ -78,7 +78,7 @@ struct GrepFilter: LineFilter {
             : try PosixRegex(text, isExtended: isExtended, ignoresCase: ignoresCase))
       }
     } catch {
-      return invocation.fail("bad regex '\(texts.joined(separator: "\n"))': \(error.message)", exitStatus: 2)
+      return invocation.failWithError("bad regex '\(texts.joined(separator: "\n"))': \(error.message)", exitStatus: 2)
     }
     if isRecursive {
       operands = (operands.isEmpty ? ["."] : operands).flatMap {
@@ -181,5 +181,5 @@ struct GrepFilter: LineFilter {
     }
   }
 
-  mutating func finishOutput(into output: inout AppletOutput) -> Int? { hasMatched ? 0 : 1 }
+  mutating func finishAndReturnExitStatus(into output: inout AppletOutput) -> Int? { hasMatched ? 0 : 1 }
 }

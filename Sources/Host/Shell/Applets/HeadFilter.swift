@@ -10,7 +10,7 @@ struct HeadFilter: StreamFilter {
 
   static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = HeadFilter()
-    var reader = OptionReader(invocation.arguments)
+    var reader = CommandLineOptionReader(invocation.arguments)
     var isQuiet = false
     var digits = ""
     while let option = reader.nextOption() {
@@ -18,17 +18,17 @@ struct HeadFilter: StreamFilter {
       case "n", "c":
         filter.countsBytes = option == "c"
         guard let text = reader.takeOptionValue(), let count = Applet.parseByteCount(text) else {
-          return invocation.fail("invalid number")
+          return invocation.failWithError("invalid number")
         }
         if count < 0 {
           return .filter(
-            DropLastFilter(count: Int(clamping: count.magnitude), countsBytes: option == "c"),
+            HeadNegativeCountApplet(count: Int(clamping: count.magnitude), countsBytes: option == "c"),
             reader.remainingOperands())
         }
         filter.count = count
       case "q": isQuiet = true
       default:
-        guard Int(option) != nil else { return invocation.fail("unrecognized option: \(option)") }
+        guard Int(option) != nil else { return invocation.failWithError("unrecognized option: \(option)") }
         digits += option
       }
     }
@@ -66,7 +66,7 @@ struct HeadFilter: StreamFilter {
   }
 }
 
-extension OptionReader {
+extension CommandLineOptionReader {
   /// Skips the remaining options and returns the operands.
   mutating func remainingOperands() -> [String] {
     while nextOption() != nil {}
@@ -75,16 +75,18 @@ extension OptionReader {
 }
 
 /// Implements `head` with a negative count (`head -n -3`), which prints all but the last lines.
-struct DropLastFilter: StreamFilter {
+struct HeadNegativeCountApplet: StreamFilter {
   private var ending: TailBuffer
 
   init(count: Int, countsBytes: Bool) { ending = TailBuffer(count: count, countsBytes: countsBytes) }
 
   var bufferedByteCount: Int { ending.bytes.count }
 
-  mutating func processInput(_ more: [UInt8], into output: inout AppletOutput) { output.out += ending.append(more) }
+  mutating func processInput(_ more: [UInt8], into output: inout AppletOutput) {
+    output.out += ending.appendReturningDroppedBytes(more)
+  }
 
-  mutating func finishOutput(into output: inout AppletOutput) -> Int? {
+  mutating func finishAndReturnExitStatus(into output: inout AppletOutput) -> Int? {
     output.out += ending.bytes[..<ending.start]
     return 0
   }

@@ -19,7 +19,7 @@ struct LineComparator: Sendable {
     var isSet = false
 
     /// Applies an ordering option such as `n` or `r`. Returns false for any other letter.
-    mutating func applyOption(_ letter: String) -> Bool {
+    mutating func tryApplyOption(_ letter: String) -> Bool {
       switch letter {
       case "n", "g": isNumeric = true
       case "h": isHuman = true
@@ -55,7 +55,7 @@ struct LineComparator: Sendable {
       } else {
         key.last = field
       }
-      for letter in end.dropFirst(digits.count) where !key.order.applyOption(String(letter)) { return nil }
+      for letter in end.dropFirst(digits.count) where !key.order.tryApplyOption(String(letter)) { return nil }
     }
     return ends.isEmpty ? nil : key
   }

@@ -13,12 +13,13 @@ struct PasteFilter: LineFilter {
 
   static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = PasteFilter()
-    var reader = OptionReader(invocation.arguments)
+    var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() {
       switch option {
       case "s": filter.isSerial = true
-      case "d": filter.delimiters = BackslashEscapes.unescape(Array((reader.takeOptionValue() ?? "\t").utf8)).bytes
-      default: return invocation.fail("invalid option -- '\(option)'")
+      case "d":
+        filter.delimiters = BackslashEscapeDecoder.unescape(Array((reader.takeOptionValue() ?? "\t").utf8)).bytes
+      default: return invocation.failWithError("invalid option -- '\(option)'")
       }
     }
     let sources = reader.operands
@@ -55,13 +56,13 @@ struct PasteFilter: LineFilter {
     return columns.map { rowIndex < $0.lines.count ? $0.lines[rowIndex] : [] }
   }
 
-  mutating func finishOutput(into output: inout AppletOutput) -> Int? {
+  mutating func finishAndReturnExitStatus(into output: inout AppletOutput) -> Int? {
     let count = rowCount
     while printedRowCount < count, !output.isOverBudget {
       for (index, field) in fieldsOfRow(printedRowCount).enumerated() {
         if index > 0 && !delimiters.isEmpty { output.out.append(delimiters[(index - 1) % delimiters.count]) }
         output.out += field
-        output.work += WorkBudget.perLine
+        output.work += ShellCPUBudget.perLine
       }
       output.out.append(newlineByte)
       printedRowCount += 1

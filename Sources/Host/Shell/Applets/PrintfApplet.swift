@@ -18,7 +18,10 @@ enum PrintfApplet {
         case .text(let bytes): invocation.sink.out += bytes
         case .cut: return .done(status)
         case .conversion(let conversion):
-          guard writeConversion(conversion, arguments: &arguments, invocation: &invocation, exitStatus: &status) else {
+          guard
+            writeConversionAndShouldContinue(
+              conversion, arguments: &arguments, invocation: &invocation, exitStatus: &status)
+          else {
             return .done(status)
           }
         }
@@ -30,7 +33,7 @@ enum PrintfApplet {
   }
 
   /// Writes one conversion. Returns false when `\c` in a `%b` argument stops all output.
-  private static func writeConversion(
+  private static func writeConversionAndShouldContinue(
     _ conversion: PrintfFormat.Conversion, arguments: inout ArraySlice<String>,
     invocation: inout Applet.AppletInvocation,
     exitStatus status: inout Int
@@ -40,7 +43,7 @@ enum PrintfApplet {
     if spec.precisionIsWord { spec.setPrecision(arguments.popFirst().flatMap { Int($0) } ?? 0) }
     switch spec.letter {
     case "b":
-      let resolved = BackslashEscapes.unescape(Array((arguments.popFirst() ?? "").utf8), octalNeedsZero: true)
+      let resolved = BackslashEscapeDecoder.unescape(Array((arguments.popFirst() ?? "").utf8), octalNeedsZero: true)
       invocation.sink.out += spec.padToWidth(resolved.bytes)
       return !resolved.isCut
     case "s": invocation.sink.out += spec.formatString(arguments.popFirst() ?? "")

@@ -102,7 +102,7 @@ struct SedFilter: LineFilter {
     var isQuiet = false
     var isExtended = false
     var isInPlace = false
-    var reader = OptionReader(invocation.arguments)
+    var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() {
       switch option {
       case "n": isQuiet = true
@@ -111,27 +111,27 @@ struct SedFilter: LineFilter {
       case "f":
         let path = reader.takeOptionValue() ?? ""
         guard let text = invocation.files.readText(invocation.absolutePath(of: path)) else {
-          return invocation.fail("\(path): No such file or directory")
+          return invocation.failWithError("\(path): No such file or directory")
         }
         scripts.append(text)
       case "i", "--in-place": isInPlace = true
       case "s", "u", "z": break
-      default: return invocation.fail("unrecognized option: \(option)")
+      default: return invocation.failWithError("unrecognized option: \(option)")
       }
     }
     var operands = reader.operands
     if scripts.isEmpty {
-      if operands.isEmpty { return invocation.fail("no script given") }
+      if operands.isEmpty { return invocation.failWithError("no script given") }
       scripts.append(operands.removeFirst())
     }
     do throws(SedParser.ParseError) {
       var script = SedParser(scripts.joined(separator: "\n"), isExtended: isExtended, directory: invocation.directory)
-      if isInPlace && operands.isEmpty { return invocation.fail("no input files") }
+      if isInPlace && operands.isEmpty { return invocation.failWithError("no input files") }
       let commands = try script.parseCommands()
       let sed = SedFilter(commands: commands, isQuiet: isQuiet, isInPlace: isInPlace, directory: invocation.directory)
       return .filter(sed, operands)
     } catch {
-      return invocation.fail(error.message)
+      return invocation.failWithError(error.message)
     }
   }
 
@@ -162,7 +162,7 @@ struct SedFilter: LineFilter {
       if currentLineState != nil {
         runScriptOnLine(into: &output)
       } else if let next = pendingInput.takeLine() {
-        output.work += WorkBudget.perLine + next.count
+        output.work += ShellCPUBudget.perLine + next.count
         processLine(next, hasNewline: true, into: &output)
       } else {
         break
@@ -172,7 +172,9 @@ struct SedFilter: LineFilter {
   }
 
   mutating func processLine(_ line: ArraySlice<UInt8>, hasNewline: Bool, into output: inout AppletOutput) {
-    if let (bytes, hadEnd) = lookaheadLine { startCycle(bytes, hasNewline: hadEnd, isLast: false, into: &output) }
+    if let (bytes, hadEnd) = lookaheadLine {
+      beginProcessingLine(bytes, hasNewline: hadEnd, isLast: false, into: &output)
+    }
     lookaheadLine = (Array(line), hasNewline)
   }
 
@@ -182,27 +184,29 @@ struct SedFilter: LineFilter {
     // The file is written now, so a script that never ends its last line is cut off.
     for _ in 0..<8 {
       var more = AppletOutput()
-      let status = finishOutput(into: &more)
+      let status = finishAndReturnExitStatus(into: &more)
       output.fileWrites += more.fileWrites
       if status != nil { break }
     }
     currentLineState = nil
     lookaheadLine = nil
-    output.fileWrites.append(FileWrite(path: file, bytes: edited, truncates: true))
+    output.fileWrites.append(PendingFileWrite(path: file, bytes: edited, truncates: true))
     edited = []
   }
 
-  mutating func finishOutput(into output: inout AppletOutput) -> Int? {
+  mutating func finishAndReturnExitStatus(into output: inout AppletOutput) -> Int? {
     if currentLineState != nil { runScriptOnLine(into: &output) }
     if currentLineState != nil { return nil }
     if let (bytes, hadEnd) = lookaheadLine {
       lookaheadLine = nil
-      startCycle(bytes, hasNewline: hadEnd, isLast: true, into: &output)
+      beginProcessingLine(bytes, hasNewline: hadEnd, isLast: true, into: &output)
     }
     return currentLineState == nil ? status : nil
   }
 
-  private mutating func startCycle(_ bytes: [UInt8], hasNewline: Bool, isLast: Bool, into output: inout AppletOutput) {
+  private mutating func beginProcessingLine(
+    _ bytes: [UInt8], hasNewline: Bool, isLast: Bool, into output: inout AppletOutput
+  ) {
     if hasQuit { return }
     number += 1
     var next = LineState(space: bytes, at: 0, hasEnd: hasNewline, isLast: isLast)
@@ -230,7 +234,7 @@ struct SedFilter: LineFilter {
       if initialCommands != nil {
         swap(&printed.out, &output.out)
         edited += printed.out
-        output.work += WorkBudget.copyCost(byteCount: printed.out.count)
+        output.work += ShellCPUBudget.copyCost(byteCount: printed.out.count)
       }
     }
     var shows = !isQuiet
@@ -251,11 +255,11 @@ struct SedFilter: LineFilter {
       }
       switch action {
       case .substitute(let substitution):
-        if applySubstitution(substitution, to: &line.space) {
+        if substituteIfMatching(substitution, to: &line.space) {
           hasChanged = true
           if substitution.prints { output.print(line.space) }
           if let file = substitution.file {
-            output.fileWrites.append(FileWrite(path: file, bytes: line.space + [newlineByte]))
+            output.fileWrites.append(PendingFileWrite(path: file, bytes: line.space + [newlineByte]))
           }
         }
       case .delete:
@@ -303,7 +307,7 @@ struct SedFilter: LineFilter {
       case .branchIfChanged(let label):
         if hasChanged { line.at = indexOfLabel(label) }
         hasChanged = false
-      case .write(let path): output.fileWrites.append(FileWrite(path: path, bytes: line.space + [newlineByte]))
+      case .write(let path): output.fileWrites.append(PendingFileWrite(path: path, bytes: line.space + [newlineByte]))
       }
     }
     if shows {
@@ -386,17 +390,17 @@ struct SedFilter: LineFilter {
     case .following: return false
     case .regex(let regex):
       if let regex { lastRegex = regex }
-      unchargedSearchCost += WorkBudget.perLine + patternSpace.count * 8
+      unchargedSearchCost += ShellCPUBudget.perLine + patternSpace.count * 8
       return lastRegex?.matches(patternSpace) ?? false
     }
   }
 
   // MARK: s///
 
-  private mutating func applySubstitution(_ substitution: Substitution, to patternSpace: inout [UInt8]) -> Bool {
+  private mutating func substituteIfMatching(_ substitution: Substitution, to patternSpace: inout [UInt8]) -> Bool {
     if let regex = substitution.regex { lastRegex = regex }
     guard let regex = lastRegex else { return false }
-    unchargedSearchCost += WorkBudget.perLine + patternSpace.count * 8
+    unchargedSearchCost += ShellCPUBudget.perLine + patternSpace.count * 8
     var matches = regex.allMatches(in: patternSpace)
     matches.removeFirst(min(substitution.occurrence - 1, matches.count))
     if !substitution.isGlobal { matches = Array(matches.prefix(1)) }

@@ -7,7 +7,7 @@ struct TeeFilter: StreamFilter {
   static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = TeeFilter()
     var appends = false
-    var reader = OptionReader(invocation.arguments)
+    var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() { if option == "a" { appends = true } }
     for word in reader.operands {
       let path = invocation.absolutePath(of: word)
@@ -25,12 +25,12 @@ struct TeeFilter: StreamFilter {
 
   mutating func processInput(_ bytes: [UInt8], into output: inout AppletOutput) {
     output.out += bytes
-    for path in paths { output.fileWrites.append(FileWrite(path: path, bytes: bytes)) }
+    for path in paths { output.fileWrites.append(PendingFileWrite(path: path, bytes: bytes)) }
   }
 }
 
 /// The `rev` applet.
-struct ReverseFilter: LineFilter {
+struct RevApplet: LineFilter {
   var pendingInput = ByteQueue()
 
   mutating func processLine(_ line: ArraySlice<UInt8>, hasNewline: Bool, into output: inout AppletOutput) {
@@ -40,7 +40,7 @@ struct ReverseFilter: LineFilter {
 }
 
 /// The `tac` applet.
-struct TacFilter: LineFilter {
+struct TacApplet: LineFilter {
   var pendingInput = ByteQueue()
   private var kept = BufferedLines()
 
@@ -50,21 +50,21 @@ struct TacFilter: LineFilter {
     kept.append(line)
   }
 
-  mutating func finishOutput(into output: inout AppletOutput) -> Int? {
+  mutating func finishAndReturnExitStatus(into output: inout AppletOutput) -> Int? {
     while !output.isOverBudget, let line = kept.takeLast() { output.print(line) }
     return kept.lines.isEmpty ? 0 : nil
   }
 }
 
 /// The `nl` applet, which numbers non-empty lines, or all lines with `-ba`.
-struct LineNumberFilter: LineFilter {
+struct NlApplet: LineFilter {
   var pendingInput = ByteQueue()
   private var countsAll = false
   private var number = 0
 
   static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
-    var filter = LineNumberFilter()
-    var reader = OptionReader(invocation.arguments)
+    var filter = NlApplet()
+    var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() { if option == "b" { filter.countsAll = reader.takeOptionValue() == "a" } }
     return .filter(filter, reader.operands)
   }
@@ -87,7 +87,7 @@ struct CatFilter: LineFilter {
 
   static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = CatFilter()
-    var reader = OptionReader(invocation.arguments)
+    var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() { if option == "n" { filter.isNumbered = true } }
     return .filter(filter, reader.operands)
   }

@@ -24,7 +24,7 @@ struct SortFilter: LineFilter {
 
   static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = SortFilter()
-    var reader = OptionReader(invocation.arguments)
+    var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() {
       switch option {
       case "u":
@@ -35,7 +35,7 @@ struct SortFilter: LineFilter {
       case "c": filter.onlyChecks = true
       case "k":
         guard let key = LineComparator.parseKey(reader.takeOptionValue() ?? "") else {
-          return invocation.fail("bad field specification", exitStatus: 2)
+          return invocation.failWithError("bad field specification", exitStatus: 2)
         }
         filter.order.keys.append(key)
       case "t":
@@ -43,8 +43,8 @@ struct SortFilter: LineFilter {
         filter.order.separator = text == "\\t" ? 9 : text.utf8.first
       case "o": filter.target = reader.takeOptionValue().map(invocation.absolutePath)
       default:
-        if !filter.order.order.applyOption(option) {
-          return invocation.fail("invalid option -- '\(option)'", exitStatus: 2)
+        if !filter.order.order.tryApplyOption(option) {
+          return invocation.failWithError("invalid option -- '\(option)'", exitStatus: 2)
         }
       }
     }
@@ -76,11 +76,11 @@ struct SortFilter: LineFilter {
     }
     runs.append(sorted.map(\.element))
     heldInRuns += unsortedLines.bufferedByteCount
-    output.work += sorted.count * WorkBudget.perLine * 4
+    output.work += sorted.count * ShellCPUBudget.perLine * 4
     unsortedLines = BufferedLines()
   }
 
-  mutating func finishOutput(into output: inout AppletOutput) -> Int? {
+  mutating func finishAndReturnExitStatus(into output: inout AppletOutput) -> Int? {
     if onlyChecks {
       if let disorder { output.writeError(disorder) }
       return disorder == nil ? 0 : 1
@@ -93,8 +93,8 @@ struct SortFilter: LineFilter {
     }
     var out: [UInt8] = []
     var work = 0
-    while work < WorkBudget.timeSlice, let line = merge?.next() {
-      work += WorkBudget.perLine + line.count
+    while work < ShellCPUBudget.timeSlice, let line = merge?.next() {
+      work += ShellCPUBudget.perLine + line.count
       if isUnique, let last, order.compareKeys(last, line) == 0 { continue }
       if isUnique { last = line }
       out += line
@@ -102,7 +102,7 @@ struct SortFilter: LineFilter {
     }
     output.work += work
     if let target {
-      output.fileWrites.append(FileWrite(path: target, bytes: out, truncates: isFirst))
+      output.fileWrites.append(PendingFileWrite(path: target, bytes: out, truncates: isFirst))
     } else {
       output.out += out
     }

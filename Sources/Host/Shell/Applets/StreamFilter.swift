@@ -5,12 +5,12 @@ struct AppletOutput: Sendable {
   var out: [UInt8] = []
   var err: [UInt8] = []
   /// Pending writes to files, from `tee`, `sort -o`, the `w` command of `sed`, and `>` in `awk`.
-  var fileWrites: [FileWrite] = []
-  /// The estimated CPU cost of the applet's work apart from printing, in nanoseconds (see `WorkBudget`).
+  var fileWrites: [PendingFileWrite] = []
+  /// The estimated CPU cost of the applet's work apart from printing, in nanoseconds (see `ShellCPUBudget`).
   var work = 0
 
   /// Whether the applet has used up its work budget and must yield until its next time slice.
-  var isOverBudget: Bool { work + WorkBudget.copyCost(byteCount: out.count) >= WorkBudget.timeSlice }
+  var isOverBudget: Bool { work + ShellCPUBudget.copyCost(byteCount: out.count) >= ShellCPUBudget.timeSlice }
 
   mutating func print(_ bytes: some Sequence<UInt8>) {
     out.append(contentsOf: bytes)
@@ -22,7 +22,7 @@ struct AppletOutput: Sendable {
 }
 
 /// Bytes that an applet appends to a file.
-struct FileWrite: Sendable {
+struct PendingFileWrite: Sendable {
   /// An absolute path.
   var path: String
   var bytes: [UInt8]
@@ -54,9 +54,9 @@ protocol StreamFilter: Sendable {
   /// Processes any input left over at the end of the current input file.
   mutating func endInputFile(into output: inout AppletOutput)
   /// Prints the remaining output after all input. Returns the exit status, or nil while there is more to print.
-  mutating func finishOutput(into output: inout AppletOutput) -> Int?
+  mutating func finishAndReturnExitStatus(into output: inout AppletOutput) -> Int?
   /// Removes and returns the commands that `xargs` should run now. `isLast` is true once the filter has finished.
-  mutating func takeCommands(isLast: Bool) -> [[String]]
+  mutating func takeXargsCommandsToRun(isLast: Bool) -> [[String]]
 }
 
 extension StreamFilter {
@@ -70,8 +70,8 @@ extension StreamFilter {
   mutating func beginInputFile(named source: String, into output: inout AppletOutput) {}
   mutating func resumePendingInput(into output: inout AppletOutput) {}
   mutating func endInputFile(into output: inout AppletOutput) {}
-  mutating func finishOutput(into output: inout AppletOutput) -> Int? { 0 }
-  mutating func takeCommands(isLast: Bool) -> [[String]] { [] }
+  mutating func finishAndReturnExitStatus(into output: inout AppletOutput) -> Int? { 0 }
+  mutating func takeXargsCommandsToRun(isLast: Bool) -> [[String]] { [] }
 }
 
 /// A filter that works line by line.
@@ -93,7 +93,7 @@ extension LineFilter {
 
   mutating func resumePendingInput(into output: inout AppletOutput) {
     while !needsNoMoreInput, !output.isOverBudget, let next = pendingInput.takeLine() {
-      output.work += next.count + WorkBudget.perLine
+      output.work += next.count + ShellCPUBudget.perLine
       processLine(next, hasNewline: true, into: &output)
     }
     if needsNoMoreInput { pendingInput = ByteQueue() }

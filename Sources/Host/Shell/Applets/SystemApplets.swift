@@ -4,7 +4,7 @@ import SimBase
 enum SystemApplets {
   /// Prints or sets kernel parameters under `/proc/sys`.
   static func runSysctl(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
-    var reader = OptionReader(invocation.arguments)
+    var reader = CommandLineOptionReader(invocation.arguments)
     var letters: [String] = []
     while let letter = reader.nextOption() { letters.append(letter) }
     var status = 0
@@ -32,34 +32,36 @@ enum SystemApplets {
 
   /// Runs the `sudo` applet. Switching users is not modelled, so the shell must already run as root.
   static func runSudo(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
-    var reader = OptionReader(invocation.arguments, permutes: false)
+    var reader = CommandLineOptionReader(invocation.arguments, permutes: false)
     while let option = reader.nextOption() {
       if option == "u", reader.takeOptionValue() != "root" {
-        return invocation.fail("other users than root are not modelled")
+        return invocation.failWithError("other users than root are not modelled")
       }
-      if !"uEHSiknsv".includes(option) { return invocation.fail("option '\(option)' is not modelled") }
+      if !"uEHSiknsv".includes(option) { return invocation.failWithError("option '\(option)' is not modelled") }
     }
     if invocation.user.userID != 0 {
-      return invocation.fail("changing a process's user is not modelled: start the shell as root")
+      return invocation.failWithError("changing a process's user is not modelled: start the shell as root")
     }
-    if invocation.arguments.isEmpty { return invocation.fail("usage: sudo COMMAND") }
+    if invocation.arguments.isEmpty { return invocation.failWithError("usage: sudo COMMAND") }
     let operands = reader.operands
     // `sudo -i` and `sudo su` ask for a root shell, which the current shell already is.
-    if operands.isEmpty || operands[0] == "su" && operands.dropFirst().allSatisfy(["-", "root"].contains) { return .done(0) }
+    if operands.isEmpty || operands[0] == "su" && operands.dropFirst().allSatisfy(["-", "root"].contains) {
+      return .done(0)
+    }
     return .run(operands[0].contains("=") ? ["env"] + operands : operands, nil)
   }
 
   /// Runs a command repeatedly, clearing the screen each time.
   static func runWatch(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
-    var reader = OptionReader(invocation.arguments, permutes: false)
+    var reader = CommandLineOptionReader(invocation.arguments, permutes: false)
     var pause = "2"
     var title = #"printf 'Every %.1fs: %-47s %s\n\n' "$1" "$2" "$(date '+%Y-%m-%d %H:%M:%S')""#
     while let option = reader.nextOption() {
       if option == "n" { pause = reader.takeOptionValue() ?? "" }
       if option == "t" { title = ":" }
     }
-    if Applet.parseSleepDuration(pause) == nil { return invocation.fail("invalid number '\(pause)'") }
-    if reader.operands.isEmpty { return invocation.fail("missing operand") }
+    if Applet.parseSleepDuration(pause) == nil { return invocation.failWithError("invalid number '\(pause)'") }
+    if reader.operands.isEmpty { return invocation.failWithError("missing operand") }
     let script = #"while :; do printf '\033[H\033[J'; \#(title); sh -c "$2"; sleep "$1"; done"#
     return .run(["sh", "-c", script, "watch", pause, reader.operands.joined(separator: " ")], nil)
   }

@@ -22,14 +22,16 @@ struct TailFilter: StreamFilter {
     if let first = arguments.first, first.hasPrefix("+"), let count = Int(first.dropFirst()) {
       arguments[0] = "-n+\(count)"
     }
-    var reader = OptionReader(arguments)
+    var reader = CommandLineOptionReader(arguments)
     var digits = ""
     while let option = reader.nextOption() {
       switch option {
       case "n", "c":
         filter.countsBytes = option == "c"
         let text = reader.takeOptionValue() ?? ""
-        guard let count = Applet.parseByteCount(text) else { return invocation.fail("invalid number '\(text)'") }
+        guard let count = Applet.parseByteCount(text) else {
+          return invocation.failWithError("invalid number '\(text)'")
+        }
         filter.fromStart = text.hasPrefix("+")
         filter.count = Int(clamping: count.magnitude)
       case "f", "F":
@@ -37,7 +39,7 @@ struct TailFilter: StreamFilter {
         if option == "F" { filter.retries = true }
       case "q": break
       default:
-        guard Int(option) != nil else { return invocation.fail("unrecognized option: \(option)") }
+        guard Int(option) != nil else { return invocation.failWithError("unrecognized option: \(option)") }
         digits += option
       }
     }
@@ -68,7 +70,7 @@ struct TailFilter: StreamFilter {
 
   mutating func processInput(_ more: [UInt8], into output: inout AppletOutput) {
     if !fromStart {
-      _ = ending.append(more)
+      _ = ending.appendReturningDroppedBytes(more)
       return
     }
     var rest = more[...]
@@ -84,16 +86,16 @@ struct TailFilter: StreamFilter {
       }
     }
     block += rest
-    if block.count >= TailBuffer.block { flushBlock(into: &output) }
+    if block.count >= TailBuffer.block { flushBufferedOutput(into: &output) }
   }
 
-  private mutating func flushBlock(into output: inout AppletOutput) {
+  private mutating func flushBufferedOutput(into output: inout AppletOutput) {
     output.out += block
     block = []
   }
 
   mutating func endInputFile(into output: inout AppletOutput) {
-    flushBlock(into: &output)
+    flushBufferedOutput(into: &output)
     output.out += ending.bytes[ending.start...]
     ending = TailBuffer(count: count, countsBytes: countsBytes)
   }

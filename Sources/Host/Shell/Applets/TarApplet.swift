@@ -25,11 +25,11 @@ struct TarApplet {
       default: throw TarCommandError(text: "specify one of -c, -t and -x")
       }
       return .done(0)
-    } catch { return invocation.fail(error.text, exitStatus: 2) }
+    } catch { return invocation.failWithError(error.text, exitStatus: 2) }
   }
 
   private mutating func parseArguments(_ arguments: [String]) throws(TarCommandError) {
-    var reader = OptionReader(Self.expandOldStyleOptions(arguments))
+    var reader = CommandLineOptionReader(Self.expandOldStyleOptions(arguments))
     while let option = reader.nextOption() {
       let (name, attached) = splitAssignment(option)
       switch Self.longNames[name] ?? name {

@@ -6,7 +6,7 @@ import SimBase
 struct TestApplet {
   private struct EvaluationError: Error { var message: String }
 
-  private let words: [String]
+  private let arguments: [String]
   private var at = 0
   /// The nesting depth of `!` and parentheses at the current argument.
   private var depth = 0
@@ -15,7 +15,7 @@ struct TestApplet {
   static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var arguments = invocation.arguments
     if invocation.name == "[" {
-      guard arguments.last == "]" else { return invocation.fail("missing ]", exitStatus: 2) }
+      guard arguments.last == "]" else { return invocation.failWithError("missing ]", exitStatus: 2) }
       arguments.removeLast()
     }
     if arguments.isEmpty { return .done(1) }
@@ -31,13 +31,13 @@ struct TestApplet {
   }
 
   private init(words: [String], call: Applet.AppletInvocation) {
-    self.words = words
+    self.arguments = words
     self.call = call
   }
 
   private mutating func evaluateOr() throws(EvaluationError) -> Bool {
     var holds = try evaluateAnd()
-    while at < words.count, words[at] == "-o" {
+    while at < arguments.count, arguments[at] == "-o" {
       at += 1
       let other = try evaluateAnd()
       holds = holds || other
@@ -47,7 +47,7 @@ struct TestApplet {
 
   private mutating func evaluateAnd() throws(EvaluationError) -> Bool {
     var holds = try evaluateNot()
-    while at < words.count, words[at] == "-a" {
+    while at < arguments.count, arguments[at] == "-a" {
       at += 1
       let other = try evaluateNot()
       holds = holds && other
@@ -60,8 +60,8 @@ struct TestApplet {
     defer { depth -= 1 }
     if depth > 100 { throw EvaluationError(message: "expression nested too deeply") }
     // A lone `!`, or a `!` before a binary operator, is an ordinary string.
-    if at + 1 < words.count, words[at] == "!",
-      !(at + 2 < words.count && isBinaryOperator(words[at + 1]) && at + 3 == words.count)
+    if at + 1 < arguments.count, arguments[at] == "!",
+      !(at + 2 < arguments.count && isBinaryOperator(arguments[at + 1]) && at + 3 == arguments.count)
     {
       at += 1
       return try !evaluateNot()
@@ -70,27 +70,28 @@ struct TestApplet {
   }
 
   private mutating func evaluatePrimary() throws(EvaluationError) -> Bool {
-    guard at < words.count else { throw EvaluationError(message: "argument expected") }
-    if at + 2 < words.count, isBinaryOperator(words[at + 1]) {
+    guard at < arguments.count else { throw EvaluationError(message: "argument expected") }
+    if at + 2 < arguments.count, isBinaryOperator(arguments[at + 1]) {
       defer { at += 3 }
-      return try evaluateComparison(left: words[at], symbol: words[at + 1], right: words[at + 2])
+      return try evaluateComparison(left: arguments[at], symbol: arguments[at + 1], right: arguments[at + 2])
     }
-    if words[at] == "(", at + 1 < words.count {
+    if arguments[at] == "(", at + 1 < arguments.count {
       at += 1
       let holds = try evaluateOr()
-      guard at < words.count, words[at] == ")" else { throw EvaluationError(message: "closing paren expected") }
+      guard at < arguments.count, arguments[at] == ")" else { throw EvaluationError(message: "closing paren expected") }
       at += 1
       return holds
     }
-    if words[at].count == 2, words[at].hasPrefix("-"), let letter = words[at].last, at + 1 < words.count {
-      if let holds = evaluateUnary(operatorLetter: letter, operand: words[at + 1]) {
+    if arguments[at].count == 2, arguments[at].hasPrefix("-"), let letter = arguments[at].last, at + 1 < arguments.count
+    {
+      if let holds = evaluateUnary(operatorLetter: letter, operand: arguments[at + 1]) {
         at += 2
         return holds
       }
-      throw EvaluationError(message: "\(words[at]): unknown operand")
+      throw EvaluationError(message: "\(arguments[at]): unknown operand")
     }
     defer { at += 1 }
-    return !words[at].isEmpty
+    return !arguments[at].isEmpty
   }
 
   private func evaluateUnary(operatorLetter letter: Character, operand: String) -> Bool? {

@@ -13,7 +13,7 @@ struct UniqFilter: LineFilter {
 
   static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = UniqFilter()
-    var reader = OptionReader(invocation.arguments)
+    var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() {
       switch option {
       case "c": filter.counts = true
@@ -21,7 +21,7 @@ struct UniqFilter: LineFilter {
       case "u": filter.onlyUnique = true
       case "i": filter.ignoresCase = true
       case "f": filter.skippedFields = reader.takeOptionValue().flatMap { Int($0) } ?? 0
-      default: return invocation.fail("invalid option -- '\(option)'")
+      default: return invocation.failWithError("invalid option -- '\(option)'")
       }
     }
     return .filter(filter, Array(reader.operands.prefix(1)))
@@ -54,7 +54,7 @@ struct UniqFilter: LineFilter {
     output.print(current)
   }
 
-  mutating func finishOutput(into output: inout AppletOutput) -> Int? {
+  mutating func finishAndReturnExitStatus(into output: inout AppletOutput) -> Int? {
     printCurrentLine(into: &output)
     return 0
   }

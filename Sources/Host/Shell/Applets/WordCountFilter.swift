@@ -4,7 +4,7 @@ import SimBase
 struct WordCountFilter: StreamFilter {
   private struct Counts: Sendable {
     var lines = 0
-    var words = 0
+    var wordCount = 0
     var characters = 0
     var bytes = 0
     var longest = 0
@@ -21,9 +21,11 @@ struct WordCountFilter: StreamFilter {
   static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = WordCountFilter()
     var letters: [String] = []
-    var reader = OptionReader(invocation.arguments)
+    var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() {
-      if !["l", "w", "c", "m", "L"].contains(option) { return invocation.fail("invalid option -- '\(option)'") }
+      if !["l", "w", "c", "m", "L"].contains(option) {
+        return invocation.failWithError("invalid option -- '\(option)'")
+      }
       letters.append(option)
     }
     filter.columns = letters.isEmpty ? ["l", "w", "c"] : ["l", "w", "m", "c", "L"].filter(letters.contains)
@@ -43,7 +45,7 @@ struct WordCountFilter: StreamFilter {
       if byte == newlineByte { current.lines += 1 }
       if byte & 0xC0 != 0x80 { current.characters += 1 }
       let isBlank = byte == 32 || (9...13).contains(byte)
-      if !isBlank && !isInWord { current.words += 1 }
+      if !isBlank && !isInWord { current.wordCount += 1 }
       isInWord = !isBlank
     }
   }
@@ -51,14 +53,14 @@ struct WordCountFilter: StreamFilter {
   mutating func endInputFile(into output: inout AppletOutput) {
     rows.append((current, source))
     total.lines += current.lines
-    total.words += current.words
+    total.wordCount += current.wordCount
     total.characters += current.characters
     total.bytes += current.bytes
   }
 
   /// Prints the counts as GNU `wc` does. Each column is as wide as the largest number, or 7 characters wide if one of
   /// the inputs is standard input.
-  mutating func finishOutput(into output: inout AppletOutput) -> Int? {
+  mutating func finishAndReturnExitStatus(into output: inout AppletOutput) -> Int? {
     if rows.count > 1 { rows.append((total, "total")) }
     let isBare = columns.count == 1 && rows.count == 1
     let widest = rows.contains { $0.name == "-" } ? 7 : String(total.bytes).count
@@ -67,7 +69,7 @@ struct WordCountFilter: StreamFilter {
         let number =
           switch column {
           case "l": counts.lines
-          case "w": counts.words
+          case "w": counts.wordCount
           case "m": counts.characters
           case "L": counts.longest
           default: counts.bytes

@@ -10,7 +10,7 @@ struct XargsFilter: StreamFilter {
   private var skipsEmpty = false
   private var isNullSeparated = false
   private var unread = ByteQueue()
-  private var words: [String] = []
+  private var arguments: [String] = []
   /// The total size in bytes of the arguments collected for the next command.
   private var size = 0
   /// The argument being read, or nil between arguments.
@@ -21,7 +21,7 @@ struct XargsFilter: StreamFilter {
 
   static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
     var filter = XargsFilter()
-    var reader = OptionReader(invocation.arguments, permutes: false)
+    var reader = CommandLineOptionReader(invocation.arguments, permutes: false)
     while let option = reader.nextOption() {
       switch option {
       case "n", "L": filter.most = max(1, reader.takeOptionValue().flatMap { Int($0) } ?? 1)
@@ -30,7 +30,7 @@ struct XargsFilter: StreamFilter {
       case "0": filter.isNullSeparated = true
       case "t", "x": break
       case "P": _ = reader.takeOptionValue()
-      default: return invocation.fail("invalid option -- '\(option)'")
+      default: return invocation.failWithError("invalid option -- '\(option)'")
       }
     }
     if !reader.operands.isEmpty { filter.command = reader.operands }
@@ -38,10 +38,12 @@ struct XargsFilter: StreamFilter {
   }
 
   /// Whether `xargs` has collected enough arguments to run a batch: either one long command line, or many short ones.
-  private var isBatchReady: Bool { size >= 131_072 || most < words.count / 1_024 }
+  private var isBatchReady: Bool { size >= 131_072 || most < arguments.count / 1_024 }
 
   var hasPendingInput: Bool { !unread.isEmpty && !isBatchReady }
-  var bufferedByteCount: Int { unread.count + size + words.count * MemoryLayout<String>.size + (current?.count ?? 0) }
+  var bufferedByteCount: Int {
+    unread.count + size + arguments.count * MemoryLayout<String>.size + (current?.count ?? 0)
+  }
 
   mutating func processInput(_ more: [UInt8], into output: inout AppletOutput) {
     unread.append(more)
@@ -58,9 +60,9 @@ struct XargsFilter: StreamFilter {
 
   private mutating func consumeByte(_ byte: UInt8) {
     if placeholder != nil {
-      if byte == newlineByte { endArgument() } else { appendToArgument(byte) }
+      if byte == newlineByte { finishCurrentArgument() } else { appendToArgument(byte) }
     } else if isNullSeparated {
-      if byte == 0 { endArgument() } else { appendToArgument(byte) }
+      if byte == 0 { finishCurrentArgument() } else { appendToArgument(byte) }
     } else {
       consumeByteWithQuoting(byte)
     }
@@ -79,7 +81,7 @@ struct XargsFilter: StreamFilter {
       quote = byte
       current = current ?? []
     } else if byte == 32 || (9...13).contains(byte) {
-      endArgument()
+      finishCurrentArgument()
     } else {
       appendToArgument(byte)
     }
@@ -90,27 +92,27 @@ struct XargsFilter: StreamFilter {
     current?.append(byte)
   }
 
-  private mutating func endArgument() {
+  private mutating func finishCurrentArgument() {
     guard let bytes = current else { return }
     current = nil
     var word = String(decoding: bytes, as: UTF8.self)
     if placeholder != nil { word = word.trimmed() }
     if placeholder != nil || isNullSeparated, word.isEmpty { return }
-    words.append(word)
+    arguments.append(word)
     size += bytes.count + 1
   }
 
-  mutating func finishOutput(into output: inout AppletOutput) -> Int? {
+  mutating func finishAndReturnExitStatus(into output: inout AppletOutput) -> Int? {
     resumePendingInput(into: &output)
     if !unread.isEmpty { return nil }
-    endArgument()
+    finishCurrentArgument()
     return 0
   }
 
-  mutating func takeCommands(isLast: Bool) -> [[String]] {
+  mutating func takeXargsCommandsToRun(isLast: Bool) -> [[String]] {
     if !isLast && !isBatchReady { return [] }
-    let batch = words
-    words = []
+    let batch = arguments
+    arguments = []
     size = 0
     defer { hasRun = true }
     if let placeholder {

@@ -23,7 +23,7 @@ struct AwkFilter: LineFilter {
     var assignments: [String] = []
     var separator: String?
     var text: String?
-    var reader = OptionReader(invocation.arguments, permutes: false)
+    var reader = CommandLineOptionReader(invocation.arguments, permutes: false)
     while let option = reader.nextOption() {
       switch option {
       case "F": separator = reader.takeOptionValue()
@@ -31,10 +31,10 @@ struct AwkFilter: LineFilter {
       case "f":
         let path = reader.takeOptionValue() ?? ""
         guard let file = invocation.files.readText(invocation.absolutePath(of: path)) else {
-          return invocation.fail("can't open file \(path)")
+          return invocation.failWithError("can't open file \(path)")
         }
         text = (text.map { $0 + "\n" } ?? "") + file
-      default: return invocation.fail("unrecognized option: \(option)")
+      default: return invocation.failWithError("unrecognized option: \(option)")
       }
     }
     var operands = reader.operands
@@ -52,13 +52,15 @@ struct AwkFilter: LineFilter {
       awk.machine.setEnvironment(invocation.variables.environment)
       let files = operands.filter { splitAssignment($0).value == nil || $0.contains("/") }
       awk.assignments = operands.filter { !files.contains($0) }
-      awk.machine.startSection(at: awk.machine.code.begin)
+      awk.machine.startProgramSection(at: awk.machine.code.begin)
       awk.resumePendingInput(into: &invocation.sink)
       // A program with only a `BEGIN` block usually finishes immediately.
-      if awk.needsNoMoreInput, let status = awk.finishOutput(into: &invocation.sink) { return .done(status) }
+      if awk.needsNoMoreInput, let status = awk.finishAndReturnExitStatus(into: &invocation.sink) {
+        return .done(status)
+      }
       return .filter(awk, files)
     } catch {
-      return invocation.fail("cmd. line:1: \(error.message)")
+      return invocation.failWithError("cmd. line:1: \(error.message)")
     }
   }
 
@@ -95,21 +97,21 @@ struct AwkFilter: LineFilter {
   }
 
   mutating func processLine(_ line: ArraySlice<UInt8>, hasNewline: Bool, into output: inout AppletOutput) {
-    output.work += WorkBudget.perLine + line.count * 8
-    machine.setRecord(String(decoding: line, as: UTF8.self))
+    output.work += ShellCPUBudget.perLine + line.count * 8
+    machine.setCurrentRecord(String(decoding: line, as: UTF8.self))
     machine[.NR] = .number(machine[.NR].number + 1)
     machine[.FNR] = .number(machine[.FNR].number + 1)
-    machine.startSection(at: machine.code.rules)
+    machine.startProgramSection(at: machine.code.rules)
     machine.run(into: &output)
   }
 
-  mutating func finishOutput(into output: inout AppletOutput) -> Int? {
+  mutating func finishAndReturnExitStatus(into output: inout AppletOutput) -> Int? {
     machine.run(into: &output)
     if machine.programCounter != nil { return nil }
     if !hasEnded && machine.errorMessage == nil {
       // `END` runs even after an `exit` in another block.
       hasEnded = true
-      machine.startSectionAfterExit(at: machine.code.end)
+      machine.startSectionEvenIfExited(at: machine.code.end)
       machine.run(into: &output)
       if machine.programCounter != nil { return nil }
     }

@@ -113,7 +113,7 @@ extension AwkInterpreter {
 
   func characterCount(_ bytes: ArraySlice<UInt8>) -> Int { bytes.reduce(0) { $0 + ($1 & 0xC0 != 0x80 ? 1 : 0) } }
 
-  private func substring(of text: String, bounds: [Double]) -> String {
+  private func evaluateSubstr(of text: String, startAndLength bounds: [Double]) -> String {
     let scalars = Array(text.unicodeScalars)
     let start = (bounds.first ?? 1).rounded()
     let end = bounds.count > 1 ? start + bounds[1].rounded() : Double(scalars.count) + 1
@@ -160,7 +160,7 @@ extension AwkInterpreter {
   func callBuiltin(_ builtin: AwkBuiltin, arguments values: [AwkValue]) -> AwkValue {
     let first = values.first ?? .unset
     switch builtin {
-    case .substr: return .text(substring(of: stringValue(first), bounds: values.dropFirst().map(\.number)))
+    case .substr: return .text(evaluateSubstr(of: stringValue(first), startAndLength: values.dropFirst().map(\.number)))
     case .index:
       let subject = stringValue(first)
       let found = values.count > 1 ? subject.firstRange(of: stringValue(values[1])) : nil

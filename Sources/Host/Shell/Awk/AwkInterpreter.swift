@@ -82,7 +82,7 @@ struct AwkInterpreter: Sendable {
   // MARK: Control
 
   /// Starts the section (`BEGIN`, rules or `END`) that begins at the given instruction.
-  mutating func startSection(at instructionIndex: Int) {
+  mutating func startProgramSection(at instructionIndex: Int) {
     programCounter = instructionIndex
     stack = []
     calls = []
@@ -94,9 +94,9 @@ struct AwkInterpreter: Sendable {
 
   /// Starts running the awk section at this instruction even if the program has called `exit`, because the `END` block
   /// must still run then.
-  mutating func startSectionAfterExit(at instructionIndex: Int) {
+  mutating func startSectionEvenIfExited(at instructionIndex: Int) {
     hasExited = false
-    startSection(at: instructionIndex)
+    startProgramSection(at: instructionIndex)
   }
 
   /// Assigns a value from the command line to a variable. Variables that the program never uses are ignored.
@@ -104,27 +104,28 @@ struct AwkInterpreter: Sendable {
     guard let number = code.names.firstIndex(of: name) else { return }
     storeValue(
       in: .global(number),
-      value: .input(String(decoding: BackslashEscapes.unescape(Array(value.utf8)).bytes, as: UTF8.self)), address: "")
+      value: .input(String(decoding: BackslashEscapeDecoder.unescape(Array(value.utf8)).bytes, as: UTF8.self)),
+      subscriptOrField: "")
   }
 
   mutating func setEnvironment(_ environment: SortedMap<String, String>) {
     arrays[AwkBuiltinVariable.ENVIRON.number] = SortedMap(environment.map { (AwkArrayKey($0.key), .input($0.value)) })
   }
 
-  mutating func setRecord(_ text: String) {
+  mutating func setCurrentRecord(_ text: String) {
     record = text
     fields = split(text, by: self.stringValue(self[.FS])).map(AwkValue.input)
     self[.NF] = .number(Double(fields.count))
   }
 
-  private mutating func stop() {
+  private mutating func haltProgram() {
     programCounter = nil
     hasExited = true
   }
 
-  private mutating func fail(_ message: String) {
+  private mutating func haltWithError(_ message: String) {
     errorMessage = message
-    stop()
+    haltProgram()
   }
 
   /// Executes instructions until the section ends or the work budget is exhausted.
@@ -149,22 +150,23 @@ struct AwkInterpreter: Sendable {
         text: count == 1
           ? stringValue(values[0]) : values.map(stringValue).joined(separator: stringValue(self[.SUBSEP])))
     case .load(let targetAddress):
-      let address = popAddress(of: targetAddress)
-      stack.append(loadValue(from: targetAddress, address: address))
+      let address = popSubscriptOrFieldNumber(of: targetAddress)
+      stack.append(loadValue(from: targetAddress, subscriptOrField: address))
     case .store(let targetAddress):
-      let address = popAddress(of: targetAddress)
-      storeValue(in: targetAddress, value: stack.last ?? .unset, address: address)
+      let address = popSubscriptOrFieldNumber(of: targetAddress)
+      storeValue(in: targetAddress, value: stack.last ?? .unset, subscriptOrField: address)
     case .update(let targetAddress, let sign):
-      let address = popAddress(of: targetAddress)
+      let address = popSubscriptOrFieldNumber(of: targetAddress)
       let result = AwkValue.number(
-        AwkInterpreter.applyArithmetic(sign, left: loadValue(from: targetAddress, address: address).number, right: pop().number)
+        AwkInterpreter.applyArithmetic(
+          sign, left: loadValue(from: targetAddress, subscriptOrField: address).number, right: pop().number)
       )
-      storeValue(in: targetAddress, value: result, address: address)
+      storeValue(in: targetAddress, value: result, subscriptOrField: address)
       stack.append(result)
     case .step(let targetAddress, let by, let isPrefix):
-      let address = popAddress(of: targetAddress)
-      let old = loadValue(from: targetAddress, address: address).number
-      storeValue(in: targetAddress, value: .number(old + by), address: address)
+      let address = popSubscriptOrFieldNumber(of: targetAddress)
+      let old = loadValue(from: targetAddress, subscriptOrField: address).number
+      storeValue(in: targetAddress, value: .number(old + by), subscriptOrField: address)
       stack.append(.number(isPrefix ? old + by : old))
     case .binary(let sign):
       let b = pop()
@@ -174,7 +176,7 @@ struct AwkInterpreter: Sendable {
       let b = pop()
       let a = pop()
       let joined = stringValue(a) + stringValue(b)
-      appletOutput.work += WorkBudget.copyCost(byteCount: joined.utf8.count)
+      appletOutput.work += ShellCPUBudget.copyCost(byteCount: joined.utf8.count)
       push(text: joined)
     case .negate: stack.append(.number(-pop().number))
     case .number: stack.append(.number(pop().number))
@@ -190,7 +192,7 @@ struct AwkInterpreter: Sendable {
       push((known?.matches(subject) ?? false) != isNegated)
     case .contains(let array):
       let key = AwkArrayKey(stringValue(pop()))
-      push(arrays[arraySlot(of: array)].contains(key))
+      push(arrays[storageSlot(of: array)].contains(key))
 
     case .jump(let target): programCounter = target
     case .jumpIf(let target): if pop().isTrue { programCounter = target }
@@ -198,7 +200,7 @@ struct AwkInterpreter: Sendable {
     case .jumpInRange(let range, let target): if isInRange[range] { programCounter = target }
     case .setRange(let range, let isIn): isInRange[range] = isIn
     case .beginIteration(let array):
-      let keys = arrays[arraySlot(of: array)].keys
+      let keys = arrays[storageSlot(of: array)].keys
       appletOutput.work += keys.count * 20
       walks.append((keys, 0))
     case .advanceIteration(let variable, let end):
@@ -208,7 +210,7 @@ struct AwkInterpreter: Sendable {
         programCounter = end
       } else {
         walks[walks.count - 1].next += 1
-        storeValue(in: variable, value: .input(keys[next].text), address: "")
+        storeValue(in: variable, value: .input(keys[next].text), subscriptOrField: "")
       }
     case .endWalk: walks.removeLast()
 
@@ -223,15 +225,15 @@ struct AwkInterpreter: Sendable {
     case .printRecord: appletOutput.out += (record + stringValue(self[.ORS])).utf8
     case .delete(let array):
       let key = AwkArrayKey(stringValue(pop()))
-      let number = arraySlot(of: array)
+      let number = storageSlot(of: array)
       if let old = arrays[number].removeValue(key) {
         heldInArrays -= AwkInterpreter.elementMemorySize(key: key, value: old)
       }
-    case .deleteAll(let array): clearArray(atSlot: arraySlot(of: array))
+    case .deleteAll(let array): clearArray(atSlot: storageSlot(of: array))
 
     case .builtin(let builtin, let count):
       let result = callBuiltin(builtin, arguments: popValues(count))
-      appletOutput.work += WorkBudget.copyCost(byteCount: AwkInterpreter.memorySize(of: result))
+      appletOutput.work += ShellCPUBudget.copyCost(byteCount: AwkInterpreter.memorySize(of: result))
       stack.append(result)
     case .split(let array, let regex, let hasSeparator):
       let separator = hasSeparator ? stringValue(pop()) : stringValue(self[.FS])
@@ -239,20 +241,22 @@ struct AwkInterpreter: Sendable {
       appletOutput.work += subject.utf8.count * 8
       let parts =
         regex.map { subject.isEmpty ? [] : split(Array(subject.utf8), by: $0) } ?? split(subject, by: separator)
-      let number = arraySlot(of: array)
+      let number = storageSlot(of: array)
       clearArray(atSlot: number)
       for (index, part) in parts.enumerated() {
         setElement(key: AwkArrayKey(String(index + 1)), value: .input(part), inArraySlot: number)
       }
       stack.append(.number(Double(parts.count)))
     case .substitute(let targetAddress, let regex, let isGlobal):
-      let address = popAddress(of: targetAddress)
+      let address = popSubscriptOrFieldNumber(of: targetAddress)
       let replacement = Array(stringValue(pop()).utf8)
       let known = regex ?? self.compileCachedRegex(stringValue(pop()))
-      let subject = Array(stringValue(loadValue(from: targetAddress, address: address)).utf8)
+      let subject = Array(stringValue(loadValue(from: targetAddress, subscriptOrField: address)).utf8)
       let (result, count) = replaceMatches(in: subject, of: known, with: replacement, isGlobal: isGlobal)
       appletOutput.work += subject.count * 8 + result.count
-      if count > 0 { storeValue(in: targetAddress, value: .text(String(decoding: result, as: UTF8.self)), address: address) }
+      if count > 0 {
+        storeValue(in: targetAddress, value: .text(String(decoding: result, as: UTF8.self)), subscriptOrField: address)
+      }
       stack.append(.number(Double(count)))
     case .find(let regex):
       let known = regex ?? self.compileCachedRegex(stringValue(pop()))
@@ -265,17 +269,17 @@ struct AwkInterpreter: Sendable {
       stack.append(.number(Double(start)))
     case .length(let array):
       let value = pop()
-      let count = arrays[arraySlot(of: array)].count
+      let count = arrays[storageSlot(of: array)].count
       stack.append(.number(Double(count > 0 ? count : stringValue(value).unicodeScalars.count)))
 
     case .call(let function, let arrays): callFunction(code.functions[function], arrayArguments: arrays)
     case .giveBack: returnFromFunction()
-    case .fail(let message): fail(message)
+    case .fail(let message): haltWithError(message)
     case .next, .end: programCounter = nil
     case .exit:
       let value = pop()
       if case .unset = value {} else { status = Int(AwkInterpreter.clampedInteger(value.number)) & 0xFF }
-      stop()
+      haltProgram()
     }
   }
 
@@ -294,7 +298,7 @@ struct AwkInterpreter: Sendable {
   // MARK: Assignment targets
 
   /// Pops the subscript or field number of an assignment target. Returns an empty string for a plain variable.
-  private mutating func popAddress(of target: AwkLValue) -> String {
+  private mutating func popSubscriptOrFieldNumber(of target: AwkLValue) -> String {
     switch target {
     case .global, .local: ""
     case .element: stringValue(pop())
@@ -302,12 +306,12 @@ struct AwkInterpreter: Sendable {
     }
   }
 
-  private mutating func loadValue(from target: AwkLValue, address: String) -> AwkValue {
+  private mutating func loadValue(from target: AwkLValue, subscriptOrField address: String) -> AwkValue {
     switch target {
     case .global(let number): return globals[number]
     case .local(let number): return locals[(calls.last?.locals ?? 0) + number]
     case .element(let array):
-      let number = arraySlot(of: array)
+      let number = storageSlot(of: array)
       let key = AwkArrayKey(address)
       if let found = arrays[number][key] { return found }
       // In awk, reading an element creates it.
@@ -320,16 +324,16 @@ struct AwkInterpreter: Sendable {
     }
   }
 
-  private mutating func storeValue(in target: AwkLValue, value: AwkValue, address: String) {
+  private mutating func storeValue(in target: AwkLValue, value: AwkValue, subscriptOrField address: String) {
     switch target {
     case .global(let number):
       globals[number] = value
       if number == AwkBuiltinVariable.NF.number { setFieldCount(value) }
     case .local(let number): locals[(calls.last?.locals ?? 0) + number] = value
-    case .element(let array): setElement(key: AwkArrayKey(address), value: value, inArraySlot: arraySlot(of: array))
+    case .element(let array): setElement(key: AwkArrayKey(address), value: value, inArraySlot: storageSlot(of: array))
     case .field:
       let number = Int(address) ?? 0
-      if number == 0 { return setRecord(stringValue(value)) }
+      if number == 0 { return setCurrentRecord(stringValue(value)) }
       guard (1...AwkInterpreter.mostFields).contains(number) else { return }
       while fields.count < number { fields.append(.input("")) }
       fields[number - 1] = value
@@ -353,7 +357,7 @@ struct AwkInterpreter: Sendable {
 
   // MARK: Arrays
 
-  private func arraySlot(of array: AwkArrayReference) -> Int {
+  private func storageSlot(of array: AwkArrayReference) -> Int {
     switch array {
     case .global(let number): number
     case .local(let number): localArrays[(calls.last?.locals ?? 0) + number]
@@ -390,7 +394,7 @@ struct AwkInterpreter: Sendable {
   /// is a new, empty array.
   private mutating func callFunction(_ function: AwkBytecode.Function, arrayArguments given: [AwkArrayReference?]) {
     let values = popValues(given.count)
-    let known = given.map { array in array.map { arraySlot(of: $0) } }
+    let known = given.map { array in array.map { storageSlot(of: $0) } }
     let call = CallFrame(
       returnsTo: programCounter ?? 0, locals: locals.count, walks: walks.count, temporaries: arrays.count)
     for index in 0..<function.parameterCount {
@@ -432,7 +436,8 @@ struct AwkInterpreter: Sendable {
       let path = FileTree.absolutePath(path, from: directory)
       // The first `>` truncates the file; later writes append.
       let isFirst = opened.insert(path).inserted
-      appletOutput.fileWrites.append(FileWrite(path: path, bytes: Array(text.utf8), truncates: isFirst && !appends))
+      appletOutput.fileWrites.append(
+        PendingFileWrite(path: path, bytes: Array(text.utf8), truncates: isFirst && !appends))
     case (_, .standard): break
     }
   }

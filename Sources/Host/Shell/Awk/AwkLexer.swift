@@ -102,7 +102,7 @@ struct AwkLexer {
     }
     guard at < bytes.count else { throw ParseError(message: "Unexpected end of string") }
     at += 1
-    return String(decoding: BackslashEscapes.unescape(text).bytes, as: UTF8.self)
+    return String(decoding: BackslashEscapeDecoder.unescape(text).bytes, as: UTF8.self)
   }
 
   /// Reads a regex literal whose opening slash was already read as an operator token.

@@ -38,7 +38,7 @@ extension AwkParser {
   private mutating func parseOr() throws(ParseError) -> AwkExpression {
     var left = try parseAnd()
     while try consumeIfPresent("||") {
-      try countOperator()
+      try countOperatorTowardLimit()
       try skipNewlines()
       left = .either(left, try parseAnd())
     }
@@ -46,19 +46,19 @@ extension AwkParser {
   }
 
   private mutating func parseAnd() throws(ParseError) -> AwkExpression {
-    var left = try parseMembership()
+    var left = try parseArrayMembershipTest()
     while try consumeIfPresent("&&") {
-      try countOperator()
+      try countOperatorTowardLimit()
       try skipNewlines()
-      left = .both(left, try parseMembership())
+      left = .both(left, try parseArrayMembershipTest())
     }
     return left
   }
 
-  private mutating func parseMembership() throws(ParseError) -> AwkExpression {
-    var left = try parseMatch()
+  private mutating func parseArrayMembershipTest() throws(ParseError) -> AwkExpression {
+    var left = try parseRegexMatchExpression()
     while token == .name("in"), !forbidsIn {
-      try countOperator()
+      try countOperatorTowardLimit()
       try advanceToNextToken()
       guard case .name(let array) = token else { throw unexpectedTokenError() }
       try advanceToNextToken()
@@ -67,10 +67,10 @@ extension AwkParser {
     return left
   }
 
-  private mutating func parseMatch() throws(ParseError) -> AwkExpression {
+  private mutating func parseRegexMatchExpression() throws(ParseError) -> AwkExpression {
     var left = try parseComparison()
     while token == .sign("~") || token == .sign("!~") {
-      try countOperator()
+      try countOperatorTowardLimit()
       let isNegated = token == .sign("!~")
       try advanceToNextToken()
       left = .match(left, try parseComparison(), isNegated: isNegated)
@@ -90,7 +90,7 @@ extension AwkParser {
   mutating func parseConcatenation() throws(ParseError) -> AwkExpression {
     var left = try parseSum()
     while beginsOperand {
-      try countOperator()
+      try countOperatorTowardLimit()
       left = .join(left, try parseSum())
     }
     return left
@@ -109,7 +109,7 @@ extension AwkParser {
   private mutating func parseSum() throws(ParseError) -> AwkExpression {
     var left = try parseProduct()
     while token == .sign("+") || token == .sign("-") {
-      try countOperator()
+      try countOperatorTowardLimit()
       guard case .sign(let sign) = token else { break }
       try advanceToNextToken()
       left = .binary(sign, left, try parseProduct())
@@ -120,7 +120,7 @@ extension AwkParser {
   private mutating func parseProduct() throws(ParseError) -> AwkExpression {
     var left = try parseUnary()
     while token == .sign("*") || token == .sign("/") || token == .sign("%") {
-      try countOperator()
+      try countOperatorTowardLimit()
       guard case .sign(let sign) = token else { break }
       try advanceToNextToken()
       left = .binary(sign, left, try parseUnary())

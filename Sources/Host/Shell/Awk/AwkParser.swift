@@ -107,7 +107,7 @@ struct AwkParser {
   }
 
   /// Counts one more chained operator in the current statement, and throws if there are too many.
-  mutating func countOperator() throws(ParseError) {
+  mutating func countOperatorTowardLimit() throws(ParseError) {
     joined += 1
     if joined > 1_000 { throw AwkParser.tooDeep }
   }

@@ -4,7 +4,7 @@ import SimBase
 ///
 /// A program works on a copy that may be stale. Files that it only reads are never copied back.
 extension FileTree {
-  enum WriteKind: Sendable {
+  enum LoggedChangeKind: Sendable {
     /// The entry was created, filled, replaced or removed.
     case content
     /// Only the entry's mode, owner or modification time changed.
@@ -12,11 +12,11 @@ extension FileTree {
   }
 
   /// Starts recording writes, discarding any earlier record.
-  public mutating func recordWrites() { writeLog = SortedMap() }
+  public mutating func startRecordingWrites() { writeLog = SortedMap() }
 
   /// Stops recording and returns the recorded writes.
-  public mutating func takeWrites() -> FileChanges {
-    var changes = FileChanges()
+  public mutating func takeRecordedWrites() -> FileTreeChanges {
+    var changes = FileTreeChanges()
     for (path, kind) in writeLog.take() ?? SortedMap() {
       switch kind {
       case .content: changes.entries[path] = .some(entries[path])
@@ -26,7 +26,7 @@ extension FileTree {
     return changes
   }
 
-  mutating func logWrite(_ kind: WriteKind, at path: String) {
+  mutating func logWrite(_ kind: LoggedChangeKind, at path: String) {
     if kind == .content || writeLog?.contains(path) == false { writeLog?[path] = kind }
   }
 }

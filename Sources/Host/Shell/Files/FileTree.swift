@@ -17,9 +17,9 @@ public struct FileTree: Sendable, Equatable {
   /// The user whose permissions apply; nil for unrestricted access. Not archived, and ignored by `==`.
   var user: UserIdentity?
   /// The virtual files in `/proc` and `/sys`, which stored entries override. Not archived, and ignored by `==`.
-  public var kernel: KernelFiles?
-  /// The paths written since `recordWrites()`; nil while writes are not recorded. Not archived, and ignored by `==`.
-  var writeLog: SortedMap<String, WriteKind>?
+  public var kernel: ProcAndSysFiles?
+  /// The paths written since `startRecordingWrites()`; nil while writes are not recorded. Not archived, and ignored by `==`.
+  var writeLog: SortedMap<String, LoggedChangeKind>?
 
   /// Creates a tree that contains only the root directory.
   public init() {
@@ -38,7 +38,7 @@ public struct FileTree: Sendable, Equatable {
   // MARK: Reading
 
   private func storedOrKernelEntry(_ resolvedPath: String) -> FileEntry? {
-    entries[resolvedPath] ?? (KernelFiles.isKernelPath(resolvedPath) ? kernel?.make().entries[resolvedPath] : nil)
+    entries[resolvedPath] ?? (ProcAndSysFiles.isKernelPath(resolvedPath) ? kernel?.make().entries[resolvedPath] : nil)
   }
 
   /// Returns the entry at `path`, following symbolic links, or nil if there is none.
@@ -87,7 +87,9 @@ public struct FileTree: Sendable, Equatable {
       let name = key.dropFirst(prefix.count)
       if !name.isEmpty && !name.contains("/") { names.append(String(name)) }
     }
-    guard KernelFiles.isKernelPath(prefix), let shown = try? kernel?.make().listDirectory(real) else { return names }
+    guard ProcAndSysFiles.isKernelPath(prefix), let shown = try? kernel?.make().listDirectory(real) else {
+      return names
+    }
     return (names + shown.filter { !names.contains($0) }).sorted()
   }
 
@@ -117,7 +119,7 @@ public struct FileTree: Sendable, Equatable {
     case .directory: throw .isDirectory
     case .file(let before):
       try checkAccess(.write, to: real)
-      try allocateSpace(byteCount: bytes.count - before.count)
+      try adjustFreeSpace(forGrowthBy: bytes.count - before.count)
       entries.update(real) { entry in
         entry.content = .file(bytes)
         entry.modified = now
@@ -134,7 +136,7 @@ public struct FileTree: Sendable, Equatable {
     guard let entry = entries[real] else { return try write(path, contents: bytes, at: now) }
     if entry.isDirectory { throw .isDirectory }
     try checkAccess(.write, to: real)
-    try allocateSpace(byteCount: bytes.count)
+    try adjustFreeSpace(forGrowthBy: bytes.count)
     entries.update(real) { entry in
       entry.content.append(bytes)
       entry.modified = now
@@ -254,7 +256,7 @@ public struct FileTree: Sendable, Equatable {
   var freeSpaceForContent: Int? { freeSpace.map { max($0 - FileTree.reservedForEntries, 0) } }
 
   /// Adjusts the free space when a file grows or shrinks. Throws if the disk is full.
-  private mutating func allocateSpace(byteCount count: Int) throws(FileError) {
+  private mutating func adjustFreeSpace(forGrowthBy count: Int) throws(FileError) {
     if count > 0, let available = freeSpaceForContent, count > available { throw .noSpace }
     freeSpace = freeSpace.map { $0 - count }
   }
@@ -274,7 +276,7 @@ public struct FileTree: Sendable, Equatable {
     let bytes = if case .file(let bytes) = entry.content { bytes.count } else { 0 }
     let beside = FileTree.diskUsage(entry, at: resolvedPath) - bytes
     if let available = freeSpace, beside > available { throw .noSpace }
-    try allocateSpace(byteCount: bytes)
+    try adjustFreeSpace(forGrowthBy: bytes)
     freeSpace = freeSpace.map { $0 - beside }
     entries[resolvedPath] = entry
     logWrite(.content, at: resolvedPath)

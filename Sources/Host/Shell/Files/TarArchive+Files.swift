@@ -8,7 +8,7 @@ import SimBase
 extension TarArchive {
   /// Adds a file tree entry to the archive.
   public mutating func addEntry(at path: String, entry: FileEntry) {
-    let seconds = Epoch.fixed.date(entry.modified).unixNanoseconds / 1_000_000_000
+    let seconds = VirtualTimeEpoch.fixed.date(at: entry.modified).unixNanoseconds / 1_000_000_000
     var item = Item(path: path, kind: Item.Kind(entry.content), mode: entry.mode, seconds: seconds)
     item.user = entry.user
     item.group = entry.group
@@ -29,7 +29,7 @@ extension TarArchive.Item.Kind {
 extension TarArchive.Item {
   /// The item's modification time, in simulated time.
   public var modified: Instant {
-    Epoch.fixed.instant(Timestamp(unixNanoseconds: Duration.seconds(modificationSeconds).nanoseconds))
+    VirtualTimeEpoch.fixed.instant(at: Timestamp(unixNanoseconds: Duration.seconds(modificationSeconds).nanoseconds))
   }
 }
 

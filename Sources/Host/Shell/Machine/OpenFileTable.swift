@@ -1,12 +1,12 @@
 import SimBase
 
 /// An open file, shared by all file descriptors that refer to it.
-struct OpenFile: Sendable {
+struct OpenFileDescription: Sendable {
   enum Kind: Sendable {
     /// The shell's own standard input.
     case input
     /// The shell's own standard output or standard error.
-    case output(ShellStream)
+    case output(ShellOutputStream)
     case null
     case zeros
     case noise
@@ -30,7 +30,7 @@ struct Pipe: Sendable {
 }
 
 /// The result of reading from an open file.
-enum ReadResult {
+enum OpenFileReadResult {
   case bytes([UInt8])
   case end
   /// No data is available yet, but a writer is still open.
@@ -39,7 +39,7 @@ enum ReadResult {
 
 /// The open files and pipes of a shell's processes, like the kernel's open file table.
 struct OpenFileTable: Sendable {
-  private(set) var open = SortedMap<Int, OpenFile>()
+  private(set) var open = SortedMap<Int, OpenFileDescription>()
   private var pipes = SortedMap<Int, Pipe>()
   private var lastID = 0
   /// Unread bytes on the shell's standard input.
@@ -56,9 +56,9 @@ struct OpenFileTable: Sendable {
     }
   }
 
-  mutating func addOpenFile(_ kind: OpenFile.Kind) -> Int {
+  mutating func addOpenFile(_ kind: OpenFileDescription.Kind) -> Int {
     lastID += 1
-    open[lastID] = OpenFile(kind: kind)
+    open[lastID] = OpenFileDescription(kind: kind)
     return lastID
   }
 
@@ -98,7 +98,7 @@ struct OpenFileTable: Sendable {
   // MARK: The shell's own input
 
   mutating func appendStandardInput(_ bytes: [UInt8]) { input.append(bytes) }
-  mutating func endInput() { inputHasEnded = true }
+  mutating func markStandardInputEnded() { inputHasEnded = true }
 
   // MARK: Reading
 
@@ -112,7 +112,7 @@ struct OpenFileTable: Sendable {
   }
 
   /// Returns whether more data may arrive after the available data has been read.
-  func mayReceiveMore(_ openFileID: Int) -> Bool {
+  func mayReceiveMoreData(_ openFileID: Int) -> Bool {
     switch open[openFileID]?.kind {
     case .input: !inputHasEnded
     case .reader(let pipe): pipes[pipe]?.hasWriter ?? false
@@ -128,7 +128,7 @@ struct OpenFileTable: Sendable {
   }
 
   /// Reads all the data that is available now.
-  mutating func read(_ openFileID: Int, files: FileTree, rng: inout SeededRNG) -> ReadResult {
+  mutating func read(_ openFileID: Int, files: FileTree, rng: inout SeededRNG) -> OpenFileReadResult {
     switch open[openFileID]?.kind {
     case .input:
       if input.isEmpty { return inputHasEnded ? .end : .nothingYet }
@@ -151,9 +151,9 @@ struct OpenFileTable: Sendable {
   /// Reads one line, including its newline if it has one. With `allowsPartialLine`, returns the received part of an
   /// incomplete line, since a line longer than the pipe's capacity would otherwise block forever.
   mutating func readLine(_ openFileID: Int, allowsPartialLine: Bool = false, files: FileTree, rng: inout SeededRNG)
-    -> ReadResult
+    -> OpenFileReadResult
   {
-    func takeNextLine(_ bytes: inout ByteQueue, hasEnded: Bool) -> ReadResult {
+    func takeNextLine(_ bytes: inout ByteQueue, hasEnded: Bool) -> OpenFileReadResult {
       if let line = bytes.takeLine() { return .bytes(line + [newlineByte]) }
       if !hasEnded && (bytes.isEmpty || !allowsPartialLine) { return .nothingYet }
       return bytes.isEmpty ? .end : .bytes(bytes.takeAll())

@@ -21,7 +21,7 @@ extension ShellProcess {
       } else {
         task.status = (arguments.first.flatMap { Int($0) } ?? task.status) & 0xFF
       }
-      unwindFrames(&task, toCount: 0)
+      unwindStackFrames(&task, toCount: 0)
       return exitTask(&task, context: &context)
     case .return: return runReturn(arguments, task: &task, context: &context)
     case .break, .continue: return runLoopControl(builtin, arguments: arguments, task: &task)
@@ -36,7 +36,7 @@ extension ShellProcess {
     case .read: return beginReadBuiltin(arguments, task: &task, context: &context)
     case .eval:
       task.status = 0
-      task.frames.append(context.parseScriptFrame(arguments.joined(separator: " ")))
+      task.frames.append(context.parseScriptIntoFrame(arguments.joined(separator: " ")))
       return
     case .dot, .source: return runSource(arguments, task: &task, context: &context)
     case .wait: return runWait(arguments, task: &task, context: &context)
@@ -69,7 +69,7 @@ extension ShellProcess {
     case .timeout: return runTimeout(arguments, task: &task, context: &context)
     case .sh, .ash, .bash: return runShell(commandArguments, task: &task, context: &context)
     }
-    completeCommand(&task, exitStatus: status, context: &context)
+    recordCommandExitStatus(&task, exitStatus: status, context: &context)
   }
 
   mutating func printLine(_ line: String, task: inout ShellTask, context: inout ShellStepContext) {
@@ -106,7 +106,7 @@ extension ShellProcess {
       default: false
       }
     }
-    unwindFrames(&task, toCount: end ?? 0)
+    unwindStackFrames(&task, toCount: end ?? 0)
     if end == nil { exitTask(&task, context: &context) }
   }
 
@@ -122,7 +122,7 @@ extension ShellProcess {
     }
     task.status = 0
     guard let target else { return }
-    unwindFrames(&task, toCount: target + (builtin == .continue ? 1 : 0))
+    unwindStackFrames(&task, toCount: target + (builtin == .continue ? 1 : 0))
     // After `continue` in a loop's condition, the next iteration starts with that condition.
     if builtin == .continue, case .loopCondition(let loop, let status)? = task.frames.last {
       task.frames.removeLast()

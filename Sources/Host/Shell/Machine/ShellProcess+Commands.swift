@@ -18,7 +18,7 @@ extension ShellProcess {
     }
     if name.contains("/") { return runCommandAtPath(arguments, task: &task, context: &context) }
     if !configuration.programs.contains(name) {
-      if startApplet(arguments, task: &task, context: &context) { return }
+      if tryStartApplet(arguments, task: &task, context: &context) { return }
       if let path = context.files.findProgram(named: name, on: task.variables["PATH"] ?? "") {
         return runCommandAtPath([path] + arguments.dropFirst(), task: &task, context: &context)
       }
@@ -36,7 +36,7 @@ extension ShellProcess {
     if let entry = context.files.entry(path), case .file(let bytes) = entry.content, !bytes.isEmpty {
       if entry.mode & 0o111 == 0 {
         writeError("\(arguments[0]): Permission denied", task: task, context: &context)
-        return completeCommand(&task, exitStatus: 126, context: &context)
+        return recordCommandExitStatus(&task, exitStatus: 126, context: &context)
       }
       // A binary cannot be executed; it is only recognised by its name.
       if !FileTree.isBinary(bytes) {
@@ -47,14 +47,14 @@ extension ShellProcess {
     }
     if context.files.isDirectory(path) {
       writeError("\(arguments[0]): Permission denied", task: task, context: &context)
-      return completeCommand(&task, exitStatus: 126, context: &context)
+      return recordCommandExitStatus(&task, exitStatus: 126, context: &context)
     }
     if binaries.contains(String(path[..<slash])) {
       let bare = [base] + arguments.dropFirst()
       if let builtin = ShellBuiltin(rawValue: base), builtin.isAlsoAFile {
         return runBuiltin(builtin, arguments: bare, task: &task, context: &context)
       }
-      if !configuration.programs.contains(base), startApplet(bare, task: &task, context: &context) { return }
+      if !configuration.programs.contains(base), tryStartApplet(bare, task: &task, context: &context) { return }
     }
     runExternalProgram(arguments, task: &task, context: &context)
   }
@@ -103,8 +103,8 @@ extension ShellProcess {
         switch letter {
         case "c": takesScript = true
         case "s": readsInput = true
-        case "o": options.setOption(named: rest.popFirst() ?? "", enabled: word.hasPrefix("-"))
-        default: options.setOption(letter: letter, enabled: word.hasPrefix("-"))
+        case "o": options.trySetOption(named: rest.popFirst() ?? "", enabled: word.hasPrefix("-"))
+        default: options.trySetOption(letter: letter, enabled: word.hasPrefix("-"))
         }
       }
     }
@@ -112,7 +112,7 @@ extension ShellProcess {
     if takesScript {
       guard let text = rest.popFirst() else {
         writeError("-c requires an argument", task: task, context: &context)
-        return completeCommand(&task, exitStatus: 2, context: &context)
+        return recordCommandExitStatus(&task, exitStatus: 2, context: &context)
       }
       script = text
       if let first = rest.popFirst() { name = first }
@@ -122,7 +122,7 @@ extension ShellProcess {
         script = String(decoding: try context.files.read(task.absolutePath(of: path)), as: UTF8.self)
       } catch {
         writeError("can't open '\(path)': \(error.message)", task: task, context: &context)
-        return completeCommand(&task, exitStatus: error == .notFound ? 127 : 126, context: &context)
+        return recordCommandExitStatus(&task, exitStatus: error == .notFound ? 127 : 126, context: &context)
       }
     }
     startNewShell(script, name: name, arguments: Array(rest), options: options, task: &task, context: &context)
@@ -142,7 +142,7 @@ extension ShellProcess {
     _ script: String?, name: String, arguments: [String], options: ShellTask.Options, task: inout ShellTask,
     context: inout ShellStepContext
   ) {
-    let frame = script.map { context.parseScriptFrame($0) } ?? .interactive(pending: "", hasPrompted: false)
+    let frame = script.map { context.parseScriptIntoFrame($0) } ?? .interactive(pending: "", hasPrompted: false)
     func initializeShell(_ shell: inout ShellTask) {
       shell.shellID = shell.processID
       shell.name = name
@@ -156,7 +156,7 @@ extension ShellProcess {
       task.frames = [frame]
       initializeShell(&task)
     } else if canFork(&task, context: &context) {
-      let child = spawnChildTask(of: &task, frames: [frame], title: task.title)
+      let child = spawnChildTaskReturningPID(of: &task, frames: [frame], title: task.title)
       tasks.update(child, initializeShell)
       task.frames.append(.children([child]))
     }
@@ -164,11 +164,11 @@ extension ShellProcess {
 
   /// Runs `exec`. Without arguments its redirections become permanent; with arguments, the command replaces the shell.
   mutating func runExec(
-    _ arguments: [String], savedDescriptors saved: [SavedDescriptor], task: inout ShellTask,
+    _ arguments: [String], savedDescriptors saved: [SavedFileDescriptor], task: inout ShellTask,
     context: inout ShellStepContext
   ) {
     for one in saved { if let file = one.file { openFiles.releaseOpenFile(file) } }
-    if arguments.isEmpty { return completeCommand(&task, exitStatus: 0, context: &context) }
+    if arguments.isEmpty { return recordCommandExitStatus(&task, exitStatus: 0, context: &context) }
     // Frames are dropped without being undone, because control never returns to them.
     for frame in task.frames {
       switch frame {
@@ -192,8 +192,8 @@ extension ShellProcess {
     -> Bool
   {
     guard !bytes.isEmpty, let file = task.descriptors[descriptor] else { return true }
-    context.work += WorkBudget.copyCost(byteCount: bytes.count)
-    if openFiles.isStandardStream(file) { context.work += bytes.lineFeedCount * WorkBudget.perLoggedLine }
+    context.work += ShellCPUBudget.copyCost(byteCount: bytes.count)
+    if openFiles.isStandardStream(file) { context.work += bytes.lineFeedCount * ShellCPUBudget.perLoggedLine }
     let outcome = openFiles.write(bytes, to: file, at: context.now, files: &context.files, into: &context.out)
     if case .noReader = outcome, task.traps[Signal.pipe] != "" {
       terminateTask(withSignal: Signal.pipe, task: &task, context: &context)
@@ -239,8 +239,8 @@ extension ShellProcess {
   /// Applies redirections and returns the previous descriptors. On failure, reports it, undoes them and returns nil.
   mutating func applyRedirections(
     _ redirections: [ResolvedRedirection], task: inout ShellTask, context: inout ShellStepContext
-  ) -> [SavedDescriptor]? {
-    var saved: [SavedDescriptor] = []
+  ) -> [SavedFileDescriptor]? {
+    var saved: [SavedFileDescriptor] = []
     for one in redirections {
       do throws(RedirectionError) {
         let file = try openRedirectionTarget(one, task: task, context: &context)
@@ -261,14 +261,14 @@ extension ShellProcess {
   private struct RedirectionError: Error { var message: String }
 
   func replaceDescriptor(
-    _ descriptor: Int, with openFileID: Int?, task: inout ShellTask, savingPreviousIn saved: inout [SavedDescriptor]
+    _ descriptor: Int, with openFileID: Int?, task: inout ShellTask, savingPreviousIn saved: inout [SavedFileDescriptor]
   ) {
-    saved.append(SavedDescriptor(descriptor: descriptor, file: task.descriptors[descriptor]))
+    saved.append(SavedFileDescriptor(descriptor: descriptor, file: task.descriptors[descriptor]))
     task.descriptors[descriptor] = openFileID
   }
 
   /// Restores saved file descriptors, in reverse order.
-  mutating func restoreSavedDescriptors(_ saved: [SavedDescriptor], task: inout ShellTask) {
+  mutating func restoreSavedDescriptors(_ saved: [SavedFileDescriptor], task: inout ShellTask) {
     for one in saved.reversed() {
       if let file = task.descriptors[one.descriptor] { openFiles.releaseOpenFile(file) }
       task.descriptors[one.descriptor] = one.file
@@ -357,7 +357,7 @@ extension ShellProcess {
 extension ShellTask.Options {
   /// Sets a shell option by its letter. Returns false for an unknown option.
   @discardableResult
-  mutating func setOption(letter: Character, enabled isOn: Bool) -> Bool {
+  mutating func trySetOption(letter: Character, enabled isOn: Bool) -> Bool {
     switch letter {
     case "e": exitsOnError = isOn
     case "u": failsOnUnset = isOn
@@ -371,7 +371,7 @@ extension ShellTask.Options {
 
   /// Sets a shell option by its `-o` name. Returns false for an unknown option.
   @discardableResult
-  mutating func setOption(named name: String, enabled isOn: Bool) -> Bool {
+  mutating func trySetOption(named name: String, enabled isOn: Bool) -> Bool {
     switch name {
     case "errexit": exitsOnError = isOn
     case "nounset": failsOnUnset = isOn

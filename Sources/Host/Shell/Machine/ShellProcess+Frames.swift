@@ -2,7 +2,7 @@ import SimBase
 
 /// Executes the frames on a task's stack.
 extension ShellProcess {
-  mutating func executeFrame(_ frame: ExecutionFrame, task: inout ShellTask, context: inout ShellStepContext) {
+  mutating func executeFrame(_ frame: ShellStackFrame, task: inout ShellTask, context: inout ShellStepContext) {
     switch frame {
     case .begin(let command): beginCommand(command, task: &task, context: &context)
     case .script(let commands, let next, let error):
@@ -20,13 +20,13 @@ extension ShellProcess {
       guard next < commands.count else { return }
       if next + 1 < commands.count { task.frames.append(.sequence(commands, next: next + 1)) }
       task.frames.append(.begin(commands[next]))
-    case .expand(let expansion): performExpansion(expansion, task: &task, context: &context)
+    case .expand(let expansion): runWordExpansion(expansion, task: &task, context: &context)
     case .collect(let reader, let child, let expansion):
       collectSubstitutionOutput(from: reader, childID: child, expansion: expansion, task: &task, context: &context)
     case .negate: task.status = task.status == 0 ? 1 : 0
     case .then(let command, let onSuccess):
       if (task.status == 0) == onSuccess { task.frames.append(.begin(command)) }
-    case .conditional(let clauses, let otherwise): selectBranch(clauses, elseBranch: otherwise, task: &task)
+    case .conditional(let clauses, let otherwise): selectIfBranch(clauses, elseBranch: otherwise, task: &task)
     case .loopCondition(let loop, let status):
       if (task.status == 0) != loop.isUntil {
         task.frames += [.loopBody(loop), .begin(loop.body)]
@@ -53,13 +53,13 @@ extension ShellProcess {
         task.frames.append(frame)
         task.wait = .child(child, until: limit)
       }
-    case .filter: continueFilter(&task, context: &context)
+    case .filter: runFilterForTimeSlice(&task, context: &context)
     case .yes(let lines):
       task.frames.append(.yes(lines))
       if !write(lines, to: 1, task: &task, context: &context) {
         task.frames.removeLast()
         reportDiskFull(commandName: "yes", task: &task, context: &context)
-        completeCommand(&task, exitStatus: 1, context: &context)
+        recordCommandExitStatus(&task, exitStatus: 1, context: &context)
       }
     case .dispatch(let arguments): dispatchCommand(arguments, task: &task, context: &context)
     case .xargs(let run): continueXargs(run, task: &task, context: &context)
@@ -68,9 +68,9 @@ extension ShellProcess {
       promptAndReadLine(pendingText: pending, hasPrompted: hasPrompted, task: &task, context: &context)
     case .status(let status): task.status = status
     case .leave:
-      unwindFrames(&task, toCount: 0)
+      unwindStackFrames(&task, toCount: 0)
       exitTask(&task, context: &context)
-    case .call, .sourced, .restoreDescriptors, .restoreVariables: undoFrame(frame, task: &task)
+    case .call, .sourced, .restoreDescriptors, .restoreVariables: restoreStateSavedInFrame(frame, task: &task)
     }
   }
 
@@ -82,7 +82,7 @@ extension ShellProcess {
     switch command {
     case .simple(let simple):
       task.substitutionStatus = nil
-      task.frames.append(.expand(PendingExpansion(purpose: .simple(simple))))
+      task.frames.append(.expand(PendingWordExpansion(purpose: .simple(simple))))
     case .pipeline(let stages, let isNegated):
       if isNegated { task.frames.append(.negate) }
       if stages.count == 1 {
@@ -96,25 +96,25 @@ extension ShellProcess {
     case .background(let command):
       guard canFork(&task, context: &context) else { return }
       let null = openFiles.addOpenFile(.null)
-      let child = spawnChildTask(of: &task, frames: [.begin(command)], replacing: [(0, null)])
+      let child = spawnChildTaskReturningPID(of: &task, frames: [.begin(command)], replacing: [(0, null)])
       openFiles.releaseOpenFile(null)
       task.lastBackground = child
       task.status = 0
     case .subshell(let body):
       guard canFork(&task, context: &context) else { return }
-      let child = spawnChildTask(of: &task, frames: [.begin(body)])
+      let child = spawnChildTaskReturningPID(of: &task, frames: [.begin(body)])
       task.frames.append(.children([child]))
     case .conditional(let clauses, let otherwise):
       task.frames += [.conditional(clauses[...], otherwise: otherwise), .begin(clauses[0].condition)]
     case .loop(let loop): task.frames += [.loopCondition(loop, status: 0), .begin(loop.condition)]
-    case .forEach(let loop): task.frames.append(.expand(PendingExpansion(purpose: .forEach(loop))))
+    case .forEach(let loop): task.frames.append(.expand(PendingWordExpansion(purpose: .forEach(loop))))
     case .choice(let subject, let cases):
-      task.frames.append(.expand(PendingExpansion(purpose: .choice(subject, cases))))
+      task.frames.append(.expand(PendingWordExpansion(purpose: .choice(subject, cases))))
     case .function(let name, let body):
       task.functions[name] = body
       task.status = 0
     case .redirected(let command, let redirections):
-      task.frames.append(.expand(PendingExpansion(purpose: .redirect(command, redirections))))
+      task.frames.append(.expand(PendingWordExpansion(purpose: .redirect(command, redirections))))
     }
   }
 
@@ -126,7 +126,7 @@ extension ShellProcess {
       let next = index + 1 < stages.count ? openFiles.makePipe() : nil
       if let reader { replaced.append((0, reader)) }
       if let next { replaced.append((1, next.writer)) }
-      children.append(spawnChildTask(of: &task, frames: [.begin(stage)], replacing: replaced))
+      children.append(spawnChildTaskReturningPID(of: &task, frames: [.begin(stage)], replacing: replaced))
       if let reader { openFiles.releaseOpenFile(reader) }
       if let next { openFiles.releaseOpenFile(next.writer) }
       reader = next?.reader
@@ -134,7 +134,7 @@ extension ShellProcess {
     task.frames.append(.children(children))
   }
 
-  private mutating func selectBranch(
+  private mutating func selectIfBranch(
     _ clauses: ArraySlice<IfClause>, elseBranch otherwise: ParsedShellCommand?, task: inout ShellTask
   ) {
     guard let clause = clauses.first else { return }
@@ -159,13 +159,13 @@ extension ShellProcess {
     }
     let statuses = childIDs.map { task.ended.removeValue($0) ?? 127 }
     let worst = task.options.failsInPipes ? statuses.last { $0 != 0 } : statuses.last
-    completeCommand(&task, exitStatus: worst ?? 0, context: &context)
+    recordCommandExitStatus(&task, exitStatus: worst ?? 0, context: &context)
   }
 
   // MARK: Expansions
 
-  private mutating func performExpansion(
-    _ expansion: PendingExpansion, task: inout ShellTask, context: inout ShellStepContext
+  private mutating func runWordExpansion(
+    _ expansion: PendingWordExpansion, task: inout ShellTask, context: inout ShellStepContext
   ) {
     var surroundings = task.surroundings
     surroundings.memory = configuration.memory
@@ -183,15 +183,15 @@ extension ShellProcess {
         if (values ?? task.positional).isEmpty { task.status = 0 }
         task.frames.append(.forEach(loop, values: values ?? task.positional, next: 0))
       case .choice(let subject, let cases):
-        let chosen = try matchCase(subject, branches: cases, expander: &expander)
+        let chosen = try findMatchingCaseBranch(subject, branches: cases, expander: &expander)
         task.variables = expander.variables
         if let body = chosen?.body { task.frames.append(.begin(body)) } else { task.status = 0 }
       case .redirect(let command, let redirections):
         let resolved = try expandRedirections(redirections, expander: &expander)
-        expander.releaseFiles()
+        expander.releaseFileTreeReference()
         task.variables = expander.variables
         guard let saved = applyRedirections(resolved, task: &task, context: &context) else {
-          return completeCommand(&task, exitStatus: 1, context: &context)
+          return recordCommandExitStatus(&task, exitStatus: 1, context: &context)
         }
         task.frames += [.restoreDescriptors(saved), .begin(command)]
       }
@@ -200,7 +200,7 @@ extension ShellProcess {
     }
   }
 
-  private func matchCase(_ subject: ShellWord, branches cases: [CaseBranch], expander: inout WordExpander)
+  private func findMatchingCaseBranch(_ subject: ShellWord, branches cases: [CaseBranch], expander: inout WordExpander)
     throws(WordExpander
     .ExpansionError) -> CaseBranch?
   {
@@ -212,7 +212,7 @@ extension ShellProcess {
   }
 
   private mutating func handleExpansionError(
-    _ stop: WordExpander.ExpansionError, expansion: PendingExpansion, task: inout ShellTask,
+    _ stop: WordExpander.ExpansionError, expansion: PendingWordExpansion, task: inout ShellTask,
     context: inout ShellStepContext
   ) {
     switch stop {
@@ -230,7 +230,7 @@ extension ShellProcess {
     case .ask(.output(let command), let variables):
       guard canFork(&task, context: &context) else { return }
       let pipe = openFiles.makePipe(capacity: nil)
-      let child = spawnChildTask(of: &task, frames: [.begin(command)], replacing: [(1, pipe.writer)])
+      let child = spawnChildTaskReturningPID(of: &task, frames: [.begin(command)], replacing: [(1, pipe.writer)])
       tasks.update(child) { $0.variables = variables.inherited }
       openFiles.releaseOpenFile(pipe.writer)
       task.frames.append(.collect(reader: pipe.reader, child: child, expansion))
@@ -239,7 +239,7 @@ extension ShellProcess {
 
   /// Waits for a command substitution to end, then reads its output and restarts the expansion.
   private mutating func collectSubstitutionOutput(
-    from reader: Int, childID child: Int, expansion: PendingExpansion, task: inout ShellTask,
+    from reader: Int, childID child: Int, expansion: PendingWordExpansion, task: inout ShellTask,
     context: inout ShellStepContext
   ) {
     guard !task.running.contains(child) else {
@@ -262,7 +262,7 @@ extension ShellProcess {
     let fields = try expander.expandFields(command.words)
     let redirections = try expandRedirections(command.redirections, expander: &expander)
     let before = expander.variables
-    expander.releaseFiles()
+    expander.releaseFileTreeReference()
     for assignment in command.assignments { try expander.assign(assignment) }
     if task.options.traces {
       printCommandTrace(
@@ -270,14 +270,14 @@ extension ShellProcess {
     }
     guard let saved = applyRedirections(redirections, task: &task, context: &context) else {
       task.variables = before
-      return completeCommand(&task, exitStatus: 1, context: &context)
+      return recordCommandExitStatus(&task, exitStatus: 1, context: &context)
     }
     if fields.isEmpty {
       task.variables = expander.variables
       restoreSavedDescriptors(saved, task: &task)
       let status = task.substitutionStatus ?? 0
       task.substitutionStatus = nil
-      return completeCommand(&task, exitStatus: status, context: &context)
+      return recordCommandExitStatus(&task, exitStatus: status, context: &context)
     }
     task.variables = before
     task.substitutionStatus = nil
@@ -318,9 +318,9 @@ extension ShellProcess {
   /// Aborts the current command after a fatal error. A non-interactive shell exits; an interactive shell prompts again.
   private mutating func abortCommand(_ task: inout ShellTask, context: inout ShellStepContext) {
     if let index = task.frames.lastIndex(where: { if case .interactive = $0 { true } else { false } }) {
-      unwindFrames(&task, toCount: index + 1)
+      unwindStackFrames(&task, toCount: index + 1)
     } else {
-      unwindFrames(&task, toCount: 0)
+      unwindStackFrames(&task, toCount: 0)
       exitTask(&task, context: &context)
     }
   }
@@ -336,20 +336,22 @@ extension ShellProcess {
   }
 
   /// Records a command's exit status and applies `set -e`.
-  mutating func completeCommand(_ task: inout ShellTask, exitStatus status: Int, context: inout ShellStepContext) {
+  mutating func recordCommandExitStatus(
+    _ task: inout ShellTask, exitStatus status: Int, context: inout ShellStepContext
+  ) {
     task.status = status
     if status != 0, task.options.exitsOnError, !task.isInCondition {
-      unwindFrames(&task, toCount: 0)
+      unwindStackFrames(&task, toCount: 0)
       exitTask(&task, context: &context)
     }
   }
 
   /// Pops frames, undoing the effects of each, until `count` frames are left.
-  mutating func unwindFrames(_ task: inout ShellTask, toCount count: Int) {
-    while task.frames.count > count, let frame = task.frames.popLast() { undoFrame(frame, task: &task) }
+  mutating func unwindStackFrames(_ task: inout ShellTask, toCount count: Int) {
+    while task.frames.count > count, let frame = task.frames.popLast() { restoreStateSavedInFrame(frame, task: &task) }
   }
 
-  private mutating func undoFrame(_ frame: ExecutionFrame, task: inout ShellTask) {
+  private mutating func restoreStateSavedInFrame(_ frame: ShellStackFrame, task: inout ShellTask) {
     switch frame {
     case .restoreDescriptors(let saved): restoreSavedDescriptors(saved, task: &task)
     case .restoreVariables(let saved): for one in saved { task.variables.restore(one.name, to: one.variable) }
@@ -393,7 +395,7 @@ extension ShellProcess {
   private mutating func runInteractiveInput(
     _ text: String, isLast: Bool, task: inout ShellTask, context: inout ShellStepContext
   ) {
-    context.work += text.utf8.count * WorkBudget.perParsedByte
+    context.work += text.utf8.count * ShellCPUBudget.perParsedByte
     let (commands, error) = ShellParser.parseScript(text)
     if !isLast {
       let wantsMore = error?.isIncomplete ?? ShellParser.endsInHereDocument(text)

@@ -5,14 +5,14 @@ extension ShellProcess {
   mutating func runSource(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) {
     guard let path = arguments.first else {
       writeError(".: filename argument required", task: task, context: &context)
-      return completeCommand(&task, exitStatus: 2, context: &context)
+      return recordCommandExitStatus(&task, exitStatus: 2, context: &context)
     }
     let absolute = task.absolutePath(of: path)
     guard let text = absolute == "/dev/null" ? "" : context.files.readText(absolute) else {
       writeError(".: can't open '\(path)': No such file or directory", task: task, context: &context)
-      return completeCommand(&task, exitStatus: 2, context: &context)
+      return recordCommandExitStatus(&task, exitStatus: 2, context: &context)
     }
-    let script = context.parseScriptFrame(text)
+    let script = context.parseScriptIntoFrame(text)
     task.frames.append(.sourced(positional: arguments.count > 1 ? task.positional : nil))
     if arguments.count > 1 { task.positional = Array(arguments.dropFirst()) }
     task.status = 0
@@ -22,9 +22,9 @@ extension ShellProcess {
   mutating func runWait(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) {
     var children: [Int] = []
     for word in arguments {
-      guard let child = resolveJob(word, task: task) else {
+      guard let child = processID(forJob: word, task: task) else {
         writeError("wait: \(word): no such job", task: task, context: &context)
-        return completeCommand(&task, exitStatus: 127, context: &context)
+        return recordCommandExitStatus(&task, exitStatus: 127, context: &context)
       }
       children.append(child)
     }
@@ -33,7 +33,7 @@ extension ShellProcess {
   }
 
   /// Resolves a process ID or a job specification such as `%1` to a child process.
-  func resolveJob(_ jobSpecification: String, task: ShellTask) -> Int? {
+  func processID(forJob jobSpecification: String, task: ShellTask) -> Int? {
     if jobSpecification.hasPrefix("%") {
       if ["%%", "%+", "%-"].contains(jobSpecification) { return task.lastBackground }
       return Int(jobSpecification.dropFirst()).flatMap { (1...max(1, task.running.count)).contains($0) ? $0 : nil }
@@ -73,23 +73,23 @@ extension ShellProcess {
       if option == "-l" {
         printLine(
           Signal.all.map { "\($0.number)) SIG\($0.name)" }.joined(separator: "\n"), task: &task, context: &context)
-        return completeCommand(&task, exitStatus: 0, context: &context)
+        return recordCommandExitStatus(&task, exitStatus: 0, context: &context)
       }
       let name = option == "-s" ? rest.popFirst() ?? "" : String(option.dropFirst())
       guard let number = Signal.parseSignal(name) else {
         writeError("kill: bad signal name '\(name)'", task: task, context: &context)
-        return completeCommand(&task, exitStatus: 1, context: &context)
+        return recordCommandExitStatus(&task, exitStatus: 1, context: &context)
       }
       signal = number
     }
     if rest.isEmpty {
       writeError("kill: you need to specify whom to kill", task: task, context: &context)
-      return completeCommand(&task, exitStatus: 1, context: &context)
+      return recordCommandExitStatus(&task, exitStatus: 1, context: &context)
     }
     var targets: [Int] = []
     for word in rest where word != "--" {
       let own = Int(word).flatMap { tasks.contains($0) || $0 == task.processID ? $0 : nil }
-      guard let target = own ?? (word.hasPrefix("%") ? resolveJob(word, task: task) : nil) else {
+      guard let target = own ?? (word.hasPrefix("%") ? processID(forJob: word, task: task) : nil) else {
         return runExternalProgram(arguments, task: &task, context: &context)
       }
       targets.append(target)
@@ -99,20 +99,20 @@ extension ShellProcess {
     for target in targets where signal != 0 && !(isShielded && target == configuration.processID) {
       signals.append((target, signal))
     }
-    completeCommand(&task, exitStatus: 0, context: &context)
+    recordCommandExitStatus(&task, exitStatus: 0, context: &context)
   }
 
   mutating func runCommandBuiltin(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) {
-    guard let first = arguments.first else { return completeCommand(&task, exitStatus: 0, context: &context) }
+    guard let first = arguments.first else { return recordCommandExitStatus(&task, exitStatus: 0, context: &context) }
     if first == "-v" || first == "-V" {
       let kind: ShellBuiltin = first == "-v" ? .command : .type
-      return completeCommand(
+      return recordCommandExitStatus(
         &task,
         exitStatus: printCommandLocations(
           for: kind, names: Array(arguments.dropFirst()), task: &task, context: &context), context: &context)
     }
     let arguments = first == "-p" || first == "--" ? Array(arguments.dropFirst()) : arguments
-    if arguments.isEmpty { return completeCommand(&task, exitStatus: 0, context: &context) }
+    if arguments.isEmpty { return recordCommandExitStatus(&task, exitStatus: 0, context: &context) }
     dispatchCommand(arguments, task: &task, context: &context, skippingFunctions: true)
   }
 
@@ -165,7 +165,8 @@ extension ShellProcess {
     var index = max(1, task.variables["OPTIND"].flatMap { Int($0) } ?? 1)
     let name = arguments[1]
     task.variables.unset("OPTARG")
-    guard index <= tokens.count, tokens[index - 1].hasPrefix("-"), tokens[index - 1].count > 1, tokens[index - 1] != "--"
+    guard index <= tokens.count, tokens[index - 1].hasPrefix("-"), tokens[index - 1].count > 1,
+      tokens[index - 1] != "--"
     else {
       if index <= tokens.count, tokens[index - 1] == "--" { index += 1 }
       task.variables.set("OPTIND", to: String(index))
@@ -235,10 +236,11 @@ extension ShellProcess {
     }
     guard let text = rest.popFirst(), let limit = Applet.parseSleepDuration(text), !rest.isEmpty else {
       writeError("timeout: usage: timeout [-s SIG] SECS PROG ARGS", task: task, context: &context)
-      return completeCommand(&task, exitStatus: 1, context: &context)
+      return recordCommandExitStatus(&task, exitStatus: 1, context: &context)
     }
     guard canFork(&task, context: &context) else { return }
-    let child = spawnChildTask(of: &task, frames: [.leave, .dispatch(Array(rest))], title: rest.joined(separator: " "))
+    let child = spawnChildTaskReturningPID(
+      of: &task, frames: [.leave, .dispatch(Array(rest))], title: rest.joined(separator: " "))
     task.frames.append(.awaitTimeoutChild(child: child, until: context.now + limit, signal: signal))
   }
 }

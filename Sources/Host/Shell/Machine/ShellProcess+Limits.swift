@@ -1,7 +1,7 @@
 import SimBase
 
 /// A resource limit (`rlimit`) of a process; -1 means unlimited.
-public struct ProcessLimit: Sendable {
+public struct ProcessResourceLimit: Sendable {
   var soft: Int64
   var hard: Int64
 
@@ -25,14 +25,14 @@ extension ShellProcess {
     /// The scale of the value that `ulimit` displays: how many of the kernel's units, such as bytes, one displayed unit
     /// stands for.
     let unit: Int64
-    let usual: ProcessLimit
+    let usual: ProcessResourceLimit
 
     init(_ letter: String, _ name: String, _ title: String, unit: Int64 = 1, soft: Int64? = nil, hard: Int64 = -1) {
       self.letter = letter
       self.name = name
       self.title = title
       self.unit = unit
-      usual = ProcessLimit(soft: soft ?? hard, hard: hard)
+      usual = ProcessResourceLimit(soft: soft ?? hard, hard: hard)
     }
   }
 
@@ -54,18 +54,20 @@ extension ShellProcess {
   ]
 
   mutating func runUlimit(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) -> Int {
-    var reader = OptionReader(arguments)
+    var reader = CommandLineOptionReader(arguments)
     var letters: [String] = []
     while let letter = reader.nextOption() { letters.append(letter) }
     let isHard = letters.contains("H")
     let isSoft = letters.contains("S")
     if letters.allSatisfy({ $0 == "H" || $0 == "S" }) { letters = ["f"] }
     let meant = ShellProcess.resources.filter { letters.contains("a") || letters.contains($0.letter) }
-    func failWithMessage(_ text: String) -> Int {
+    func printErrorAndReturnFailureStatus(_ text: String) -> Int {
       writeError(text, task: task, context: &context)
       return 1
     }
-    guard let first = meant.first else { return failWithMessage("ulimit: unrecognized option: \(letters.last ?? "")") }
+    guard let first = meant.first else {
+      return printErrorAndReturnFailureStatus("ulimit: unrecognized option: \(letters.last ?? "")")
+    }
     guard let word = reader.operands.first else {
       for resource in meant {
         let limit = task.limits[resource.name] ?? resource.usual
@@ -76,13 +78,13 @@ extension ShellProcess {
       return 0
     }
     guard let value = word == "unlimited" ? -1 : UInt32(word).map({ Int64($0) * first.unit }) else {
-      return failWithMessage("invalid number '\(word)'")
+      return printErrorAndReturnFailureStatus("invalid number '\(word)'")
     }
     var limit = task.limits[first.name] ?? first.usual
     if UInt64(bitPattern: value) > UInt64(bitPattern: limit.hard),
       !configuration.user.capabilities.contains(.raiseLimits)
     {
-      return failWithMessage("error setting limit: \(FileError.notPermitted.message)")
+      return printErrorAndReturnFailureStatus("error setting limit: \(FileError.notPermitted.message)")
     }
     if isSoft || !isHard { limit.soft = value }
     if isHard || !isSoft { limit.hard = value }

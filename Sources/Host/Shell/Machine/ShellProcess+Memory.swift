@@ -13,7 +13,7 @@ extension ShellProcess {
   /// The maximum number of processes in a shell, even if the container's limit is higher.
   public static let maxProcesses = 4_096
 
-  struct WorkBudgetUsage: Sendable {
+  struct CPUBudgetUsage: Sendable {
     let at: Instant
     var frames = 0
     var work = 0
@@ -41,7 +41,7 @@ extension ShellProcess {
   }
 
   /// Charges a task's CPU work to the shell's work budget, and checks memory use when a measurement is due.
-  mutating func chargeWork(_ context: inout ShellStepContext) {
+  mutating func chargeWorkToCPUBudget(_ context: inout ShellStepContext) {
     budgetUsage.work += context.work
     memory.workLeft -= context.work
     context.work = 0
@@ -65,21 +65,21 @@ extension ShellProcess {
     memory.measuredBytes = measureMemory().held
   }
 
-  private struct ProcessMemory {
+  private struct ProcessMemoryUsage {
     var task: Int
     var isApplet: Bool
     var held: Int
   }
 
   /// Returns the total memory use and the largest process, which is nil if no process is left.
-  private func measureMemory() -> (held: Int, largest: ProcessMemory?) {
-    var largest: ProcessMemory?
+  private func measureMemory() -> (held: Int, largest: ProcessMemoryUsage?) {
+    var largest: ProcessMemoryUsage?
     var held = 0
     for (id, task) in tasks {
       if case .ended? = task.wait { continue }
       for part in [
-        ProcessMemory(task: id, isApplet: false, held: task.memoryUsage + openFiles.bufferedByteCount(for: task)),
-        ProcessMemory(
+        ProcessMemoryUsage(task: id, isApplet: false, held: task.memoryUsage + openFiles.bufferedByteCount(for: task)),
+        ProcessMemoryUsage(
           task: id, isApplet: true, held: task.filter.map { $0.filter.bufferedByteCount + $0.unread.count } ?? 0),
       ] {
         held += part.held
@@ -90,18 +90,18 @@ extension ShellProcess {
   }
 
   /// Kills a process as the OOM killer does. If only an applet is killed and its shell continues, prints `Killed`.
-  private mutating func oomKillProcess(_ process: ProcessMemory, context: inout ShellStepContext) {
+  private mutating func oomKillProcess(_ process: ProcessMemoryUsage, context: inout ShellStepContext) {
     guard var task = tasks.removeValue(process.task) else { return }
     memory.hasKilled = true
     if process.isApplet, let index = task.frames.lastIndex(where: { if case .filter = $0 { true } else { false } }) {
-      unwindFrames(&task, toCount: index)
+      unwindStackFrames(&task, toCount: index)
       task.wait = nil
       if !task.frames.allSatisfy(\.isExhausted) { write(Array("Killed\n".utf8), to: 2, task: &task, context: &context) }
-      completeCommand(&task, exitStatus: 128 + Signal.kill, context: &context)
+      recordCommandExitStatus(&task, exitStatus: 128 + Signal.kill, context: &context)
     } else {
       terminateTask(withSignal: Signal.kill, task: &task, context: &context)
     }
-    storeTask(task)
+    storeTaskInTable(task)
   }
 }
 
@@ -118,7 +118,7 @@ extension ShellTask {
   }
 }
 
-extension ExecutionFrame {
+extension ShellStackFrame {
   /// The memory use in bytes of the strings in this frame.
   fileprivate var memoryUsage: Int {
     switch self {

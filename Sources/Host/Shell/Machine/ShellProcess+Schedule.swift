@@ -9,7 +9,7 @@ extension ShellProcess {
     switch input {
     case .start, .wake: break
     case .bytes(let bytes): openFiles.appendStandardInput(bytes)
-    case .endOfInput: openFiles.endInput()
+    case .endOfInput: openFiles.markStandardInputEnded()
     case .signal(let number): signals.append((configuration.processID, number))
     case .wrote(let id, let stream, let bytes):
       forwardExternalOutput(bytes, from: id, stream: stream, context: &context)
@@ -25,13 +25,13 @@ extension ShellProcess {
       writeError(
         "\(name): not found" + (configuration.missingCommandHint.map { "\n" + $0(name) } ?? ""), task: task,
         context: &context)
-      completeCommand(&task, exitStatus: 127, context: &context)
-      storeTask(task)
+      recordCommandExitStatus(&task, exitStatus: 127, context: &context)
+      storeTaskInTable(task)
     }
   }
 
   private mutating func forwardExternalOutput(
-    _ bytes: [UInt8], from id: ExternalProcessID, stream: ShellStream, context: inout ShellStepContext
+    _ bytes: [UInt8], from id: ExternalProcessID, stream: ShellOutputStream, context: inout ShellStepContext
   ) {
     guard let external = externals[id.number], let task = tasks[external.task],
       let file = task.descriptors[stream == .output ? 1 : 2]
@@ -44,49 +44,50 @@ extension ShellProcess {
     guard let external = externals.removeValue(id.number) else { return }
     guard var task = tasks.removeValue(external.task) else { return }
     task.wait = nil
-    completeCommand(&task, exitStatus: status, context: &context)
-    storeTask(task)
+    recordCommandExitStatus(&task, exitStatus: status, context: &context)
+    storeTaskInTable(task)
   }
 
   /// Stores a task back in the task table after it has run, unless it is a child task that has ended.
-  mutating func storeTask(_ task: ShellTask) {
+  mutating func storeTaskInTable(_ task: ShellTask) {
     if case .ended? = task.wait, task.processID != configuration.processID { return }
     tasks[task.processID] = task
   }
 
   mutating func runReadyTasks(_ context: inout ShellStepContext) {
-    if budgetUsage.at != context.now { budgetUsage = WorkBudgetUsage(at: context.now) }
-    var budget = WorkBudget.frames - budgetUsage.frames
+    if budgetUsage.at != context.now { budgetUsage = CPUBudgetUsage(at: context.now) }
+    var budget = ShellCPUBudget.frames - budgetUsage.frames
     var hasRun = true
     while hasRun && budget > 0 && budgetUsage.work < configuration.work {
       hasRun = false
       deliverSignals(&context)
-      for id in takeRunQueue() {
+      for id in takeTaskIDsInRunOrder() {
         guard canRun(taskID: id, at: context.now), var task = tasks.removeValue(id) else { continue }
         let wasWait = task.wait
         task.wait = nil
         if case .waitBuiltin(let children, let isForAll)? = wasWait {
-          let status = reapChildren(children, of: &task)
+          let status = reapChildrenReturningLastStatus(children, of: &task)
           // `wait` without arguments returns 0, whatever the children's statuses were.
           task.status = isForAll ? 0 : status
         }
-        let used = runTimeSlice(&task, context: &context, frameLimit: min(ShellProcess.framesPerTimeSlice, budget))
+        let used = runTimeSliceReturningFrameCount(
+          &task, context: &context, frameLimit: min(ShellProcess.framesPerTimeSlice, budget))
         budget -= max(used, 1)
         budgetUsage.frames += max(used, 1)
-        storeTask(task)
-        chargeWork(&context)
+        storeTaskInTable(task)
+        chargeWorkToCPUBudget(&context)
         hasRun = true
         if budgetUsage.work >= configuration.work {
           nextToRun = id + 1
           break
         }
       }
-      if forwardStandardInput(&context) { hasRun = true }
+      if forwardStandardInputIfWanted(&context) { hasRun = true }
       if !signals.isEmpty { hasRun = true }
     }
     if !hasRun {
       // Blocking on a timer or on input resets the backoff, unless this instant has already used half the budget.
-      if budgetUsage.frames < WorkBudget.frames / 2 && budgetUsage.work < configuration.work / 2 {
+      if budgetUsage.frames < ShellCPUBudget.frames / 2 && budgetUsage.work < configuration.work / 2 {
         consecutivePreemptions = 0
       }
       nextDeadline = earliestTimer
@@ -97,7 +98,7 @@ extension ShellProcess {
   }
 
   /// Returns the task IDs in run order: ascending, starting after the task that last exhausted the work budget.
-  private mutating func takeRunQueue() -> [Int] {
+  private mutating func takeTaskIDsInRunOrder() -> [Int] {
     let order = tasks.keys
     guard let first = nextToRun else { return order }
     nextToRun = nil
@@ -131,17 +132,19 @@ extension ShellProcess {
   }
 
   /// Runs a task until it blocks, ends or uses up its time slice. Returns the number of frames executed.
-  private mutating func runTimeSlice(_ task: inout ShellTask, context: inout ShellStepContext, frameLimit: Int) -> Int {
+  private mutating func runTimeSliceReturningFrameCount(
+    _ task: inout ShellTask, context: inout ShellStepContext, frameLimit: Int
+  ) -> Int {
     var used = 0
     // A signal that a command sends reaches its target before the next command.
-    while used < frameLimit, context.work < WorkBudget.timeSlice, task.wait == nil, signals.isEmpty {
+    while used < frameLimit, context.work < ShellCPUBudget.timeSlice, task.wait == nil, signals.isEmpty {
       used += 1
       if let signal = task.pendingSignals.first {
         task.pendingSignals.removeFirst()
         runTrapHandler(signal, task: &task, context: &context)
       } else if let frame = task.frames.popLast() {
         executeFrame(frame, task: &task, context: &context)
-        if task.frames.count > WorkBudget.depth {
+        if task.frames.count > ShellCPUBudget.depth {
           terminateTask(withSignal: Signal.segmentationFault, task: &task, context: &context)
         }
       } else {
@@ -155,7 +158,7 @@ extension ShellProcess {
   }
 
   /// Forwards standard input to the external programs that asked for it. Returns whether anything was forwarded.
-  private mutating func forwardStandardInput(_ context: inout ShellStepContext) -> Bool {
+  private mutating func forwardStandardInputIfWanted(_ context: inout ShellStepContext) -> Bool {
     var hasFed = false
     for (number, external) in externals where external.wantsInput {
       guard let file = tasks[external.task]?.descriptors[0] else { continue }
@@ -182,11 +185,11 @@ extension ShellProcess {
     for (id, signal) in due {
       guard var task = tasks.removeValue(id) else { continue }
       if case .ended? = task.wait {
-        storeTask(task)
+        storeTaskInTable(task)
         continue
       }
       handleSignal(signal, task: &task, context: &context)
-      storeTask(task)
+      storeTaskInTable(task)
     }
   }
 
@@ -217,7 +220,7 @@ extension ShellProcess {
 
   /// Returns the external program that should receive this signal instead of the shell, if any. That is a program that
   /// replaced the shell, either through `exec` or by being the script's last command.
-  public func signalRecipient(for signal: Int) -> ExternalProcessID? {
+  public func externalProgramToSignal(for signal: Int) -> ExternalProcessID? {
     guard let task = tasks[configuration.processID], case .external(let id)? = task.wait,
       task.frames.allSatisfy(\.isExhausted), task.traps[signal] == nil
     else { return nil }
@@ -242,7 +245,7 @@ extension ShellProcess {
       context.out.post(.signal(id, signal))
     }
     for child in task.running { signals.append((child, signal)) }
-    unwindFrames(&task, toCount: frameCount)
+    unwindStackFrames(&task, toCount: frameCount)
     task.frames.append(.interactive(pending: "", hasPrompted: false))
     task.wait = nil
     task.status = 128 + signal
@@ -272,8 +275,8 @@ extension ShellProcess {
   // MARK: Children
 
   /// Forks a child task with the given frames, replacing the given descriptors. Returns its process ID.
-  mutating func spawnChildTask(
-    of parent: inout ShellTask, frames: [ExecutionFrame], replacing descriptors: [(Int, Int)] = [],
+  mutating func spawnChildTaskReturningPID(
+    of parent: inout ShellTask, frames: [ShellStackFrame], replacing descriptors: [(Int, Int)] = [],
     title: String? = nil
   ) -> Int {
     lastProcessID += 1
@@ -288,7 +291,7 @@ extension ShellProcess {
   }
 
   /// Reaps children that have ended and returns the exit status of the last.
-  mutating func reapChildren(_ childIDs: [Int], of task: inout ShellTask) -> Int {
+  mutating func reapChildrenReturningLastStatus(_ childIDs: [Int], of task: inout ShellTask) -> Int {
     var status = 0
     for child in childIDs { status = task.ended.removeValue(child) ?? 127 }
     return status
@@ -306,7 +309,7 @@ extension ShellProcess {
 
   /// Ends a task: closes its descriptors and reports its exit status to its parent.
   mutating func finishTask(_ task: inout ShellTask, exitStatus status: Int, context: inout ShellStepContext) {
-    unwindFrames(&task, toCount: 0)
+    unwindStackFrames(&task, toCount: 0)
     task.status = status
     task.wait = .ended
     if task.parent == nil {

@@ -20,8 +20,8 @@ extension ShellProcess {
       for letter in word.dropFirst() {
         let isKnown =
           letter == "o"
-          ? task.options.setOption(named: rest.popFirst() ?? "", enabled: isOn)
-          : task.options.setOption(letter: letter, enabled: isOn)
+          ? task.options.trySetOption(named: rest.popFirst() ?? "", enabled: isOn)
+          : task.options.trySetOption(letter: letter, enabled: isOn)
         if !isKnown {
           writeError("set: illegal option \(word)", task: task, context: &context)
           return 2
@@ -110,30 +110,32 @@ extension ShellProcess {
 
   mutating func continueReadBuiltin(_ read: PendingReadBuiltin, task: inout ShellTask, context: inout ShellStepContext)
   {
-    guard let file = task.descriptors[0] else { return completeCommand(&task, exitStatus: 1, context: &context) }
+    guard let file = task.descriptors[0] else {
+      return recordCommandExitStatus(&task, exitStatus: 1, context: &context)
+    }
     switch openFiles.readLine(file, allowsPartialLine: true, files: context.files, rng: &context.rng) {
     case .nothingYet:
       task.frames.append(.read(read))
       task.wait = .readable(file)
     case .end:
       assignReadVariables(for: read, from: read.text, task: &task)
-      completeCommand(&task, exitStatus: 1, context: &context)
+      recordCommandExitStatus(&task, exitStatus: 1, context: &context)
     case .bytes(let line):
       var more = read
       more.text += line
       // Source: busybox `shell/shell_common.c` (`shell_builtin_read`), which skips NUL bytes.
       more.text.removeAll { $0 == 0 }
-      context.work += WorkBudget.perLine + more.text.count
+      context.work += ShellCPUBudget.perLine + more.text.count
       let isWhole = line.last == newlineByte
       if isWhole { more.text.removeLast() }
       let goesOn = !read.isRaw && more.text.reversed().prefix { $0 == UInt8(ascii: "\\") }.count % 2 == 1
-      if isWhole ? goesOn : openFiles.mayReceiveMore(file) {
+      if isWhole ? goesOn : openFiles.mayReceiveMoreData(file) {
         if isWhole { more.text.removeLast() }
         task.frames.append(.read(more))
         return
       }
       assignReadVariables(for: read, from: more.text, task: &task)
-      completeCommand(&task, exitStatus: isWhole ? 0 : 1, context: &context)
+      recordCommandExitStatus(&task, exitStatus: isWhole ? 0 : 1, context: &context)
     }
   }
 

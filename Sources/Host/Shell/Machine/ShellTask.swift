@@ -46,10 +46,10 @@ struct ShellTask: Sendable {
   var name: String
   /// The command line that `ps` shows.
   var title: String
-  var frames: [ExecutionFrame] = []
+  var frames: [ShellStackFrame] = []
   /// The stream-processing applet, such as `grep`, that the task is running. It is stored here instead of in a stack
   /// frame so that its buffers can be mutated without being copied.
-  var filter: RunningFilter?
+  var filter: RunningStreamApplet?
   var wait: TaskWaitCondition?
   var variables: ShellVariables
   var functions = SortedMap<String, ParsedShellCommand>()
@@ -60,7 +60,7 @@ struct ShellTask: Sendable {
   var descriptors = SortedMap<Int, Int>()
   var options = Options()
   /// The `ulimit` values that differ from the defaults.
-  var limits = SortedMap<String, ProcessLimit>()
+  var limits = SortedMap<String, ProcessResourceLimit>()
   /// The value of `$?`.
   var status = 0
   var lastBackground: Int?
@@ -120,14 +120,14 @@ struct ShellTask: Sendable {
 }
 
 /// A unit of pending work on a task's stack. The top frame runs first and may push more frames.
-enum ExecutionFrame: Sendable {
+enum ShellStackFrame: Sendable {
   case begin(ParsedShellCommand)
   /// Runs the commands of a script, then reports the syntax error at which parsing stopped, if any.
   case script([ParsedShellCommand], next: Int, error: ShellSyntaxError?)
   case sequence([ParsedShellCommand], next: Int)
-  case expand(PendingExpansion)
+  case expand(PendingWordExpansion)
   /// Waits for the child process of a command substitution, then reads the child's output from the open file `reader`.
-  case collect(reader: Int, child: Int, PendingExpansion)
+  case collect(reader: Int, child: Int, PendingWordExpansion)
   case negate
   /// Runs the right side of `&&` or `||`, depending on the exit status of the left side.
   case then(ParsedShellCommand, onSuccess: Bool)
@@ -143,7 +143,7 @@ enum ExecutionFrame: Sendable {
   /// Marks where a file run with `source` or `.` ends on the stack. A `return` in that file pops frames down to this
   /// one.
   case sourced(positional: [String]?)
-  case restoreDescriptors([SavedDescriptor])
+  case restoreDescriptors([SavedFileDescriptor])
   case restoreVariables([SavedVariable])
   /// Continues running the task's stream-processing applet, such as `grep` or `sed`.
   case filter
@@ -195,14 +195,14 @@ enum ExecutionFrame: Sendable {
 }
 
 /// A word expansion in progress, with the command substitution results collected so far.
-struct PendingExpansion: Sendable {
-  enum Purpose: Sendable {
+struct PendingWordExpansion: Sendable {
+  enum CommandAwaitingExpansion: Sendable {
     case simple(SimpleCommand)
     case forEach(ForLoop)
     case choice(ShellWord, [CaseBranch])
     case redirect(ParsedShellCommand, [Redirection])
   }
-  var purpose: Purpose
+  var purpose: CommandAwaitingExpansion
   var answers: [String] = []
 }
 
@@ -214,7 +214,7 @@ struct SavedVariable: Sendable {
 
 /// Records which open file a file descriptor referred to before a redirection, so that it can be restored. `file` is
 /// nil if the descriptor was closed.
-struct SavedDescriptor: Sendable {
+struct SavedFileDescriptor: Sendable {
   var descriptor: Int
   var file: Int?
 }

@@ -9,7 +9,7 @@ import SimBase
 /// Source: POSIX.1-2017, Shell & Utilities, §2.6.
 struct WordExpander {
   /// A value that the shell must supply before an expansion can continue.
-  enum ValueRequest: Sendable {
+  enum RequiredShellValue: Sendable {
     case output(of: ParsedShellCommand)
     case random
   }
@@ -18,7 +18,7 @@ struct WordExpander {
   enum ExpansionError: Error {
     /// The expansion cannot continue until the shell supplies a value, such as a command's output. Carries the
     /// variables assigned so far, so that the command in `${x:=1}$(echo $x)` sees `x`.
-    case ask(ValueRequest, ShellVariables)
+    case ask(RequiredShellValue, ShellVariables)
     case failure(String)
     /// The result would exceed the memory limit.
     case outOfMemory
@@ -67,7 +67,7 @@ struct WordExpander {
   }
 
   /// Releases the reference to the file tree.
-  mutating func releaseFiles() { files = .none }
+  mutating func releaseFileTreeReference() { files = .none }
 
   // MARK: Entry points
 
@@ -76,7 +76,7 @@ struct WordExpander {
     var fields: [String] = []
     for word in words {
       if let text = word.plainText {
-        try chargeMemory(byteCount: text.utf8.count)
+        try countTowardMemoryLimit(byteCount: text.utf8.count)
         fields.append(text)
       } else if surroundings.expandsBraces, let alternatives = try expandBraces(in: word) {
         for word in alternatives { try appendFields(of: word, to: &fields) }
@@ -102,7 +102,7 @@ struct WordExpander {
       return try appendSplitFields(of: text, separatedBy: separators, to: &fields)
     }
     for pieces in splitIntoFields(segments, at: separators) {
-      try chargeMemory(byteCount: pieces.reduce(0) { $0 + $1.text.utf8.count })
+      try countTowardMemoryLimit(byteCount: pieces.reduce(0) { $0 + $1.text.utf8.count })
       fields += expandGlob(pieces)
     }
   }
@@ -119,7 +119,7 @@ struct WordExpander {
       while end < bytes.count, !blanks.contains(bytes[end]) { end += 1 }
       if end > start {
         let piece = String(decoding: bytes[start..<end], as: UTF8.self)
-        try chargeMemory(byteCount: end - start)
+        try countTowardMemoryLimit(byteCount: end - start)
         if GlobPattern.containsWildcard(piece) { fields += expandGlob([(piece, false)]) } else { fields.append(piece) }
       }
       start = end + 1
@@ -127,7 +127,7 @@ struct WordExpander {
   }
 
   /// Counts a produced string against the memory limit.
-  private mutating func chargeMemory(byteCount count: Int) throws(ExpansionError) {
+  private mutating func countTowardMemoryLimit(byteCount count: Int) throws(ExpansionError) {
     bytesProduced += count + MemoryLayout<String>.size
     if bytesProduced > surroundings.memory { throw .outOfMemory }
   }
@@ -135,7 +135,7 @@ struct WordExpander {
   /// Expands a word into one string, without field splitting or globbing.
   mutating func expandText(_ word: ShellWord) throws(ExpansionError) -> String {
     let pieces = try expandToPieces(word)
-    try chargeMemory(byteCount: pieces.reduce(0) { $0 + $1.text.utf8.count })
+    try countTowardMemoryLimit(byteCount: pieces.reduce(0) { $0 + $1.text.utf8.count })
     return pieces.count == 1 ? pieces[0].text : pieces.map(\.text).joined()
   }
 
@@ -172,7 +172,7 @@ struct WordExpander {
       case .text(let text, let isQuoted): found.append(.text(text, isQuoted: isQuoted))
       case .tilde(let user): found.append(.text(homeDirectory(of: user), isQuoted: true))
       case .command(let command, let isQuoted):
-        let output = try takeRequestedValue(for: .output(of: command)).withoutLastLineFeeds
+        let output = try takeShellSuppliedValue(for: .output(of: command)).withoutLastLineFeeds
         found.append(isQuoted ? .text(output, isQuoted: true) : .unquoted(output))
       case .arithmetic(let word, let isQuoted):
         let sum = try expandText(word)
@@ -192,7 +192,7 @@ struct WordExpander {
     }
   }
 
-  private mutating func takeRequestedValue(for request: ValueRequest) throws(ExpansionError) -> String {
+  private mutating func takeShellSuppliedValue(for request: RequiredShellValue) throws(ExpansionError) -> String {
     guard answered < answers.count else { throw .ask(request, variables) }
     answered += 1
     return answers[answered - 1]
@@ -256,7 +256,7 @@ struct WordExpander {
   /// Expands `$@` or `$*`.
   private mutating func expandPositional(_ name: String, isQuoted: Bool) throws(ExpansionError) -> [ExpandedSegment] {
     if isQuoted && name == "*" {
-      try chargeMemory(byteCount: surroundings.positional.reduce(0) { $0 + $1.utf8.count })
+      try countTowardMemoryLimit(byteCount: surroundings.positional.reduce(0) { $0 + $1.utf8.count })
       let separator = variables["IFS"].map { String($0.prefix(1)) } ?? " "
       return [.text(surroundings.positional.joined(separator: separator), isQuoted: true)]
     }
@@ -308,7 +308,7 @@ struct WordExpander {
     case "-": return surroundings.flags
     case "0": return surroundings.name
     case "@", "*": return surroundings.positional.isEmpty ? nil : surroundings.positional.joined(separator: " ")
-    case "RANDOM" where variables["RANDOM"] == nil: return try takeRequestedValue(for: .random)
+    case "RANDOM" where variables["RANDOM"] == nil: return try takeShellSuppliedValue(for: .random)
     default:
       guard let index = Int(name) else { return variables[name] }
       return index <= surroundings.positional.count ? surroundings.positional[index - 1] : nil

@@ -64,7 +64,7 @@ struct BraceExpansion {
         for word in words {
           for alternative in alternatives {
             products.append(word + alternative)
-            try chargeMemory(for: products.last ?? word)
+            try countTowardMemoryLimit(for: products.last ?? word)
           }
         }
         words = products
@@ -76,13 +76,13 @@ struct BraceExpansion {
       let plain = ShellWord(elements[start..<at])
       for index in words.indices {
         words[index] = words[index] + plain
-        try chargeMemory(for: plain)
+        try countTowardMemoryLimit(for: plain)
       }
     }
     return words
   }
 
-  private mutating func chargeMemory(for word: ShellWord) throws(TooLargeError) {
+  private mutating func countTowardMemoryLimit(for word: ShellWord) throws(TooLargeError) {
     bytesLeft -= word.parts.reduce(100) { if case .text(let text, _) = $1 { $0 + text.utf8.count } else { $0 } }
     if bytesLeft < 0 { throw TooLargeError() }
   }
@@ -143,7 +143,7 @@ struct BraceExpansion {
     while from <= to ? value <= to : value >= to {
       let text = isLetters ? String(UnicodeScalar(UInt8(value))) : formatZeroPadded(value, width: width)
       words.append(ShellWord(parts: [.text(text, isQuoted: false)]))
-      try chargeMemory(for: words[words.count - 1])
+      try countTowardMemoryLimit(for: words[words.count - 1])
       value += from <= to ? step : -step
     }
     return words

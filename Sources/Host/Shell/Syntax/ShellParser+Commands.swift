@@ -26,7 +26,7 @@ extension ShellParser {
       return .subshell(body)
     }
     switch reserved {
-    case "[[": return try parseCondition()
+    case "[[": return try parseDoubleBracketCondition()
     case "{":
       at += 1
       let body = try parseList(until: ["}"])

@@ -8,33 +8,33 @@ import SimBase
 /// Source: GNU bash `parse.y` (`cond_expr`); **Differs from bash:** `=~` leaves no `BASH_REMATCH`.
 extension ShellParser {
   /// Parses the `[[ … ]]` at the current position.
-  mutating func parseCondition() throws(ShellSyntaxError) -> ParsedShellCommand {
+  mutating func parseDoubleBracketCondition() throws(ShellSyntaxError) -> ParsedShellCommand {
     at += 2
     let tree = try parseConditionOr()
     skipConditionBlanks()
-    guard acceptConditionOperator("]]") else { throw unexpectedTokenError() }
+    guard consumeConditionOperatorIfPresent("]]") else { throw unexpectedTokenError() }
     return tree
   }
 
   private mutating func parseConditionOr() throws(ShellSyntaxError) -> ParsedShellCommand {
     var left = try parseConditionAnd()
     for _ in 0..<ShellParser.longestChain {
-      if !acceptConditionOperator("||") { return left }
+      if !consumeConditionOperatorIfPresent("||") { return left }
       left = .or(left, try parseConditionAnd())
     }
     throw ShellParser.tooDeep
   }
 
   private mutating func parseConditionAnd() throws(ShellSyntaxError) -> ParsedShellCommand {
-    var left = try parseConditionTerm()
+    var left = try parseDoubleBracketTerm()
     for _ in 0..<ShellParser.longestChain {
-      if !acceptConditionOperator("&&") { return left }
-      left = .and(left, try parseConditionTerm())
+      if !consumeConditionOperatorIfPresent("&&") { return left }
+      left = .and(left, try parseDoubleBracketTerm())
     }
     throw ShellParser.tooDeep
   }
 
-  private mutating func parseConditionTerm() throws(ShellSyntaxError) -> ParsedShellCommand {
+  private mutating func parseDoubleBracketTerm() throws(ShellSyntaxError) -> ParsedShellCommand {
     try withNestingLimit { (parser: inout ShellParser) throws(ShellSyntaxError) in try parser.parseComparison() }
   }
 
@@ -43,36 +43,36 @@ extension ShellParser {
     if isAtEnd { throw ShellSyntaxError(message: "unexpected end of file (expecting \"]]\")", isIncomplete: true) }
     if peek == UInt8(ascii: "!"), peekByte(atOffset: 1).map(isMetacharacter) ?? true {
       at += 1
-      return .pipeline([try parseConditionTerm()], isNegated: true)
+      return .pipeline([try parseDoubleBracketTerm()], isNegated: true)
     }
-    if acceptConditionOperator("(") {
+    if consumeConditionOperatorIfPresent("(") {
       let inner = try parseConditionOr()
-      guard acceptConditionOperator(")") else { throw unexpectedTokenError() }
+      guard consumeConditionOperatorIfPresent(")") else { throw unexpectedTokenError() }
       return inner
     }
     guard let first = try parseWord() else { throw unexpectedTokenError() }
-    if let text = first.bareText, text.count == 2, text.hasPrefix("-"), let operand = try parseOperand() {
+    if let text = first.bareText, text.count == 2, text.hasPrefix("-"), let operand = try parseConditionOperand() {
       return makeTestCommand([first, operand.quoted])
     }
     skipConditionBlanks()
-    for sign in ["<", ">"] where acceptConditionOperator(sign) {
-      guard let second = try parseOperand() else { throw unexpectedTokenError() }
+    for sign in ["<", ">"] where consumeConditionOperatorIfPresent(sign) {
+      guard let second = try parseConditionOperand() else { throw unexpectedTokenError() }
       return makeTestCommand([first.quoted, ShellWord(parts: [.text(sign, isQuoted: true)]), second.quoted])
     }
-    guard let sign = try parseOperand()?.bareText else {
+    guard let sign = try parseConditionOperand()?.bareText else {
       return makeTestCommand([ShellWord(text: "-n"), first.quoted])
     }
     if sign == "=~" {
       return makeTestCommand([first.quoted, ShellWord(text: "=~"), try parseRegexOperand()])
     }
-    guard let second = try parseOperand() else { throw unexpectedTokenError() }
+    guard let second = try parseConditionOperand() else { throw unexpectedTokenError() }
     switch sign {
     case "=", "==", "!=":
       let matches = ParsedShellCommand.choice(
         first.quoted,
         [
-          CaseBranch(patterns: [second], body: makeCommand("true")),
-          CaseBranch(patterns: [ShellWord(text: "*")], body: makeCommand("false")),
+          CaseBranch(patterns: [second], body: makeArgumentlessCommand(named: "true")),
+          CaseBranch(patterns: [ShellWord(text: "*")], body: makeArgumentlessCommand(named: "false")),
         ])
       return sign == "!=" ? .pipeline([matches], isNegated: true) : matches
     default: return makeTestCommand([first.quoted, ShellWord(text: sign), second.quoted])
@@ -80,7 +80,7 @@ extension ShellParser {
   }
 
   /// Parses the next word of a condition. Returns nil at `]]` or at an operator.
-  private mutating func parseOperand() throws(ShellSyntaxError) -> ShellWord? {
+  private mutating func parseConditionOperand() throws(ShellSyntaxError) -> ShellWord? {
     skipConditionBlanks()
     if isAtConditionOperator("]]") { return nil }
     return try parseWord()
@@ -111,7 +111,7 @@ extension ShellParser {
     .simple(SimpleCommand(words: [ShellWord(text: "[")] + words + [ShellWord(text: "]")]))
   }
 
-  private func makeCommand(_ name: String) -> ParsedShellCommand {
+  private func makeArgumentlessCommand(named name: String) -> ParsedShellCommand {
     .simple(SimpleCommand(words: [ShellWord(text: name)]))
   }
 
@@ -127,7 +127,7 @@ extension ShellParser {
     bytes[min(at, bytes.count)...].starts(with: symbol.utf8)
   }
 
-  private mutating func acceptConditionOperator(_ symbol: String) -> Bool {
+  private mutating func consumeConditionOperatorIfPresent(_ symbol: String) -> Bool {
     skipConditionBlanks()
     guard isAtConditionOperator(symbol) else { return false }
     if symbol == "]]", let next = peekByte(atOffset: 2), !isMetacharacter(next) { return false }
@@ -139,8 +139,8 @@ extension ShellParser {
 
   /// Parses `((…))`. Returns nil if the parentheses are two nested subshells.
   mutating func parseArithmeticCommand() throws(ShellSyntaxError) -> ParsedShellCommand? {
-    guard let text = readDoubleParenthesized() else { return nil }
-    return makeNonZeroTest(try makeArithmeticWord(text))
+    guard let text = readDoubleParenthesizedText() else { return nil }
+    return makeNotEqualToZeroCommand(try makeArithmeticWord(text))
   }
 
   /// Parses `for ((init; condition; step))`. Returns nil if no such header starts here.
@@ -151,21 +151,22 @@ extension ShellParser {
     -> ParsedShellCommand?
   {
     let start = at
-    guard let text = readDoubleParenthesized() else { return nil }
+    guard let text = readDoubleParenthesizedText() else { return nil }
     let parts = text.split(separator: UInt8(ascii: ";"), omittingEmptySubsequences: false).map { Array($0) }
     guard parts.count == 3 else { throw ShellSyntaxError(message: "bad for loop variable") }
     let marker = "__round_\(start)"
-    let isLater = makeNonZeroTest(try makeArithmeticWord(Array("\(marker)++".utf8)))
-    let step = ParsedShellCommand.and(isLater, try makeEvaluationCommand(parts[2]))
+    let isLater = makeNotEqualToZeroCommand(try makeArithmeticWord(Array("\(marker)++".utf8)))
+    let step = ParsedShellCommand.and(isLater, try makeArithmeticEvaluationCommand(parts[2]))
     let holds =
-      parts[1].allSatisfy { $0 == 32 } ? makeCommand("true") : makeNonZeroTest(try makeArithmeticWord(parts[1]))
+      parts[1].allSatisfy { $0 == 32 }
+      ? makeArgumentlessCommand(named: "true") : makeNotEqualToZeroCommand(try makeArithmeticWord(parts[1]))
     let first = ParsedShellCommand.simple(
       SimpleCommand(assignments: [VariableAssignment(name: marker, value: ShellWord(text: "0"))]))
     let loop = WhileLoop(condition: .sequence([step, holds]), body: try body(&self), isUntil: false)
-    return .sequence([first, try makeEvaluationCommand(parts[0]), .loop(loop)])
+    return .sequence([first, try makeArithmeticEvaluationCommand(parts[0]), .loop(loop)])
   }
 
-  private func makeEvaluationCommand(_ text: [UInt8]) throws(ShellSyntaxError) -> ParsedShellCommand {
+  private func makeArithmeticEvaluationCommand(_ text: [UInt8]) throws(ShellSyntaxError) -> ParsedShellCommand {
     .simple(SimpleCommand(words: [ShellWord(text: ":"), try makeArithmeticWord(text)]))
   }
 
@@ -174,7 +175,7 @@ extension ShellParser {
     return ShellWord(parts: [.arithmetic(ShellWord(parts: try inner.parseQuotedParts(until: nil)), isQuoted: true)])
   }
 
-  private func makeNonZeroTest(_ word: ShellWord) -> ParsedShellCommand {
+  private func makeNotEqualToZeroCommand(_ word: ShellWord) -> ParsedShellCommand {
     makeTestCommand([word, ShellWord(text: "-ne"), ShellWord(text: "0")])
   }
 }

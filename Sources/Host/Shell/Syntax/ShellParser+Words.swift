@@ -116,7 +116,7 @@ extension ShellParser {
     if byte == UInt8(ascii: "(") {
       if peekByte(atOffset: 1) == UInt8(ascii: "("), let sum = try parseArithmetic(isQuoted: isQuoted) { return sum }
       at += 1
-      return try parseSubstitution(isQuoted: isQuoted)
+      return try parseCommandSubstitution(isQuoted: isQuoted)
     }
     if byte == UInt8(ascii: "{") {
       at += 1
@@ -134,7 +134,7 @@ extension ShellParser {
   }
 
   /// Parses a command substitution after its opening `$(`.
-  private mutating func parseSubstitution(isQuoted: Bool) throws(ShellSyntaxError) -> WordPart {
+  private mutating func parseCommandSubstitution(isQuoted: Bool) throws(ShellSyntaxError) -> WordPart {
     var probe = self
     probe.skipBlanks()
     if probe.peek == UInt8(ascii: ")") {
@@ -148,13 +148,13 @@ extension ShellParser {
 
   /// Parses `$((…))`. Returns nil and consumes nothing if it is really a subshell in a command substitution.
   private mutating func parseArithmetic(isQuoted: Bool) throws(ShellSyntaxError) -> WordPart? {
-    guard let sum = readDoubleParenthesized() else { return nil }
+    guard let sum = readDoubleParenthesizedText() else { return nil }
     var inner = makeSubparser(sum)
     return .arithmetic(ShellWord(parts: try inner.parseQuotedParts(until: nil)), isQuoted: isQuoted)
   }
 
   /// Consumes `((…))` and returns its content. Returns nil and consumes nothing if there is no matching `))`.
-  mutating func readDoubleParenthesized() -> [UInt8]? {
+  mutating func readDoubleParenthesizedText() -> [UInt8]? {
     guard peek == UInt8(ascii: "("), peekByte(atOffset: 1) == UInt8(ascii: "(") else { return nil }
     var depth = 0
     var end = at + 2
@@ -217,13 +217,13 @@ extension ShellParser {
     case UInt8(ascii: "+"):
       return ParameterExpansion(name: name, operation: .ifSet(try parseBracedWord(isQuoted: isQuoted), colon: colon))
     case UInt8(ascii: "#") where !colon:
-      let longest = acceptByte(byte)
+      let longest = consumeByteIfPresent(byte)
       return ParameterExpansion(name: name, operation: .removePrefix(try parseBracedWord(), longest: longest))
     case UInt8(ascii: "%") where !colon:
-      let longest = acceptByte(byte)
+      let longest = consumeByteIfPresent(byte)
       return ParameterExpansion(name: name, operation: .removeSuffix(try parseBracedWord(), longest: longest))
     case UInt8(ascii: "/") where !colon:
-      let all = acceptByte(byte)
+      let all = consumeByteIfPresent(byte)
       let pattern = try parseBracedWord(alsoUntil: UInt8(ascii: "/"))
       let hasReplacement = bytes[at - 1] == UInt8(ascii: "/")
       let replacement = hasReplacement ? try parseBracedWord() : ShellWord()
@@ -237,7 +237,7 @@ extension ShellParser {
     }
   }
 
-  private mutating func acceptByte(_ byte: UInt8) -> Bool {
+  private mutating func consumeByteIfPresent(_ byte: UInt8) -> Bool {
     guard peek == byte else { return false }
     at += 1
     return true
@@ -289,7 +289,7 @@ extension ShellParser {
     if isAtEnd { throw unterminatedQuoteError() }
     let raw = Array(bytes[start..<at])
     at += 1
-    return String(decoding: BackslashEscapes.unescape(raw).bytes, as: UTF8.self)
+    return String(decoding: BackslashEscapeDecoder.unescape(raw).bytes, as: UTF8.self)
   }
 
   private func unterminatedQuoteError() -> ShellSyntaxError {

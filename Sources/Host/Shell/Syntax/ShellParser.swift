@@ -53,7 +53,7 @@ struct ShellParser {
     var items: [ParsedShellCommand] = []
     var isOpen = true
     while isOpen {
-      let item = try parseAndOr()
+      let item = try parseAndOrList()
       let end = try parseSeparator()
       items.append(end == .ampersand ? .background(item) : item)
       if end == .none && !isAtEnd { throw unexpectedTokenError() }
@@ -91,7 +91,7 @@ struct ShellParser {
       try skipBlankLines()
       if isAtEnd { throw unexpectedEndError(expecting: terminators.last) }
       if isAtTerminator(terminators) { break }
-      let item = try parseAndOr()
+      let item = try parseAndOrList()
       let end = try parseSeparator()
       items.append(end == .ampersand ? .background(item) : item)
       if end == .none {
@@ -115,7 +115,7 @@ struct ShellParser {
     }
   }
 
-  private mutating func parseAndOr() throws(ShellSyntaxError) -> ParsedShellCommand {
+  private mutating func parseAndOrList() throws(ShellSyntaxError) -> ParsedShellCommand {
     var left = try parsePipeline()
     for _ in 0..<ShellParser.longestChain {
       skipBlanks()

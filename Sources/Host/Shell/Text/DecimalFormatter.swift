@@ -38,7 +38,7 @@ enum DecimalFormatter {
   }
 
   /// Rounds to `count` digits, half to even. Returns true if a carry overflows the first digit.
-  private static func round(_ digits: inout [UInt8], to count: Int) -> Bool {
+  private static func roundReportingOverflow(_ digits: inout [UInt8], to count: Int) -> Bool {
     if digits.count <= count {
       digits += [UInt8](repeating: 0, count: count - digits.count)
       return false
@@ -65,7 +65,7 @@ enum DecimalFormatter {
   static func formatFixed(_ value: Double, precision: Int) -> String {
     let (whole, fraction) = exactDigits(value)
     var digits = whole + fraction
-    let carries = round(&digits, to: whole.count + precision)
+    let carries = roundReportingOverflow(&digits, to: whole.count + precision)
     let split = whole.count + (carries ? 1 : 0)
     if carries { digits.insert(1, at: 0) }
     return digitString(digits[..<split]) + (precision > 0 ? "." + digitString(digits[split...]) : "")
@@ -79,7 +79,7 @@ enum DecimalFormatter {
     if zeros == all.count { return ([UInt8](repeating: 0, count: count), 0) }
     var digits = Array(all[zeros...])
     var exponent = whole.count - 1 - zeros
-    if round(&digits, to: count) {
+    if roundReportingOverflow(&digits, to: count) {
       digits.insert(1, at: 0)
       digits.removeLast()
       exponent += 1

@@ -13,7 +13,7 @@ extension GlobPattern {
   /// Returns the text without its shortest or longest matching suffix.
   func removingMatchingSuffix(from text: String, longest: Bool) -> String {
     let bytes = Array(text.utf8)
-    let start = matchingSuffixes(in: bytes, stopsAtFirst: !longest).firstIndex(of: true)
+    let start = suffixMatchFlagsByOffset(in: bytes, stopsAtFirst: !longest).firstIndex(of: true)
     return start.map { String(decoding: bytes[..<$0], as: UTF8.self) } ?? text
   }
 
@@ -23,7 +23,7 @@ extension GlobPattern {
     let replacement = Array(other.utf8)
     var open = self
     open.pieces.append(.many)
-    let starts = open.matchingSuffixes(in: bytes, stopsAtFirst: false)
+    let starts = open.suffixMatchFlagsByOffset(in: bytes, stopsAtFirst: false)
     var result: [UInt8] = []
     var at = 0
     while at < bytes.count {
@@ -88,7 +88,7 @@ extension GlobPattern {
 
   /// Returns one flag for each offset in `bytes`, including the end offset: whether the bytes from that offset to the
   /// end match the pattern. With `stopsAtFirst`, only the flag of the shortest matching suffix is set.
-  private func matchingSuffixes(in bytes: [UInt8], stopsAtFirst: Bool) -> [Bool] {
+  private func suffixMatchFlagsByOffset(in bytes: [UInt8], stopsAtFirst: Bool) -> [Bool] {
     var starts = [Bool](repeating: false, count: bytes.count + 1)
     // `fits[i]`: the pieces from i on match the rest of the text. `beyond` is `fits` after the current character.
     var fits = [Bool](repeating: false, count: pieces.count + 1)

@@ -110,7 +110,7 @@ private struct RegexParser {
     return at + 1 < bytes.count && bytes[at] == UInt8(ascii: "\\") && bytes[at + 1] == byte
   }
 
-  private mutating func acceptOperator(_ symbol: Character) -> Bool {
+  private mutating func consumeOperatorIfPresent(_ symbol: Character) -> Bool {
     guard isAtOperator(symbol) else { return false }
     at += isExtended ? 1 : 2
     return true
@@ -118,7 +118,7 @@ private struct RegexParser {
 
   private mutating func parseAlternatives() throws(PosixRegex.CompileError) -> PosixRegex.SyntaxNode {
     var branches = [try parseSequence()]
-    while acceptOperator("|") {
+    while consumeOperatorIfPresent("|") {
       hasAlternatives = true
       branches.append(try parseSequence())
     }
@@ -146,9 +146,9 @@ private struct RegexParser {
       if bytes[at] == UInt8(ascii: "*") {
         at += 1
         node = .many(node, least: 0, most: nil)
-      } else if acceptOperator("+") {
+      } else if consumeOperatorIfPresent("+") {
         node = .many(node, least: 1, most: nil)
-      } else if acceptOperator("?") {
+      } else if consumeOperatorIfPresent("?") {
         node = .many(node, least: 0, most: 1)
       } else if isAtOperator("{"), let (least, most) = try parseInterval() {
         node = .many(node, least: least, most: most)
@@ -162,7 +162,7 @@ private struct RegexParser {
   /// Parses an interval such as `{2,5}`. Returns nil and consumes nothing if the brace is a literal.
   private mutating func parseInterval() throws(PosixRegex.CompileError) -> (Int, Int?)? {
     let start = at
-    _ = acceptOperator("{")
+    _ = consumeOperatorIfPresent("{")
     let least = parseRepeatCount()
     var most = least
     if at < bytes.count, bytes[at] == UInt8(ascii: ",") {
@@ -172,7 +172,7 @@ private struct RegexParser {
       at = start
       if isExtended { return nil }
     }
-    guard acceptOperator("}") else {
+    guard consumeOperatorIfPresent("}") else {
       at = start
       if isExtended { return nil }
       throw PosixRegex.CompileError(message: "Invalid content of \\{\\}")
@@ -190,14 +190,14 @@ private struct RegexParser {
   }
 
   private mutating func parseAtom(isFirst: Bool) throws(PosixRegex.CompileError) -> PosixRegex.SyntaxNode {
-    if acceptOperator("(") {
+    if consumeOperatorIfPresent("(") {
       groupCount += 1
       let number = groupCount
       depth += 1
       if depth > RegexParser.maxDepth { throw PosixRegex.CompileError(message: "Regular expression too big") }
       let inner = try parseAlternatives()
       depth -= 1
-      guard acceptOperator(")") else { throw PosixRegex.CompileError(message: "Unmatched ( or \\(") }
+      guard consumeOperatorIfPresent(")") else { throw PosixRegex.CompileError(message: "Unmatched ( or \\(") }
       return .group(inner, number)
     }
     let byte = bytes[at]

@@ -30,7 +30,7 @@ struct PrintfFormat: Sendable {
     var at = 0
     var plain: [UInt8] = []
     func unescapePendingText() -> (bytes: [UInt8], isCut: Bool) {
-      resolvesEscapes ? BackslashEscapes.unescape(plain) : (plain, false)
+      resolvesEscapes ? BackslashEscapeDecoder.unescape(plain) : (plain, false)
     }
     while at < bytes.count {
       guard bytes[at] == UInt8(ascii: "%"), at + 1 < bytes.count else {

@@ -7,7 +7,7 @@ struct RegexMatcher {
   /// An entry on the backtracking stack: another alternative to try, a repetition to retry with fewer characters, or a
   /// saved value to restore.
   private enum BacktrackPoint {
-    case way(step: Int, at: Int)
+    case alternative(step: Int, at: Int)
     case run(step: Int, from: Int, to: Int)
     case opened(Int, Int)
     case group(Int, Range<Int>?)
@@ -80,7 +80,7 @@ struct RegexMatcher {
     while true {
       stepsLeft -= 1
       if stepsLeft < 0 { return .exhausted }
-      if executeInstruction(instructionIndex: &step, inputOffset: &at) { continue }
+      if tryExecuteInstruction(instructionIndex: &step, inputOffset: &at) { continue }
       if case .end = program.steps[step] {
         let isWanted = requiredEnd.map { $0 == at } ?? (best.map { at > $0.range.upperBound } ?? true)
         if isWanted {
@@ -88,14 +88,14 @@ struct RegexMatcher {
           if requiredEnd != nil || !program.wantsLongest || at == bytes.count { break }
         }
       }
-      guard backtrack(instructionIndex: &step, inputOffset: &at) else { break }
+      guard backtrackIfPossible(instructionIndex: &step, inputOffset: &at) else { break }
     }
     return best.map { .match($0) } ?? .none
   }
 
   /// Executes one instruction of the compiled regular expression. Returns false if the instruction does not match the
   /// input, or if it is the final instruction.
-  private mutating func executeInstruction(instructionIndex step: inout Int, inputOffset offset: inout Int) -> Bool {
+  private mutating func tryExecuteInstruction(instructionIndex step: inout Int, inputOffset offset: inout Int) -> Bool {
     switch program.steps[step] {
     case .single(let single):
       guard let width = program.matchLength(of: single, in: bytes, at: offset) else { return false }
@@ -118,7 +118,7 @@ struct RegexMatcher {
       else { return false }
       offset += range.count
     case .split(let first, let second):
-      choices.append(.way(step: second, at: offset))
+      choices.append(.alternative(step: second, at: offset))
       step = first
       return true
     case .jump(let target):
@@ -135,10 +135,10 @@ struct RegexMatcher {
   }
 
   /// Returns to the most recent backtracking point. Returns false if none is left.
-  private mutating func backtrack(instructionIndex step: inout Int, inputOffset offset: inout Int) -> Bool {
+  private mutating func backtrackIfPossible(instructionIndex step: inout Int, inputOffset offset: inout Int) -> Bool {
     while let choice = choices.popLast() {
       switch choice {
-      case .way(let other, let position):
+      case .alternative(let other, let position):
         step = other
         offset = position
         return true

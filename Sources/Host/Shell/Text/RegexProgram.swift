@@ -47,16 +47,16 @@ struct RegexProgram: Sendable {
   init(literal: [UInt8], ignoresCase: Bool) {
     self.init(groupCount: 0, ignoresCase: ignoresCase)
     steps = literal.map { .single(.byte($0)) } + [.end]
-    findFirstByte()
+    computeRequiredFirstByte()
   }
 
   mutating func compile(_ root: PosixRegex.SyntaxNode) throws(PosixRegex.CompileError) {
     try compileNode(root)
     steps.append(.end)
-    findFirstByte()
+    computeRequiredFirstByte()
   }
 
-  private mutating func findFirstByte() {
+  private mutating func computeRequiredFirstByte() {
     for step in steps {
       switch step {
       case .open: continue

@@ -107,7 +107,7 @@ enum DateApplet {
     var format = "%a %b %e %H:%M:%S %Z %Y"
     var seconds = invocation.zeroSeconds + invocation.now.nanoseconds / 1_000_000_000
     var nanosecond = Int(invocation.now.nanoseconds % 1_000_000_000)
-    var reader = OptionReader(invocation.arguments)
+    var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() {
       switch option {
       case "u", "--utc": break
@@ -119,15 +119,15 @@ enum DateApplet {
       case "d":
         let text = reader.takeOptionValue() ?? ""
         guard text.hasPrefix("@"), let given = Int64(text.dropFirst()), given.magnitude < 1 << 50 else {
-          return invocation.fail("invalid date '\(text)'")
+          return invocation.failWithError("invalid date '\(text)'")
         }
         seconds = given
         nanosecond = 0
-      default: return invocation.fail("unrecognized option: \(option)")
+      default: return invocation.failWithError("unrecognized option: \(option)")
       }
     }
     if let word = reader.operands.first {
-      guard word.hasPrefix("+") else { return invocation.fail("invalid date '\(word)'") }
+      guard word.hasPrefix("+") else { return invocation.failWithError("invalid date '\(word)'") }
       format = String(word.dropFirst())
     }
     let calendar = UTCDateTime(unixSeconds: seconds, nanosecond: nanosecond)

@@ -6,7 +6,7 @@ import SimSockets
 /// Source: caddyserver.com/docs/caddyfile/concepts.
 struct CaddyConfigParser {
   private struct CaddyfileLine {
-    let words: [String]
+    let tokens: [String]
     var block: [CaddyfileLine] = []
   }
 
@@ -27,7 +27,7 @@ struct CaddyConfigParser {
 
   static func parseConfig(in context: ProgramEnvironment) -> ProxyConfig {
     var context = context
-    context.arguments = context.arguments(of: "caddy")
+    context.arguments = context.commandLineArguments(ofProgram: "caddy")
     // `RecognizedServerCommand` handles `caddy file-server`.
     if context.arguments.contains("file-server") { return ProxyConfig(.caddy) }
     if let command = context.arguments.first, command.first?.isLetter == true,
@@ -50,13 +50,14 @@ struct CaddyConfigParser {
     }
     var rest = text.split(separator: "\n").map { splitConfigLine($0) }.filter { !$0.isEmpty }[...]
     let redirects = !rest.contains { [["auto_https", "off"], ["auto_https", "disable_redirects"]].contains($0) }
-    var sites = parseBlock(from: &rest, depth: 0).filter { !$0.words.isEmpty && !$0.words[0].hasPrefix("(") }
+    var sites = parseBlock(from: &rest, depth: 0).filter { !$0.tokens.isEmpty && !$0.tokens[0].hasPrefix("(") }
     // A single site needs no braces.
     if let first = sites.first, first.block.isEmpty {
-      sites = [CaddyfileLine(words: first.words, block: Array(sites.dropFirst()))]
+      sites = [CaddyfileLine(tokens: first.tokens, block: Array(sites.dropFirst()))]
     }
     var reader = CaddyConfigParser(redirects: redirects)
-    let addresses = sites.flatMap { site in site.words.flatMap { $0.split(separator: ",") }.map { (String($0), site) } }
+    let addresses = sites.flatMap { site in site.tokens.flatMap { $0.split(separator: ",") }.map { (String($0), site) }
+    }
     let hasHost = { (address: String) in address.replacing("http://", with: "").first.map { $0 != ":" } ?? false }
     for (address, site) in addresses.filter({ hasHost($0.0) }) + addresses.filter({ !hasHost($0.0) }) {
       reader.addSiteRoutes(site, at: address, hasHost: hasHost(address))
@@ -72,17 +73,17 @@ struct CaddyConfigParser {
       let opens = tokens.last == "{" && depth < InputLimits.nesting
       lines.append(
         opens
-          ? CaddyfileLine(words: tokens.dropLast(), block: parseBlock(from: &remainingLines, depth: depth + 1))
-          : CaddyfileLine(words: tokens))
+          ? CaddyfileLine(tokens: tokens.dropLast(), block: parseBlock(from: &remainingLines, depth: depth + 1))
+          : CaddyfileLine(tokens: tokens))
     }
     return lines
   }
 
   private mutating func addSiteRoutes(_ site: CaddyfileLine, at address: String, hasHost: Bool) {
     let isPlain = address.hasPrefix("http://")
-    let server = Upstream.Server(address.replacing("https://", with: ""), defaultPort: isPlain ? 80 : 443)
+    let server = UpstreamServerGroup.Server(address.replacing("https://", with: ""), defaultPort: isPlain ? 80 : 443)
     let host: ProxyRoute.Match = hasHost ? Self.makeHostMatcher(host: server.host) : .all([])
-    config.logsRequests = config.logsRequests || site.block.contains { $0.words.first == "log" }
+    config.logsRequests = config.logsRequests || site.block.contains { $0.tokens.first == "log" }
     if server.port == 443 || hasHost && !isPlain && server.port != 80 {
       config.addRoute(ProxyRoute(port: server.port, action: .notModelled("TLS termination")))
       hasTLSSite = true
@@ -98,16 +99,16 @@ struct CaddyConfigParser {
     -> [ProxyRoute]
   {
     let scope = enclosingLines + lines
-    func directiveName(of line: CaddyfileLine) -> String { line.words.first ?? "" }
+    func directiveName(of line: CaddyfileLine) -> String { line.tokens.first ?? "" }
     if let unknown = lines.map(directiveName).first(where: {
       !(Self.handlers + Self.harmless).contains($0) && !$0.hasPrefix("@")
     }) {
       return [ProxyRoute(port: port, action: .notModelled("\(unknown) in Caddy"))]
     }
     func matcherToken(of line: CaddyfileLine) -> String? {
-      line.words.dropFirst().first.flatMap {
+      line.tokens.dropFirst().first.flatMap {
         "*/@".contains($0.prefix(1)) && !$0.isEmpty
-          && (directiveName(of: line) != "redir" || line.words.count > 2 && Int(line.words[2]) == nil) ? $0 : nil
+          && (directiveName(of: line) != "redir" || line.tokens.count > 2 && Int(line.tokens[2]) == nil) ? $0 : nil
       }
     }
     func sortKey(for line: CaddyfileLine) -> [Int] {
@@ -120,7 +121,7 @@ struct CaddyConfigParser {
     for line in lines.filter({ Self.handlers.contains(directiveName(of: $0)) }).sorted(by: {
       sortKey(for: $0).lexicographicallyPrecedes(sortKey(for: $1))
     }) {
-      let arguments = line.words.dropFirst(matcherToken(of: line) == nil ? 1 : 2).map(Self.convertingPlaceholders)
+      let arguments = line.tokens.dropFirst(matcherToken(of: line) == nil ? 1 : 2).map(Self.convertingCaddyPlaceholders)
       guard let match = Self.parseMatcher(matcherToken(of: line), in: scope) else {
         return routes + [
           ProxyRoute(port: port, action: .notModelled("the matcher \(matcherToken(of: line) ?? "") in Caddy"))
@@ -137,13 +138,14 @@ struct CaddyConfigParser {
           arguments.last.flatMap { Int($0) } ?? 200, text: arguments.first.flatMap { Int($0) == nil ? $0 : nil } ?? "")
       case "reverse_proxy":
         configureForwarding(
-          &route, to: arguments + line.block.filter { directiveName(of: $0) == "to" }.flatMap { $0.words.dropFirst() },
+          &route, to: arguments + line.block.filter { directiveName(of: $0) == "to" }.flatMap { $0.tokens.dropFirst() },
           options: line.block)
       case "file_server":
         let tries =
-          scope.last { directiveName(of: $0) == "try_files" }?.words.dropFirst().map(Self.convertingPlaceholders) ?? []
+          scope.last { directiveName(of: $0) == "try_files" }?.tokens.dropFirst().map(Self.convertingCaddyPlaceholders)
+          ?? []
         route.action = .files(
-          root: scope.last { directiveName(of: $0) == "root" }?.words.last ?? "/srv",
+          root: scope.last { directiveName(of: $0) == "root" }?.tokens.last ?? "/srv",
           index: ["index.html", "index.txt"],
           tries: tries)
       default:
@@ -169,29 +171,29 @@ struct CaddyConfigParser {
     _ route: inout ProxyRoute, to addresses: [String], options: [CaddyfileLine]
   ) {
     let servers = addresses.map { address in
-      var server = Upstream.Server(address)
+      var server = UpstreamServerGroup.Server(address)
       server.resolvesPerRequest = true
       server.usesAllAddresses = false
       return server
     }
-    let triesNext = options.contains { ["lb_retries", "lb_try_duration", "health_uri"].contains($0.words.first) }
-    let upstream = Upstream(
+    let triesNext = options.contains { ["lb_retries", "lb_try_duration", "health_uri"].contains($0.tokens.first) }
+    let upstream = UpstreamServerGroup(
       name: addresses.joined(separator: " "), servers: servers, triesNext: triesNext, connectTimeout: .seconds(3))
     let isKnown =
       !addresses.isEmpty && !addresses.contains { $0.hasPrefix("https:") || $0.hasPrefix("unix/") || $0.contains("{") }
     route.action = isKnown ? config.makeForwardAction(to: upstream) : .notModelled("this kind of upstream in Caddy")
     route.requestHeaders =
       ProxyRoute.forwardedHeaders
-      + options.filter { $0.words.first == "header_up" && $0.words.count == 3 }.map {
-        .init($0.words[1], Self.convertingPlaceholders($0.words[2]))
+      + options.filter { $0.tokens.first == "header_up" && $0.tokens.count == 3 }.map {
+        .init($0.tokens[1], Self.convertingCaddyPlaceholders($0.tokens[2]))
       }
   }
 
   private static func parseMatcher(_ token: String?, in scope: [CaddyfileLine]) -> ProxyRoute.Match? {
     guard let token, token != "*" else { return .all([]) }
     if !token.hasPrefix("@") { return .path(token) }
-    guard let named = scope.last(where: { $0.words.first == token }) else { return nil }
-    let tests = named.block.isEmpty ? [Array(named.words.dropFirst())] : named.block.map(\.words)
+    guard let named = scope.last(where: { $0.tokens.first == token }) else { return nil }
+    let tests = named.block.isEmpty ? [Array(named.tokens.dropFirst())] : named.block.map(\.tokens)
     let kinds: SortedMap<String, @Sendable (String) -> ProxyRoute.Match> = [
       "host": { makeHostMatcher(host: $0) }, "path": { .path($0) }, "method": { .method($0) },
     ]
@@ -208,7 +210,7 @@ struct CaddyConfigParser {
       : .host(host)
   }
 
-  private static func convertingPlaceholders(_ text: String) -> String {
+  private static func convertingCaddyPlaceholders(_ text: String) -> String {
     let names = [
       ("uri", "request_uri"), ("path", "uri"), ("host", "host"), ("scheme", "scheme"), ("remote_host", "remote_addr"),
       ("system.hostname", "hostname"),

@@ -26,7 +26,7 @@ struct HAProxyConfigParser {
 
   static func parseConfig(in context: ProgramEnvironment) -> ProxyConfig {
     let path =
-      context.arguments(of: "haproxy").drop { $0 != "-f" }.dropFirst().first
+      context.commandLineArguments(ofProgram: "haproxy").drop { $0 != "-f" }.dropFirst().first
       ?? "/usr/local/etc/haproxy/haproxy.cfg"
     guard let text = context.readTextFile(path) ?? context.readTextFile("/etc/haproxy/haproxy.cfg") else {
       return ProxyConfig(
@@ -57,7 +57,7 @@ struct HAProxyConfigParser {
   private mutating func addFrontendRoutes(_ frontend: Section) {
     for bind in frontend.arguments(after: "bind") {
       guard let port = bind.first?.split(separator: ":").last.flatMap({ UInt16($0) }) else { continue }
-      config.listen(on: port)
+      config.addListeningPort(port)
       if bind.contains("ssl") || frontend.arguments(after: "mode").last != ["http"] {
         config.addRoute(
           ProxyRoute(port: port, action: .notModelled(bind.contains("ssl") ? "TLS termination" : "mode tcp in HAProxy"))
@@ -121,7 +121,9 @@ struct HAProxyConfigParser {
       if match != nil, arguments[0] == "redirect", let location {
         action = .redirect(argumentAfter("code").flatMap { Int($0) } ?? 302, to: location)
       }
-      if match != nil, arguments[0] == "deny" { action = .respond(argumentAfter("deny_status").flatMap { Int($0) } ?? 403) }
+      if match != nil, arguments[0] == "deny" {
+        action = .respond(argumentAfter("deny_status").flatMap { Int($0) } ?? 403)
+      }
       if match != nil, arguments[0] == "return" {
         action = .respond(argumentAfter("status").flatMap { Int($0) } ?? 200, text: argumentAfter("string") ?? "")
       }
@@ -130,13 +132,13 @@ struct HAProxyConfigParser {
     return routes
   }
 
-  private func parseUpstream(_ backend: Section) -> Upstream {
+  private func parseUpstream(_ backend: Section) -> UpstreamServerGroup {
     let common = backend.arguments(after: "default-server").flatMap { $0 }
     let lines =
       backend.arguments(after: "server").map { ($0, false) }
       + backend.arguments(after: "server-template").map { (Array($0.dropFirst()), true) }
     let servers = lines.filter { $0.0.count > 1 && !$0.0.contains("disabled") }.map { tokens, isTemplate in
-      var server = Upstream.Server(tokens[1])
+      var server = UpstreamServerGroup.Server(tokens[1])
       let options = tokens + common
       server.resolvesPerRequest = options.contains("resolvers")
       server.isBackup = options.contains("backup")
@@ -149,7 +151,7 @@ struct HAProxyConfigParser {
     }
     let avoidsDead =
       (lines.flatMap(\.0) + common).contains("check") || !backend.arguments(after: "option", "redispatch").isEmpty
-    return Upstream(
+    return UpstreamServerGroup(
       name: backend.name, servers: servers, triesNext: avoidsDead,
       connectTimeout: backend.timeout(named: "connect") ?? .seconds(127),
       answerTimeout: backend.timeout(named: "server"))

@@ -24,7 +24,7 @@ struct NginxConfigParser {
     "memcached_pass",
   ]
 
-  private let place: ProgramEnvironment
+  private let programEnvironment: ProgramEnvironment
   /// Whether the container runs the nginx image's default entrypoint script, which generates configuration files from
   /// templates.
   private let fillsTemplates: Bool
@@ -32,14 +32,14 @@ struct NginxConfigParser {
   private var http: [Directive] = []
 
   static func parseConfig(in context: ProgramEnvironment) -> ProxyConfig? {
-    let given = context.arguments(of: "nginx").drop { $0 != "-c" }.dropFirst().first
+    let given = context.commandLineArguments(ofProgram: "nginx").drop { $0 != "-c" }.dropFirst().first
     let path = given ?? "/etc/nginx/nginx.conf"
     let start = context.startupScriptsAndArguments
     let hasOwnEntryPoint =
       context.readTextFile("/docker-entrypoint.sh").map { $0.hasPrefix("#!") && !$0.includes("docker-entrypoint.d") }
       ?? false
     let runsEntryPoint = start.contains { $0.includes("docker-entrypoint.sh") } || start.isEmpty
-    var reader = NginxConfigParser(place: context, fillsTemplates: runsEntryPoint && !hasOwnEntryPoint)
+    var reader = NginxConfigParser(programEnvironment: context, fillsTemplates: runsEntryPoint && !hasOwnEntryPoint)
     guard reader.readConfigFile(path) != nil || given != nil else { return nil }
     for name in context.list("/docker-entrypoint.d") ?? []
     where name.hasSuffix(".sh") && context.readTextFile("/docker-entrypoint.d/" + name)?.includes("/etc/nginx") == true
@@ -64,18 +64,21 @@ struct NginxConfigParser {
   /// Returns the text of an nginx configuration file. A file in `conf.d` may be generated from a template, as the nginx
   /// image's entrypoint script would do.
   private func readConfigFile(_ path: String) -> String? {
-    if !fillsTemplates { return place.readTextFile(path) }
-    let template = place.readTextFile(path.replacing("/etc/nginx/conf.d/", with: "/etc/nginx/templates/") + ".template")
-    return template.map(place.substitutingVariables) ?? place.readTextFile(path)
+    if !fillsTemplates { return programEnvironment.readTextFile(path) }
+    let template = programEnvironment.readTextFile(
+      path.replacing("/etc/nginx/conf.d/", with: "/etc/nginx/templates/") + ".template")
+    return template.map(programEnvironment.substitutingVariables) ?? programEnvironment.readTextFile(path)
   }
 
   private func includedFiles(_ pattern: String) -> [String] {
     let path = pattern.hasPrefix("/") ? pattern : "/etc/nginx/" + pattern
     guard path.contains("*"), let slash = path.lastIndex(of: "/") else { return [path] }
     let folder = String(path[..<slash])
-    let templates = folder == "/etc/nginx/conf.d" && fillsTemplates ? place.list("/etc/nginx/templates") ?? [] : []
+    let templates =
+      folder == "/etc/nginx/conf.d" && fillsTemplates ? programEnvironment.list("/etc/nginx/templates") ?? [] : []
     let names =
-      (place.list(folder) ?? []) + templates.filter { $0.hasSuffix(".template") }.map { String($0.dropLast(9)) }
+      (programEnvironment.list(folder) ?? [])
+      + templates.filter { $0.hasSuffix(".template") }.map { String($0.dropLast(9)) }
     return SortedMap(names.map { (folder + "/" + $0, true) }).keys.filter { PathPattern(path).matches($0) }
   }
 
@@ -221,7 +224,7 @@ struct NginxConfigParser {
     func inheritedArguments(ofDirective name: String) -> [[String]] {
       levels.last { $0.contains { $0.name == name } }?.filter { $0.name == name }.map(\.arguments) ?? []
     }
-    func inheritedHeaders(ofDirective name: String) -> [WebMessage.Header] {
+    func inheritedHeaders(ofDirective name: String) -> [HTTPWireMessage.Header] {
       inheritedArguments(ofDirective: name).filter { $0.count > 1 }.map { .init($0[0], $0[1]) }
     }
     var route = ProxyRoute(
@@ -241,8 +244,11 @@ struct NginxConfigParser {
       route.action = (301...308).contains(status) ? .redirect(status, to: text ?? "") : .respond(status, text: text)
     } else if let pass = own.first(where: { $0.name == "proxy_pass" }), var url = pass.arguments.first {
       let followsName = url.contains("$")
-      for arguments in levels.joined().filter({ $0.name == "set" && $0.arguments.count == 2 }).map(\.arguments).reversed() {
-        url = url.replacing(arguments[0], with: arguments[1]).replacing("${\(arguments[0].dropFirst())}", with: arguments[1])
+      for arguments in levels.joined().filter({ $0.name == "set" && $0.arguments.count == 2 }).map(\.arguments)
+        .reversed()
+      {
+        url = url.replacing(arguments[0], with: arguments[1]).replacing(
+          "${\(arguments[0].dropFirst())}", with: arguments[1])
       }
       url = url.replacing("$request_uri", with: "")
       guard url.hasPrefix("http://"), !url.contains("$"), !url.includes("unix:") else {
@@ -261,8 +267,9 @@ struct NginxConfigParser {
         inheritedArguments(ofDirective: name).last?.first.flatMap { Duration(parsing: Int($0) == nil ? $0 : $0 + "s") }
           ?? .seconds(60)
       }
-      let servers = upstreamServers(of: String(authority), at: pass.origin, resolvesPerRequest: followsName)
-      let upstream = Upstream(
+      let servers = upstreamServers(
+        forAuthority: String(authority), configLocation: pass.origin, resolvesPerRequest: followsName)
+      let upstream = UpstreamServerGroup(
         name: String(authority), servers: servers,
         triesNext: inheritedArguments(ofDirective: "proxy_next_upstream") != [["off"]],
         connectTimeout: parseTimeout(ofDirective: "proxy_connect_timeout"),
@@ -285,13 +292,15 @@ struct NginxConfigParser {
     return route
   }
 
-  private func upstreamServers(of authority: String, at origin: String, resolvesPerRequest followsName: Bool)
-    -> [Upstream.Server]
+  private func upstreamServers(
+    forAuthority authority: String, configLocation origin: String, resolvesPerRequest followsName: Bool
+  )
+    -> [UpstreamServerGroup.Server]
   {
     func makeServer(_ arguments: [String], shownAs name: String, at origin: String, resolvesPerRequest: Bool)
-      -> Upstream.Server
+      -> UpstreamServerGroup.Server
     {
-      var server = Upstream.Server(arguments[0])
+      var server = UpstreamServerGroup.Server(arguments[0])
       server.resolvesPerRequest = resolvesPerRequest
       server.isBackup = arguments.contains("backup")
       if !resolvesPerRequest {

@@ -2,7 +2,7 @@ import SimBase
 import SimSockets
 
 /// The reverse proxies whose configuration the lab reads.
-public enum ProxyKind: Hashable, Sendable {
+public enum ReverseProxyKind: Hashable, Sendable {
   case nginx, haproxy, caddy
   case traefik(major: Int)
   /// A proxy whose configuration is not parsed, so its responses cannot be simulated.
@@ -38,11 +38,11 @@ public enum ProxyKind: Hashable, Sendable {
 
 /// A reverse proxy's configuration, in a form that is common to all supported proxies.
 public struct ProxyConfig: Hashable, Sendable {
-  let kind: ProxyKind
+  let kind: ReverseProxyKind
   public internal(set) var ports: [UInt16] = []
   /// The routes in priority order; the first match handles a request.
   var routes: [ProxyRoute] = []
-  var upstreams: [Upstream] = []
+  var upstreams: [UpstreamServerGroup] = []
   /// Traefik's swarm provider, which discovers additional routes from service labels while the proxy runs; nil if it is
   /// not used.
   var discovery: TraefikSwarmProvider?
@@ -50,26 +50,26 @@ public struct ProxyConfig: Hashable, Sendable {
   /// The error message with which the proxy refuses to start, if any.
   public internal(set) var error: String?
 
-  public init(_ kind: ProxyKind, error: String? = nil) {
+  public init(_ kind: ReverseProxyKind, error: String? = nil) {
     self.kind = kind
     self.error = error
   }
 
   /// Creates the configuration of a proxy that uses a feature that is not simulated. Because the proxy's ports are
   /// unknown, the configuration lists port 0, which stands for every port.
-  init(_ kind: ProxyKind, notModelling feature: String) {
+  init(_ kind: ReverseProxyKind, notModelling feature: String) {
     self.init(kind)
     addRoute(ProxyRoute(port: 0, action: .notModelled(feature)))
   }
 
-  mutating func listen(on port: UInt16) { if !ports.contains(port) { ports.append(port) } }
+  mutating func addListeningPort(_ port: UInt16) { if !ports.contains(port) { ports.append(port) } }
 
   mutating func addRoute(_ route: ProxyRoute) {
-    listen(on: route.port)
+    addListeningPort(route.port)
     routes.append(route)
   }
 
-  mutating func makeForwardAction(to upstream: Upstream) -> ProxyRoute.Action {
+  mutating func makeForwardAction(to upstream: UpstreamServerGroup) -> ProxyRoute.Action {
     if !upstreams.contains(upstream) { upstreams.append(upstream) }
     return .forward(upstream)
   }
@@ -95,7 +95,7 @@ struct ProxyRoute: Hashable, Sendable {
     case hostRegex(String)
     case method(String)
 
-    func matches(_ request: WebMessage, ignoresCase: Bool) -> Bool {
+    func matches(_ request: HTTPWireMessage, ignoresCase: Bool) -> Bool {
       func matchesWildcard(pattern: String, text: String) -> Bool {
         if pattern.hasSuffix("*") { return text.hasPrefix(pattern.dropLast()) }
         return pattern.hasPrefix("*") ? text.hasSuffix(pattern.dropFirst()) : pattern == text
@@ -118,7 +118,7 @@ struct ProxyRoute: Hashable, Sendable {
   }
 
   enum Action: Hashable, Sendable {
-    case forward(Upstream)
+    case forward(UpstreamServerGroup)
     /// Responds with a status and a text; without a text, with the proxy's own page for that status.
     case respond(Int, text: String? = nil)
     case redirect(Int, to: String)
@@ -134,18 +134,18 @@ struct ProxyRoute: Hashable, Sendable {
   var strippedPrefix: String = ""
   var addedPrefix: String = ""
   /// Headers to set on the upstream request; an empty value removes the header. Values may use nginx variables.
-  var requestHeaders: [WebMessage.Header] = []
-  var responseHeaders: [WebMessage.Header] = []
+  var requestHeaders: [HTTPWireMessage.Header] = []
+  var responseHeaders: [HTTPWireMessage.Header] = []
 
   /// The `X-Forwarded-*` headers that Caddy and Traefik send upstream.
-  static let forwardedHeaders: [WebMessage.Header] = [
+  static let forwardedHeaders: [HTTPWireMessage.Header] = [
     .init("X-Forwarded-For", "$remote_addr"), .init("X-Forwarded-Host", "$http_host"),
     .init("X-Forwarded-Proto", "http"),
   ]
 }
 
 /// A group of backend servers that receive requests round-robin.
-struct Upstream: Hashable, Sendable {
+struct UpstreamServerGroup: Hashable, Sendable {
   struct Server: Hashable, Sendable {
     var host: String
     var port: UInt16
@@ -177,18 +177,18 @@ struct Upstream: Hashable, Sendable {
   var answerTimeout: Duration?
 }
 
-extension WebMessage {
+extension HTTPWireMessage {
   var hostName: String { String((header("Host") ?? "").prefix { $0 != ":" }).lowercased() }
   var path: String { String(target.prefix { $0 != "?" }) }
   var query: Substring { target.drop { $0 != "?" } }
 
   /// A copy of the request with its path normalized as nginx does: escapes are decoded and repeated slashes merged.
-  var withNormalPath: WebMessage {
+  var withNormalPath: HTTPWireMessage {
     if !path.contains("%"), !path.includes("//") { return self }
     let decoded = PercentEncoding.decodeText(path)
     let merged = decoded.replacing(/\/+/, with: "/").replacing(" ", with: "%20").replacing("?", with: "%3F")
     if merged.utf8.contains(where: { $0 < 32 }) { return self }
-    return WebMessage(start: "\(method) \(merged)\(query) HTTP/1.1", headers: headers, body: body)
+    return HTTPWireMessage(start: "\(method) \(merged)\(query) HTTP/1.1", headers: headers, body: body)
   }
 }
 
@@ -219,7 +219,7 @@ extension ProgramEnvironment {
   }
 
   /// Returns the arguments of a program's last invocation in the container's command line or entrypoint script.
-  func arguments(of program: String) -> [String] {
+  func commandLineArguments(ofProgram program: String) -> [String] {
     let tokens = startupScriptsAndArguments.flatMap {
       $0.replacing("\n", with: "\n;\n").split(separator: "\n").flatMap { splitConfigLine($0) }
     }

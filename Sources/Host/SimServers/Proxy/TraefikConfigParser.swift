@@ -16,14 +16,14 @@ struct TraefikSettings: Hashable, Sendable {
 
   /// Parses a YAML file, or a TOML file with one setting on each line.
   init(file text: String, named path: String) {
-    func addEntries(_ field: YAMLField) {
-      if let pairs = try? field.pairs(), !pairs.isEmpty { return pairs.forEach { addEntries($0.value) } }
+    func addFlattenedSettings(_ field: YAMLField) {
+      if let pairs = try? field.pairs(), !pairs.isEmpty { return pairs.forEach { addFlattenedSettings($0.value) } }
       let texts = try? field.stringValues()
-      if texts == nil { for element in (try? field.elements()) ?? [] { addEntries(element) } }
+      if texts == nil { for element in (try? field.elements()) ?? [] { addFlattenedSettings(element) } }
       entries.append(Setting(key: field.path.lowercased(), value: texts?.joined(separator: ",") ?? ""))
     }
     if !path.hasSuffix(".toml") {
-      for document in (try? YAMLField.parseDocuments(of: text, file: path)) ?? [] { addEntries(document) }
+      for document in (try? YAMLField.parseDocuments(of: text, file: path)) ?? [] { addFlattenedSettings(document) }
       return
     }
     var table = ""
@@ -68,11 +68,11 @@ struct TraefikSettings: Hashable, Sendable {
 struct TraefikConfigParser {
   private let settings: TraefikSettings
   private let dynamic: TraefikSettings
-  private let upstreams: [Upstream]
+  private let upstreams: [UpstreamServerGroup]
   private var config: ProxyConfig
 
   static func parseConfig(in context: ProgramEnvironment, majorVersion: Int) -> ProxyConfig {
-    let kind = ProxyKind.traefik(major: majorVersion)
+    let kind = ReverseProxyKind.traefik(major: majorVersion)
     if majorVersion < 2 { return ProxyConfig(kind, notModelling: "Traefik 1") }
     let settings = staticSettings(in: context)
     if majorVersion > 2 && settings.isEnabled("providers.docker.swarmmode")
@@ -123,7 +123,7 @@ struct TraefikConfigParser {
 
   /// Builds the routes for all entry points and routers. `dynamic` holds the settings under `http`.
   static func buildConfig(
-    _ kind: ProxyKind, settings: TraefikSettings, dynamic: TraefikSettings, upstreams: [Upstream]
+    _ kind: ReverseProxyKind, settings: TraefikSettings, dynamic: TraefikSettings, upstreams: [UpstreamServerGroup]
   ) -> ProxyConfig {
     var reader = TraefikConfigParser(
       settings: settings, dynamic: dynamic, upstreams: upstreams, config: ProxyConfig(kind))
@@ -147,7 +147,7 @@ struct TraefikConfigParser {
 
   private mutating func addEntryPointRoutes(named name: String, entryPoint: TraefikSettings) {
     let port = Self.parseEntryPointPort(of: entryPoint)
-    config.listen(on: port)
+    config.addListeningPort(port)
     if settings.isEnabled("ping"), settings["ping.entrypoint"]?.lowercased() ?? "traefik" == name {
       config.addRoute(ProxyRoute(port: port, match: .path("/ping"), action: .respond(200, text: "OK")))
     }
@@ -170,11 +170,11 @@ struct TraefikConfigParser {
       $0.commaSeparatedValues(forKey: "entrypoints").isEmpty
         || $0.commaSeparatedValues(forKey: "entrypoints").contains { $0.lowercased() == name }
     }
-    func priority(_ router: TraefikSettings) -> Int {
+    func routerPriority(of router: TraefikSettings) -> Int {
       router["priority"].flatMap { Int($0) } ?? router["rule"]?.count ?? 0
     }
     func needsTLS(_ router: TraefikSettings) -> Bool { router.isEnabled("tls") || entryPoint.isEnabled("http.tls") }
-    for router in routers.filter({ !needsTLS($0) }).sorted(by: { priority($0) > priority($1) }) {
+    for router in routers.filter({ !needsTLS($0) }).sorted(by: { routerPriority(of: $0) > routerPriority(of: $1) }) {
       for route in buildRouterRoutes(
         of: router,
         middlewares: entryPoint.commaSeparatedValues(forKey: "http.middlewares")
@@ -238,16 +238,16 @@ struct TraefikConfigParser {
   }
 
   /// Returns the upstream for a service that the file provider defines, or nil if there is none.
-  private func fileProviderUpstream(forService name: String) -> Upstream? {
+  private func fileProviderUpstream(forService name: String) -> UpstreamServerGroup? {
     let servers = dynamic.section(under: "services.\(name).loadbalancer").entries.filter { $0.key.hasSuffix(".url") }
       .map {
         entry in
-        var server = Upstream.Server(entry.value)
+        var server = UpstreamServerGroup.Server(entry.value)
         server.resolvesPerRequest = true
         server.usesAllAddresses = false
         return server
       }
-    return servers.isEmpty ? nil : Upstream(name: name, servers: servers, connectTimeout: .seconds(30))
+    return servers.isEmpty ? nil : UpstreamServerGroup(name: name, servers: servers, connectTimeout: .seconds(30))
   }
 }
 

@@ -4,7 +4,7 @@ import SimSockets
 
 /// Traefik's swarm provider, which polls the Docker API every 15 seconds and builds routes from service labels.
 struct TraefikSwarmProvider: Hashable, Sendable {
-  let kind: ProxyKind
+  let kind: ReverseProxyKind
   let settings: TraefikSettings
   let fromFiles: TraefikSettings
   /// The path of a dynamic configuration file that is a Go template, which the lab does not evaluate.
@@ -13,7 +13,7 @@ struct TraefikSwarmProvider: Hashable, Sendable {
   /// The response to the services request, held until the tasks response arrives.
   private var services: [UInt8]?
 
-  init(kind: ProxyKind, settings: TraefikSettings, fromFiles: TraefikSettings) {
+  init(kind: ReverseProxyKind, settings: TraefikSettings, fromFiles: TraefikSettings) {
     self.kind = kind
     self.settings = settings
     self.fromFiles = fromFiles
@@ -26,7 +26,7 @@ struct TraefikSwarmProvider: Hashable, Sendable {
     settings.isEnabled("providers.swarm") || settings.isEnabled("providers.docker.swarmmode")
   }
 
-  func buildConfig(labels: TraefikSettings, upstreams: [Upstream]) -> ProxyConfig {
+  func buildConfig(labels: TraefikSettings, upstreams: [UpstreamServerGroup]) -> ProxyConfig {
     var config = TraefikConfigParser.buildConfig(
       kind, settings: settings, dynamic: fromFiles + labels, upstreams: upstreams)
     let others = settings.section(under: "providers").names.filter {
@@ -43,7 +43,7 @@ struct TraefikSwarmProvider: Hashable, Sendable {
     return config
   }
 
-  mutating func pollServicesIfDue(at now: Instant, into out: inout Outbox<NetAction>) {
+  mutating func pollServicesIfDue(at now: Instant, into out: inout Outbox<NetworkProgramAction>) {
     guard let due = nextPoll, due <= now else { return }
     nextPoll = nil
     out.post(.ask(.outgoing(0), EngineRequest("GET", "/services"), streams: false))
@@ -51,8 +51,9 @@ struct TraefikSwarmProvider: Hashable, Sendable {
 
   /// Handles the Docker API's response to the request for services or for tasks. Returns the new proxy configuration
   /// once both responses have arrived.
-  fileprivate mutating func handleResponse(
-    _ response: EngineResponse?, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  fileprivate mutating func updatedConfigAfterAPIResponse(
+    _ response: EngineResponse?, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) -> ProxyConfig? {
     if let response, response.status == 200, services == nil {
       services = response.body
@@ -74,7 +75,7 @@ struct TraefikSwarmProvider: Hashable, Sendable {
     }
     let tasks = (try? JSON.parse(response.body))?.array?.filter { $0["Status"]["State"] == "running" } ?? []
     var labels = TraefikSettings()
-    var upstreams = [Upstream]()
+    var upstreams = [UpstreamServerGroup]()
     for service in (try? JSON.parse(listed))?.array ?? [] {
       addRoutes(
         forService: service, tasks: tasks.filter { $0["ServiceID"] == service["ID"] }, in: context, labels: &labels,
@@ -85,8 +86,8 @@ struct TraefikSwarmProvider: Hashable, Sendable {
 
   private func addRoutes(
     forService service: JSON, tasks: [JSON], in context: ProgramEnvironment, labels: inout TraefikSettings,
-    upstreams: inout [Upstream],
-    into out: inout Outbox<NetAction>
+    upstreams: inout [UpstreamServerGroup],
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     let all = TraefikSettings((service["Spec"]["Labels"].fields ?? []).map { ($0.key, $0.value.string ?? "") })
     let own = all.section(under: "traefik")
@@ -107,7 +108,7 @@ struct TraefikSwarmProvider: Hashable, Sendable {
     }
     let wanted = own["swarm.network"] ?? own["docker.network"] ?? provider["network"]
     for (serviceName, port) in zip(declared, ports) {
-      var servers = tasks.compactMap { task -> Upstream.Server? in
+      var servers = tasks.compactMap { task -> UpstreamServerGroup.Server? in
         let attachments = (task["NetworksAttachments"].array ?? []).filter { $0["Network"]["Spec"]["Ingress"] != true }
         let chosen = attachments.first { $0["Network"]["Spec"]["Name"].string == wanted } ?? attachments.first
         guard let (address, subnet) = chosen?["Addresses"][0].string.flatMap({ IPv4Subnet.parse($0) }) else {
@@ -116,7 +117,7 @@ struct TraefikSwarmProvider: Hashable, Sendable {
         let virtual = service["Endpoint"]["VirtualIPs"].array?.first { $0["NetworkID"] == chosen?["Network"]["ID"] }?[
           "Addr"
         ].string
-        var server = Upstream.Server((usesVirtual ? virtual : nil) ?? address.description, defaultPort: port)
+        var server = UpstreamServerGroup.Server((usesVirtual ? virtual : nil) ?? address.description, defaultPort: port)
         server.isUnreachable = !context.addresses.contains(where: subnet.contains)
         return server
       }
@@ -126,9 +127,9 @@ struct TraefikSwarmProvider: Hashable, Sendable {
           IPv4Subnet.parse($0["Addr"].string ?? "")
         }
         servers = all.filter { context.addresses.contains(where: $0.1.contains) }.suffix(1)
-          .map { Upstream.Server($0.0.description, defaultPort: port) }
+          .map { UpstreamServerGroup.Server($0.0.description, defaultPort: port) }
       }
-      upstreams.append(Upstream(name: serviceName, servers: servers, connectTimeout: .seconds(30)))
+      upstreams.append(UpstreamServerGroup(name: serviceName, servers: servers, connectTimeout: .seconds(30)))
     }
     for router in http.section(under: "routers").names.isEmpty ? [name] : http.section(under: "routers").names {
       let defaults =
@@ -142,12 +143,13 @@ struct TraefikSwarmProvider: Hashable, Sendable {
 
 extension ProxyConfig {
   /// Returns the configuration after a Docker API response. If the response is unusable, the routes are unchanged.
-  func applyingDiscovery(
-    _ response: EngineResponse?, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  func applyingSwarmAPIResponse(
+    _ response: EngineResponse?, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   )
     -> ProxyConfig
   {
     var config = self
-    return config.discovery?.handleResponse(response, in: context, at: now, into: &out) ?? config
+    return config.discovery?.updatedConfigAfterAPIResponse(response, in: context, at: now, into: &out) ?? config
   }
 }

@@ -5,15 +5,15 @@ import SimSockets
 ///
 /// **Differs from Docker:** each request gets its own upstream connection, and a response is relayed only when
 /// complete. There are no health checks; where a real proxy would avoid a dead server, this one tries the next.
-struct ProxyState: Sendable {
+struct ReverseProxyState: Sendable {
   struct ForwardedRequest: Sendable {
     let client: SocketNumber
-    let request: WebMessage
+    let request: HTTPWireMessage
     let route: ProxyRoute
-    let upstream: Upstream
+    let upstream: UpstreamServerGroup
     var awaitedNames: [String]
     var untried: [(address: SocketAddress, isUnreachable: Bool)] = []
-    var reader: WebMessageReader
+    var reader: HTTPMessageReader
     var isConnected: Bool = false
   }
 
@@ -34,8 +34,9 @@ struct ProxyState: Sendable {
 extension WebServer {
   /// Lets the reverse proxy handle a DNS, upstream connection or timer event. Returns true if the event is fully
   /// handled, and false if the web server must also process it.
-  mutating func stepProxy(
-    _ event: NetEvent, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+  mutating func tryHandleProxyEvent(
+    _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   )
     -> Bool
   {
@@ -45,7 +46,7 @@ extension WebServer {
       handleDNSAnswer(for: question.name, answer: answer, in: context, at: now, into: &out)
     case .answered(_, let response):
       if let config = proxy?.config {
-        proxy?.config = config.applyingDiscovery(response, in: context, at: now, into: &out)
+        proxy?.config = config.applyingSwarmAPIResponse(response, in: context, at: now, into: &out)
       }
       reportUnmodelledFeatures(into: &out)
     case .connected(.outgoing(let number)):
@@ -65,11 +66,11 @@ extension WebServer {
       let answer = proxy?.forwards.update(number) { $0.reader.finishAtEndOfStream() } ?? nil
       return relayUpstreamResponse(answer, for: number, in: context, at: now, into: &out)
     case .failed(.outgoing(let number), let failure):
-      tryNextServer(for: number, after: failure, in: context, at: now, into: &out)
+      connectToNextUpstreamServer(for: number, after: failure, in: context, at: now, into: &out)
     case .due:
       proxy?.config.discovery?.pollServicesIfDue(at: now, into: &out)
       while let due = proxy?.deadlines.popFirst(upTo: now) {
-        tryNextServer(for: due.key, after: .timedOut, in: context, at: now, into: &out)
+        connectToNextUpstreamServer(for: due.key, after: .timedOut, in: context, at: now, into: &out)
       }
       return false
     default: return false
@@ -77,7 +78,7 @@ extension WebServer {
     return true
   }
 
-  private mutating func startProxy(at now: Instant, into out: inout Outbox<NetAction>) {
+  private mutating func startProxy(at now: Instant, into out: inout Outbox<NetworkProgramAction>) {
     guard let config = proxy?.config else { return }
     if let error = config.error { return reportFatalError(error, into: &out) }
     let early = config.upstreams.flatMap(\.servers).filter { !$0.resolvesPerRequest || $0.unknownNameError != nil }
@@ -88,12 +89,12 @@ extension WebServer {
     reportUnmodelledFeatures(into: &out)
   }
 
-  private func reportFatalError(_ error: String, into out: inout Outbox<NetAction>) {
+  private func reportFatalError(_ error: String, into out: inout Outbox<NetworkProgramAction>) {
     out.post(.write(.error, Array((error + "\n").utf8)))
     if !site.isReloaded { out.post(.exit(1)) }
   }
 
-  private mutating func reportUnmodelledFeatures(into out: inout Outbox<NetAction>) {
+  private mutating func reportUnmodelledFeatures(into out: inout Outbox<NetworkProgramAction>) {
     for gap in proxy?.config.unmodelledFeatures ?? [] where proxy?.reportedGaps.contains(gap) == false {
       proxy?.reportedGaps.append(gap)
       out.post(.write(.error, Array("swarmlab: not modelled: \(gap). Requests that need it get 501.\n".utf8)))
@@ -102,7 +103,7 @@ extension WebServer {
 
   private mutating func handleDNSAnswer(
     for name: String, answer: DNSLookupResult, in context: ProgramEnvironment, at now: Instant,
-    into out: inout Outbox<NetAction>
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     let found = if case .addresses(let addresses) = answer { addresses.sorted() } else { [IPv4Address]() }
     proxy?.addresses[name] = found
@@ -122,7 +123,7 @@ extension WebServer {
   // MARK: Requests
 
   mutating func routeProxyRequest(
-    _ templateContext: TemplateContext, on socket: SocketNumber, into out: inout Outbox<NetAction>
+    _ templateContext: TemplateRenderingContext, on socket: SocketNumber, into out: inout Outbox<NetworkProgramAction>
   ) {
     guard let request = templateContext.request, let kind = proxy?.config.kind else { return }
     let port = connections[existing: socket].port
@@ -137,14 +138,16 @@ extension WebServer {
         status: status, text: nil, headers: [], templateContext: templateContext, on: socket, into: &out)
     }
     let headers = route.responseHeaders.map {
-      WebMessage.Header($0.name, templateContext.expandNginxVariables($0.value, port: port))
+      HTTPWireMessage.Header($0.name, templateContext.expandNginxVariables($0.value, port: port))
     }
     let requestTarget = route.strippedPrefix.isEmpty ? request.target : normal.target
     let rest =
-      route.addedPrefix + requestTarget.dropFirst(requestTarget.hasPrefix(route.strippedPrefix) ? route.strippedPrefix.count : 0)
+      route.addedPrefix
+      + requestTarget.dropFirst(requestTarget.hasPrefix(route.strippedPrefix) ? route.strippedPrefix.count : 0)
     let target = rest.hasPrefix("/") ? rest : "/" + rest
     switch route.action {
-    case .respond(444, _) where kind == .nginx: if removeConnection(socket, into: &out) { out.post(.close(socket)) }
+    case .respond(444, _) where kind == .nginx:
+      if removeConnectionIfPresent(socket, into: &out) { out.post(.close(socket)) }
     case .respond(let status, let text):
       sendProxyResponse(
         status: status, text: text.map { templateContext.expandNginxVariables($0, port: port) }, headers: headers,
@@ -163,11 +166,11 @@ extension WebServer {
         status: 501, text: "swarmlab: not modelled: \(what)\n", headers: [], templateContext: templateContext,
         on: socket, into: &out)
     case .files(let root, let index, let tries):
-      serveProxyFile(
+      serveStaticFileFromProxy(
         String(target.prefix { $0 != "?" }), documentRoot: root, indexFiles: index, candidatePaths: tries,
         templateContext: templateContext, on: socket, into: &out)
     case .forward(let upstream):
-      var passed = WebMessage(
+      var passed = HTTPWireMessage(
         start: "\(request.method) \(target) HTTP/1.1", headers: request.headers, body: request.body)
       let own =
         route.requestHeaders + [.init("Connection", "close"), .init("Transfer-Encoding", ""), .init("Expect", "")]
@@ -179,39 +182,41 @@ extension WebServer {
       let names = upstream.servers.filter { $0.resolvesPerRequest && IPv4Address($0.host) == nil }.map(\.host)
       let number = (proxy?.lastSocket ?? 0) + 1
       proxy?.lastSocket = number
-      proxy?.forwards[number] = ProxyState.ForwardedRequest(
+      proxy?.forwards[number] = ReverseProxyState.ForwardedRequest(
         client: socket, request: passed, route: route, upstream: upstream, awaitedNames: names,
-        reader: WebMessageReader(isAnswer: true, answersHead: request.method == "HEAD"))
+        reader: HTTPMessageReader(isAnswer: true, answersHead: request.method == "HEAD"))
       exchanges[socket] = PendingHTTPExchange(
-        request: request, route: WebRoute(nil, "/*", ""), results: [], number: requestCount)
+        request: request, route: HTTPServerRoute(nil, "/*", ""), results: [], number: requestCount)
       for name in names { out.post(.resolve(DNSLookup(name))) }
       if names.isEmpty {
-        chooseUpstreamServers(for: number, in: templateContext.place, at: templateContext.now, into: &out)
+        chooseUpstreamServers(for: number, in: templateContext.programEnvironment, at: templateContext.now, into: &out)
       }
     }
   }
 
-  private mutating func serveProxyFile(
+  private mutating func serveStaticFileFromProxy(
     _ path: String, documentRoot root: String, indexFiles: [String], candidatePaths: [String],
-    templateContext: TemplateContext,
+    templateContext: TemplateRenderingContext,
     on socket: SocketNumber,
-    into out: inout Outbox<NetAction>
+    into out: inout Outbox<NetworkProgramAction>
   ) {
-    func exists(_ name: String) -> Bool {
+    func existsUnderDocumentRoot(_ name: String) -> Bool {
       name.hasSuffix("/")
-        ? templateContext.place.list(root + name) != nil : templateContext.place.read(root + name) != nil
+        ? templateContext.programEnvironment.list(root + name) != nil
+        : templateContext.programEnvironment.read(root + name) != nil
     }
     let names = candidatePaths.map { $0.replacing("$uri", with: path).replacing("//", with: "/") }
-    let chosen = String((names.dropLast().first(where: exists) ?? names.last ?? path).prefix { $0 != "?" })
+    let chosen = String(
+      (names.dropLast().first(where: existsUnderDocumentRoot) ?? names.last ?? path).prefix { $0 != "?" })
     if chosen.hasPrefix("=") {
       return sendProxyResponse(
         status: Int(chosen.dropFirst()) ?? 404, text: nil, headers: [], templateContext: templateContext, on: socket,
         into: &out)
     }
     let name = chosen == path + "/" ? path : chosen
-    let found = indexFiles.first { exists((name.hasSuffix("/") ? name : name + "/") + $0) }
-    if proxy?.config.kind == .nginx, found == nil, exists(name + "/") {
-      let location = WebMessage.Header("Location", "http://\(templateContext.request?.hostName ?? "")\(name)/")
+    let found = indexFiles.first { existsUnderDocumentRoot((name.hasSuffix("/") ? name : name + "/") + $0) }
+    if proxy?.config.kind == .nginx, found == nil, existsUnderDocumentRoot(name + "/") {
+      let location = HTTPWireMessage.Header("Location", "http://\(templateContext.request?.hostName ?? "")\(name)/")
       return sendProxyResponse(
         status: name.hasSuffix("/") ? 403 : 301, text: nil, headers: name.hasSuffix("/") ? [] : [location],
         templateContext: templateContext, on: socket, into: &out)
@@ -223,8 +228,9 @@ extension WebServer {
   }
 
   private mutating func sendProxyResponse(
-    status: Int, text: String?, headers: [WebMessage.Header], templateContext: TemplateContext, on socket: SocketNumber,
-    into out: inout Outbox<NetAction>
+    status: Int, text: String?, headers: [HTTPWireMessage.Header], templateContext: TemplateRenderingContext,
+    on socket: SocketNumber,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     let reason = WebServerFlavor.reasons[status] ?? ""
     var page = (type: "text/plain; charset=utf-8", body: Array((text ?? "").utf8))
@@ -259,27 +265,27 @@ extension WebServer {
   // MARK: Upstreams
 
   private mutating func chooseUpstreamServers(
-    for socketNumber: Int, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetAction>
+    for socketNumber: Int, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     guard let upstream = proxy?.forwards[socketNumber]?.upstream, let known = proxy?.addresses else { return }
-    func addresses(backup: Bool) -> [(address: SocketAddress, isUnreachable: Bool)] {
+    func upstreamAddresses(ofBackupServers backup: Bool) -> [(address: SocketAddress, isUnreachable: Bool)] {
       upstream.servers.filter { $0.isBackup == backup }.flatMap { server in
         (IPv4Address(server.host).map { [$0] } ?? known[server.host] ?? []).prefix(server.usesAllAddresses ? .max : 1)
           .map { (SocketAddress($0, server.port), server.isUnreachable) }
       }
     }
-    let main = addresses(backup: false)
+    let main = upstreamAddresses(ofBackupServers: false)
     let counter = proxy?.roundRobinCounters[upstream.name] ?? 0
     proxy?.roundRobinCounters[upstream.name] = counter + 1
-    let ordered = main.indices.map { main[(counter + $0) % main.count] } + addresses(backup: true)
+    let ordered = main.indices.map { main[(counter + $0) % main.count] } + upstreamAddresses(ofBackupServers: true)
     proxy?.forwards[existing: socketNumber].untried = Array(ordered.prefix(upstream.triesNext ? .max : 1))
-    tryNextServer(for: socketNumber, after: nil, in: context, at: now, into: &out)
+    connectToNextUpstreamServer(for: socketNumber, after: nil, in: context, at: now, into: &out)
   }
 
   /// Connects a request to its next upstream server, or responds with an error. `failure` is nil for the first attempt.
-  private mutating func tryNextServer(
+  private mutating func connectToNextUpstreamServer(
     for socketNumber: Int, after failure: ConnectFailure?, in context: ProgramEnvironment, at now: Instant,
-    into out: inout Outbox<NetAction>
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     guard var forward = proxy?.forwards[socketNumber], let kind = proxy?.config.kind else { return }
     if kind == .nginx, let failure {
@@ -310,7 +316,7 @@ extension WebServer {
     if !next.isUnreachable { out.post(.dial(.outgoing(socket), to: next.address)) }
   }
 
-  private mutating func closeUpstream(for socketNumber: Int, into out: inout Outbox<NetAction>) {
+  private mutating func closeUpstream(for socketNumber: Int, into out: inout Outbox<NetworkProgramAction>) {
     proxy?.forwards[socketNumber] = nil
     proxy?.deadlines.cancel(socketNumber)
     out.post(.close(.outgoing(socketNumber)))
@@ -318,23 +324,24 @@ extension WebServer {
 
   /// Sends the upstream's response to the client, or the proxy's error page if `response` is nil.
   private mutating func relayUpstreamResponse(
-    _ response: WebMessage?, failingWith status: Int = 502, for socketNumber: Int, in context: ProgramEnvironment,
+    _ response: HTTPWireMessage?, failingWith status: Int = 502, for socketNumber: Int, in context: ProgramEnvironment,
     at now: Instant,
-    into out: inout Outbox<NetAction>
+    into out: inout Outbox<NetworkProgramAction>
   ) -> Bool {
     guard let forward = proxy?.forwards[socketNumber] else { return true }
     closeUpstream(for: socketNumber, into: &out)
     guard let exchange = exchanges.removeValue(forward.client), let connection = connections[forward.client] else {
       return true
     }
-    let templateContext = TemplateContext(
-      place: context, now: now, request: exchange.request, remote: connection.remote, number: exchange.number)
+    let templateContext = TemplateRenderingContext(
+      programEnvironment: context, now: now, request: exchange.request, remote: connection.remote,
+      number: exchange.number)
     if let response, let status = response.status {
       let own =
         ["connection", "content-length", "transfer-encoding", "keep-alive", "date"]
         + (site.style == .nginx ? ["server"] : [])
       let added = forward.route.responseHeaders.map {
-        WebMessage.Header($0.name, templateContext.expandNginxVariables($0.value, port: connection.port))
+        HTTPWireMessage.Header($0.name, templateContext.expandNginxVariables($0.value, port: connection.port))
       }
       var head = WebResponseHead(status: status, type: response.header("Content-Type") ?? "")
       head.routeHeaders = (response.headers + added).filter { !(own + ["content-type"]).contains($0.name.lowercased()) }
@@ -352,7 +359,7 @@ extension WebServer {
   }
 }
 
-extension TemplateContext {
+extension TemplateRenderingContext {
   /// Expands the nginx variables in a text.
   fileprivate func expandNginxVariables(_ text: String, port: UInt16) -> String {
     guard text.utf8.contains(UInt8(ascii: "$")), let request else { return text }
@@ -360,10 +367,10 @@ extension TemplateContext {
     func variableValue(_ name: Substring) -> String {
       switch name {
       case "host", "server_name": request.hostName
-      case "hostname": place.hostname
+      case "hostname": programEnvironment.hostname
       case "scheme": "http"
       case "remote_addr": client
-      case "server_addr": place.addresses.first?.description ?? ""
+      case "server_addr": programEnvironment.addresses.first?.description ?? ""
       case "server_port": String(port)
       case "request_uri": request.target
       case "uri": request.path

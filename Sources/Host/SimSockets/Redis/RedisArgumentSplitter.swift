@@ -16,7 +16,7 @@ public enum RedisArgumentSplitter {
           word.append(byte)
           continue
         }
-        guard readQuotedString(quote: byte, from: &rest, into: &word), rest.first.map({ $0 <= 32 }) ?? true else {
+        guard tryReadQuotedString(quote: byte, from: &rest, into: &word), rest.first.map({ $0 <= 32 }) ?? true else {
           return nil
         }
       }
@@ -25,7 +25,9 @@ public enum RedisArgumentSplitter {
   }
 
   /// Reads a quoted string up to its closing quote. Returns false if there is none.
-  private static func readQuotedString(quote: UInt8, from rest: inout ArraySlice<UInt8>, into argument: inout [UInt8])
+  private static func tryReadQuotedString(
+    quote: UInt8, from rest: inout ArraySlice<UInt8>, into argument: inout [UInt8]
+  )
     -> Bool
   {
     while let byte = rest.popFirst() {

@@ -29,16 +29,16 @@ package struct LoadTestCommand: ClusterControlSubcommand {
 
   package init() {}
 
-  private var words: [String] {
+  private var toolArguments: [String] {
     let given = [("--host", host), ("--max-outage", maxOutage), ("--max-lost", maxLost)]
     return [url, "--rate", String(rate), "--for", duration, "--timeout", timeout] + (json ? ["--json"] : [])
       + given.flatMap { flag, value in value.map { [flag, $0] } ?? [] }
   }
 
-  package var command: ControlCommand { .tool(["load"] + words, at: .laptop) }
+  package var command: ControlCommand { .tool(["load"] + toolArguments, at: .laptop) }
 
   package func validate() throws {
-    do { _ = try LoadTestOptions(arguments: words) } catch { throw ValidationError(error.reason) }
+    do { _ = try LoadTestOptions(arguments: toolArguments) } catch { throw ValidationError(error.reason) }
   }
 
   package func outputText(of reply: ControlReply) throws -> String {

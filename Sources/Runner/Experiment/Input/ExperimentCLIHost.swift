@@ -56,9 +56,9 @@ final class ExperimentCLIHost: CLIHost {
     return engine
   }
 
-  func write(_ bytes: [UInt8], to stream: CLIStream) { if stream == .error { errors += bytes } }
+  func write(_ bytes: [UInt8], to stream: CLIStandardStream) { if stream == .error { errors += bytes } }
   func readInput() -> [UInt8]? { nil }
-  func isTerminal(_ stream: CLIStream) -> Bool { false }
+  func isTerminal(_ stream: CLIStandardStream) -> Bool { false }
   var terminalSize: (columns: Int, rows: Int)? { nil }
   var workingDirectory: String { input.recorded.workingDirectory }
   var isInterrupted: Bool { false }

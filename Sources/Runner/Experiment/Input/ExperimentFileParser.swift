@@ -5,7 +5,7 @@ import YAML
 /// Reads an experiment's YAML file. docs/reference/experiments.md has the format.
 package struct ExperimentFileParser {
   private let folder: String
-  private var design: ExperimentSpec = ExperimentSpec()
+  private var spec: ExperimentSpec = ExperimentSpec()
 
   private static let keys: [String] = [
     "cluster", "stacks", "env", "personas", "startup", "seeds", "for", "rate", "timeout", "probes", "thresholds",
@@ -34,10 +34,10 @@ package struct ExperimentFileParser {
       for (name, field) in try root.pairs().first(where: { $0.key == "variants" })?.value.pairs() ?? [] {
         var variant = base
         try variant.readSettings(from: field, allowedKeys: keys.filter { !["variants", "seeds"].contains($0) })
-        variant.design.variant = name
-        designs.append(variant.design)
+        variant.spec.variant = name
+        designs.append(variant.spec)
       }
-      return designs.isEmpty ? [base.design] : designs
+      return designs.isEmpty ? [base.spec] : designs
     } catch { throw .badInput(error.description) }
   }
 
@@ -49,19 +49,19 @@ package struct ExperimentFileParser {
       if value.isNull, !Self.listKeys.contains(key) { continue }
       switch key {
       case "cluster": try readCluster(value)
-      case "stacks": design.stacks = try parseStacks(value)
-      case "env": for (name, text) in try value.keyValueStrings() { design.variables[name] = text }
-      case "personas": design.personas = resolvePath(try value.stringValue())
-      case "startup" where value.isText: design.startups[""] = try parseDuration(value)
-      case "startup": for (image, time) in try value.pairs() { design.startups[image] = try parseDuration(time) }
-      case "seeds": design.seeds = try value.intValue(in: ExperimentSpec.seedCounts)
-      case "for": design.window = try parseDuration(value, minimum: .seconds(1))
-      case "rate": design.rate = try value.intValue(in: ExperimentSpec.rates)
-      case "timeout": design.timeout = try parseDuration(value, minimum: .milliseconds(1))
-      case "probes": design.probes = try value.elements().map(parseProbe)
+      case "stacks": spec.stacks = try parseStacks(value)
+      case "env": for (name, text) in try value.keyValueStrings() { spec.variables[name] = text }
+      case "personas": spec.personas = resolvePath(try value.stringValue())
+      case "startup" where value.isText: spec.startups[""] = try parseDuration(value)
+      case "startup": for (image, time) in try value.pairs() { spec.startups[image] = try parseDuration(time) }
+      case "seeds": spec.seeds = try value.intValue(in: ExperimentSpec.seedCounts)
+      case "for": spec.window = try parseDuration(value, minimum: .seconds(1))
+      case "rate": spec.rate = try value.intValue(in: ExperimentSpec.rates)
+      case "timeout": spec.timeout = try parseDuration(value, minimum: .milliseconds(1))
+      case "probes": spec.probes = try value.elements().map(parseProbe)
       case "thresholds": try readThresholds(value)
-      case "update-to": design.updateFiles = try value.stringValues().map(resolvePath)
-      case "scenarios": design.scenarios = try parseScenarios(value)
+      case "update-to": spec.updateFiles = try value.stringValues().map(resolvePath)
+      case "scenarios": spec.scenarios = try parseScenarios(value)
       default: break
       }
     }
@@ -81,16 +81,16 @@ package struct ExperimentFileParser {
     for (key, value) in try field.pairs() {
       if value.isNull, !Self.listKeys.contains(key) { continue }
       switch key {
-      case "managers": design.managers = try value.intValue(in: ExperimentSpec.managerCounts)
-      case "workers": design.workers = try value.intValue(in: ExperimentSpec.workerCounts)
-      case "cpus": design.cpus = try value.intValue(in: 1...1_024)
+      case "managers": spec.managers = try value.intValue(in: ExperimentSpec.managerCounts)
+      case "workers": spec.workers = try value.intValue(in: ExperimentSpec.workerCounts)
+      case "cpus": spec.cpus = try value.intValue(in: 1...1_024)
       case "memory":
-        design.memoryBytes = ExperimentSpec.parseMemorySize(try value.stringValue())
-        if design.memoryBytes == nil { throw value.validationError("write a size such as 512M or 8G.") }
+        spec.memoryBytes = ExperimentSpec.parseMemorySize(try value.stringValue())
+        if spec.memoryBytes == nil { throw value.validationError("write a size such as 512M or 8G.") }
       case "labels":
-        design.labels = []
+        spec.labels = []
         for (nodes, labels) in try value.pairs() {
-          design.labels += try labels.keyValueStrings().map {
+          spec.labels += try labels.keyValueStrings().map {
             ExperimentSpec.NodeLabel(nodes: nodes, key: $0.key, value: $0.value, origin: labels.origin)
           }
         }
@@ -117,14 +117,14 @@ package struct ExperimentFileParser {
         throw value.unknownKeyError(validKeys: ["max-outage", "max-lost"])
       }
       let text = try value.stringValue()
-      do { try key == "max-lost" ? design.thresholds.setMaxLost(text) : design.thresholds.setMaxOutage(text) } catch {
+      do { try key == "max-lost" ? spec.thresholds.setMaxLost(text) : spec.thresholds.setMaxOutage(text) } catch {
         throw value.validationError(error.reason + ".")
       }
     }
   }
 
   private func parseProbe(_ field: YAMLField) throws(YAMLFileError) -> AvailabilityProbe {
-    var probe = AvailabilityProbe(port: 0, rate: design.rate, timeout: design.timeout, origin: field.origin)
+    var probe = AvailabilityProbe(port: 0, rate: spec.rate, timeout: spec.timeout, origin: field.origin)
     for (key, value) in field.isText ? [("port", field)] : try field.pairs() where !value.isNull {
       switch key {
       case "port": probe.port = UInt16(try value.intValue(in: 1...65_535))
@@ -187,7 +187,7 @@ package struct ExperimentFileParser {
       case "update":
         var updated = try parseStacks(value)
         guard updated.count == 1 else { throw value.validationError("name one stack, with its new files.") }
-        if case .mapping = value.node.content {} else { updated[0].name = design.stacks.first?.name ?? "s" }
+        if case .mapping = value.node.content {} else { updated[0].name = spec.stacks.first?.name ?? "s" }
         actions.append(.update(updated[0]))
       case "fault":
         let line = try value.stringValue()

@@ -3,12 +3,12 @@ import YAML
 
 /// Adds a file name, a line number and a remedy to docker's error message about a stack file.
 struct StackErrorFormatter {
-  let complaint: String
+  let errorMessage: String
   let files: [(path: String, text: String)]
   let unsetVariables: [String]
 
   var message: String {
-    if let variable = complaint.firstMatch(of: /required variable (\w+)/)?.1 {
+    if let variable = errorMessage.firstMatch(of: /required variable (\w+)/)?.1 {
       return
         "\(sourceLocation(ofVariable: String(variable)) ?? files[0].path): the required variable \(variable) is not set. "
         + "Export it, or add --env \(variable)=VALUE."
@@ -21,7 +21,7 @@ struct StackErrorFormatter {
       unset.isEmpty
       ? "`docker stack deploy` refuses it too; correct that entry."
       : "These variables are not set: \(unset.joined(separator: ", ")). Export them, or add --env NAME=VALUE."
-    return "\(locationOfBestMatch): \(complaint.trimmed()). \(remedy)"
+    return "\(locationOfBestMatch): \(errorMessage.trimmed()). \(remedy)"
   }
 
   func sourceLocation(ofVariable name: String) -> String? {
@@ -37,7 +37,7 @@ struct StackErrorFormatter {
   /// The file and line of the YAML entry that the error most likely concerns: its key path has the most words in common
   /// with the error message, and its last key occurs in that message.
   private var locationOfBestMatch: String {
-    let tokens = Set(complaint.split { !($0.isLetter || $0.isNumber || "_-".contains($0)) }.map(String.init))
+    let tokens = Set(errorMessage.split { !($0.isLetter || $0.isNumber || "_-".contains($0)) }.map(String.init))
     var best = (score: 0, location: files[0].path)
     func searchForBestMatch(in field: YAMLField, score: Int) {
       for (key, value) in (try? field.pairs()) ?? [] {

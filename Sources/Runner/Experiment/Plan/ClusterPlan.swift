@@ -65,9 +65,9 @@ package struct ClusterPlan: Sendable {
   }
 
   /// The nodes with their addresses and engine flags.
-  package var machines: [WorldPlan.NodePlan] {
-    zip(nodes, LabNodes.formed(managers: managers, workers: nodes.count - managers).all).map {
-      WorldPlan.NodePlan(name: $0.name, ip: $1.address, daemon: daemonFlags(of: $0))
+  package var machines: [WorldConfiguration.NodePlan] {
+    zip(nodes, InitialLabNodes.formed(managers: managers, workers: nodes.count - managers).all).map {
+      WorldConfiguration.NodePlan(name: $0.name, ip: $1.address, daemon: daemonFlags(of: $0))
     }
   }
 

@@ -6,7 +6,7 @@ import World
 /// An experiment that is ready to run: its stacks are parsed and their prerequisites are planned. A run depends only on
 /// this plan and its seed.
 package struct ExperimentPlan: Sendable {
-  package let design: ExperimentSpec
+  package let spec: ExperimentSpec
   package let cluster: ClusterPlan
   package let images: SimulatedImagePlan
   package private(set) var scenarios: [FaultScenario] = []
@@ -26,7 +26,7 @@ package struct ExperimentPlan: Sendable {
     if spec.stacks.allSatisfy(\.files.isEmpty) {
       throw .badInput("there is no stack: add -c stack.yml, or `stacks:` to the experiment's file.")
     }
-    self.design = spec
+    self.spec = spec
     self.isReal = isReal
     let host = ExperimentCLIHost(input, variables: spec.variables)
     let update =
@@ -34,7 +34,7 @@ package struct ExperimentPlan: Sendable {
     let later = spec.scenarios.flatMap(\.steps).compactMap {
       if case .update(let stack) = $0.action { stack } else { nil }
     }
-    var stacks: [(description: StackDescription, folder: String)] = []
+    var stacks: [(description: MergedStackDefinition, folder: String)] = []
     var unset: [String] = []
     for stack in spec.stacks + later + [update].compactMap({ $0 }) {
       stacks.append(
@@ -73,33 +73,33 @@ package struct ExperimentPlan: Sendable {
 
   /// Returns the scenario's title in reports, which includes the variant's name.
   package func title(of scenario: FaultScenario) -> String {
-    design.variant.isEmpty ? scenario.name : "\(design.variant): \(scenario.name)"
+    spec.variant.isEmpty ? scenario.name : "\(spec.variant): \(scenario.name)"
   }
 
   func makeCLIHost(on engine: any EngineClient) -> ExperimentCLIHost {
     ExperimentCLIHost(
-      ExperimentInputReader(files), variables: design.variables, substitutes: substitutes, engine: engine)
+      ExperimentInputReader(files), variables: spec.variables, substitutes: substitutes, engine: engine)
   }
 
   private static func loadStack(
     _ stack: ExperimentSpec.Stack, in host: ExperimentCLIHost, reading input: ExperimentInputReader,
     unsetVariables unset: inout [String]
-  ) throws(ExperimentError) -> StackDescription {
+  ) throws(ExperimentError) -> MergedStackDefinition {
     var texts: [(path: String, text: String)] = []
     for path in stack.files { texts.append((path, try input.readText(path))) }
     if texts.isEmpty { throw .badInput("the stack \(stack.name) has no file.") }
     for (path, text) in texts { host.substitutes[input.absolutePath(path)] = Array(text.utf8) }
     do throws(CLIError) {
-      let description = try StackDescription(stack.name, files: stack.files, in: host)
+      let description = try MergedStackDefinition(stack.name, files: stack.files, in: host)
       for object in description.secrets.values + description.configs.values {
         if let path = object["file"].string { _ = try host.contents(of: path) }
       }
-      let places = StackErrorFormatter(complaint: "", files: texts, unsetVariables: [])
+      let places = StackErrorFormatter(errorMessage: "", files: texts, unsetVariables: [])
       unset += host.unsetVariables.filter { places.sourceLocation(ofVariable: $0) != nil }
       return description
     } catch {
       throw .badInput(
-        StackErrorFormatter(complaint: error.message, files: texts, unsetVariables: host.unsetVariables).message)
+        StackErrorFormatter(errorMessage: error.message, files: texts, unsetVariables: host.unsetVariables).message)
     }
   }
 
@@ -115,15 +115,15 @@ package struct ExperimentPlan: Sendable {
         }
         published.append(
           AvailabilityProbe(
-            port: number, rate: design.rate, timeout: design.timeout, service: name, isHostMode: port["mode"] == "host")
+            port: number, rate: spec.rate, timeout: spec.timeout, service: name, isHostMode: port["mode"] == "host")
         )
       }
     }
-    if design.probes.isEmpty {
+    if spec.probes.isEmpty {
       let all = AvailabilityProbe.probesForTraefikRoutes(in: services, publishedPortProbes: published) + published
       probes = all.indices.filter { index in !all[..<index].contains { $0.name == all[index].name } }.map { all[$0] }
     }
-    for var probe in design.probes {
+    for var probe in spec.probes {
       guard let known = published.first(where: { $0.port == probe.port }) else {
         let ports = published.map { String($0.port) }.joined(separator: ", ")
         throw .badInput(
@@ -148,7 +148,7 @@ package struct ExperimentPlan: Sendable {
     all.append(makeScenario(named: "lose the leader", action: .fault([lose.word, "leader"])))
     all += zones.map { makeScenario(named: "lose \($0)", action: .fault([lose.word, "label:" + $0])) }
     all.append(makeScenario(named: "drain a node", action: .drain(nil)))
-    if cluster.managers > 2 || design.workers > 0 { all.append(makeScenario(named: "partition", action: .partition)) }
+    if cluster.managers > 2 || spec.workers > 0 { all.append(makeScenario(named: "partition", action: .partition)) }
     all += services.map {
       makeScenario(named: "kill a task of \($0)", action: .fault([FaultVerb.killTask.word, "one(\($0))"]))
     }

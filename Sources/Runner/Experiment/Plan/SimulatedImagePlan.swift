@@ -23,14 +23,14 @@ package struct SimulatedImagePlan: Sendable {
   /// a missing health check.
   static let genericStartup: Duration = .seconds(2)
 
-  package private(set) var catalog: PersonaCatalog
+  package private(set) var catalog: ImagePersonaCatalog
   private(set) var standIns: [StandInImage] = []
   private(set) var assumptions: [String] = []
 
   init(_ spec: ExperimentSpec, images: [String], outsideServers: [String], _ input: ExperimentInputReader)
     throws(ExperimentError)
   {
-    var files: [PersonaFile] = []
+    var files: [ImagePersonaFile] = []
     if let path = spec.personas {
       let names = input.listFolder(path)?.filter { $0.hasSuffix(".yml") || $0.hasSuffix(".yaml") }.map {
         path + "/" + $0
@@ -38,9 +38,9 @@ package struct SimulatedImagePlan: Sendable {
       if names?.isEmpty == true {
         throw .badInput("\(path): there is no .yml or .yaml file in it to read images from.")
       }
-      for name in names ?? [path] { files.append(PersonaFile(name: name, text: try input.readText(name))) }
+      for name in names ?? [path] { files.append(ImagePersonaFile(name: name, text: try input.readText(name))) }
     }
-    do { catalog = try PersonaCatalog(files) } catch { throw .badInput(error.description) }
+    do { catalog = try ImagePersonaCatalog(files) } catch { throw .badInput(error.description) }
     catalog.outsideServers = outsideServers
     let library = catalog.engine.library.value
     var unused = Set(spec.startups.keys).subtracting([""])

@@ -11,7 +11,7 @@ struct StackPrerequisites: Sendable {
   private(set) var secrets: [String] = []
   private(set) var configs: [String] = []
   /// The files and folders to create on every node as the sources of bind mounts.
-  private(set) var files: FileChanges = FileChanges()
+  private(set) var files: FileTreeChanges = FileTreeChanges()
   /// The external file servers and log collectors that the stacks use.
   private(set) var servers: [String] = []
   /// One line for the report about each prerequisite that the experiment provides.
@@ -22,10 +22,13 @@ struct StackPrerequisites: Sendable {
 
   /// Collects the stacks' prerequisites. `reachesNodes` is false for real nodes, whose files are never changed.
   init(
-    for stacks: [(description: StackDescription, folder: String)], _ input: ExperimentInputReader, reachesNodes: Bool
+    for stacks: [(description: MergedStackDefinition, folder: String)], _ input: ExperimentInputReader,
+    reachesNodes: Bool
   ) {
     let descriptions = stacks.map(\.description)
-    func externalObjects(in section: KeyPath<StackDescription, SortedMap<String, JSON>>, excluding known: [String] = [])
+    func externalObjects(
+      in section: KeyPath<MergedStackDefinition, SortedMap<String, JSON>>, excluding known: [String] = []
+    )
       -> [String]
     {
       let entries = descriptions.flatMap { $0[keyPath: section] }
@@ -46,7 +49,7 @@ struct StackPrerequisites: Sendable {
     collectExternalServers(of: descriptions)
   }
 
-  private mutating func collectExternalServers(of stacks: [StackDescription]) {
+  private mutating func collectExternalServers(of stacks: [MergedStackDefinition]) {
     func stringOptions(from object: JSON) -> SortedMap<String, String> {
       SortedMap((object.fields ?? []).map { ($0.key, $0.value.string ?? $0.value.text) })
     }
@@ -57,7 +60,7 @@ struct StackPrerequisites: Sendable {
         logDriver: $0["logging"]["driver"].string ?? "", options: stringOptions(from: $0["logging"]["options"]))
     }
     let shares = stacks.flatMap(\.volumes.values).compactMap {
-      NetworkShare(volumeOptions: stringOptions(from: $0["driver_opts"]))
+      NetworkFileShare(volumeOptions: stringOptions(from: $0["driver_opts"]))
     }
     // A collector on each node is the stack's own if the stack publishes its port.
     let needed = (collectors + shares.map(\.server)).filter {
@@ -68,14 +71,14 @@ struct StackPrerequisites: Sendable {
   }
 
   private mutating func createBindSources(
-    of stacks: [(description: StackDescription, folder: String)], reading input: ExperimentInputReader
+    of stacks: [(description: MergedStackDefinition, folder: String)], reading input: ExperimentInputReader
   ) {
-    var tree = EngineDisk.freshMachine
+    var tree = EnginePersistentState.freshMachine
     for (stack, folder) in stacks {
       let binds = stack.services.values.flatMap { $0["volumes"].array ?? [] }.filter { $0["type"] == "bind" }
       let devices = stack.volumes.values.map { $0["driver_opts"] }.filter { $0["o"].string?.includes("bind") == true }
       for path in (binds.map { $0["source"] } + devices.map { $0["device"] }).compactMap(\.string).sorted() {
-        guard path.hasPrefix("/"), !tree.exists(path), !EngineDisk.isSystemManaged(path) else { continue }
+        guard path.hasPrefix("/"), !tree.exists(path), !EnginePersistentState.isSystemManaged(path) else { continue }
         do throws(FileError) {
           try tree.makeDirectory(FileTree.parentDirectory(of: path), parents: true, at: .zero)
         } catch {
@@ -99,7 +102,7 @@ struct StackPrerequisites: Sendable {
         assumptions.append("bind source \(path) is on every node, a placeholder \(isFile ? "file" : "folder")")
       }
     }
-    files = FileChanges(from: EngineDisk.freshMachine, to: tree)
+    files = FileTreeChanges(from: EnginePersistentState.freshMachine, to: tree)
   }
 
   /// Copies a file or folder into `tree`, within the budget. Returns whether anything readable exists at the path.

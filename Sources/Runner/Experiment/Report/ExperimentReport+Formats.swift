@@ -12,7 +12,7 @@ extension ExperimentReport {
     let images = plans.flatMap { plan in
       plan.images.standIns.map { standIn -> JSON in
         [
-          "variant": .string(plan.design.variant), "image": .string(standIn.image),
+          "variant": .string(plan.spec.variant), "image": .string(standIn.image),
           "kind": .string(standIn.kind.rawValue),
           "generic": .bool(standIn.kind == .generic), "startupSeconds": .double(standIn.startup.inSeconds),
         ]
@@ -100,7 +100,7 @@ extension ExperimentReport.ScenarioSection {
       ]
     }
     return [
-      "name": .string(title), "variant": .string(plan.design.variant), "verdict": .string(verdict.rawValue),
+      "name": .string(title), "variant": .string(plan.spec.variant), "verdict": .string(verdict.rawValue),
       "reasons": .stringArray(breaches + [inconclusiveReason].compactMap { $0 }), "runs": .int(Int64(runs.count)),
       "worstSeed": worstRun.map { .int(Int64($0.seed)) } ?? .null, "probes": .array(probes), "services": .array(counts),
     ]

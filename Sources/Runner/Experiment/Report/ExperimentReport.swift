@@ -104,7 +104,7 @@ package struct ExperimentReport {
     for section in sections {
       for run in section.runs.sorted(by: { ($1.longestOutage, $0.seed) < ($0.longestOutage, $1.seed) }) {
         for finding in run.findings {
-          let variant = section.plan.design.variant
+          let variant = section.plan.spec.variant
           if let known = weaknesses.firstIndex(where: {
             ($0.finding.kind, $0.finding.service, $0.variant) == (finding.kind, finding.service, variant)
           }) {
@@ -130,7 +130,7 @@ package struct ExperimentReport {
   func mergeVariantLines(_ lines: (ExperimentPlan) -> [String]) -> [String] {
     var seen = Set<String>()
     return plans.flatMap { plan in
-      lines(plan).map { line in plans.allSatisfy { lines($0).contains(line) } ? line : "\(plan.design.variant): \(line)"
+      lines(plan).map { line in plans.allSatisfy { lines($0).contains(line) } ? line : "\(plan.spec.variant): \(line)"
       }
     }.filter { seen.insert($0).inserted }
   }
@@ -139,7 +139,7 @@ package struct ExperimentReport {
   var gaps: [String] {
     mergeVariantLines { plan in
       plan.gaps
-        + sections.filter { $0.plan.design.variant == plan.design.variant }.flatMap { $0.runs.first?.gaps ?? [] }
+        + sections.filter { $0.plan.spec.variant == plan.spec.variant }.flatMap { $0.runs.first?.gaps ?? [] }
     } + sections.compactMap(\.skippedStepsSummary)
   }
 
@@ -158,9 +158,9 @@ package struct ExperimentReport {
 
   var headline: String {
     let clusters = mergeVariantLines {
-      ["\(formatCount($0.design.managers, noun: "manager")) and \(formatCount($0.design.workers, noun: "worker"))"]
+      ["\(formatCount($0.spec.managers, noun: "manager")) and \(formatCount($0.spec.workers, noun: "worker"))"]
     }
-    let stacks = mergeVariantLines { $0.design.stacks.flatMap(\.files) }
+    let stacks = mergeVariantLines { $0.spec.stacks.flatMap(\.files) }
     return
       "\(stacks.joined(separator: ", ")) on \(clusters.joined(separator: "; ")): \(formatCount(sections.count, noun: "scenario")), \(formatCount(seeds.count, noun: "seed")) each."
   }
@@ -177,7 +177,7 @@ package struct ExperimentReport {
     return switch verdict {
     case .failed: ("Failed: a threshold was broken.", reasons)
     case .cannotTell: ("Cannot tell.", reasons)
-    case .passed where plans.allSatisfy(\.design.thresholds.isEmpty):
+    case .passed where plans.allSatisfy(\.spec.thresholds.isEmpty):
       ("Passed, as no threshold was set: --max-outage 10s and --max-lost 1% set some.", [])
     case .passed: ("Passed: no threshold was broken.", [])
     }
@@ -210,7 +210,7 @@ extension ExperimentReport.ScenarioSection {
     let breaches = (ports + services).flatMap { row -> [String] in
       let found = row.samples.sorted { $0.measure.outages.length > $1.measure.outages.length }.lazy.map {
         seed, measure in
-        plan.design.thresholds.describeExceededThresholds(
+        plan.spec.thresholds.describeExceededThresholds(
           outage: measure.outages.length, hasEnded: !measure.endsInOutage, lostRequests: measure.lost,
           totalRequests: measure.requests
         )

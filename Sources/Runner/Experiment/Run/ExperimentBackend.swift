@@ -29,7 +29,7 @@ package protocol ExperimentBackend: ClusterBackend {
 
 package protocol RunningProbe: AnyObject {
   /// Removes and returns the requests lost since the last call. Requests are numbered from 0.
-  func takeLosses() -> [(number: Int, outcome: ProbeFailure)]
+  func takeLostRequests() -> [(number: Int, outcome: ProbeFailure)]
   func stop()
 }
 
@@ -57,23 +57,25 @@ package struct ReplicaCounts: Equatable {
 
 /// Lets the experiment's own docker commands wait on the backend's clock.
 final class ExperimentClockWaiter: BlockingWaiter {
-  private let testbed: any ExperimentBackend
+  private let backend: any ExperimentBackend
 
-  init(_ backend: any ExperimentBackend) { self.testbed = backend }
+  init(_ backend: any ExperimentBackend) { self.backend = backend }
 
-  var date: Timestamp { testbed.date }
+  var date: Timestamp { backend.date }
 
   func wait(until condition: @escaping () -> Bool) -> Bool {
-    testbed.scheduler.wait(atMost: .seconds(60)) { [testbed] in condition() || testbed.failure != nil }
+    backend.scheduler.wait(atMost: .seconds(60)) { [testbed = backend] in condition() || testbed.failure != nil }
     return condition()
   }
 
-  func sleep(_ duration: Duration) { testbed.scheduler.wait(atMost: duration) { [testbed] in testbed.failure != nil } }
+  func sleep(_ duration: Duration) {
+    backend.scheduler.wait(atMost: duration) { [testbed = backend] in testbed.failure != nil }
+  }
 }
 
 extension ExperimentBackend {
   func makeEngineClient(at host: HostID) -> BlockingEngineClient {
-    let machine = CommandMachine.node(firstNodeNames[host.index])
+    let machine = CommandLocation.node(firstNodeNames[host.index])
     return BlockingEngineClient(ExperimentClockWaiter(self)) { request throws(EngineUnreachableError) in
       try self.startEngineRequest(request, at: machine)
     }

@@ -13,10 +13,10 @@ final class ScenarioExecutor {
   private let plan: ExperimentPlan
   private let scenario: FaultScenario
   private let steady: SteadyState
-  private let testbed: any ExperimentBackend
+  private let backend: any ExperimentBackend
   private let seed: UInt64
   private let observation: ScenarioMonitor
-  private lazy var prompts: LabShellSessionPool = LabShellSessionPool(on: testbed)
+  private lazy var prompts: LabShellSessionPool = LabShellSessionPool(on: backend)
   private var performedSteps: [ScenarioResult.PerformedStep] = []
   private var skippedSteps: [String] = []
   private var causes: ScenarioImpact = ScenarioImpact()
@@ -44,10 +44,10 @@ final class ScenarioExecutor {
     self.scenario = scenario
     self.plan = plan
     self.steady = steady
-    self.testbed = backend
+    self.backend = backend
     self.seed = seed
     observation = ScenarioMonitor(of: steady, on: backend)
-    firstLeader = observation.census.leader
+    firstLeader = observation.replicaCounts.leader
   }
 
   func run() throws(ExperimentError) -> ScenarioResult {
@@ -66,21 +66,21 @@ final class ScenarioExecutor {
     result.seed = seed
     result.performedSteps = performedSteps
     result.skippedSteps = skippedSteps
-    result.hadEffect = hadEffect || testbed.haveFaultsHadEffect
-    let after = observation.census.leader.flatMap {
-      try? SwarmStateSnapshot(on: testbed, at: $0, nodeNames: steady.nodeNames)
+    result.hadEffect = hadEffect || backend.haveFaultsHadEffect
+    let after = observation.replicaCounts.leader.flatMap {
+      try? SwarmStateSnapshot(on: backend, at: $0, nodeNames: steady.nodeNames)
     }
     result.findings =
       OutageAnalysis(
         plan: plan, steady: steady, after: after, result: result, observation: observation, causes: causes,
-        explain: testbed.missingReplicaCauses
+        explain: backend.missingReplicaCauses
       ).findings
     return result
   }
 
   // MARK: Time
 
-  private var window: Duration? { scenario.window ?? plan.design.window }
+  private var window: Duration? { scenario.window ?? plan.spec.window }
 
   private var isOver: Bool {
     if let window { return observation.elapsed >= window }
@@ -96,7 +96,7 @@ final class ScenarioExecutor {
   private func monitorCluster(until isDone: () -> Bool) throws(ExperimentError) {
     while !isDone() {
       observation.moveProbesOffNodes(victims)
-      try testbed.advanceTime(until: testbed.now + testbed.samplingInterval)
+      try backend.advanceTime(until: backend.now + backend.samplingInterval)
       observation.sampleAvailability()
     }
   }
@@ -122,9 +122,9 @@ final class ScenarioExecutor {
 
   private func isTriggerMet(_ trigger: FaultScenario.Trigger, since: Duration) -> Bool {
     switch trigger {
-    case .noLeader: observation.census.leader == nil
-    case .newLeader: observation.census.leader != nil && observation.census.leader != firstLeader
-    case .updating: observation.census.isUpdating
+    case .noLeader: observation.replicaCounts.leader == nil
+    case .newLeader: observation.replicaCounts.leader != nil && observation.replicaCounts.leader != firstLeader
+    case .updating: observation.replicaCounts.isUpdating
     case .recovered: observation.elapsed - max(since, observation.lastDisruption) >= .seconds(2)
     case .requestsFail: observation.lastLoss.map { $0 > since } ?? false
     case .below(let service, let count): observation.servingReplicaCount(service) < count
@@ -135,7 +135,7 @@ final class ScenarioExecutor {
 
   private func performStep(_ step: FaultScenario.Step) throws(ExperimentError) {
     if case .command = step.action {} else { beforeFirstFault.take()?() }
-    firstLeader = observation.census.leader ?? firstLeader
+    firstLeader = observation.replicaCounts.leader ?? firstLeader
     do throws(ExperimentError) {
       switch step.action {
       case .fault(let arguments): try injectFaults(arguments)
@@ -146,7 +146,7 @@ final class ScenarioExecutor {
       }
     } catch {
       // A storm's fault may find its node down already.
-      if scenario.storm != nil, testbed.failure == nil, testbed.summary.skips.isEmpty {
+      if scenario.storm != nil, backend.failure == nil, backend.summary.skips.isEmpty {
         return skippedSteps.append(error.reason)
       }
       throw .cannotTell(step.origin.map { "\($0): \(error.reason)" } ?? error.reason)
@@ -158,25 +158,25 @@ final class ScenarioExecutor {
   }
 
   private func parseFaults(_ arguments: [String]) throws(ExperimentError) -> [FaultParser.TimedFault] {
-    do { return try FaultParser.parseCommand(arguments, in: testbed.faultContext) } catch {
+    do { return try FaultParser.parseCommand(arguments, in: backend.faultContext) } catch {
       throw .cannotTell("`\(arguments.joined(separator: " "))` hits nothing: \(error.reason)")
     }
   }
 
   private func injectFaults(_ arguments: [String]) throws(ExperimentError) {
     let actions = try parseFaults(arguments)
-    if let reason = FaultOutcome(of: actions, in: testbed.faultContext).reason {
+    if let reason = FaultOutcome(of: actions, in: backend.faultContext).reason {
       throw .cannotTell("`\(arguments.joined(separator: " "))` changes nothing: \(reason)")
     }
     moveProbesAway(from: actions.map(\.fault))
     for action in actions {
       let line =
-        FaultParser.commandText(for: action.fault, in: testbed.faultContext)
+        FaultParser.commandText(for: action.fault, in: backend.faultContext)
         + (action.duration.map { " --for \($0)" } ?? "")
       recordStep("swarmlab chaos " + line.replacing(" | ", with: " '|' "))
-      do { try testbed.injectFault(action) } catch { throw .cannotTell("\(error)") }
+      do { try backend.injectFault(action) } catch { throw .cannotTell("\(error)") }
       busyUntil = max(busyUntil, observation.elapsed + (action.duration ?? .zero))
-      causes.recordFault(action.fault, selectors: action.selectors, in: testbed.faultContext)
+      causes.recordFault(action.fault, selectors: action.selectors, in: backend.faultContext)
       switch action.fault {
       case .task(let fault, _, _, _) where !fault.isPersistent: hadEffect = true
       case .kill, .powerCut, .stop, .wipe, .cut, .partition: break
@@ -188,14 +188,14 @@ final class ScenarioExecutor {
   /// Moves the probes away from the nodes that are affected by active faults or will be affected by `upcomingFaults`.
   private func moveProbesAway(from upcomingFaults: [Fault]) {
     victims = drained
-    for fault in testbed.faultContext.activeFaults.map(\.fault) + upcomingFaults {
+    for fault in backend.faultContext.activeFaults.map(\.fault) + upcomingFaults {
       switch fault {
       case .task, .fullDisk, .skew: break
       case .partition(let some, let others):
         func managerCount(in hosts: [HostID]) -> Int { hosts.count { $0.index < plan.cluster.managers } }
         let minority = managerCount(in: some) > managerCount(in: others) ? others : some
         victims.formUnion(minority)
-        causes.lostNodes.formUnion(minority.map { testbed.firstNodeNames[$0.index] })
+        causes.lostNodes.formUnion(minority.map { backend.firstNodeNames[$0.index] })
       default: if !fault.isRemedy { victims.formUnion(fault.hosts) }
       }
     }
@@ -204,7 +204,7 @@ final class ScenarioExecutor {
 
   private var partition: [String] {
     var rng = SeededRNG(seed: seed, label: "experiment/partition")
-    let names = testbed.firstNodeNames
+    let names = backend.firstNodeNames
     let managers = plan.cluster.managers
     var workers = Array(names.dropFirst(managers))
     rng.shuffle(&workers)
@@ -216,20 +216,20 @@ final class ScenarioExecutor {
   }
 
   private var manager: HostID {
-    observation.census.leader.flatMap { victims.contains($0) ? nil : $0 } ?? observation.observer
+    observation.replicaCounts.leader.flatMap { victims.contains($0) ? nil : $0 } ?? observation.observer
   }
 
   private func drainNodes(matching selector: String?) throws(ExperimentError) {
     func runningTaskCount(onNode name: String) -> Int { steady.view.tasks.count { $0.isRunning && $0.node == name } }
     let busiest =
-      testbed.firstNodeNames.reversed().max { runningTaskCount(onNode: $0) < runningTaskCount(onNode: $1) } ?? ""
+      backend.firstNodeNames.reversed().max { runningTaskCount(onNode: $0) < runningTaskCount(onNode: $1) } ?? ""
     let hosts = try parseFaults([FaultVerb.cut.word, selector ?? busiest]).flatMap(\.fault.hosts)
     drained.formUnion(hosts)
     moveProbesAway(from: [])
-    for name in hosts.map({ testbed.firstNodeNames[$0.index] }) {
+    for name in hosts.map({ backend.firstNodeNames[$0.index] }) {
       let id = steady.nodeNames.first { $0.value == name }?.key ?? name
       recordStep("swarmlab docker node update --availability drain \(name)")
-      try plan.makeCLIHost(on: testbed.makeEngineClient(at: manager)).runDocker([
+      try plan.makeCLIHost(on: backend.makeEngineClient(at: manager)).runDocker([
         "node", "update", "--availability", "drain", id,
       ])
       causes.lostNodes.insert(name)
@@ -239,7 +239,7 @@ final class ScenarioExecutor {
 
   private func updateStack(to stack: ExperimentSpec.Stack?) throws(ExperimentError) {
     moveProbesAway(from: [])
-    let host = plan.makeCLIHost(on: testbed.makeEngineClient(at: manager))
+    let host = plan.makeCLIHost(on: backend.makeEngineClient(at: manager))
     hadEffect = true
     causes.isUpdate = true
     if let stack {
@@ -259,9 +259,9 @@ final class ScenarioExecutor {
   private func runCommand(_ line: String) throws(ExperimentError) {
     moveProbesAway(from: [])
     recordStep(line)
-    let session = prompts.session(at: .node(testbed.firstNodeNames[manager.index]))
+    let session = prompts.session(at: .node(backend.firstNodeNames[manager.index]))
     var outcome: (output: [UInt8], status: Int?)?
-    testbed.scheduler.startTask { outcome = session.runScript(line, timeout: Self.longestRecovery) }
+    backend.scheduler.startTask { outcome = session.runScript(line, timeout: Self.longestRecovery) }
     try monitorCluster { outcome != nil }
     hadEffect = true
     hasOnlyImmediateEffects = false

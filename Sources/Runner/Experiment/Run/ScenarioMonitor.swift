@@ -18,7 +18,7 @@ final class ScenarioMonitor {
 
   /// The node from which the cluster is observed: the first node that no fault has affected, preferring managers.
   private(set) var observer: HostID = HostID(0)
-  private(set) var census: ReplicaCounts
+  private(set) var replicaCounts: ReplicaCounts
   /// The lost requests of each probe.
   private(set) var losses: [[LostRequest]]
   /// For each service, the intervals in which a task received traffic before its server was listening.
@@ -26,7 +26,7 @@ final class ScenarioMonitor {
   /// The last time at which a request was lost, a replica or the leader was missing, or a recovery was in progress.
   private(set) var lastDisruption: Duration = .zero
   private(set) var lastLoss: Duration?
-  private let testbed: any ExperimentBackend
+  private let backend: any ExperimentBackend
   private let steady: SteadyState
   private let began: Instant
   private var senders: [ActiveProbe?]
@@ -38,7 +38,7 @@ final class ScenarioMonitor {
 
   init(of steady: SteadyState, on backend: any ExperimentBackend) {
     self.steady = steady
-    self.testbed = backend
+    self.backend = backend
     began = backend.now
     names = steady.replicas.keys
     desired = steady.replicas.values
@@ -46,37 +46,39 @@ final class ScenarioMonitor {
     senders = steady.probes.map { _ in nil }
     losses = steady.probes.map { _ in [] }
     notListeningTimes = names.map { _ in [] }
-    census = backend.countReplicas(of: names, from: observer)
+    replicaCounts = backend.countReplicas(of: names, from: observer)
   }
 
-  var elapsed: Duration { testbed.now - began }
+  var elapsed: Duration { backend.now - began }
   var isAtFullStrength: Bool { !services.contains(where: \.endsShort) }
   /// Whether a recovery or an update is in progress.
-  var isProgressing: Bool { census.isUpdating || census.services.contains { $0.notListening + $0.awaitingHealth > 0 } }
+  var isProgressing: Bool {
+    replicaCounts.isUpdating || replicaCounts.services.contains { $0.notListening + $0.awaitingHealth > 0 }
+  }
 
   func servingReplicaCount(_ service: String) -> Int {
-    names.firstIndex(of: service).map { census.services[$0].serving } ?? 0
+    names.firstIndex(of: service).map { replicaCounts.services[$0].serving } ?? 0
   }
 
   /// Starts the probes, or moves them away from nodes that a fault is about to hit, as a load balancer would.
   func moveProbesOffNodes(_ affectedNodes: Set<HostID>) {
     if exchange(&avoided, with: affectedNodes) == affectedNodes { return }
-    observer = testbed.firstNodeNames.indices.map { HostID($0) }.first { !affectedNodes.contains($0) } ?? observer
+    observer = backend.firstNodeNames.indices.map { HostID($0) }.first { !affectedNodes.contains($0) } ?? observer
     collectLosses()
     for (index, probe) in steady.probes.enumerated() {
-      let entry = steady.entryNode(of: probe, excluding: affectedNodes, on: testbed)
+      let entry = steady.entryNode(of: probe, excluding: affectedNodes, on: backend)
       if let sender = senders[index], !affectedNodes.contains(sender.entry) || sender.entry == entry { continue }
       senders[index]?.running.stop()
-      senders[index] = ActiveProbe(entry: entry, began: elapsed, running: testbed.startProbe(probe, at: entry))
+      senders[index] = ActiveProbe(entry: entry, began: elapsed, running: backend.startProbe(probe, at: entry))
     }
   }
 
   func sampleAvailability() {
     let previous = lastSample
     let now = elapsed
-    census = testbed.countReplicas(of: names, from: observer)
+    replicaCounts = backend.countReplicas(of: names, from: observer)
     lastSample = now
-    for (index, count) in census.services.enumerated() {
+    for (index, count) in replicaCounts.services.enumerated() {
       desired[index] = count.desired ?? desired[index]
       services[index].endsShort = count.serving < desired[index]
       services[index].endsInOutage = count.serving == 0 && desired[index] > 0
@@ -85,13 +87,13 @@ final class ScenarioMonitor {
       if count.notListening > 0 { notListeningTimes[index].addInterval(from: previous, to: now) }
     }
     collectLosses()
-    if !isAtFullStrength || isProgressing || census.leader == nil { lastDisruption = now }
+    if !isAtFullStrength || isProgressing || replicaCounts.leader == nil { lastDisruption = now }
   }
 
   private func collectLosses() {
     for (index, sender) in senders.enumerated() {
       guard let sender else { continue }
-      for (number, outcome) in sender.running.takeLosses() {
+      for (number, outcome) in sender.running.takeLostRequests() {
         losses[index].append(
           LostRequest(time: sender.began + steady.probes[index].interval * Int64(number), outcome: outcome))
         lastDisruption = elapsed
@@ -108,7 +110,7 @@ final class ScenarioMonitor {
     result.window = lastSample
     result.services = services
     result.gaps = steady.gaps
-    try testbed.advanceTime(until: testbed.now + (steady.probes.map(\.timeout).max() ?? .zero))
+    try backend.advanceTime(until: backend.now + (steady.probes.map(\.timeout).max() ?? .zero))
     collectLosses()
     for (probe, all) in zip(steady.probes, losses) {
       let times = all.map(\.time).filter { $0 < lastSample }

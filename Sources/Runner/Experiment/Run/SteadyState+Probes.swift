@@ -74,7 +74,7 @@ extension SteadyState {
       defer { running.stop() }
       try backend.advanceTime(
         until: backend.now + probe.timeout + probe.interval * Int64(min(20, replicas[probe.service] ?? 1)))
-      loss = running.takeLosses().first?.outcome
+      loss = running.takeLostRequests().first?.outcome
       if loss == nil || loss?.status != nil { break }
     }
     return ProbeTrial(probe: probe, loss: loss)

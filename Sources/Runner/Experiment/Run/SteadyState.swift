@@ -83,7 +83,7 @@ struct SteadyState {
           method: "POST", path: "/\(kind)/create", body: .object([.init("Name", .string(name)), field]), at: manager)
       }
     }
-    for stack in plan.design.stacks { try plan.makeCLIHost(on: backend.makeEngineClient(at: manager)).deploy(stack) }
+    for stack in plan.spec.stacks { try plan.makeCLIHost(on: backend.makeEngineClient(at: manager)).deploy(stack) }
   }
 
   /// Waits until every service has had all its replicas for `stablePeriod`. Returns each service's replica count.

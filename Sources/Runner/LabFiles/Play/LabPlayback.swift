@@ -48,7 +48,7 @@ public final class LabPlayback {
 
   /// Plays all steps on a separate cluster without showing them, and returns a description of each place where the
   /// output differs from the lab file.
-  public func rehearse() throws -> [String] {
+  public func rehearseAndListDifferences() throws -> [String] {
     let rehearsal = try fresh()
     rehearsed = cues.map { Self.playStep($0, on: rehearsal) }
     return rehearsed.compactMap(\.difference?.printable)
@@ -78,7 +78,7 @@ public final class LabPlayback {
   func playNextStep() throws -> StepResult {
     let cue = cues[position]
     var outcome = Self.playStep(cue, on: live ?? runner, isLive: isLive)
-    if hasStrayed, !isLive, !rehearsed.isEmpty, !matchesRehearsal(outcome) {
+    if hasStrayed, !isLive, !rehearsed.isEmpty, !matchesRehearsalResult(outcome) {
       try rewind(toStepAt: position)
       outcome = Self.playStep(cue, on: runner)
       outcome.isRecovered = true
@@ -89,7 +89,7 @@ public final class LabPlayback {
   }
 
   /// Steps back to the last command or exercise before the step at `index`. Returns false if there is none.
-  func goBack(before index: Int) throws -> Bool {
+  func tryStepBack(before index: Int) throws -> Bool {
     guard let stop = cues[..<index].lastIndex(where: \.isStop) else { return false }
     guard isLive else {
       try rewind(toStepAt: stop)
@@ -103,12 +103,12 @@ public final class LabPlayback {
   }
 
   /// Runs a presenter's ad hoc command on the given machine, unless the line names another: `worker1# docker ps`.
-  func runAdHocCommand(_ line: String, at location: CommandMachine) -> [String] {
+  func runAdHocCommand(_ line: String, at location: CommandLocation) -> [String] {
     var own = LabCommand(
       line: 0, machine: location, script: line, expected: [], expectedLines: 0..<0, isUnordered: false,
       isRequired: false)
     let first = line.prefix { $0 != " " }
-    if first == CommandMachine.laptop.prompt || (first.count > 1 && first.hasSuffix("#") && !first.contains("=")) {
+    if first == CommandLocation.laptop.prompt || (first.count > 1 && first.hasSuffix("#") && !first.contains("=")) {
       own.machine = first.hasSuffix("#") ? .node(String(first.dropLast())) : .laptop
       own.script = line.dropFirst(first.count).trimmed()
     }
@@ -117,7 +117,7 @@ public final class LabPlayback {
   }
 
   /// Evaluates the current exercise's check, and skips its solution if the check passes.
-  func attemptExercise(_ check: LabCheck) -> CheckResult {
+  func attemptExercise(_ check: ExerciseCheck) -> ExerciseCheckResult {
     // Even read-only commands take virtual time, and so change the history.
     hasStrayed = true
     let finding = (live ?? runner).evaluateCheck(check)
@@ -125,7 +125,7 @@ public final class LabPlayback {
     return finding
   }
 
-  private func matchesRehearsal(_ outcome: StepResult) -> Bool {
+  private func matchesRehearsalResult(_ outcome: StepResult) -> Bool {
     // A command that matches the lab file is accepted, even if it differs from the rehearsal within a `...`.
     if case .command = cues[position].kind, outcome.difference == nil { return true }
     var unifier = OutputMatcher()
@@ -147,7 +147,7 @@ public final class LabPlayback {
   private static func playStep(_ playbackStep: PlaybackStep, on runner: LabRunner, isLive: Bool = false) -> StepResult {
     switch playbackStep.kind {
     case .passage: return StepResult()
-    case .file(let file): return StepResult(lines: runner.writeFile(file).map { [$0] } ?? [])
+    case .file(let file): return StepResult(lines: runner.writeFileReturningError(file).map { [$0] } ?? [])
     case .command(let command):
       let step = runner.runCommand(command)
       // A running lab has a different history, so only an unexpected exit status counts as a difference.

@@ -30,7 +30,7 @@ public struct LabPresenter {
   private var stage: PresenterTerminal
   private var ending: ExitReason?
   /// The machine whose prompt was shown last.
-  private var currentMachine = CommandMachine.laptop
+  private var currentMachine = CommandLocation.laptop
   private var ownLines: [String] = []
 
   /// Creates a presenter that starts at the playback's current step.
@@ -41,7 +41,7 @@ public struct LabPresenter {
 
   /// Rehearses the lab, shows the differences from the lab file, and then presents it.
   public mutating func play() throws -> ExitReason {
-    let differences = try performance.rehearse()
+    let differences = try performance.rehearseAndListDifferences()
     let verdict =
       differences.isEmpty
       ? "every step matches the file."
@@ -52,7 +52,7 @@ public struct LabPresenter {
     while ending == nil {
       if let cue = performance.nextPlaybackStep() {
         try presentStep(cue)
-      } else if try waitForKey(showing: "The end. Enter leaves.", endsAtAnyKey: false) {
+      } else if try waitForKeyToContinue(showing: "The end. Enter leaves.", endsAtAnyKey: false) {
         ending = .finished
       }
     }
@@ -65,11 +65,12 @@ public struct LabPresenter {
     case .passage(let passage):
       let lines = MarkdownRenderer(stage: stage).renderLines(of: passage)
       if !lines.isEmpty {
-        guard try waitForKey(showing: "…", endsAtAnyKey: true) else { return }
+        guard try waitForKeyToContinue(showing: "…", endsAtAnyKey: true) else { return }
         stage.printLines((stage.endsWithGap ? [] : [""]) + lines + [""])
       }
       try playStepAndShowOutput()
-    case .command(let command), .solution(let command): if try typeCommand(command) { try playStepAndShowOutput() }
+    case .command(let command), .solution(let command):
+      if try typeCommandUntilEntered(command) { try playStepAndShowOutput() }
     case .exercise(let check): try runExercise(check)
     case .file, .verdict: try playStepAndShowOutput()
     }
@@ -87,20 +88,20 @@ public struct LabPresenter {
   }
 
   /// Waits for a key. Returns true to continue, and false if the presenter stepped back or quit.
-  private mutating func waitForKey(showing indicator: String, endsAtAnyKey: Bool) throws -> Bool {
+  private mutating func waitForKeyToContinue(showing indicator: String, endsAtAnyKey: Bool) throws -> Bool {
     while true {
       stage.drawInputLine("", after: indicator, style: .faint)
       switch stage.keys.next() {
       case .enter, .forward: return true
       case .letter(let letter) where letter != "!" && endsAtAnyKey: return true
       case .tab where endsAtAnyKey: return true
-      case let key: if try handleGlobalKey(key) { return false }
+      case let key: if try handleKeyAndCheckStepExit(key) { return false }
       }
     }
   }
 
   /// Types a command as keys are pressed. Returns true when it is entered, and false on stepping back or quitting.
-  private mutating func typeCommand(_ command: LabCommand) throws -> Bool {
+  private mutating func typeCommandUntilEntered(_ command: LabCommand) throws -> Bool {
     currentMachine = command.machine
     let script = LabCommand.removingTestDirective(performance.displayedScript(of: command))
     var count = 0
@@ -115,13 +116,13 @@ public struct LabPresenter {
         stage.drawInputLine(script, after: currentMachine.prompt.printable)
         stage.finishInputLine()
         return true
-      case let key: if try handleGlobalKey(key) { return false }
+      case let key: if try handleKeyAndCheckStepExit(key) { return false }
       }
     }
   }
 
   /// Runs an exercise interactively, until it is solved or the presenter asks for the solution.
-  private mutating func runExercise(_ check: LabCheck) throws {
+  private mutating func runExercise(_ check: ExerciseCheck) throws {
     let start = performance.position
     try playStepAndShowOutput()
     currentMachine = check.goals[0].command.machine
@@ -134,13 +135,13 @@ public struct LabPresenter {
         stage.printLines([finding.text.printable])
         if finding.isPassed { return }
       case (let line, .enter): runAdHocCommand(line)
-      case (_, let key): if try handleGlobalKey(key, stepIndex: start) { return }
+      case (_, let key): if try handleKeyAndCheckStepExit(key, stepIndex: start) { return }
       }
     }
   }
 
   /// Handles the keys that work at every step. Returns true if the key leaves the current step.
-  private mutating func handleGlobalKey(_ key: PresenterKey, stepIndex: Int? = nil) throws -> Bool {
+  private mutating func handleKeyAndCheckStepExit(_ key: PresenterKey, stepIndex: Int? = nil) throws -> Bool {
     switch key {
     case .quit: ending = .quit
     case .interrupt: ending = .interrupted
@@ -148,7 +149,7 @@ public struct LabPresenter {
     case .letter("!"): if case (let line, .enter) = readLine(), !line.isEmpty { runAdHocCommand(line) }
     case .back:
       do {
-        let hasMoved = try performance.goBack(before: stepIndex ?? performance.position)
+        let hasMoved = try performance.tryStepBack(before: stepIndex ?? performance.position)
         stage.printLines([hasMoved ? "A step back." : "This is the first step."], style: .remark)
         return hasMoved
       } catch let refusal as LabError where performance.isLive {

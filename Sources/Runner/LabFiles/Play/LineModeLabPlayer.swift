@@ -45,7 +45,7 @@ public struct LineModeLabPlayer {
     }
   }
 
-  private mutating func promptForExercise(_ check: LabCheck) {
+  private mutating func promptForExercise(_ check: ExerciseCheck) {
     let machine = check.goals[0].command.machine
     show("Your turn at \(machine.prompt.printable) Enter checks, `solve` shows the solution.")
     while let line = readInputLine(), line != "solve" {

@@ -9,13 +9,13 @@ struct PlaybackStep {
     /// A command of the transcript.
     case command(LabCommand)
     /// Writes a file. The preceding prose step has already shown the file's contents.
-    case file(LabFileBlock)
+    case file(WriteFileBlock)
     /// Starts an exercise. It is followed by the commands of the exercise's solution, and then by a `verdict` step.
-    case exercise(LabCheck)
+    case exercise(ExerciseCheck)
     /// A command of a solution.
     case solution(LabCommand)
     /// Evaluates an exercise's check after its solution has run.
-    case verdict(LabCheck)
+    case verdict(ExerciseCheck)
   }
 
   var kind: Kind

@@ -4,7 +4,7 @@ import Shell
 import SimBase
 
 extension BuiltInProgramProcess {
-  private var files: MachineFiles { shell.files }
+  private var files: MachineFileSystem { shell.files }
 
   var workingDirectory: String { command.directory }
   func environmentVariable(_ name: String) -> String? { command.environment[name] }

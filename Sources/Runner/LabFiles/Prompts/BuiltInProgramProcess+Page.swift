@@ -3,7 +3,7 @@ import NetTools
 import Shell
 import SimBase
 
-extension CommandMachine {
+extension CommandLocation {
   /// The programs that exist only in the dashboard's terminals.
   package static let pagePrograms: [String] = ["help", "nano", "vi", "vim"]
 }
@@ -11,16 +11,16 @@ extension CommandMachine {
 extension BuiltInProgramProcess {
   func runDashboardProgram(named name: String, arguments: [String]) -> Int {
     name == "help"
-      ? printMessage(helpText)
+      ? printMessageAndReturnStatus(helpText)
       : openInEditor(arguments.filter { !$0.hasPrefix("-") && !$0.hasPrefix("+") }, editorName: name)
   }
 
   private func openInEditor(_ paths: [String], editorName name: String) -> Int {
-    if paths.isEmpty { return printMessage("\(name): name the file to edit: \(name) FILE\n", status: 1) }
+    if paths.isEmpty { return printMessageAndReturnStatus("\(name): name the file to edit: \(name) FILE\n", status: 1) }
     let console = shell.console
     defer { console.editedFile = nil }
     for path in paths where !isInterrupted {
-      console.editedFile = (shell.place, FileTree.absolutePath(path, from: command.directory))
+      console.editedFile = (shell.machine, FileTree.absolutePath(path, from: command.directory))
       backend.scheduler.wait { console.editedFile == nil || self.isInterrupted }
     }
     shell.files.syncWithNode()
@@ -28,15 +28,15 @@ extension BuiltInProgramProcess {
   }
 
   private var helpText: String {
-    let all = Set(shell.place.programs + ShellLanguage.ownCommands).subtracting(
-      CommandMachine.pagePrograms + ["swarmlab"])
+    let all = Set(shell.machine.programs + ShellLanguageInfo.ownCommands).subtracting(
+      CommandLocation.pagePrograms + ["swarmlab"])
     let docker = all.filter { $0.hasPrefix("docker") }
     func sortedList(of names: some Sequence<String>) -> String { names.sorted().joined(separator: " ") }
     return """
-      This is swarmlab's built-in shell on \(shell.place.name). Tab completes, and Ctrl+C interrupts.
+      This is swarmlab's built-in shell on \(shell.machine.name). Tab completes, and Ctrl+C interrupts.
 
       Docker: \(sortedList(of: docker))
-      The lab: swarmlab \(SwarmlabAtPromptCommand.completions(after: []).joined(separator: " | ")); `swarmlab help` explains them
+      The lab: swarmlab \(LabShellSwarmlabCommand.completions(after: []).joined(separator: " | ")); `swarmlab help` explains them
       Editor: vi FILE, nano FILE
       Network: \(sortedList(of: all.intersection(NetTool.names)))
       Others: \(sortedList(of: all.subtracting(docker).subtracting(NetTool.names)))

@@ -23,7 +23,7 @@ final class BuiltInProgramProcess {
   private var exchanges: [any EngineHTTPExchange] = []
   private var fed: [UInt8] = []
   private var fedCount: Int = 0
-  private var terminals: [CLIStream] = []
+  private var terminals: [CLIStandardStream] = []
 
   private static let inputBuffer: Int = 64 << 10
   /// The address of the Docker engine on the simulated client machine.
@@ -35,27 +35,27 @@ final class BuiltInProgramProcess {
     self.shell = shell
     if shell.console.size == nil { return }
     if shell.hasKeyboardInput(of: id) { terminals.append(.input) }
-    if shell.goesToTerminal(.output, of: self) { terminals.append(.output) }
-    if shell.goesToTerminal(.error, of: self) { terminals.append(.error) }
+    if shell.isConnectedToTerminal(.output, of: self) { terminals.append(.output) }
+    if shell.isConnectedToTerminal(.error, of: self) { terminals.append(.error) }
   }
 
   var backend: any ClusterBackend { shell.prompts.backend }
-  var isVerb: Bool { words.first == "swarmlab" }
+  var isVerb: Bool { commandArguments.first == "swarmlab" }
   private var scheduler: CooperativeScheduler { backend.scheduler }
-  private var place: CommandMachine { shell.place }
-  private var words: [String] { command.arguments }
+  private var machine: CommandLocation { shell.machine }
+  private var commandArguments: [String] { command.arguments }
 
   /// Runs the program, and returns its exit status, or nil if there is no such program.
   func run() -> Int? {
-    let name = words.first ?? ""
-    let rest = Array(words.dropFirst())
+    let name = commandArguments.first ?? ""
+    let rest = Array(commandArguments.dropFirst())
     let prompts = shell.prompts
     if isVerb {
-      return SwarmlabAtPromptCommand.runCommandLine(
+      return LabShellSwarmlabCommand.runCommandLine(
         rest, on: backend, labNames: [prompts.labName].compactMap { $0 }, for: self,
         isReadOnly: shell.console.isReadOnly)
     }
-    if place == .laptop, let exec = NodeExecInvocation(words), backend.firstNodeNames.contains(exec.node) {
+    if machine == .laptop, let exec = NodeExecInvocation(commandArguments), backend.firstNodeNames.contains(exec.node) {
       return runOnNode(exec)
     }
     // The runner has already charged the start-up time of a command's first program. Each further one pays its own.
@@ -63,30 +63,32 @@ final class BuiltInProgramProcess {
     if prompts.startedPrograms > 1 { scheduler.wait(atMost: LabShellSessionPool.startTime) { self.isInterrupted } }
     if isInterrupted { return 130 }
     shell.files.syncWithNode()
-    if shell.console.size != nil, CommandMachine.pagePrograms.contains(name) {
+    if shell.console.size != nil, CommandLocation.pagePrograms.contains(name) {
       return runDashboardProgram(named: name, arguments: rest)
     }
-    if !place.programs.contains(name), !isInstalledOnNode(name) { return nil }
+    if !machine.programs.contains(name), !isInstalledOnNode(name) { return nil }
     defer { shell.files.pushLocalWrites() }
-    if backend.isInClusterCommand(words) { return runNetworkTool() }
+    if backend.isInClusterCommand(commandArguments) { return runNetworkTool() }
     switch name {
     case "docker": return runDocker(rest)
     case "docker-compose": return Int(ComposeCommandLine.run(rest, as: .standalone, in: self))
     case "docker-machine": return Int(MachineCommandLine.run(rest, engine: Self.laptopAddress, in: self))
     case "curl": return Int(CurlCommandLine.run(rest, in: self))
-    case "clear": return printMessage("\u{1B}[H\u{1B}[2J")
+    case "clear": return printMessageAndReturnStatus("\u{1B}[H\u{1B}[2J")
     case "hostname" where rest.isEmpty:
-      return printMessage(shell.files.tree.readText("/etc/hostname") ?? place.name + "\n")
+      return printMessageAndReturnStatus(shell.files.tree.readText("/etc/hostname") ?? machine.name + "\n")
     default:
       // Programs that inspect the node, such as `ip` and `ps`, run inside it, as with `swarmlab exec`.
       let folder = ["-w", command.directory]
-      return place == .laptop ? nil : runDocker(["-H", Self.laptopAddress, "exec"] + folder + [place.name] + words)
+      return machine == .laptop
+        ? nil : runDocker(["-H", Self.laptopAddress, "exec"] + folder + [machine.name] + commandArguments)
     }
   }
 
   /// Returns whether the program is an init script on the node, or was installed there by a package.
   private func isInstalledOnNode(_ name: String) -> Bool {
-    NodeAdminCommands.parseAdminCommand(words) != nil || PackageManager.hasInstalled(name, in: shell.files.tree)
+    NodeAdminCommands.parseAdminCommand(commandArguments) != nil
+      || SimulatedPackageManager.hasInstalled(name, in: shell.files.tree)
   }
 
   private func runDocker(_ arguments: [String]) -> Int {
@@ -94,20 +96,20 @@ final class BuiltInProgramProcess {
   }
 
   private func runNetworkTool() -> Int {
-    do { return try backend.perform(.tool(words, at: place), for: self).exitStatus ?? 1 } catch {
-      return printMessage("swarmlab: \(error)\n", status: Int(error.exitCode))
+    do { return try backend.perform(.tool(commandArguments, at: machine), for: self).exitStatus ?? 1 } catch {
+      return printMessageAndReturnStatus("swarmlab: \(error)\n", status: Int(error.exitCode))
     }
   }
 
   /// Runs a command in a new shell on a node.
   private func runOnNode(_ exec: NodeExecInvocation) -> Int {
     let node = shell.prompts.session(at: .node(exec.node))
-    var settings = node.place.shellSettings(on: backend, for: shell.console)
+    var settings = node.machine.shellSettings(on: backend, for: shell.console)
     settings.isTerminal = exec.takesInput && terminals.contains(.input)
     let console = exec.takesInput && terminals.contains(.output) ? shell.console : SessionConsole()
     console.isReadOnly = shell.console.isReadOnly
     let inner = ShellProcessRunner(
-      exec.makeShellProcess(basedOn: settings), at: node.place, files: node.files, console: console,
+      exec.makeShellProcess(basedOn: settings), at: node.machine, files: node.files, console: console,
       among: shell.prompts
     ) { [self] in write($1, to: $0 == .error ? .error : .output) }
     inner.send(.start)
@@ -121,7 +123,7 @@ final class BuiltInProgramProcess {
     return inner.status ?? 130
   }
 
-  func printMessage(_ text: String, status: Int = 0) -> Int {
+  func printMessageAndReturnStatus(_ text: String, status: Int = 0) -> Int {
     write(Array(text.utf8), to: status == 0 ? .output : .error)
     return status
   }
@@ -130,7 +132,9 @@ final class BuiltInProgramProcess {
 
   /// Whether the program may still change the cluster after Ctrl+C, as `compose up` does when it stops its containers.
   /// Programs that may not do so get one second to finish read-only requests and print output.
-  private var cleansUpAfterInterrupt: Bool { words.contains("up") && words.contains { $0.hasSuffix("compose") } }
+  private var cleansUpAfterInterrupt: Bool {
+    commandArguments.contains("up") && commandArguments.contains { $0.hasSuffix("compose") }
+  }
 
   func interrupt() {
     isInterrupted = true
@@ -155,7 +159,7 @@ final class BuiltInProgramProcess {
   /// the lab began without nodes, or if `docker cp` names a node.
   func makeEngineClient(for address: String?) throws(EngineUnreachableError) -> any EngineClient {
     if address == Self.laptopAddress { return makeEngineClient(of: .laptop) }
-    if place != .laptop { return makeEngineClient(of: place) }
+    if machine != .laptop { return makeEngineClient(of: machine) }
     if let address, address.hasPrefix("tcp://"), let ip = IPv4Address(String(address.dropFirst(6).prefix { $0 != ":" }))
     {
       guard let node = backend.nodes.first(where: { $0.address == ip.description }) else {
@@ -164,14 +168,16 @@ final class BuiltInProgramProcess {
       return makeEngineClient(of: .node(node.name))
     }
     let first = backend.firstNodeNames
-    let copiesToNode = words.contains("cp") && first.contains { node in words.contains { $0.hasPrefix(node + ":") } }
+    let copiesToNode =
+      commandArguments.contains("cp")
+      && first.contains { node in commandArguments.contains { $0.hasPrefix(node + ":") } }
     guard !copiesToNode, let node = first.first, backend.nodeNames.contains(node) else {
       return makeEngineClient(of: .laptop)
     }
     return makeEngineClient(of: .node(node))
   }
 
-  private func makeEngineClient(of location: CommandMachine) -> any EngineClient {
+  private func makeEngineClient(of location: CommandLocation) -> any EngineClient {
     BlockingEngineClient(self) { [self] request throws(EngineUnreachableError) in
       let mayAsk =
         !isInterrupted || cleansUpAfterInterrupt || request.method == "GET"
@@ -210,15 +216,17 @@ extension BuiltInProgramProcess: CLIHost {
 
   /// Whether the command asks for a TTY, like `docker exec -it`. Its input is then a terminal, even in a lab file.
   private var asksForTerminal: Bool {
-    guard words.contains("exec") || words.contains("run") else { return false }
-    return words.contains {
+    guard commandArguments.contains("exec") || commandArguments.contains("run") else { return false }
+    return commandArguments.contains {
       $0 == "--tty" || $0.hasPrefix("-") && !$0.hasPrefix("--") && $0.dropFirst().allSatisfy("it".contains)
     }
   }
 
-  func isTerminal(_ stream: CLIStream) -> Bool { terminals.contains(stream) || stream == .input && asksForTerminal }
+  func isTerminal(_ stream: CLIStandardStream) -> Bool {
+    terminals.contains(stream) || stream == .input && asksForTerminal
+  }
 
-  func write(_ bytes: [UInt8], to stream: CLIStream) {
+  func write(_ bytes: [UInt8], to stream: CLIStandardStream) {
     if isInterrupted {
       // After Ctrl+C, show the program's final output, but not its errors about the closed connection.
       if !isAbandoned, stream == .output || cleansUpAfterInterrupt, terminals.contains(stream) {
@@ -256,7 +264,7 @@ extension BuiltInProgramProcess: CLIHost {
     return fed.isEmpty || isInterrupted ? nil : fed
   }
 
-  func sendInput(to stream: any EngineStream) {
+  func copyStandardInput(to stream: any EngineStream) {
     scheduler.startTask { [self] in
       while !isInterrupted, let more = readInput() {
         stream.write(more)
@@ -268,17 +276,17 @@ extension BuiltInProgramProcess: CLIHost {
   }
 
   func relayTerminal(with stream: any EngineStream) {
-    if terminals.contains(.input) { shell.console.attachedStream = stream } else { sendInput(to: stream) }
+    if terminals.contains(.input) { shell.console.attachedStream = stream } else { copyStandardInput(to: stream) }
     while !isInterrupted, let more = stream.read() { write(more, to: .output) }
     if shell.console.attachedStream === stream { shell.console.attachedStream = nil }
   }
 }
 
-extension CommandMachine {
+extension CommandLocation {
   /// The programs available on this machine, besides the shell's built-in commands.
   package var programs: [String] { self == .laptop ? Self.laptopPrograms : Self.nodePrograms }
 
   private static let common: [String] = ["clear", "docker", "docker-compose", "hostname", "swarmlab"] + NetTool.names
   private static let laptopPrograms: [String] = common + ["docker-machine"]
-  private static let nodePrograms: [String] = Set(common + PersonaLibrary.nodePrograms).sorted()
+  private static let nodePrograms: [String] = Set(common + ImagePersonaLibrary.nodePrograms).sorted()
 }

@@ -18,9 +18,9 @@ package struct ShellSessionState: Equatable {
 
 /// An interactive shell session on one machine, which keeps its state between commands.
 package final class LabShellSession {
-  package let place: CommandMachine
+  package let machine: CommandLocation
   package let console: SessionConsole = SessionConsole()
-  package private(set) var files: MachineFiles
+  package private(set) var files: MachineFileSystem
   /// The session's shell. Nil before the first command. It is also nil after Ctrl+D, because a shell whose input has
   /// ended cannot be reused.
   package private(set) var shell: ShellProcessRunner?
@@ -29,20 +29,20 @@ package final class LabShellSession {
   private var stored: ShellSessionState
   private var hasInputEnded: Bool = false
 
-  init(at machine: CommandMachine, _ state: ShellSessionState?, among prompts: LabShellSessionPool) {
-    self.place = machine
+  init(at machine: CommandLocation, _ state: ShellSessionState?, among prompts: LabShellSessionPool) {
+    self.machine = machine
     self.prompts = prompts
     stored = state ?? ShellSessionState()
-    files = MachineFiles(at: machine, among: prompts, machine == .laptop ? stored.files : nil)
+    files = MachineFileSystem(at: machine, among: prompts, machine == .laptop ? stored.files : nil)
   }
 
-  package var directory: String { shell?.process.directory ?? stored.directory ?? place.firstDirectory }
+  package var directory: String { shell?.process.directory ?? stored.directory ?? machine.firstDirectory }
 
   /// The session's persistent state. Setting it closes an idle shell, so that the next command uses the new state.
   package var state: ShellSessionState {
     get {
       var state = stored
-      if place == .laptop { state.files = files.tree }
+      if machine == .laptop { state.files = files.tree }
       if let shell, shell.status != nil {
         state.directory = directory
         state.variables = shell.variables
@@ -52,22 +52,22 @@ package final class LabShellSession {
     set {
       if !isBusy { close() }
       stored = newValue
-      if place == .laptop, let tree = newValue.files { files.replace(with: tree) }
+      if machine == .laptop, let tree = newValue.files { files.replace(with: tree) }
     }
   }
 
   /// Returns a second session on the same files. Its variables and working directory are not persisted.
   package func makeSessionSharingFiles() -> LabShellSession {
-    let sibling = LabShellSession(at: place, state, among: prompts)
+    let sibling = LabShellSession(at: machine, state, among: prompts)
     sibling.files = files
     return sibling
   }
 
   /// Returns a read-only copy of this session for a check, so that the check's variables do not persist.
-  func copyForCheck() -> LabShellSession {
-    let copy = LabShellSession(at: place, state, among: prompts)
+  func makeReadOnlyCopyForCheck() -> LabShellSession {
+    let copy = LabShellSession(at: machine, state, among: prompts)
     copy.console.isReadOnly = true
-    if place != .laptop { copy.files = files }
+    if machine != .laptop { copy.files = files }
     if let process = shell?.process, process.isFinished, console.size == nil {
       copy.shell = copy.makeShellDriver(of: process)
     }
@@ -89,7 +89,7 @@ package final class LabShellSession {
   /// Runs a command. Returns the session's output since the previous command, and the exit status, which is nil if the
   /// command was interrupted at its time limit.
   package func runScript(_ script: String, timeout limit: Duration?) -> (output: [UInt8], status: Int?) {
-    if let lack = place.unknownNodeMessage(among: prompts.backend.nodeNames) {
+    if let lack = machine.unknownNodeMessage(among: prompts.backend.nodeNames) {
       console.write(Array((lack + "\n").utf8))
       return (console.takeOutput(), 1)
     }
@@ -114,7 +114,7 @@ package final class LabShellSession {
   }
 
   private func startShell() -> ShellProcessRunner {
-    var settings = place.shellSettings(on: prompts.backend, for: console)
+    var settings = machine.shellSettings(on: prompts.backend, for: console)
     settings.directory = directory
     let shell = makeShellDriver(
       of: ShellProcess(script: stored.variables + stored.functions.joined(separator: "\n"), settings))
@@ -124,13 +124,13 @@ package final class LabShellSession {
   }
 
   private func makeShellDriver(of process: ShellProcess) -> ShellProcessRunner {
-    ShellProcessRunner(process, at: place, files: files, console: console, among: prompts) { [console] in
+    ShellProcessRunner(process, at: machine, files: files, console: console, among: prompts) { [console] in
       console.write($1)
     }
   }
 }
 
-extension CommandMachine {
+extension CommandLocation {
   package var home: String { self == .laptop ? "/home/you" : "/root" }
 
   var firstDirectory: String { self == .laptop ? "/home/you/lab" : home }

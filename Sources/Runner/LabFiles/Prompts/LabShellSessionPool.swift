@@ -7,10 +7,10 @@ package final class LabShellSessionPool {
   /// The lab's name, which `swarmlab` commands in these shells accept as the value of `--name`.
   let labName: String?
   /// Returns the persisted state with which a machine's session starts, if there is one.
-  package var storedState: (CommandMachine) -> ShellSessionState? = { _ in nil }
+  package var storedState: (CommandLocation) -> ShellSessionState? = { _ in nil }
   /// The maximum total size of one machine's files, in bytes.
   package var fileSpace: Int = 256 << 20
-  package private(set) var sessions: [CommandMachine: LabShellSession] = [:]
+  package private(set) var sessions: [CommandLocation: LabShellSession] = [:]
   /// The number of built-in programs that are running in all sessions.
   var runningPrograms: Int = 0
   var startedPrograms: Int = 0
@@ -26,7 +26,7 @@ package final class LabShellSessionPool {
 
   package var scheduler: CooperativeScheduler { backend.scheduler }
 
-  package func session(at location: CommandMachine) -> LabShellSession {
+  package func session(at location: CommandLocation) -> LabShellSession {
     let session = sessions[location] ?? LabShellSession(at: location, storedState(location), among: self)
     sessions[location] = session
     return session

@@ -12,7 +12,7 @@ package final class SessionConsole {
   /// The stream of an interactive program, such as `docker exec -it`, that currently receives the keyboard input.
   package internal(set) var attachedStream: (any EngineStream)?
   /// The file that `vi` or `nano` has open in the dashboard's editor. The program waits until this is nil again.
-  package var editedFile: (place: CommandMachine, path: String)? { didSet { show([]) } }
+  package var editedFile: (place: CommandLocation, path: String)? { didSet { show([]) } }
   /// Whether the session runs a check's commands, which must not inject faults or change the clock.
   var isReadOnly: Bool = false
   /// Whether a program has written terminal output, which may contain cursor movements.

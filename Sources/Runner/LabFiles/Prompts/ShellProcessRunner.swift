@@ -5,12 +5,12 @@ import SimBase
 /// Runs a simulated shell on a cluster backend. Each program is a scheduler task, so jobs and pipelines
 /// run concurrently.
 package final class ShellProcessRunner {
-  let place: CommandMachine
-  let files: MachineFiles
+  let machine: CommandLocation
+  let files: MachineFileSystem
   let console: SessionConsole
   let prompts: LabShellSessionPool
   private(set) var process: ShellProcess
-  private let write: (ShellStream, [UInt8]) -> Void
+  private let write: (ShellOutputStream, [UInt8]) -> Void
   private var programs: [ExternalProcessID: BuiltInProgramProcess] = [:]
   private var rng: SeededRNG = SeededRNG(seed: 1, label: "labbook")
   /// How far the shell's clock is ahead of the cluster's clock. The difference arises because the shell keeps running
@@ -29,12 +29,12 @@ package final class ShellProcessRunner {
   private static let programLimit: Int = 1_000
 
   init(
-    _ process: ShellProcess, at machine: CommandMachine, files: MachineFiles, console: SessionConsole,
+    _ process: ShellProcess, at machine: CommandLocation, files: MachineFileSystem, console: SessionConsole,
     among prompts: LabShellSessionPool,
-    write: @escaping (ShellStream, [UInt8]) -> Void
+    write: @escaping (ShellOutputStream, [UInt8]) -> Void
   ) {
     self.process = process
-    self.place = machine
+    self.machine = machine
     self.files = files
     self.console = console
     self.prompts = prompts
@@ -156,7 +156,7 @@ package final class ShellProcessRunner {
   package var isReading: Bool { predictActions(after: .endOfInput) != predictActions(after: .wake) }
 
   /// Returns whether a program's output stream goes to the shell's terminal, and not to a file or pipe.
-  func goesToTerminal(_ stream: ShellStream, of program: BuiltInProgramProcess) -> Bool {
+  func isConnectedToTerminal(_ stream: ShellOutputStream, of program: BuiltInProgramProcess) -> Bool {
     // A pipeline stage's output may also reach the terminal unchanged, so stages are excluded first.
     let isStage = process.processes.dropFirst().contains {
       $0.command == program.command.arguments.joined(separator: " ")

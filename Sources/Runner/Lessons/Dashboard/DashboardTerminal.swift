@@ -10,7 +10,7 @@ import SimBase
 final class DashboardTerminal {
   /// Identifies a terminal. Each of the two panes has its own shell on a machine; lesson commands run in pane 0.
   struct ID: Hashable {
-    var place: CommandMachine
+    var machine: CommandLocation
     var pane: Int = 0
   }
 
@@ -34,7 +34,7 @@ final class DashboardTerminal {
   private static let outputBufferLimit = 128 << 10
 
   init(_ id: ID, at session: LiveLabSession) {
-    let first = session.prompts.session(at: id.place)
+    let first = session.prompts.session(at: id.machine)
     self.session = session
     pane = id.pane
     promptSession = id.pane == 0 ? first : first.makeSessionSharingFiles()
@@ -47,10 +47,11 @@ final class DashboardTerminal {
   private var prompt: String {
     if !begun.isEmpty { return "> " }
     let folder =
-      promptSession.directory == promptSession.place.home
+      promptSession.directory == promptSession.machine.home
       ? "~" : promptSession.directory.split(separator: "/").last ?? "/"
     return
-      (promptSession.place == .laptop ? "[you@laptop \(folder)]$ " : "[root@\(promptSession.place.name) \(folder)]# ")
+      (promptSession.machine == .laptop
+      ? "[you@laptop \(folder)]$ " : "[root@\(promptSession.machine.name) \(folder)]# ")
       .printable
   }
 
@@ -61,7 +62,7 @@ final class DashboardTerminal {
       hasUpdate = false
     }
     return [
-      "place": .string(promptSession.place.name), "pane": .int(Int64(pane)), "output": .string(Base64.encode(output)),
+      "place": .string(promptSession.machine.name), "pane": .int(Int64(pane)), "output": .string(Base64.encode(output)),
       "editing": promptSession.console.editedFile.map { ["place": .string($0.place.name), "path": .string($0.path)] }
         ?? .null,
       "prompt": isRunningCommand || isDrainingQueue ? .null : .string(prompt),
@@ -69,7 +70,7 @@ final class DashboardTerminal {
   }
 
   /// Resends the prompt to the browser, since another session may have changed the working directory.
-  func markPromptChanged() { hasUpdate = true }
+  func markPromptForResend() { hasUpdate = true }
 
   // MARK: Keys
 
@@ -121,11 +122,11 @@ final class DashboardTerminal {
   // MARK: Commands
 
   /// Runs a lesson command once the shell is idle. Returns false if it was interrupted.
-  func runLessonCommand(_ command: LabCommand, script: String) -> Bool {
+  func tryRunLessonCommand(_ command: LabCommand, script: String) -> Bool {
     scheduler.wait { [self] in !isRunningCommand && !isDrainingQueue }
     begun = []
     appendOutput(prompt + script.printable + "\n")
-    runExclusively(script: script, isScripted: true) {
+    runAsOnlyCommand(script: script, isScripted: true) {
       _ = session.runner?.runCommand(
         command, typedAs: script, timeout: command.isEndless ? LabRunner.Options().commandTimeout : nil)
     }
@@ -137,10 +138,10 @@ final class DashboardTerminal {
     appendOutput(prompt + line.printable + "\n")
     begun.append(line)
     let script = begun.joined(separator: "\n")
-    if !ShellLanguage.isComplete(script) { return }
+    if !ShellLanguageInfo.isComplete(script) { return }
     begun = []
-    runExclusively(script: script, isScripted: false) {
-      let command = session.matchingNextCommand(typedAs: script, at: promptSession.place)
+    runAsOnlyCommand(script: script, isScripted: false) {
+      let command = session.matchingNextCommand(typedAs: script, at: promptSession.machine)
       if let command, pane == 0 {
         _ = session.runner?.runCommand(command, typedAs: script, timeout: nil)
       } else {
@@ -150,7 +151,7 @@ final class DashboardTerminal {
     }
   }
 
-  private func runExclusively(script: String, isScripted: Bool, body work: () -> Void) {
+  private func runAsOnlyCommand(script: String, isScripted: Bool, body work: () -> Void) {
     isRunningCommand = true
     interrupts = 0
     promptSession.console.isScripted = isScripted

@@ -30,8 +30,8 @@ package final class DashboardTerminalServer {
   private var wantsMore = true
   /// The line numbers of the clicked lesson parts that have not finished, in order.
   private var clicks: [Int] = []
-  private var lessonStamps: [FileStamp?] = []
-  private var shownProgress: StoredProgress.Progress?
+  private var lessonStamps: [FileChangeFingerprint?] = []
+  private var shownProgress: StoredLessonProgress.Progress?
   private var isPaused: Bool = false
   private var shownPause = false
 
@@ -58,8 +58,8 @@ package final class DashboardTerminalServer {
   private func handleRequest(_ request: JSON) {
     let name = request["place"].string ?? "laptop"
     let text = request["text"].string ?? ""
-    let machine = name == "laptop" ? CommandMachine.laptop : .node(name)
-    let id = DashboardTerminal.ID(place: machine, pane: request["pane"] == 1 ? 1 : 0)
+    let machine = name == "laptop" ? CommandLocation.laptop : .node(name)
+    let id = DashboardTerminal.ID(machine: machine, pane: request["pane"] == 1 ? 1 : 0)
     switch request["do"].string {
     case "look":
       func clampedTerminalDimension(forKey key: String) -> Int { Int(min(max(request[key].int ?? 0, 24), 500)) }
@@ -126,7 +126,10 @@ package final class DashboardTerminalServer {
   /// edit of the file.
   private func sendLessonChanges() {
     if terminals.values.contains(where: \.promptSession.isBusy) { isPaused = session.backend.isPaused }
-    let stamps = [FileStamp(session.backend.folder.lessonPath), session.lesson.flatMap { FileStamp($0.path) }]
+    let stamps = [
+      FileChangeFingerprint(session.backend.folder.lessonPath),
+      session.lesson.flatMap { FileChangeFingerprint($0.path) },
+    ]
     if stamps != lessonStamps, clicks.isEmpty {
       lessonStamps = stamps
       if let lesson = Lesson(of: session.backend.folder), lesson != session.lesson {
@@ -136,7 +139,7 @@ package final class DashboardTerminalServer {
           "is": "book", "id": .string(lesson.id), "parts": lesson.parts,
           "hasTranslation": .bool(lesson.translation != nil),
           // The page uses this stamp to detect that the lab was recreated.
-          "labStamp": .string(FileStamp(session.backend.folder.formedPath)?.description ?? ""),
+          "labStamp": .string(FileChangeFingerprint(session.backend.folder.formedPath)?.description ?? ""),
         ])
       }
     }
@@ -144,7 +147,7 @@ package final class DashboardTerminalServer {
     guard let lesson = session.lesson, shownProgress != session.progress else { return }
     if shownProgress != nil { session.updateStudentResults { _ in } }
     shownProgress = session.progress
-    for terminal in terminals.values { terminal.markPromptChanged() }
+    for terminal in terminals.values { terminal.markPromptForResend() }
     let bound = session.bound
     sendMessage([
       "is": "progress", "misfit": session.mismatch.map(JSON.string) ?? .null,
@@ -192,7 +195,7 @@ package final class DashboardTerminalServer {
           session.updateStudentResults { $0.recordSolutionUse(forExercise: name) }
         }
         for item in session.lesson?.items(atLine: line) ?? [] where goesOn {
-          goesOn = runLessonItem(item, messages: &messages)
+          goesOn = tryRunLessonItem(item, messages: &messages)
         }
         sendLessonChanges()
         sendMessage(["is": "clicked", "line": .int(Int64(line)), "sentences": .stringArray(messages)])
@@ -202,15 +205,15 @@ package final class DashboardTerminalServer {
   }
 
   /// Runs a lesson item, and appends any error messages or hints. Returns false if it was interrupted.
-  private func runLessonItem(_ item: LabItem, messages: inout [String]) -> Bool {
+  private func tryRunLessonItem(_ item: ExecutableLabItem, messages: inout [String]) -> Bool {
     guard let runner = session.runner else { return false }
     switch item {
     case .command(let command):
       let script = LabCommand.removingTestDirective(runner.resolvedScript(of: command))
       sendMessage(["is": "turn", "place": .string(command.machine.name), "script": .string(script)])
-      return findOrCreateTerminal(DashboardTerminal.ID(place: command.machine)).runLessonCommand(
+      return findOrCreateTerminal(DashboardTerminal.ID(machine: command.machine)).tryRunLessonCommand(
         command, script: script)
-    case .file(let file): messages += [runner.writeFile(file)].compactMap { $0 }
+    case .file(let file): messages += [runner.writeFileReturningError(file)].compactMap { $0 }
     case .check(let check):
       let finding = runner.evaluateCheck(check)
       session.updateStudentResults { $0.recordCheckResult(finding) }

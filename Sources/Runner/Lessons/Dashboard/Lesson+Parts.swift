@@ -18,9 +18,9 @@ extension Lesson {
   private var solutions: [[LabCommand]] { document.checks.compactMap { document.solution(of: $0)?.commands } }
 
   /// Returns the items to run when the user clicks the block, solution, file or check that begins at a line.
-  func items(atLine line: Int) -> [LabItem] {
+  func items(atLine line: Int) -> [ExecutableLabItem] {
     let commands = (blocks + solutions).first { $0.first?.line == line }
-    return commands?.map(LabItem.command) ?? document.items.filter { $0.firstLine == line }
+    return commands?.map(ExecutableLabItem.command) ?? document.items.filter { $0.firstLine == line }
   }
 
   /// Returns the name of the exercise whose solution begins at a line.
@@ -38,7 +38,10 @@ extension Lesson {
       parts.append(
         (
           file.line,
-          ["line": .int(Int64(file.line)), "file": .string(file.path), "place": machineName, "text": .string(file.text)]
+          [
+            "line": .int(Int64(file.line)), "file": .string(file.path), "place": machineName,
+            "text": .string(file.text),
+          ]
         ))
     }
     for check in document.checks {
@@ -67,7 +70,7 @@ extension Lesson {
   }
 }
 
-extension LabItem {
+extension ExecutableLabItem {
   var firstLine: Int {
     switch self {
     case .command(let command): command.line

@@ -12,7 +12,7 @@ import World
 /// Tab completion in the dashboard's terminals.
 extension LiveLabSession {
   /// Returns the last word of a command line, and its possible completions.
-  func completeCommandLine(_ line: String, at location: CommandMachine) -> (word: String, choices: [String]) {
+  func completeCommandLine(_ line: String, at location: CommandLocation) -> (word: String, choices: [String]) {
     let command = line.split(omittingEmptySubsequences: false) { "|;&(`\n".contains($0) }.last ?? ""
     var tokens = command.split(omittingEmptySubsequences: false) { " <>".contains($0) }.map(String.init)
     let word = tokens.removeLast()
@@ -24,14 +24,14 @@ extension LiveLabSession {
     return (word, Set(all.filter { $0.hasPrefix(word) }).sorted())
   }
 
-  private func completionCandidates(for prefix: String, after arguments: [String], at location: CommandMachine)
+  private func completionCandidates(for prefix: String, after arguments: [String], at location: CommandLocation)
     -> [String]
   {
     let rest = Array(arguments.dropFirst())
     switch arguments.first {
     case nil where !prefix.contains("/"):
-      return location.programs + CommandMachine.pagePrograms + ShellLanguage.ownCommands
-    case "swarmlab" where rest.first != "chaos": return SwarmlabAtPromptCommand.completions(after: rest)
+      return location.programs + CommandLocation.pagePrograms + ShellLanguageInfo.ownCommands
+    case "swarmlab" where rest.first != "chaos": return LabShellSwarmlabCommand.completions(after: rest)
     case "swarmlab" where rest == ["chaos"]: return FaultParser.verbs.map(\.word) + ["ls"]
     case "swarmlab" where rest.first == "chaos":
       return backend.nodeNames + ["all", "followers", "leader", "managers", "workers"]
@@ -50,8 +50,8 @@ extension LiveLabSession {
   }
 
   /// Returns the names of an engine's objects of a kind, such as `SERVICE`, or nil for an unknown kind.
-  private func fetchObjectNames(ofKind kind: String, at location: CommandMachine) -> [String]? {
-    let engine = location == .laptop ? backend.firstNodeNames.first.map(CommandMachine.node) ?? location : location
+  private func fetchObjectNames(ofKind kind: String, at location: CommandLocation) -> [String]? {
+    let engine = location == .laptop ? backend.firstNodeNames.first.map(CommandLocation.node) ?? location : location
     func fetchList(path: String) -> [JSON] {
       let answer = fetchJSON(path: path, at: engine)
       return answer.array ?? answer["Volumes"].array ?? []
@@ -70,7 +70,7 @@ extension LiveLabSession {
   }
 
   /// Returns the entries of the folder that a partial path names. Folders end in a slash.
-  private func pathCompletions(for partialPath: String, at location: CommandMachine) -> [String] {
+  private func pathCompletions(for partialPath: String, at location: CommandLocation) -> [String] {
     let prompt = prompts.session(at: location)
     prompt.files.syncWithNode()
     let typed = partialPath.lastIndex(of: "/").map { String(partialPath[...$0]) } ?? ""

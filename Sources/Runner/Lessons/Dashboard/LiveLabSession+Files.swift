@@ -11,7 +11,7 @@ extension LiveLabSession {
   private static let largestFile: Int = 4 << 20
 
   /// Returns a folder's `names`, or a file's `bytes` in Base64 and its `version`, which is empty for a new file.
-  func readFile(_ path: String, at location: CommandMachine) -> JSON {
+  func readFile(_ path: String, at location: CommandLocation) -> JSON {
     if let lack = location.unknownNodeMessage(among: backend.nodeNames) { return ["error": .string(lack)] }
     let tree = syncedFiles(at: location).tree
     do {
@@ -30,7 +30,7 @@ extension LiveLabSession {
   }
 
   /// Writes the request's `bytes` to a file. Returns a `conflict` if the request has a `version` that is out of date.
-  func writeFile(_ path: String, at location: CommandMachine, request: JSON) -> JSON {
+  func writeFile(_ path: String, at location: CommandLocation, request: JSON) -> JSON {
     if let lack = location.unknownNodeMessage(among: backend.nodeNames) { return ["error": .string(lack)] }
     guard let bytes = request["bytes"].string.flatMap({ Base64.decode($0) }) else {
       return ["error": "the file did not arrive whole"]
@@ -40,13 +40,13 @@ extension LiveLabSession {
     if !request["version"].isNull, request["version"] != Self.contentHash(of: path, in: files.tree) {
       return ["conflict": true]
     }
-    if let error = files.write(bytes, to: path) { return ["error": .string("\(path): \(error)")] }
+    if let error = files.writeFileReturningError(bytes, to: path) { return ["error": .string("\(path): \(error)")] }
     saveProgress()
     if location == .laptop, let storeError { return ["error": .string("\(path) is not stored: \(storeError)")] }
     return ["version": Self.contentHash(of: path, in: files.tree)]
   }
 
-  private func syncedFiles(at location: CommandMachine) -> MachineFiles {
+  private func syncedFiles(at location: CommandLocation) -> MachineFileSystem {
     reloadProgress()
     let files = prompts.session(at: location).files
     files.syncWithNode()

@@ -45,8 +45,10 @@ package struct Lesson: Equatable, Sendable {
 
   /// Loads a lab's current lesson from its file, or from the lab's stored copy if the file is missing or invalid.
   package init?(of folder: LabFolder) {
-    guard let stored = try? JSON.parse(Files.read(folder.lessonPath)), let path = stored["path"].string else { return nil }
-    let isAtHand = path.hasPrefix("/") && FileStamp(path) != nil
+    guard let stored = try? JSON.parse(Files.read(folder.lessonPath)), let path = stored["path"].string else {
+      return nil
+    }
+    let isAtHand = path.hasPrefix("/") && FileChangeFingerprint(path) != nil
     let present = isAtHand ? try? LabDocument(DecodedTextFile(Files.read(path))) : nil
     guard let document = present ?? Self.parseStoredDocument(in: stored, at: path) else { return nil }
     self.init(document, at: path)
@@ -74,9 +76,9 @@ package struct Lesson: Equatable, Sendable {
   }
 
   /// Creates a new lab for this lesson, replacing any existing one. `prepare` runs after the old lab is removed.
-  package func recreateLab(in folder: LabFolder, plan: LabPlan, prepare: () throws -> Void) throws {
+  package func recreateLab(in folder: LabFolder, plan: LabConfiguration, prepare: () throws -> Void) throws {
     _ = try folder.stopAndRemove()
-    guard let hold = try folder.acquireLock(under: folder.folders.lock()) else {
+    guard let hold = try folder.acquireLock(under: folder.folders.acquireGlobalLock()) else {
       throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
     }
     try folder.create(plan)
@@ -107,7 +109,7 @@ package struct Lesson: Equatable, Sendable {
   package func initialNodes() throws(LabError) -> [LabNode] {
     switch document.nodes {
     case .formed(let managers, let workers):
-      return LabPlan.defaultNodeNames(managers: managers, workers: workers).map { LabNode(name: $0) }
+      return LabConfiguration.defaultNodeNames(managers: managers, workers: workers).map { LabNode(name: $0) }
     case .bare(var nodes):
       for (index, node) in nodes.enumerated() {
         let address = node.address ?? LabNode.defaultAddress(forNodeAt: index)
@@ -121,7 +123,7 @@ package struct Lesson: Equatable, Sendable {
   }
 
   /// Describes how a lab's nodes or images differ from those that the lesson needs. Returns nil if they match.
-  func describeMismatch(with plan: LabPlan) -> String? {
+  func describeMismatch(with plan: LabConfiguration) -> String? {
     let wanted: [LabNode]
     do { wanted = try initialNodes() } catch { return "\(error)" }
     func describeNodes(names: [String], managers: Int) -> String {

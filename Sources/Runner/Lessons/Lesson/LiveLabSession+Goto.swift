@@ -8,7 +8,7 @@ import SimBase
 /// The implementation of `lab goto`, which moves a running lab to a step of the lesson.
 extension LiveLabSession {
   /// Throws if the lab does not match the lesson.
-  package func requireMatchingLab() throws(LabError) {
+  package func throwIfLabDoesNotMatchLesson() throws(LabError) {
     if let misfit = mismatch { throw makeErrorWithResetHint(misfit) }
   }
 
@@ -19,7 +19,7 @@ extension LiveLabSession {
   package func goToSection(_ step: LabSection, reportProgress: (String) -> Void) throws(LabError) {
     guard let runner else { return }
     if position > step.firstItem {
-      let instant = try goBack(beforeItemAt: step.firstItem)
+      let instant = try rewindLab(beforeItemAt: step.firstItem)
       reportProgress("rewound to \(instant) s; `swarmlab clock rewind --undo` returns")
     }
     let start = position
@@ -30,14 +30,14 @@ extension LiveLabSession {
         failedCommands += try runFastForwarded(command, using: runner, reportProgress: reportProgress)
       case .file(let file):
         reportProgress("\(file.machine.name): \(file.path)")
-        if let failure = runner.writeFile(file) {
+        if let failure = runner.writeFileReturningError(file) {
           throw makeErrorWithResetHint("Line \(file.line) cannot be written: \(failure).")
         }
       case .check(let check): try solveExercise(check, using: runner, reportProgress: reportProgress)
       case .solution, .wrong: continue
       }
       saveProgress(completing: item)
-      try requireProgressStored()
+      try throwIfProgressWasNotSaved()
     }
     if failedCommands.isEmpty { return }
     let head =
@@ -46,14 +46,14 @@ extension LiveLabSession {
   }
 
   /// Rewinds the lab to before the first lesson item at or after the given line.
-  package func goBack(toLine line: Int) throws(LabError) {
+  package func rewindLab(toLine line: Int) throws(LabError) {
     reloadProgress()
-    _ = try goBack(beforeItemAt: items.firstIndex { $0.firstLine >= line } ?? items.count)
+    _ = try rewindLab(beforeItemAt: items.firstIndex { $0.firstLine >= line } ?? items.count)
   }
 
   /// Rewinds the lab to the last time at which a lesson item before `index` had been completed but no item from `index`
   /// on had been.
-  private func goBack(beforeItemAt index: Int) throws(LabError) -> Instant {
+  private func rewindLab(beforeItemAt index: Int) throws(LabError) -> Instant {
     var progress = progress
     let limit = progress.instants.filter { $0.key >= index }.values.min() ?? .distantFuture
     guard let instant = progress.instants.filter({ $0.key < index && $0.value <= limit }).values.max() else {
@@ -66,16 +66,16 @@ extension LiveLabSession {
     progress.instants = progress.instants.filter { $0.key < index && $0.value <= instant }
     progress.done = progress.done.filter { progress.instants[$0] != nil }
     saveProgress(progress)
-    try requireProgressStored()
+    try throwIfProgressWasNotSaved()
     return instant
   }
 
-  private func requireProgressStored() throws(LabError) {
+  private func throwIfProgressWasNotSaved() throws(LabError) {
     if storeError != nil { throw .refused("stopped here, since lab \(backend.plan.name) cannot store its progress.") }
   }
 
   /// Returns the lesson's next command if the user's typed script is that command, and nil otherwise.
-  func matchingNextCommand(typedAs script: String, at location: CommandMachine) -> LabCommand? {
+  func matchingNextCommand(typedAs script: String, at location: CommandLocation) -> LabCommand? {
     func splitIntoTokens(_ script: String) -> [Substring] {
       script.split { $0.isWhitespace || $0 == "\\" }.prefix { $0 != "#" }
     }
@@ -132,7 +132,7 @@ extension LiveLabSession {
     return ["  line \(command.line): \(message)"]
   }
 
-  private func solveExercise(_ check: LabCheck, using runner: LabRunner, reportProgress: (String) -> Void)
+  private func solveExercise(_ check: ExerciseCheck, using runner: LabRunner, reportProgress: (String) -> Void)
     throws(LabError)
   {
     var finding = runner.evaluateCheck(check, fastForwardingAfter: .zero)

@@ -12,15 +12,15 @@ import SimBase
 /// A user's session on a running lab: its shells, and optionally a lesson whose commands run in them.
 ///
 /// `lab goto`, `lab check`, `lab play` and each dashboard page have their own session. Sessions share their state
-/// through the lab's `StoredProgress`.
+/// through the lab's `StoredLessonProgress`.
 package final class LiveLabSession: LessonProgressStore {
   let backend: RunningLabBackend
   let prompts: LabShellSessionPool
   private(set) var lesson: Lesson?
   /// The runner that executes the lesson's commands and checks.
   package private(set) var runner: LabRunner?
-  private var stored: StoredProgress = StoredProgress()
-  private var stamp: FileStamp?
+  private var stored: StoredLessonProgress = StoredLessonProgress()
+  private var stamp: FileChangeFingerprint?
   private var openedAt: Instant = .zero
   /// The error of the last attempt to write the progress file; nil if it succeeded.
   private(set) var storeError: LabError?
@@ -34,7 +34,7 @@ package final class LiveLabSession: LessonProgressStore {
     // This file tells the server that lessons may have started containers, so it must exist before any command runs.
     if !Files.exists(folder.progressPath) { try stored.write(to: folder, at: backend.exactNow) }
     reloadProgress()
-    try moveFilesToNodes()
+    try migrateShellFilesToNodes()
     prompts.storedState = { [unowned self] in stored.prompts[$0] }
     if let lesson { openLesson(lesson) }
   }
@@ -48,22 +48,22 @@ package final class LiveLabSession: LessonProgressStore {
 
   /// Moves each node's files out of its stored shell session and into the node. Only labs with folder format 4 or older
   /// stored the files with the session.
-  private func moveFilesToNodes() throws(LabError) {
+  private func migrateShellFilesToNodes() throws(LabError) {
     let before = stored
     for (machine, state) in before.prompts where machine != .laptop {
       guard let own = state.files, let present = backend.files(of: machine.name) else { continue }
       var merged = present
-      let first = MachineFiles.initialTree(at: machine, now: own.entry("/etc/hostname")?.modified ?? .zero)
+      let first = MachineFileSystem.initialTree(at: machine, now: own.entry("/etc/hostname")?.modified ?? .zero)
       merged.mergeChangedEntries(from: own, changedSince: first, pristine: Engine.freshMachineFiles)
-      try backend.applyFileChanges(FileChanges(from: present, to: merged), toNode: machine.name)
+      try backend.applyFileChanges(FileTreeChanges(from: present, to: merged), toNode: machine.name)
       stored.prompts[machine]?.files = nil
     }
     if stored != before { try stored.write(to: backend.folder, at: backend.exactNow) }
   }
 
-  var items: [LabItem] { lesson?.document.items ?? [] }
+  var items: [ExecutableLabItem] { lesson?.document.items ?? [] }
   /// The stored progress of this lesson; empty if the stored progress belongs to another lesson.
-  var progress: StoredProgress.Progress {
+  var progress: StoredLessonProgress.Progress {
     stored.progress.lesson == lesson?.commandHash ? stored.progress : .init(lesson: lesson?.commandHash ?? "")
   }
   var done: Set<Int> { progress.done }
@@ -90,7 +90,7 @@ package final class LiveLabSession: LessonProgressStore {
   package func observeWaits(with observer: @escaping WaitObserver) { backend.waitObserver = observer }
 
   /// Sends a GET request to a machine's engine. Returns `null` if no JSON response arrives within two seconds.
-  func fetchJSON(path: String, at location: CommandMachine) -> JSON {
+  func fetchJSON(path: String, at location: CommandLocation) -> JSON {
     guard let exchange = try? backend.startEngineRequest(EngineRequest("GET", path), at: location) else { return .null }
     defer { exchange.close() }
     var body: [UInt8] = []
@@ -104,7 +104,7 @@ package final class LiveLabSession: LessonProgressStore {
 
   // MARK: Stored progress
 
-  package func recordItemRun(_ item: LabItem, result step: LabCommandResult?) {
+  package func recordItemRun(_ item: ExecutableLabItem, result step: LabCommandResult?) {
     guard case .command(let command) = item, let step else { return saveProgress(completing: item) }
     let binds = command.expected.contains { !OutputMatcher.generatedIDs(in: $0).isEmpty }
     saveProgress(
@@ -114,22 +114,24 @@ package final class LiveLabSession: LessonProgressStore {
 
   /// Reloads the progress file if another session has changed it.
   func reloadProgress() {
-    let present = FileStamp(backend.folder.progressPath)
+    let present = FileChangeFingerprint(backend.folder.progressPath)
     if present == stamp { return }
-    let read = StoredProgress(of: backend.folder)
-    for (machine, state) in read.prompts where state != stored.prompts[machine] { prompts.sessions[machine]?.state = state }
+    let read = StoredLessonProgress(of: backend.folder)
+    for (machine, state) in read.prompts where state != stored.prompts[machine] {
+      prompts.sessions[machine]?.state = state
+    }
     stored = read
     stamp = present
   }
 
   /// Persists the state of the shells, and marks `item` as completed.
-  func saveProgress(completing item: LabItem? = nil, output printed: [String] = []) {
+  func saveProgress(completing item: ExecutableLabItem? = nil, output printed: [String] = []) {
     reloadProgress()
     var progress = progress
     var doneAt: Instant?
     if let index = item.flatMap(items.firstIndex), !progress.done.contains(index) {
       let now = backend.exactNow
-      if progress.done.isEmpty { progress.instants = [StoredProgress.Progress.beginning: min(openedAt, now)] }
+      if progress.done.isEmpty { progress.instants = [StoredLessonProgress.Progress.beginning: min(openedAt, now)] }
       progress.done.insert(index)
       progress.instants[index] = now
       doneAt = now
@@ -140,7 +142,7 @@ package final class LiveLabSession: LessonProgressStore {
     saveProgress(progress, at: doneAt)
   }
 
-  func saveProgress(_ progress: StoredProgress.Progress, at instant: Instant? = nil) {
+  func saveProgress(_ progress: StoredLessonProgress.Progress, at instant: Instant? = nil) {
     var next = stored
     if progress != self.progress { next.progress = progress }
     for (machine, session) in prompts.sessions { next.prompts[machine] = session.state }
@@ -156,6 +158,6 @@ package final class LiveLabSession: LessonProgressStore {
       storeError = error
     }
     stored = next
-    stamp = FileStamp(backend.folder.progressPath)
+    stamp = FileChangeFingerprint(backend.folder.progressPath)
   }
 }

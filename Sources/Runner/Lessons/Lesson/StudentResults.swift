@@ -49,8 +49,8 @@ package struct StudentResults: Equatable, Sendable {
   /// The problems to show to both the student and the teacher.
   package var problems: [String] { notices + (isIncomplete ? [Self.lossNotice] : []) }
 
-  package static func resultsFile(of folder: LabFolder) -> MirroredFile {
-    MirroredFile(path: folder.absolutePath + ".results")
+  package static func resultsFile(of folder: LabFolder) -> RedundantJSONFile {
+    RedundantJSONFile(path: folder.absolutePath + ".results")
   }
 
   /// Writes an empty results file for a new student. If the file is missing later, the student's results are known to
@@ -130,8 +130,10 @@ package struct StudentResults: Equatable, Sendable {
     var results = before
     change(&results)
     let isReadable = reading.content.map(hasAllFields) == true
-    if !isReadable, let remains = try? Files.read(file.path) { try Files.write(remains, to: damagedPath(of: folder)) }
-    let isWhole = isReadable && reading.damagedPath == nil && reading.content?["format"].int == MirroredFile.format
+    if !isReadable, let remains = try? Files.read(file.path) {
+      try Files.write(remains, to: damagedFileBackupPath(of: folder))
+    }
+    let isWhole = isReadable && reading.damagedPath == nil && reading.content?["format"].int == RedundantJSONFile.format
     if isWhole, results == before { return }
     let isMinor =
       results.exercises == before.exercises && results.notices == before.notices && results.lessonID == before.lessonID
@@ -140,11 +142,13 @@ package struct StudentResults: Equatable, Sendable {
 
   package static func remove(of folder: LabFolder) throws(LabError) {
     try resultsFile(of: folder).remove()
-    try Files.removeFile(damagedPath(of: folder))
+    try Files.removeFile(damagedFileBackupPath(of: folder))
   }
 
   /// Returns the path at which an unreadable results file is preserved for the teacher.
-  private static func damagedPath(of folder: LabFolder) -> String { resultsFile(of: folder).path + ".damaged" }
+  private static func damagedFileBackupPath(of folder: LabFolder) -> String {
+    resultsFile(of: folder).path + ".damaged"
+  }
 
   /// Adds a message about a crash or data loss in the student's lab. The message stays until the lab is recreated.
   package mutating func add(notice: String) {
@@ -162,7 +166,7 @@ package struct StudentResults: Equatable, Sendable {
     for check in lesson.document.checks { updateResult(exercise: check.name) { _ in } }
   }
 
-  mutating func recordCheckResult(_ checkResult: CheckResult) {
+  mutating func recordCheckResult(_ checkResult: ExerciseCheckResult) {
     if !checkResult.isPassed {
       failingExercise = checkResult.name
     } else if failingExercise == checkResult.name {
@@ -203,7 +207,7 @@ extension LiveLabSession {
     let next = nextItem
     do {
       try StudentResults.updateStoredResults(in: backend.folder) {
-        $0.activeAt = WallClock.system.date().unixNanoseconds / 1_000_000_000
+        $0.activeAt = SystemTimeSource.system.date().unixNanoseconds / 1_000_000_000
         $0.section = lesson?.document.sections.last { $0.firstItem <= next }?.title ?? ""
         change(&$0)
       }

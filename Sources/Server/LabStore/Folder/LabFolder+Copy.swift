@@ -21,7 +21,7 @@ extension LabFolder {
 
   /// Creates and locks the folder of a new lab that will be a copy of another lab. Returns nil if a lab with that name
   /// already exists.
-  public func beginCopy(_ plan: LabPlan, under lock: FileLock) throws(LabError) -> LabLock? {
+  public func createAndLockCopyFolder(_ plan: LabConfiguration, under lock: FileLock) throws(LabError) -> LabLock? {
     if exists { return nil }
     try removeIfAbandonedCopy(under: lock)
     try Files.makeFolder(path)

@@ -82,7 +82,7 @@ public struct LabFolders: Sendable {
   /// Takes the global lock that is needed to lock, create or remove a lab. Hold it only briefly.
   ///
   /// This also removes abandoned copies.
-  public func lock() throws(LabError) -> FileLock {
+  public func acquireGlobalLock() throws(LabError) -> FileLock {
     let lock = try FileLock(waitingFor: state + "/.lock")
     // A leftover that cannot be removed must not block other labs. Creating a lab with its name reports the error.
     for name in Files.visibleEntryNames(in: state) { try? labFolder(named: name).removeIfAbandonedCopy(under: lock) }
@@ -207,23 +207,23 @@ public struct LabFolder: Sendable {
 
   /// Returns the `DOCKER_HOST` value for the engine on this lab's simulated client machine, which is not a swarm node.
   public func clientMachineDockerHost() throws(LabError) -> String {
-    sockets.dockerHost(forNode: LabSockets.clientMachineName(avoiding: try readPlan().nodes.map(\.name)))
+    sockets.dockerHost(forNode: LabSocketFolder.clientMachineName(avoiding: try readPlan().nodes.map(\.name)))
   }
 
   /// The lab's sockets, at the path that its server chose, even if this process's environment selects another.
-  public var sockets: LabSockets {
+  public var sockets: LabSocketFolder {
     if let stored = try? Files.read(socketsPointerPath) {
-      return LabSockets(folder: String(decoding: stored, as: UTF8.self))
+      return LabSocketFolder(folder: String(decoding: stored, as: UTF8.self))
     }
-    return LabSockets(folder: folders.runtime + "/" + name)
+    return LabSocketFolder(folder: folders.runtime + "/" + name)
   }
 
   /// Reads the lab's plan from `lab.json`, or from the backup if that file is damaged.
-  public func readPlan() throws(LabError) -> LabPlan {
-    var plan: LabPlan
-    do { plan = try LabPlan.read(planPath) } catch {
+  public func readPlan() throws(LabError) -> LabConfiguration {
+    var plan: LabConfiguration
+    do { plan = try LabConfiguration.read(planPath) } catch {
       if case .laterFormat = error { throw error }
-      guard let copy = try? LabPlan.read(planCopyPath) else { throw error }
+      guard let copy = try? LabConfiguration.read(planCopyPath) else { throw error }
       plan = copy
     }
     plan.name = name
@@ -238,8 +238,8 @@ public struct LabFolder: Sendable {
   }
 
   /// Writes the plan of a new lab. Socket paths that are too long are rejected before anything is created.
-  public func create(_ plan: LabPlan) throws(LabError) {
-    try LabSockets(folder: folders.runtime + "/" + name).checkPathLengths(plan)
+  public func create(_ plan: LabConfiguration) throws(LabError) {
+    try LabSocketFolder(folder: folders.runtime + "/" + name).checkPathLengths(plan)
     try folders.createDirectories()
     try Files.makeFolder(path)
     try Files.write([], to: unfinishedPath, synced: false)
@@ -247,7 +247,7 @@ public struct LabFolder: Sendable {
   }
 
   /// Writes the plan to `lab.json` and to its backup copy, unless they already contain this plan.
-  package func savePlan(_ plan: LabPlan) throws(LabError) {
+  package func savePlan(_ plan: LabConfiguration) throws(LabError) {
     for path in [planPath, planCopyPath] where (try? Files.read(path)) != plan.json {
       try Files.write(plan.json, to: path)
     }
@@ -267,16 +267,16 @@ public struct LabFolder: Sendable {
   ///
   /// `listen` must open the control socket, which shows other processes that the folder is in use.
   package func createSocketFolder<T>(
-    for plan: LabPlan, listen: (LabSockets) throws(LabError) -> T
-  ) throws(LabError) -> (LabSockets, T) {
+    for plan: LabConfiguration, listen: (LabSocketFolder) throws(LabError) -> T
+  ) throws(LabError) -> (LabSocketFolder, T) {
     try Files.makeFolder(folders.runtime)
     let lock = try FileLock(waitingFor: folders.runtime)
     defer { withExtendedLifetime(lock) {} }
     _ = try sockets.removeStaleSockets(for: self)
     for number in 1..<100 {
-      let wanted = LabSockets(folder: folders.runtime + "/" + name + (number == 1 ? "" : "-\(number)"))
+      let wanted = LabSocketFolder(folder: folders.runtime + "/" + name + (number == 1 ? "" : "-\(number)"))
       try wanted.checkPathLengths(plan)
-      if try !wanted.claimFolder(for: self, plan: plan) { continue }
+      if try !wanted.tryClaimFolder(for: self, plan: plan) { continue }
       try Files.write(Array(wanted.folder.utf8), to: socketsPointerPath)
       return (wanted, try listen(wanted))
     }
@@ -287,7 +287,7 @@ public struct LabFolder: Sendable {
   /// Removes the lab's files and sockets, and returns the unrelated files that were left in place.
   ///
   /// No other process may hold the lab's lock. Nothing is written, because the disk may be full.
-  public func remove(under _: FileLock) throws(LabError) -> [LeftoverFolder] {
+  public func remove(under _: FileLock) throws(LabError) -> [UndeletedFolderReport] {
     let remainder = try sockets.removeStaleSockets(for: self)
     rename(formedPath, unfinishedPath)
     try Files.removeFile(formedPath)
@@ -299,6 +299,6 @@ public struct LabFolder: Sendable {
       try Files.removeFile(file)
       try Files.removeFile(file + ".new")  // A temporary file left by a killed process.
     }
-    return [remainder, try Files.removeEmptyFolder(path)].compactMap { $0 }
+    return [remainder, try Files.removeFolderOrListLeftovers(path)].compactMap { $0 }
   }
 }

@@ -7,7 +7,7 @@ import OSSupport
 #endif
 
 /// The run state of a lab. The raw values are shown to the user.
-public enum LabStatus: String, Sendable {
+public enum LabRunState: String, Sendable {
   /// No process holds the lab's lock.
   case stopped
   /// The lab is being created or its journal is being replayed. Its nodes do not respond yet.
@@ -22,7 +22,7 @@ public enum LabStatus: String, Sendable {
 public struct LabLockOwner: Sendable, Equatable {
   /// The process ID, in that process's PID namespace, or nil if the lock file contains none.
   public var pid: Int32?
-  public var status: LabStatus
+  public var status: LabRunState
 }
 
 /// The exclusive lock on a lab. Only its holder may serve the lab, or change or remove the lab's files.
@@ -49,7 +49,7 @@ public final class LabLock: Sendable {
     unlink(draft)
     do throws(LabError) {
       let hold = LabLock(try FileLock(waitingFor: draft))
-      if hold.writeStatus(.starting) && rename(draft, folder.pidPath) == 0 { return hold }
+      if hold.tryWriteStatus(.starting) && rename(draft, folder.pidPath) == 0 { return hold }
       throw LabError.system(doing: "write", draft, errno)
     } catch {
       unlink(draft)
@@ -59,7 +59,7 @@ public final class LabLock: Sendable {
   }
 
   /// Returns the lock inherited from the parent process, or nil if this process was not started by `up`.
-  public static func inherited(_ folder: LabFolder) -> LabLock? {
+  public static func inheritedFromParentProcess(_ folder: LabFolder) -> LabLock? {
     guard let lock = FileLock(inherited: descriptor), lock.refersToFile(atPath: folder.pidPath) else { return nil }
     return LabLock(lock)
   }
@@ -72,8 +72,8 @@ public final class LabLock: Sendable {
 
   /// Writes this process's ID and the lab's status to the lock file. Returns false if the write fails.
   @discardableResult
-  package func writeStatus(_ newStatus: LabStatus) -> Bool {
-    lock.replaceContents(
+  package func tryWriteStatus(_ newStatus: LabRunState) -> Bool {
+    lock.tryReplaceContents(
       with: newStatus == .running ? "\(CurrentProcess.pid)" : "\(CurrentProcess.pid) \(newStatus.rawValue)")
   }
 }
@@ -85,11 +85,11 @@ extension LabFolder {
     let text = String(decoding: (try? Files.read(pidPath)) ?? [], as: UTF8.self)
     let fields = text.prefix { $0 != "\n" }.split(separator: " ")
     // Servers of older builds write only their process ID, whatever their status.
-    let standing = fields.dropFirst().first.flatMap { LabStatus(rawValue: String($0)) } ?? .running
+    let standing = fields.dropFirst().first.flatMap { LabRunState(rawValue: String($0)) } ?? .running
     return LabLockOwner(pid: fields.first.flatMap { Int32($0) }, status: standing)
   }
 
-  public var status: LabStatus { holder?.status ?? .stopped }
+  public var status: LabRunState { holder?.status ?? .stopped }
 
   /// Whether the lab's nodes respond to requests.
   public var isRunning: Bool { status == .running }

@@ -14,7 +14,7 @@ package enum StudentLimits {
 
   /// Limits this process's memory and CPU if the lab is sandboxed. A helper process is also made to exit
   /// with its parent.
-  package static func limitProcess(for plan: LabPlan, isServer: Bool = false) {
+  package static func limitProcess(for plan: LabConfiguration, isServer: Bool = false) {
     if !plan.isConfined { return }
     ProcessResourceLimiter.start(memoryBytes: 256 << 20, cpuPercent: 25, burstSeconds: 5, endsWithParent: !isServer)
   }

@@ -18,7 +18,7 @@ package final class BlobStore {
   private var known: [UnsafeRawPointer: (bytes: [UInt8], digest: [UInt8])] = [:]
   /// The memory addresses of the blobs that were still in use the last time that unreferenced blobs were freed.
   private var lasting: Set<UnsafeRawPointer> = []
-  /// The digests that were read or written since `resetUsage`.
+  /// The digests that were read or written since `clearUsedDigests`.
   private(set) var used: Set<[UInt8]> = []
   /// The digests whose files `get` found damaged or missing. `put` rewrites these files.
   private var damaged: Set<[UInt8]> = []
@@ -35,12 +35,12 @@ package final class BlobStore {
   }
 
   /// Registers a blob that another thread has already written to the folder.
-  package func registerStoredBlob(_ body: StoredBody) {
+  package func registerStoredBlob(_ body: StoredBlob) {
     if let address = body.baseAddress { known[address] = (body.bytes, body.digest) }
   }
 
   /// Stores a blob and returns its digest.
-  func put(_ bytes: [UInt8]) throws(LabError) -> [UInt8] {
+  func storeReturningDigest(_ bytes: [UInt8]) throws(LabError) -> [UInt8] {
     let address = bytes.withUnsafeBytes { $0.baseAddress }
     let digest = address.flatMap { known[$0]?.digest } ?? SHA256.digest(bytes)
     if let address { known[address] = comeAgain ? (bytes, digest) : nil }
@@ -77,7 +77,7 @@ package final class BlobStore {
   }
 
   /// Returns the error-correcting code of the blob with this digest.
-  package func repairCode(of bytes: [UInt8], digest: [UInt8]) -> ErrorCorrectingChecksum {
+  package func errorCorrectingCode(of bytes: [UInt8], digest: [UInt8]) -> ErrorCorrectingChecksum {
     let code = codes[digest] ?? ErrorCorrectingChecksum(of: bytes)
     codes[digest] = code
     return code
@@ -88,9 +88,9 @@ package final class BlobStore {
   /// Returns the total size of the freed blobs that were still in use at the previous call. The total therefore counts
   /// content that was deleted, but not temporary bytes that were only encoded for writing.
   @discardableResult
-  func releaseUnshared() -> Int {
+  func releaseUnreferencedBlobs() -> Int {
     var removedBytes = 0
-    for address in Array(known.keys) where known[address]?.bytes.isUnshared() == true {
+    for address in Array(known.keys) where known[address]?.bytes.isStorageUniquelyReferenced() == true {
       let size = known.removeValue(forKey: address)?.bytes.count ?? 0
       if lasting.contains(address) { removedBytes += size }
     }
@@ -100,7 +100,7 @@ package final class BlobStore {
 
   /// Syncs all written blobs to disk. Call it before syncing a record that refers to them.
   package func sync() throws(LabError) {
-    for path in unsynced { try Files.sync(path) }
+    for path in unsynced { try Files.flushToDisk(path) }
     unsynced = []
   }
 
@@ -110,7 +110,7 @@ package final class BlobStore {
   }
 
   /// Forgets which blobs have been read or written, so that all blobs count as unused until they are accessed again.
-  func resetUsage() {
+  func clearUsedDigests() {
     used = []
     codes = [:]
   }
@@ -124,7 +124,7 @@ package final class BlobStore {
   }
 
   /// Deletes all files that are not in `used`, such as those left by a killed server.
-  package func removeUnused() {
+  package func removeUnusedBlobs() {
     let names = Set(used.map(hexText).flatMap { [$0, $0 + BlobStore.copySuffix] })
     for name in Files.visibleEntryNames(in: folder) where !names.contains(name) {
       try? Files.remove(folder + "/" + name)
@@ -136,14 +136,14 @@ package final class BlobStore {
 
 /// A class used only as the type of an array's storage reference, to test whether that storage is uniquely referenced.
 /// `AnyObject` cannot be used, because an unoptimised build copies the reference before testing it.
-private final class ArrayStorage {}
+private final class ArrayUniquenessProbe {}
 
 extension [UInt8] {
   /// Returns whether no other array shares this array's storage. The test relies on a Swift array consisting of a
   /// single reference to its storage.
-  fileprivate mutating func isUnshared() -> Bool {
+  fileprivate mutating func isStorageUniquelyReferenced() -> Bool {
     withUnsafeMutablePointer(to: &self) {
-      $0.withMemoryRebound(to: ArrayStorage.self, capacity: 1) { isKnownUniquelyReferenced(&$0.pointee) }
+      $0.withMemoryRebound(to: ArrayUniquenessProbe.self, capacity: 1) { isKnownUniquelyReferenced(&$0.pointee) }
     }
   }
 }

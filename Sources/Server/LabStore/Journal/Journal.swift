@@ -76,7 +76,7 @@ package final class Journal {
     archive.field(&header.seed)
     archive.field(&header.epoch)
     let beginning =
-      LabFormat.headerLine(forFileKind: "journal") + ChecksummedRecordCodec.encodeRecord(archive.exactPieces)
+      LabFolderFormat.headerLine(forFileKind: "journal") + ChecksummedRecordCodec.encodeRecord(archive.exactPieces)
     try Files.write(beginning, to: path)
     length = beginning.count
     file = open(path, O_RDWR | O_APPEND | O_CLOEXEC)
@@ -103,14 +103,14 @@ package final class Journal {
   }
 
   /// Whether a body of this size would still be recorded.
-  package func hasRoom(for size: Int) -> Bool {
+  package func hasRoom(forBodyOfSize size: Int) -> Bool {
     !isFull && length + buffered.count + bodyBytes + size <= InputLimits.historyBytes
   }
 
   /// Buffers a record until the next `flush`.
   package func enqueue(_ record: JournalRecord) throws(LabError) {
     let size = if case .request(_, _, let request) = record.input { request.body.count } else { 0 }
-    guard hasRoom(for: size) else {
+    guard hasRoom(forBodyOfSize: size) else {
       if !isFull { buffered += ChecksummedRecordCodec.encodeRecord([]) }
       isFull = true
       return
@@ -127,7 +127,7 @@ package final class Journal {
   func flush() throws(LabError) {
     if buffered.isEmpty { return }
     defer { buffered.removeAll(keepingCapacity: buffered.count <= 1 << 20) }
-    if !Files.writeAll(toDescriptor: file, bytes: buffered) {
+    if !Files.tryWriteAll(toDescriptor: file, bytes: buffered) {
       let failure = errno
       ftruncate(file, off_t(length))
       throw .system(doing: "write", path, failure)
@@ -172,7 +172,7 @@ package final class Journal {
   /// Returns whether any record from an offset on is damaged, even by one bit. Bodies are not checked.
   static func hasDamage(atPath path: String, from start: Int) -> Bool {
     guard let bytes = try? Files.read(path),
-      let first = try? LabFormat.validateHeaderLine(in: bytes, fileKind: "journal", path: path)
+      let first = try? LabFolderFormat.validateHeaderLine(in: bytes, fileKind: "journal", path: path)
     else {
       return false
     }
@@ -188,7 +188,7 @@ package final class Journal {
 
   /// Parses bytes that were read from the journal at `path`.
   static func parse(_ bytes: [UInt8], path: String, bodies: BlobStore, from start: Int) throws(LabError) -> Contents {
-    let headingEnd = try LabFormat.validateHeaderLine(in: bytes, fileKind: "journal", path: path)
+    let headingEnd = try LabFolderFormat.validateHeaderLine(in: bytes, fileKind: "journal", path: path)
     var frames = ChecksummedRecordCodec(bytes, from: headingEnd)
     guard case .record(let first) = frames.next() else { throw .damaged(path, why: "its header cannot be read") }
     var archive = Archive(reading: first)
@@ -225,7 +225,7 @@ extension Journal {
       archive.field(&kind)
       archive.writeRequestID(id)
       archive.field(&node)
-      request.archiveHead(&archive)
+      request.archiveMethodTargetAndHeaders(&archive)
       try encode(body: request.body, storesAsBlob: request.body.count >= BlobStore.minimumSize, into: &archive)
     case .bytes(let id, let bytes):
       kind = 2
@@ -279,7 +279,7 @@ extension Journal {
     var isApart = isApart
     archive.field(&isApart)
     let usedBefore = bodies.used.count
-    var stored = isApart ? try bodies.put(body) : body
+    var stored = isApart ? try bodies.storeReturningDigest(body) : body
     if bodies.used.count > usedBefore { bodyBytes += body.count }
     archive.field(&stored)
   }
@@ -300,7 +300,7 @@ extension Journal {
       var node = 0
       var request = EngineRequest("", "")
       archive.field(&node)
-      request.archiveHead(&archive)
+      request.archiveMethodTargetAndHeaders(&archive)
       request.body = try decodeBody(from: &archive, bodies: bodies)
       record.input = .request(id, node: node, request)
     case 2: record.input = .bytes(id, try decodeBody(from: &archive, bodies: bodies))
@@ -311,7 +311,7 @@ extension Journal {
       archive.field(&arguments)
       record.input = .fault(arguments)
     case 6:
-      var port = LabPort()
+      var port = NodePortEndpoint()
       archive.field(&port)
       record.input = .connect(id, port)
     case 7:
@@ -329,7 +329,7 @@ extension Journal {
     case 9:
       var node = 0
       archive.field(&node)
-      guard let changes = FileChanges(archived: try decodeBody(from: &archive, bodies: bodies)) else { fallthrough }
+      guard let changes = FileTreeChanges(archived: try decodeBody(from: &archive, bodies: bodies)) else { fallthrough }
       record.input = .files(node: node, changes)
     default: archive.markCorrupt()
     }
@@ -353,7 +353,7 @@ extension Archive {
   }
 }
 
-extension LabPort: Archivable {
+extension NodePortEndpoint: Archivable {
   package mutating func archive(_ a: inout Archive) {
     a.field(&node)
     a.field(&number)
@@ -364,10 +364,10 @@ extension LabPort: Archivable {
 
 extension EngineRequest {
   /// Encodes or decodes the method, target and headers. The body is stored separately.
-  fileprivate mutating func archiveHead(_ archive: inout Archive) {
+  fileprivate mutating func archiveMethodTargetAndHeaders(_ archive: inout Archive) {
     archive.field(&method)
     archive.field(&target)
-    archive.list(&headers, blank: HTTPHeader("", "")) {
+    archive.archiveArray(&headers, blank: HTTPHeader("", "")) {
       $0.field(&$1.name)
       $0.field(&$1.value)
     }

@@ -17,13 +17,13 @@ package enum JournalInput: Sendable, Equatable {
   /// A fault, as its command line: `kill node1`.
   case fault([String])
   /// An external client connects to a node's port. `bytes`, `closeWriting` and `hangUp` continue the connection.
-  case connect(RequestID, LabPort)
+  case connect(RequestID, NodePortEndpoint)
   /// Runs a network command on a node or, if `node` is nil, on an outside machine.
   case run(RequestID, node: Int?, [String])
   /// An event from the real engine that runs a node's containers.
-  case real(node: Int, RealEngineReport)
+  case real(node: Int, RealDockerEngineEvent)
   /// A lab file or dashboard terminal has changed a node's files.
-  case files(node: Int, FileChanges)
+  case files(node: Int, FileTreeChanges)
 
   /// Whether the input may change the lab's persistent state.
   var isChange: Bool {
@@ -44,7 +44,7 @@ package enum JournalInput: Sendable, Equatable {
 }
 
 /// A node's port, as an external client addresses it.
-package struct LabPort: Sendable, Hashable {
+package struct NodePortEndpoint: Sendable, Hashable {
   /// The node's index.
   package var node = 0
   package var number: UInt16 = 0

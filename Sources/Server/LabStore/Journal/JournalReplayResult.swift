@@ -2,9 +2,9 @@ import OSSupport
 import SimBase
 
 /// The stored history since a lab's machines last booted (an *epoch*): the initial state and all later inputs.
-package struct RecordedHistory {
+package struct LabHistorySinceBoot {
   /// The simulation as it was before the first recorded input.
-  package let world: ServedSimulation
+  package let world: LabServerSimulation
   /// How many times the machines had rebooted when this history began. It is 0 for a new lab.
   package let number: UInt64
   /// The journal records of all inputs since the machines booted.
@@ -27,12 +27,12 @@ package struct RecordedHistory {
   }
 
   /// Reads the history since the last boot from a lab's folder.
-  package init(_ folder: String, _ plan: LabPlan) throws(LabError) {
+  package init(_ folder: String, _ plan: LabConfiguration) throws(LabError) {
     bodies = BlobStore(folder + "/bodies")
     let path = folder + "/journal"
     guard Files.exists(folder + "/start") else {
       let isFormat1 = plan.format == 1 && !Files.exists(folder + "/disks")
-      world = ServedSimulation(plan, isFormat1: isFormat1)
+      world = LabServerSimulation(plan, isFormat1: isFormat1)
       number = 0
       startBodies = []
       journal = try Journal.read(path, bodies: bodies)
@@ -44,7 +44,7 @@ package struct RecordedHistory {
     if let damage = start.damage { throw .refused(damage) }
     if let lost = start.lost.first { throw .refused("\(lost.path) is damaged or missing.") }
     let stored = try start.decodeWorld(plan: plan, path: folder + "/start")
-    world = ServedSimulation(plan, from: stored, epoch: start.serverState.epoch)
+    world = LabServerSimulation(plan, from: stored, epoch: start.serverState.epoch)
     number = start.serverState.epoch
     startBodies = blobs.used
     journal = try Journal.read(path, bodies: bodies, from: start.serverState.journalStart)
@@ -72,9 +72,9 @@ public struct JournalReplayResult: Sendable {
   /// Throws if the replay diverges from the hashes in the journal.
   public static func replay(_ path: String, report: @escaping (String) -> Void) throws(LabError) -> JournalReplayResult
   {
-    let folder = try RecordedHistory.findLabFolder(of: path)
-    let plan = try LabPlan.read(folder + "/lab.json")
-    let past = try RecordedHistory(folder, plan)
+    let folder = try LabHistorySinceBoot.findLabFolder(of: path)
+    let plan = try LabConfiguration.read(folder + "/lab.json")
+    let past = try LabHistorySinceBoot(folder, plan)
     if past.journal.isDamaged {
       throw .refused("\(folder)/journal is damaged at byte \(past.journal.end): what follows cannot be replayed.")
     }
@@ -83,6 +83,6 @@ public struct JournalReplayResult: Sendable {
       .replay(past.journal.records, to: .zero)
     return JournalReplayResult(
       inputs: past.journal.records.count, end: world.now(), traceHash: world.traceHash(), seed: plan.seed,
-      shortfall: past.journal.isFull ? RecordedHistory.journalFullNotice : nil)
+      shortfall: past.journal.isFull ? LabHistorySinceBoot.journalFullNotice : nil)
   }
 }

@@ -24,14 +24,14 @@ package struct JournalReplayer {
     package var divergedAt: Int?
   }
 
-  package let world: ServedSimulation
+  package let world: LabServerSimulation
   package let build: String
   package let report: (String) -> Void
   /// Called after each batch of events.
   var watch: () -> Void = {}
 
   package init(
-    world: ServedSimulation, build: String, report: @escaping (String) -> Void, watch: @escaping () -> Void = {}
+    world: LabServerSimulation, build: String, report: @escaping (String) -> Void, watch: @escaping () -> Void = {}
   ) {
     self.world = world
     self.build = build
@@ -46,7 +46,7 @@ package struct JournalReplayer {
     _ records: [JournalRecord], to reached: Instant, onDivergence divergencePolicy: DivergencePolicy = .refused,
     openRequests open: [RequestID] = []
   ) throws(LabError) -> ReplaySummary {
-    let began = WallClock.system.monotonic()
+    let began = SystemTimeSource.system.monotonic()
     var reportedAt = began
     var outcome = ReplaySummary()
     var open = Set(open)
@@ -62,7 +62,7 @@ package struct JournalReplayer {
         open.insert(id)
       }
       if case .hangUp(let id) = record.input { open.remove(id) }
-      let wall = WallClock.system.monotonic()
+      let wall = SystemTimeSource.system.monotonic()
       if wall - reportedAt > 1_000_000_000 {
         reportedAt = wall
         report("replaying the journal: \(100 * (index + 1) / records.count) %")
@@ -76,7 +76,7 @@ package struct JournalReplayer {
   private func runEvents(to instant: Instant, openRequests open: inout Set<RequestID>) {
     while world.run(until: instant, atMost: 1_024) == 1_024 { watch() }
     watch()
-    _ = world.drainRealActions()
+    _ = world.drainRealEngineActions()
     for output in world.drainOutputs() where output.isLast { open.remove(output.request) }
   }
 

@@ -13,14 +13,14 @@ package final class LabStore {
   /// A pending write: either a state change or the whole state.
   private struct PendingWrite {
     var isWhole: Bool
-    var serverState: ServerState
+    var serverState: PersistedLabServerState
     var pieces: [[UInt8]]
   }
 
   /// The persisted state that belongs to the server rather than the simulation, such as the clock's settings.
-  package var serverState: ServerState
+  package var serverState: PersistedLabServerState
 
-  private let world: ServedSimulation
+  private let world: LabServerSimulation
   let journal: Journal
   private let state: StateFile
   /// The digests of the blobs that are referenced by the state saved at the lab's last boot.
@@ -38,7 +38,7 @@ package final class LabStore {
   private var waiting: [(synced: Bool, resume: (LabError?) -> Void)] = []
 
   package init(
-    world: ServedSimulation, journal: Journal, state: StateFile, serverState: ServerState,
+    world: LabServerSimulation, journal: Journal, state: StateFile, serverState: PersistedLabServerState,
     startBodies: Set<[UInt8]> = []
   ) {
     self.world = world
@@ -54,13 +54,13 @@ package final class LabStore {
   package var bodies: BlobStore { journal.bodies }
 
   /// Returns whether the journal has room for a request body of this size.
-  package func hasRoom(for size: Int) -> Bool { journal.hasRoom(for: size) }
+  package func journalHasRoom(forBodyOfSize size: Int) -> Bool { journal.hasRoom(forBodyOfSize: size) }
 
   /// Frees the blobs that the simulation no longer references.
-  package func releaseMemory() {
+  package func releaseUnreferencedBlobs() {
     if isStoring { return }
     state.releaseDeletedBlobs()
-    journal.bodies.releaseUnshared()
+    journal.bodies.releaseUnreferencedBlobs()
   }
 
   /// Journals an input at the simulation's current instant.
@@ -68,7 +68,7 @@ package final class LabStore {
   /// A request is written at once, so that it can be rejected if the write fails. Other inputs wait for `flushJournal`.
   package func recordInput(_ input: JournalInput) throws(LabError) {
     try journal.enqueue(JournalRecord(instant: world.now(), replayHash: world.replayHash(), input: input))
-    if journal.isFull { markJournalGap() }
+    if journal.isFull { markJournalIncomplete() }
     if case .request = input { try journal.flush() }
   }
 
@@ -77,31 +77,31 @@ package final class LabStore {
 
   /// Resets the estimate of the CPU time needed to replay the journal. The next start then replays the journal, however
   /// long the replay takes.
-  func resetReplayCost() { threadBefore = CurrentProcess.threadTime }
+  func resetReplayCPUTimeEstimate() { threadBefore = CurrentProcess.threadTime }
 
   /// Records that an input which the simulation accepted is missing from the journal. The journal can then no longer be
   /// replayed.
-  package func markJournalGap() { serverState.hasGap = true }
+  package func markJournalIncomplete() { serverState.hasGap = true }
 
   /// Writes the lab's changed state to the state file. With `synced`, it also survives a power cut.
   package func persist(synced: Bool) throws(LabError) {
-    captureState()
+    captureStateForNextWrite()
     try writePendingState(synced: synced)
   }
 
   /// Persists the state, writing large blobs on other threads, and then calls the completion handler.
   package func persist(synced: Bool, on loop: any EventLoop, then resume: @escaping (LabError?) -> Void) {
     if isStoring { return waiting.append((synced, resume)) }
-    captureState()
-    let large = parts.flatMap(\.pieces).filter { $0.count >= StoredBody.minimumSize && !state.bodies.isKnownBlob($0) }
-    if large.isEmpty { return resume(writeReturningError(synced: synced)) }
+    captureStateForNextWrite()
+    let large = parts.flatMap(\.pieces).filter { $0.count >= StoredBlob.minimumSize && !state.bodies.isKnownBlob($0) }
+    if large.isEmpty { return resume(writePendingStateCatchingError(synced: synced)) }
     isStoring = true
-    let storing = large.map { StoredBody.store($0, in: state.bodies.folder, for: loop) }
+    let storing = large.map { StoredBlob.store($0, in: state.bodies.folder, for: loop) }
     EventLoopFuture.whenAllComplete(storing, on: loop).assumeIsolated().whenSuccess { [self] results in
       // A blob that failed is retried below, which also yields the error to report.
       for case .success(let body) in results { state.bodies.registerStoredBlob(body) }
       isStoring = false
-      resume(writeReturningError(synced: synced))
+      resume(writePendingStateCatchingError(synced: synced))
       let others = waiting
       waiting = []
       if others.isEmpty { return }
@@ -129,19 +129,19 @@ package final class LabStore {
     try state.writeFullState(serverState: marked, simulationState: world.encodeFullState(), keepingBlobs: startBodies)
     hasFailed = false
     do { try journal.replaceRecords(from: start, with: records) } catch {
-      markJournalGap()
+      markJournalIncomplete()
       return error
     }
     do { try persist(synced: true) } catch { return error }
     return nil
   }
 
-  private func writeReturningError(synced: Bool) -> LabError? {
+  private func writePendingStateCatchingError(synced: Bool) -> LabError? {
     do throws(LabError) { try writePendingState(synced: synced) } catch { return error }
     return nil
   }
 
-  private func captureState() {
+  private func captureStateForNextWrite() {
     serverState.journalEnd = journal.length
     serverState.work = workBefore + CurrentProcess.threadTime - threadBefore
     let isWhole = parts.isEmpty && (hasFailed || state.needsCompaction)
@@ -153,7 +153,7 @@ package final class LabStore {
 
   private func writePendingState(synced: Bool) throws(LabError) {
     // A synchronous write has failed meanwhile and dropped the pending parts, so the whole state must be written.
-    if parts.isEmpty && hasFailed { captureState() }
+    if parts.isEmpty && hasFailed { captureStateForNextWrite() }
     let parts = parts
     self.parts = []
     do throws(LabError) {

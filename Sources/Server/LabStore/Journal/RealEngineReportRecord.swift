@@ -15,7 +15,7 @@ public struct RealEngineReportRecord: Archivable {
 
   public init() {}
 
-  public init(_ report: RealEngineReport) {
+  public init(_ report: RealDockerEngineEvent) {
     switch report {
     case .image(let image, let name):
       kind = 1
@@ -51,7 +51,7 @@ public struct RealEngineReportRecord: Archivable {
     }
   }
 
-  private mutating func encode(_ action: NetAction) {
+  private mutating func encode(_ action: NetworkProgramAction) {
     switch action {
     case .resolve(let question):
       kind = 8
@@ -81,7 +81,7 @@ public struct RealEngineReportRecord: Archivable {
   }
 
   /// The decoded report, or nil if the record is invalid.
-  public var report: RealEngineReport? {
+  public var report: RealDockerEngineEvent? {
     let numbers = numbers + [0, 0, 0, 0]
     let socket = numbers[0] < 0 ? SocketNumber.accepted(~numbers[0]) : .outgoing(numbers[0])
     let target = SocketAddress(IPv4Address(raw: UInt32(clamping: numbers[1])), UInt16(clamping: numbers[2]))
@@ -108,7 +108,7 @@ public struct RealEngineReportRecord: Archivable {
   public mutating func archive(_ a: inout Archive) {
     a.field(&kind)
     a.field(&process)
-    a.list(&numbers, blank: 0) { $0.field(&$1) }
+    a.archiveArray(&numbers, blank: 0) { $0.field(&$1) }
     a.field(&text)
     a.field(&bytes)
   }

@@ -4,9 +4,9 @@ import SimBase
 
 extension StateFile {
   /// The readable content of a state file.
-  package struct Content {
+  package struct DecodedRecords {
     /// The server's own state, as stored in the last record.
-    package var serverState: ServerState = ServerState()
+    package var serverState: PersistedLabServerState = PersistedLabServerState()
     /// The simulation state in each record, as a list of encoded pieces.
     package var changes: [[[UInt8]]] = []
     /// A description of the damage that hides later records, or nil if the file is intact.
@@ -18,12 +18,14 @@ extension StateFile {
   }
 
   /// Reads a state file, omitting the records that were written after the journal grew beyond `journalEnd`.
-  package static func read(_ path: String, bodies: BlobStore, upTo journalEnd: Int = .max) throws(LabError) -> Content {
+  package static func read(_ path: String, bodies: BlobStore, upTo journalEnd: Int = .max) throws(LabError)
+    -> DecodedRecords
+  {
     var note = ChecksummedRecordCodec((try? Files.read(path + ".length")) ?? [], from: 0)
     let bytes = try Files.read(path)
     var frames = ChecksummedRecordCodec(
-      bytes, from: try LabFormat.validateHeaderLine(in: bytes, fileKind: "disks", path: path))
-    var reader = RecordReader(bodies: bodies)
+      bytes, from: try LabFolderFormat.validateHeaderLine(in: bytes, fileKind: "disks", path: path))
+    var reader = StateFileRecordDecoder(bodies: bodies)
     var next = frames.next()
     while case .record(let record) = next {
       guard let (serverState, pieces) = reader.decode(record) else { break }
@@ -46,14 +48,14 @@ extension StateFile {
 }
 
 /// Decodes records, and reads each of their blobs once.
-private struct RecordReader {
+private struct StateFileRecordDecoder {
   let bodies: BlobStore
-  var content: StateFile.Content = StateFile.Content()
+  var content: StateFile.DecodedRecords = StateFile.DecodedRecords()
   var blobs: [[UInt8]: [UInt8]] = [:]
 
-  mutating func decode(_ record: [UInt8]) -> (ServerState, [[UInt8]])? {
+  mutating func decode(_ record: [UInt8]) -> (PersistedLabServerState, [[UInt8]])? {
     var archive = Archive(reading: record)
-    var serverState = ServerState()
+    var serverState = PersistedLabServerState()
     var count = 0
     archive.field(&serverState)
     archive.field(&count)
@@ -66,7 +68,7 @@ private struct RecordReader {
       archive.field(&stored)
       if isBlob, blobs[stored] == nil {
         blobs[stored] =
-          (try? bodies.get(stored)) ?? repairOrReplaceBlob(digest: stored, repairCode: code, after: pieces)
+          (try? bodies.get(stored)) ?? repairOrSubstituteDamagedBlob(digest: stored, repairCode: code, after: pieces)
       }
       pieces.append(isBlob ? blobs[stored] ?? [] : stored)
     }
@@ -77,20 +79,20 @@ private struct RecordReader {
   ///
   /// A blob of file content can be padded to its original length, which is stored in the field just before the blob. A
   /// blob of encoded fields is never decoded if it is damaged.
-  private mutating func repairOrReplaceBlob(
+  private mutating func repairOrSubstituteDamagedBlob(
     digest: [UInt8], repairCode code: ErrorCorrectingChecksum, after pieces: [[UInt8]]
   )
     -> [UInt8]
   {
     let path = Files.absolutePath(bodies.blobPath(forDigest: digest))
     let found = (try? Files.read(path)) ?? []
-    for case let repaired? in [code.repairing(found), try? Files.read(path + BlobStore.copySuffix)]
+    for case let repaired? in [code.correctingSingleByteError(in: found), try? Files.read(path + BlobStore.copySuffix)]
     where SHA256.digest(repaired) == digest {
       content.repaired.append(path)
       return repaired
     }
     var length: UInt64 = 0
-    if !StateFile.holdsEncodedFields(pieceAt: pieces.count), let fields = pieces.last {
+    if !StateFile.isFieldDataChunk(at: pieces.count), let fields = pieces.last {
       let start = fields.dropLast().lastIndex { $0 < 0x80 }.map { $0 + 1 } ?? 0
       var archive = Archive(reading: Array(fields[start...]))
       archive.field(&length)

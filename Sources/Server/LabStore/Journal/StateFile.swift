@@ -8,7 +8,7 @@ import SimBase
 #endif
 
 /// The lab server's own persistent state, which is stored alongside the simulation's state.
-package struct ServerState: Sendable, Equatable {
+package struct PersistedLabServerState: Sendable, Equatable {
   /// The number of times that all machines have rebooted from their disks. Each epoch has its own random seed.
   package var epoch: UInt64 = 0
   /// The journal offset of the first record since the last boot, or 0 if that record follows the header.
@@ -30,7 +30,7 @@ package struct ServerState: Sendable, Equatable {
   package init() {}
 }
 
-extension ServerState: Archivable {
+extension PersistedLabServerState: Archivable {
   package mutating func archive(_ a: inout Archive) {
     a.field(&epoch)
     a.field(&journalStart)
@@ -76,12 +76,12 @@ package final class StateFile {
 
   /// Returns whether the byte chunk at this index of an encoded state contains ordinary encoded fields. Chunks of
   /// fields alternate with chunks of shared content, which `Archive.field(sharing:)` writes.
-  static func holdsEncodedFields(pieceAt index: Int) -> Bool { index % 2 == 0 }
+  static func isFieldDataChunk(at index: Int) -> Bool { index % 2 == 0 }
 
   /// Frees the memory of blobs that the simulation has deleted. Once the deleted blobs exceed half of the state's size,
   /// the next write compacts the state file.
   func releaseDeletedBlobs() {
-    removedBytes += bodies.releaseUnshared()
+    removedBytes += bodies.releaseUnreferencedBlobs()
     if removedBytes > max(StateFile.leastLimit, (length + blobBytes) / 2) { limit = 0 }
   }
 
@@ -93,15 +93,15 @@ package final class StateFile {
 
   /// Replaces the file with one that contains the whole state.
   package func writeFullState(
-    serverState: ServerState, simulationState whole: [[UInt8]], keepingBlobs others: Set<[UInt8]> = []
+    serverState: PersistedLabServerState, simulationState whole: [[UInt8]], keepingBlobs others: Set<[UInt8]> = []
   )
     throws(LabError)
   {
     let before = bodies.used
-    bodies.resetUsage()
+    bodies.clearUsedDigests()
     var written = 0
     let bytes =
-      LabFormat.headerLine(forFileKind: "disks")
+      LabFolderFormat.headerLine(forFileKind: "disks")
       + (try encodeStateRecord(serverState: serverState, changes: whole, isFullState: true, bytesWritten: &written))
     try bodies.sync()
     writeLengthFile(length: 0, synced: true)
@@ -119,7 +119,8 @@ package final class StateFile {
   }
 
   /// Returns the file that `writeFullState` would write, and its blobs by digest.
-  static func encodeInMemory(serverState: ServerState, simulationState whole: [[UInt8]]) throws(LabError)
+  static func encodeFileWithoutWriting(serverState: PersistedLabServerState, simulationState whole: [[UInt8]])
+    throws(LabError)
     -> (file: [UInt8], blobs: [[UInt8]: [UInt8]])
   {
     let bodies = BlobStore("")
@@ -127,15 +128,15 @@ package final class StateFile {
     var written = 0
     let record = try StateFile("", bodies: bodies).encodeStateRecord(
       serverState: serverState, changes: whole, isFullState: true, bytesWritten: &written)
-    return (LabFormat.headerLine(forFileKind: "disks") + record, bodies.collected ?? [:])
+    return (LabFolderFormat.headerLine(forFileKind: "disks") + record, bodies.collected ?? [:])
   }
 
   /// Appends a change record. It survives a killed process at once, and a power cut after `sync`.
-  package func appendChanges(serverState: ServerState, changes: [[UInt8]]) throws(LabError) {
+  package func appendChanges(serverState: PersistedLabServerState, changes: [[UInt8]]) throws(LabError) {
     var written = 0
     let bytes = try encodeStateRecord(
       serverState: serverState, changes: changes, isFullState: false, bytesWritten: &written)
-    if !Files.writeAll(toDescriptor: file, bytes: bytes) {
+    if !Files.tryWriteAll(toDescriptor: file, bytes: bytes) {
       let failure = errno
       ftruncate(file, off_t(length))
       throw .system(doing: "write", path, failure)
@@ -156,7 +157,7 @@ package final class StateFile {
   }
 
   private func encodeStateRecord(
-    serverState: ServerState, changes: [[UInt8]], isFullState isWhole: Bool, bytesWritten written: inout Int
+    serverState: PersistedLabServerState, changes: [[UInt8]], isFullState isWhole: Bool, bytesWritten written: inout Int
   )
     throws(LabError)
     -> [UInt8]
@@ -167,14 +168,14 @@ package final class StateFile {
     var count = changes.count
     archive.field(&count)
     for (index, piece) in changes.enumerated() {
-      let isFields = StateFile.holdsEncodedFields(pieceAt: index)
-      var isApart = piece.count >= (isFields && !isWhole ? StoredBody.minimumSize : BlobStore.minimumSize)
+      let isFields = StateFile.isFieldDataChunk(at: index)
+      var isApart = piece.count >= (isFields && !isWhole ? StoredBlob.minimumSize : BlobStore.minimumSize)
       let usedBefore = bodies.used.count
-      var stored = isApart ? try bodies.put(piece) : piece
+      var stored = isApart ? try bodies.storeReturningDigest(piece) : piece
       if bodies.used.count > usedBefore { written += piece.count }
       // A lost change can be replayed from the journal, but the fields of the whole state need a backup.
       if isApart && isFields && isWhole { try bodies.writeBackupCopy(of: piece, digest: stored) }
-      var code = isApart ? bodies.repairCode(of: piece, digest: stored) : ErrorCorrectingChecksum()
+      var code = isApart ? bodies.errorCorrectingCode(of: piece, digest: stored) : ErrorCorrectingChecksum()
       archive.field(&isApart, adding: &code)
       archive.field(&stored)
     }
@@ -187,7 +188,7 @@ package final class StateFile {
     let note = open(path + ".length", O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
     if note < 0 { return }
     defer { close(note) }
-    _ = Files.writeAll(
+    _ = Files.tryWriteAll(
       toDescriptor: note, bytes: ChecksummedRecordCodec.encodeRecord([Array(String(length).padded(to: 20).utf8)]))
     if synced { fsync(note) }
   }

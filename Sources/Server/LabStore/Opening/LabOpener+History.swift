@@ -28,7 +28,7 @@ extension LabOpener {
     }
     try lab.store.flushJournal()
     lab.store.serverState.isPaused = true
-    lab.store.resetReplayCost()
+    lab.store.resetReplayCPUTimeEstimate()
     try lab.store.persist(synced: true)
     try folder.finishCopy()
   }

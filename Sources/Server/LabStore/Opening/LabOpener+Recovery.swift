@@ -21,22 +21,22 @@ extension LabOpener {
       remark("\(Files.absolutePath(folder.formedPath)) was missing, and has been made again.")
       try Files.write([], to: folder.formedPath)
     }
-    if (try? LabPlan.read(folder.planPath)) == nil {
+    if (try? LabConfiguration.read(folder.planPath)) == nil {
       remark("\(Files.absolutePath(folder.planPath)) was damaged or missing, and has been restored from its copy.")
       try folder.savePlan(plan)
     }
   }
 
   /// Reads as much of a state file as possible. Throws only for other errors, such as a newer format or denied access.
-  func readState(_ path: String) throws(LabError) -> StateFile.Content {
+  func readState(_ path: String) throws(LabError) -> StateFile.DecodedRecords {
     do {
       let state = try StateFile.read(path, bodies: blobs)
       for path in state.repaired { remark("\(path) was damaged or missing, and has been repaired: nothing is lost.") }
       return state
     } catch {
       switch error {
-      case .system(_, _, ENOENT): return StateFile.Content(damage: "\(Files.absolutePath(path)) is missing.")
-      case .damaged: return StateFile.Content(damage: "\(Files.absolutePath(path)) is damaged at its beginning.")
+      case .system(_, _, ENOENT): return StateFile.DecodedRecords(damage: "\(Files.absolutePath(path)) is missing.")
+      case .damaged: return StateFile.DecodedRecords(damage: "\(Files.absolutePath(path)) is damaged at its beginning.")
       default: throw error
       }
     }
@@ -44,7 +44,7 @@ extension LabOpener {
 
   /// Warns if the journal file's length differs from the length recorded in the state file, although the state file
   /// appears intact.
-  func warnIfJournalLengthDiffers(_ serverState: ServerState) {
+  func warnIfJournalLengthDiffers(_ serverState: PersistedLabServerState) {
     let length = Files.size(of: folder.journalPath)
     if length < serverState.journalEnd {
       remark(
@@ -59,17 +59,17 @@ extension LabOpener {
     else { return }
     remark(
       "the journal's last \(later.changeOffsets.count) changes are missing from \(Files.absolutePath(folder.disksPath)): they "
-        + "were never answered, or the file was cut short. " + backUpFiles())
+        + "were never answered, or the file was cut short. " + backUpFilesAndDescribeResult())
   }
 
   // MARK: Damage
 
   /// Recovers a lab whose state file is damaged. Recovery first tries to replay the journal, then to use the readable
   /// part of the state file, and finally to use the state saved at the last boot.
-  func recover(damaged state: StateFile.Content) throws(LabError) -> OpenedLab {
+  func recover(damaged state: StateFile.DecodedRecords) throws(LabError) -> OpenedLab {
     let damage = ([state.damage].compactMap { $0 } + state.lost.prefix(5).map { "\($0.path) is damaged or missing." })
       .joined(separator: " ")
-    let aside = backUpFiles()
+    let aside = backUpFilesAndDescribeResult()
     if folder.crashes.isEmpty, let lab = try? replayJournal(state) {
       remark("\(damage) The lab's history has been repeated instead, and nothing is lost that the journal has.")
       return lab
@@ -82,10 +82,11 @@ extension LabOpener {
       }
       remark("\(damage) \(aside)")
       if !isLatest || usable.changes.count < content.changes.count {
-        remark("the lab is as it was after \(stored.now - Instant.zero) of virtual time: what was changed later is lost.")
+        remark(
+          "the lab is as it was after \(stored.now - Instant.zero) of virtual time: what was changed later is lost.")
       }
       let users = content.lost.filter { !$0.substitute.isEmpty }.flatMap { lost in
-        let users = stored.itemNames(withContent: lost.substitute, initialNodeNames: plan.nodes.map(\.name))
+        let users = stored.namesOfStoredItems(withContent: lost.substitute, initialNodeNames: plan.nodes.map(\.name))
         return users.isEmpty ? ["log lines, a pushed image, or data that was removed since"] : users
       }
       for user in Set(users).sorted() { remark("damaged or lost: \(user).") }
@@ -102,11 +103,13 @@ extension LabOpener {
   /// then be causing the crashes.
   ///
   /// Returns nil after only one crash. The lab then starts from its stored state, without replaying the journal.
-  func recoverFromCrashes() throws(LabError) -> OpenedLab? {
+  func rollBackAfterRepeatedCrashes() throws(LabError) -> OpenedLab? {
     let crashes = folder.crashes
     guard let last = crashes.last else { return nil }
     if crashes.count == 1 {
-      remark("\(last). The lab starts from its last stored state, without replaying that input. " + backUpFiles())
+      remark(
+        "\(last). The lab starts from its last stored state, without replaying that input. "
+          + backUpFilesAndDescribeResult())
       return nil
     }
     let steps = Self.rollbackSteps[min(crashes.count - 2, Self.rollbackSteps.count - 1)]
@@ -131,11 +134,11 @@ extension LabOpener {
   }
 
   /// Copies the lab's files into `recovery`, which `swarmlab replay` can read, and returns a message for the user.
-  private func backUpFiles() -> String {
+  private func backUpFilesAndDescribeResult() -> String {
     do throws(LabError) {
       try Files.remove(folder.recoveryPath)
       if !folder.crashes.isEmpty, rename(folder.beforeStartPath, folder.recoveryPath) == 0 { return backupNotice }
-      try preserveFiles(in: folder.recoveryPath) { source, target throws(LabError) in
+      try copyLabFiles(in: folder.recoveryPath) { source, target throws(LabError) in
         try Files.write(Files.read(source), to: target)
       }
       return backupNotice
@@ -145,7 +148,7 @@ extension LabOpener {
   }
 
   /// Copies the lab's files to another folder. Blobs and bodies are immutable, so they are hard-linked.
-  func preserveFiles(in target: String, using copy: (String, String) throws(LabError) -> Void) throws(LabError) {
+  func copyLabFiles(in target: String, using copy: (String, String) throws(LabError) -> Void) throws(LabError) {
     try Files.remove(target)
     for store in ["bodies", "blobs"] {
       try Files.makeFolder("\(target)/\(store)")

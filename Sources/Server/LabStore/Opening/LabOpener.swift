@@ -25,7 +25,7 @@ import World
 package struct LabOpener {
   /// A lab that is ready to be served.
   package struct OpenedLab {
-    package let world: ServedSimulation
+    package let world: LabServerSimulation
     package let store: LabStore
     /// The highest request number used since the lab's machines booted.
     package var lastRequest: UInt64 = 0
@@ -36,7 +36,7 @@ package struct LabOpener {
   }
 
   package let folder: LabFolder
-  package let plan: LabPlan
+  package let plan: LabConfiguration
   /// Receives progress messages during a long start.
   private let progress: (String) -> Void
   /// Receives notices for the user about how the lab was restored.
@@ -52,7 +52,8 @@ package struct LabOpener {
   private static let replayLimitOfCopy: Int64 = 60_000_000_000
 
   package init(
-    _ folder: LabFolder, _ plan: LabPlan, progress: @escaping (String) -> Void, remark: @escaping (String) -> Void
+    _ folder: LabFolder, _ plan: LabConfiguration, progress: @escaping (String) -> Void,
+    remark: @escaping (String) -> Void
   ) {
     self.folder = folder
     self.plan = plan
@@ -67,7 +68,7 @@ package struct LabOpener {
     if Files.exists(folder.unfinishedPath) || !holdsData { return try createNewLab() }
     try restorePlanAndMarkerFiles()
     if plan.format == 1, !Files.exists(folder.disksPath) { return try openFormat1Folder() }
-    if let lab = try recoverFromCrashes() { return lab }
+    if let lab = try rollBackAfterRepeatedCrashes() { return lab }
     let state = try readState(folder.disksPath)
     if state.damage != nil || !state.lost.isEmpty { return try recover(damaged: state) }
     let serverState = state.serverState
@@ -88,7 +89,7 @@ package struct LabOpener {
       remark("the lab's server was killed: its nodes have started again from their disks, as after a power cut.")
     }
     // A start replaces these files or appends to them, so links preserve what they hold.
-    try? preserveFiles(in: folder.beforeStartPath) { link($0, $1) }
+    try? copyLabFiles(in: folder.beforeStartPath) { link($0, $1) }
     return try startFromDisks(state.decodeWorld(plan: plan, path: folder.disksPath), serverState: serverState)
   }
 
@@ -96,10 +97,10 @@ package struct LabOpener {
     // Remove the leftovers of an unfinished creation.
     try Files.write([], to: folder.unfinishedPath, synced: false)
     for path in folder.historyPaths + [folder.formedPath] { try Files.remove(path) }
-    let world = ServedSimulation(plan)
+    let world = LabServerSimulation(plan)
     let header = JournalHeader(build: BuildInfo.identity, seed: plan.seed)
     let journal = try Journal(creating: folder.journalPath, bodies: bodies, header: header)
-    var serverState = ServerState()
+    var serverState = PersistedLabServerState()
     serverState.speed = plan.speed
     return OpenedLab(
       world: world,
@@ -111,8 +112,8 @@ package struct LabOpener {
   // MARK: From the history
 
   /// Restores the lab by replaying its journal since the last boot, or throws if an exact replay is impossible.
-  func replayJournal(_ state: StateFile.Content) throws(LabError) -> OpenedLab {
-    let past = try RecordedHistory(folder.path, plan)
+  func replayJournal(_ state: StateFile.DecodedRecords) throws(LabError) -> OpenedLab {
+    let past = try LabHistorySinceBoot(folder.path, plan)
     var serverState = state.serverState
     // A damaged state may end before this epoch began.
     let isCovered =
@@ -148,7 +149,7 @@ package struct LabOpener {
   /// Opens a lab folder in the oldest format, which has a journal but no state file. All journaled inputs are replayed,
   /// even if this swarmlab version behaves differently from the version that recorded them.
   private func openFormat1Folder() throws(LabError) -> OpenedLab {
-    let past = try RecordedHistory(folder.path, plan)
+    let past = try LabHistorySinceBoot(folder.path, plan)
     let records = past.journal.records
     let end = past.journal.end
     if past.journal.isDamaged {
@@ -165,19 +166,19 @@ package struct LabOpener {
           + "its history could not be replayed exactly, so the recorded requests were sent again.")
     }
     let journal = try Journal(resuming: folder.journalPath, bodies: bodies, at: end)
-    var serverState = ServerState()
+    var serverState = PersistedLabServerState()
     serverState.speed = plan.speed
     let store = makeLabStore(
       simulation: past.world, journal: journal, stateFile: StateFile(folder.disksPath, bodies: blobs),
       serverState: serverState)
-    if outcome.divergedAt != nil { store.markJournalGap() }
+    if outcome.divergedAt != nil { store.markJournalIncomplete() }
     return OpenedLab(world: past.world, store: store, lastRequest: outcome.lastRequest, orphans: outcome.open)
   }
 
   // MARK: From the disks
 
   /// Boots the machines from their persisted disks, and starts a new journal.
-  func startFromDisks(_ persisted: PersistedWorld, serverState: ServerState) throws(LabError) -> OpenedLab {
+  func startFromDisks(_ persisted: PersistedWorld, serverState: PersistedLabServerState) throws(LabError) -> OpenedLab {
     // A damaged journal is preserved for now: this epoch is appended to it, and the next epoch replaces the file.
     let start =
       Journal.hasDamage(atPath: folder.journalPath, from: serverState.journalStart)
@@ -203,9 +204,9 @@ package struct LabOpener {
       ? Journal(resuming: folder.journalPath, bodies: bodies, at: start)
       : Journal(creating: folder.journalPath, bodies: bodies, header: header)
     serverState.hasGap = false
-    for store in [bodies, blobs] { store.removeUnused() }
+    for store in [bodies, blobs] { store.removeUnusedBlobs() }
     CrashReporter.watchForHang(cpuSeconds: 60 + whole.reduce(0) { $0 + $1.count } / 50_000)
-    let world = ServedSimulation(plan, from: persisted, epoch: serverState.epoch)
+    let world = LabServerSimulation(plan, from: persisted, epoch: serverState.epoch)
     for notice in world.simulation.world.migrationNotices { remark(notice) }
     return OpenedLab(
       world: world,
@@ -215,18 +216,19 @@ package struct LabOpener {
   }
 
   private func makeLabStore(
-    simulation world: ServedSimulation, journal: Journal, stateFile state: StateFile, serverState: ServerState,
+    simulation world: LabServerSimulation, journal: Journal, stateFile state: StateFile,
+    serverState: PersistedLabServerState,
     initialStateBlobs startBodies: Set<[UInt8]> = []
   ) -> LabStore {
     LabStore(world: world, journal: journal, state: state, serverState: serverState, startBodies: startBodies)
   }
 }
 
-extension StateFile.Content {
+extension StateFile.DecodedRecords {
   /// Decodes the simulation's persisted state from the records.
-  package func decodeWorld(plan: LabPlan, path: String) throws(LabError) -> PersistedWorld {
+  package func decodeWorld(plan: LabConfiguration, path: String) throws(LabError) -> PersistedWorld {
     var stored = PersistedWorld(nodeCount: plan.nodes.count)
-    for change in changes where !change.isEmpty && (change.contains([]) || !stored.applyChanges(change)) {
+    for change in changes where !change.isEmpty && (change.contains([]) || !stored.tryApplyEncodedDelta(change)) {
       throw .damaged(path, why: "a record is invalid")
     }
     return stored

@@ -8,14 +8,14 @@ import SimBase
 /// by another client, such as curl, is a command by itself.
 package struct CommandLog {
   /// A position in a lab's history: a virtual instant and the journal's length at that instant.
-  struct Position {
+  struct HistoryPosition {
     var instant: Instant
     var journalEnd: Int
   }
 
   struct Command {
     let number: Int
-    let start: Position
+    let start: HistoryPosition
     /// A description of the command's first change, shown to the user.
     let summary: String
     /// The key that a later change must have to be grouped into this command. Nil if no later change can be grouped
@@ -31,7 +31,7 @@ package struct CommandLog {
 
   /// A request that is provisionally recorded as a change to the lab. The record is removed if the response shows that
   /// the request had no effect.
-  package struct PendingChange {
+  package struct TentativeChange {
     fileprivate let command: Int
     fileprivate let instant: Instant
     fileprivate let isPrune: Bool
@@ -55,9 +55,11 @@ package struct CommandLog {
 
   /// Records a client's request as a change. Returns nil if the request is read-only. A build request is attributed to
   /// the client that last sent `/_ping`, because BuildKit sends the request on that client's behalf.
-  mutating func record(_ request: EngineRequest, isFromBuildKit: Bool, at position: Position) -> PendingChange? {
+  mutating func recordIfModifying(_ request: EngineRequest, isFromBuildKit: Bool, at position: HistoryPosition)
+    -> TentativeChange?
+  {
     let agent = request.header("User-Agent")
-    if request.path.hasSuffix("/_ping") { ping = (agent, nextNumber()) }
+    if request.path.hasSuffix("/_ping") { ping = (agent, allocateSequenceNumber()) }
     guard request.mayChangeLab else { return nil }
     if ping?.agent != agent, !isFromBuildKit { ping = nil }
     let group =
@@ -70,30 +72,30 @@ package struct CommandLog {
         isFromBuildKit ? "a BuildKit request" : "\(request.method) \(request.path)", at: position, group: group)
     }
     let command = commands[commands.count - 1].number
-    return PendingChange(command: command, instant: position.instant, isPrune: request.path.hasSuffix("/prune"))
+    return TentativeChange(command: command, instant: position.instant, isPrune: request.path.hasSuffix("/prune"))
   }
 
-  mutating func addCommand(_ summary: String, at position: Position, group: CommandGroupingKey? = nil) {
-    commands.append(Command(number: nextNumber(), start: position, summary: summary, group: group))
+  mutating func addCommand(_ summary: String, at position: HistoryPosition, group: CommandGroupingKey? = nil) {
+    commands.append(Command(number: allocateSequenceNumber(), start: position, summary: summary, group: group))
     if commands.count > Self.countLimit { commands.removeFirst() }
   }
 
   /// Removes a change that had no effect, and its command if that has no other changes.
-  mutating func withdrawChange(_ change: PendingChange) {
+  mutating func removeIneffectiveChange(_ change: TentativeChange) {
     guard let index = commands.lastIndex(where: { $0.number == change.command }) else { return }
     commands[index].changeCount -= 1
     if commands[index].changeCount == 0 { commands.remove(at: index) }
   }
 
   /// Removes the commands that began at or after the given journal offset, and returns the earliest removed command.
-  mutating func removeAll(from journalEnd: Int) -> Command? {
+  mutating func removeCommands(fromJournalOffset journalEnd: Int) -> Command? {
     ping = nil
     guard let index = commands.firstIndex(where: { $0.start.journalEnd >= journalEnd }) else { return nil }
     defer { commands.removeSubrange(index...) }
     return commands[index]
   }
 
-  private mutating func nextNumber() -> Int {
+  private mutating func allocateSequenceNumber() -> Int {
     lastNumber += 1
     return lastNumber
   }

@@ -7,9 +7,11 @@ extension SavedLab {
   /// Packs a running lab, as of `instant` or now, into a saved-lab file. The journal is included unless it has a gap.
   ///
   /// The lab's folder is only read, so its disk may be full.
-  package static func pack(_ rewinder: Rewinder, at instant: Instant?, plan: LabPlan) throws(LabError) -> (
-    file: [UInt8], instant: Instant
-  ) {
+  package static func packRunningLab(_ rewinder: LabRewinder, at instant: Instant?, plan: LabConfiguration)
+    throws(LabError) -> (
+      file: [UInt8], instant: Instant
+    )
+  {
     let folder = rewinder.folder
     let store = rewinder.store
     let snapshot =
@@ -23,8 +25,8 @@ extension SavedLab {
     }
 
     var world = snapshot.simulation.world
-    let state = try StateFile.encodeInMemory(
-      serverState: serverState, simulationState: PersistedWorld.capture(of: &world).1)
+    let state = try StateFile.encodeFileWithoutWriting(
+      serverState: serverState, simulationState: PersistedWorld.captureAndEncode(of: &world).1)
     var entries = ["disks": state.file]
     for (digest, bytes) in state.blobs { entries["blobs/" + hexText(digest)] = bytes }
     if Files.exists(folder.progressPath) { entries["desk"] = try rewinder.progressFileContent(at: snapshot.now) }
@@ -45,14 +47,14 @@ extension SavedLab {
 
     var plan = plan
     plan.tlsSecret = nil
-    try checkSize(
+    try validateTotalEntrySize(
       [plan.json.count] + entries.values.map(\.count) + storedNames.map { Files.size(of: folder.path + "/" + $0) })
     for name in storedNames { entries[name] = try Files.read(folder.path + "/" + name) }
     let sorted = entries.sorted { $0.key < $1.key }.map { (name: $0.key, bytes: $0.value) }
     return (SavedLabFile.encodeArchive(of: [(name: "lab.json", bytes: plan.json)] + sorted), snapshot.now)
   }
 
-  private static func checkSize(_ entrySizes: [Int]) throws(LabError) {
+  private static func validateTotalEntrySize(_ entrySizes: [Int]) throws(LabError) {
     // An entry's header and padding, the manifest and the archive's end take at most 1 KiB each.
     let limit = SavedLabFile.byteLimit
     if entrySizes.reduce(2_048, { $0 + $1 + 1_024 }) > limit {

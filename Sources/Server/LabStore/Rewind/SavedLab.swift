@@ -7,7 +7,7 @@ import SimBase
 /// The file is untrusted, so only known entry names are unpacked, and it cannot refer to host paths or a real engine.
 public struct SavedLab {
   /// The lab's plan, with a newly generated TLS secret.
-  public var plan: LabPlan
+  public var plan: LabConfiguration
   private let files: [SavedLabFile.Entry]
 
   /// Reads and validates the saved-lab file at a path.
@@ -20,16 +20,17 @@ public struct SavedLab {
       throw SavedLabFile.damagedFileError(source: source, reason: "it holds '\(stray.name)'")
     }
     let json = files.first { $0.name == "lab.json" }?.bytes ?? []
-    if let later = (try? JSON.parse(json))?["format"].int, later > LabFormat.current {
+    if let later = (try? JSON.parse(json))?["format"].int, later > LabFolderFormat.current {
       throw .laterFormat(source, Int(later))
     }
-    guard let plan = LabPlan(json: json), files.contains(where: { $0.name == "disks" }), Self.isValidPlan(plan) else {
+    guard let plan = LabConfiguration(json: json), files.contains(where: { $0.name == "disks" }), Self.isValidPlan(plan)
+    else {
       throw SavedLabFile.damagedFileError(source: source, reason: "its lab.json or its disks are missing or wrong")
     }
     if plan.real != nil { throw .refused("\(source) asks for real containers, which a saved lab cannot have.") }
     self.files = files
     self.plan = plan
-    self.plan.tlsSecret = LabPlan.newSecret()
+    self.plan.tlsSecret = LabConfiguration.newSecret()
   }
 
   private static func isKnownEntryName(_ name: String) -> Bool {
@@ -39,7 +40,7 @@ public struct SavedLab {
       && parts[1].utf8.allSatisfy("0123456789abcdef".utf8.contains)
   }
 
-  private static func isValidPlan(_ plan: LabPlan) -> Bool {
+  private static func isValidPlan(_ plan: LabConfiguration) -> Bool {
     plan.nodes.count <= InputLimits.nodes && Set(plan.nodes.map(\.name)).count == plan.nodes.count
       && plan.nodes.allSatisfy {
         (try? LabNameRules.validate($0.name, objectKind: "node")) != nil && IPv4Address($0.address) != nil

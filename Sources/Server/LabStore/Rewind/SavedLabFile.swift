@@ -126,7 +126,7 @@ package enum SavedLabFile {
     }
     defer { withExtendedLifetime(lock) {} }
     let file = lock.descriptor
-    guard ftruncate(file, 0) == 0, Files.writeAll(toDescriptor: file, bytes: bytes), fsync(file) == 0,
+    guard ftruncate(file, 0) == 0, Files.tryWriteAll(toDescriptor: file, bytes: bytes), fsync(file) == 0,
       rename(draft, target) == 0
     else {
       let code = errno
@@ -134,7 +134,7 @@ package enum SavedLabFile {
       throw .system(doing: "write", path, code)
     }
     // Not every file system can sync a folder.
-    try? Files.sync(folder)
+    try? Files.flushToDisk(folder)
   }
 
   private static func resolvingLinks(_ path: String) -> String {

@@ -13,10 +13,10 @@ package struct LabMachine: Sendable, Equatable {
   package var exists = true
 }
 
-extension LabPlan {
+extension LabConfiguration {
   /// The machines that a lab begins with: its nodes, followed by the simulated client machine.
   package var machines: [LabMachine] {
     nodes.map { LabMachine(name: $0.name, address: $0.address) }
-      + [LabMachine(name: LabSockets.clientMachineName(avoiding: nodes.map(\.name)), address: "", isLaptop: true)]
+      + [LabMachine(name: LabSocketFolder.clientMachineName(avoiding: nodes.map(\.name)), address: "", isLaptop: true)]
   }
 }

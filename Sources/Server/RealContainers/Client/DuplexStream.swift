@@ -6,19 +6,21 @@ import NIOPosix
 /// A bidirectional byte stream. It reads only on demand, which applies back pressure to the peer.
 @RealContainerActor final class DuplexStream {
   private let channel: any Channel
-  private let reader: NIOLoopBound<DuplexReader>
+  private let reader: NIOLoopBound<DuplexStreamReadHandler>
 
   init(on loop: any EventLoop, _ connect: (ClientBootstrap) -> EventLoopFuture<any Channel>) async throws {
     let bootstrap = ClientBootstrap(group: loop).channelOption(.autoRead, value: false)
       .channelOption(.allowRemoteHalfClosure, value: true)
       .channelInitializer { channel in
-        channel.eventLoop.makeCompletedFuture { try channel.pipeline.syncOperations.addHandler(DuplexReader()) }
+        channel.eventLoop.makeCompletedFuture {
+          try channel.pipeline.syncOperations.addHandler(DuplexStreamReadHandler())
+        }
       }
     let channel = try await connect(bootstrap).get()
     self.channel = channel
     // Keep the reader: the channel releases it on close, when it may still hold unread bytes.
     reader = try await loop.submit {
-      NIOLoopBound(try channel.pipeline.syncOperations.handler(type: DuplexReader.self), eventLoop: loop)
+      NIOLoopBound(try channel.pipeline.syncOperations.handler(type: DuplexStreamReadHandler.self), eventLoop: loop)
     }.get()
   }
 
@@ -52,7 +54,7 @@ import NIOPosix
   func close() { channel.close(promise: nil) }
 }
 
-private final class DuplexReader: ChannelInboundHandler {
+private final class DuplexStreamReadHandler: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
 
   private var bytes: [UInt8] = []

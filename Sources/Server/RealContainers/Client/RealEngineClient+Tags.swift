@@ -15,7 +15,8 @@ extension RealEngineClient {
   /// Returns the tags of an image on the real engine, without the tags that any lab added for its own use.
   static func userVisibleTags(of image: JSON) -> [String] {
     let all = tags(of: image)
-    return all.filter { name in !name.hasPrefix(tagPrefix) && !all.contains { $0.hasSuffix(":" + markerTag(of: name)) }
+    return all.filter { name in
+      !name.hasPrefix(tagPrefix) && !all.contains { $0.hasSuffix(":" + markerTagForAlias(name)) }
     }
   }
 
@@ -36,7 +37,7 @@ extension RealEngineClient {
         if present["Id"].string != id { conflicts.append(name) }
       } else if images.contains(where: { $0["Id"].string == id }) {
         try await pinImage(id)
-        try await tagImage(id, as: "\(ownRepository):\(Self.markerTag(of: name))")
+        try await tagImage(id, as: "\(ownRepository):\(Self.markerTagForAlias(name))")
         try await tagImage(id, as: name)
       }
     }
@@ -45,7 +46,7 @@ extension RealEngineClient {
 
   func removeAliases(includingPinTags andHolds: Bool = false) async throws {
     for names in try await listAllImages().map(Self.tags) {
-      let aliases = names.filter { names.contains("\(ownRepository):\(Self.markerTag(of: $0))") }
+      let aliases = names.filter { names.contains("\(ownRepository):\(Self.markerTagForAlias($0))") }
       let own = names.filter { $0.hasPrefix(ownRepository + (andHolds ? ":" : ":alias-")) }
       for name in aliases + own {
         try await requestIgnoringNotFound(method: "DELETE", target: "/images/\(name)?force=1&noprune=1")
@@ -57,7 +58,7 @@ extension RealEngineClient {
     try await requestJSON(method: "GET", target: "/images/json", timeoutSeconds: 10).array ?? []
   }
 
-  private static func markerTag(of alias: String) -> String { "alias-" + SHA256.hexDigest(alias).prefix(16) }
+  private static func markerTagForAlias(_ alias: String) -> String { "alias-" + SHA256.hexDigest(alias).prefix(16) }
 
   /// Returns an image's tags in short form. Podman reports them fully qualified.
   private static func tags(of image: JSON) -> [String] {

@@ -49,7 +49,7 @@ public struct RealEngineClient: Sendable {
 
   /// Sends a request whose response is a stream of JSON progress lines, and returns the last line.
   @discardableResult
-  func sendAwaitingProgress(_ request: EngineRequest) async throws -> JSON {
+  func sendAndReturnLastProgressLine(_ request: EngineRequest) async throws -> JSON {
     let answer = try await send(request, timeoutSeconds: 0)
     let last = answer.suffix(16_384).split(separator: 0x0A).last.flatMap { try? JSON.parse(Array($0)) } ?? .null
     if let why = last["errorDetail"]["message"].string { throw RealEngineError(why, status: 500) }
@@ -117,7 +117,7 @@ extension JSON {
   func addingFields(of other: JSON) -> JSON { .object((fields ?? []) + (other.fields ?? [])) }
 }
 
-extension LabPlan {
+extension LabConfiguration {
   /// The Docker engine that runs the lab's real containers, or nil if all containers are simulated.
   public var realEngine: RealEngineClient? { real.map { RealEngineClient($0, lab: name) } }
 }

@@ -27,7 +27,7 @@ import World
   }
 
   /// Performs a container's network action if it is external. Returns false if the simulation should handle it.
-  func intercept(_ action: NetAction) -> Bool {
+  func tryPerformExternalAction(_ action: NetworkProgramAction) -> Bool {
     switch action {
     case .dial(let socket, let target, .tcp) where isExternal(target.ip):
       connections[socket] = .some(nil)
@@ -44,7 +44,7 @@ import World
   }
 
   /// Replaces a simulated DNS answer for an external name with a real lookup. Returns false for all other events.
-  func intercept(_ event: NetEvent) -> Bool {
+  func tryHandleExternalDNSEvent(_ event: NetworkProgramEvent) -> Bool {
     guard case .resolved(let question, .addresses(let found)) = event, found.contains(where: isExternal) else {
       return false
     }
@@ -55,7 +55,7 @@ import World
     return true
   }
 
-  func close() { for socket in connections.keys { _ = intercept(.close(socket)) } }
+  func close() { for socket in connections.keys { _ = tryPerformExternalAction(.close(socket)) } }
 
   private func relayConnection(_ socket: SocketNumber, to target: SimSockets.SocketAddress) async {
     guard container.plan.hasExternalConnectivity, !container.node.isCut,

@@ -11,7 +11,7 @@ import SimSockets
   private let outside: InternetGateway
   private let lost: (String) -> Void
   private var (streams, frames) = (StreamFrameCodec(), StreamFrameCodec())
-  private var complaint = ""
+  private var errorOutput = ""
   private var request = JSON.null
   private var isClosed = false
 
@@ -19,11 +19,13 @@ import SimSockets
     let outside = InternetGateway(of: container)
     self.connection = connection
     self.outside = outside
-    lost = { container.report(.failed(run, $0)) }
+    lost = { container.sendReportToSimulation(.failed(run, $0)) }
     router = PacketRouter {
       connection.write(StreamFrameCodec.encodeFrame(streamType: $0.rawValue, payload: $1))
     } order: { order in
-      if !outside.intercept(order) { container.report(.performedNetworkAction(run, order)) }
+      if !outside.tryPerformExternalAction(order) {
+        container.sendReportToSimulation(.performedNetworkAction(run, order))
+      }
     }
     outside.router = router
   }
@@ -34,10 +36,10 @@ import SimSockets
     while let frames = await readFrames() {
       guard let answer = frames.first(where: { $0.kind == SidecarFrameKind.setUp.rawValue }) else { continue }
       if answer.bytes.isEmpty { return }
-      complaint = String(decoding: answer.bytes, as: UTF8.self)
+      errorOutput = String(decoding: answer.bytes, as: UTF8.self)
       break
     }
-    throw RealEngineError("failed to set up container networking on the real engine: \(complaint.trimmed())")
+    throw RealEngineError("failed to set up container networking on the real engine: \(errorOutput.trimmed())")
   }
 
   /// Updates the container's addresses, hosts file and resolver to match the networks that it has in the lab.
@@ -74,13 +76,15 @@ import SimSockets
     Task {
       while !isClosed {
         await sleepFor(milliseconds: PacketRouter.tickMilliseconds)
-        router.tick()
+        router.retransmitAndExpireConnections()
       }
     }
   }
 
   /// Delivers an event from the simulated network to the container.
-  func deliver(_ event: NetEvent) { if !outside.intercept(event) { router.handleNetworkEvent(event) } }
+  func deliver(_ event: NetworkProgramEvent) {
+    if !outside.tryHandleExternalDNSEvent(event) { router.handleNetworkEvent(event) }
+  }
 
   func close() {
     isClosed = true
@@ -92,7 +96,7 @@ import SimSockets
     guard let bytes = await connection.read() else { return nil }
     var output: [UInt8] = []
     for (stream, piece) in streams.decode(bytes) {
-      if stream == 1 { output += piece } else { complaint = String(decoding: piece, as: UTF8.self) }
+      if stream == 1 { output += piece } else { errorOutput = String(decoding: piece, as: UTF8.self) }
     }
     return frames.decode(output)
   }

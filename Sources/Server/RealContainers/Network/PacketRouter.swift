@@ -2,7 +2,7 @@ import Engine
 import SimBase
 import SimSockets
 
-/// Translates a real container's IP packets into `NetAction`s, and `NetEvent`s into packets. DNS, virtual IPs, the
+/// Translates a real container's IP packets into `NetAction`s, and `NetworkProgramEvent`s into packets. DNS, virtual IPs, the
 /// routing mesh and faults are thus simulated in the same way for real and simulated containers.
 final class PacketRouter {
   /// The protocol and addresses that identify a connection. `near` is the address at the container's end.
@@ -29,14 +29,14 @@ final class PacketRouter {
   /// The container's addresses. The last one has the default route.
   var interfaces: [(address: IPv4Address, subnet: IPv4Subnet)] = []
   private let toPlug: (SidecarFrameKind, [UInt8]) -> Void
-  private let order: (NetAction) -> Void
+  private let order: (NetworkProgramAction) -> Void
   private var connections: [SocketNumber: Connection] = [:]
   private var sockets: [ConnectionKey: SocketNumber] = [:]
   private var questions: [DNSLookup: [(asker: [UInt8], query: DNSQuery)]] = [:]
   private var pings: [Int: IPv4Packet] = [:]
   private var (lastSocket, lastPing) = (0, 0)
 
-  init(toPlug: @escaping (SidecarFrameKind, [UInt8]) -> Void, order: @escaping (NetAction) -> Void) {
+  init(toPlug: @escaping (SidecarFrameKind, [UInt8]) -> Void, order: @escaping (NetworkProgramAction) -> Void) {
     self.toPlug = toPlug
     self.order = order
   }
@@ -95,7 +95,7 @@ final class PacketRouter {
 
   // MARK: From the world
 
-  func handleNetworkEvent(_ event: NetEvent) {
+  func handleNetworkEvent(_ event: NetworkProgramEvent) {
     switch event {
     case .resolved(let question, let answer):
       for (asker, query) in questions.removeValue(forKey: question) ?? [] {
@@ -119,7 +119,7 @@ final class PacketRouter {
   }
 
   /// Opens an incoming connection to the container.
-  func acceptIncomingConnection(_ incoming: RealIncomingConnection) {
+  func acceptIncomingConnection(_ incoming: InboundRealContainerConnection) {
     let socket = incoming.socket
     let caller = incoming.caller
     let port = incoming.port.number
@@ -154,7 +154,7 @@ final class PacketRouter {
 
   // MARK: Connections
 
-  func tick() {
+  func retransmitAndExpireConnections() {
     for socket in Array(connections.keys) {
       updateTCPEndpoint(of: socket) { $0.retransmitIfStalled() }
       guard connections[socket]?.ends.kind == .udp else { continue }

@@ -75,7 +75,7 @@ import SimBase
       let target = "/images/create?fromSrc=-&changes=" + PercentEncoding.encode(change)
       return EngineRequest("POST", target, archive: archive)
     }
-    return try await engine.sendAwaitingProgress(request)["status"].string
+    return try await engine.sendAndReturnLastProgressLine(request)["status"].string
   }
 
   private nonisolated static func readFile(_ path: String) throws -> [UInt8] {

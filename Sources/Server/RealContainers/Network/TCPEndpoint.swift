@@ -19,7 +19,7 @@ struct TCPEndpoint {
 
   /// The segments to send to the container, which `PacketRouter` drains.
   var segments: [TCPSegment] = []
-  var actions: [NetAction] = []
+  var actions: [NetworkProgramAction] = []
 
   private let socket: SocketNumber
   private var phase: ConnectionState
@@ -51,7 +51,7 @@ struct TCPEndpoint {
     }
   }
 
-  mutating func handleNetworkEvent(_ event: NetEvent) {
+  mutating func handleNetworkEvent(_ event: NetworkProgramEvent) {
     switch event {
     case .connected:
       phase = .open
@@ -145,7 +145,7 @@ struct TCPEndpoint {
       TCPSegment(flags: flags, number: sequenceNumber ?? first &+ UInt32(sent), acknowledged: expected, data: data))
   }
 
-  private mutating func endConnection(reporting action: NetAction) {
+  private mutating func endConnection(reporting action: NetworkProgramAction) {
     phase = .over
     actions.append(action)
   }

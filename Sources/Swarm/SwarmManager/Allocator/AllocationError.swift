@@ -63,7 +63,7 @@ extension AllocationError: CustomStringConvertible {
 
 extension Allocator {
   /// Returns and clears the allocation failures for the manager to log.
-  public mutating func takeFailures() -> [LoggedError] {
+  public mutating func takeAllocationFailures() -> [LoggedError] {
     defer { failures = [] }
     return failures
   }

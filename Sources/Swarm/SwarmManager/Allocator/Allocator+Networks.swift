@@ -7,24 +7,24 @@ extension Allocator {
   mutating func handleNetworkCreated(_ id: NetworkID, in tx: inout Transaction) {
     guard let network = tx.store.networks[id]?.value, !networks.isAllocated(id) else { return }
     if network.spec.isIngress && ingress != nil { return }
-    if allocateNetwork(id, in: &tx) && network.spec.isIngress { ingress = id }
+    if tryAllocateNetwork(id, in: &tx) && network.spec.isIngress { ingress = id }
   }
 
   /// Allocates a network when a new leader starts. If `existingOnly` is true, a network that has no subnet yet is
   /// skipped.
-  mutating func restoreNetwork(_ id: NetworkID, existingOnly: Bool, in tx: inout Transaction) {
+  mutating func allocateNetworkAtLeaderStart(_ id: NetworkID, existingOnly: Bool, in tx: inout Transaction) {
     guard let network = tx.store.networks[id]?.value, !networks.isAllocated(id) else { return }
     // Unallocated networks wait for the second pass, so that they cannot get a subnet that is already in use.
     if existingOnly && (network.driverState == nil || network.ipam == nil) { return }
-    allocateNetwork(id, in: &tx)
+    tryAllocateNetwork(id, in: &tx)
   }
 
   /// Frees a removed network's resources, starting with the nodes' addresses.
   mutating func handleNetworkRemoved(_ removedNetwork: Shared<Network>, in tx: Transaction) {
     let id = removedNetwork.value.id
     if ingress == id { ingress = nil }
-    pushWork(.freeNetwork(removedNetwork))
-    for (node, _) in tx.store.nodes.reversed() { pushWork(.detach(node, from: id)) }
+    pushPriorityWork(.freeNetwork(removedNetwork))
+    for (node, _) in tx.store.nodes.reversed() { pushPriorityWork(.detach(node, from: id)) }
   }
 
   /// Releases a node's address on a removed network.
@@ -41,23 +41,23 @@ extension Allocator {
 
   /// Frees a network's subnets and VXLAN IDs.
   mutating func freeNetwork(_ network: Network) {
-    if networks.deallocate(network) { somethingWasFreed = true }
+    if networks.deallocateIfAllocated(network) { somethingWasFreed = true }
     unallocatedNetworks[network.id] = nil
   }
 
   /// Retries the allocation of the first network after `id` that failed to allocate earlier, and queues a retry for the
   /// remaining failed networks.
-  mutating func retryNetworks(after id: NetworkID?, in tx: inout Transaction) {
+  mutating func retryFailedNetworkAllocations(after id: NetworkID?, in tx: inout Transaction) {
     for (candidate, _) in unallocatedNetworks.entries(from: id ?? NetworkID(raw: 0)) where candidate != id {
-      if !networks.isAllocated(candidate) { allocateNetwork(candidate, in: &tx) }
-      pushWork(.retryNetworks(after: candidate))
+      if !networks.isAllocated(candidate) { tryAllocateNetwork(candidate, in: &tx) }
+      pushPriorityWork(.retryNetworks(after: candidate))
       return
     }
   }
 
   /// Allocates a network and writes it to the store. A failure is recorded for a later retry.
   @discardableResult
-  mutating func allocateNetwork(_ id: NetworkID, in tx: inout Transaction) -> Bool {
+  mutating func tryAllocateNetwork(_ id: NetworkID, in tx: inout Transaction) -> Bool {
     guard var network = tx.store.networks[id]?.value, !networks.isAllocated(id) else { return false }
     do {
       try networks.allocate(&network)

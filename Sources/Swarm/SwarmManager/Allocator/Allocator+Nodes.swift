@@ -7,14 +7,14 @@ extension Allocator {
   mutating func handleNodeChanged(_ id: NodeID, in tx: inout Transaction) {
     // Earlier work may have done it; counting is cheaper than a walk over the node's tasks.
     if let node = tx.store.nodes[id]?.value, !hasRequiredAddresses(node) {
-      reallocateNode(id, existingOnly: false, in: &tx)
+      reconcileNodeAddresses(id, existingOnly: false, in: &tx)
     }
   }
 
   /// Gives a node an address on each network that it needs and frees the others. Writes the node if anything changed.
   ///
   /// With `existingOnly`, used when a leader starts, only reserves the node's stored addresses and frees nothing.
-  mutating func reallocateNode(_ id: NodeID, existingOnly: Bool, in tx: inout Transaction) {
+  mutating func reconcileNodeAddresses(_ id: NodeID, existingOnly: Bool, in tx: inout Transaction) {
     guard var node = tx.store.nodes[id]?.value else { return }
     let wanted = networksNeeded(by: id, in: tx.store)
     var changed = false
@@ -33,10 +33,10 @@ extension Allocator {
       } catch {
         recordFailure("Failed to allocate network resources for node \(id)", error.description)
         // The subnet is full: the node's or a task's next change there tries again.
-        nodesToCheck[id] = EmptyMapValue()
+        nodesToCheck[id] = SetMembershipMarker()
       }
     }
-    if !existingOnly && releaseAddresses(of: &node, exceptOn: wanted) { changed = true }
+    if !existingOnly && releaseUnneededAddressesIfAny(of: &node, exceptOn: wanted) { changed = true }
     if changed { tx.put(node) }
   }
 
@@ -49,7 +49,9 @@ extension Allocator {
     nodesToCheck[node.id] = nil
   }
 
-  private mutating func releaseAddresses(of node: inout Node, exceptOn neededNetworks: [Shared<Network>]) -> Bool {
+  private mutating func releaseUnneededAddressesIfAny(of node: inout Node, exceptOn neededNetworks: [Shared<Network>])
+    -> Bool
+  {
     let isWanted = { (attachment: NetworkAttachment) in
       neededNetworks.contains { $0.value.id == attachment.network.value.id }
     }

@@ -31,10 +31,10 @@ extension Allocator {
 
   /// Allocates a service's ports and virtual IPs when a new leader starts. If `existingOnly` is true, a service that
   /// has no virtual IPs yet is skipped.
-  mutating func restoreService(_ id: ServiceID, existingOnly: Bool, in tx: inout Transaction) {
+  mutating func allocateServiceAtLeaderStart(_ id: ServiceID, existingOnly: Bool, in tx: inout Transaction) {
     guard let service = tx.store.services[id]?.value, !isAllocated(service, atLeaderStart: true) else { return }
     if existingOnly && (service.endpoint?.virtualIPs.isEmpty ?? true) { return }
-    if existingOnly && networks.restoreVirtualIPsIfIncomplete(of: service) { return }
+    if existingOnly && networks.tryRestorePartialVirtualIPs(of: service) { return }
     allocateService(service, existingOnly: existingOnly, in: &tx)
   }
 
@@ -51,10 +51,10 @@ extension Allocator {
 
   /// Retries the allocation of the first service after `id` that failed to allocate earlier, and queues a retry for the
   /// remaining failed services.
-  mutating func retryServices(after id: ServiceID?, in tx: inout Transaction) {
+  mutating func retryFailedServiceAllocations(after id: ServiceID?, in tx: inout Transaction) {
     for (candidate, failed) in unallocatedServices.entries(from: id ?? ServiceID(raw: 0)) where candidate != id {
       if !isAllocated(failed.service) { allocateService(failed.service, existingOnly: false, in: &tx) }
-      pushWork(.retryServices(after: candidate))
+      pushPriorityWork(.retryServices(after: candidate))
       return
     }
   }

@@ -7,7 +7,7 @@ extension Allocator {
   mutating func enqueueTask(_ id: TaskID, in tx: Transaction) {
     guard let task = tx.store.tasks[id]?.value, task.status.state <= .running else { return }
     if task.status.state >= .pending {
-      removeFromQueues(id)
+      removeTaskFromAllocationQueues(id)
       return
     }
     var service: Service?
@@ -16,7 +16,7 @@ extension Allocator {
       if service == nil { return }
     }
     let networks = networkAttachments(of: task, service: service, in: tx.store)
-    pendingTasks.addOrUpdate(PendingTaskQueue.QueuedTask(id: id, networks: networks))
+    pendingTasks.addOrUpdate(TaskAllocationQueue.QueuedTask(id: id, networks: networks))
   }
 
   /// Frees the addresses of a task that has ended or is gone.
@@ -25,12 +25,12 @@ extension Allocator {
       networks.deallocate(task)
       somethingWasFreed = true
     }
-    removeFromQueues(task.id)
+    removeTaskFromAllocationQueues(task.id)
   }
 
   /// Allocates a task's addresses when a new leader starts. If `existingOnly` is true, only a task that already has
   /// addresses is handled, and those addresses are reserved again.
-  mutating func restoreTask(_ id: TaskID, existingOnly: Bool, in tx: inout Transaction) {
+  mutating func allocateTaskAtLeaderStart(_ id: TaskID, existingOnly: Bool, in tx: inout Transaction) {
     guard var task = tx.store.tasks[id]?.value, task.status.state <= .running else { return }
     let service = task.serviceID.flatMap { tx.store.services[$0]?.value }
     task.networks = networkAttachments(of: task, service: service, in: tx.store)
@@ -48,9 +48,9 @@ extension Allocator {
       tx.put(task, by: .allocator)
       return
     }
-    let entry = PendingTaskQueue.QueuedTask(id: id, networks: task.networks)
+    let entry = TaskAllocationQueue.QueuedTask(id: id, networks: task.networks)
     var ready: Shared<Service>?
-    if let reason = allocateTask(entry, in: &tx, lastAllocatedService: &ready) {
+    if let reason = allocateTaskReturningError(entry, in: &tx, lastAllocatedService: &ready) {
       unallocated.addOrUpdate(entry.withFailure(reason))
     }
   }
@@ -60,33 +60,33 @@ extension Allocator {
     var ready: Shared<Service>?
     while let entry = pendingTasks.first {
       if tx.isFull {
-        pushWork(.commit)
+        pushPriorityWork(.commit)
         return
       }
       pendingTasks.remove(entry.id)
-      if let reason = allocateTask(entry, in: &tx, lastAllocatedService: &ready) {
+      if let reason = allocateTaskReturningError(entry, in: &tx, lastAllocatedService: &ready) {
         failedNow.addOrUpdate(entry.withFailure(reason))
       }
     }
     let retry = isRetryDue(at: tx.now)
-    pushWork(.settle(retried: retry))
+    pushPriorityWork(.settle(retried: retry))
     if retry {
-      pushWork(.retryTasks(after: nil))
-      pushWork(.retryServices(after: nil))
-      pushWork(.retryNetworks(after: nil))
+      pushPriorityWork(.retryTasks(after: nil))
+      pushPriorityWork(.retryServices(after: nil))
+      pushPriorityWork(.retryNetworks(after: nil))
     }
   }
 
   /// Retries the tasks whose allocation failed earlier, starting after the given position in their queue.
-  mutating func retryTasks(after queuePosition: UInt64?, in tx: inout Transaction) {
+  mutating func retryFailedTaskAllocations(after queuePosition: UInt64?, in tx: inout Transaction) {
     var queuePosition = queuePosition
     var ready: Shared<Service>?
     while let (here, entry) = unallocated.nextEntry(after: queuePosition) {
       if tx.isFull {
-        pushWork(.retryTasks(after: queuePosition))
+        pushPriorityWork(.retryTasks(after: queuePosition))
         return
       }
-      if let reason = allocateTask(entry, in: &tx, lastAllocatedService: &ready) {
+      if let reason = allocateTaskReturningError(entry, in: &tx, lastAllocatedService: &ready) {
         unallocated.addOrUpdate(entry.withFailure(reason))
       } else {
         unallocated.remove(entry.id)
@@ -96,7 +96,7 @@ extension Allocator {
   }
 
   /// Ends the allocation work for one store commit. Tasks whose allocation failed are queued to be retried later.
-  mutating func finishAllocationRound(didRetryFailures retried: Bool, at now: Instant) {
+  mutating func finishCommitAndQueueFailedTasks(didRetryFailures retried: Bool, at now: Instant) {
     if retried {
       lastRetry = now
       somethingWasFreed = false
@@ -107,8 +107,8 @@ extension Allocator {
   /// Gives a task its service's endpoint and an address on each network, and makes it PENDING. Returns any error.
   ///
   /// `lastAllocatedService` caches the last service found to be allocated, because tasks arrive grouped by service.
-  private mutating func allocateTask(
-    _ entry: PendingTaskQueue.QueuedTask, in tx: inout Transaction, lastAllocatedService: inout Shared<Service>?
+  private mutating func allocateTaskReturningError(
+    _ entry: TaskAllocationQueue.QueuedTask, in tx: inout Transaction, lastAllocatedService: inout Shared<Service>?
   ) -> AllocationError? {
     guard let stored = tx.store.tasks[entry.id]?.value, stored.status.state <= .running else { return nil }
     var task = stored
@@ -166,7 +166,7 @@ extension Allocator {
     return found
   }
 
-  private mutating func removeFromQueues(_ id: TaskID) {
+  private mutating func removeTaskFromAllocationQueues(_ id: TaskID) {
     pendingTasks.remove(id)
     failedNow.remove(id)
     unallocated.remove(id)
@@ -184,9 +184,9 @@ extension SwarmTask {
   }
 }
 
-extension PendingTaskQueue.QueuedTask {
+extension TaskAllocationQueue.QueuedTask {
   /// Returns a copy of the entry with the reason for a failed attempt.
-  fileprivate func withFailure(_ reason: AllocationError) -> PendingTaskQueue.QueuedTask {
+  fileprivate func withFailure(_ reason: AllocationError) -> TaskAllocationQueue.QueuedTask {
     var entry = self
     entry.reason = reason
     return entry

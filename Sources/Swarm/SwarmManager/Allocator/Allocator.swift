@@ -73,17 +73,17 @@ public struct Allocator: LeaderComponent {
     case settle(retried: Bool)
   }
 
-  /// The first allocation failures since the last `takeFailures()`, for the manager's log.
+  /// The first allocation failures since the last `takeAllocationFailures()`, for the manager's log.
   var failures: [LoggedError] = []
-  var networks = NetworkAllocator(pools: PredefinedPool.swarm)
+  var networks = NetworkAllocator(pools: DefaultAddressPool.swarm)
   var ports = PortAllocator()
   var ingress: NetworkID?
   /// The tasks to allocate at the end of this commit, in order of arrival.
-  var pendingTasks = PendingTaskQueue()
+  var pendingTasks = TaskAllocationQueue()
   /// The tasks whose allocation failed while the current store commit was being handled.
-  var failedNow = PendingTaskQueue()
+  var failedNow = TaskAllocationQueue()
   /// The tasks whose allocation failed earlier and will be retried.
-  var unallocated = PendingTaskQueue()
+  var unallocated = TaskAllocationQueue()
   var unallocatedNetworks = SortedMap<NetworkID, AllocationError>()
   /// The services whose allocation failed, each with its error. Each service is stored as it was after the failed
   /// attempt, because that attempt may have released ports or addresses that the service held before.
@@ -92,10 +92,10 @@ public struct Allocator: LeaderComponent {
   var somethingWasFreed = false
 
   /// How many live tasks a node has on each overlay network.
-  private var taskCountsByNodeAndNetwork = SortedMap<NodeNetworkKey, Int>()
+  private var taskCountsByNodeAndNetwork = SortedMap<NodeNetworkIDPair, Int>()
   /// The nodes that may lack a network address or hold one that they no longer need. Each is checked the next time that
   /// any of its tasks changes. Other nodes are checked only when the node or its set of networks changes.
-  var nodesToCheck = SortedMap<NodeID, EmptyMapValue>()
+  var nodesToCheck = SortedMap<NodeID, SetMembershipMarker>()
   private var queue: [AllocationWork] = []
   private var queueHead = 0
   /// A stack of follow-up work, which runs before the rest of the queue.
@@ -121,7 +121,7 @@ public struct Allocator: LeaderComponent {
     lastRetry = now
     ingress = store.ingressNetwork?.value.id
     queue = ingress == nil ? [] : [.adoptIngress, .boundary]
-    for (_, box) in store.tasks { _ = adjustNetworkCounts(for: box.value, by: 1) }
+    for (_, box) in store.tasks { _ = adjustCountsAndDetectNetworkChange(for: box.value, by: 1) }
     markAllNodesForCheck(in: store)
     for existingOnly in [true, false] {
       queue += store.networks.keys.map { .network($0, existingOnly: existingOnly) } + [.boundary]
@@ -152,7 +152,7 @@ public struct Allocator: LeaderComponent {
         queue.append(.serviceUpdated(new.value.id))
       }
     case .node(let old?, nil): queue.append(.nodeRemoved(old))
-    case .node(_, let new?): enqueueNodeIfNeeded(new.value.id, in: store)
+    case .node(_, let new?): enqueueNodeIfAddressesMayDiffer(new.value.id, in: store)
     case .task(let old, let new): handleTaskChanged(old: old?.value, new: new, sharedOld: old, in: store)
     case .network, .service, .node, .cluster, .secret, .config, .volume: break
     }
@@ -176,7 +176,7 @@ public struct Allocator: LeaderComponent {
   public mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG) {
     while !tx.isFull, let work = dequeueWork() {
       if case .boundary = work, !tx.changes.isEmpty { return }
-      performWork(work, in: &tx)
+      performAllocationWork(work, in: &tx)
     }
   }
 
@@ -188,7 +188,7 @@ public struct Allocator: LeaderComponent {
 
   /// Pushes follow-up allocation work onto a stack that is processed before the main queue. The work that was pushed
   /// last runs first.
-  mutating func pushWork(_ work: AllocationWork) { next.append(work) }
+  mutating func pushPriorityWork(_ work: AllocationWork) { next.append(work) }
 
   private mutating func dequeueWork() -> AllocationWork? {
     if let work = next.popLast() { return work }
@@ -203,14 +203,14 @@ public struct Allocator: LeaderComponent {
     return queue[queueHead]
   }
 
-  private mutating func performWork(_ work: AllocationWork, in tx: inout Transaction) {
+  private mutating func performAllocationWork(_ work: AllocationWork, in tx: inout Transaction) {
     switch work {
     case .boundary: break
-    case .adoptIngress: if let ingress { allocateNetwork(ingress, in: &tx) }
-    case .network(let id, let existingOnly): restoreNetwork(id, existingOnly: existingOnly, in: &tx)
-    case .node(let id, let existingOnly): reallocateNode(id, existingOnly: existingOnly, in: &tx)
-    case .service(let id, let existingOnly): restoreService(id, existingOnly: existingOnly, in: &tx)
-    case .task(let id, let existingOnly): restoreTask(id, existingOnly: existingOnly, in: &tx)
+    case .adoptIngress: if let ingress { tryAllocateNetwork(ingress, in: &tx) }
+    case .network(let id, let existingOnly): allocateNetworkAtLeaderStart(id, existingOnly: existingOnly, in: &tx)
+    case .node(let id, let existingOnly): reconcileNodeAddresses(id, existingOnly: existingOnly, in: &tx)
+    case .service(let id, let existingOnly): allocateServiceAtLeaderStart(id, existingOnly: existingOnly, in: &tx)
+    case .task(let id, let existingOnly): allocateTaskAtLeaderStart(id, existingOnly: existingOnly, in: &tx)
     case .networkCreated(let id): handleNetworkCreated(id, in: &tx)
     case .networkRemoved(let box): handleNetworkRemoved(box, in: tx)
     case .detach(let node, let network): detachNode(node, from: network, in: &tx)
@@ -223,10 +223,10 @@ public struct Allocator: LeaderComponent {
     case .taskNew(let id): enqueueTask(id, in: tx)
     case .taskEnded(let box): handleTaskEnded(box.value)
     case .commit: allocateQueuedTasks(in: &tx)
-    case .retryNetworks(let after): retryNetworks(after: after, in: &tx)
-    case .retryServices(let after): retryServices(after: after, in: &tx)
-    case .retryTasks(let after): retryTasks(after: after, in: &tx)
-    case .settle(let retried): finishAllocationRound(didRetryFailures: retried, at: tx.now)
+    case .retryNetworks(let after): retryFailedNetworkAllocations(after: after, in: &tx)
+    case .retryServices(let after): retryFailedServiceAllocations(after: after, in: &tx)
+    case .retryTasks(let after): retryFailedTaskAllocations(after: after, in: &tx)
+    case .settle(let retried): finishCommitAndQueueFailedTasks(didRetryFailures: retried, at: tx.now)
     }
   }
 
@@ -235,8 +235,8 @@ public struct Allocator: LeaderComponent {
   private mutating func handleTaskChanged(
     old: SwarmTask?, new: Shared<SwarmTask>?, sharedOld oldBox: Shared<SwarmTask>?, in store: Store
   ) {
-    let hasLost = old.map { adjustNetworkCounts(for: $0, by: -1) } ?? false
-    let hasGained = new.map { adjustNetworkCounts(for: $0.value, by: 1) } ?? false
+    let hasLost = old.map { adjustCountsAndDetectNetworkChange(for: $0, by: -1) } ?? false
+    let hasGained = new.map { adjustCountsAndDetectNetworkChange(for: $0.value, by: 1) } ?? false
     let moved = hasLost || hasGained
     guard let box = new ?? oldBox else { return }
     let task = box.value
@@ -244,15 +244,17 @@ public struct Allocator: LeaderComponent {
       // A task that had already ended has no addresses left to free.
       let wasAlive = old.map { $0.status.state <= .running } ?? true
       if wasAlive && (!task.networks.isEmpty || old?.status.state == .new) { queue.append(.taskEnded(box)) }
-      if let node = task.nodeID, moved || nodesToCheck.contains(node) { enqueueNodeIfNeeded(node, in: store) }
+      if let node = task.nodeID, moved || nodesToCheck.contains(node) {
+        enqueueNodeIfAddressesMayDiffer(node, in: store)
+      }
       return
     }
-    if let node = task.nodeID, moved || nodesToCheck.contains(node) { enqueueNodeIfNeeded(node, in: store) }
+    if let node = task.nodeID, moved || nodesToCheck.contains(node) { enqueueNodeIfAddressesMayDiffer(node, in: store) }
     if task.status.state < .pending { queue.append(.taskNew(task.id)) }
   }
 
   /// Queues a node for reallocation if it may lack an address that it needs, or hold an address that it does not need.
-  private mutating func enqueueNodeIfNeeded(_ id: NodeID, in store: Store) {
+  private mutating func enqueueNodeIfAddressesMayDiffer(_ id: NodeID, in store: Store) {
     guard let node = store.nodes[id]?.value else { return }
     if isBusy || !hasRequiredAddresses(node) {
       queue.append(.nodeChanged(id))
@@ -262,13 +264,13 @@ public struct Allocator: LeaderComponent {
   }
 
   private mutating func markAllNodesForCheck(in store: Store) {
-    for (id, _) in store.nodes { nodesToCheck[id] = EmptyMapValue() }
+    for (id, _) in store.nodes { nodesToCheck[id] = SetMembershipMarker() }
   }
 
   /// Returns whether a node has an address on exactly the networks that its known tasks require.
   func hasRequiredAddresses(_ node: Node) -> Bool {
     var wanted: [NetworkID] = []
-    for (key, _) in taskCountsByNodeAndNetwork.entries(from: NodeNetworkKey(node.id, NetworkID(raw: 0))) {
+    for (key, _) in taskCountsByNodeAndNetwork.entries(from: NodeNetworkIDPair(node.id, NetworkID(raw: 0))) {
       if key.node != node.id { break }
       wanted.append(key.network)
     }
@@ -281,11 +283,11 @@ public struct Allocator: LeaderComponent {
 
   /// Adds `delta` to the number of tasks that the task's node has on each of the task's overlay networks. Returns
   /// whether the set of networks that the node needs has changed.
-  private mutating func adjustNetworkCounts(for task: SwarmTask, by delta: Int) -> Bool {
+  private mutating func adjustCountsAndDetectNetworkChange(for task: SwarmTask, by delta: Int) -> Bool {
     guard let node = task.nodeID, task.status.state <= .running else { return false }
     var changed = false
     for attachment in task.networks where attachment.network.value.isOverlay {
-      let key = NodeNetworkKey(node, attachment.network.value.id)
+      let key = NodeNetworkIDPair(node, attachment.network.value.id)
       let sum = (taskCountsByNodeAndNetwork[key] ?? 0) + delta
       taskCountsByNodeAndNetwork[key] = sum == 0 ? nil : sum
       if sum == 0 || sum == delta { changed = true }
@@ -295,13 +297,14 @@ public struct Allocator: LeaderComponent {
 
   /// Returns the cluster's address pools, or Docker's default pools if it has none. The cluster's subnet size does not
   /// apply to the default pools.
-  private static func addressPools(of cluster: Cluster?) -> [PredefinedPool] {
-    guard let cluster, !cluster.defaultAddressPool.isEmpty else { return PredefinedPool.swarm }
+  private static func addressPools(of cluster: Cluster?) -> [DefaultAddressPool] {
+    guard let cluster, !cluster.defaultAddressPool.isEmpty else { return DefaultAddressPool.swarm }
     return cluster.defaultAddressPool.compactMap { text in
-      guard let block = IPv4Interface(text)?.subnet, (block.prefixLength...32).contains(Int(cluster.subnetSize)) else {
+      guard let block = IPv4AddressWithPrefix(text)?.subnet, (block.prefixLength...32).contains(Int(cluster.subnetSize))
+      else {
         return nil
       }
-      return PredefinedPool(block, subnetLength: Int(cluster.subnetSize))
+      return DefaultAddressPool(block, subnetLength: Int(cluster.subnetSize))
     }
   }
 }

@@ -16,21 +16,21 @@ struct NetworkAllocator: Sendable {
   private struct NetworkAllocation: Sendable {
     var isNodeLocal = false
     var isIngress = false
-    var pools: [PoolID] = []
+    var pools: [AddressPoolID] = []
     var vxlans: [UInt32] = []
     /// The addresses assigned to tasks, services and nodes, with the index of their pool.
     var endpoints = SortedMap<UInt64, Int>()
   }
 
-  private var space: AddressSpace
+  private var space: IPAMAddressSpace
   private var vxlans = VXLANIDAllocator()
   private var entries = SortedMap<NetworkID, NetworkAllocation>()
-  private var services = SortedMap<ServiceID, EmptyMapValue>()
-  private var tasks = SortedMap<TaskID, EmptyMapValue>()
-  private var nodes = SortedMap<NodeNetworkKey, EmptyMapValue>()
+  private var services = SortedMap<ServiceID, SetMembershipMarker>()
+  private var tasks = SortedMap<TaskID, SetMembershipMarker>()
+  private var nodes = SortedMap<NodeNetworkIDPair, SetMembershipMarker>()
 
   /// Creates an empty allocator that takes subnets from the given pools.
-  init(pools: [PredefinedPool]) { space = AddressSpace(pools) }
+  init(pools: [DefaultAddressPool]) { space = IPAMAddressSpace(pools) }
 
   // MARK: Networks
 
@@ -72,14 +72,14 @@ struct NetworkAllocator: Sendable {
   }
 
   /// Frees a network's subnets and VXLAN IDs. Returns false if the network was not allocated.
-  mutating func deallocate(_ network: Network) -> Bool {
+  mutating func deallocateIfAllocated(_ network: Network) -> Bool {
     guard let entry = entries.removeValue(network.id) else { return false }
     vxlans.release(entry.vxlans)
     releasePools(entry.pools, configs: network.ipam?.configs ?? [])
     return true
   }
 
-  private mutating func allocatePools(for network: Network) throws(AllocationError) -> (IPAMOptions, [PoolID]) {
+  private mutating func allocatePools(for network: Network) throws(AllocationError) -> (IPAMOptions, [AddressPoolID]) {
     var driver = network.spec.ipam?.driver ?? DriverSpec()
     if driver.name.isEmpty { driver.name = "default" }
     if driver.name != "default" { throw .ipamDriverNotFound(driver.name) }
@@ -91,7 +91,7 @@ struct NetworkAllocator: Sendable {
     ipam.driver = driver
     ipam.configs = network.ipam?.configs ?? network.spec.ipam?.configs ?? []
     if ipam.configs.isEmpty { ipam.configs = [IPAMConfig()] }
-    var pools: [PoolID] = []
+    var pools: [AddressPoolID] = []
     for index in ipam.configs.indices {
       do {
         let config = ipam.configs[index]
@@ -108,7 +108,7 @@ struct NetworkAllocator: Sendable {
     return (ipam, pools)
   }
 
-  private mutating func releasePools(_ pools: [PoolID], configs: [IPAMConfig]) {
+  private mutating func releasePools(_ pools: [AddressPoolID], configs: [IPAMConfig]) {
     for (pool, config) in zip(pools, configs) {
       if let gateway = IPv4Address(config.gateway) { space.releaseAddress(gateway, in: pool) }
     }
@@ -125,14 +125,16 @@ struct NetworkAllocator: Sendable {
     let isBooked = services.contains(service.id)
     if !spec.joinedNetworks.isEmpty && !isDNSRR {
       if !isBooked || held.isEmpty { return false }
-      for wanted in spec.joinedNetworks where !held.contains(where: { wanted.targets($0.network) }) { return false }
+      for wanted in spec.joinedNetworks where !held.contains(where: { wanted.refersToNetwork($0.network) }) {
+        return false
+      }
     }
     for address in held {
       if isOnIngress(address) && spec.publishesByMesh {
         if !isBooked { return false }
         continue
       }
-      if !spec.joinedNetworks.contains(where: { $0.targets(address.network) }) { return false }
+      if !spec.joinedNetworks.contains(where: { $0.refersToNetwork(address.network) }) { return false }
     }
     return !(isDNSRR && isBooked)
   }
@@ -153,7 +155,8 @@ struct NetworkAllocator: Sendable {
     do throws(AllocationError) {
       for var address in endpoint.virtualIPs {
         let isWanted =
-          isOnIngress(address) && spec.publishesByMesh || spec.joinedNetworks.contains { $0.targets(address.network) }
+          isOnIngress(address) && spec.publishesByMesh
+          || spec.joinedNetworks.contains { $0.refersToNetwork(address.network) }
         if isWanted {
           try reserveVirtualIP(&address)
           kept.append(address)
@@ -165,7 +168,7 @@ struct NetworkAllocator: Sendable {
       // twice gets a second address if the first address did not fit into the old list.
       var seen = endpoint.virtualIPs
       seen.replaceSubrange(0..<kept.count, with: kept)
-      for wanted in spec.joinedNetworks where !seen.contains(where: { wanted.targets($0.network) }) {
+      for wanted in spec.joinedNetworks where !seen.contains(where: { wanted.refersToNetwork($0.network) }) {
         guard let network = NetworkID(wanted.target) else { throw .notAnAddress(wanted.target) }
         var address = VirtualIP(network: network, addr: "")
         try reserveVirtualIP(&address)
@@ -178,7 +181,7 @@ struct NetworkAllocator: Sendable {
       for address in kept { releaseVirtualIP(address) }
       throw error
     }
-    services[service.id] = kept.isEmpty ? nil : EmptyMapValue()
+    services[service.id] = kept.isEmpty ? nil : SetMembershipMarker()
     endpoint.virtualIPs = kept
     service.endpoint = endpoint
   }
@@ -188,15 +191,15 @@ struct NetworkAllocator: Sendable {
   ///
   /// A leader that is starting does not allocate new addresses yet, because they could collide with the addresses of a
   /// service that has not been restored.
-  mutating func restoreVirtualIPsIfIncomplete(of service: Service) -> Bool {
+  mutating func tryRestorePartialVirtualIPs(of service: Service) -> Bool {
     let held = service.endpoint?.virtualIPs ?? []
     let spec = service.spec.value
     let wantsMore =
       spec.endpoint?.mode != .dnsrr
-      && spec.joinedNetworks.contains { wanted in !held.contains { wanted.targets($0.network) } }
+      && spec.joinedNetworks.contains { wanted in !held.contains { wanted.refersToNetwork($0.network) } }
     if !wantsMore { return false }
     for var address in held { try? reserveVirtualIP(&address) }
-    services[service.id] = EmptyMapValue()
+    services[service.id] = SetMembershipMarker()
     return true
   }
 
@@ -216,9 +219,9 @@ struct NetworkAllocator: Sendable {
   private mutating func reserveVirtualIP(_ address: inout VirtualIP) throws(AllocationError) {
     guard let isNodeLocal = entries[address.network]?.isNodeLocal else { throw .unknownNetwork(address.network) }
     if isNodeLocal { return }
-    var wanted: IPv4Interface?
+    var wanted: IPv4AddressWithPrefix?
     if !address.addr.isEmpty {
-      guard let given = IPv4Interface(address.addr) else { throw .notAnAddress(address.addr) }
+      guard let given = IPv4AddressWithPrefix(address.addr) else { throw .notAnAddress(address.addr) }
       if entries[address.network]?.endpoints.contains(given.key) == true { return }
       wanted = given
     }
@@ -227,7 +230,7 @@ struct NetworkAllocator: Sendable {
   }
 
   private mutating func releaseVirtualIP(_ address: VirtualIP) {
-    if let given = IPv4Interface(address.addr) { releaseAddress(given, on: address.network) }
+    if let given = IPv4AddressWithPrefix(address.addr) { releaseAddress(given, on: address.network) }
   }
 
   // MARK: Tasks and nodes
@@ -255,7 +258,7 @@ struct NetworkAllocator: Sendable {
         throw error
       }
     }
-    tasks[task.id] = EmptyMapValue()
+    tasks[task.id] = SetMembershipMarker()
   }
 
   /// Frees a task's addresses.
@@ -267,25 +270,25 @@ struct NetworkAllocator: Sendable {
   /// Returns whether a node's address on a network is allocated.
   func isAllocated(_ attachment: NetworkAttachment, of node: NodeID) -> Bool {
     let network = attachment.network.value.id
-    guard nodes.contains(NodeNetworkKey(node, network)), let entry = entries[network] else { return false }
+    guard nodes.contains(NodeNetworkIDPair(node, network)), let entry = entries[network] else { return false }
     return entry.isNodeLocal || hasReservedAddress(in: entry, for: attachment)
   }
 
   /// Allocates a node's address on a network.
   mutating func allocate(_ attachment: inout NetworkAttachment, of node: NodeID) throws(AllocationError) {
     try reserveAttachmentAddress(&attachment)
-    nodes[NodeNetworkKey(node, attachment.network.value.id)] = EmptyMapValue()
+    nodes[NodeNetworkIDPair(node, attachment.network.value.id)] = SetMembershipMarker()
   }
 
   /// Frees a node's address on a network.
   mutating func deallocate(_ attachment: NetworkAttachment, of node: NodeID) {
-    nodes[NodeNetworkKey(node, attachment.network.value.id)] = nil
+    nodes[NodeNetworkIDPair(node, attachment.network.value.id)] = nil
     var attachment = attachment
     releaseAttachmentAddresses(&attachment)
   }
 
   private func hasReservedAddress(in allocation: NetworkAllocation, for attachment: NetworkAttachment) -> Bool {
-    guard let text = attachment.addresses.first, let given = IPv4Interface(text) else { return false }
+    guard let text = attachment.addresses.first, let given = IPv4AddressWithPrefix(text) else { return false }
     return allocation.endpoints.contains(given.key)
   }
 
@@ -295,7 +298,7 @@ struct NetworkAllocator: Sendable {
     guard entries.contains(network) else { throw .unknownNetwork(network) }
     let requested = attachment.addresses.isEmpty ? [""] : attachment.addresses
     for (index, text) in requested.enumerated() {
-      let wanted = IPv4Interface(text)?.address ?? IPv4Address(text)
+      let wanted = IPv4AddressWithPrefix(text)?.address ?? IPv4Address(text)
       // An IPv6 address lies outside every subnet here; anything else that cannot be read is an error.
       if wanted == nil && !text.isEmpty {
         if text.includes(":") { continue }
@@ -314,7 +317,7 @@ struct NetworkAllocator: Sendable {
     let network = attachment.network.value.id
     if entries[network]?.isNodeLocal != false { return }
     for text in attachment.addresses {
-      if let given = IPv4Interface(text) { releaseAddress(given, on: network) }
+      if let given = IPv4AddressWithPrefix(text) { releaseAddress(given, on: network) }
     }
     attachment.addresses = []
   }
@@ -324,7 +327,7 @@ struct NetworkAllocator: Sendable {
   /// Reserves an address from the first of a network's pools that can supply it; nil if no pool can.
   private mutating func reserveAddress(
     on network: NetworkID, preferring preferredAddress: IPv4Address?
-  ) throws(AllocationError) -> IPv4Interface? {
+  ) throws(AllocationError) -> IPv4AddressWithPrefix? {
     for (index, pool) in entries[existing: network].pools.enumerated() {
       do {
         let taken = try space.requestAddress(in: pool, preferring: preferredAddress, isSerial: true)
@@ -339,7 +342,7 @@ struct NetworkAllocator: Sendable {
 
   /// Frees an address, but only if it was reserved for an endpoint. So the gateway's address stays reserved even if an
   /// endpoint requested it by mistake.
-  private mutating func releaseAddress(_ interface: IPv4Interface, on network: NetworkID) {
+  private mutating func releaseAddress(_ interface: IPv4AddressWithPrefix, on network: NetworkID) {
     // The entry must not be held while it changes: a second reference would copy its table.
     guard let index = entries.update(network, { $0.endpoints.removeValue(interface.key) }) ?? nil else { return }
     space.releaseAddress(interface.address, in: entries[existing: network].pools[index])
@@ -347,10 +350,10 @@ struct NetworkAllocator: Sendable {
 }
 
 /// A placeholder value with no content, for using a `SortedMap` as a set of its keys.
-struct EmptyMapValue: Sendable, Equatable {}
+struct SetMembershipMarker: Sendable, Equatable {}
 
 /// A pair of a node ID and a network ID, used as a dictionary key.
-struct NodeNetworkKey: Comparable, Sendable {
+struct NodeNetworkIDPair: Comparable, Sendable {
   let node: NodeID
   let network: NetworkID
 
@@ -359,16 +362,16 @@ struct NodeNetworkKey: Comparable, Sendable {
     self.network = network
   }
 
-  static func < (a: NodeNetworkKey, b: NodeNetworkKey) -> Bool {
+  static func < (a: NodeNetworkIDPair, b: NodeNetworkIDPair) -> Bool {
     a.node != b.node ? a.node < b.node : a.network < b.network
   }
 }
 
-extension IPv4Interface {
+extension IPv4AddressWithPrefix {
   fileprivate var key: UInt64 { UInt64(address.raw) << 8 | UInt64(prefixLength) }
 }
 
 extension NetworkAttachmentConfig {
   /// Returns whether this attachment targets the given network.
-  func targets(_ network: NetworkID) -> Bool { NetworkID(target) == network }
+  func refersToNetwork(_ network: NetworkID) -> Bool { NetworkID(target) == network }
 }

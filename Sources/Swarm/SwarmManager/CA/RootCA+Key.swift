@@ -9,7 +9,7 @@ extension RootCA {
     let key = P256.PrivateKey(rng: &rng)
     self.key = key.bytes
     setCertificate(
-      AuthorityCertificate.makeRootPEM(key: key, serial: UnsignedCertificate.serialNumber(of: key.bytes), at: now))
+      ParsedCACertificate.makeRootPEM(key: key, serial: UnsignedCertificate.serialNumber(of: key.bytes), at: now))
   }
 
   /// Creates a root CA from a PEM certificate and key; fails if the certificate cannot be parsed.
@@ -23,19 +23,19 @@ extension RootCA {
   private mutating func setCertificate(_ certificate: String) {
     self.certificate = certificate
     digest = hexText(SHA256.digest(certificate.utf8))
-    guard let first = AuthorityCertificate.parseBundle(in: certificate)?.first else { return }
+    guard let first = ParsedCACertificate.parseBundle(in: certificate)?.first else { return }
     subject = first.subject
     publicKey = first.publicKeyInfo
   }
 
   /// The signing key; nil if the CA's key is not a P-256 key.
   public var signer: P256.PrivateKey? {
-    P256.PrivateKey(key) ?? AuthorityKey(pem: String(decoding: key, as: UTF8.self))?.signer
+    P256.PrivateKey(key) ?? CAPrivateKey(pem: String(decoding: key, as: UTF8.self))?.signer
   }
 
   /// Cross-signs another CA's certificate, so that nodes that trust this CA also trust that CA. Returns the new
   /// certificate as PEM, or an empty string if this CA's key type cannot sign.
-  func crossSign(_ other: AuthorityCertificate) -> String {
+  func crossSign(_ other: ParsedCACertificate) -> String {
     signer.map { other.crossSignedPEM(by: $0, issuer: subject) } ?? ""
   }
 

@@ -35,7 +35,7 @@ enum RootCAUpdater {
     } else if certificate == cluster.nextRootCA?.certificate {
       cluster.nextRootCA?.key = next.key
     } else {
-      guard AuthorityCertificate.parseBundle(in: certificate)?.first?.mayIssue == true else { throw .notCrossSigned }
+      guard ParsedCACertificate.parseBundle(in: certificate)?.first?.mayIssue == true else { throw .notCrossSigned }
       beginRotation(to: next, in: &cluster)
     }
     cluster.lastForcedRotation = spec.forceRotate
@@ -44,7 +44,7 @@ enum RootCAUpdater {
   private static func beginRotation(to newRoot: RootCA, in cluster: inout Cluster) {
     cluster.nextRootCA = newRoot
     cluster.crossSigned =
-      AuthorityCertificate.parseBundle(in: newRoot.certificate)?.first.map { cluster.rootCA.crossSign($0) } ?? ""
+      ParsedCACertificate.parseBundle(in: newRoot.certificate)?.first.map { cluster.rootCA.crossSign($0) } ?? ""
     cluster.lastForcedRotation = cluster.spec.forceRotate
   }
 
@@ -52,16 +52,16 @@ enum RootCAUpdater {
   private static func validatedRootCA(
     certificate: String, key: String, at now: Instant
   ) throws(ControlError) -> RootCA {
-    guard let bundle = AuthorityCertificate.parseBundle(in: certificate), let first = bundle.first,
+    guard let bundle = ParsedCACertificate.parseBundle(in: certificate), let first = bundle.first,
       let authority = RootCA(certificate: certificate, key: key)
     else { throw .unreadableRoot }
-    let today = Epoch.fixed.date(now)
+    let today = VirtualTimeEpoch.fixed.date(at: now)
     for certificate in bundle {
       if let name = certificate.unsupportedAlgorithm { throw .unsupportedAlgorithm(name) }
       if certificate.notAfter < today { throw .expiredRootCertificate(expiry: certificate.notAfter, now: today) }
     }
     if !key.isEmpty {
-      guard let key = AuthorityKey(pem: key) else { throw .malformedKey }
+      guard let key = CAPrivateKey(pem: key) else { throw .malformedKey }
       guard key.publicKeyBits == first.publicKeyBits else { throw .keyMismatch }
     }
     if bundle.count > 1 { throw .severalRoots }

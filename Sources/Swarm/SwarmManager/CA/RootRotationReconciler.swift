@@ -34,19 +34,19 @@ struct RootRotationReconciler: Sendable {
     isFinishing = false
     nextCheck = nil
     if cluster.nextRootCA == nil { return }
-    for node in store.nodes.values { recordWhetherNodeHasRotated(node.value) }
+    for node in store.nodes.values { recordNodeCertificateRotation(node.value) }
     nextCheck = now
   }
 
   mutating func handleNodeChanged(_ node: Node, in store: Store) {
-    if store.cluster?.value.nextRootCA != nil { recordWhetherNodeHasRotated(node) }
+    if store.cluster?.value.nextRootCA != nil { recordNodeCertificateRotation(node) }
   }
 
   mutating func handleNodeRemoved(_ node: NodeID) { unconverged[node] = nil }
 
-  private mutating func recordWhetherNodeHasRotated(_ node: Node) {
+  private mutating func recordNodeCertificateRotation(_ node: Node) {
     guard let issuer else { return }
-    unconverged[node.id] = node.description?.trust.isIssued(by: issuer) == true ? nil : true
+    unconverged[node.id] = node.description?.trust.isCertificateIssued(by: issuer) == true ? nil : true
   }
 
   mutating func handleDeadline(in store: Store, at now: Instant) {

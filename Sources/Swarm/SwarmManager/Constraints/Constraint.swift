@@ -43,7 +43,7 @@ public struct Constraint: Sendable, Equatable {
 
   /// Returns the constraints of a placement, or none if they cannot be parsed: the control API has already validated
   /// them, and swarmkit's orchestrators ignore the error too.
-  public static func parseAll(_ placement: Placement?) -> [Constraint] {
+  public static func parseIgnoringErrors(_ placement: Placement?) -> [Constraint] {
     (try? parse(placement?.constraints ?? [])) ?? []
   }
 
@@ -51,25 +51,25 @@ public struct Constraint: Sendable, Equatable {
   public func allows(_ node: Node) -> Bool {
     let key = asciiLowercased(key)
     switch key {
-    case "node.id": return isSatisfied(byValue: node.id.description)
-    case "node.hostname": return isSatisfied(byValue: node.hostname)
+    case "node.id": return isSatisfied(byAttributeValue: node.id.description)
+    case "node.hostname": return isSatisfied(byAttributeValue: node.hostname)
     case "node.ip": return isSatisfied(byIPAddress: node.status.addr)
-    case "node.role": return isSatisfied(byValue: node.role.apiName)
-    case "node.platform.os": return isSatisfied(byValue: node.description?.os ?? "")
-    case "node.platform.arch": return isSatisfied(byValue: node.description?.architecture ?? "")
+    case "node.role": return isSatisfied(byAttributeValue: node.role.apiName)
+    case "node.platform.os": return isSatisfied(byAttributeValue: node.description?.os ?? "")
+    case "node.platform.arch": return isSatisfied(byAttributeValue: node.description?.architecture ?? "")
     default: break
     }
     if let label = labelName(after: "node.labels.", in: key) {
-      return isSatisfied(byValue: node.spec.annotations.labels[label] ?? "")
+      return isSatisfied(byAttributeValue: node.spec.annotations.labels[label] ?? "")
     }
     if let label = labelName(after: "engine.labels.", in: key) {
-      return isSatisfied(byValue: node.description?.engineLabels[label] ?? "")
+      return isSatisfied(byAttributeValue: node.description?.engineLabels[label] ?? "")
     }
     return false
   }
 
   /// Returns whether the constraint holds for a node whose attribute has the value `actual`.
-  public func isSatisfied(byValue actual: String) -> Bool {
+  public func isSatisfied(byAttributeValue actual: String) -> Bool {
     (asciiLowercased(actual) == asciiLowercased(value)) == (op == .equal)
   }
 
@@ -113,7 +113,7 @@ public struct Constraint: Sendable, Equatable {
 
 extension [Constraint] {
   /// Returns whether the node satisfies all constraints.
-  public func allow(_ node: Node) -> Bool { allSatisfy { $0.allows(node) } }
+  public func areAllSatisfied(by node: Node) -> Bool { allSatisfy { $0.allows(node) } }
 }
 
 /// A constraint syntax error. The messages are swarmkit's, and reach users with the gRPC code Unknown.

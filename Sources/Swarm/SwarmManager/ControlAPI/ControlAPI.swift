@@ -20,8 +20,8 @@ import SwarmStore
 /// Source: moby/swarmkit `manager/controlapi`, `manager/resourceapi`; moby/moby `daemon/cluster`.
 public struct ControlAPI: LeaderComponent {
   private struct QueuedCall: Sendable {
-    let id: ControlCallID
-    let write: ControlWrite
+    let id: ControlAPICallID
+    let write: ValidatedControlAPIWrite
     let raft: RaftMembershipView
   }
 
@@ -29,8 +29,8 @@ public struct ControlAPI: LeaderComponent {
   private var queue: [QueuedCall] = []
   /// The response that will be sent once the write in progress is committed. There is at most one, because the store
   /// accepts only one proposal at a time.
-  private var written: ControlCallResult?
-  private var answers: [ControlCallResult] = []
+  private var written: ControlAPICallResult?
+  private var answers: [ControlAPICallResult] = []
   /// Whether `docker info` and cluster inspection show the default address pool when the cluster has no configured
   /// pools. It is false on a leader that initialized the swarm with an empty list of pools; that leader shows the empty
   /// list until it loses leadership.
@@ -44,24 +44,26 @@ public struct ControlAPI: LeaderComponent {
 
   /// Submits a request. Its response appears in `takeResponses()`, either immediately or after a later commit.
   public mutating func submitRequest(
-    callID id: ControlCallID, request: ControlRequest, raft: RaftMembershipView, in store: Store, rng: inout SeededRNG
+    callID id: ControlAPICallID, request: ControlAPIRequest, raft: RaftMembershipView, in store: Store,
+    rng: inout SeededRNG
   ) {
     do throws(APIError) {
-      if let reply = try ControlReadHandler(store: store, raft: raft, showsDefaultPool: showsDefaultPool).reply(
-        to: request)
+      if let reply = try ControlAPIReadHandler(store: store, raft: raft, showsDefaultPool: showsDefaultPool)
+        .replyIfReadRequest(
+          to: request)
       {
-        answers.append(ControlCallResult(id, .success(reply)))
+        answers.append(ControlAPICallResult(id, .success(reply)))
       } else {
-        let write = try ControlWrite(request, in: store, taskLimit: taskLimit, rng: &rng)
+        let write = try ValidatedControlAPIWrite(request, in: store, taskLimit: taskLimit, rng: &rng)
         queue.append(QueuedCall(id: id, write: write, raft: raft))
       }
     } catch {
-      answers.append(ControlCallResult(id, .failure(error)))
+      answers.append(ControlAPICallResult(id, .failure(error)))
     }
   }
 
   /// Removes and returns the completed responses, in order of completion.
-  public mutating func takeResponses() -> [ControlCallResult] {
+  public mutating func takeResponses() -> [ControlAPICallResult] {
     defer { answers = [] }
     return answers
   }
@@ -82,12 +84,12 @@ public struct ControlAPI: LeaderComponent {
       let call = queue.removeFirst()
       let before = tx.changes.count
       do throws(ControlError) {
-        let reply = try call.write.perform(in: &tx, raft: call.raft, rng: &rng)
-        let answer = ControlCallResult(call.id, .success(reply))
+        let reply = try call.write.applyToTransaction(in: &tx, raft: call.raft, rng: &rng)
+        let answer = ControlAPICallResult(call.id, .success(reply))
         if tx.changes.count > before { written = answer } else { answers.append(answer) }
       } catch {
         precondition(tx.changes.count == before, "a refused write left changes behind: \(error.text)")
-        answers.append(ControlCallResult(call.id, .failure(APIError(error))))
+        answers.append(ControlAPICallResult(call.id, .failure(APIError(error))))
       }
     }
   }

@@ -63,7 +63,7 @@ extension ControlError {
   // MARK: Services
 
   static func cpuTooSmall(nanoCPUs nano: Int64) -> ControlError {
-    invalidArgumentError("invalid cpu value \(formatLikeGo(Double(nano) / 1e9)): Must be at least 0.001")
+    invalidArgumentError("invalid cpu value \(formatLikeGoPercentG(Double(nano) / 1e9)): Must be at least 0.001")
   }
   static func memoryTooSmall(_ bytes: Int64) -> ControlError {
     invalidArgumentError("invalid memory value \(bytes): Must be at least 4MiB")
@@ -152,7 +152,7 @@ extension ControlError {
   static func ingressNetworkAlreadyExists(_ id: NetworkID) -> ControlError {
     ControlError(.alreadyExists, "ingress network (\(id)) is already present")
   }
-  static let nameConflict = ControlError.plain("name conflicts with an existing object")
+  static let nameConflict = ControlError.unknownCodeError("name conflicts with an existing object")
   static func cannotRemovePredefinedNetwork(_ network: Network) -> ControlError {
     failedPreconditionError(
       "network \(network.id) (\(network.spec.annotations.name)) is a swarm predefined network and cannot be removed")
@@ -198,7 +198,7 @@ extension ControlError {
 }
 
 /// Formats a number like Go's `%g`: `1e-07`, `0.0005`.
-private func formatLikeGo(_ value: Double) -> String {
+private func formatLikeGoPercentG(_ value: Double) -> String {
   let text = value.description
   guard let mark = text.firstIndex(of: "e") else { return text.hasSuffix(".0") ? String(text.dropLast(2)) : text }
   var mantissa = text[..<mark]

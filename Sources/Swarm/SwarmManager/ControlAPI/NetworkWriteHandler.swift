@@ -9,7 +9,7 @@ import SwarmStore
 /// Source: moby/swarmkit `manager/controlapi/network.go`; moby/moby `daemon/libnetwork/cnmallocator/provider.go`.
 enum NetworkWriteHandler {
   static func prepareCreate(of spec: NetworkSpec, in store: Store, rng: inout SeededRNG) throws(APIError)
-    -> ControlWrite
+    -> ValidatedControlAPIWrite
   {
     // The engine checks for an exact name match before it sends the request to the swarm.
     let name = spec.annotations.name
@@ -25,7 +25,7 @@ enum NetworkWriteHandler {
 
   private static func validateSpec(_ spec: NetworkSpec) throws(ControlError) {
     if spec.isIngress && spec.isAttachable { throw .ingressAttachable }
-    try ObjectNameValidator.validateDNSName(spec.annotations.name)
+    try SwarmObjectNameValidator.validateDNSName(spec.annotations.name)
     if spec.annotations.labels.contains(Network.predefinedLabel) { throw .predefinedLabelReserved }
     if let driver = spec.driver {
       if spec.isIngress {
@@ -66,7 +66,7 @@ enum NetworkWriteHandler {
     }
   }
 
-  static func create(_ network: Network, in tx: inout Transaction) throws(ControlError) -> ControlReply {
+  static func create(_ network: Network, in tx: inout Transaction) throws(ControlError) -> ControlAPIReply {
     if network.spec.isIngress, let present = tx.store.ingressNetwork {
       throw .ingressNetworkAlreadyExists(present.value.id)
     }
@@ -81,7 +81,7 @@ enum NetworkWriteHandler {
     }
   }
 
-  static func remove(_ id: NetworkID, in tx: inout Transaction) throws(ControlError) -> ControlReply {
+  static func remove(_ id: NetworkID, in tx: inout Transaction) throws(ControlError) -> ControlAPIReply {
     guard let network = tx.store.networks[id]?.value else { throw .networkNotFound(id.description) }
     if network.spec.isIngress {
       for (service, object) in tx.store.services where object.value.spec.value.publishesByMesh {

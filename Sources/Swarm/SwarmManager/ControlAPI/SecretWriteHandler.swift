@@ -10,10 +10,11 @@ enum SecretWriteHandler {
   private static let secretLimit = 512_000
   private static let configLimit = 1_024_000
 
-  static func prepareCreateSecret(from draft: SecretOrConfigSpec, rng: inout SeededRNG) throws(APIError) -> ControlWrite
+  static func prepareCreateSecret(from draft: SecretOrConfigSpec, rng: inout SeededRNG) throws(APIError)
+    -> ValidatedControlAPIWrite
   {
     try convertingToAPIError { () throws(ControlError) in
-      try ObjectNameValidator.validateSecretName(draft.annotations.name)
+      try SwarmObjectNameValidator.validateSecretName(draft.annotations.name)
       if let driver = draft.driver {
         if driver.name.isEmpty { throw .secretDriverWithoutName }
         // No engine here has plugins.
@@ -31,10 +32,11 @@ enum SecretWriteHandler {
     return .createSecret(secret)
   }
 
-  static func prepareCreateConfig(from draft: SecretOrConfigSpec, rng: inout SeededRNG) throws(APIError) -> ControlWrite
+  static func prepareCreateConfig(from draft: SecretOrConfigSpec, rng: inout SeededRNG) throws(APIError)
+    -> ValidatedControlAPIWrite
   {
     try convertingToAPIError { () throws(ControlError) in
-      try ObjectNameValidator.validateSecretName(draft.annotations.name)
+      try SwarmObjectNameValidator.validateSecretName(draft.annotations.name)
       if !(1..<configLimit).contains(draft.data?.count ?? 0) { throw .configSize }
     }
     var config = Config()
@@ -47,7 +49,7 @@ enum SecretWriteHandler {
 
   static func create<Object: SecretOrConfig>(
     _ object: Object, in tx: inout Transaction
-  ) throws(ControlError) -> ControlReply {
+  ) throws(ControlError) -> ControlAPIReply {
     let name = object.annotations.name
     if Object.findByName(name, in: tx.store) != nil { throw .alreadyExists(objectKind: Object.kindName, name: name) }
     object.put(into: &tx)
@@ -57,7 +59,7 @@ enum SecretWriteHandler {
   static func update<Object: SecretOrConfig>(
     _ id: ID<Object.Tag>, version: UInt64, to draft: SecretOrConfigSpec, objectType: Object.Type,
     in tx: inout Transaction
-  ) throws(ControlError) -> ControlReply {
+  ) throws(ControlError) -> ControlAPIReply {
     guard var object = Object.findByID(id, in: tx.store) else {
       throw .notFound(objectKind: Object.kindName, id: id.description)
     }
@@ -72,7 +74,7 @@ enum SecretWriteHandler {
 
   static func remove<Object: SecretOrConfig>(
     _ id: ID<Object.Tag>, objectType: Object.Type, in tx: inout Transaction
-  ) throws(ControlError) -> ControlReply {
+  ) throws(ControlError) -> ControlAPIReply {
     guard let object = Object.findByID(id, in: tx.store) else {
       throw .notFoundForRemoval(objectKind: Object.kindName, id: id.description)
     }

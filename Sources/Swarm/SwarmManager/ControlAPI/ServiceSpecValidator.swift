@@ -13,7 +13,7 @@ enum ServiceSpecValidator {
   private static let leastHealthDuration = Duration.milliseconds(1)
 
   static func validate(_ spec: ServiceSpec) throws(ControlError) {
-    try ObjectNameValidator.validateDNSName(spec.annotations.name)
+    try SwarmObjectNameValidator.validateDNSName(spec.annotations.name)
     try validateTaskSpec(spec.task)
     try validateMode(spec.mode)
     if spec.mode.isJob {
@@ -29,7 +29,9 @@ enum ServiceSpecValidator {
     try validateResources(task.resources?.reservations)
     if let delay = task.restart?.delay, delay < .zero { throw .restartDelayNegative }
     if let window = task.restart?.window, window < .zero { throw .restartWindowNegative }
-    do { _ = try Constraint.parse(task.placement?.constraints ?? []) } catch { throw .plain(error.description) }
+    do { _ = try Constraint.parse(task.placement?.constraints ?? []) } catch {
+      throw .unknownCodeError(error.description)
+    }
     guard case .container(let container) = task.runtime else { throw .runtimeUnimplemented }
     try validateSecretReferences(in: container)
     try validateConfigReferences(in: container)

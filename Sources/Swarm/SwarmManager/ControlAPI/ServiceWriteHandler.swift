@@ -10,8 +10,8 @@ enum ServiceWriteHandler {
   // MARK: Before the transaction
 
   static func prepareCreate(
-    of submission: ServiceSubmission, in store: Store, taskLimit: Int, rng: inout SeededRNG
-  ) throws(APIError) -> ControlWrite {
+    of submission: ServiceSpecWithLocalNetworks, in store: Store, taskLimit: Int, rng: inout SeededRNG
+  ) throws(APIError) -> ValidatedControlAPIWrite {
     let spec = try resolvedSpec(from: submission, in: store, rng: &rng)
     try convertingToAPIError { () throws(ControlError) in
       try ServiceSpecValidator.validate(spec)
@@ -19,7 +19,7 @@ enum ServiceWriteHandler {
       try checkPortConflicts(of: spec, excludingService: nil, in: store)
       try checkIngressExistsIfNeeded(by: spec, in: store)
     }
-    try ServiceLimitValidator.validate(spec, replacing: nil, in: store, taskLimit: taskLimit)
+    try ServiceSizeLimitValidator.validate(spec, replacing: nil, in: store, taskLimit: taskLimit)
     var service = Service()
     service.id = ServiceID(drawnFrom: &rng)
     service.spec = Shared(spec)
@@ -29,9 +29,9 @@ enum ServiceWriteHandler {
 
   static func prepareUpdate(
     ofService nameOrID: String, with update: ServiceUpdate, in store: Store, taskLimit: Int, rng: inout SeededRNG
-  ) throws(APIError) -> ControlWrite {
+  ) throws(APIError) -> ValidatedControlAPIWrite {
     var spec = try resolvedSpec(from: update.submission, in: store, rng: &rng)
-    let service = try ObjectResolver(store: store).findService(nameOrID).value
+    let service = try StoreObjectNameResolver(store: store).findService(nameOrID).value
     try inheritRegistryAuth(into: &spec, from: service, registryAuthFrom: update.registryAuthFrom)
     guard ["", "none", "previous"].contains(update.rollback) else {
       throw APIError(.system, "unrecognized rollback option \(update.rollback)")
@@ -43,14 +43,14 @@ enum ServiceWriteHandler {
         try checkPortConflicts(of: spec, excludingService: service.id, in: store)
       }
     }
-    try ServiceLimitValidator.validate(spec, replacing: service, in: store, taskLimit: taskLimit)
+    try ServiceSizeLimitValidator.validate(spec, replacing: service, in: store, taskLimit: taskLimit)
     return .updateService(
       service.id, version: update.version, Shared(spec), isRollback: update.rollback == "previous")
   }
 
   /// Returns the spec with a name and resolved network IDs. Service-level networks are used if the task has none.
   private static func resolvedSpec(
-    from submission: ServiceSubmission, in store: Store, rng: inout SeededRNG
+    from submission: ServiceSpecWithLocalNetworks, in store: Store, rng: inout SeededRNG
   ) throws(APIError) -> ServiceSpec {
     var spec = submission.spec
     let networks = spec.task.networks.isEmpty ? \ServiceSpec.networks : \.task.networks
@@ -66,9 +66,9 @@ enum ServiceWriteHandler {
   /// Resolves a service's network reference to a swarm network ID. Throws an explanatory error if the reference names a
   /// network that is local to the submitting engine.
   private static func resolveNetworkID(
-    of target: String, localNetworks local: [ServiceSubmission.LocalNetwork], in store: Store
+    of target: String, localNetworks local: [ServiceSpecWithLocalNetworks.EngineLocalNetwork], in store: Store
   ) throws(APIError) -> String {
-    let lookup = ObjectResolver(store: store)
+    let lookup = StoreObjectNameResolver(store: store)
     do { return try lookup.findNetwork(target).value.id.description } catch {
       let match = local.first { $0.id == target } ?? local.first { $0.name == target }
       let begun = local.filter { $0.id.hasPrefix(target) }
@@ -126,7 +126,7 @@ enum ServiceWriteHandler {
 
   // MARK: In the transaction
 
-  static func create(_ service: Service, in tx: inout Transaction) throws(ControlError) -> ControlReply {
+  static func create(_ service: Service, in tx: inout Transaction) throws(ControlError) -> ControlAPIReply {
     try checkSecretsAndConfigsExist(for: service.spec.value, in: tx.store)
     if tx.store.service(named: service.name) != nil { throw .serviceNameTaken(service.name) }
     var service = service
@@ -137,7 +137,7 @@ enum ServiceWriteHandler {
 
   static func update(
     _ id: ServiceID, version: UInt64, to spec: Shared<ServiceSpec>, isRollback: Bool, in tx: inout Transaction
-  ) throws(ControlError) -> ControlReply {
+  ) throws(ControlError) -> ControlAPIReply {
     guard let old = tx.store.services[id]?.value else { throw .serviceNotFound(id.description) }
     // The deprecated service-level networks may change only together with the task's networks.
     let current = old.spec.value

@@ -10,7 +10,9 @@ import SwarmStore
 ///
 /// Source: moby/swarmkit `manager/controlapi/volume.go`, `manager/csi/manager.go` (`handleVolume`).
 enum VolumeWriteHandler {
-  static func prepareCreate(of spec: ClusterVolumeSpec, rng: inout SeededRNG) throws(APIError) -> ControlWrite {
+  static func prepareCreate(of spec: ClusterVolumeSpec, rng: inout SeededRNG) throws(APIError)
+    -> ValidatedControlAPIWrite
+  {
     try convertingToAPIError { () throws(ControlError) in
       if spec.annotations.name.isEmpty { throw ControlError(.invalidArgument, "meta: name must be provided") }
       guard let mode = spec.accessMode else { throw ControlError(.invalidArgument, "AccessMode must not be nil") }
@@ -25,7 +27,7 @@ enum VolumeWriteHandler {
     return .createVolume(volume)
   }
 
-  static func create(_ volume: ClusterVolume, in tx: inout Transaction) throws(ControlError) -> ControlReply {
+  static func create(_ volume: ClusterVolume, in tx: inout Transaction) throws(ControlError) -> ControlAPIReply {
     let missing = volume.spec.secrets.map(\.secret).filter { SecretID($0).flatMap { tx.store.secrets[$0] } == nil }
     if !missing.isEmpty {
       let kind = missing.count == 1 ? "secret" : "secrets"
@@ -38,7 +40,7 @@ enum VolumeWriteHandler {
 
   static func update(
     _ id: VolumeID, version: UInt64, to availability: Availability?, in tx: inout Transaction
-  ) throws(ControlError) -> ControlReply {
+  ) throws(ControlError) -> ControlAPIReply {
     guard var volume = tx.store.volumes[id]?.value else { throw .notFound(objectKind: "volume", id: id.description) }
     guard volume.meta.version == version else { throw .updateOutOfSequence }
     if let availability { volume.spec.availability = availability }
@@ -46,7 +48,7 @@ enum VolumeWriteHandler {
     return .done
   }
 
-  static func remove(_ id: VolumeID, force: Bool, in tx: inout Transaction) throws(ControlError) -> ControlReply {
+  static func remove(_ id: VolumeID, force: Bool, in tx: inout Transaction) throws(ControlError) -> ControlAPIReply {
     guard var volume = tx.store.volumes[id]?.value else { throw .notFound(objectKind: "volume", id: id.description) }
     if force {
       tx.remove(id)

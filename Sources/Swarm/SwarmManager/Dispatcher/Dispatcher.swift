@@ -9,7 +9,7 @@ import SwarmStore
 /// statuses that agents report. Its only own state is the sessions: a new leader's dispatcher starts from the store,
 /// marks every node that is not down as UNKNOWN, and gives it six heartbeat periods to register again.
 ///
-/// Its store writes are collected in a `DispatcherWriteBatch`. An agent's registration is answered only after the batch
+/// Its store writes are collected in a `DispatcherPendingWrites`. An agent's registration is answered only after the batch
 /// that marks its node as READY has been committed.
 ///
 /// Source: moby/swarmkit `manager/dispatcher/dispatcher.go`, `nodes.go`, `assignments.go`.
@@ -33,7 +33,7 @@ public struct Dispatcher: LeaderComponent {
     /// The stream of session messages; nil once it has ended.
     var stream: ManagerCallID?
     /// The state of the agent's assignments stream; nil until the agent opens that stream.
-    var assignments: AssignmentSet?
+    var assignments: NodeAssignmentTracker?
   }
 
   private var sessions = SortedMap<NodeID, Session>()
@@ -42,7 +42,7 @@ public struct Dispatcher: LeaderComponent {
   private var rates = RegistrationRateLimiter()
   private var streams = SortedMap<ManagerCallID, NodeID>()
 
-  private var batch: DispatcherWriteBatch
+  private var batch: DispatcherPendingWrites
   private var period = Dispatcher.defaultPeriod
   private var assignmentDeadlines = DeadlineHeap<NodeID>()
   private var sessionsToNotify = SortedMap<NodeID, Bool>()
@@ -52,7 +52,7 @@ public struct Dispatcher: LeaderComponent {
   public private(set) var replies: [(ref: ManagerCallID, reply: DispatcherReply)] = []
 
   /// Creates the dispatcher for the given leader node.
-  public init(leader: NodeID) { batch = DispatcherWriteBatch(leader: leader) }
+  public init(leader: NodeID) { batch = DispatcherPendingWrites(leader: leader) }
 
   /// Removes and returns the pending replies, in order.
   public mutating func drainReplies() -> [(ref: ManagerCallID, reply: DispatcherReply)] {
@@ -83,7 +83,7 @@ public struct Dispatcher: LeaderComponent {
       guard validateSession(of: node, sessionID: session, callID: ref) else { return }
       if let old = sessions[existing: node].assignments { streams[old.ref] = nil }
       streams[ref] = node
-      var set = AssignmentSet(ref: ref)
+      var set = NodeAssignmentTracker(ref: ref)
       replies.append((ref, .assignments(set.makeCompleteAssignments(for: node, in: store))))
       sessions[existing: node].assignments = set
     case .updateStatus(let session, let reports):
@@ -120,7 +120,7 @@ public struct Dispatcher: LeaderComponent {
     at now: Instant, rng: inout SeededRNG
   ) {
     guard let object = store.nodes[node] else {
-      replies.append((ref, .refused(.plain("node not found"))))
+      replies.append((ref, .refused(.unknownCodeError("node not found"))))
       return
     }
     streams[ref] = node
@@ -135,7 +135,7 @@ public struct Dispatcher: LeaderComponent {
       }
       return
     }
-    if !rates.allowRegistration(node, at: now) {
+    if !rates.tryAdmitRegistration(node, at: now) {
       streams[ref] = nil
       let text = "node \(node) exceeded rate limit count of registrations"
       replies.append((ref, .refused(ControlError(.unavailable, text))))
@@ -199,7 +199,7 @@ public struct Dispatcher: LeaderComponent {
 
   /// Marks every node that is not down as UNKNOWN, and gives it six heartbeat periods to register with this leader.
   public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
-    batch.start(at: now)
+    batch.setFlushIntervalOrigin(at: now)
     loadHeartbeatPeriod(from: store)
     for (id, node) in store.nodes {
       if node.value.status.state == .down {
@@ -208,7 +208,7 @@ public struct Dispatcher: LeaderComponent {
         var status = node.value.status
         status.state = .unknown
         status.message = #"Node moved to "unknown" state due to leadership change in cluster"#
-        batch.addUnknownStatus(status, of: id)
+        batch.enqueueUnknownNodeStatus(status, of: id)
         heartbeats.set(id, to: now + jitteredHeartbeatPeriod(rng: &rng) * Dispatcher.unknownGraceMultiplier)
       }
     }
@@ -263,7 +263,7 @@ public struct Dispatcher: LeaderComponent {
   ) {
     guard let node = new?.value.nodeID ?? old?.value.nodeID else { return }
     // Creations are not watched: a task only matters to its agent once the scheduler has touched it.
-    if sessions.update(node, { $0.assignments?.recordTaskChange(from: old, to: new) }) == true {
+    if sessions.update(node, { $0.assignments?.recordTaskChangeIfRelevant(from: old, to: new) }) == true {
       scheduleAssignmentsMessage(for: node, at: now)
     }
   }
@@ -298,7 +298,7 @@ public struct Dispatcher: LeaderComponent {
   /// Marks nodes with expired heartbeats as down, and handles the assignments and writes that are due.
   public mutating func handleDeadline(in store: Store, at now: Instant, rng: inout SeededRNG) {
     while let (_, node) = heartbeats.popFirst(upTo: now) { handleHeartbeatTimeout(node, in: store, at: now) }
-    while let (_, node) = downNodes.popFirst(upTo: now) { batch.orphanTasks(of: node) }
+    while let (_, node) = downNodes.popFirst(upTo: now) { batch.enqueueTaskOrphaning(of: node) }
     while let (_, node) = assignmentDeadlines.popFirst(upTo: now) { sendAssignments(to: node, in: store) }
     batch.handleDeadline(at: now)
   }

@@ -18,7 +18,7 @@ struct RegistrationRateLimiter: Sendable {
   private var rates = SortedMap<NodeID, AttemptCounter>()
 
   /// Counts a registration, and returns false if the node exceeds the rate limit.
-  mutating func allowRegistration(_ node: NodeID, at now: Instant) -> Bool {
+  mutating func tryAdmitRegistration(_ node: NodeID, at now: Instant) -> Bool {
     guard var rate = rates[node] else {
       rates[node] = AttemptCounter(since: now)
       return true

@@ -18,7 +18,7 @@ import SwarmStore
 ///
 /// Source: moby/swarmkit `manager/orchestrator/constraintenforcer/constraint_enforcer.go`.
 public struct ConstraintEnforcer: LeaderComponent {
-  private var changedNodes = SortedPendingSet<NodeID>()
+  private var changedNodes = SortedWorkQueue<NodeID>()
   private var rejected = FIFOQueue<TaskID>()
 
   public init() {}
@@ -28,12 +28,12 @@ public struct ConstraintEnforcer: LeaderComponent {
 
   /// Queues all active nodes for a check.
   public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
-    for (_, node) in store.nodes { enqueueIfActive(node.value) }
+    for (_, node) in store.nodes { enqueueCheckIfNodeIsActive(node.value) }
   }
 
   /// Queues an updated active node for a check.
   public mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
-    if case .node(.some, let new?) = event { enqueueIfActive(new.value) }
+    if case .node(.some, let new?) = event { enqueueCheckIfNodeIsActive(new.value) }
   }
 
   /// Checks the queued nodes and rejects the tasks that no longer fit.
@@ -41,12 +41,12 @@ public struct ConstraintEnforcer: LeaderComponent {
     rejectQueuedTasks(in: &tx)
     while !tx.isFull, let id = changedNodes.popFirst() {
       guard let node = tx.store.nodes[id]?.value, node.spec.availability == .active else { continue }
-      for task in misplacedTasks(on: node, in: tx.store) { rejected.append(task) }
+      for task in tasksViolatingPlacement(on: node, in: tx.store) { rejected.append(task) }
       rejectQueuedTasks(in: &tx)
     }
   }
 
-  private mutating func enqueueIfActive(_ node: Node) {
+  private mutating func enqueueCheckIfNodeIsActive(_ node: Node) {
     if node.spec.availability == .active { changedNodes.insert(node.id) }
   }
 
@@ -65,7 +65,7 @@ public struct ConstraintEnforcer: LeaderComponent {
 }
 
 /// Returns the tasks that no longer satisfy their constraints or fit into the node's memory, CPU or generic resources.
-private func misplacedTasks(on node: Node, in store: Store) -> [TaskID] {
+private func tasksViolatingPlacement(on node: Node, in store: Store) -> [TaskID] {
   var free = node.description?.resources ?? Resources()
   var misplaced: [TaskID] = []
   for box in store.tasks(on: node.id) {
@@ -73,7 +73,7 @@ private func misplacedTasks(on node: Node, in store: Store) -> [TaskID] {
     if task.desiredState < .assigned || task.desiredState > .complete || task.status.state >= .complete { continue }
     // The task's own spec may be out of date: a change of placement alone leaves fitting tasks as they are.
     let current = task.serviceID.flatMap { store.services[$0] }?.value.spec.value.task ?? task.spec
-    if !Constraint.parseAll(current.placement).allow(node) {
+    if !Constraint.parseIgnoringErrors(current.placement).areAllSatisfied(by: node) {
       misplaced.append(task.id)
       continue
     }

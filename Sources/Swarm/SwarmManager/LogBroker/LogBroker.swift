@@ -26,7 +26,7 @@ public struct LogBroker: LeaderComponent {
   private var subscriptions = SortedMap<ManagerCallID, Subscription>()
   /// The messages for agents that the manager has yet to collect with `drainAgentReplies()` and send.
   private var toAgents: [(ref: ManagerCallID, reply: DispatcherReply)] = []
-  private var toClients: [(ref: ManagerCallID, reply: LogReply)] = []
+  private var toClients: [(ref: ManagerCallID, reply: LogStreamMessage)] = []
 
   public init() {}
 
@@ -37,7 +37,7 @@ public struct LogBroker: LeaderComponent {
   }
 
   /// Removes and returns the pending messages for subscribed clients.
-  public mutating func drainClientReplies() -> [(ref: ManagerCallID, reply: LogReply)] {
+  public mutating func drainClientReplies() -> [(ref: ManagerCallID, reply: LogStreamMessage)] {
     defer { toClients = [] }
     return toClients
   }

@@ -9,7 +9,7 @@ import SwarmStore
 /// its task here, because the constraint enforcer rejects such tasks.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/jobs/global/reconciler.go`.
-func planGlobalJob(_ service: Shared<Service>, in store: Store, into writes: inout TaskWriteQueue) {
+func planGlobalJob(_ service: Shared<Service>, in store: Store, into writes: inout PlannedTaskWriteQueue) {
   let iteration = service.value.jobStatus?.iteration ?? 0
   var current: [NodeID: Shared<SwarmTask>] = [:]
   var failed: [TaskID] = []
@@ -25,9 +25,9 @@ func planGlobalJob(_ service: Shared<Service>, in store: Store, into writes: ino
     }
   }
 
-  let constraints = Constraint.parseAll(service.value.spec.value.task.placement)
+  let constraints = Constraint.parseIgnoringErrors(service.value.spec.value.task.placement)
   var stranded: SlotTasks = []
-  for (id, node) in store.nodes where constraints.allow(node.value) {
+  for (id, node) in store.nodes where constraints.areAllSatisfied(by: node.value) {
     if node.value.isDownOrDrained {
       if let task = current[id], task.value.status.state <= .running { stranded.append(task) }
     } else if node.value.spec.availability == .active && node.value.status.state == .ready && current[id] == nil {

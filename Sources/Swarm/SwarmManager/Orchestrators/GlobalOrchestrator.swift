@@ -32,7 +32,7 @@ import SwarmStore
 /// Source: moby/swarmkit `manager/orchestrator/global/global.go`.
 public struct GlobalOrchestrator: LeaderComponent {
   /// A change to a service, node or task that the global orchestrator has queued and not handled yet.
-  private enum PendingEvent: Hashable, Sendable {
+  private enum UnhandledStoreEvent: Hashable, Sendable {
     case serviceChanged(ServiceID)
     case serviceDeleted(ServiceID)
     case nodeChanged(NodeID)
@@ -44,11 +44,11 @@ public struct GlobalOrchestrator: LeaderComponent {
   private var updates: UpdateSupervisor
   /// The global services with their parsed constraints.
   private var services = SortedMap<ServiceID, [Constraint]>()
-  private var queue = FIFOQueue<PendingEvent>()
-  private var waiting: Set<PendingEvent> = []
-  private var writes = TaskWriteQueue()
+  private var queue = FIFOQueue<UnhandledStoreEvent>()
+  private var waiting: Set<UnhandledStoreEvent> = []
+  private var writes = PlannedTaskWriteQueue()
 
-  public init(updating behavior: RollingUpdateFidelity = .plain) { updates = UpdateSupervisor(behavior) }
+  public init(updating behavior: RollingUpdateRealismLevel = .plain) { updates = UpdateSupervisor(behavior) }
 
   /// The time at which the next restart delay or rolling update delay expires.
   public var nextDeadline: Instant? { earliest(restarts.nextDeadline, updates.nextDeadline) }
@@ -63,9 +63,9 @@ public struct GlobalOrchestrator: LeaderComponent {
   public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
     var ended: [TaskID] = []
     var stranded: [TaskID] = []
-    let orphans = TaskRecovery.recoverTasks(
+    let orphans = LeaderChangeTaskRecovery.recoverTasks(
       in: store, at: now, restarts: &restarts, includesService: { $0.isGlobal },
-      slotKeyForTask: { SlotKey(service: $1, node: $0.nodeID) },
+      slotKeyForTask: { TaskSlotIdentifier(service: $1, node: $0.nodeID) },
       repairTask: { task in
         if task.desiredState > .running { return }
         if assignedNode(of: task, in: store)?.isDownOrDrained ?? true {
@@ -115,8 +115,8 @@ public struct GlobalOrchestrator: LeaderComponent {
 
   /// Starts, restarts, reconciles and updates tasks until the transaction is full.
   public mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG) {
-    for start in restarts.startDueTasks(in: &tx) {
-      updates.handleDelayedStart(start.replacement, of: start.service, at: tx.now)
+    for start in restarts.startTasksWhoseDelayExpired(in: &tx) {
+      updates.handleStartDelayEnded(start.replacement, of: start.service, at: tx.now)
     }
     writes.performWrites(in: &tx, restarts: &restarts, rng: &rng)
     while !tx.isFull, let work = queue.popFirst() {
@@ -127,7 +127,7 @@ public struct GlobalOrchestrator: LeaderComponent {
     updates.writeChanges(&tx, restarts: &restarts, rng: &rng)
   }
 
-  private mutating func handlePendingEvent(_ pendingEvent: PendingEvent, in tx: inout Transaction) {
+  private mutating func handlePendingEvent(_ pendingEvent: UnhandledStoreEvent, in tx: inout Transaction) {
     switch pendingEvent {
     case .serviceChanged(let id): reconcileService(id, in: &tx)
     case .serviceDeleted(let id): writes.raiseDesiredState(of: tx.store.tasks(of: id), to: .remove)
@@ -144,13 +144,13 @@ public struct GlobalOrchestrator: LeaderComponent {
     var slots = SortedMap<NodeID, SlotTasks>()
     var strays: SlotTasks = []
     for (node, slot) in slotsByNode(tx.store.tasks(of: id)) {
-      let updatable = restarts.updatableTasks(in: slot, of: service.value)
+      let updatable = restarts.tasksReplaceableByUpdate(in: slot, of: service.value)
       if let node { slots[node] = updatable } else { strays += updatable }
     }
     var kept: [SlotTasks] = []
     for (id, node) in tx.store.nodes where !node.value.isDownOrDrained {
       let slot = slots.removeValue(id) ?? []
-      if !constraints.allow(node.value) {
+      if !constraints.areAllSatisfied(by: node.value) {
         writes.raiseDesiredState(of: slot, to: .shutdown)
       } else if node.value.spec.availability == .pause {
         continue
@@ -161,11 +161,11 @@ public struct GlobalOrchestrator: LeaderComponent {
       }
     }
     for slot in [strays] + slots.values { writes.raiseDesiredState(of: slot, to: .shutdown) }
-    if !kept.isEmpty { updates.updateService(service, slots: kept, in: &tx) }
+    if !kept.isEmpty { updates.startOrContinueRollingUpdate(service, slots: kept, in: &tx) }
   }
 
   private mutating func trackGlobalService(_ service: Service) {
-    services[service.id] = Constraint.parseAll(service.spec.value.task.placement)
+    services[service.id] = Constraint.parseIgnoringErrors(service.spec.value.task.placement)
   }
 
   private mutating func handleServiceRemoved(_ service: ServiceID) {
@@ -185,9 +185,9 @@ public struct GlobalOrchestrator: LeaderComponent {
     for task in globalTasks(on: id, in: store) {
       if let service = task.value.serviceID { slots[service, default: []].append(task) }
     }
-    for (serviceID, constraints) in services where constraints.allow(node) {
+    for (serviceID, constraints) in services where constraints.areAllSatisfied(by: node) {
       guard let service = store.services[serviceID] else { continue }
-      let slot = restarts.updatableTasks(in: slots[serviceID] ?? [], of: service.value)
+      let slot = restarts.tasksReplaceableByUpdate(in: slots[serviceID] ?? [], of: service.value)
       let dirty = slot.filter { isTaskOutdated($0.value, of: service.value, on: node) }
       let clean = slot.filter { task in !dirty.contains { $0 === task } }
       if clean.isEmpty { writes.append(.create(service, slot: 0, node: id)) }
@@ -205,11 +205,11 @@ public struct GlobalOrchestrator: LeaderComponent {
     guard let task = store.tasks[id]?.value, task.desiredState <= .running, let service = task.serviceID,
       let constraints = services[service], let node = assignedNode(of: task, in: store), !node.isDownOrDrained
     else { return }
-    let isUnfit = node.spec.availability == .pause || !constraints.allow(node)
+    let isUnfit = node.spec.availability == .pause || !constraints.areAllSatisfied(by: node)
     writes.append(isUnfit ? .raise(id, .shutdown) : .restart(id))
   }
 
-  private mutating func enqueuePendingEvent(_ pendingEvent: PendingEvent) {
+  private mutating func enqueuePendingEvent(_ pendingEvent: UnhandledStoreEvent) {
     if waiting.insert(pendingEvent).inserted { queue.append(pendingEvent) }
   }
 }

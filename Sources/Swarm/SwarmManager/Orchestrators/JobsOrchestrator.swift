@@ -27,9 +27,9 @@ import SwarmStore
 /// Source: moby/swarmkit `manager/orchestrator/jobs`.
 public struct JobsOrchestrator: LeaderComponent {
   private var restarts = RestartSupervisor()
-  private var deletedServices = SortedPendingSet<ServiceID>()
-  private var changedServices = SortedPendingSet<ServiceID>()
-  private var writes = TaskWriteQueue()
+  private var deletedServices = SortedWorkQueue<ServiceID>()
+  private var changedServices = SortedWorkQueue<ServiceID>()
+  private var writes = PlannedTaskWriteQueue()
 
   public init() {}
 
@@ -44,12 +44,12 @@ public struct JobsOrchestrator: LeaderComponent {
   /// Resumes the restarts that the previous leader left unfinished, then queues every job for reconciliation.
   public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
     var stranded: [TaskID] = []
-    let orphans = TaskRecovery.recoverTasks(
+    let orphans = LeaderChangeTaskRecovery.recoverTasks(
       in: store, at: now, restarts: &restarts, includesService: { $0.spec.value.mode.isJob },
       slotKeyForTask: { task, id in
         // A replicated job's tasks are grouped by slot number, and a global job's tasks by node.
         store.services[id]?.value.spec.value.mode == .globalJob
-          ? SlotKey(service: id, node: task.nodeID) : SlotKey(service: id, slot: task.slot)
+          ? TaskSlotIdentifier(service: id, node: task.nodeID) : TaskSlotIdentifier(service: id, slot: task.slot)
       },
       repairTask: { task in
         let isGlobal = task.serviceID.flatMap { store.services[$0] }?.value.spec.value.mode == .globalJob
@@ -90,13 +90,15 @@ public struct JobsOrchestrator: LeaderComponent {
 
   /// Starts tasks and reconciles jobs until the transaction is full.
   public mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG) {
-    _ = restarts.startDueTasks(in: &tx)
+    _ = restarts.startTasksWhoseDelayExpired(in: &tx)
     writes.performWrites(in: &tx, restarts: &restarts, rng: &rng)
-    while !tx.isFull, reconcileNextJob(in: tx.store) { writes.performWrites(in: &tx, restarts: &restarts, rng: &rng) }
+    while !tx.isFull, reconcileNextJobIfAny(in: tx.store) {
+      writes.performWrites(in: &tx, restarts: &restarts, rng: &rng)
+    }
   }
 
   /// Reconciles the next deleted or changed job. Returns false if none is left.
-  private mutating func reconcileNextJob(in store: Store) -> Bool {
+  private mutating func reconcileNextJobIfAny(in store: Store) -> Bool {
     if let id = deletedServices.popFirst() {
       writes.raiseDesiredState(of: store.tasks(of: id), to: .remove)
     } else if let id = changedServices.popFirst() {

@@ -14,7 +14,7 @@ func isTaskOutdated(_ task: SwarmTask, of service: Service, on node: Node?) -> B
   let wanted = service.spec.value
   // Tasks share the spec they were made from, so that most comparisons end here.
   let isSameSpec = task.attachmentSpec == nil && task.serviceSpec === service.spec
-  if !isSameSpec && differsInPlacementAlone(task.spec, wanted.task) && meetsConstraints(node, of: wanted.task) {
+  if !isSameSpec && differsOnlyInPlacement(task.spec, wanted.task) && meetsConstraints(node, of: wanted.task) {
     return false
   }
   if let endpoint = task.endpoint, endpoint.spec != wanted.endpoint { return true }
@@ -22,10 +22,10 @@ func isTaskOutdated(_ task: SwarmTask, of service: Service, on node: Node?) -> B
 }
 
 private func meetsConstraints(_ node: Node?, of spec: TaskSpec) -> Bool {
-  node.map { Constraint.parseAll(spec.placement).allow($0) } ?? false
+  node.map { Constraint.parseIgnoringErrors(spec.placement).areAllSatisfied(by: $0) } ?? false
 }
 
-private func differsInPlacementAlone(_ old: TaskSpec, _ new: TaskSpec) -> Bool {
+private func differsOnlyInPlacement(_ old: TaskSpec, _ new: TaskSpec) -> Bool {
   if old.placement == new.placement { return false }
   var moved = new
   moved.placement = old.placement

@@ -33,12 +33,12 @@ import SwarmStore
 public struct ReplicatedOrchestrator: LeaderComponent {
   private var restarts = RestartSupervisor()
   private var updates: UpdateSupervisor
-  private var endedTasks = SortedPendingSet<TaskID>()
-  private var deletedServices = SortedPendingSet<ServiceID>()
-  private var changedServices = SortedPendingSet<ServiceID>()
-  var writes = TaskWriteQueue()
+  private var endedTasks = SortedWorkQueue<TaskID>()
+  private var deletedServices = SortedWorkQueue<ServiceID>()
+  private var changedServices = SortedWorkQueue<ServiceID>()
+  var writes = PlannedTaskWriteQueue()
 
-  public init(updating behavior: RollingUpdateFidelity = .plain) { updates = UpdateSupervisor(behavior) }
+  public init(updating behavior: RollingUpdateRealismLevel = .plain) { updates = UpdateSupervisor(behavior) }
 
   /// The time at which the next restart delay or rolling update delay expires.
   public var nextDeadline: Instant? { earliest(restarts.nextDeadline, updates.nextDeadline) }
@@ -52,10 +52,10 @@ public struct ReplicatedOrchestrator: LeaderComponent {
   /// Resumes the restarts that the previous leader left unfinished, then queues every replicated service for
   /// reconciliation.
   public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
-    var ended = SortedPendingSet<TaskID>()
-    let orphans = TaskRecovery.recoverTasks(
+    var ended = SortedWorkQueue<TaskID>()
+    let orphans = LeaderChangeTaskRecovery.recoverTasks(
       in: store, at: now, restarts: &restarts, includesService: { $0.isReplicated },
-      slotKeyForTask: { SlotKey(service: $1, slot: $0.slot) },
+      slotKeyForTask: { TaskSlotIdentifier(service: $1, slot: $0.slot) },
       repairTask: { if mustRestart($0, in: store) { ended.insert($0.id) } })
     endedTasks = ended
     for id in orphans { writes.append(.delete(id)) }
@@ -89,8 +89,8 @@ public struct ReplicatedOrchestrator: LeaderComponent {
 
   /// Starts, restarts, reconciles and updates tasks until the transaction is full.
   public mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG) {
-    for start in restarts.startDueTasks(in: &tx) {
-      updates.handleDelayedStart(start.replacement, of: start.service, at: tx.now)
+    for start in restarts.startTasksWhoseDelayExpired(in: &tx) {
+      updates.handleStartDelayEnded(start.replacement, of: start.service, at: tx.now)
     }
     while !tx.isFull, let id = endedTasks.popFirst() {
       if let task = tx.store.tasks[id]?.value, task.desiredState <= .running {
@@ -98,14 +98,16 @@ public struct ReplicatedOrchestrator: LeaderComponent {
       }
     }
     writes.performWrites(in: &tx, restarts: &restarts, rng: &rng)
-    while !tx.isFull, reconcileNextService(in: &tx) { writes.performWrites(in: &tx, restarts: &restarts, rng: &rng) }
+    while !tx.isFull, reconcileNextServiceIfAny(in: &tx) {
+      writes.performWrites(in: &tx, restarts: &restarts, rng: &rng)
+    }
     updates.writeChanges(&tx, restarts: &restarts, rng: &rng)
   }
 
   // MARK: Services
 
   /// Reconciles the next deleted or changed service. Returns false if none is left.
-  private mutating func reconcileNextService(in tx: inout Transaction) -> Bool {
+  private mutating func reconcileNextServiceIfAny(in tx: inout Transaction) -> Bool {
     if let id = deletedServices.popFirst() {
       writes.raiseDesiredState(of: tx.store.tasks(of: id), to: .remove)
     } else if let id = changedServices.popFirst() {
@@ -123,29 +125,29 @@ public struct ReplicatedOrchestrator: LeaderComponent {
     var running: [SlotTasks] = []
     var dead: [SlotTasks] = []
     for slot in slotsByNumber(tx.store.tasks(of: id)) {
-      let updatable = restarts.updatableTasks(in: slot, of: service.value)
+      let updatable = restarts.tasksReplaceableByUpdate(in: slot, of: service.value)
       if updatable.isEmpty { dead.append(slot) } else { running.append(updatable) }
     }
     // Only a lab that was saved before the limit existed can exceed it.
     let wanted = replicas > InputLimits.tasks ? running.count : Int(replicas)
     if wanted > running.count {
-      updates.updateService(service, slots: running, in: &tx)
-      planNewTasks(count: wanted - running.count, for: service, runningSlots: running, deadSlots: &dead)
+      updates.startOrContinueRollingUpdate(service, slots: running, in: &tx)
+      planTasksInFreeSlots(count: wanted - running.count, for: service, runningSlots: running, deadSlots: &dead)
       writes.enqueueDeletions(of: dead.joined())
     } else if wanted < running.count {
       let ordered = sortedForScaleDown(running)
-      updates.updateService(service, slots: Array(ordered[..<wanted]), in: &tx)
+      updates.startOrContinueRollingUpdate(service, slots: Array(ordered[..<wanted]), in: &tx)
       writes.enqueueDeletions(of: dead.joined())
       writes.raiseDesiredState(of: ordered[wanted...].joined(), to: .remove)
     } else {
       writes.enqueueDeletions(of: dead.joined())
-      updates.updateService(service, slots: running, in: &tx)
+      updates.startOrContinueRollingUpdate(service, slots: running, in: &tx)
     }
   }
 
   /// Plans `count` new tasks in the lowest slot numbers that no running slot uses. If a slot without a running task is
   /// reused, its old tasks are kept as history.
-  private mutating func planNewTasks(
+  private mutating func planTasksInFreeSlots(
     count: Int, for service: Shared<Service>, runningSlots running: [SlotTasks], deadSlots dead: inout [SlotTasks]
   ) {
     let taken = Set(running.map { $0[0].value.slot })

@@ -5,7 +5,7 @@ import SwarmStore
 /// Replaces tasks that ended or lost their node, according to their restart policy.
 ///
 /// A restart is one transaction. The old task is desired to shut down and, if the policy allows, a replacement is
-/// created from the service's current spec in the same slot. The replacement is desired READY, and `DelayedStartQueue`
+/// created from the service's current spec in the same slot. The replacement is desired READY, and `DelayedTaskStartQueue`
 /// delays its start by the old task's restart delay: 5 s by default, and zero if the node is drained. The start also
 /// waits for the old task to stop, unless its node is down.
 ///
@@ -25,8 +25,8 @@ import SwarmStore
 ///
 /// Source: moby/swarmkit `manager/orchestrator/restart/restart.go`.
 struct RestartSupervisor: Sendable {
-  private var starts = DelayedStartQueue()
-  private var histories = SortedMap<ServiceID, SortedMap<SlotKey, RestartHistory>>()
+  private var starts = DelayedTaskStartQueue()
+  private var histories = SortedMap<ServiceID, SortedMap<TaskSlotIdentifier, RestartHistory>>()
 
   init() {}
 
@@ -45,7 +45,7 @@ struct RestartSupervisor: Sendable {
     else { return }
     old.desiredState = .shutdown
     tx.put(old, by: .orchestrator)
-    if !mayRestart(old, of: service) { return }
+    if !restartPolicyAllowsRestart(old, of: service) { return }
 
     let isGlobal = service.spec.value.mode.isGlobal
     var replacement = newTask(
@@ -54,7 +54,8 @@ struct RestartSupervisor: Sendable {
     replacement.desiredState = .ready
     tx.put(replacement, by: .orchestrator)
     recordRestart(
-      replacement: replacement, in: SlotKey(service: serviceID, slot: replacement.slot, node: replacement.nodeID),
+      replacement: replacement,
+      in: TaskSlotIdentifier(service: serviceID, slot: replacement.slot, node: replacement.nodeID),
       at: tx.now)
 
     let node = old.nodeID.flatMap { tx.store.nodes[$0]?.value }
@@ -73,7 +74,7 @@ struct RestartSupervisor: Sendable {
 
   /// Starts the replacement tasks whose delay has expired, until the transaction is full. Returns those tasks,
   /// including any that no longer needed starting.
-  mutating func startDueTasks(in tx: inout Transaction) -> [(replacement: TaskID, service: ServiceID?)] {
+  mutating func startTasksWhoseDelayExpired(in tx: inout Transaction) -> [(replacement: TaskID, service: ServiceID?)] {
     var ended: [(replacement: TaskID, service: ServiceID?)] = []
     while !tx.isFull, let (replacement, service) = starts.popDueTask() {
       if let task = tx.store.tasks[replacement]?.value, task.desiredState < .running {
@@ -103,7 +104,7 @@ struct RestartSupervisor: Sendable {
   // MARK: History
 
   /// Counts a replacement task against its slot's limit of restart attempts.
-  mutating func recordRestart(replacement: SwarmTask, in slotKey: SlotKey, at now: Instant) {
+  mutating func recordRestart(replacement: SwarmTask, in slotKey: TaskSlotIdentifier, at now: Instant) {
     guard let limit = replacement.spec.restart?.maxAttempts, limit > 0 else { return }
     histories[slotKey.service, default: SortedMap()][slotKey, default: RestartHistory()].recordRestart(
       replacement: replacement, at: now)
@@ -113,7 +114,7 @@ struct RestartSupervisor: Sendable {
   mutating func clearRestartHistory(of service: ServiceID) { histories[service] = nil }
 
   /// Returns whether the task's restart policy allows a replacement.
-  mutating func mayRestart(_ task: SwarmTask, of service: Service) -> Bool {
+  mutating func restartPolicyAllowsRestart(_ task: SwarmTask, of service: Service) -> Bool {
     let policy = task.spec.restart ?? RestartPolicy()
     let mode = service.spec.value.mode
     switch policy.condition {
@@ -122,7 +123,7 @@ struct RestartSupervisor: Sendable {
     case .any: if mode.isJob && task.status.state == .complete { return false }
     }
     guard let limit = policy.maxAttempts, limit > 0 else { return true }
-    let slot = SlotKey(service: service.id, slot: task.slot, node: mode == .global ? task.nodeID : nil)
+    let slot = TaskSlotIdentifier(service: service.id, slot: task.slot, node: mode == .global ? task.nodeID : nil)
     return histories.update(service.id) { slots in
       slots.update(slot) { $0.allowsRestart(after: task, limit: limit, window: policy.window) } ?? true
     } ?? true
@@ -133,11 +134,11 @@ struct RestartSupervisor: Sendable {
   ///
   /// The second case keeps a finished slot occupied. It does not hold while the service rolls back, so that a rollback
   /// always ends with every slot alive.
-  mutating func updatableTasks(in slot: SlotTasks, of service: Service) -> SlotTasks {
+  mutating func tasksReplaceableByUpdate(in slot: SlotTasks, of service: Service) -> SlotTasks {
     let wanted = slot.filter { $0.value.desiredState <= .running }
     if !wanted.isEmpty || service.updateStatus?.state == .rollbackStarted { return wanted }
     guard var newest = slot.first else { return [] }
     for task in slot.dropFirst() where task.value.timestamp > newest.value.timestamp { newest = task }
-    return mayRestart(newest.value, of: service) ? [] : [newest]
+    return restartPolicyAllowsRestart(newest.value, of: service) ? [] : [newest]
   }
 }

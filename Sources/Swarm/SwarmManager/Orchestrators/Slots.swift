@@ -10,7 +10,7 @@ typealias SlotTasks = [Shared<SwarmTask>]
 /// Identifies a slot: by slot number for replicated modes, and by node for global modes.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/slot.go` (`SlotTuple`).
-struct SlotKey: Hashable, Comparable, Sendable {
+struct TaskSlotIdentifier: Hashable, Comparable, Sendable {
   var service: ServiceID
   /// The slot number; 0 for global services and global jobs.
   var slot: UInt64 = 0
@@ -18,7 +18,7 @@ struct SlotKey: Hashable, Comparable, Sendable {
   var node: NodeID?
 
   /// Orders keys by service, then slot number, then node.
-  static func < (a: SlotKey, b: SlotKey) -> Bool {
+  static func < (a: TaskSlotIdentifier, b: TaskSlotIdentifier) -> Bool {
     if a.service != b.service { return a.service < b.service }
     if a.slot != b.slot { return a.slot < b.slot }
     return (a.node?.raw ?? 0) < (b.node?.raw ?? 0)

@@ -25,9 +25,9 @@ public struct TaskReaper: LeaderComponent {
   static let gatherLimit = 1000
 
   var limit: Int64 = 0
-  private var dirtySlots = SortedPendingSet<SlotKey>()
-  private var stopped = SortedPendingSet<TaskID>()
-  var tasksToDelete = SortedPendingSet<TaskID>()
+  private var dirtySlots = SortedWorkQueue<TaskSlotIdentifier>()
+  private var stopped = SortedWorkQueue<TaskID>()
+  var tasksToDelete = SortedWorkQueue<TaskID>()
 
   /// The time of the next check; nil until the next event.
   public private(set) var nextDeadline: Instant?
@@ -39,8 +39,8 @@ public struct TaskReaper: LeaderComponent {
   /// Queues the stopped tasks that the previous leader did not delete.
   public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
     limit = store.cluster?.value.spec.taskHistoryRetentionLimit ?? 0
-    for (_, task) in store.tasks { enqueueIfStopped(task.value) }
-    if !stopped.isEmpty { selectTasksToDelete(in: store) }
+    for (_, task) in store.tasks { enqueueForDeletionIfStopped(task.value) }
+    if !stopped.isEmpty { selectOldAndStoppedTasksToDelete(in: store) }
   }
 
   /// Queues a slot for history trimming when a task is created in it, and queues stopped tasks for possible deletion.
@@ -49,15 +49,15 @@ public struct TaskReaper: LeaderComponent {
     case .task(nil, let new?):
       // Tasks without a service have no slot.
       if let service = new.value.serviceID {
-        dirtySlots.insert(SlotKey(service: service, slot: new.value.slot, node: new.value.nodeID))
+        dirtySlots.insert(TaskSlotIdentifier(service: service, slot: new.value.slot, node: new.value.nodeID))
       }
-    case .task(.some, let new?): enqueueIfStopped(new.value)
+    case .task(.some, let new?): enqueueForDeletionIfStopped(new.value)
     case .cluster(.some, let new?): limit = new.value.spec.taskHistoryRetentionLimit
     case .task, .node, .service, .network, .secret, .config, .volume, .cluster: return
     }
     if dirtySlots.count + stopped.count > TaskReaper.gatherLimit {
       nextDeadline = nil
-      selectTasksToDelete(in: store)
+      selectOldAndStoppedTasksToDelete(in: store)
     } else if nextDeadline == nil {
       nextDeadline = now + TaskReaper.batchingInterval
     }
@@ -67,7 +67,7 @@ public struct TaskReaper: LeaderComponent {
   public mutating func handleDeadline(in store: Store, at now: Instant, rng: inout SeededRNG) {
     guard let deadline = nextDeadline, deadline <= now else { return }
     nextDeadline = nil
-    selectTasksToDelete(in: store)
+    selectOldAndStoppedTasksToDelete(in: store)
   }
 
   /// Deletes tasks until the transaction is full.
@@ -75,13 +75,13 @@ public struct TaskReaper: LeaderComponent {
     while !tx.isFull, let id = tasksToDelete.popFirst() { tx.remove(id, by: .reaper) }
   }
 
-  private mutating func enqueueIfStopped(_ task: SwarmTask) {
+  private mutating func enqueueForDeletionIfStopped(_ task: SwarmTask) {
     let state = task.status.state
     let isRemoved = task.desiredState == .remove && (state < .assigned || state >= .complete)
     if isRemoved || (task.serviceID == nil && state >= .orphaned) { stopped.insert(task.id) }
   }
 
-  private mutating func selectTasksToDelete(in store: Store) {
+  private mutating func selectOldAndStoppedTasksToDelete(in store: Store) {
     while let id = stopped.popFirst() { tasksToDelete.insert(id) }
     // Scan each service once, because thousands of its slots may be queued together.
     var gathered = dirtySlots.all[...]
@@ -92,7 +92,7 @@ public struct TaskReaper: LeaderComponent {
     }
   }
 
-  private mutating func trimTaskHistory(of id: ServiceID, slotKeys: ArraySlice<SlotKey>, in store: Store) {
+  private mutating func trimTaskHistory(of id: ServiceID, slotKeys: ArraySlice<TaskSlotIdentifier>, in store: Store) {
     guard let service = store.services[id]?.value else {
       for slot in slotKeys { dirtySlots.remove(slot) }
       return
@@ -104,21 +104,21 @@ public struct TaskReaper: LeaderComponent {
       for slot in slotKeys { dirtySlots.remove(slot) }
       return
     }
-    var slots = SortedMap<SlotKey, SlotTasks>()
+    var slots = SortedMap<TaskSlotIdentifier, SlotTasks>()
     for task in store.tasks(of: id) {
       // A global service's task has a node from its creation on; a replicated one gets it later and keeps its slot.
-      let key = SlotKey(
+      let key = TaskSlotIdentifier(
         service: id, slot: spec.mode.isGlobal ? 0 : task.value.slot, node: spec.mode.isGlobal ? task.value.nodeID : nil)
       slots[key, default: []].append(task)
     }
     for slot in slotKeys {
-      if !trimSlotHistory(slots[slot] ?? [], to: Int(clamping: kept)) { dirtySlots.remove(slot) }
+      if !trimHistoryAndCheckForRetry(slots[slot] ?? [], to: Int(clamping: kept)) { dirtySlots.remove(slot) }
     }
   }
 
   /// Marks a slot's oldest tasks for deletion if the slot has more tasks than `limit`. Returns true if the slot must be
   /// checked again later.
-  private mutating func trimSlotHistory(_ slot: SlotTasks, to limit: Int) -> Bool {
+  private mutating func trimHistoryAndCheckForRetry(_ slot: SlotTasks, to limit: Int) -> Bool {
     var excess = slot.count - limit
     var others = 0
     let oldestFirst = slot.sorted { ($0.value.timestamp, $0.value.id) < ($1.value.timestamp, $1.value.id) }

@@ -97,13 +97,13 @@ public struct RoleManager: LeaderComponent {
     }
     // Nothing is certain until Raft has removed the member, so this node is checked again in any case.
     if retryAt == nil { retryAt = now + RoleManager.reconcileInterval }
-    if !wasAsked { pending[node.id] = requestRaftMemberRemoval(on: node.id) }
+    if !wasAsked { pending[node.id] = requestRemovalIfQuorumRemains(on: node.id) }
   }
 
   /// Requests the removal of a node's Raft member, provided that a quorum would remain. Returns whether the removal was
   /// requested; if not, the caller retries later.
   @discardableResult
-  private mutating func requestRaftMemberRemoval(on node: NodeID) -> Bool {
+  private mutating func requestRemovalIfQuorumRemains(on node: NodeID) -> Bool {
     if !view.canRemove(node) { return false }
     actions.append(node == leader ? .transferLeadership : .removeMember(node))
     return true
@@ -115,7 +115,7 @@ public struct RoleManager: LeaderComponent {
       return
     }
     if retryAt == nil { retryAt = now + RoleManager.reconcileInterval }
-    requestRaftMemberRemoval(on: node)
+    requestRemovalIfQuorumRemains(on: node)
   }
 
   /// Whether any node's role change is waiting to be written to the store.

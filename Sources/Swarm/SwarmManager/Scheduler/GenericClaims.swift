@@ -10,7 +10,7 @@ extension [GenericResource] {
 
   /// Returns whether these free resources can satisfy a reservation. A reservation is always a count, even for a kind
   /// whose units have names.
-  func hasEnough(for request: GenericResource) -> Bool {
+  func canSatisfyReservation(for request: GenericResource) -> Bool {
     guard case .discrete(let kind, let wanted) = request else { return false }
     let held = resourcesMatching(kind: kind)
     switch held.first {
@@ -22,7 +22,7 @@ extension [GenericResource] {
 
   /// Removes and returns the generic resources that satisfy the reservations. For a counted kind it takes the requested
   /// amount, and for a named kind it takes the first free names. It takes nothing if any requested kind is missing.
-  mutating func claim(_ reservations: [GenericResource]) -> [GenericResource] {
+  mutating func claimResources(_ reservations: [GenericResource]) -> [GenericResource] {
     var claimed: [GenericResource] = []
     for request in reservations {
       guard case .discrete(let kind, let wanted) = request else { return [] }
@@ -34,12 +34,12 @@ extension [GenericResource] {
       case nil: return []
       }
     }
-    consume(claimed)
+    subtractResources(claimed)
     return claimed
   }
 
   /// Subtracts the given resources from this list, and removes any resource whose count reaches zero.
-  mutating func consume(_ usedResources: [GenericResource]) {
+  mutating func subtractResources(_ usedResources: [GenericResource]) {
     var rest: [GenericResource] = []
     next: for var held in self {
       for piece in usedResources where piece.kind == held.kind {
@@ -58,7 +58,9 @@ extension [GenericResource] {
 
   /// Adds released generic resources back to this list of free resources. Then corrects the list against what the node
   /// advertises, which may have changed since the resources were claimed.
-  mutating func reclaim(_ releasedResources: [GenericResource], advertisedByNode node: [GenericResource]) {
+  mutating func addBackReleasedResources(
+    _ releasedResources: [GenericResource], advertisedByNode node: [GenericResource]
+  ) {
     for piece in releasedResources {
       switch piece {
       case .named: append(piece)
@@ -71,12 +73,12 @@ extension [GenericResource] {
         }
       }
     }
-    resetInconsistentKinds(to: node)
+    resetKindsThatDifferFromNode(to: node)
   }
 
   /// Finds each kind of generic resource whose free units no longer match what the node advertises, removes those
   /// units, and appends the node's advertised values for that kind.
-  private mutating func resetInconsistentKinds(to advertisedResources: [GenericResource]) {
+  private mutating func resetKindsThatDifferFromNode(to advertisedResources: [GenericResource]) {
     var kept: [GenericResource] = []
     var reset: [GenericResource] = []
     var kindsReset: [String] = []
@@ -86,7 +88,7 @@ extension [GenericResource] {
         kept.append(piece)
       } else if !kindsReset.contains(piece.kind) {
         kindsReset.append(piece.kind)
-        if !piece.isNameMissing(from: described) { reset += described }
+        if !piece.isNamedUnitMissing(from: described) { reset += described }
       }
     }
     self = kept + reset
@@ -110,7 +112,7 @@ extension GenericResource {
   }
 
   /// Returns true if this is a named resource, and the node advertises other names of the same kind but not this name.
-  fileprivate func isNameMissing(from advertisedResources: [GenericResource]) -> Bool {
+  fileprivate func isNamedUnitMissing(from advertisedResources: [GenericResource]) -> Bool {
     guard case .named = self, !advertisedResources.isEmpty else { return false }
     return advertisedResources.allSatisfy { if case .named = $0 { true } else { false } }
   }

@@ -8,9 +8,9 @@ import SwarmStore
 /// for more than a second. It first checks the tasks that already have a node (global services, attachments). Then, if
 /// a change may have made room for them, it schedules all other pending tasks.
 ///
-/// **How.** Tasks of one service and spec are placed together (`PlacementPass`): nodes pass eight filters
-/// (`PlacementFilter`), are split by spread preferences (`SpreadDecisionTree`), ranked by failures and load
-/// (`NodeCandidate`), and filled starting with the least loaded. A task is never moved once it has been placed.
+/// **How.** Tasks of one service and spec are placed together (`SchedulingPass`): nodes pass eight filters
+/// (`NodePlacementFilterKind`), are split by spread preferences (`SpreadDecisionTree`), ranked by failures and load
+/// (`RankedPlacementCandidate`), and filled starting with the least loaded. A task is never moved once it has been placed.
 ///
 /// **Commit.** A pass decides on the scheduler's own copy of the cluster state, and writes its decisions in task ID
 /// order. Store events are deferred until all decisions are committed. A decision about a task that has changed in the
@@ -35,8 +35,8 @@ public struct Scheduler: LeaderComponent {
   public static let confirmedMessage = "scheduler confirmed task can run on preassigned node"
 
   /// The scheduler's decision for one task.
-  struct Decision: Sendable {
-    enum DecisionAction: Sendable {
+  struct TaskPlacementDecision: Sendable {
+    enum TaskStatusAction: Sendable {
       /// The task is assigned to the record's node, with these generic resources.
       case assign([GenericResource])
       /// The task stays pending, with this error message.
@@ -49,7 +49,7 @@ public struct Scheduler: LeaderComponent {
 
     /// The task as it was when the scheduler made this decision, together with its existing or newly chosen node.
     var record: SchedulerTaskRecord
-    var outcome: DecisionAction
+    var outcome: TaskStatusAction
   }
 
   private enum SchedulingStage: Sendable {
@@ -64,13 +64,13 @@ public struct Scheduler: LeaderComponent {
   /// Tasks that were created with a node, such as global tasks. The scheduler has yet to check that they fit there.
   private var pendingPreassigned = SortedMap<TaskID, Shared<SwarmTask>>()
   /// The tasks that were created with a node. Their failures do not count against that node.
-  private var preassigned = SortedMap<TaskID, EmptyMapValue>()
+  private var preassigned = SortedMap<TaskID, SetMembershipMarker>()
 
   private var stage = SchedulingStage.idle
   /// The current pass's decisions in task ID order; nil for a task without a decision.
-  private var decisions: [Decision?] = []
+  private var decisions: [TaskPlacementDecision?] = []
   private var written = 0
-  private var failed: [Decision] = []
+  private var failed: [TaskPlacementDecision] = []
   private var passTime = Instant.zero
   /// The store events that arrived while a scheduling pass's decisions were being written. They are handled afterwards.
   private var deferredEvents: [StoreEvent] = []
@@ -84,8 +84,8 @@ public struct Scheduler: LeaderComponent {
 
   /// Returns, for each node in order of ID, the first filter that the node would fail for this task, or nil if the node
   /// is suitable. It changes nothing, and is used by `swarmlab explain`.
-  public func filterResults(for task: SwarmTask) -> [(node: NodeID, failed: PlacementFilter?)] {
-    let pipeline = FilterPipeline(for: task)
+  public func firstFailedFilterPerNode(for task: SwarmTask) -> [(node: NodeID, failed: NodePlacementFilterKind?)] {
+    let pipeline = NodeFilterPipeline(for: task)
     let held = nodes.activeTaskCounts(of: task.serviceID ?? ServiceID(raw: 0))
     return nodes.ids.indices.map {
       (nodes.ids[$0], pipeline.firstFailedFilter(forNodeIn: nodes, at: $0, serviceTaskCount: held[$0]))
@@ -101,7 +101,7 @@ public struct Scheduler: LeaderComponent {
       let state = box.value.status.state
       let desired = box.value.desiredState
       if state < .pending || state > .running || (state == .pending && desired > .complete) { continue }
-      _ = trackTask(id: id, task: box)
+      _ = trackTaskAndCheckIfQueued(id: id, task: box)
     }
     hasRelevantChange = true
     beginSchedulingPass(in: store, at: now)
@@ -200,28 +200,28 @@ public struct Scheduler: LeaderComponent {
   }
 
   /// Checks each pending task that already has a node against that node's filters, and returns the decisions.
-  private mutating func schedulePreassignedTasks(at now: Instant) -> [Decision] {
+  private mutating func schedulePreassignedTasks(at now: Instant) -> [TaskPlacementDecision] {
     passTime = now
-    var decided: [Decision] = []
+    var decided: [TaskPlacementDecision] = []
     for (_, box) in pendingPreassigned {
       var record = SchedulerTaskRecord(box)
       guard let position = nodes.position(of: record.node) else { continue }
-      var pipeline = FilterPipeline(for: box.value)
-      if pipeline.checkNode(
+      var pipeline = NodeFilterPipeline(for: box.value)
+      if pipeline.passesFiltersRecordingFailure(
         in: nodes, at: position, serviceTaskCount: nodes.activeTaskCount(of: record.service, at: position))
       {
         nodes.addTask(&record, toNodeAt: position)
-        decided.append(Decision(record: record, outcome: .assign(record.assigned)))
+        decided.append(TaskPlacementDecision(record: record, outcome: .assign(record.assigned)))
       } else {
-        decided.append(Decision(record: record, outcome: .explain(pipeline.explanation)))
+        decided.append(TaskPlacementDecision(record: record, outcome: .explain(pipeline.explanation)))
       }
     }
     return decided
   }
 
-  private mutating func scheduleQueuedTasks(in store: Store, at now: Instant) -> [Decision?] {
+  private mutating func scheduleQueuedTasks(in store: Store, at now: Instant) -> [TaskPlacementDecision?] {
     passTime = now
-    var pass = PlacementPass(tasks: queue.values, store: store, at: now)
+    var pass = SchedulingPass(tasks: queue.values, store: store, at: now)
     queue.removeAll()
     swap(&pass.nodes, &nodes)
     pass.placeAllTasks()
@@ -235,7 +235,7 @@ public struct Scheduler: LeaderComponent {
   private mutating func writeDecision(at index: Int, in tx: inout Transaction) {
     guard let decision = decisions[index] else { return }
     guard let stored = tx.store.tasks[decision.record.id] else {
-      untrackTask(decision.record.id, on: decision.record.node)
+      removeTaskFromNodeIfPresent(decision.record.id, on: decision.record.node)
       return
     }
     let status = resultingTaskStatus(of: decision)
@@ -254,7 +254,7 @@ public struct Scheduler: LeaderComponent {
     if stage == .writingPreassigned, status.state == .assigned { pendingPreassigned[task.id] = nil }
   }
 
-  private func resultingTaskStatus(of decision: Decision) -> TaskStatus {
+  private func resultingTaskStatus(of decision: TaskPlacementDecision) -> TaskStatus {
     var status = decision.record.task.value.status
     status.timestamp = passTime
     switch decision.outcome {
@@ -274,7 +274,7 @@ public struct Scheduler: LeaderComponent {
   private mutating func rollBackFailedDecisions() {
     for decision in failed {
       let id = decision.record.id
-      if let position = nodes.position(of: decision.record.node) { nodes.removeTask(id, fromNodeAt: position) }
+      if let position = nodes.position(of: decision.record.node) { nodes.removeTaskIfPresent(id, fromNodeAt: position) }
       if stage == .writingQueue { queue[id] = decision.record.task }
     }
     failed.removeAll()
@@ -289,7 +289,7 @@ public struct Scheduler: LeaderComponent {
       hasRelevantChange = true
     case .node(let old?, nil): nodes.removeNode(old.value.id)
     case .task(let old, let new?): if handleTaskChanged(from: old, to: new, at: now) { hasRelevantChange = true }
-    case .task(let old?, nil): if untrackTask(old) { hasRelevantChange = true }
+    case .task(let old?, nil): if removeTaskFromNodeIfPresent(old) { hasRelevantChange = true }
     case .task, .node, .cluster, .service, .network, .secret, .config, .volume: break
     }
   }
@@ -303,23 +303,23 @@ public struct Scheduler: LeaderComponent {
     let isKnown = old.map { $0.value.status.state >= .pending && $0.value.status.state <= .running } ?? false
     if state > .running {
       guard isKnown, let old else { return false }
-      if state == .failed || state == .rejected { recordFailure(of: new.value, at: now) }
-      untrackTask(old)
+      if state == .failed || state == .rejected { recordTaskFailureOnItsNode(of: new.value, at: now) }
+      removeTaskFromNodeIfPresent(old)
       return true
     }
-    if isKnown, let old, new.value.nodeID == nil || state == .pending { untrackTask(old) }
-    return trackTask(id: new.value.id, task: new)
+    if isKnown, let old, new.value.nodeID == nil || state == .pending { removeTaskFromNodeIfPresent(old) }
+    return trackTaskAndCheckIfQueued(id: new.value.id, task: new)
   }
 
   /// Queues a task for scheduling if it has no node; otherwise records the task as belonging to its node. Returns true
   /// if the task was queued.
-  private mutating func trackTask(id: TaskID, task sharedTask: Shared<SwarmTask>) -> Bool {
+  private mutating func trackTaskAndCheckIfQueued(id: TaskID, task sharedTask: Shared<SwarmTask>) -> Bool {
     guard let node = sharedTask.value.nodeID else {
       queue[id] = sharedTask
       return true
     }
     if sharedTask.value.status.state == .pending {
-      preassigned[id] = EmptyMapValue()
+      preassigned[id] = SetMembershipMarker()
       pendingPreassigned[id] = sharedTask
     } else if let position = nodes.position(of: node) {
       var record = SchedulerTaskRecord(sharedTask)
@@ -328,7 +328,7 @@ public struct Scheduler: LeaderComponent {
     return false
   }
 
-  private mutating func recordFailure(of task: SwarmTask, at now: Instant) {
+  private mutating func recordTaskFailureOnItsNode(of task: SwarmTask, at now: Instant) {
     guard !preassigned.contains(task.id), let position = nodes.position(of: task.nodeID) else { return }
     nodes.recordFailure(
       of: task.serviceID ?? ServiceID(raw: 0), specVersion: task.specVersion ?? 0, onNodeAt: position, at: now)
@@ -337,17 +337,17 @@ public struct Scheduler: LeaderComponent {
   /// Removes a task from the scheduler's record of its node, and returns whether the task was recorded there. A task in
   /// the scheduling queue stays queued until the next scheduling pass.
   @discardableResult
-  private mutating func untrackTask(_ sharedTask: Shared<SwarmTask>) -> Bool {
-    untrackTask(sharedTask.value.id, on: sharedTask.value.nodeID)
+  private mutating func removeTaskFromNodeIfPresent(_ sharedTask: Shared<SwarmTask>) -> Bool {
+    removeTaskFromNodeIfPresent(sharedTask.value.id, on: sharedTask.value.nodeID)
   }
 
   @discardableResult
-  private mutating func untrackTask(_ id: TaskID, on node: NodeID?) -> Bool {
+  private mutating func removeTaskFromNodeIfPresent(_ id: TaskID, on node: NodeID?) -> Bool {
     if node != nil {
       preassigned[id] = nil
       pendingPreassigned[id] = nil
     }
     guard let position = nodes.position(of: node) else { return false }
-    return nodes.removeTask(id, fromNodeAt: position)
+    return nodes.removeTaskIfPresent(id, fromNodeAt: position)
   }
 }

@@ -43,13 +43,13 @@ public struct SchedulerBenchmark: Sendable {
   }
 
   /// Loads the store into the scheduler and runs one pass. Returns the number of decisions.
-  public mutating func runSchedulingPass() -> Int {
+  public mutating func runPassAndCountDecisions() -> Int {
     scheduler.start(with: store, at: now, rng: &rng)
     return scheduler.decisionsLeft
   }
 
   /// Commits the decisions to the store in batches. Returns the number of tasks that have a node.
-  public mutating func commitDecisions() -> Int {
+  public mutating func commitAndCountAssignedTasks() -> Int {
     var version: UInt64 = 1
     while scheduler.wantsToWrite {
       version += 1

@@ -10,7 +10,7 @@ import SwarmModel
 /// Source: moby/swarmkit `manager/scheduler/nodeset.go`, `nodeinfo.go` (`addTask`, `removeTask`).
 struct SchedulerNodeSet: Sendable {
   private(set) var ids: [NodeID] = []
-  private(set) var loads: [NodeLoad] = []
+  private(set) var loads: [NodeResourceAvailability] = []
   private(set) var infos: [SchedulerNodeState] = []
   /// The active task counts by service and node; zero counts are not stored.
   private var active = SortedMap<ServiceID, SortedMap<NodeID, Int32>>()
@@ -32,12 +32,12 @@ struct SchedulerNodeSet: Sendable {
     let index = insertionIndex(of: id)
     if index == ids.count || ids[index] != id {
       ids.insert(id, at: index)
-      loads.insert(NodeLoad(node.value), at: index)
+      loads.insert(NodeResourceAvailability(node.value), at: index)
       infos.insert(SchedulerNodeState(node), at: index)
       return
     }
     let old = loads[index]
-    loads[index] = NodeLoad(node.value)
+    loads[index] = NodeResourceAvailability(node.value)
     loads[index].active = old.active
     loads[index].hasFailures = old.hasFailures
     infos[index].node = node
@@ -45,7 +45,7 @@ struct SchedulerNodeSet: Sendable {
     if node.value.description == nil { return }
     for (_, record) in infos[index].tasks {
       if let reserved = record.reservations { loads[index].reserve(reserved) }
-      if !record.assigned.isEmpty { infos[index].generic.consume(record.assigned) }
+      if !record.assigned.isEmpty { infos[index].generic.subtractResources(record.assigned) }
     }
   }
 
@@ -88,7 +88,7 @@ struct SchedulerNodeSet: Sendable {
     record.assigned = []
     if let reserved = record.reservations {
       loads[position].reserve(reserved)
-      if !reserved.generic.isEmpty { record.assigned = infos[position].generic.claim(reserved.generic) }
+      if !reserved.generic.isEmpty { record.assigned = infos[position].generic.claimResources(reserved.generic) }
     }
     let ports = record.hostPorts
     if !ports.isEmpty { infos[position].reservePorts(ports) }
@@ -98,14 +98,14 @@ struct SchedulerNodeSet: Sendable {
 
   /// Removes a task and releases its resources. Returns whether the task was known.
   @discardableResult
-  mutating func removeTask(_ id: TaskID, fromNodeAt position: Int) -> Bool {
+  mutating func removeTaskIfPresent(_ id: TaskID, fromNodeAt position: Int) -> Bool {
     guard let known = infos[position].tasks.removeValue(id) else { return false }
     if known.isActive { adjustActiveTaskCount(of: known.service, onNodeAt: position, by: -1) }
     let ports = known.hostPorts
     if !ports.isEmpty { infos[position].releasePorts(ports) }
     if let reserved = known.reservations { loads[position].release(reserved) }
     if let described = infos[position].node.value.description?.resources.generic, !described.isEmpty {
-      infos[position].generic.reclaim(known.assigned, advertisedByNode: described)
+      infos[position].generic.addBackReleasedResources(known.assigned, advertisedByNode: described)
     }
     return true
   }
@@ -118,7 +118,7 @@ struct SchedulerNodeSet: Sendable {
 
   private mutating func adjustActiveTaskCount(of service: ServiceID, onNodeAt position: Int, by delta: Int32) {
     loads[position].active += delta
-    let isEmpty = active[service, default: SortedMap()].adjustCount(by: delta, for: ids[position])
+    let isEmpty = active[service, default: SortedMap()].adjustCountAndCheckEmpty(by: delta, for: ids[position])
     if isEmpty { active[service] = nil }
   }
 
@@ -136,7 +136,7 @@ struct SchedulerNodeSet: Sendable {
 extension SortedMap<NodeID, Int32> {
   /// Adds `delta` to a node's count, and removes the node's entry if the count drops to zero. Returns true if that
   /// removal left the map empty.
-  fileprivate mutating func adjustCount(by delta: Int32, for node: NodeID) -> Bool {
+  fileprivate mutating func adjustCountAndCheckEmpty(by delta: Int32, for node: NodeID) -> Bool {
     self[node, default: 0] += delta
     if delta < 0 && self[node] == 0 {
       self[node] = nil

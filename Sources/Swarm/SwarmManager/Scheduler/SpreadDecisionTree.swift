@@ -2,14 +2,14 @@ import SimBase
 import SwarmModel
 
 /// A node with its rank for one group of tasks. A lower rank is better; ties go to the lower node ID.
-struct NodeCandidate: Comparable, Sendable {
+struct RankedPlacementCandidate: Comparable, Sendable {
   /// The node's rank; lower is better. From the high bits to the low bits, it packs the number of recent task failures
   /// (if at least five), the number of the service's tasks on the node, and the number of all tasks on the node.
   var rank: UInt64
   /// The node's position in the node set.
   var position: Int32
 
-  static func < (a: NodeCandidate, b: NodeCandidate) -> Bool {
+  static func < (a: RankedPlacementCandidate, b: RankedPlacementCandidate) -> Bool {
     a.rank != b.rank ? a.rank < b.rank : a.position < b.position
   }
 
@@ -18,7 +18,7 @@ struct NodeCandidate: Comparable, Sendable {
   /// then by their total number of tasks.
   ///
   /// Source: moby/swarmkit `scheduler.go` (`nodeLess`).
-  static func computeRank(recentFailures failures: Int, serviceTaskCount ofService: Int32, totalTaskCount all: Int32)
+  static func placementRank(recentFailures failures: Int, serviceTaskCount ofService: Int32, totalTaskCount all: Int32)
     -> UInt64
   {
     let bad = failures >= TaskFailureHistory.limit ? UInt64(min(failures, 0xFFF)) : 0
@@ -42,7 +42,7 @@ struct SpreadDecisionTree {
     var branches = SortedMap<String, Int>()
     /// The best-ranked nodes of a leaf. Once the leaf is full, the array is a heap whose first element is the worst
     /// node.
-    var candidates: [NodeCandidate] = []
+    var candidates: [RankedPlacementCandidate] = []
     /// Whether the scheduler has already placed tasks on this leaf's nodes.
     var isUsed = false
   }
@@ -73,16 +73,16 @@ struct SpreadDecisionTree {
 
   /// Returns whether a leaf can take a candidate node: either the leaf is not full, or the candidate ranks better than
   /// the leaf's worst node.
-  func hasRoom(for candidate: NodeCandidate, inLeaf leaf: Int) -> Bool {
+  func hasRoom(for candidate: RankedPlacementCandidate, inLeaf leaf: Int) -> Bool {
     subtrees[leaf].candidates.count < limit || candidate.rank < subtrees[leaf].candidates[0].rank
   }
 
   /// Inserts a node into a leaf that has room for it, replacing the worst node if the leaf is full.
-  mutating func insert(_ candidate: NodeCandidate, intoLeaf leaf: Int) {
+  mutating func insert(_ candidate: RankedPlacementCandidate, intoLeaf leaf: Int) {
     let count = subtrees[leaf].candidates.count
     if count < limit {
       subtrees[leaf].candidates.append(candidate)
-      if count + 1 == limit { subtrees[leaf].candidates.heapify() }
+      if count + 1 == limit { subtrees[leaf].candidates.arrangeAsWorstFirstHeap() }
     } else {
       subtrees[leaf].candidates[0] = candidate
       subtrees[leaf].candidates.siftDown(from: 0)
@@ -90,22 +90,22 @@ struct SpreadDecisionTree {
   }
 
   /// Moves a leaf's candidates out of the tree, so that they can be mutated in place.
-  mutating func takeCandidates(fromLeaf leaf: Int) -> [NodeCandidate] {
-    var lent: [NodeCandidate] = []
+  mutating func takeCandidates(fromLeaf leaf: Int) -> [RankedPlacementCandidate] {
+    var lent: [RankedPlacementCandidate] = []
     swap(&lent, &subtrees[leaf].candidates)
     return lent
   }
 
   /// Puts back the candidate nodes that `takeCandidates` removed from a leaf, and marks the leaf as used.
-  mutating func returnCandidates(_ candidates: [NodeCandidate], toLeaf leaf: Int) {
+  mutating func restoreCandidates(_ candidates: [RankedPlacementCandidate], toLeaf leaf: Int) {
     subtrees[leaf].candidates = candidates
     subtrees[leaf].isUsed = true
   }
 }
 
-extension [NodeCandidate] {
+extension [RankedPlacementCandidate] {
   /// Arranges the array as a heap with the worst node on top.
-  fileprivate mutating func heapify() {
+  fileprivate mutating func arrangeAsWorstFirstHeap() {
     for start in stride(from: count / 2 - 1, through: 0, by: -1) { siftDown(from: start) }
   }
 

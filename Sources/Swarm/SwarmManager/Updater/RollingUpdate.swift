@@ -65,7 +65,7 @@ struct RollingUpdate: Sendable {
   }
 
   /// The result of shutting down a slot's old tasks.
-  private enum ShutdownResult {
+  private enum OldTaskShutdownResult {
     /// The old tasks are stopping. The value is the last task that was shut down, or nil if no task had a desired state
     /// of RUNNING or earlier when the update began.
     case stopping(SwarmTask?)
@@ -98,7 +98,7 @@ struct RollingUpdate: Sendable {
   /// The tasks that this rolling update created. Each value is the time at which the task was seen in RUNNING or a
   /// later state, or nil if it has not been yet.
   private var createdTasks = SortedMap<TaskID, Instant?>()
-  private var failed = SortedPendingSet<TaskID>()
+  private var failed = SortedWorkQueue<TaskID>()
   private var deferredFailures = FIFOQueue<TaskID>()
 
   /// How long a rollback takes when it has no tasks to replace.
@@ -150,7 +150,7 @@ struct RollingUpdate: Sendable {
   }
 
   /// Continues the slot update that was waiting for this task's start delay to end.
-  mutating func handleDelayedStart(_ task: TaskID, at now: Instant) {
+  mutating func handleStartDelayEnded(_ task: TaskID, at now: Instant) {
     guard let worker = awaiting[task], case .starting(let slot, let arrival) = workers[worker] else { return }
     switch arrival {
     case .notAwaited:
@@ -164,7 +164,7 @@ struct RollingUpdate: Sendable {
 
   /// Frees the workers whose update delay has expired, and completes the update if its monitoring period is over.
   mutating func handleDeadline(at now: Instant) {
-    while let (_, worker) = sleepers.popFirst(upTo: now) { releaseWorker(worker, at: now) }
+    while let (_, worker) = sleepers.popFirst(upTo: now) { markUpdateWorkerIdle(worker, at: now) }
     if case .monitoring(let end) = phase, end <= now { completeUpdate() }
   }
 
@@ -192,15 +192,15 @@ struct RollingUpdate: Sendable {
       busyCount += 1
       nextSlot += 1
     }
-    if nextSlot == slots.count { beginWaitingForWorkers(at: now) }
+    if nextSlot == slots.count { beginWaitingForSlotUpdates(at: now) }
   }
 
-  private mutating func beginWaitingForWorkers(at now: Instant) {
+  private mutating func beginWaitingForSlotUpdates(at now: Instant) {
     phase = .draining
-    if busyCount == 0 { finishWaitingForWorkers(at: now) }
+    if busyCount == 0 { finishWaitingForSlotUpdates(at: now) }
   }
 
-  private mutating func finishWaitingForWorkers(at now: Instant) {
+  private mutating func finishWaitingForSlotUpdates(at now: Instant) {
     if isStopped {
       phase = .over
       return
@@ -236,7 +236,7 @@ struct RollingUpdate: Sendable {
       isStopped = true
       steps.append(.rollBack("update rolled back due to failure or early termination of task \(task)"))
     }
-    if phase == .handingOut { return beginWaitingForWorkers(at: now) }
+    if phase == .handingOut { return beginWaitingForSlotUpdates(at: now) }
     if isStopped { phase = .over } else { completeUpdate() }
   }
 
@@ -258,19 +258,19 @@ struct RollingUpdate: Sendable {
   }
 
   private mutating func startUpdateDelay(forWorker worker: Int, at now: Instant) {
-    if config.delay <= .zero { return releaseWorker(worker, at: now) }
+    if config.delay <= .zero { return markUpdateWorkerIdle(worker, at: now) }
     workers[worker] = .sleeping
     sleepers.set(worker, to: now + config.delay)
   }
 
-  private mutating func releaseWorker(_ worker: Int, at now: Instant) {
+  private mutating func markUpdateWorkerIdle(_ worker: Int, at now: Instant) {
     workers[worker] = .idle
     busyCount -= 1
     switch phase {
     case .handingOut:
       idle.append(worker)
       assignSlotsToWorkers(at: now)
-    case .draining: if busyCount == 0 { finishWaitingForWorkers(at: now) }
+    case .draining: if busyCount == 0 { finishWaitingForSlotUpdates(at: now) }
     case .monitoring, .over: break
     }
   }
@@ -322,7 +322,9 @@ struct RollingUpdate: Sendable {
     // Create nothing if the service was removed, or if the old tasks were just shut down or deleted by another
     // component. The worker then continues with the next slot.
     let isStopFirst = config.order == .stopFirst
-    guard tx.store.services.contains(service.value.id), !isStopFirst || mayShutDown(slots[slot], in: tx.store) else {
+    guard tx.store.services.contains(service.value.id),
+      !isStopFirst || canStillShutDownOldTasks(slots[slot], in: tx.store)
+    else {
       return startUpdateDelay(forWorker: worker, at: tx.now)
     }
     let first = slots[slot][0].value
@@ -341,7 +343,7 @@ struct RollingUpdate: Sendable {
   }
 
   /// Sets the desired state SHUTDOWN on the tasks that were desired to run when the update began.
-  private func shutDownOldTasks(_ tasks: SlotTasks, in tx: inout Transaction) -> ShutdownResult {
+  private func shutDownOldTasks(_ tasks: SlotTasks, in tx: inout Transaction) -> OldTaskShutdownResult {
     var (last, isTooLate): (SwarmTask?, Bool) = (nil, false)
     for task in tasks where task.value.desiredState <= .running {
       guard let current = tx.store.tasks[task.value.id]?.value, current.desiredState <= .running else {
@@ -355,7 +357,7 @@ struct RollingUpdate: Sendable {
   }
 
   /// Returns false if another component has already shut down or deleted all of the slot's old running tasks.
-  private func mayShutDown(_ tasks: SlotTasks, in store: Store) -> Bool {
+  private func canStillShutDownOldTasks(_ tasks: SlotTasks, in store: Store) -> Bool {
     let wanted = tasks.filter { $0.value.desiredState <= .running }
     return wanted.isEmpty
       || wanted.contains { store.tasks[$0.value.id].map { $0.value.desiredState <= .running } ?? false }

@@ -61,7 +61,7 @@ extension SimulatedAPIResponse {
       throw APIError(.system, (error == .truncated ? "" : "Error processing tar file(exit status 1): ") + error.message)
     }
     let root = files.realPath(resolved.path) ?? resolved.path
-    let refusal = node.changeEngine(at: now) { engine, _ in
+    let refusal = node.mutateEngineAndDeliverEvents(at: now) { engine, _ in
       unpackArchive(archive, toPath: root, inContainer: name, engine: &engine, at: now)
     }
     if let refusal { throw refusal }
@@ -73,7 +73,7 @@ extension SimulatedAPIResponse {
   ///
   /// Source: moby/moby `daemon/archive_unix.go` (`containerExtractToDir`).
   private static func checkWritable(_ path: String, inContainer name: String, on node: SwarmNode) throws(APIError) {
-    let container = try withAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
+    let container = try rethrowingAsAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
     let mount = container.mounts.filter { path == $0.target || path.hasPrefix($0.target + "/") }.max {
       $0.target.count < $1.target.count
     }
@@ -87,7 +87,7 @@ extension SimulatedAPIResponse {
   private static func emitEvent(
     _ action: String, forContainer name: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) {
-    let id = try withAPIError { () throws(EngineError) in try node.engine.container(.typed(name)).id }
+    let id = try rethrowingAsAPIError { () throws(EngineError) in try node.engine.container(.typed(name)).id }
     node.updateEngine(at: now) { $0.emitEvent(action, of: id, at: now, into: &$1) }
   }
 
@@ -114,7 +114,7 @@ extension SimulatedAPIResponse {
 
   private static func resolveArchivePath(
     _ path: String, in files: FileTree, containerName container: String
-  ) throws(APIError) -> ArchivePath {
+  ) throws(APIError) -> ResolvedContainerPath {
     let absolute = FileTree.normalizedPath("/" + path)
     // A trailing `/` or `/.` follows a symlink to its directory; with `/.`, the directory is named `.`.
     let isInside = path == "." || path.hasSuffix("/.")
@@ -123,16 +123,18 @@ extension SimulatedAPIResponse {
       throw APIError(.notFound, "Could not find the file \(path) in container \(container)")
     }
     let name = isInside && absolute != "/" ? "." : absolute.split(separator: "/").last.map(String.init) ?? "/"
-    guard case .link(let target) = entry.content else { return ArchivePath(path: absolute, name: name, entry: entry) }
+    guard case .link(let target) = entry.content else {
+      return ResolvedContainerPath(path: absolute, name: name, entry: entry)
+    }
     // A symlink's target is reported fully resolved.
     let folder = "/" + absolute.split(separator: "/").dropLast().joined(separator: "/")
     let end = files.realPath(absolute) ?? FileTree.absolutePath(target, from: folder)
-    return ArchivePath(path: absolute, name: name, entry: entry, target: end)
+    return ResolvedContainerPath(path: absolute, name: name, entry: entry, target: end)
   }
 }
 
 /// A resolved path in a container, as named in an archive request.
-private struct ArchivePath {
+private struct ResolvedContainerPath {
   let path: String
   let name: String
   let entry: FileEntry
@@ -148,7 +150,7 @@ private struct ArchivePath {
       writer.field("name", name)
       writer.field("size", entry.size)
       writer.field("mode", mode)
-      writer.field("mtime", Epoch.fixed.date(entry.modified).rfc3339)
+      writer.field("mtime", VirtualTimeEpoch.fixed.date(at: entry.modified).rfc3339)
       writer.field("linkTarget", target)
     }
     return HTTPHeader("X-Docker-Container-Path-Stat", Base64.encode(writer.bytes))

@@ -41,7 +41,7 @@ extension SimulatedAPIResponse {
   static func inspectContainer(
     _ name: String, withSize: Bool, on engine: Engine, at now: Instant, for version: APIVersion
   ) throws(APIError) -> SimulatedAPIResponse {
-    let container = try withAPIError { () throws(EngineError) in try engine.container(.typed(name)) }
+    let container = try rethrowingAsAPIError { () throws(EngineError) in try engine.container(.typed(name)) }
     var view = ContainerResponseModel(container: container, engine: engine, now: now)
     view.hasShortAlias = version < APIVersion("1.45")
     return .jsonResponse { $0.writeContainer(view, sizes: withSize ? engine.diskSizes(of: container) : nil) }
@@ -51,14 +51,14 @@ extension SimulatedAPIResponse {
   static func listProcesses(
     inContainer name: String, psArguments arguments: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> SimulatedAPIResponse {
-    let container = try withAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
+    let container = try rethrowingAsAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
     switch container.state.status {
     case .running, .paused: break
     case .restarting: throw APIError(.isRestarting(container.id))
     case .created, .removing, .exited, .dead: throw APIError(.notRunning(container.id))
     }
-    let rows = try withAPIError { () throws(EngineError) in try node.engine.processes(of: .id(container.id)) }
-    let columns = try ProcessColumn.parseColumns(arguments)
+    let rows = try rethrowingAsAPIError { () throws(EngineError) in try node.engine.processes(of: .id(container.id)) }
+    let columns = try PSOutputColumn.parseColumns(arguments)
     node.updateEngine(at: now) { $0.emitEvent("top", of: container.id, at: now, into: &$1) }
     return .jsonResponse { writer in
       writer.object { writer in
@@ -96,7 +96,7 @@ extension SimulatedAPIResponse {
     let (wanted, warnings): (HostConfig, [String])
     do throws(JSONDecodingError) {
       let fields = try JSONObjectDecoder(json, goType: "container.UpdateConfig")
-      try fields.checkMachineLimits()
+      try fields.validateResourceLimits()
       wanted = try HostConfig(fields)
       warnings = try fields.blockIOWeightWarnings()
     } catch {
@@ -104,8 +104,8 @@ extension SimulatedAPIResponse {
     }
     let hasPolicy = !json.field("RestartPolicy").field("Name").isNull && json.field("RestartPolicy").field("Name") != ""
     let liftsProcessLimit = version >= APIVersion("1.40") && json.field("PidsLimit").int.map { $0 <= 0 } ?? false
-    let known = try withAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
-    if let conflict = known.host.value.conflictMessage(updatedWith: wanted) {
+    let known = try rethrowingAsAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
+    if let conflict = known.host.value.limitConflictMessage(forUpdate: wanted) {
       throw APIError(.conflict, "Cannot update container \(known.id): \(conflict)")
     }
     try node.callEngine(at: now) { engine, out throws(EngineError) in
@@ -201,7 +201,7 @@ extension FilterArguments {
 }
 
 /// A `ps` column. The raw value is its heading.
-enum ProcessColumn: String {
+enum PSOutputColumn: String {
   case user = "USER"
   case uid = "UID"
   case pid = "PID"
@@ -220,7 +220,7 @@ enum ProcessColumn: String {
   case command = "COMMAND"
 
   /// Returns the columns that `ps` arguments select: `-ef` (the default), `aux`, or an explicit `-o` list.
-  static func parseColumns(_ arguments: String) throws(APIError) -> [ProcessColumn] {
+  static func parseColumns(_ arguments: String) throws(APIError) -> [PSOutputColumn] {
     let arguments = arguments.split(separator: " ").map(String.init)
     // BSD-style options have no dash. One of them is `o`, which takes a list of columns.
     if let first = arguments.first, !first.hasPrefix("-"), let index = first.firstIndex(of: "o") {
@@ -229,7 +229,8 @@ enum ProcessColumn: String {
         throw APIError(.system, "ps: error: unknown user-defined format specifier \("\(list)".goQuoted)")
       }
     }
-    if let index = arguments.firstIndex(where: { $0.hasPrefix("-") && $0.hasSuffix("o") }), index + 1 < arguments.count {
+    if let index = arguments.firstIndex(where: { $0.hasPrefix("-") && $0.hasSuffix("o") }), index + 1 < arguments.count
+    {
       let columns = try arguments[index + 1].split(separator: ",").map { name throws(APIError) in
         guard let column = byName[String(name)] else {
           throw APIError(.system, "Error running ps: exit status 1: error: unknown user-defined format specifier")
@@ -247,7 +248,7 @@ enum ProcessColumn: String {
     return [.uid, .pid, .parent, .load, .begun, .terminal, .time, .cmd]
   }
 
-  private static let byName: [String: ProcessColumn] = [
+  private static let byName: [String: PSOutputColumn] = [
     "user": .user, "uid": .uid, "pid": .pid, "ppid": .parent, "c": .load, "pcpu": .cpu, "%cpu": .cpu,
     "pmem": .memory, "%mem": .memory, "vsz": .virtualSize, "rss": .residentSize, "tty": .terminal, "stat": .state,
     "stime": .begun, "start": .start, "time": .time, "cmd": .cmd, "args": .command, "comm": .command,
@@ -257,7 +258,9 @@ enum ProcessColumn: String {
 
 extension JSONWriter {
   /// Writes one `ps` column of a process. Values that only a real kernel would know are invented.
-  fileprivate mutating func writeProcessCell(_ column: ProcessColumn, of row: ProcessRow, firstPID first: Int) {
+  fileprivate mutating func writeProcessCell(
+    _ column: PSOutputColumn, of row: ContainerProcessInfo, firstPID first: Int
+  ) {
     switch column {
     case .user, .uid: writeString(row.machineUser)
     case .pid: writeString(String(row.pid))

@@ -18,22 +18,22 @@ extension ContainerCall {
       return .answer(try .createContainer(named: name, body: config, for: version, on: &node, at: now))
     case .inspect(let name, let withSize):
       return .answer(try .inspectContainer(name, withSize: withSize, on: node.engine, at: now, for: version))
-    case .logs(let name, let options): return .operation(LogsOperation(name, options, for: version))
+    case .logs(let name, let options): return .operation(ContainerLogsOperation(name, options, for: version))
     case .top(let name, let arguments):
       return .answer(try .listProcesses(inContainer: name, psArguments: arguments, on: &node, at: now))
     case .changes(let name): return .answer(try .listFileChanges(inContainer: name, on: &node, at: now))
     case .stats(let name, let isStream, let isOneShot):
-      return .operation(StatsOperation(name, isStream: isStream, isOneShot: isOneShot))
+      return .operation(ContainerStatsOperation(name, isStream: isStream, isOneShot: isOneShot))
     case .start(let name): return .operation(ContainerLifecycleOperation(.start, name))
     case .stop(let name, let signal, let seconds):
       return .operation(ContainerLifecycleOperation(.stop(signal: signal, seconds: seconds), name))
     case .restart(let name, let signal, let seconds):
       return .operation(ContainerLifecycleOperation(.restart(signal: signal, seconds: seconds), name))
     case .kill(let name, let signal): return .operation(ContainerLifecycleOperation(.kill(signal: signal), name))
-    case .wait(let name, let condition): return .operation(WaitOperation(name, condition))
-    case .attach(let name, let options): return .operation(AttachOperation(name, options, for: version))
+    case .wait(let name, let condition): return .operation(ContainerWaitOperation(name, condition))
+    case .attach(let name, let options): return .operation(ContainerAttachOperation(name, options, for: version))
     case .attachWebSocket(let name, let options, let handshake):
-      return .operation(AttachOperation(name, options, overWebSocket: handshake, for: version))
+      return .operation(ContainerAttachOperation(name, options, overWebSocket: handshake, for: version))
     case .remove(let name, let force, let volumes, let link):
       if link {
         try node.callEngine(at: now) { engine, _ throws(EngineError) in try engine.removeLink(named: name) }
@@ -56,7 +56,7 @@ extension ContainerCall {
       }
       return .answer(.emptyResponse(204))
     case .resize(let name, let height, let width):
-      let container = try withAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
+      let container = try rethrowingAsAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
       if !container.state.isRunning { throw APIError(.notRunning(container.id)) }
       let size = [("height", String(height)), ("width", String(width))]
       node.updateEngine(at: now) { $0.emitEvent("resize", of: container.id, attributes: size, at: now, into: &$1) }
@@ -87,10 +87,10 @@ extension ExecCall {
     case .start(let id, let detach, let tty, let upgrades):
       return .operation(ExecStartOperation(id, detach: detach, tty: tty, upgrades: upgrades, for: version))
     case .inspect(let id):
-      let exec = try withAPIError { () throws(EngineError) in try node.engine.findExec(id) }
-      return .answer(.jsonResponse { $0.writeExec(exec) })
+      let exec = try rethrowingAsAPIError { () throws(EngineError) in try node.engine.findExec(id) }
+      return .answer(.jsonResponse { $0.writeExecInspectResponse(exec) })
     case .resize(let id, _, _):
-      try withAPIError { () throws(EngineError) in try node.engine.resizeExec(id) }
+      try rethrowingAsAPIError { () throws(EngineError) in try node.engine.resizeExec(id) }
       return .answer(.emptyResponse())
     }
   }
@@ -114,7 +114,7 @@ extension ExecSpec {
 
 extension JSONWriter {
   /// Writes an exec process as `GET /exec/{id}/json` returns it.
-  fileprivate mutating func writeExec(_ exec: Exec) {
+  fileprivate mutating func writeExecInspectResponse(_ exec: Exec) {
     object { writer in
       writer.field("ID", exec.id.description)
       writer.field("Running", exec.isRunning)

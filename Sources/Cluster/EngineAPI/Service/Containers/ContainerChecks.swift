@@ -11,7 +11,7 @@ extension JSONObjectDecoder {
   ///
   /// Source: moby/moby `runconfig/hostconfig_unix.go`, `daemon/daemon_unix.go` (`verifyPlatformContainerResources`),
   /// `pkg/sysinfo/sysinfo_linux.go` (`parseUintList`).
-  func checkMachineLimits() throws(JSONDecodingError) {
+  func validateResourceLimits() throws(JSONDecodingError) {
     for (key, name) in [("IOMaximumBandwidth", "bandwidth"), ("IOMaximumIOps", "IOPs")] where try decodeUInt(key) != 0 {
       throw .malformed("invalid option: QoS maximum \(name) configuration is not supported on linux")
     }
@@ -22,7 +22,7 @@ extension JSONObjectDecoder {
     if shares < 0 { throw .malformed("invalid CPU shares (\(shares)): value must be a positive integer") }
     for (key, name) in [("CpusetCpus", "cpus"), ("CpusetMems", "mems")] {
       let text = try decodeString(key)
-      guard let last = JSONObjectDecoder.highestNumber(inCPUSet: text) else {
+      guard let last = JSONObjectDecoder.highestCPUIndex(inCPUSet: text) else {
         throw .malformed("Invalid value \(text) for cpuset \(name): invalid format: \(text)")
       }
       if last > 8_192 {
@@ -36,7 +36,7 @@ extension JSONObjectDecoder {
   }
 
   /// Returns the highest number in a cpuset list such as `0-2,7`; 0 if the list is empty, nil if it is invalid.
-  private static func highestNumber(inCPUSet text: String) -> Int? {
+  private static func highestCPUIndex(inCPUSet text: String) -> Int? {
     if text.isEmpty { return 0 }
     var last = 0
     for part in text.split(separator: ",", omittingEmptySubsequences: false) {
@@ -109,7 +109,7 @@ extension HostConfig {
   /// Returns an error message if the requested limits conflict with the container's current ones.
   ///
   /// Source: moby/moby `container/container_unix.go` (`UpdateContainer`).
-  func conflictMessage(updatedWith requested: HostConfig) -> String? {
+  func limitConflictMessage(forUpdate requested: HostConfig) -> String? {
     if requested.nanoCPUs > 0, cpuPeriod > 0 {
       return "Conflicting options: Nano CPUs cannot be updated as CPU Period has already been set"
     }

@@ -11,7 +11,7 @@ import Workloads
 /// Source: moby/moby `daemon/start.go`, `stop.go`, `restart.go`, `kill.go`, `delete.go`.
 struct ContainerLifecycleOperation: EngineOperation {
   /// The requested lifecycle change.
-  enum Change: Sendable {
+  enum LifecycleAction: Sendable {
     case start
     case stop(signal: String?, seconds: Int?)
     case restart(signal: String?, seconds: Int?)
@@ -19,7 +19,7 @@ struct ContainerLifecycleOperation: EngineOperation {
     case remove(force: Bool, volumes: Bool)
   }
 
-  private let change: Change
+  private let change: LifecycleAction
   private let name: String
   private var container: ContainerID?
   private var attaching: SwarmNetworkAttacher?
@@ -27,12 +27,12 @@ struct ContainerLifecycleOperation: EngineOperation {
   /// Whether this restart is a separate stop and start, with new swarm network attachments in between.
   private var isRestartingInTwoSteps = false
 
-  init(_ change: Change, _ name: String) {
+  init(_ change: LifecycleAction, _ name: String) {
     self.change = change
     self.name = name
   }
 
-  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
     let key = ContainerReference.typed(name)
     let now = context.now
     do throws(APIError) {
@@ -40,12 +40,13 @@ struct ContainerLifecycleOperation: EngineOperation {
       if case .kill(let signal) = change, !signal.isEmpty, Signal(signal) == nil {
         throw APIError(.invalidParameter, "cannot kill container: \(name): invalid signal: \(signal)")
       }
-      do { container = try withAPIError { () throws(EngineError) in try node.engine.container(key).id } } catch {
+      do { container = try rethrowingAsAPIError { () throws(EngineError) in try node.engine.container(key).id } } catch
+      {
         guard case .kill = change else { throw error }
         throw APIError(error.cause, "cannot kill container: \(name): \(error.message)")
       }
       switch change {
-      case .start: try attachNetworksThenStart(&context, on: &node)
+      case .start: try attachNetworksThenStartContainer(&context, on: &node)
       case .stop(let signal, let seconds):
         try node.callEngine(at: now) { engine, out throws(EngineError) in
           try engine.stopContainer(key, timeout: seconds.timeout, signal: signal, at: now, into: &out)
@@ -77,12 +78,12 @@ struct ContainerLifecycleOperation: EngineOperation {
   var nextDeadline: Instant? { attaching?.nextDeadline }
 
   mutating func handleEvent(
-    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
     if attaching != nil { return resumeAttachingNetworks(after: operationEvent, &context, on: &node) }
     guard case .notice(let notice) = operationEvent, let container else { return }
     if isRestartingInTwoSteps, case .stopped(container) = notice {
-      do throws(APIError) { try attachNetworksThenStart(&context, on: &node) } catch {
+      do throws(APIError) { try attachNetworksThenStartContainer(&context, on: &node) } catch {
         context.respond(.errorResponse(error))
       }
       return
@@ -112,8 +113,8 @@ extension ContainerLifecycleOperation {
   }
 
   /// Starts the container, after first attaching it to any swarm networks that it needs.
-  private mutating func attachNetworksThenStart(
-    _ context: inout OperationContext, on node: inout SwarmNode
+  private mutating func attachNetworksThenStartContainer(
+    _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) throws(APIError) {
     guard let container, let known = node.engine.container(container) else { return }
     let now = context.now
@@ -129,7 +130,7 @@ extension ContainerLifecycleOperation {
   }
 
   private mutating func resumeAttachingNetworks(
-    after event: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    after event: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
     switch attaching?.handleEvent(event, context, on: &node) {
     case .pending, nil: return
@@ -139,19 +140,19 @@ extension ContainerLifecycleOperation {
           try engine.removeContainer(.id(container), force: true, withVolumes: true, at: context.now, into: &out)
         }
       }
-      if let container { node.releaseAttachments(of: container, at: context.now) }
+      if let container { node.releaseNetworkAttachments(of: container, at: context.now) }
       context.respond(.errorResponse(APIError(error.cause, "failed to set up container networking: \(error.message)")))
     case .attached(let attachment, let address):
       attaching = nil
       attachedNetworks.append(attachment.network)
-      node.addAttachment(attachment)
+      node.addStandaloneNetworkAttachment(attachment)
       do throws(APIError) {
         try node.callEngine(at: context.now) { engine, _ throws(EngineError) in
           try engine.assignAddress(address, to: .id(attachment.container), on: attachment.network)
         }
-        try attachNetworksThenStart(&context, on: &node)
+        try attachNetworksThenStartContainer(&context, on: &node)
       } catch {
-        node.releaseAttachments(of: attachment.container, at: context.now)
+        node.releaseNetworkAttachments(of: attachment.container, at: context.now)
         context.respond(.errorResponse(error))
       }
     }

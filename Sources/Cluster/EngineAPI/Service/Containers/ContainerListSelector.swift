@@ -63,7 +63,7 @@ struct ContainerListSelector {
 
   private static func findContainerID(named name: String?, on engine: Engine) throws(APIError) -> ContainerID? {
     guard let name else { return nil }
-    return try withAPIError { () throws(EngineError) in try engine.container(.typed(name)).id }
+    return try rethrowingAsAPIError { () throws(EngineError) in try engine.container(.typed(name)).id }
   }
 
   /// The matching containers.
@@ -83,13 +83,13 @@ struct ContainerListSelector {
   }
 
   private func matchesFilters(_ container: Container) -> Bool {
-    let showsAll = request.all || request.limit > 0 || filters.contains("status")
+    let showsAll = request.all || request.limit > 0 || filters.hasFilter(named: "status")
     if !container.state.isRunning && !showsAll { return false }
     return filters.matchesExactly(filter: "status", text: container.state.status.text)
       && filters.matchesExactly(filter: "health", text: container.health?.status.text ?? "none")
       && filters.matches(filter: "id", text: container.id.description) && matchesName(container)
       && matchesExitCode(container)
-      && (!filters.contains("ancestor") || ancestors.contains(container.image))
+      && (!filters.hasFilter(named: "ancestor") || ancestors.contains(container.image))
       && filters.matchesLabels(filter: "label", labels: container.labels) && matchesNetwork(container)
       && matchesVolume(container)
       && matchesPorts(filter: "expose", ports: container.config.value.exposedPorts)

@@ -11,8 +11,8 @@ struct ExecCreateOperation: EngineOperation {
   let container: String
   let spec: ExecSpec
 
-  func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
-    if node.engine.isStarting(.typed(container)) { return }
+  func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+    if node.engine.isContainerStarting(.typed(container)) { return }
     let now = context.now
     do throws(APIError) {
       let id = try node.callEngine(at: now) { engine, out throws(EngineError) in
@@ -24,7 +24,9 @@ struct ExecCreateOperation: EngineOperation {
     }
   }
 
-  func handleEvent(_ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode) {
+  func handleEvent(
+    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+  ) {
     begin(&context, on: &node)
   }
 }

@@ -14,7 +14,7 @@ struct ExecStartOperation: EngineOperation {
   private let isDetached: Bool
   private let upgrades: Bool
   private let version: APIVersion
-  private let framing: OutputFrameEncoder
+  private let framing: ContainerOutputFrameEncoder
   private var exec: ExecID?
   private var takesInput = false
   /// The detach sequence, if the process has a terminal.
@@ -25,16 +25,16 @@ struct ExecStartOperation: EngineOperation {
     self.version = version
     isDetached = detach
     self.upgrades = upgrades
-    framing = OutputFrameEncoder(isRaw: tty)
+    framing = ContainerOutputFrameEncoder(isRaw: tty)
   }
 
-  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
     let text = text
     let now = context.now
     let detach = isDetached
     do throws(EngineError) {
       let known = try node.engine.findExec(text)
-      try node.changeEngine(at: now) { engine, out throws(EngineError) in
+      try node.mutateEngineAndDeliverEvents(at: now) { engine, out throws(EngineError) in
         try engine.startExec(text, detach: detach, at: now, into: &out)
       }
       exec = known.id
@@ -58,7 +58,7 @@ struct ExecStartOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
     guard let exec else { return }
     let text = text
@@ -87,7 +87,7 @@ struct ExecStartOperation: EngineOperation {
   }
 
   /// Hijacks the connection. Unlike attach, exec also sends the engine's common headers, after the stream headers.
-  private func hijackConnection(_ context: inout OperationContext) {
+  private func hijackConnection(_ context: inout EngineOperationContext) {
     let head = framing.hijackResponseHead(upgrades: upgrades, for: version)
     context.hijackConnection(
       status: head.status, headers: head.headers + SimulatedAPIResponse(status: head.status).headers)

@@ -22,7 +22,7 @@ struct WebSocket: Sendable {
     guard let key = request.header("Sec-WebSocket-Key"), request.header("Sec-WebSocket-Version") == "13",
       request.header("Upgrade")?.lowercased() == "websocket"
     else { return nil }
-    let accept = WebSocketReader.acceptValue(forKey: key)
+    let accept = WebSocketReader.secWebSocketAcceptHeader(forKey: key)
     return [
       HTTPHeader("Upgrade", "websocket"), HTTPHeader("Connection", "Upgrade"),
       HTTPHeader("Sec-WebSocket-Accept", accept),

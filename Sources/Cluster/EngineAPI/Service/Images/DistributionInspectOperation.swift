@@ -13,20 +13,20 @@ struct DistributionInspectOperation: EngineOperation {
   private let reference: ImageReference
   private let login: String
   private(set) var nextDeadline: Instant?
-  private var call: RegistryCallID?
+  private var call: RegistryRequestID?
 
   init(_ reference: ImageReference, login: String) {
     self.reference = reference.withDefaultTag
     self.login = login
   }
 
-  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
     let config = node.engine.config
     nextDeadline = context.now + config.costs.manifest.lowerBound
   }
 
   mutating func handleEvent(
-    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
     switch operationEvent {
     case .due:
@@ -34,11 +34,13 @@ struct DistributionInspectOperation: EngineOperation {
       nextDeadline = nil
       let reference = reference
       let login = login
-      call = node.changeEngine(at: context.now) { engine, _ in engine.callRegistry(reference, login: login) }
+      call = node.mutateEngineAndDeliverEvents(at: context.now) { engine, _ in
+        engine.queueRegistryRequest(reference, login: login)
+      }
     case .notice(.registryReplied(let id, let reply)) where id == call:
       do throws(EngineError) {
         let image = try node.engine.imageFromReply(reply, of: reference)
-        context.respond(.jsonResponse { $0.writeDistribution(of: image) })
+        context.respond(.jsonResponse { $0.writeDistributionInspectResponse(of: image) })
       } catch {
         context.respond(.errorResponse(DistributionInspectOperation.registryError(error)))
       }
@@ -64,7 +66,7 @@ struct DistributionInspectOperation: EngineOperation {
 }
 
 extension JSONWriter {
-  fileprivate mutating func writeDistribution(of image: Image) {
+  fileprivate mutating func writeDistributionInspectResponse(of image: Image) {
     object { writer in
       writer.object("Descriptor") { writer in
         writer.field("mediaType", "application/vnd.docker.distribution.manifest.v2+json")

@@ -58,7 +58,7 @@ struct ImageArchiveReader {
     let names = (entry["RepoTags"].array ?? []).compactMap { $0.string.flatMap { try? ImageReference($0) } }
     let mark = ImageConfigCodec.PersonaMetadata(document)
     if let mark, let digest = mark.digest,
-      let image = engine.image(ofPersona: mark.persona, tag: mark.tag, digest: digest)
+      let image = engine.registryImage(ofPersona: mark.persona, tag: mark.tag, digest: digest)
     {
       return (image, names)
     }
@@ -97,7 +97,7 @@ struct ImageArchiveReader {
       if size > InputLimits.archiveBytes {
         throw LoadError(message: "the image unpacks to more than the limit of \(InputLimits.archiveBytes >> 20) MiB")
       }
-      let content = LayerContent(plain)
+      let content = LayerTarContent(plain)
       if content.digest != digest {
         throw LoadError(
           message: "invalid diffID for layer \(layers.count): expected \"sha256:\(digest)\", got "

@@ -31,7 +31,7 @@ struct ImageArchiveWriter {
       let image = try ImageArchiveWriter.findImage(named: name, on: engine)
       let index = entries.firstIndex { $0.image.id == image.id } ?? entries.count
       if index == entries.count {
-        let base = engine.withLayerContents(image)
+        let base = engine.imageWithLayerContentsLoaded(image)
         entries.append(
           SavedImage(
             image: base, document: base.document?.value ?? ImageConfigCodec.encodeDocument(of: base), names: []))
@@ -45,7 +45,7 @@ struct ImageArchiveWriter {
   /// Returns the manifest digest of a locally built image; empty for an image whose digest comes from its registry.
   static func manifestDigest(of image: Image, on engine: Engine) -> String {
     guard let document = image.document?.value else { return "" }
-    let entry = SavedImage(image: engine.withLayerContents(image), document: document, names: [])
+    let entry = SavedImage(image: engine.imageWithLayerContentsLoaded(image), document: document, names: [])
     return "sha256:" + hexText(SHA256.digest(encodeOCIManifest(config: image.id.description, for: entry)))
   }
 
@@ -92,7 +92,7 @@ struct ImageArchiveWriter {
     return archive.bytes
   }
 
-  private mutating func addBlob(_ bytes: [UInt8]) -> String {
+  private mutating func addBlobReturningDigest(_ bytes: [UInt8]) -> String {
     let digest = hexText(SHA256.digest(bytes))
     blobs[digest] = bytes
     return digest
@@ -102,8 +102,8 @@ struct ImageArchiveWriter {
     var manifests: [(digest: String, size: Int, name: ImageReference?)] = []
     for entry in entries {
       for layer in entry.image.layers { if let content = layer.content { blobs[content.digest] = content.bytes } }
-      let manifest = ImageArchiveWriter.encodeOCIManifest(config: addBlob(entry.document), for: entry)
-      let digest = addBlob(manifest)
+      let manifest = ImageArchiveWriter.encodeOCIManifest(config: addBlobReturningDigest(entry.document), for: entry)
+      let digest = addBlobReturningDigest(manifest)
       for name in entry.names.isEmpty ? [nil] : entry.names.map(Optional.some) {
         manifests.append((digest, manifest.count, name))
       }
@@ -137,7 +137,7 @@ struct ImageArchiveWriter {
         writer.field("digest", "sha256:\(config)")
         writer.field("size", entry.document.count)
       }
-      writer.writeObjectArray("layers", entry.image.layers.compactMap(\.content)) { $0.writeLayer($1) }
+      writer.writeObjectArray("layers", entry.image.layers.compactMap(\.content)) { $0.writeOCILayerDescriptor($1) }
     }
     return writer.bytes
   }
@@ -155,7 +155,7 @@ struct ImageArchiveWriter {
           writer.field("Layers", layers.map { "blobs/sha256/\($0.digest)" })
           writer.object("LayerSources") { writer in
             for (name, layer) in SortedMap(layers.map { ("sha256:\($0.digest)", $0) }) {
-              writer.field(named: name) { $0.object { $0.writeLayer(layer) } }
+              writer.field(named: name) { $0.object { $0.writeOCILayerDescriptor(layer) } }
             }
           }
         }
@@ -184,7 +184,7 @@ struct ImageArchiveWriter {
 }
 
 extension JSONWriter {
-  fileprivate mutating func writeLayer(_ content: LayerContent) {
+  fileprivate mutating func writeOCILayerDescriptor(_ content: LayerTarContent) {
     field("mediaType", "application/vnd.oci.image.layer.v1.tar")
     field("size", content.bytes.count)
     field("digest", "sha256:\(content.digest)")

@@ -15,7 +15,7 @@ extension ImageCall {
         try .listImages(filters, all: all, withSharedSize: sharedSize, on: node.engine, at: now, for: version))
     case .inspect(let name, let platform):
       if let error = ImagePlatformParser.validationError(inJSON: platform) { throw error }
-      let image = try withAPIError { () throws(EngineError) in try node.engine.findImage(name) }
+      let image = try rethrowingAsAPIError { () throws(EngineError) in try node.engine.findImage(name) }
       let view = ImageResponseModel(image, node.engine)
       return .answer(.jsonResponse { $0.writeImage(view, for: version) })
     case .history(let name): return .answer(try .imageHistoryResponse(forImage: name, on: node.engine))
@@ -32,7 +32,7 @@ extension ImageCall {
       return .operation(DistributionInspectOperation(try ImageReference(name, tag: ""), login: login))
     case .tag(let name, let repository, let tag):
       if repository.isEmpty {
-        _ = try withAPIError { () throws(EngineError) in try node.engine.findImage(name) }
+        _ = try rethrowingAsAPIError { () throws(EngineError) in try node.engine.findImage(name) }
         return .answer(.emptyResponse())
       }
       let reference = try ImageReference(repository, tag: tag)
@@ -44,7 +44,7 @@ extension ImageCall {
       let removals = try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.removeImage(name, force: force, keepsParents: keepsParents, at: now, into: &out)
       }
-      return .answer(.jsonResponse { $0.writeRemovals(removals) })
+      return .answer(.jsonResponse { $0.writeImageRemovals(removals) })
     case .prune(let filters): return .answer(try .pruneImages(filters, on: &node, at: now))
     case .importArchive(let request): return .answer(try request.execute(on: &node, at: now))
     case .build(let request): return .operation(ClassicBuildOperation(request, try BuildContext(request)))
@@ -84,7 +84,7 @@ extension SimulatedAPIResponse {
   }
 
   static func imageHistoryResponse(forImage name: String, on engine: Engine) throws(APIError) -> SimulatedAPIResponse {
-    let entries = try withAPIError { () throws(EngineError) in try engine.imageHistory(of: name) }
+    let entries = try rethrowingAsAPIError { () throws(EngineError) in try engine.imageHistory(of: name) }
     return .jsonResponse { writer in
       writer.array(entries) { writer, entry in
         writer.object { writer in
@@ -120,7 +120,7 @@ extension SimulatedAPIResponse {
     let until: Instant?
     // An invalid time is an uncategorised error (500) here, unlike in container pruning.
     do { until = try filters.parseUntil(at: now) } catch { throw APIError(.system, error.text) }
-    var removals: [Engine.ImageRemoval] = []
+    var removals: [Engine.ImageDeleteResponseItem] = []
     var reclaimed: UInt64 = 0
     for view in node.engine.images.map({ ImageResponseModel($0, node.engine) }) {
       let isNamed = !view.tags.isEmpty || !view.digests.isEmpty
@@ -143,7 +143,7 @@ extension SimulatedAPIResponse {
         if removals.isEmpty {
           writer.writeNullField("ImagesDeleted")
         } else {
-          writer.field("ImagesDeleted") { $0.writeRemovals(removals) }
+          writer.field("ImagesDeleted") { $0.writeImageRemovals(removals) }
         }
         writer.field("SpaceReclaimed", reclaimed)
       }

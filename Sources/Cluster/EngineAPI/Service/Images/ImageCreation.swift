@@ -46,7 +46,7 @@ public struct ImageCommitRequest: Sendable {
   ) throws(APIError) -> SimulatedAPIResponse {
     let key = ContainerReference.typed(container)
     let reference = repository.isEmpty ? nil : try ImageReference(repository, tag: tag)
-    let known = try withAPIError { () throws(EngineError) in try node.engine.container(key) }
+    let known = try rethrowingAsAPIError { () throws(EngineError) in try node.engine.container(key) }
     let own = ImageConfig(known.config.value)
     let settled: ImageConfig
     do throws(JSONDecodingError) { settled = config.isNull ? own : try ImageConfig(config) } catch {
@@ -67,7 +67,7 @@ public struct ImageCommitRequest: Sendable {
     let made = try node.callEngine(at: now) { engine, out throws(EngineError) in
       let layer = try engine.makeLayer(of: key, at: now)
       let parent = (try? engine.findImage(known.image.description)) ?? Image.scratch(at: now)
-      let image = engine.withLayerContents(parent).makeChildImage(
+      let image = engine.imageWithLayerContentsLoaded(parent).makeChildImage(
         layer: layer, config: settings, step: [known.path] + known.arguments, author: author, comment: comment,
         dockerVersion: EngineBuildInfo.version, at: now
       ).withComputedID()
@@ -131,7 +131,7 @@ public struct ImageImportRequest: Sendable {
     try change.applyChanges(changes)
     let (files, plain): (TarArchive, [UInt8])
     do { (files, plain) = try TarArchive.unpack(archive) } catch { throw APIError(.system, error.message) }
-    let content = plain.isEmpty ? LayerContent(files.bytes) : LayerContent(plain)
+    let content = plain.isEmpty ? LayerTarContent(files.bytes) : LayerTarContent(plain)
     let layer = Image.Layer(content, unpacked: files)
     let persona = node.engine.inferPersona(ofNames: reference.map { [$0] } ?? [], files: FileTree([layer]))
     let step = Image.HistoryEntry(created: now, comment: message.isEmpty ? "Imported from \(source)" : message)
@@ -146,7 +146,7 @@ public struct ImageImportRequest: Sendable {
     }
     return SimulatedAPIResponse(
       status: 200, headers: [HTTPHeader("Content-Type", "application/json")],
-      body: ProgressLine(status: "sha256:\(image.id)").bytes)
+      body: ImageTransferProgressMessage(status: "sha256:\(image.id)").bytes)
   }
 
   /// The error for an archive at a URL. The simulation never reaches outside hosts.
@@ -180,7 +180,8 @@ extension ImageConfigEditor {
       instructions.append(instruction)
     }
     for instruction in instructions {
-      do throws(ImageConfigEditor.InstructionError) { _ = try applyInstruction(instruction) } catch {
+      do throws(ImageConfigEditor.InstructionError) { _ = try applyInstructionReturningHistoryText(instruction) } catch
+      {
         throw APIError(.invalidParameter, error.message)
       }
     }

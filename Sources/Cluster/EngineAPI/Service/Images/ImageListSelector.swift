@@ -25,7 +25,7 @@ struct ImageListSelector {
     do { before = [named, try filters.parseUntil(at: now)].compactMap { $0 }.min() } catch {
       throw APIError(.system, error.message)
     }
-    for text in filters["reference"] where FilterPattern.hasUnclosedBracket(text) {
+    for text in filters["reference"] where FilterValuePattern.hasUnclosedBracket(text) {
       throw APIError(.system, "syntax error in pattern")
     }
     since = try ImageListSelector.creationTime(ofImage: filters["since"].last, on: engine)
@@ -33,13 +33,14 @@ struct ImageListSelector {
 
   private static func creationTime(ofImage name: String?, on engine: Engine) throws(APIError) -> Instant? {
     guard let name else { return nil }
-    return try withAPIError { () throws(EngineError) in try engine.findImage(name).created }
+    return try rethrowingAsAPIError { () throws(EngineError) in try engine.findImage(name).created }
   }
 
   /// The matching images. A `reference` filter also hides the names that it does not match.
   var images: [ImageResponseModel] {
     let admitted = engine.images.map { ImageResponseModel($0, engine) }.filter(matchesFilters)
-    let shown = filters.contains("reference") ? admitted.map { $0.filteringNames(matchesReferenceFilter) } : admitted
+    let shown =
+      filters.hasFilter(named: "reference") ? admitted.map { $0.filteringNames(matchesReferenceFilter) } : admitted
     return shown.sorted { a, b in (b.image.created, a.image.id) < (a.image.created, b.image.id) }
   }
 
@@ -50,19 +51,19 @@ struct ImageListSelector {
     if isNameless && !showsAll && !engine.childImages(of: view.image.id).isEmpty { return false }
     if let isDangling, isDangling != isNameless { return false }
     return filters.matchesLabels(filter: "label", labels: view.labels)
-      && (!filters.contains("reference") || (view.tags + view.digests).contains(where: matchesReferenceFilter))
+      && (!filters.hasFilter(named: "reference") || (view.tags + view.digests).contains(where: matchesReferenceFilter))
   }
 
   private func matchesReferenceFilter(_ name: String) -> Bool {
     guard let reference = try? ImageReference(name) else { return false }
     return filters["reference"].contains { text in
-      let glob = FilterPattern(glob: text)
+      let glob = FilterValuePattern(glob: text)
       return glob.isFound(in: reference.familiarName) || glob.isFound(in: reference.familiar)
     }
   }
 }
 
-extension FilterPattern {
+extension FilterValuePattern {
   /// Returns whether a glob pattern has an unclosed `[`.
   static func hasUnclosedBracket(_ text: String) -> Bool {
     guard let open = text.firstIndex(of: "[") else { return false }

@@ -7,7 +7,7 @@ import SwarmNode
 struct ImageLoadOperation: EngineOperation {
   let archive: [UInt8]
 
-  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
     context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
     let now = context.now
     do throws(ImageArchiveReader.LoadError) {
@@ -17,16 +17,20 @@ struct ImageLoadOperation: EngineOperation {
           for name in names { engine.assignTag(to: image.id, reference: name, at: now) }
           engine.emitEvent("load", ofImage: image.id, at: now, into: &out)
         }
-        for name in names { context.sendBody(ProgressLine.encodeStreamText("Loaded image: \(name.familiar)\n")) }
-        if names.isEmpty { context.sendBody(ProgressLine.encodeStreamText("Loaded image ID: sha256:\(image.id)\n")) }
+        for name in names {
+          context.sendBody(ImageTransferProgressMessage.encodeStreamText("Loaded image: \(name.familiar)\n"))
+        }
+        if names.isEmpty {
+          context.sendBody(ImageTransferProgressMessage.encodeStreamText("Loaded image ID: sha256:\(image.id)\n"))
+        }
       }
     } catch {
-      context.sendBody(ProgressLine.encodeError(error.message))
+      context.sendBody(ImageTransferProgressMessage.encodeError(error.message))
     }
     context.finishStream()
   }
 
   mutating func handleEvent(
-    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {}
 }

@@ -32,7 +32,8 @@ enum ImagePlatformParser {
 
   /// Throws if the named image is present but does not have the requested platform.
   static func checkPlatformMatches(_ text: String, imageName name: String, on engine: Engine) throws(APIError) {
-    guard let wanted = try parse(text), !isNative(wanted), let reference = try? ImageReference(name).withDefaultTag,
+    guard let wanted = try parse(text), !isEnginePlatform(wanted),
+      let reference = try? ImageReference(name).withDefaultTag,
       (try? engine.findImage(name)) != nil
     else { return }
     throw APIError(
@@ -56,7 +57,7 @@ enum ImagePlatformParser {
   }
 
   /// Returns whether a platform is that of the simulated engines.
-  static func isNative(_ platform: String) -> Bool {
+  static func isEnginePlatform(_ platform: String) -> Bool {
     ["linux/amd64", "linux/x86_64", "linux/x86-64"].contains(platform)
   }
 }

@@ -15,9 +15,9 @@ struct ImagePullOperation: EngineOperation {
   private let requestedReference: ImageReference
   private let login: String
   /// The pending registry request that lists the repository's tags.
-  private var call: RegistryCallID?
+  private var call: RegistryRequestID?
   private var waiting: [ImageReference]
-  private var pull: PullID?
+  private var pull: ImagePullID?
   private var reporter: PullProgressReporter
   private var hasBegun = false
   private var hasPulledNewImage = false
@@ -29,14 +29,14 @@ struct ImagePullOperation: EngineOperation {
     reporter = PullProgressReporter(reference, previousImage: nil)
   }
 
-  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
     if requestedReference.tag != nil || requestedReference.digest != nil { return pullNextTag(&context, on: &node) }
-    call = node.changeEngine(at: context.now) { [asked = requestedReference, login] engine, _ in
-      engine.callRegistry(asked, login: login)
+    call = node.mutateEngineAndDeliverEvents(at: context.now) { [asked = requestedReference, login] engine, _ in
+      engine.queueRegistryRequest(asked, login: login)
     }
   }
 
-  private mutating func pullNextTag(_ context: inout OperationContext, on node: inout SwarmNode) {
+  private mutating func pullNextTag(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
     if waiting.isEmpty {
       sendProgress([PullProgressReporter.statusLine(for: requestedReference, isNew: hasPulledNewImage)], &context)
       return context.finishStream()
@@ -45,11 +45,12 @@ struct ImagePullOperation: EngineOperation {
     let reference = waiting.removeFirst()
     let login = login
     reporter = PullProgressReporter(reference, previousImage: (try? node.engine.findImage(reference.familiar))?.id)
-    pull = node.changeEngine(at: now) { engine, _ in engine.beginPull(reference, login: login, at: now) }
+    pull = node.mutateEngineAndDeliverEvents(at: now) { engine, _ in engine.beginPull(reference, login: login, at: now)
+    }
   }
 
   mutating func handleEvent(
-    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
     switch operationEvent {
     case .notice(.registryReplied(let id, let reply)) where id == call:
@@ -67,7 +68,7 @@ struct ImagePullOperation: EngineOperation {
       guard let image = try? node.engine.findImage(reporter.reference.familiar) else {
         return finishWithError(APIError(.noSuchImage(reporter.reference.familiar)), &context)
       }
-      if reporter.isNewImage(image) { hasPulledNewImage = true }
+      if reporter.differsFromPreviousImage(image) { hasPulledNewImage = true }
       sendProgress(reporter.completionLines(of: image), &context)
       pullNextTag(&context, on: &node)
     default: break
@@ -79,15 +80,15 @@ struct ImagePullOperation: EngineOperation {
     node.updateEngine(at: now) { engine, _ in engine.cancelPull(pull) }
   }
 
-  private mutating func sendProgress(_ lines: [DatePlaceholderBuffer], _ context: inout OperationContext) {
+  private mutating func sendProgress(_ lines: [DatePlaceholderBuffer], _ context: inout EngineOperationContext) {
     if !hasBegun { context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")]) }
     hasBegun = true
     for line in lines { context.sendBody(line) }
   }
 
-  private func finishWithError(_ error: APIError, _ context: inout OperationContext) {
+  private func finishWithError(_ error: APIError, _ context: inout EngineOperationContext) {
     if !hasBegun { return context.respond(.errorResponse(error)) }
-    context.sendBody(ProgressLine.encodeError(error.message))
+    context.sendBody(ImageTransferProgressMessage.encodeError(error.message))
     context.finishStream()
   }
 }

@@ -14,7 +14,7 @@ struct ImagePushOperation: EngineOperation {
   /// The references still to push; the last is pushed next.
   private var remaining: [ImageReference] = []
   private var reference: ImageReference
-  private var push: PushID?
+  private var push: ImagePushID?
   private var image: Image?
 
   init(_ reference: ImageReference, login: String) {
@@ -23,12 +23,12 @@ struct ImagePushOperation: EngineOperation {
     self.login = login
   }
 
-  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
     context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
     let repository = "\(wanted.domain)/\(wanted.path)"
-    context.sendBody(ProgressLine(status: "The push refers to repository [\(repository)]").bytes)
+    context.sendBody(ImageTransferProgressMessage(status: "The push refers to repository [\(repository)]").bytes)
     if wanted.digest != nil { return finishWithError("cannot push a digest reference", &context) }
-    let known = node.engine.localTags(wanted)
+    let known = node.engine.localTags(inRepository: wanted)
     if wanted.tag == nil {
       remaining = known.isEmpty ? [wanted.withDefaultTag] : known.reversed()
     } else if !known.isEmpty, !known.contains(wanted) {
@@ -39,7 +39,7 @@ struct ImagePushOperation: EngineOperation {
     pushNextTag(&context, on: &node)
   }
 
-  private mutating func pushNextTag(_ context: inout OperationContext, on node: inout SwarmNode) {
+  private mutating func pushNextTag(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
     guard let next = remaining.popLast() else { return context.finishStream() }
     reference = next
     let now = context.now
@@ -48,7 +48,7 @@ struct ImagePushOperation: EngineOperation {
       ImageArchiveWriter.manifestDigest(of: $0, on: node.engine)
     }
     do throws(EngineError) {
-      let begun = try node.changeEngine(at: now) { engine, _ throws(EngineError) in
+      let begun = try node.mutateEngineAndDeliverEvents(at: now) { engine, _ throws(EngineError) in
         try engine.beginPush(next, digest: digest ?? "", login: login, at: now)
       }
       push = begun
@@ -58,28 +58,28 @@ struct ImagePushOperation: EngineOperation {
     }
   }
 
-  private func finishWithError(_ message: String, _ context: inout OperationContext) {
-    context.sendBody(ProgressLine.encodeError(message))
+  private func finishWithError(_ message: String, _ context: inout EngineOperationContext) {
+    context.sendBody(ImageTransferProgressMessage.encodeError(message))
     context.finishStream()
   }
 
   mutating func handleEvent(
-    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
     guard let push, let image, case .notice(.pushed(push, let error)) = operationEvent else { return }
     let known = node.engine.activePush(push)?.known ?? []
-    node.updateEngine(at: context.now) { engine, _ in engine.forgetPush(push) }
+    node.updateEngine(at: context.now) { engine, _ in engine.discardFinishedPush(push) }
     if let error { return finishWithError(error.message, &context) }
-    for layer in layers { context.sendBody(ProgressLine(status: "Preparing", layer: layer.name).bytes) }
+    for layer in layers { context.sendBody(ImageTransferProgressMessage(status: "Preparing", layer: layer.name).bytes) }
     for layer in layers {
       let status = known.contains(layer.digest) ? "Layer already exists" : "Pushed"
-      context.sendBody(ProgressLine(status: status, layer: layer.name).bytes)
+      context.sendBody(ImageTransferProgressMessage(status: status, layer: layer.name).bytes)
     }
     let tag = reference.tag ?? ""
     let size = DistributionInspectOperation.manifestSize(of: image)
-    context.sendBody(ProgressLine(status: "\(tag): digest: \(image.digest) size: \(size)").bytes)
+    context.sendBody(ImageTransferProgressMessage(status: "\(tag): digest: \(image.digest) size: \(size)").bytes)
     context.sendBody(
-      ProgressLine.encodeAuxMessage { writer in
+      ImageTransferProgressMessage.encodeAuxMessage { writer in
         writer.field("Tag", tag)
         writer.field("Digest", image.digest)
         writer.field("Size", size)
@@ -95,7 +95,7 @@ struct ImagePushOperation: EngineOperation {
 
 extension Engine {
   /// Returns all local tags of a repository, sorted.
-  fileprivate func localTags(_ repository: ImageReference) -> [ImageReference] {
+  fileprivate func localTags(inRepository repository: ImageReference) -> [ImageReference] {
     let known = images.flatMap { tagsAndDigests(of: $0.id).tags }.sorted()
     return known.compactMap { try? ImageReference($0) }.filter { $0.familiarName == repository.familiarName }
   }

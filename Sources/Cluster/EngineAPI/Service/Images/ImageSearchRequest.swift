@@ -39,7 +39,7 @@ public struct ImageSearchRequest: Sendable, Equatable {
 
   /// Returns the response that lists the matching images.
   func execute() -> SimulatedAPIResponse {
-    let names = PersonaLibrary.builtInNames.filter { name in
+    let names = ImagePersonaLibrary.builtInNames.filter { name in
       name.includes(term) && !name.hasPrefix("lab/") && (isOfficial.map { $0 == !name.includes("/") } ?? true)
     }
     return .jsonResponse { writer in

@@ -26,15 +26,17 @@ struct PullProgressReporter: Sendable {
 
   /// Returns the remaining lines once the image has been pulled.
   mutating func successLines(for image: Image) -> [DatePlaceholderBuffer] {
-    completionLines(of: image) + [PullProgressReporter.statusLine(for: reference, isNew: isNewImage(image))]
+    completionLines(of: image) + [
+      PullProgressReporter.statusLine(for: reference, isNew: differsFromPreviousImage(image))
+    ]
   }
 
   /// Returns whether the pulled image differs from the one that had this name before, if any.
-  func isNewImage(_ image: Image) -> Bool { known != image.id }
+  func differsFromPreviousImage(_ image: Image) -> Bool { known != image.id }
 
   /// Returns the final status line of a pull, whether of one tag or of all.
   static func statusLine(for reference: ImageReference, isNew: Bool) -> DatePlaceholderBuffer {
-    ProgressLine(
+    ImageTransferProgressMessage(
       status: "Status: \(isNew ? "Downloaded newer image" : "Image is up to date") for \(reference.familiar)"
     ).bytes
   }
@@ -44,7 +46,7 @@ struct PullProgressReporter: Sendable {
     var lines = headerLines()
     // If no layer progress was reported, the image was already present, and Docker lists no layers.
     if !layers.isEmpty { for layer in image.layers { lines += layerProgressLines(for: layer, state: .complete) } }
-    lines.append(ProgressLine(status: "Digest: \(image.digest)").bytes)
+    lines.append(ImageTransferProgressMessage(status: "Digest: \(image.digest)").bytes)
     return lines
   }
 
@@ -52,7 +54,7 @@ struct PullProgressReporter: Sendable {
     if hasBegun { return [] }
     hasBegun = true
     let tag = reference.digest ?? reference.tag ?? ""
-    return [ProgressLine(status: "Pulling from \(reference.path)", id: tag).bytes]
+    return [ImageTransferProgressMessage(status: "Pulling from \(reference.path)", id: tag).bytes]
   }
 
   private mutating func layerProgressLines(for layer: Image.Layer, state: ActiveImagePull.LayerState)
@@ -83,36 +85,41 @@ private struct LayerProgressReporter: Sendable {
 
   /// Returns the progress lines for a layer's new state: one for each phase passed since the last call, then the
   /// current one.
-  mutating func progressLines(_ state: ActiveImagePull.LayerState) -> [ProgressLine] {
+  mutating func progressLines(_ state: ActiveImagePull.LayerState) -> [ImageTransferProgressMessage] {
     let id = String(layer.digest.prefix(12))
-    func makeProgressLine(status: String) -> ProgressLine { ProgressLine(status: status, layer: id) }
+    func makeProgressLine(status: String) -> ImageTransferProgressMessage {
+      ImageTransferProgressMessage(status: status, layer: id)
+    }
     if phase == .complete { return [] }
     if state == .alreadyExists {
       phase = .complete
       return [makeProgressLine(status: "Already exists")]
     }
-    var lines: [ProgressLine] = []
-    if advancePhase(to: .listed) { lines.append(makeProgressLine(status: "Pulling fs layer")) }
+    var lines: [ImageTransferProgressMessage] = []
+    if advancePhaseIfLater(to: .listed) { lines.append(makeProgressLine(status: "Pulling fs layer")) }
     switch state {
     case .alreadyExists: break
-    case .waiting: if advancePhase(to: .waiting) { lines.append(makeProgressLine(status: "Waiting")) }
+    case .waiting: if advancePhaseIfLater(to: .waiting) { lines.append(makeProgressLine(status: "Waiting")) }
     case .downloading(let bytes):
-      _ = advancePhase(to: .downloading)
-      lines.append(ProgressLine(status: "Downloading", layer: id, current: bytes, total: layer.downloadSize))
+      _ = advancePhaseIfLater(to: .downloading)
+      lines.append(
+        ImageTransferProgressMessage(status: "Downloading", layer: id, current: bytes, total: layer.downloadSize))
     case .extracting, .complete:
-      if advancePhase(to: .downloaded) {
+      if advancePhaseIfLater(to: .downloaded) {
         lines += [makeProgressLine(status: "Verifying Checksum"), makeProgressLine(status: "Download complete")]
       }
     }
     if case .extracting(let bytes) = state {
-      lines.append(ProgressLine(status: "Extracting", layer: id, current: bytes, total: layer.size))
+      lines.append(ImageTransferProgressMessage(status: "Extracting", layer: id, current: bytes, total: layer.size))
     }
-    if state == .complete && advancePhase(to: .complete) { lines.append(makeProgressLine(status: "Pull complete")) }
+    if state == .complete && advancePhaseIfLater(to: .complete) {
+      lines.append(makeProgressLine(status: "Pull complete"))
+    }
     return lines
   }
 
   /// Advances to a later phase. Returns false if the layer has already reached it.
-  private mutating func advancePhase(to next: Phase) -> Bool {
+  private mutating func advancePhaseIfLater(to next: Phase) -> Bool {
     if phase.rawValue >= next.rawValue { return false }
     phase = next
     return true

@@ -26,10 +26,10 @@ extension NetworkCall {
 
 extension SwarmNode {
   /// The engine's networks, including swarm networks present on this node, oldest first.
-  var networksByAge: [NetworkRecord] { engine.networks.sorted { ($0.created, $0.id) < ($1.created, $1.id) } }
+  var networksByAge: [EngineNetworkState] { engine.networks.sorted { ($0.created, $0.id) < ($1.created, $1.id) } }
 
   /// Requests the swarm's networks, including its own `bridge` and `host`. Returns false if this node is not a manager.
-  mutating func requestSwarmNetworks(
+  mutating func requestSwarmNetworksIfManager(
     _ filter: NetworkFilter, for id: RequestID, at now: Instant
   ) -> Bool {
     if swarmStatus != .manager { return false }

@@ -23,11 +23,11 @@ struct NetworkConnectOperation: EngineOperation {
 
   var nextDeadline: Instant? { attaching?.nextDeadline }
 
-  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
     do throws(APIError) {
       let key = ContainerReference.typed(name)
       let term = term
-      let known = try withAPIError { () throws(EngineError) in try node.engine.container(key) }
+      let known = try rethrowingAsAPIError { () throws(EngineError) in try node.engine.container(key) }
       let record = try? node.engine.findNetwork(term)
       let isBridge = record?.name == "bridge"
       do { settings = try EndpointSettings(sent, networkName: nil, isDefaultBridge: isBridge) } catch {
@@ -40,7 +40,7 @@ struct NetworkConnectOperation: EngineOperation {
         }
         let settings = settings
         if let record {
-          try withAPIError { () throws(EngineError) in
+          try rethrowingAsAPIError { () throws(EngineError) in
             try node.engine.validateEndpoint(settings, on: record, atCreate: false)
           }
         }
@@ -57,7 +57,7 @@ struct NetworkConnectOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
     switch attaching?.handleEvent(operationEvent, context, on: &node) {
     case .pending, nil: return
@@ -67,12 +67,13 @@ struct NetworkConnectOperation: EngineOperation {
       if settings == nil { settings = EndpointSettings() }
       if settings?.address == nil { settings?.isAddressSwarmAssigned = true }
       settings?.address = address
-      node.addAttachment(attachment)
+      node.addStandaloneNetworkAttachment(attachment)
       do throws(APIError) {
-        try connectContainer(.id(attachment.container), toNetwork: attachment.network.description, at: context.now, on: &node)
+        try connectContainer(
+          .id(attachment.container), toNetwork: attachment.network.description, at: context.now, on: &node)
         context.respond(.emptyResponse())
       } catch {
-        node.releaseAttachments(of: attachment.container, on: attachment.network, at: context.now)
+        node.releaseNetworkAttachments(of: attachment.container, on: attachment.network, at: context.now)
         context.respond(.errorResponse(error))
       }
     }

@@ -16,14 +16,14 @@ struct NetworkCreateOperation: EngineOperation {
 
   init(_ creation: NetworkCreateRequest) { self.creation = creation }
 
-  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
-    if !node.requestSwarmNetworks(.named(creation.name), for: context.id, at: context.now) {
+  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+    if !node.requestSwarmNetworksIfManager(.named(creation.name), for: context.id, at: context.now) {
       createNetwork(&context, on: &node)
     }
   }
 
   mutating func handleEvent(
-    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = operationEvent else { return }
     if isAwaitingCreation {
@@ -36,7 +36,7 @@ struct NetworkCreateOperation: EngineOperation {
   }
 
   private mutating func createNetwork(
-    _ context: inout OperationContext, on node: inout SwarmNode
+    _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
     do throws(APIError) {
       if Engine.predefinedNetworkNames.contains(creation.name) {
@@ -52,7 +52,7 @@ struct NetworkCreateOperation: EngineOperation {
       let spec = EngineNetworkSpec(creation)
       let now = context.now
       if creation.isSwarmScoped {
-        try withAPIError { () throws(EngineError) in try node.engine.validateNetwork(spec) }
+        try rethrowingAsAPIError { () throws(EngineError) in try node.engine.validateNetwork(spec) }
         try checkCanCreateSwarmNetwork(node)
         isAwaitingCreation = true
         node.sendControlRequest(creation.control, for: context.id, at: context.now)

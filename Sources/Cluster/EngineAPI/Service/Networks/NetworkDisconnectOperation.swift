@@ -17,7 +17,7 @@ struct NetworkDisconnectOperation: EngineOperation {
     self.force = force
   }
 
-  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
     let term = term
     let container = container
     let now = context.now
@@ -25,19 +25,19 @@ struct NetworkDisconnectOperation: EngineOperation {
       if container.isEmpty { throw APIError(.emptyIdentifier) }
       let record = try? node.engine.findNetwork(term)
       if force && (try? node.engine.container(.typed(container))) == nil {
-        let record = try withAPIError { () throws(EngineError) in try node.engine.findNetwork(term) }
+        let record = try rethrowingAsAPIError { () throws(EngineError) in try node.engine.findNetwork(term) }
         // With force, an endpoint without a container can be removed too: the routing mesh's or a load balancer's.
-        guard node.sandboxEndpoint(on: record.id)?.name == container else {
+        guard node.ingressOrLoadBalancerEndpoint(on: record.id)?.name == container else {
           throw APIError(.notFound, "endpoint \(container) not found")
         }
-        try node.callEngine(at: now) { engine, _ throws(EngineError) in engine.removeSandbox(from: record.id) }
+        try node.callEngine(at: now) { engine, _ throws(EngineError) in engine.removeSandboxEndpoint(from: record.id) }
         return context.respond(.emptyResponse())
       }
       try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.disconnectContainer(.typed(container), from: term, isForced: force, at: now, into: &out)
       }
       if let record, let known = try? node.engine.container(.typed(container)) {
-        node.releaseAttachments(of: known.id, on: record.id, at: now)
+        node.releaseNetworkAttachments(of: known.id, on: record.id, at: now)
       }
       context.respond(.emptyResponse())
     } catch {
@@ -46,6 +46,6 @@ struct NetworkDisconnectOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {}
 }

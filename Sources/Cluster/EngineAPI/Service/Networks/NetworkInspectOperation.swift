@@ -19,7 +19,7 @@ struct NetworkInspectOperation: EngineOperation {
   private let scope: String
   private let isVerbose: Bool
   private var view: NetworkResponseModel?
-  private var nodes: [NodeReport]?
+  private var nodes: [NodeWithManagerStatus]?
   private(set) var nextDeadline: Instant?
 
   /// How long to wait for the swarm's reply.
@@ -31,19 +31,19 @@ struct NetworkInspectOperation: EngineOperation {
     self.isVerbose = isVerbose
   }
 
-  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
-    if !node.requestSwarmNetworks(.everything, for: context.id, at: context.now) {
-      findNetwork(among: [], &context, on: &node)
+  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+    if !node.requestSwarmNetworksIfManager(.everything, for: context.id, at: context.now) {
+      resolveNetworkToInspect(swarmNetworks: [], &context, on: &node)
     }
   }
 
   mutating func handleEvent(
-    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
     switch operationEvent {
     case .due: respondWithNetwork(&context, on: node, tasks: [])
     case .completion(let completion):
-      if view == nil { return findNetwork(among: completion.networks, &context, on: &node) }
+      if view == nil { return resolveNetworkToInspect(swarmNetworks: completion.networks, &context, on: &node) }
       switch completion.controlResult {
       case .success(.nodes(let reports)):
         nodes = reports
@@ -58,8 +58,8 @@ struct NetworkInspectOperation: EngineOperation {
     }
   }
 
-  private mutating func findNetwork(
-    among swarm: [Shared<Network>], _ context: inout OperationContext, on node: inout SwarmNode
+  private mutating func resolveNetworkToInspect(
+    swarmNetworks swarm: [Shared<Network>], _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
     let local = node.networksByAge.map { NetworkResponseModel($0, inUseOn: node) }
     do throws(APIError) {
@@ -76,7 +76,7 @@ struct NetworkInspectOperation: EngineOperation {
   }
 
   private mutating func respondWithNetwork(
-    _ context: inout OperationContext, on node: SwarmNode, tasks: [Shared<SwarmTask>]
+    _ context: inout EngineOperationContext, on node: SwarmNode, tasks: [Shared<SwarmTask>]
   ) {
     guard var view else { return }
     view.addPeers(nodes ?? [], on: node)

@@ -73,7 +73,7 @@ extension NetworkCreateRequest {
   }
 }
 
-extension NetworkRecord {
+extension EngineNetworkState {
   /// The name of the bridge's interface on the host.
   fileprivate var interface: String {
     options["com.docker.network.bridge.name"] ?? "br-" + id.description.prefix(12)

@@ -18,20 +18,20 @@ struct NetworkPruneOperation: EngineOperation {
 
   init(_ filters: FilterArguments) { self.filters = filters }
 
-  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
     do throws(APIError) {
       try filters.validateNames("label", "label!", "until")
       until = try filters.parseUntil(at: context.now)
     } catch {
       return context.respond(.errorResponse(error))
     }
-    if !node.requestSwarmNetworks(NetworkFilter(), for: context.id, at: context.now) {
+    if !node.requestSwarmNetworksIfManager(NetworkFilter(), for: context.id, at: context.now) {
       pruneLocalNetworksAndRespond(&context, on: &node)
     }
   }
 
   mutating func handleEvent(
-    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = operationEvent else { return }
     if !isListed {
@@ -58,12 +58,12 @@ struct NetworkPruneOperation: EngineOperation {
   }
 
   private mutating func pruneLocalNetworksAndRespond(
-    _ context: inout OperationContext, on node: inout SwarmNode
+    _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
     let now = context.now
     for record in node.networksByAge
     where !record.isSwarm && !record.isPredefined && !record.isConfigOnly && matchesUntilFilter(record.created)
-      && matchesLabelFilters(record.labels) && node.gatewaySandboxEndpoint(on: record.id.description) == nil
+      && matchesLabelFilters(record.labels) && node.routingMeshEndpoint(onGatewayBridge: record.id.description) == nil
     {
       let isGone: Void? = try? node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.removeNetwork(record.id.description, at: now, into: &out)

@@ -14,25 +14,25 @@ struct NetworkRemoveOperation: EngineOperation {
 
   init(_ term: String) { self.term = term }
 
-  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
-    if !node.requestSwarmNetworks(.everything, for: context.id, at: context.now) {
-      removeNetwork(among: [], &context, on: &node)
+  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+    if !node.requestSwarmNetworksIfManager(.everything, for: context.id, at: context.now) {
+      findAndRemoveNetwork(swarmNetworks: [], &context, on: &node)
     }
   }
 
   mutating func handleEvent(
-    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = operationEvent else { return }
     if isBeingRemoved {
       context.respond(SimulatedAPIResponse(completion.controlResult, as: .noContent))
     } else {
-      removeNetwork(among: completion.networks, &context, on: &node)
+      findAndRemoveNetwork(swarmNetworks: completion.networks, &context, on: &node)
     }
   }
 
-  private mutating func removeNetwork(
-    among swarm: [Shared<Network>], _ context: inout OperationContext, on node: inout SwarmNode
+  private mutating func findAndRemoveNetwork(
+    swarmNetworks swarm: [Shared<Network>], _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
     do throws(APIError) {
       let found = try NetworkLookup(local: node.networksByAge.map { NetworkResponseModel($0) }, swarm: swarm)
@@ -48,7 +48,7 @@ struct NetworkRemoveOperation: EngineOperation {
         node.sendControlRequest(.removeNetwork(found.id), for: context.id, at: now)
         return
       }
-      if let sandbox = node.gatewaySandboxEndpoint(on: found.id) {
+      if let sandbox = node.routingMeshEndpoint(onGatewayBridge: found.id) {
         let endpoint = "name:\"\(sandbox.name)\" id:\"\(sandbox.id.prefix(12))\""
         throw APIError(.network(.activeEndpoints(found.name, endpoints: [endpoint])))
       }

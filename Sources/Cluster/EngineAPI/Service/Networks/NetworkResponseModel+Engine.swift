@@ -7,7 +7,7 @@ import SwarmNode
 
 extension NetworkResponseModel {
   /// Describes one of an engine's networks, without its endpoints.
-  init(_ record: NetworkRecord) {
+  init(_ record: EngineNetworkState) {
     self.init()
     name = record.name
     id = record.id.description
@@ -38,7 +38,7 @@ extension NetworkResponseModel {
 
   /// Describes a network with its endpoints on a node: those of containers, and of the ingress and load balancer
   /// sandboxes.
-  init(_ record: NetworkRecord, inUseOn node: SwarmNode) {
+  init(_ record: EngineNetworkState, inUseOn node: SwarmNode) {
     self.init(record)
     let length = record.subnet?.prefixLength ?? 0
     let members = node.engine.networkMembers(of: record.id)
@@ -48,13 +48,13 @@ extension NetworkResponseModel {
         ipv4: "\(member.address)/\(length)",
         ipv6: member.address6.map { "\($0)/\(record.ipv6Config?.subnet.length ?? 0)" } ?? "")
     }
-    if let sandbox = node.sandboxEndpoint(on: record.id) { endpoints.append(sandbox) }
+    if let sandbox = node.ingressOrLoadBalancerEndpoint(on: record.id) { endpoints.append(sandbox) }
     containers = endpoints.sorted { $0.key < $1.key }
   }
 
   /// Returns the endpoint that the node itself has on a network, if any. On the ingress network and the gateway bridge
   /// it belongs to the routing mesh. On an overlay network that local containers use it belongs to the load balancer.
-  fileprivate static func sandboxEndpoint(on record: NetworkRecord, isUsed: Bool, node: SwarmNode) -> Endpoint? {
+  fileprivate static func sandboxEndpoint(on record: EngineNetworkState, isUsed: Bool, node: SwarmNode) -> Endpoint? {
     if record.lacksSandbox { return nil }
     let id = EndpointID(hashOf: "sandbox \(record.id) \(node.hostname)")
     if record.name == Engine.gatewayBridge {
@@ -79,7 +79,7 @@ extension NetworkResponseModel {
   ///
   /// **Differs from Docker:** peers are the nodes with an allocated address on the network; a worker knows itself and,
   /// on ingress, the managers.
-  mutating func addPeers(_ nodes: [NodeReport], on node: SwarmNode) {
+  mutating func addPeers(_ nodes: [NodeWithManagerStatus], on node: SwarmNode) {
     var found: [Peer] = []
     if nodes.isEmpty {
       found = [node.nodeID.map { Peer(of: $0, address: node.advertisedIP) }].compactMap { $0 }
@@ -98,13 +98,13 @@ extension NetworkResponseModel {
 
 extension SwarmNode {
   /// Returns the node's own ingress or load balancer endpoint on a network.
-  func sandboxEndpoint(on id: EngineNetworkID) -> NetworkResponseModel.Endpoint? {
+  func ingressOrLoadBalancerEndpoint(on id: EngineNetworkID) -> NetworkResponseModel.Endpoint? {
     guard let record = engine.network(id) else { return nil }
     return NetworkResponseModel.sandboxEndpoint(on: record, isUsed: !engine.networkMembers(of: id).isEmpty, node: self)
   }
 
   /// Returns the routing mesh's endpoint if `network` is the gateway bridge and the mesh is connected to it.
-  func gatewaySandboxEndpoint(on network: String) -> NetworkResponseModel.Endpoint? {
+  func routingMeshEndpoint(onGatewayBridge network: String) -> NetworkResponseModel.Endpoint? {
     guard let record = engine.networks.first(where: { $0.id.description == network }),
       record.name == Engine.gatewayBridge
     else { return nil }

@@ -35,7 +35,7 @@ extension NetworkResponseModel {
   ///
   /// **Differs from Docker:** firewall marks number the current services by age, whereas Docker counts every service it
   /// has seen. The names of standalone containers on other nodes are invented.
-  mutating func addServices(_ tasks: [Shared<SwarmTask>], nodes: [NodeReport], on node: SwarmNode) {
+  mutating func addServices(_ tasks: [Shared<SwarmTask>], nodes: [NodeWithManagerStatus], on node: SwarmNode) {
     let own = EngineNetworkID(id).map { node.engine.networkMembers(of: $0) } ?? []
     var found = SortedMap<String, NetworkServiceResponseModel>()
     let here = tasks.map(\.value).filter { $0.status.state == .running && networkAddress(of: $0) != nil }

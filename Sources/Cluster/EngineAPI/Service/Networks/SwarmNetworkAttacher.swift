@@ -17,7 +17,7 @@ struct SwarmNetworkAttacher: Sendable {
   enum AttachmentStatus {
     case pending
     /// The container has been allocated this address, and the network now exists on this node.
-    case attached(StandaloneAttachment, IPv4Address)
+    case attached(StandaloneNetworkAttachment, IPv4Address)
     case failed(APIError)
   }
 
@@ -61,13 +61,13 @@ struct SwarmNetworkAttacher: Sendable {
 
   mutating func requestAttachment(_ id: RequestID, on node: inout SwarmNode, at now: Instant) {
     guard let own = node.nodeID else { return }
-    let request = AttachmentRequest(
+    let request = NetworkAttachRequest(
       container: container.description, network: name, addresses: address.map { [$0.description] } ?? [], node: own)
     node.sendControlRequestAsNode(.attachNetwork(request), for: id, at: now)
   }
 
   mutating func handleEvent(
-    _ event: OperationEvent, _ context: OperationContext, on node: inout SwarmNode
+    _ event: EngineOperationInput, _ context: EngineOperationContext, on node: inout SwarmNode
   ) -> AttachmentStatus {
     switch event {
     case .due:
@@ -102,7 +102,7 @@ struct SwarmNetworkAttacher: Sendable {
     guard let given = task.networks.first, let cidr = given.addresses.first,
       let address = IPv4Address(String(cidr.prefix { $0 != "/" }))
     else { return nil }
-    let record = NetworkRecord(given.network.value)
+    let record = EngineNetworkState(given.network.value)
     do throws(APIError) {
       try node.callEngine(at: now) { engine, out throws(EngineError) in
         try engine.addSwarmNetwork(record, at: now, into: &out)
@@ -110,12 +110,13 @@ struct SwarmNetworkAttacher: Sendable {
     } catch {
       return .failed(error)
     }
-    return .attached(StandaloneAttachment(container: container, network: record.id, attachment: task.id), address)
+    return .attached(
+      StandaloneNetworkAttachment(container: container, network: record.id, attachment: task.id), address)
   }
 
   /// Returns the failure after a timeout. If an attachment task exists but got no address, the task is released.
   private func failAfterTimeout(
-    _ context: OperationContext, on node: inout SwarmNode
+    _ context: EngineOperationContext, on node: inout SwarmNode
   ) -> AttachmentStatus {
     guard let attachment, let own = node.nodeID else {
       return makeFailureStatus(cause: .system, message: "context deadline exceeded")

@@ -27,13 +27,13 @@ struct ClusterVolumeOperation: EngineOperation {
 
   init(_ request: VolumeAction) { self.action = request }
 
-  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
     if let refusal = node.swarmStatus.notManagerError { return context.respond(.errorResponse(refusal)) }
     node.sendControlRequest(action.request, for: context.id, at: context.now)
   }
 
   mutating func handleEvent(
-    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = operationEvent else { return }
     switch (action, completion.controlResult) {
@@ -56,7 +56,7 @@ struct ClusterVolumeOperation: EngineOperation {
 }
 
 extension ClusterVolumeOperation.VolumeAction {
-  fileprivate var request: ControlRequest {
+  fileprivate var request: ControlAPIRequest {
     switch self {
     case .list: .listVolumes
     case .inspect(let term): .getVolume(term)

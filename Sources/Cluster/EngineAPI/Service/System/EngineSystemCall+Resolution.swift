@@ -10,7 +10,7 @@ extension EngineSystemCall {
   /// Source: moby/moby `daemon/server/router/system/system_routes.go`.
   func execute(for version: APIVersion, on node: inout SwarmNode, at now: Instant) throws(APIError) -> APICallOutcome {
     switch self {
-    case .events(let query): return .operation(EventsOperation(query))
+    case .events(let query): return .operation(EventStreamOperation(query))
     case .diskUsage(let kinds): return .answer(.diskUsageResponse(kinds, on: node.engine, at: now, for: version))
     case .login(let user, let password, let server):
       return .operation(RegistryLoginOperation(user, password, at: server))
@@ -18,7 +18,9 @@ extension EngineSystemCall {
       guard node.engine.config.hostsMachines, let archive = TarArchive(archive) else {
         throw APIError(.notFound, "page not found")
       }
-      node.changeEngine(at: now) { engine, _ in engine.replaceHostFiles(with: archive, under: path, at: now) }
+      node.mutateEngineAndDeliverEvents(at: now) { engine, _ in
+        engine.replaceHostFiles(with: archive, under: path, at: now)
+      }
       return .answer(.emptyResponse())
     case .pruneBuilds(let filters): return .answer(try .pruneBuildCache(filters, on: &node, at: now))
     }

@@ -11,7 +11,7 @@ import SwarmNode
 struct RegistryLoginOperation: EngineOperation {
   private let login: RegistryLogin?
   private let host: String
-  private var call: RegistryCallID?
+  private var call: RegistryRequestID?
 
   init(_ user: String, _ password: String, at server: String) {
     login = user.isEmpty ? nil : RegistryLogin(user: user, password: password)
@@ -19,7 +19,7 @@ struct RegistryLoginOperation: EngineOperation {
     host = ["", "index.docker.io"].contains(name) ? "registry-1.docker.io" : name
   }
 
-  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
     guard !host.hasSuffix(".invalid"), let repository = try? ImageReference(host + "/any") else {
       return context.respond(loginResponse(to: .unknownHost))
     }
@@ -27,11 +27,13 @@ struct RegistryLoginOperation: EngineOperation {
       let text = "Get \"https://\(host)/v2/\": unauthorized: incorrect username or password"
       return context.respond(.errorResponse(APIError(.unauthorized, text)))
     }
-    call = node.changeEngine(at: context.now) { engine, _ in engine.callRegistry(repository, login: login.header) }
+    call = node.mutateEngineAndDeliverEvents(at: context.now) { engine, _ in
+      engine.queueRegistryRequest(repository, login: login.header)
+    }
   }
 
   mutating func handleEvent(
-    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
     if case .notice(.registryReplied(let id, let reply)) = operationEvent, id == call {
       context.respond(loginResponse(to: reply))

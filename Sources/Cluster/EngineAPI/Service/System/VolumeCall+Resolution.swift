@@ -16,10 +16,10 @@ extension VolumeCall {
       if knowsSwarm && node.swarmStatus == .manager { return .operation(ClusterVolumeOperation(.list(volumes))) }
       return .answer(.volumeListResponse(localVolumes: volumes, clusterVolumes: [], warnings: []))
     case .inspect(let name, let knowsSwarm):
-      if knowsSwarm && node.swarmStatus == .manager && !node.engine.has(volume: name) {
+      if knowsSwarm && node.swarmStatus == .manager && !node.engine.hasVolume(named: name) {
         return .operation(ClusterVolumeOperation(.inspect(name)))
       }
-      let volume = try withAPIError { () throws(EngineError) in try node.engine.findVolume(name) }
+      let volume = try rethrowingAsAPIError { () throws(EngineError) in try node.engine.findVolume(name) }
       return .answer(.jsonResponse { writer in writer.object { $0.writeVolume(volume) } })
     case .create(let request):
       if let spec = request.cluster { return .operation(ClusterVolumeOperation(.create(spec))) }
@@ -39,7 +39,7 @@ extension VolumeCall {
           .update(term, version: try URLQuery.parseObjectVersion(version, objectType: "swarm object"), availability)))
     case .remove(let name, let force, let knowsSwarm):
       let asksSwarm = knowsSwarm && node.swarmStatus == .manager
-      if asksSwarm && !force && !node.engine.has(volume: name) {
+      if asksSwarm && !force && !node.engine.hasVolume(named: name) {
         return .operation(ClusterVolumeOperation(.remove(name, force: false)))
       }
       try node.callEngine(at: now) { engine, out throws(EngineError) in
@@ -56,7 +56,7 @@ extension VolumeCall {
     try filters.validateNames("dangling", "name", "driver", "label")
     let isDangling = try filters.parseBool(ofFilter: "dangling")
     return engine.volumes.filter { volume in
-      if let isDangling, isDangling != engine.containerIDs(ofVolume: volume.name).isEmpty { return false }
+      if let isDangling, isDangling != engine.containerIDs(usingVolume: volume.name).isEmpty { return false }
       return filters.matches(filter: "name", text: volume.name)
         && filters.matchesExactly(filter: "driver", text: volume.driver)
         && filters.matchesLabels(filter: "label", labels: volume.labels ?? [:])

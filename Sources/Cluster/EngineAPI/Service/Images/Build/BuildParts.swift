@@ -7,7 +7,7 @@ import SimBase
 import Workloads
 
 /// The failure of a classic build.
-struct BuildError: Error {
+struct ClassicBuildError: Error {
   /// The error message.
   let message: String
   /// The exit code, if a `RUN` command failed.
@@ -92,7 +92,7 @@ struct BuildContext {
 }
 
 /// A `COPY` or `ADD` instruction with its variables expanded.
-struct ClassicCopyStep {
+struct ClassicBuildCopyStep {
   let name: String
   let sources: [String]
   let target: String
@@ -103,7 +103,7 @@ struct ClassicCopyStep {
     _ sources: [String], _ target: String, _ from: String?, _ owner: String?, isAddition: Bool,
     _ change: ImageConfigEditor,
     _ instruction: DockerfileInstruction
-  ) throws(BuildError) {
+  ) throws(ClassicBuildError) {
     name = isAddition ? "ADD" : "COPY"
     var expanded: [String] = []
     for source in sources { expanded.append(try change.expandVariablesForClassicBuild(in: source, of: instruction)) }
@@ -115,12 +115,12 @@ struct ClassicCopyStep {
     self.owner = wanted
     if isAddition, let address = expanded.first(where: { $0.hasPrefix("http://") || $0.hasPrefix("https://") }) {
       let host = address.split(separator: "/").dropFirst().first ?? ""
-      throw BuildError("ADD failed: Get \(address.goQuoted): dial tcp: lookup \(host): no such host")
+      throw ClassicBuildError("ADD failed: Get \(address.goQuoted): dial tcp: lookup \(host): no such host")
     }
   }
 
   /// Resolves the user and group that `--chown` names.
-  static func resolveOwner(_ owner: String, in tree: FileTree) throws(BuildError) -> UserIdentity {
+  static func resolveOwner(_ owner: String, in tree: FileTree) throws(ClassicBuildError) -> UserIdentity {
     do throws(UserIdentity.UnknownAccountError) {
       var identity = try UserIdentity(owner, in: tree)
       // A single number is both the user ID and the group ID.
@@ -132,33 +132,35 @@ struct ClassicCopyStep {
         case .user(let name): "can't find uid for user \(name): no such user: \(name)"
         case .group(let name): "can't find gid for group \(name): no such group: \(name)"
         }
-      throw BuildError("unable to convert uid/gid chown string to host mapping: \(reason)")
+      throw ClassicBuildError("unable to convert uid/gid chown string to host mapping: \(reason)")
     }
   }
 
   /// Copies the files and returns a digest of what was copied.
-  func copyFiles(
+  func copyFilesReturningDigest(
     from source: FileTree, into tree: inout FileTree, workingDirectory directory: String, at now: Instant
-  ) throws(BuildError) -> String {
+  ) throws(ClassicBuildError) -> String {
     var user: UserIdentity?
-    if let owner { user = try ClassicCopyStep.resolveOwner(owner, in: tree) }
+    if let owner { user = try ClassicBuildCopyStep.resolveOwner(owner, in: tree) }
     let copy = BuildFileCopier(from: source, isFromContext: from == nil, isAddition: name == "ADD", owner: user)
     do throws(BuildFileCopier.CopyError) {
       let directory = directory.isEmpty ? "/" : directory
-      return try copy.copyMatchingFiles(sources, to: target, workingDirectory: directory, into: &tree, at: now)
+      return try copy.copyMatchingFilesReturningDigest(
+        sources, to: target, workingDirectory: directory, into: &tree, at: now)
     } catch {
-      throw BuildError(error.message)
+      throw ClassicBuildError(error.message)
     }
   }
 }
 
 extension ImageConfigEditor {
-  /// Expands the variables in one argument of a Dockerfile instruction. Throws a `BuildError` if expansion fails.
-  func expandVariablesForClassicBuild(in argument: String, of instruction: DockerfileInstruction) throws(BuildError)
+  /// Expands the variables in one argument of a Dockerfile instruction. Throws a `ClassicBuildError` if expansion fails.
+  func expandVariablesForClassicBuild(in argument: String, of instruction: DockerfileInstruction)
+    throws(ClassicBuildError)
     -> String
   {
     do throws(InstructionError) { return try expandVariables(in: argument, of: instruction) } catch {
-      throw BuildError(error.message)
+      throw ClassicBuildError(error.message)
     }
   }
 }

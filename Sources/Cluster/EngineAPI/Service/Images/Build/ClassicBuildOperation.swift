@@ -18,9 +18,9 @@ import Workloads
 /// Source: moby/moby `daemon/builder/dockerfile` (`builder.go`, `dispatchers.go`, `internals.go`, `evaluator.go`).
 struct ClassicBuildOperation: EngineOperation {
   /// The image pull or `RUN` command that the build is waiting for.
-  private enum PendingWork: Sendable {
+  private enum AwaitedPullOrRun: Sendable {
     /// The build is waiting for the pull of a base image or of a `COPY --from` image.
-    case pull(PullID, PullProgressReporter, ClassicBuildPlan.Step)
+    case pull(ImagePullID, PullProgressReporter, ClassicBuildPlan.Step)
     /// The build is waiting for the command of a `RUN` step to exit.
     case run(ContainerID, DockerfileInstruction.Command, arguments: [String])
   }
@@ -38,7 +38,7 @@ struct ClassicBuildOperation: EngineOperation {
   private var stages: [(name: String?, image: Image?)] = []
   private var change = ImageConfigEditor(ImageConfig())
   private var missesCache = false
-  private var wait: PendingWork?
+  private var wait: AwaitedPullOrRun?
   /// The output that a quiet build has suppressed; it is sent if the build fails.
   private var suppressedOutput = DatePlaceholderBuffer()
 
@@ -49,14 +49,14 @@ struct ClassicBuildOperation: EngineOperation {
     arguments = BuildArguments(clientValues: SortedMap(request.arguments.map { ($0.key, $0.value) }))
   }
 
-  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
     context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
     for warning in plan.warnings { sendText(ClassicBuildOperation.wrapInRedANSIColor(warning), &context) }
     runRemainingSteps(&context, on: &node)
   }
 
   mutating func handleEvent(
-    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
     guard let wait, case .notice(let notice) = operationEvent else { return }
     switch wait {
@@ -69,8 +69,9 @@ struct ClassicBuildOperation: EngineOperation {
         sendText(stream == .error ? ClassicBuildOperation.wrapInRedANSIColor(text) : text, &context)
       case .died(container, let code):
         self.wait = nil
-        do throws(BuildError) {
-          try finishRunStep(in: container, command: command, commandLine: arguments, exitCode: code, &context, on: &node)
+        do throws(ClassicBuildError) {
+          try finishRunStep(
+            in: container, command: command, commandLine: arguments, exitCode: code, &context, on: &node)
           runRemainingSteps(&context, on: &node)
         } catch {
           failBuild(error, &context, on: &node)
@@ -81,21 +82,24 @@ struct ClassicBuildOperation: EngineOperation {
   }
 
   private mutating func handlePullNotice(
-    _ notice: EngineNotice, of pull: PullID, reporter known: PullProgressReporter, step: ClassicBuildPlan.Step,
-    _ context: inout OperationContext,
+    _ notice: EngineClientNotification, of pull: ImagePullID, reporter known: PullProgressReporter,
+    step: ClassicBuildPlan.Step,
+    _ context: inout EngineOperationContext,
     on node: inout SwarmNode
   ) {
     var story = known
     switch notice {
     case .pullProgressed(pull):
       guard let state = node.engine.activePull(pull), state.image != nil else { return }
-      for line in story.newProgressLines(state, at: context.now) { sendOrSuppressLine(line, &context) }
+      for line in story.newProgressLines(state, at: context.now) { sendLineUnlessQuiet(line, &context) }
       wait = .pull(pull, story, step)
     case .pulled(pull, let error):
       wait = nil
-      if let error { return failBuild(BuildError(pulling: step, reason: APIError(error).message), &context, on: &node) }
+      if let error {
+        return failBuild(ClassicBuildError(pulling: step, reason: APIError(error).message), &context, on: &node)
+      }
       if let image = try? node.engine.findImage(story.reference.familiar) {
-        for line in story.successLines(for: image) { sendOrSuppressLine(line, &context) }
+        for line in story.successLines(for: image) { sendLineUnlessQuiet(line, &context) }
       }
       // The missing image is now present, so the step is run again.
       work.insert(step, at: 0)
@@ -118,9 +122,9 @@ struct ClassicBuildOperation: EngineOperation {
   // MARK: Steps
 
   private mutating func runRemainingSteps(
-    _ context: inout OperationContext, on node: inout SwarmNode
+    _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
-    do throws(BuildError) {
+    do throws(ClassicBuildError) {
       while wait == nil {
         if let next = work.first {
           work.removeFirst()
@@ -129,7 +133,7 @@ struct ClassicBuildOperation: EngineOperation {
         } else if startedStepCount < plan.steps.count {
           let step = plan.steps[startedStepCount]
           if let name = step.stage, stages.contains(where: { $0.name == name }) {
-            throw BuildError("\(name) stage name already used")
+            throw ClassicBuildError("\(name) stage name already used")
           }
           startedStepCount += 1
           sendText("Step \(startedStepCount)/\(plan.steps.count) : \(step.text)", &context)
@@ -144,13 +148,13 @@ struct ClassicBuildOperation: EngineOperation {
     }
   }
 
-  private mutating func endStep(_ context: inout OperationContext, on node: SwarmNode) {
+  private mutating func endStep(_ context: inout EngineOperationContext, on node: SwarmNode) {
     // An `ARG` before the first stage produces no image.
     if stages.isEmpty { return }
     if startedStepCount == plan.steps.count, let image {
       // Docker's builder does not print this line, but clients ignore lines of this form.
       let names = request.tags.compactMap { try? ImageReference($0) }
-      if let behaviour = node.engine.simulatedBehaviour(of: image, named: names) {
+      if let behaviour = node.engine.simulatedBehaviourOrigin(of: image, named: names) {
         sendText(" ---> \(behaviour.message)\n", &context)
       }
     }
@@ -158,29 +162,32 @@ struct ClassicBuildOperation: EngineOperation {
     let endsStage = startedStepCount == plan.steps.count || plan.steps[startedStepCount].isStage
     guard endsStage, let image else { return }
     if !request.isQuiet {
-      context.sendBody(ProgressLine.encodeAuxMessage(isPush: false) { $0.field("ID", "sha256:\(image.id)") })
+      context.sendBody(
+        ImageTransferProgressMessage.encodeAuxMessage(isPush: false) { $0.field("ID", "sha256:\(image.id)") })
     }
   }
 
   private mutating func executeStep(
-    _ step: ClassicBuildPlan.Step, _ context: inout OperationContext, on node: inout SwarmNode
-  ) throws(BuildError) {
+    _ step: ClassicBuildPlan.Step, _ context: inout EngineOperationContext, on node: inout SwarmNode
+  ) throws(ClassicBuildError) {
     let instruction = step.instruction
-    if let flag = instruction.buildKitOnlyFlag { throw BuildError(modernFlag: flag) }
+    if let flag = instruction.buildKitOnlyFlag { throw ClassicBuildError(modernFlag: flag) }
     switch instruction.kind {
     case .from(let name, let stage, let platform):
       try beginStage(baseImage: name, stageName: stage, platform: platform, step: step, &context, on: &node)
     case .arg(let pairs): try declareArguments(pairs, from: instruction, &context, on: &node)
     case .run(let command): try startRunStep(command, &context, on: &node)
     case .copy(let sources, let target, let from, let owner, let isAddition):
-      let copy = try ClassicCopyStep(sources, target, from, owner, isAddition: isAddition, change, instruction)
+      let copy = try ClassicBuildCopyStep(sources, target, from, owner, isAddition: isAddition, change, instruction)
       try self.executeCopyStep(copy, of: step, &context, on: &node)
     default:
       let said: String?
       do throws(ImageConfigEditor.InstructionError) {
-        said = try step.isLiteral ? change.applyWithoutExpansion(instruction) : change.applyInstruction(instruction)
+        said =
+          try step.isLiteral
+          ? change.applyLabelWithoutExpansion(instruction) : change.applyInstructionReturningHistoryText(instruction)
       } catch {
-        throw BuildError(error.message)
+        throw ClassicBuildError(error.message)
       }
       let note = said ?? ""
       if case .workdir = instruction.kind {
@@ -199,20 +206,20 @@ struct ClassicBuildOperation: EngineOperation {
 
   private mutating func beginStage(
     baseImage name: String, stageName stage: String?, platform: String?, step: ClassicBuildPlan.Step,
-    _ context: inout OperationContext,
+    _ context: inout EngineOperationContext,
     on node: inout SwarmNode
-  ) throws(BuildError) {
+  ) throws(ClassicBuildError) {
     var globals = ImageConfigEditor(ImageConfig())
     globals.arguments = arguments.globals
     if let platform, !platform.isEmpty {
       // The platform is only validated: simulated images always have the engine's platform.
       let wanted = try globals.expandVariablesForClassicBuild(in: platform, of: step.instruction)
       do throws(APIError) { _ = try ImagePlatformParser.parse(wanted) } catch {
-        throw BuildError("failed to parse platform \(wanted): \(error.message)")
+        throw ClassicBuildError("failed to parse platform \(wanted): \(error.message)")
       }
     }
     let expanded = try globals.expandVariablesForClassicBuild(in: name, of: step.instruction)
-    if expanded.isEmpty { throw BuildError("base name (\(name)) should not be blank") }
+    if expanded.isEmpty { throw ClassicBuildError("base name (\(name)) should not be blank") }
     var base: Image?
     if let earlier = stages.last(where: { $0.name == expanded.lowercased() }) {
       base = earlier.image
@@ -235,7 +242,7 @@ struct ClassicBuildOperation: EngineOperation {
       do throws(DockerfileError) {
         work.append(ClassicBuildPlan.Step(instruction: try DockerfileInstruction(text), text: text))
       } catch {
-        throw BuildError(error.reason)
+        throw ClassicBuildError(error.reason)
       }
     }
   }
@@ -243,18 +250,18 @@ struct ClassicBuildOperation: EngineOperation {
   /// Returns a local image, or starts pulling it and returns nil.
   private mutating func findOrPullImage(
     _ name: String, for step: ClassicBuildPlan.Step, at now: Instant, on node: inout SwarmNode
-  ) throws(BuildError) -> Image? {
+  ) throws(ClassicBuildError) -> Image? {
     let reference: ImageReference?
     do throws(ImageReference.ParseError) { reference = try ImageReference(name).withDefaultTag } catch {
       if let image = try? node.engine.findImage(name) { return image }
-      throw BuildError(error.message)
+      throw ClassicBuildError(error.message)
     }
     let wasPulled = pulled.contains(name)
     if !request.pulls || wasPulled, let image = try? node.engine.findImage(name) { return image }
-    guard let reference, !wasPulled else { throw BuildError("No such image: \(name)") }
+    guard let reference, !wasPulled else { throw ClassicBuildError("No such image: \(name)") }
     pulled.append(name)
     let known = (try? node.engine.findImage(name))?.id
-    let pull = node.changeEngine(at: now) { engine, _ in engine.beginPull(reference, at: now) }
+    let pull = node.mutateEngineAndDeliverEvents(at: now) { engine, _ in engine.beginPull(reference, at: now) }
     wait = .pull(pull, PullProgressReporter(reference, previousImage: known), step)
     return nil
   }
@@ -264,8 +271,8 @@ struct ClassicBuildOperation: EngineOperation {
 
   private mutating func declareArguments(
     _ pairs: [DockerfileInstruction.NameValuePair], from instruction: DockerfileInstruction,
-    _ context: inout OperationContext, on node: inout SwarmNode
-  ) throws(BuildError) {
+    _ context: inout EngineOperationContext, on node: inout SwarmNode
+  ) throws(ClassicBuildError) {
     var noted: [String] = []
     for pair in pairs {
       var value: String?
@@ -286,7 +293,7 @@ struct ClassicBuildOperation: EngineOperation {
   // MARK: Images
 
   private mutating func reuseCachedImage(
-    forCommand commandLine: [String], _ context: inout OperationContext, on node: SwarmNode
+    forCommand commandLine: [String], _ context: inout EngineOperationContext, on node: SwarmNode
   )
     -> Bool
   {
@@ -307,19 +314,19 @@ struct ClassicBuildOperation: EngineOperation {
 
   /// Commits the image of a step that only changes the config and, for `WORKDIR`, creates a directory.
   private mutating func commitConfigStep(
-    command commandLine: [String], creatingDirectory directory: String? = nil, _ context: inout OperationContext,
+    command commandLine: [String], creatingDirectory directory: String? = nil, _ context: inout EngineOperationContext,
     on node: inout SwarmNode
-  ) throws(BuildError) {
+  ) throws(ClassicBuildError) {
     if reuseCachedImage(forCommand: commandLine, &context, on: node) { return }
     let now = context.now
     var layer: Image.Layer?
     if let directory {
-      let before = image.map { node.engine.initialFiles(of: $0) } ?? FileTree()
+      let before = image.map { node.engine.initialFileSystem(of: $0) } ?? FileTree()
       var after = before
       do throws(FileError) {
         if !after.isDirectory(directory) { try after.makeDirectory(directory, parents: true, at: now) }
       } catch {
-        throw BuildError("Cannot mkdir: \(directory) is not a directory")
+        throw ClassicBuildError("Cannot mkdir: \(directory) is not a directory")
       }
       layer = Image.Layer(from: before, to: after)
     }
@@ -333,7 +340,7 @@ struct ClassicBuildOperation: EngineOperation {
   ) {
     let config = change.config
     let author = change.author
-    let base = node.engine.withLayerContents(image ?? Image.scratch(at: now))
+    let base = node.engine.imageWithLayerContentsLoaded(image ?? Image.scratch(at: now))
     let made = base.makeChildImage(
       layer: layer, config: config, step: commandLine, author: author, dockerVersion: EngineBuildInfo.version, at: now)
     let sealed = made.withComputedID()
@@ -347,9 +354,9 @@ struct ClassicBuildOperation: EngineOperation {
   /// Creates the container for a build step. If the stage is `FROM scratch` and has no image yet, no container is
   /// created and a made-up ID is returned.
   private mutating func createStepContainer(
-    command commandLine: [String], environment: [String] = [], _ context: inout OperationContext,
+    command commandLine: [String], environment: [String] = [], _ context: inout EngineOperationContext,
     on node: inout SwarmNode
-  ) throws(BuildError) -> ContainerID {
+  ) throws(ClassicBuildError) -> ContainerID {
     let now = context.now
     var container = ContainerID(hashOf: "\(startedStepCount) \(commandLine.joined(separator: " "))")
     if let image {
@@ -361,7 +368,7 @@ struct ClassicBuildOperation: EngineOperation {
           try engine.createBuildStepContainer(spec, at: now, into: &out)
         }
       } catch {
-        throw BuildError(error.message)
+        throw ClassicBuildError(error.message)
       }
     }
     sendText(" ---> Running in \(container.short)\n", &context)
@@ -369,7 +376,7 @@ struct ClassicBuildOperation: EngineOperation {
   }
 
   private mutating func removeStepContainer(
-    _ container: ContainerID, _ context: inout OperationContext, on node: inout SwarmNode
+    _ container: ContainerID, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
     let now = context.now
     node.updateEngine(at: now) { engine, out in
@@ -381,14 +388,14 @@ struct ClassicBuildOperation: EngineOperation {
   // MARK: Commands
 
   private mutating func startRunStep(
-    _ command: DockerfileInstruction.Command, _ context: inout OperationContext, on node: inout SwarmNode
-  ) throws(BuildError) {
+    _ command: DockerfileInstruction.Command, _ context: inout EngineOperationContext, on node: inout SwarmNode
+  ) throws(ClassicBuildError) {
     var tokens = change.commandArguments(of: command)
     if command.arguments.isEmpty { tokens = change.shell }
     change.arguments = arguments.locals
     let own = Set(change.config.env.map { $0.prefix { $0 != "=" } })
     let given = change.arguments.filter { !own.contains($0.name[...]) }
-    let counted = arguments.argumentsAffectingCache(given).map { "\($0.name)=\($0.value ?? "")" }
+    let counted = arguments.argumentsAffectingBuildCache(given).map { "\($0.name)=\($0.value ?? "")" }
     // A command's build arguments are part of its cache key and history entry.
     let noted = counted.isEmpty ? tokens : ["|\(counted.count)"] + counted + tokens
     if reuseCachedImage(forCommand: noted, &context, on: node) { return }
@@ -403,21 +410,22 @@ struct ClassicBuildOperation: EngineOperation {
     } catch {
       let isNothing = image == nil
       let reason = isNothing ? EngineError.launch(.noSuchFile(tokens.first ?? "")).message : error.message
-      throw BuildError(reason, container: isNothing ? nil : container)
+      throw ClassicBuildError(reason, container: isNothing ? nil : container)
     }
     wait = .run(container, command, arguments: noted)
   }
 
   private mutating func finishRunStep(
     in container: ContainerID, command: DockerfileInstruction.Command, commandLine: [String], exitCode code: Int32,
-    _ context: inout OperationContext, on node: inout SwarmNode
-  ) throws(BuildError) {
+    _ context: inout EngineOperationContext, on node: inout SwarmNode
+  ) throws(ClassicBuildError) {
     if code != 0 {
       let line = change.commandArguments(of: command).filter { !$0.isEmpty }.joined(separator: " ")
-      throw BuildError("The command '\(line)' returned a non-zero code: \(code)", code: code, container: container)
+      throw ClassicBuildError(
+        "The command '\(line)' returned a non-zero code: \(code)", code: code, container: container)
     }
     let now = context.now
-    let layer = node.changeEngine(at: now) { engine, _ in
+    let layer = node.mutateEngineAndDeliverEvents(at: now) { engine, _ in
       try? engine.makeLayer(of: .id(container), at: now)
     }
     commitImage(adding: layer, command: commandLine, at: now, on: &node)
@@ -428,8 +436,9 @@ struct ClassicBuildOperation: EngineOperation {
   // MARK: Files
 
   private mutating func executeCopyStep(
-    _ copy: ClassicCopyStep, of step: ClassicBuildPlan.Step, _ context: inout OperationContext, on node: inout SwarmNode
-  ) throws(BuildError) {
+    _ copy: ClassicBuildCopyStep, of step: ClassicBuildPlan.Step, _ context: inout EngineOperationContext,
+    on node: inout SwarmNode
+  ) throws(ClassicBuildError) {
     var source = contextFiles
     if let from = copy.from {
       guard
@@ -440,9 +449,9 @@ struct ClassicBuildOperation: EngineOperation {
       }
       source = tree
     }
-    let before = image.map { node.engine.initialFiles(of: $0) } ?? FileTree()
+    let before = image.map { node.engine.initialFileSystem(of: $0) } ?? FileTree()
     var after = before
-    let digest = try copy.copyFiles(
+    let digest = try copy.copyFilesReturningDigest(
       from: source, into: &after, workingDirectory: change.config.workingDirectory, at: context.now)
     let arguments = change.shell + ["#(nop) \(copy.name) \(digest) in \(copy.target) "]
     if reuseCachedImage(forCommand: arguments, &context, on: node) { return }
@@ -454,32 +463,32 @@ struct ClassicBuildOperation: EngineOperation {
   private mutating func sourceFiles(
     ofStageOrImage name: String, sourcePaths sources: [String], for step: ClassicBuildPlan.Step, at now: Instant,
     on node: inout SwarmNode
-  ) throws(BuildError) -> FileTree? {
+  ) throws(ClassicBuildError) -> FileTree? {
     let number = stages.firstIndex { $0.name == name.lowercased() } ?? Int(name)
     if let number {
       if number == stages.count - 1 {
-        throw BuildError("invalid from flag value \(name): refers to current build stage")
+        throw ClassicBuildError("invalid from flag value \(name): refers to current build stage")
       }
       if stages.indices.contains(number) {
         guard let image = stages[number].image else { return FileTree() }
-        var files = node.engine.initialFiles(of: image)
-        CompilerOutputPlaceholders(of: image)?.addPlaceholders(sources, to: &files, at: now)
+        var files = node.engine.initialFileSystem(of: image)
+        CompiledFilePlaceholders(of: image)?.addPlaceholders(forMissingSources: sources, to: &files, at: now)
         return files
       }
-      throw BuildError("invalid from flag value \(name): index out of bounds")
+      throw ClassicBuildError("invalid from flag value \(name): index out of bounds")
     }
     guard let image = try findOrPullImage(name, for: step, at: now, on: &node) else { return nil }
-    var files = node.engine.initialFiles(of: image)
-    CompilerOutputPlaceholders(of: image)?.addPlaceholders(sources, to: &files, at: now)
+    var files = node.engine.initialFileSystem(of: image)
+    CompiledFilePlaceholders(of: image)?.addPlaceholders(forMissingSources: sources, to: &files, at: now)
     return files
   }
 
   // MARK: Finishing
 
   private mutating func finishBuild(
-    _ context: inout OperationContext, on node: inout SwarmNode
-  ) throws(BuildError) {
-    guard let image else { throw BuildError("No image was generated. Is your Dockerfile empty?") }
+    _ context: inout EngineOperationContext, on node: inout SwarmNode
+  ) throws(ClassicBuildError) {
+    guard let image else { throw ClassicBuildError("No image was generated. Is your Dockerfile empty?") }
     let unused = arguments.unused
     if !unused.isEmpty {
       sendText("[Warning] One or more build-args [\(unused.joined(separator: " "))] were not consumed\n", &context)
@@ -493,28 +502,28 @@ struct ClassicBuildOperation: EngineOperation {
           try engine.tagImage(image.id.description, as: reference, at: now, into: &out)
         }
       } catch {
-        throw BuildError(error.message)
+        throw ClassicBuildError(error.message)
       }
       sendText("Successfully tagged \(reference.withDefaultTag.familiar)\n", &context)
     }
-    if request.isQuiet { context.sendBody(ProgressLine.encodeStreamText("sha256:\(image.id)\n")) }
+    if request.isQuiet { context.sendBody(ImageTransferProgressMessage.encodeStreamText("sha256:\(image.id)\n")) }
     context.finishStream()
   }
 
   private mutating func failBuild(
-    _ failure: BuildError, _ context: inout OperationContext, on node: inout SwarmNode
+    _ failure: ClassicBuildError, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
     if let container = failure.container, request.alwaysRemoves { removeStepContainer(container, &context, on: &node) }
     if request.isQuiet { context.sendBody(suppressedOutput) }
-    context.sendBody(ProgressLine.encodeError(failure.message, code: failure.code))
+    context.sendBody(ImageTransferProgressMessage.encodeError(failure.message, code: failure.code))
     context.finishStream()
   }
 
-  private mutating func sendText(_ text: String, _ context: inout OperationContext) {
-    sendOrSuppressLine(ProgressLine.encodeStreamText(text), &context)
+  private mutating func sendText(_ text: String, _ context: inout EngineOperationContext) {
+    sendLineUnlessQuiet(ImageTransferProgressMessage.encodeStreamText(text), &context)
   }
 
-  private mutating func sendOrSuppressLine(_ line: DatePlaceholderBuffer, _ context: inout OperationContext) {
+  private mutating func sendLineUnlessQuiet(_ line: DatePlaceholderBuffer, _ context: inout EngineOperationContext) {
     if request.isQuiet { suppressedOutput.append(line) } else { context.sendBody(line) }
   }
 

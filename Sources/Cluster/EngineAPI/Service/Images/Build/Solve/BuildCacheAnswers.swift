@@ -12,7 +12,7 @@ extension JSONWriter {
     array(cache.records) { writer, entry in
       let record = entry.value
       writer.object { writer in
-        writer.field("ID", BuildCache.recordID(of: entry.key))
+        writer.field("ID", BuildCache.recordID(forCacheKey: entry.key))
         writer.field("Type", record.type)
         writer.field("Description", record.description)
         writer.field("InUse", false)
@@ -34,11 +34,13 @@ extension SimulatedAPIResponse {
     let until =
       try filters.parseUntil(at: now) ?? now - (filters["unused-for"].first.flatMap { Duration(go: $0) } ?? .zero)
     let expired = node.engine.buildCache.records.filter { key, record in
-      let facts = [("id", BuildCache.recordID(of: key)), ("type", record.type), ("description", record.description)]
+      let facts = [
+        ("id", BuildCache.recordID(forCacheKey: key)), ("type", record.type), ("description", record.description),
+      ]
       return record.lastUsed <= until && facts.allSatisfy { name, value in filters[name].allSatisfy(value.includes) }
     }
     node.updateEngine(at: now) { engine, _ in for entry in expired { engine.buildCache.remove(entry.key) } }
-    let ids = expired.map { BuildCache.recordID(of: $0.key) }
+    let ids = expired.map { BuildCache.recordID(forCacheKey: $0.key) }
     return .jsonResponse { writer in
       writer.object { writer in
         if ids.isEmpty { writer.writeNullField("CachesDeleted") } else { writer.field("CachesDeleted", ids) }
@@ -49,7 +51,7 @@ extension SimulatedAPIResponse {
 }
 
 extension BuildCache {
-  fileprivate static func recordID(of key: String) -> String {
+  fileprivate static func recordID(forCacheKey key: String) -> String {
     base36Text(Array(SHA256.digest(key.utf8).prefix(16)), width: 25)
   }
 }

@@ -9,7 +9,7 @@ import Workloads
 extension BuildKitBuildOperation {
   /// Executes an instruction of the current stage, or starts its command.
   mutating func executeInstruction(
-    _ instruction: DockerfileInstruction, _ context: inout OperationContext, on node: inout SwarmNode
+    _ instruction: DockerfileInstruction, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) throws(BuildKitError) {
     switch instruction.kind {
     case .run(let command): try startRunStep(command, of: instruction, &context, on: &node)
@@ -37,7 +37,7 @@ extension BuildKitBuildOperation {
     default:
       let history: String
       do throws(ImageConfigEditor.InstructionError) {
-        history = try stage.configEditor.applyInstruction(instruction) ?? ""
+        history = try stage.configEditor.applyInstructionReturningHistoryText(instruction) ?? ""
       } catch {
         throw BuildKitError(error.message)
       }
@@ -51,7 +51,7 @@ extension BuildKitBuildOperation {
   }
 
   private mutating func makeWorkingDirectory(
-    historyText history: String, _ context: inout OperationContext, on node: inout SwarmNode
+    historyText history: String, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) throws(BuildKitError) {
     let config = stage.configEditor.config
     let key = stage.cacheKey(afterStepWithInputs: [history, config.user])
@@ -60,19 +60,20 @@ extension BuildKitBuildOperation {
     var after = before
     let owner = try? UserIdentity(config.user, in: before)
     let nothing = BuildFileCopier(from: FileTree(), isFromContext: false, isAddition: false, owner: owner)
-    _ = try nothing.copyPath("/", to: config.workingDirectory, into: &after, at: context.now)
+    _ = try nothing.copyPathReturningDigest("/", to: config.workingDirectory, into: &after, at: context.now)
     commitLayer(Image.Layer(from: before, to: after), cacheKey: key, historyText: history, &context, on: &node)
   }
 
   // MARK: Commands
 
   private mutating func startRunStep(
-    _ command: DockerfileInstruction.Command, of instruction: DockerfileInstruction, _ context: inout OperationContext,
+    _ command: DockerfileInstruction.Command, of instruction: DockerfileInstruction,
+    _ context: inout EngineOperationContext,
     on node: inout SwarmNode
   ) throws(BuildKitError) {
     var run = BuildKitRunStep(command, of: instruction, on: stage, arguments, at: context.now)
     for text in instruction.flagValues(of: "mount") {
-      let mount = try RunMount(try stage.configEditor.expandVariablesForBuildKit(in: text, of: instruction))
+      let mount = try DockerfileRunMount(try stage.configEditor.expandVariablesForBuildKit(in: text, of: instruction))
       var files = FileTree()
       if mount.kind == .bind {
         files = try sources.sourceFiles(
@@ -91,7 +92,7 @@ extension BuildKitBuildOperation {
   }
 
   /// Commits the result of the running command, if it has exited.
-  mutating func finishRunStep(_ context: inout OperationContext, on node: inout SwarmNode) throws(BuildKitError) {
+  mutating func finishRunStep(_ context: inout EngineOperationContext, on node: inout SwarmNode) throws(BuildKitError) {
     guard let run = running, let layer = try run.collectResultLayer(at: context.now, on: &node) else { return }
     run.cleanUp(at: context.now, on: &node)
     running = nil
@@ -107,11 +108,12 @@ extension BuildKitBuildOperation {
   }
 
   private mutating func reuseCachedLayer(
-    cacheKey key: String, historyText history: String, _ context: inout OperationContext, on node: inout SwarmNode
+    cacheKey key: String, historyText history: String, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) -> Bool {
     let now = context.now
     guard !ignoresCache,
-      let record = node.changeEngine(at: now, { engine, _ in engine.buildCache.useRecord(key, at: now) }),
+      let record = node.mutateEngineAndDeliverEvents(
+        at: now, { engine, _ in engine.buildCache.recordMarkingAsUsed(forKey: key, at: now) }),
       case .layer(let layer) = record.content
     else { return false }
     stage.addLayer(layer, cacheKey: key, historyText: history, createdAt: record.created)
@@ -120,7 +122,7 @@ extension BuildKitBuildOperation {
   }
 
   private mutating func commitLayer(
-    _ layer: Image.Layer, cacheKey key: String, historyText history: String, _ context: inout OperationContext,
+    _ layer: Image.Layer, cacheKey key: String, historyText history: String, _ context: inout EngineOperationContext,
     on node: inout SwarmNode
   ) {
     let now = context.now

@@ -18,7 +18,7 @@ import Workloads
 /// `builder/builder-next/exporter/mobyexporter/export.go`.
 struct BuildKitBuildOperation: EngineOperation {
   private enum WorkItem: Sendable {
-    case tell([BuildEvent])
+    case tell([BuildKitProgressEvent])
     /// Waits for the registry to return an image's manifest.
     case resolve(ImageReference)
     /// Waits for an image's layers. `reportedLayers` counts those already reported to the client as complete.
@@ -38,10 +38,10 @@ struct BuildKitBuildOperation: EngineOperation {
 
   let order: BuildKitRequest
   let graph: BuildStageGraph
-  var sources: BuildKitSources
+  var sources: BuildKitFileSources
   var arguments: BuildArguments
   /// The state of the stage that is being built. The stage's index is stored in `number`.
-  var stage = BuildKitStage(on: .scratch(at: .zero))
+  var stage = BuildKitStageState(on: .scratch(at: .zero))
   private(set) var number = 0
   /// The `RUN` step in progress.
   var running: BuildKitRunStep?
@@ -61,11 +61,11 @@ struct BuildKitBuildOperation: EngineOperation {
       throw APIError(.invalidParameter, error.message)
     }
     self.order = order
-    sources = try BuildKitSources(order.folders)
+    sources = try BuildKitFileSources(order.folders)
     arguments = graph.arguments
   }
 
-  mutating func begin(_ context: inout OperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
     begunAt = context.now
     context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
     for (reference, lines) in graph.images {
@@ -85,10 +85,10 @@ struct BuildKitBuildOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ operationEvent: OperationEvent, _ context: inout OperationContext, on node: inout SwarmNode
+    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
     guard case .notice(let notice) = operationEvent else { return }
-    if sources.handlePullNotice(notice) || running?.handleEngineNotice(notice, &context) == true {
+    if sources.tryHandlePullNotice(notice) || running?.handleNoticeAndCheckIfExited(notice, &context) == true {
       processWorkQueue(&context, on: &node)
     }
   }
@@ -98,7 +98,7 @@ struct BuildKitBuildOperation: EngineOperation {
     running?.cleanUp(at: now, on: &node)
   }
 
-  private mutating func processWorkQueue(_ context: inout OperationContext, on node: inout SwarmNode) {
+  private mutating func processWorkQueue(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
     do throws(BuildKitError) {
       try finishRunStep(&context, on: &node)
       while running == nil, !context.isFinished {
@@ -115,7 +115,7 @@ struct BuildKitBuildOperation: EngineOperation {
 
   /// Executes a work item. Returns the item to retry if it has to wait.
   private mutating func executeWorkItem(
-    _ workItem: WorkItem, _ context: inout OperationContext, on node: inout SwarmNode
+    _ workItem: WorkItem, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) throws(BuildKitError) -> WorkItem? {
     switch workItem {
     case .tell(let news): for news in news { context.sendBuildEvents(news) }
@@ -136,7 +136,8 @@ struct BuildKitBuildOperation: EngineOperation {
       }
       if instruction.changesFiles {
         context.sendBuildEvents(
-          .step(nextStepTitle((isTrigger ? "ONBUILD " : "") + stage.configEditor.progressTitle(of: instruction))))
+          .step(
+            numberedTitleOfNextStep((isTrigger ? "ONBUILD " : "") + stage.configEditor.progressTitle(of: instruction))))
       }
       try executeInstruction(instruction, &context, on: &node)
     case .endStage: sources.stages[number] = stage
@@ -145,7 +146,9 @@ struct BuildKitBuildOperation: EngineOperation {
     return nil
   }
 
-  private mutating func endBuild(with event: BuildEvent, _ context: inout OperationContext, on node: inout SwarmNode) {
+  private mutating func endBuild(
+    with event: BuildKitProgressEvent, _ context: inout EngineOperationContext, on node: inout SwarmNode
+  ) {
     releaseResources(at: context.now, on: &node)
     context.sendBuildEvents(event)
     context.finishStream()
@@ -153,7 +156,7 @@ struct BuildKitBuildOperation: EngineOperation {
 
   // MARK: Stages
 
-  private mutating func beginStage(index number: Int, _ context: inout OperationContext, on engine: Engine)
+  private mutating func beginStage(index number: Int, _ context: inout EngineOperationContext, on engine: Engine)
     throws(BuildKitError)
   {
     let plan = graph.stages[number]
@@ -172,11 +175,11 @@ struct BuildKitBuildOperation: EngineOperation {
     }
     guard case .image = plan.base else { return }
     count.total += 1
-    let title = nextStepTitle("FROM")
+    let title = numberedTitleOfNextStep("FROM")
     if isUnreportedImage(plan.base) { beginPullProgressStep(for: plan.base, title: title, &context, on: engine) }
   }
 
-  private mutating func initializeStageFromBase(_ context: inout OperationContext, on node: inout SwarmNode)
+  private mutating func initializeStageFromBase(_ context: inout EngineOperationContext, on node: inout SwarmNode)
     throws(BuildKitError)
   {
     stage = try sources.makeStage(basedOn: graph.stages[number].base, on: node.engine)
@@ -201,7 +204,7 @@ struct BuildKitBuildOperation: EngineOperation {
   }
 
   /// Returns the title of the next step, with its number: `[build  2/12] RUN make`.
-  private mutating func nextStepTitle(_ title: String) -> String {
+  private mutating func numberedTitleOfNextStep(_ title: String) -> String {
     count.begun += 1
     let blanks = String(repeating: " ", count: "\(count.total)".count - "\(count.begun)".count)
     return "[\(graph.showsNames ? graph.stages[number].name + " " : "")\(blanks)\(count.begun)/\(count.total)] \(title)"
@@ -215,7 +218,7 @@ struct BuildKitBuildOperation: EngineOperation {
 
   /// Reports to the client that a build step which pulls an image has begun.
   private mutating func beginPullProgressStep(
-    for source: BuildStageGraph.StageInput, title: String, _ context: inout OperationContext, on engine: Engine
+    for source: BuildStageGraph.StageInput, title: String, _ context: inout EngineOperationContext, on engine: Engine
   ) {
     guard case .image(var reference) = source else { return }
     announced.append(source)
@@ -226,7 +229,7 @@ struct BuildKitBuildOperation: EngineOperation {
   }
 
   private func reportLayerProgress(
-    of reference: ImageReference, reportedLayers: Int, _ context: inout OperationContext, on engine: Engine
+    of reference: ImageReference, reportedLayers: Int, _ context: inout EngineOperationContext, on engine: Engine
   ) throws(BuildKitError) -> WorkItem? {
     let isOnItsWay = try sources.isPulling(reference)
     let layers =
@@ -251,10 +254,13 @@ struct BuildKitBuildOperation: EngineOperation {
   }
 
   /// Stores the built image in the engine and returns its ID.
-  private mutating func exportImage(_ context: inout OperationContext, on node: inout SwarmNode) throws(BuildKitError)
+  private mutating func exportImage(_ context: inout EngineOperationContext, on node: inout SwarmNode)
+    throws(BuildKitError)
     -> String
   {
-    for (key, value) in order.options(withPrefix: "label") { _ = stage.configEditor.setLabel(key, to: value) }
+    for (key, value) in order.options(withPrefix: "label") {
+      _ = stage.configEditor.setLabelReturningHistoryText(key, to: value)
+    }
     let image = stage.image
     let now = context.now
     let id = "sha256:\(image.id)"
@@ -282,11 +288,11 @@ struct BuildKitBuildOperation: EngineOperation {
       }
     }
     // BuildKit prints no such lines. They are sent as progress, because a terminal clears a finished step's output.
-    if let platform = order.options["platform"], !ImagePlatformParser.isNative(platform) {
+    if let platform = order.options["platform"], !ImagePlatformParser.isEnginePlatform(platform) {
       context.sendBuildEvents(
         .progress("Runs on \(BuildStageGraph.platform) like all images of a lab, though built for \(platform)"))
     }
-    if let behaviour = node.engine.simulatedBehaviour(of: image, named: []) {
+    if let behaviour = node.engine.simulatedBehaviourOrigin(of: image, named: []) {
       context.sendBuildEvents(.progress(behaviour.message))
     }
     context.sendBuildEvents(.done())
@@ -294,9 +300,9 @@ struct BuildKitBuildOperation: EngineOperation {
   }
 }
 
-extension OperationContext {
+extension EngineOperationContext {
   /// Sends build progress events to the client.
-  mutating func sendBuildEvents(_ event: BuildEvent...) {
+  mutating func sendBuildEvents(_ event: BuildKitProgressEvent...) {
     for event in event { sendBody(DatePlaceholderBuffer(event.json.text + "\n")) }
   }
 }

@@ -43,7 +43,7 @@ struct BuildKitCopyStep {
     copy.excluded = DockerIgnoreFile(instruction.flagValues(of: "exclude").joined(separator: "\n"))
     if let owner {
       let name = try change.expandVariablesForBuildKit(in: owner, of: instruction)
-      do throws(BuildError) { copy.owner = try ClassicCopyStep.resolveOwner(name, in: files) } catch {
+      do throws(ClassicBuildError) { copy.owner = try ClassicBuildCopyStep.resolveOwner(name, in: files) } catch {
         throw BuildKitError(error.message)
       }
     }
@@ -67,14 +67,16 @@ struct BuildKitCopyStep {
       for path in copy.matchingPaths(of: pattern) {
         let kept = path.split(separator: "/").dropFirst(dropped.split(separator: "/").count).joined(separator: "/")
         cacheKeyInputs += [
-          path, try copy.copyPath(path, to: keepsParents ? target + "/" + kept : target, into: &files, at: now),
+          path,
+          try copy.copyPathReturningDigest(
+            path, to: keepsParents ? target + "/" + kept : target, into: &files, at: now),
         ]
       }
     }
     for (name, text) in documents {
       copy.source = FileTree()
       try? copy.source.write("/" + name, contents: Array(text.utf8), mode: 0o644, at: now)
-      cacheKeyInputs.append(try copy.copyPath("/" + name, to: target, into: &files, at: now))
+      cacheKeyInputs.append(try copy.copyPathReturningDigest("/" + name, to: target, into: &files, at: now))
     }
   }
 }

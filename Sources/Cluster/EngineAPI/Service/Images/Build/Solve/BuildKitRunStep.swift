@@ -18,15 +18,15 @@ struct BuildKitRunStep: Sendable {
   /// The step's entry in the image history.
   let history: String
 
-  private let stage: BuildKitStage
-  private let words: [String]
+  private let stage: BuildKitStageState
+  private let commandArguments: [String]
   private let network: String?
   private var environment: [String]
   /// The inputs of the step's cache key. Secrets and cache mounts are excluded.
   private var cacheKeyInputs: [String]
   /// The file system that the command sees.
   private var files: FileTree
-  private var mounts: [(path: String, mount: RunMount)] = []
+  private var mounts: [(path: String, mount: DockerfileRunMount)] = []
   private var image: ImageID?
   private var container: ContainerID?
   private var exitCode: Int32?
@@ -35,7 +35,7 @@ struct BuildKitRunStep: Sendable {
   private static let outputLimitBytes = 2 << 20
 
   init(
-    _ command: DockerfileInstruction.Command, of instruction: DockerfileInstruction, on stage: BuildKitStage,
+    _ command: DockerfileInstruction.Command, of instruction: DockerfileInstruction, on stage: BuildKitStageState,
     _ arguments: BuildArguments,
     at now: Instant
   ) {
@@ -45,13 +45,13 @@ struct BuildKitRunStep: Sendable {
     let launch = stage.configEditor.runStepCommandLine(command, of: instruction)
     let config = stage.configEditor.config
     let given = stage.configEditor.arguments.filter { pair in !config.env.contains { $0.hasPrefix(pair.name + "=") } }
-    let counted = environmentEntries(arguments.argumentsAffectingCache(given))
+    let counted = environmentEntries(arguments.argumentsAffectingBuildCache(given))
     self.stage = stage
     files = stage.files
-    words = launch.words
+    commandArguments = launch.words
     network = instruction.flagValues(of: "network").first { $0 != "default" }
     environment = config.env + environmentEntries(given)
-    history = (["RUN"] + (counted.isEmpty ? [] : ["|\(counted.count)"] + counted) + words + ["# buildkit"])
+    history = (["RUN"] + (counted.isEmpty ? [] : ["|\(counted.count)"] + counted) + commandArguments + ["# buildkit"])
       .joined(separator: " ")
     cacheKeyInputs =
       [history, instruction.text, launch.file?.text ?? "", config.user, config.workingDirectory] + config.env
@@ -64,7 +64,7 @@ struct BuildKitRunStep: Sendable {
   var key: String { stage.cacheKey(afterStepWithInputs: cacheKeyInputs) }
 
   /// Mounts files or a secret into the command's file system.
-  mutating func addMount(_ mount: RunMount, sourceFiles source: FileTree, secret: [UInt8]?, at now: Instant)
+  mutating func addMount(_ mount: DockerfileRunMount, sourceFiles source: FileTree, secret: [UInt8]?, at now: Instant)
     throws(BuildKitError)
   {
     var copy = BuildFileCopier(from: source, isFromContext: false, isAddition: false, owner: nil)
@@ -81,7 +81,7 @@ struct BuildKitRunStep: Sendable {
     let target = stage.configEditor.absolutePath(mount.target)
     if target == "/" { throw BuildKitError("invalid mount target \"/\"") }
     try? files.remove(files.realPath(target) ?? target, recursive: true)
-    let digest = try copy.copyPath(origin, to: target, into: &files, at: now)
+    let digest = try copy.copyPathReturningDigest(origin, to: target, into: &files, at: now)
     mounts.append((files.realPath(target) ?? target, mount))
     if mount.kind == .bind { return cacheKeyInputs.append(digest) }
     try? files.setOwner(of: target, user: mount.owner.user, group: mount.owner.group)
@@ -100,7 +100,7 @@ struct BuildKitRunStep: Sendable {
     self.image = image.id
     let hosts = (options["add-hosts"] ?? "").split(separator: ",").map { $0.replacing("=", with: ":") as String }
     let spec = EngineContainerSpec(
-      buildStepCommand: words, on: image, environment: environment,
+      buildStepCommand: commandArguments, on: image, environment: environment,
       network: network ?? options["force-network-mode"] ?? "", hosts: hosts,
       hostname: "buildkitsandbox")
     do throws(APIError) {
@@ -119,7 +119,9 @@ struct BuildKitRunStep: Sendable {
   }
 
   /// Forwards the command's output to the client, or records its exit code. Returns whether the command has exited.
-  mutating func handleEngineNotice(_ notice: EngineNotice, _ context: inout OperationContext) -> Bool {
+  mutating func handleNoticeAndCheckIfExited(
+    _ notice: EngineClientNotification, _ context: inout EngineOperationContext
+  ) -> Bool {
     switch notice {
     case .output(let id, _, let bytes) where id == container && printedBytes < BuildKitRunStep.outputLimitBytes:
       context.sendBuildEvents(.output(String(decoding: bytes, as: UTF8.self)))
@@ -138,7 +140,7 @@ struct BuildKitRunStep: Sendable {
   func collectResultLayer(at now: Instant, on node: inout SwarmNode) throws(BuildKitError) -> Image.Layer? {
     guard let exitCode, let container else { return nil }
     if exitCode != 0 { throw processFailureError("exit code: \(exitCode)") }
-    let left = node.changeEngine(at: now) { engine, _ in
+    let left = node.mutateEngineAndDeliverEvents(at: now) { engine, _ in
       try? (layer: engine.makeLayer(of: .id(container), at: now), files: engine.files(of: .id(container), at: now))
     }
     guard let left else { throw processFailureError("its container was removed") }
@@ -146,7 +148,7 @@ struct BuildKitRunStep: Sendable {
       var copy = BuildFileCopier(from: left.files, isFromContext: false, isAddition: false, owner: nil)
       copy.keepsOwners = true
       var kept = FileTree()
-      _ = try? copy.copyPath(path, to: "/", into: &kept, at: now)
+      _ = try? copy.copyPathReturningDigest(path, to: "/", into: &kept, at: now)
       node.updateEngine(at: now) { engine, _ in
         engine.buildCache.insert(.folder(kept), as: mount.cacheKey, description: "cached mount \(path)", at: now)
       }
@@ -172,11 +174,12 @@ struct BuildKitRunStep: Sendable {
   }
 
   private func processFailureError(_ reason: String) -> BuildKitError {
-    BuildKitError("process \(words.joined(separator: " ").goQuoted) did not complete successfully: \(reason)")
+    BuildKitError(
+      "process \(commandArguments.joined(separator: " ").goQuoted) did not complete successfully: \(reason)")
   }
 }
 
-extension RunMount {
+extension DockerfileRunMount {
   /// The build cache key of this cache mount's directory.
   var cacheKey: String { SHA256.hexDigest("cache mount \(id)") }
 }

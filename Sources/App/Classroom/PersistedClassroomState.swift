@@ -1,0 +1,112 @@
+import ClusterControl
+import Crypto
+import EngineTypes
+import LabStore
+import Lessons
+import OSSupport
+import SimBase
+
+/// A classroom's settings, access keys and students, as stored in the file `class.json`.
+package struct PersistedClassroomState: Sendable {
+  package struct Student: Sendable {
+    /// The student's number. It is never reused, so a removed student's files cannot become another's.
+    package var number: Int
+    package var name: String
+    var key: String
+
+    /// An access key that opens only the student's published ports. It differs from the student's main `key`, because
+    /// pages served on those ports can read the key in their own URL.
+    var siteKey: String { String(hexText(SHA256.digest(("site " + key).utf8)).prefix(32)) }
+  }
+
+  package var listen: ListenAddress = ListenAddress()
+  /// The class's public URL, if it differs from the listen address. It ends in a slash.
+  package var url: String?
+  /// The paths of the PEM certificate and key files.
+  package var tls: (certificate: String, key: String)?
+  package var seats: Int = 30
+  /// The lesson files given with `--lab`, which are offered before the built-in lessons.
+  package var lessonPaths: [String] = []
+  /// The ID of the lesson that is assigned to each newly joined student.
+  package var lesson: String = ""
+  package var isOpen: Bool = true
+  package var students: [Student] = []
+  private var lastNumber: Int = 0
+  /// The key in the join link. It is short because students type it from a projector.
+  private(set) var joinKey: String = PersistedClassroomState.newKey(length: 10)
+  private(set) var teacherKey: String = PersistedClassroomState.newKey(length: 28)
+
+  package init() {}
+
+  /// Generates a random key, avoiding characters that look alike.
+  private static func newKey(length: Int) -> String {
+    let alphabet = Array("abcdefghjkmnpqrstuvwxyz23456789")
+    return String((0..<length).map { _ in alphabet[Int.random(in: alphabet.indices)] })
+  }
+
+  /// Returns an unused student number. It also checks the folder on disk, because this record may have been restored
+  /// from an old backup that lacks some students.
+  func nextStudentNumber(in folder: ClassroomFolder) -> Int {
+    let highest = (students.map(\.number) + folder.storedNumbers).filter { $0 < .max }.max() ?? 0
+    return max(lastNumber, highest) + 1
+  }
+
+  mutating func addStudent(named name: String, number: Int) -> Student {
+    lastNumber = number
+    let student = Student(number: number, name: name, key: Self.newKey(length: 28))
+    students.append(student)
+    return student
+  }
+
+  private var baseURL: String { url ?? "\(tls == nil ? "http" : "https")://\(listen.reachable)/" }
+  package var joinURL: String { baseURL + "join/" + joinKey }
+  package var teacherURL: String { baseURL + "teacher/\(teacherKey)/" }
+
+  // MARK: The file
+
+  package init(reading folder: ClassroomFolder) throws(LabError) {
+    let stored = try folder.recordFile.read().content ?? .null
+    let damage = LabError.refused(
+      "\(folder.recordFile.path) is damaged or missing, and no copy can take its place, so the students' links are lost. Put it "
+        + "back from a backup, or begin another class with `swarmlab class up --name OTHER`. The students' labs and "
+        + "results stay in \(folder.labs.state).")
+    func parseAccessKey(_ value: JSON) throws(LabError) -> String {
+      guard let key = value.string, key.count >= 10 else { throw damage }
+      return key
+    }
+    guard let listen = stored["listen"].string.flatMap(ListenAddress.init), let seats = stored["seats"].int,
+      let lastNumber = stored["lastNumber"].int, let students = stored["students"].array
+    else { throw damage }
+    self.listen = listen
+    self.seats = Int(seats)
+    self.lastNumber = Int(lastNumber)
+    joinKey = try parseAccessKey(stored["joinKey"])
+    teacherKey = try parseAccessKey(stored["teacherKey"])
+    url = stored["url"].string
+    isOpen = stored["open"] == true
+    lessonPaths = stored["lessonPaths"].strings
+    lesson = stored["lesson"].string ?? ""
+    if let certificate = stored["tls"][0].string, let key = stored["tls"][1].string { tls = (certificate, key) }
+    for student in students {
+      guard let number = student["number"].int, let name = student["name"].string else { throw damage }
+      self.students.append(Student(number: Int(number), name: name, key: try parseAccessKey(student["key"])))
+    }
+    // Format 1 has no checksum, and a changed digit must not lead a student to another's lab.
+    let numbers = Set(self.students.map(\.number))
+    if numbers.count < students.count || numbers.contains(where: { $0 < 1 || $0 > lastNumber }) { throw damage }
+  }
+
+  package func write(to folder: ClassroomFolder) throws(LabError) {
+    let students = students.map {
+      ["number": .int(Int64($0.number)), "name": .string($0.name), "key": .string($0.key)] as JSON
+    }
+    let stored: JSON = [
+      "listen": .string(listen.description), "url": url.map(JSON.string) ?? .null,
+      "tls": tls.map { .stringArray([$0.certificate, $0.key]) } ?? .null, "seats": .int(Int64(seats)),
+      "lessonPaths": .stringArray(lessonPaths), "lesson": .string(lesson), "open": .bool(isOpen),
+      "joinKey": .string(joinKey), "teacherKey": .string(teacherKey), "lastNumber": .int(Int64(lastNumber)),
+      "students": .array(students),
+    ]
+    try folder.recordFile.write(stored)
+  }
+}

@@ -1,0 +1,44 @@
+import LabStore
+import OSSupport
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// Creates the links to built-in programs in the folder that `swarmlab shell` adds to the PATH.
+enum BuiltInProgramSymlinks {
+  /// The folder that contains the swarmlab executable. It is put last in the PATH, so that the shell still finds
+  /// `swarmlab` after `swarmlab down` has deleted the lab's symbolic links.
+  static let ownFolder: String = Files.parentFolder(of: CommandLineIO.executable)
+
+  /// Links the built-in docker and docker-compose into the lab's folder if the user lacks them. docker-machine is always linked,
+  /// because the real one would create machines outside the lab.
+  static func createLinks(in folder: LabFolder) throws {
+    let bin = folder.shellPath + "/bin"
+    try Files.makeFolder(bin)
+    for program in ["docker", "docker-compose", "docker-machine"] {
+      let link = bin + "/" + program
+      unlink(link)
+      if program != "docker-machine", CommandLineIO.hasProgram(program) { continue }
+      symlink(CommandLineIO.executable, link)
+    }
+    unlink(bin + "/swarmlab")
+    if CommandLineIO.hasProgram("swarmlab") || !CommandLineIO.executable.hasSuffix("/swarmlab") {
+      symlink(CommandLineIO.executable, bin + "/swarmlab")
+    }
+    if CommandLineIO.hasProgram("docker"), !CommandLineIO.hasDockerPlugin("compose") {
+      // The user's docker has no Compose plugin, so a wrapper sends only `docker compose` to the built-in one.
+      let real = CommandLineIO.executablePath(of: "docker") ?? "docker"
+      let script = """
+        #!/bin/sh
+        if [ "$1" = compose ]; then shift; exec \(CommandLineIO.executable.shellQuoted) docker compose "$@"; fi
+        exec \(real.shellQuoted) "$@"
+
+        """
+      try Files.write(Array(script.utf8), to: bin + "/docker")
+      chmod(bin + "/docker", 0o755)
+    }
+  }
+}

@@ -1,0 +1,27 @@
+import ArgumentParser
+import LabStore
+import Lessons
+import OSSupport
+
+/// A hidden command that serves the terminals of the web dashboard. The lab's server runs it in the lab's folder.
+struct ServeDashboardTerminalsCommand: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "desk", abstract: "Serve the terminals of a dashboard. The lab's server runs this.",
+    shouldDisplay: false)
+
+  func run() throws {
+    try DashboardTerminalServer(.fromCurrentDirectory()) { CommandLineIO.write($0, toDescriptor: 1) }.serveRequests {
+      readLine()
+    }
+  }
+}
+
+extension LabFolder {
+  /// Returns the lab whose folder is the current working directory. Child processes of a lab server find their lab this
+  /// way, because a relative `SWARMLAB_HOME` would resolve to the wrong folder for them.
+  static func fromCurrentDirectory() throws -> LabFolder {
+    let path = CommandLineIO.resolvingSymlinks(".")
+    let folders = LabFolders(state: Files.parentFolder(of: path), runtime: try LabFolders.current().runtime)
+    return folders.labFolder(named: String(path.split(separator: "/").last ?? ""))
+  }
+}

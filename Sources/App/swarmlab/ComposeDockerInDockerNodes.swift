@@ -1,0 +1,48 @@
+import Compose
+import DockerCLI
+import Engine
+import EngineTypes
+import OSSupport
+import SimBase
+
+/// The nodes that a Compose file defines as `docker:dind` services.
+struct ComposeDockerInDockerNodes {
+  /// Each node's name and dockerd flags, in the order of the file.
+  let nodes: [(name: String, daemon: DaemonFlags)]
+  /// The names of the services that are not nodes.
+  let others: [String]
+
+  init(at path: String) throws {
+    let host = RealTerminalCLIHost(variables: [:])
+    // The path may name the built-in file. Text that is not Unicode is rejected here, with its line number.
+    host.substitutes[host.absolutePath(path)] = Array(try UserEditedFile(path: path).readYAML().utf8)
+    let services: [JSON.Field]
+    do { services = try ComposeCommandLine.loadServices(of: path, project: "lab", in: host) } catch {
+      throw LabError.refused("\(error.message)\nCorrect that in \(path); docker compose says the same.")
+    }
+    let engines = services.filter { Self.isDindImage($0.value["image"].string ?? "") }
+    if engines.isEmpty {
+      throw LabError.refused("\(path) has no service of image docker:dind: there is no node in it.")
+    }
+    others = services.map(\.key).filter { name in !engines.contains { $0.key == name } }
+    nodes = try engines.map { service in
+      let name = service.value["container_name"].string ?? service.key
+      return (
+        name, try Self.parseDaemonFlags(service.value["command"].array?.compactMap(\.string) ?? [], ofService: name)
+      )
+    }
+  }
+
+  private static func parseDaemonFlags(_ arguments: [String], ofService name: String) throws -> DaemonFlags {
+    do { return try DaemonFlags(arguments: arguments) } catch {
+      throw LabError.refused("service \(name): \(error.text)")
+    }
+  }
+
+  /// Whether an image is `docker:dind` or one of its versions, such as `docker:28-dind` or `docker:28.5.2-dind-rootless`.
+  private static func isDindImage(_ image: String) -> Bool {
+    var name = image
+    for prefix in ["docker.io/", "library/"] where name.hasPrefix(prefix) { name.removeFirst(prefix.count) }
+    return name.hasPrefix("docker:") && name.dropFirst(7).split(separator: "-").contains("dind")
+  }
+}

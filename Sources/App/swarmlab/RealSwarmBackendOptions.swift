@@ -1,0 +1,99 @@
+import ArgumentParser
+import LabFiles
+import OSSupport
+import RealSwarmBackend
+import SimBase
+import YAML
+
+/// The options that run a lab file on real Docker engines.
+struct RealSwarmBackendOptions: ParsableArguments {
+  @Option(
+    help: ArgumentHelp(
+      "Run on the real Docker engines that this YAML file lists. `swarmlab lab copy dind.backend.yml` writes an example.",
+      valueName: "file"))
+  var backend: String?
+  @Flag(name: .shortAndLong, help: "With --backend: use a swarm that already has services, without asking.") var yes:
+    Bool = false
+
+  func validate() throws {
+    if yes, backend == nil { throw ValidationError("--yes is for a real swarm: add --backend FILE.") }
+  }
+
+  /// Reads the `--backend` file and returns a runner for its engines. Returns nil if the option is not given.
+  func makeRealSwarmRunner() throws -> RealSwarmLabFileRunner? {
+    guard let backend else { return nil }
+    do {
+      return RealSwarmLabFileRunner(
+        try RealSwarmConfigFile(UserEditedFile(path: backend).readYAML(), path: backend), isConfirmed: yes)
+    } catch let error as YAMLFileError {
+      throw LabError.refused(error.description)
+    }
+  }
+}
+
+/// Runs lab files on real engines, one at a time. Each run begins after the previous one has cleaned up.
+final class RealSwarmLabFileRunner {
+  private let file: RealSwarmConfigFile
+  private var isConfirmed: Bool
+  private var last: RealSwarmBackend?
+
+  init(_ file: RealSwarmConfigFile, isConfirmed: Bool) {
+    self.file = file
+    self.isConfirmed = isConfirmed
+  }
+
+  /// Connects to the real Docker engines without changing their state, so that a lab file's checks can run on them.
+  func connect(for document: LabDocument, seed: UInt64) throws -> RealSwarmBackend {
+    try cleanUpLastRun()
+    return try RealSwarmBackend(file, for: document.nodes, hasDaemonFlags: !document.daemons.isEmpty, seed: seed)
+  }
+
+  /// Connects to the engines, and brings them into the state in which the lab file begins.
+  func prepareBackend(for document: LabDocument, seed: UInt64) throws -> RealSwarmBackend {
+    try prepareAfterUserConfirmation(connect(for: document, seed: seed), managers: document.nodes.managers)
+  }
+
+  /// Connects to the engines, and forms a swarm of these nodes.
+  func prepareBackend(_ nodes: InitialLabNodes, seed: UInt64) throws -> RealSwarmBackend {
+    try cleanUpLastRun()
+    return try prepareAfterUserConfirmation(
+      RealSwarmBackend(file, for: nodes, hasDaemonFlags: false, seed: seed), managers: nodes.managers)
+  }
+
+  private func prepareAfterUserConfirmation(_ backend: RealSwarmBackend, managers: Int) throws -> RealSwarmBackend {
+    if !isConfirmed, let concern = backend.confirmationReason?.printable {
+      guard CommandLineIO.isInteractive else {
+        throw LabError.refused("\(concern). Add --yes to run the lab there anyway.")
+      }
+      CommandLineIO.write("swarmlab: \(concern).\nRun the lab there anyway? [y/N] ")
+      isConfirmed = ["y", "yes"].contains(readLine()?.trimmed().lowercased())
+      if !isConfirmed { throw LabError.refused("nothing was run.") }
+    }
+    cleanUpOnInterrupt(backend)
+    do { try backend.prepareSwarm(managers: managers) } catch {
+      try cleanUpLastRun()
+      throw error
+    }
+    return backend
+  }
+
+  /// Makes Ctrl+C end the run with a clean-up instead of killing the process.
+  func cleanUpOnInterrupt(_ backend: RealSwarmBackend) {
+    InterruptHandler.catchTerminationSignals()
+    last = backend
+  }
+
+  /// Cleans up after the last run. Throws if something could not be removed, or if the user interrupted the run.
+  func cleanUpLastRun() throws {
+    guard let backend = last.take() else { return }
+    backend.close()
+    if !backend.leftovers.isEmpty {
+      throw LabError.refused(
+        (["these changes could not be undone; please undo them yourself:"] + backend.leftovers.map(\.printable)).joined(
+          separator: "\n  "))
+    }
+    if backend.failure != nil {
+      throw LabError.interrupted("interrupted; what the lab created is removed, and its faults are undone.")
+    }
+  }
+}

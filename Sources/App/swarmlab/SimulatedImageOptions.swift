@@ -1,0 +1,67 @@
+import ArgumentParser
+import OSSupport
+import Personas
+import YAML
+
+/// The command-line options that add YAML descriptions of simulated images ("personas"), and that declare servers
+/// outside the lab.
+struct SimulatedImageOptions: ParsableArguments {
+  @Option(
+    help: ArgumentHelp(
+      "A YAML file, or a folder of them, that describes your own images. (default: $SWARMLAB_PERSONAS)",
+      valueName: "path"))
+  var personas: String?
+  @Flag(help: "Fail to pull an image that is neither built in nor described, instead of using a stand-in.")
+  var strictImages = false
+  @Option(
+    help: ArgumentHelp(
+      "Assume that this NFS server, SMB server or log collector exists outside the lab. Can be repeated.",
+      valueName: "host[:port]"))
+  var outsideServer: [String] = []
+
+  func validate() throws {
+    for address in outsideServer {
+      let parts = address.split(separator: ":", omittingEmptySubsequences: false)
+      let isHost = !parts[0].isEmpty && parts[0].allSatisfy { $0.isLetter || $0.isNumber || ".-_".contains($0) }
+      if isHost, parts.count == 1 || parts.count == 2 && UInt16(parts[1]) != nil { continue }
+      throw ValidationError("--outside-server \(address): write it as 10.0.0.9 or logs.example.com:24224.")
+    }
+  }
+
+  /// Whether any of these options is on the command line.
+  var areGiven: Bool { personas != nil || strictImages || !outsideServer.isEmpty }
+
+  /// Loads the simulated image descriptions for a new lab, from `--personas` or `$SWARMLAB_PERSONAS`.
+  func loadPersonaCatalog() throws -> ImagePersonaCatalog {
+    try loadPersonaCatalog(strict: strictImages, additionalPath: nil)
+  }
+
+  /// Loads the personas (simulated image descriptions) that these options name, plus those at a path from a lab file.
+  func loadPersonaCatalog(strict: Bool, additionalPath own: String?) throws -> ImagePersonaCatalog {
+    let paths = [own, personas ?? CommandLineIO.environmentVariable("SWARMLAB_PERSONAS")].compactMap { $0 }.filter {
+      !$0.isEmpty
+    }
+    var files: [ImagePersonaFile] = []
+    for path in paths { files += try SimulatedImageOptions.readImageBehaviorFiles(at: path) }
+    var catalog: ImagePersonaCatalog
+    do throws(YAMLFileError) { catalog = try ImagePersonaCatalog(files, isStrict: strict || strictImages) } catch {
+      throw LabError.refused(error.description)
+    }
+    catalog.outsideServers = outsideServer
+    return catalog
+  }
+
+  private static func readImageBehaviorFiles(at path: String) throws -> [ImagePersonaFile] {
+    var paths = [path]
+    if Files.isFolder(path) {
+      paths = Files.visibleEntryNames(in: path).sorted().filter { $0.hasSuffix(".yml") || $0.hasSuffix(".yaml") }
+        .map { "\(path)/\($0)" }
+      if paths.isEmpty { throw LabError.refused("\(path): there is no .yml or .yaml file in it to read images from.") }
+    }
+    var files: [ImagePersonaFile] = []
+    for path in paths {
+      files.append(ImagePersonaFile(name: path, text: try UserEditedFile(path: path).readYAML()))
+    }
+    return files
+  }
+}

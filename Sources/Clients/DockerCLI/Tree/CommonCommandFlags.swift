@@ -1,0 +1,33 @@
+import EngineTypes
+
+/// Flags that many commands share.
+package enum CommonCommandFlags {
+  package static let tableFormat = Option(
+    "format", nil,
+    """
+    Format output using a custom template:
+    'table':            Print output in table format with column headers (default)
+    'table TEMPLATE':   Print output in table format using the given Go template
+    'json':             Print in JSON format
+    'TEMPLATE':         Print output using the given Go template.
+    Refer to https://docs.docker.com/go/formatting/ for more information about formatting output with templates
+    """)
+  package static let taskFormat = Option("format", nil, "Pretty-print tasks using a Go template")
+  package static let filter = Option("filter", "f", .filter, "Filter output based on conditions provided")
+  package static let quietIDs = Option("quiet", "q", .bool, "Only display IDs")
+  package static let pretty = Option("pretty", nil, .bool, "Print the information in a human friendly format")
+  package static let detach = Option(
+    "detach", "d", .bool, "Exit immediately instead of waiting for the service to converge")
+  package static let quietProgress = Option("quiet", "q", .bool, "Suppress progress output")
+  package static let force = Option("force", "f", .bool, "Do not prompt for confirmation")
+}
+
+extension CommandInvocation {
+  /// Returns the output format of a list command: the value of `--format` or, if that and `--quiet` are absent, the
+  /// value that `config.json` has under `configKey`.
+  package func listOutputFormat(configKey setting: String) -> String {
+    let given = flags.stringValue("format")
+    if !given.isEmpty || flags.isOn("quiet") { return given }
+    return session.settings[setting].string ?? ""
+  }
+}

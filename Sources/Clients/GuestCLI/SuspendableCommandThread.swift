@@ -1,0 +1,51 @@
+import OSSupport
+
+/// Runs a command on its own thread, which is suspended whenever the command waits for a reply.
+///
+/// This is only an optimization: without the thread, the command would be replayed from its start after each reply. The
+/// simulation and the command never run at the same time, so the order is deterministic. On deinit the command gets no
+/// further replies, so it runs to its end.
+final class SuspendableCommandThread: @unchecked Sendable {
+  let host: ReplayingCLIHost
+  private let handoff: ThreadControlHandoff
+
+  /// Starts the command's thread, suspended until the first `resume()`.
+  init(_ host: ReplayingCLIHost, _ body: @escaping () -> Int32) {
+    self.host = host
+    let handoff = ThreadControlHandoff()
+    self.handoff = handoff
+    host.handoff = handoff
+    startThread { [unowned host] in
+      handoff.waitForControl(as: .command)
+      let status = body()
+      host.status = status
+      handoff.passControl(to: .world)
+    }
+  }
+
+  /// Runs the command until it exits or blocks on a request.
+  func resume() {
+    handoff.passControl(to: .command)
+    handoff.waitForControl(as: .world)
+  }
+
+  deinit {
+    if host.status != nil { return }
+    host.isAbandoned = true
+    resume()
+  }
+}
+
+/// Hands control back and forth between the simulation and a command's thread, so that only one runs at a time.
+final class ThreadControlHandoff: Sendable {
+  enum ActiveThread {
+    case world
+    case command
+  }
+
+  private let world: BinarySemaphore = BinarySemaphore()
+  private let command: BinarySemaphore = BinarySemaphore()
+
+  func passControl(to side: ActiveThread) { (side == .world ? world : command).signal() }
+  func waitForControl(as side: ActiveThread) { (side == .world ? world : command).wait() }
+}

@@ -1,0 +1,183 @@
+import Engine
+import EngineTypes
+import SimBase
+import SwarmNode
+
+/// Handles `docker stats`. A streaming request gets a resource usage sample every second. A non-streaming request gets
+/// one sample, together with the sample of the second before for comparison.
+///
+/// A one-shot request is answered immediately. A container that is not running reports no usage.
+///
+/// Source: moby/moby `daemon/stats.go`, `daemon/stats/collector.go`.
+struct ContainerStatsOperation: EngineOperation {
+  private let name: String
+  private let isStream: Bool
+  private let isOneShot: Bool
+  private var container: ContainerID?
+  private var previous: (at: Instant, stats: ContainerStats)?
+  private(set) var nextDeadline: Instant?
+
+  init(_ name: String, isStream: Bool, isOneShot: Bool) {
+    self.name = name
+    self.isStream = isStream
+    self.isOneShot = isOneShot
+  }
+
+  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+    do throws(APIError) {
+      if isStream && isOneShot {
+        throw APIError(.invalidParameter, "cannot have stream=true and one-shot=true")
+      }
+      let known = try rethrowingAsAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
+      let isRunning = known.state.isRunning && known.state.status != .restarting
+      if !isStream && (isOneShot || !isRunning) {
+        let sample = isRunning ? try? node.engine.stats(of: .id(known.id), at: context.now) : nil
+        let view = ContainerStatsSample(name: isRunning ? nil : known, at: context.now, now: sample, before: nil)
+        context.respond(.jsonResponse { $0.writeStats(view) })
+        return
+      }
+      container = known.id
+      context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
+      takeStatsSample(&context, on: node)
+    } catch {
+      context.respond(.errorResponse(error))
+    }
+  }
+
+  mutating func handleEvent(
+    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+  ) {
+    guard let container else { return }
+    switch operationEvent {
+    case .due: takeStatsSample(&context, on: node)
+    case .notice(.removed(container)): context.finishStream()
+    default: break
+    }
+  }
+
+  /// Takes one sample. For a non-streaming request, the first sample serves only as the baseline.
+  private mutating func takeStatsSample(_ context: inout EngineOperationContext, on node: SwarmNode) {
+    guard let container, let known = node.engine.container(container) else { return context.finishStream() }
+    let isRunning = known.state.isRunning && known.state.status != .restarting
+    let sample = isRunning ? try? node.engine.stats(of: .id(container), at: context.now) : nil
+    if isStream || previous != nil {
+      var writer = JSONWriter()
+      writer.writeStats(ContainerStatsSample(name: known, at: context.now, now: sample, before: previous))
+      context.sendBody(writer.line)
+      if !isStream { return context.finishStream() }
+    }
+    previous = sample.map { (context.now, $0) }
+    nextDeadline = context.now + .seconds(1)
+    if previous == nil && !isStream { context.finishStream() }
+  }
+}
+
+/// The data of one `docker stats` sample.
+struct ContainerStatsSample {
+  /// The container whose name and ID the response includes; nil to omit both, as a one-shot response does.
+  let name: Container?
+  /// The time of the sample.
+  let at: Instant
+  /// The current usage; nil if the container is not running.
+  let now: ContainerStats?
+  /// The previous sample.
+  let before: (at: Instant, stats: ContainerStats)?
+}
+
+extension JSONWriter {
+  /// Writes a stats sample, with cgroup v1 memory fields. Source: moby/moby `api/types/container/stats.go`.
+  mutating func writeStats(_ view: ContainerStatsSample) {
+    object { writer in
+      if let container = view.name {
+        writer.field("name", "/" + container.name)
+        writer.field("id", container.id.description)
+      }
+      writer.writeDateOrZeroTime("read", view.now == nil ? nil : view.at)
+      writer.writeDateOrZeroTime("preread", view.before?.at)
+      writer.object("pids_stats") { $0.writeUnlessZero("current", Int64(view.now?.processes ?? 0)) }
+      writer.object("blkio_stats") { writer in
+        for key in StatsJSONKeys.blockDevices {
+          if view.now == nil { writer.writeNullField(key) } else { writer.field(key, [String]()) }
+        }
+      }
+      writer.field("num_procs", 0)
+      writer.object("storage_stats") { _ in }
+      writer.object("cpu_stats") { $0.writeCPUStats(view.now) }
+      writer.object("precpu_stats") { $0.writeCPUStats(view.before?.stats) }
+      writer.object("memory_stats") { if let stats = view.now { $0.writeMemoryStats(stats) } }
+      guard let interfaces = view.now?.interfaces, !interfaces.isEmpty else { return }
+      writer.object("networks") { writer in
+        for interface in interfaces {
+          writer.field(named: interface.name) { $0.object { $0.writeNetworkStats(interface) } }
+        }
+      }
+    }
+  }
+
+  private mutating func writeCPUStats(_ stats: ContainerStats?) {
+    let total = stats?.cpuNanoseconds ?? 0
+    object("cpu_usage") { writer in
+      writer.field("total_usage", total)
+      if stats != nil {
+        writer.field("percpu_usage") { $0.array([total / 3, total - total / 3]) { $0.writeInt(Int64($1)) } }
+      }
+      // The kernel counts these in hundredths of a second.
+      writer.field("usage_in_kernelmode", total / 3 / 10_000_000 * 10_000_000)
+      writer.field("usage_in_usermode", total / 2 / 10_000_000 * 10_000_000)
+    }
+    if let stats {
+      field("system_cpu_usage", stats.systemNanoseconds)
+      field("online_cpus", 2)
+    }
+    object("throttling_data") { writer in
+      for key in StatsJSONKeys.throttling { writer.field(key, 0) }
+    }
+  }
+
+  private mutating func writeMemoryStats(_ stats: ContainerStats) {
+    field("usage", stats.memory)
+    field("max_usage", stats.memoryPeak)
+    object("stats") { writer in
+      let cache = stats.memory / 10
+      let resident = stats.memory - cache
+      for key in StatsJSONKeys.memory {
+        switch key.description {
+        case "hierarchical_memory_limit", "hierarchical_memsw_limit": writer.field(key, 9_223_372_036_854_771_712)
+        case "cache", "total_cache", "active_file", "total_active_file": writer.field(key, cache)
+        case "rss", "total_rss", "inactive_anon", "total_inactive_anon": writer.field(key, resident)
+        case "pgfault", "total_pgfault": writer.field(key, 1_400 + stats.memory / 4_096)
+        case "pgpgin", "total_pgpgin": writer.field(key, 1_000 + stats.memory / 4_096)
+        case "pgpgout", "total_pgpgout": writer.field(key, 1_000)
+        default: writer.field(key, 0)
+        }
+      }
+    }
+    field("limit", stats.memoryLimit)
+  }
+
+  private mutating func writeNetworkStats(_ interface: ContainerStats.Interface) {
+    field("rx_bytes", interface.receivedBytes)
+    field("rx_packets", interface.receivedPackets)
+    field("rx_errors", 0)
+    field("rx_dropped", 0)
+    field("tx_bytes", interface.sentBytes)
+    field("tx_packets", interface.sentPackets)
+    field("tx_errors", 0)
+    field("tx_dropped", 0)
+  }
+}
+
+private enum StatsJSONKeys {
+  static let blockDevices: [StaticString] = [
+    "io_service_bytes_recursive", "io_serviced_recursive", "io_queue_recursive", "io_service_time_recursive",
+    "io_wait_time_recursive", "io_merged_recursive", "io_time_recursive", "sectors_recursive",
+  ]
+  static let throttling: [StaticString] = ["periods", "throttled_periods", "throttled_time"]
+  static let memory: [StaticString] = [
+    "active_anon", "active_file", "cache", "dirty", "hierarchical_memory_limit", "hierarchical_memsw_limit",
+    "inactive_anon", "inactive_file", "mapped_file", "pgfault", "pgmajfault", "pgpgin", "pgpgout", "rss", "rss_huge",
+    "total_active_anon", "total_active_file", "total_cache", "total_dirty", "total_inactive_anon",
+    "total_inactive_file", "total_mapped_file", "total_pgfault", "total_pgmajfault", "total_pgpgin", "total_pgpgout",
+    "total_rss", "total_rss_huge", "total_unevictable", "total_writeback", "unevictable", "writeback",
+  ]
+}

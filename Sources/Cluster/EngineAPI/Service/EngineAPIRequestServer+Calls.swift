@@ -1,0 +1,43 @@
+import EngineTypes
+import SimBase
+import SwarmNode
+
+/// The outcome of dispatching an API call: an immediate response, or an operation that responds later.
+enum APICallOutcome {
+  case answer(SimulatedAPIResponse)
+  case operation(any EngineOperation)
+
+  static func errorResponse(_ error: APIError) -> APICallOutcome { .answer(.errorResponse(error)) }
+}
+
+extension EngineAPIRequestServer {
+  /// Dispatches a routed call to its handler.
+  static func dispatchCall(
+    _ routed: RoutedRequest, request: EngineRequest, on node: inout SwarmNode, at now: Instant
+  ) -> APICallOutcome {
+    switch routed.call {
+    case .answered(let answer): .answer(answer)
+    case .ping:
+      .answer(.pingResponse(swarmHeaderValue: EngineSwarmInfo(node).pingHeaderValue, isHead: request.method == "HEAD"))
+    case .version: .answer(.versionResponse())
+    case .info: .operation(SystemInfoOperation(version: routed.version))
+    case .control(let request, let shape): .operation(ControlAPIOperation(request, shape))
+    case .managerRefusal(let error): .errorResponse(node.swarmStatus.notManagerError ?? error)
+    case .swarm(let call): .operation(SwarmMembershipOperation(call))
+    case .swarmLogs(let call): .operation(SwarmLogsOperation(call, for: routed.version))
+    case .network(let call): call.makeOperation(for: routed.version)
+    case .container(let call):
+      .catchingAPIError { () throws(APIError) in
+        try call.execute(for: routed.version, on: &node, at: now)
+      }
+    case .exec(let call): .catchingAPIError { () throws(APIError) in try call.execute(for: routed.version, on: node) }
+    case .image(let call):
+      .catchingAPIError { () throws(APIError) in
+        try call.execute(for: routed.version, on: &node, at: now)
+      }
+    case .volume(let call): .catchingAPIError { () throws(APIError) in try call.execute(on: &node, at: now) }
+    case .system(let call):
+      .catchingAPIError { () throws(APIError) in try call.execute(for: routed.version, on: &node, at: now) }
+    }
+  }
+}

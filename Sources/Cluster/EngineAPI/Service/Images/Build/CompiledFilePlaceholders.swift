@@ -1,0 +1,49 @@
+import Engine
+import Shell
+import SimBase
+
+/// Creates placeholders for the files that a compiler would have produced in a build stage. Compilers do nothing in the
+/// simulation, but later stages still copy their output. Placeholders also stand in for the programs of a published
+/// image, such as `composer`, that the simulation does not model.
+struct CompiledFilePlaceholders {
+  /// Whether the output is a directory, as from npm and dotnet, rather than one executable.
+  private let isFolder: Bool
+
+  /// Infers the kind of compiler output from an image's history; nil for a locally built image that ran no compiler.
+  init?(of image: Image) {
+    if !image.isLocallyCreated {
+      isFolder = false
+      return
+    }
+    let commands = image.history.map(\.createdBy)
+    func imageHistoryRunsAny(ofTools tools: [String]) -> Bool {
+      commands.contains { command in tools.contains(where: command.includes) }
+    }
+    isFolder = imageHistoryRunsAny(ofTools: [
+      "npm run", "npm build", "yarn", "pnpm", "npx ", "dotnet publish", "dotnet build",
+    ])
+    let compilers = [
+      "go build", "go install", "cargo build", "gcc ", "g++ ", "make", "mvn ", "mvnw", "gradle", "javac ", "rustc ",
+    ]
+    if !isFolder, !imageHistoryRunsAny(ofTools: compilers) { return nil }
+  }
+
+  /// Creates a placeholder file, or a directory with one file, for each `COPY` source that does not exist.
+  func addPlaceholders(forMissingSources sources: [String], to files: inout FileTree, at now: Instant) {
+    for source in sources {
+      let wanted = PathPattern(FileTree.normalizedPath("/" + source))
+      let path = FileTree.normalizedPath("/" + source.replacing("*", with: "app"))
+      let folder = String(path.dropLast(path.split(separator: "/").last?.count ?? 0))
+      let isThere =
+        files.exists(path) || ((try? files.listDirectory(folder)) ?? []).contains { wanted.matches(folder + $0) }
+      if isThere { continue }
+      let name = String(path.split(separator: "/").last ?? "")
+      let isOneFile = !isFolder || name.contains(".")
+      let parent = isOneFile ? folder : path
+      try? files.makeDirectory(parent, parents: true, at: now)
+      let file = isOneFile ? path : path + "/index.html"
+      try? files.write(
+        file, contents: Array((isOneFile ? "" : "<h1>\(name)</h1>\n").utf8), mode: isOneFile ? 0o755 : 0o644, at: now)
+    }
+  }
+}

@@ -1,0 +1,89 @@
+import Engine
+import EngineTypes
+import SimBase
+import SwarmNode
+import SwarmStore
+
+/// Handles `docker events`: sends the requested past events, then streams new ones.
+///
+/// Source: moby/moby `daemon/events/events.go`, `daemon/server/router/system/system_routes.go` (`getEvents`).
+struct EventStreamOperation: EngineOperation {
+  private let query: EventsQuery
+  private var next = 0
+  private var isFollowing = false
+
+  init(_ query: EventsQuery) { self.query = query }
+
+  var nextDeadline: Instant? { isFollowing ? query.until : nil }
+
+  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+    context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
+    if query.since == nil && query.until == nil {
+      next = node.engine.eventEnd
+    } else {
+      next = query.since.map { node.engine.firstEventNumber(since: $0) } ?? 0
+    }
+    sendNewEvents(&context, from: node)
+    if let until = query.until, until <= context.now { return context.finishStream() }
+    isFollowing = true
+    node.updateEngine(at: context.now) { engine, _ in engine.addEventSubscriber() }
+  }
+
+  mutating func handleEvent(
+    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+  ) {
+    switch operationEvent {
+    case .notice(.eventsAdded): sendNewEvents(&context, from: node)
+    case .due:
+      sendNewEvents(&context, from: node)
+      context.finishStream()
+      releaseResources(at: context.now, on: &node)
+    default: break
+    }
+  }
+
+  mutating func releaseResources(at now: Instant, on node: inout SwarmNode) {
+    if !isFollowing { return }
+    isFollowing = false
+    node.updateEngine(at: now) { engine, _ in engine.removeEventSubscriber() }
+  }
+
+  private mutating func sendNewEvents(_ context: inout EngineOperationContext, from node: SwarmNode) {
+    var lines = DatePlaceholderBuffer()
+    for event in node.engine.events(from: next) {
+      if let until = query.until, event.instant > until { continue }
+      let view = EventMessage(event)
+      if query.matches(view) { lines.append(view.line) }
+    }
+    next = node.engine.eventEnd
+    context.sendBody(lines)
+  }
+}
+
+extension EventMessage {
+  /// Converts an engine event to its API form.
+  init(_ event: EngineEvent) {
+    self.init(
+      type: event.kind.text, action: event.action, id: event.actor, attributes: event.attributes,
+      scope: event.isSwarm ? "swarm" : "local", at: event.instant)
+  }
+}
+
+extension EngineEvent {
+  /// Converts a cluster store change to an engine event on a manager; nil if Docker emits no event for it.
+  init?(_ change: StoreEvent, at now: Instant) {
+    guard let view = EventMessage(change, at: now) else { return nil }
+    let kind: Kind
+    switch change {
+    case .node: kind = .node
+    case .service: kind = .service
+    case .network: kind = .network
+    case .secret: kind = .secret
+    case .config: kind = .config
+    case .task, .cluster, .volume: return nil
+    }
+    self.init(
+      kind, view.action, actor: view.id, attributes: view.attributes.map { ($0.key, $0.value) }, isSwarm: true,
+      at: view.instant)
+  }
+}

@@ -1,0 +1,87 @@
+import Engine
+import SimBase
+import SimKernel
+
+/// A node's persistent state: its engine's data and its swarm membership files.
+public struct PersistedNodeState: Sendable {
+  var engine = EnginePersistentState.blank
+  var files = Disk(syncTime: .zero)
+
+  /// Creates an empty disk.
+  public init() {}
+
+  init(engine: EnginePersistentState, files: Disk) {
+    self.engine = engine
+    self.files = files
+  }
+
+  /// Returns the names of the stored objects that contain these bytes, to identify the damaged data in a corruption
+  /// report.
+  public func namesOfStoredObjects(containing bytes: [UInt8]) -> [String] {
+    engine.describeFilesAndImages(withContent: bytes)
+      + (files.hasRecord(bytes) ? ["the swarm's state (its Raft log)"] : [])
+  }
+
+  /// Returns whether nothing has been written since the copy `old` was made.
+  public func isUnchanged(since old: PersistedNodeState) -> Bool {
+    engine.isKnownUnchanged(since: old.engine) && files.isUnmodified(since: old.files)
+  }
+
+  /// Writes the changes since the copy `old` to an archive or, when reading, applies them.
+  public mutating func archiveChanges(_ a: inout Archive, since old: PersistedNodeState) {
+    engine.archiveChanges(&a, since: old.engine)
+    files.archiveChanges(&a, since: old.files)
+  }
+}
+
+/// A node's disk has two sections, engine data and swarm state, stored separately as in Docker's data root. Either can
+/// be removed, or restored from a copy.
+extension PersistedNodeState {
+  /// One of the two separately stored parts of a node's disk.
+  public enum DiskSection: CaseIterable, Sendable {
+    /// Images, containers, volumes and networks.
+    case engine
+    /// The node's swarm membership and Raft state.
+    case swarm
+  }
+
+  /// The disk of a machine that has never run.
+  public static var new: PersistedNodeState {
+    PersistedNodeState(engine: EnginePersistentState(), files: Disk(syncTime: .zero))
+  }
+
+  /// Whether the disk holds a swarm identity.
+  public var isInSwarm: Bool { files.recordCount(inFile: SwarmNode.identityFile) > 0 }
+
+  /// Returns whether nothing has been written to this section of the disk since the copy `old` was made.
+  public func isUnchanged(_ section: DiskSection, since old: PersistedNodeState) -> Bool {
+    section == .engine ? engine.isKnownUnchanged(since: old.engine) : files.isUnmodified(since: old.files)
+  }
+
+  /// Encodes the changes to one section of the disk since `old`, which may be an empty disk, for `tryRestoreFromChanges`.
+  public func encodeChanges(in section: DiskSection, since old: PersistedNodeState) -> [[UInt8]] {
+    var a = Archive()
+    var disk = self
+    disk.archiveSectionChanges(section, in: &a, since: old)
+    return a.exactPieces
+  }
+
+  /// Restores one section of an empty disk by applying encoded changes. Returns false if the changes are corrupt.
+  public mutating func tryRestoreFromChanges(_ changes: [[[UInt8]]], into section: DiskSection) -> Bool {
+    if section == .engine { engine = .blank }
+    return changes.allSatisfy { pieces in
+      var a = Archive(readingPieces: pieces)
+      archiveSectionChanges(section, in: &a, since: PersistedNodeState())
+      return a.isValid && a.isAtEnd
+    }
+  }
+
+  private mutating func archiveSectionChanges(
+    _ section: DiskSection, in a: inout Archive, since old: PersistedNodeState
+  ) {
+    switch section {
+    case .engine: engine.archiveChanges(&a, since: old.engine)
+    case .swarm: files.archiveChanges(&a, since: old.files)
+    }
+  }
+}

@@ -1,0 +1,232 @@
+import Dataplane
+import Engine
+import EngineTypes
+import SimBase
+import SimKernel
+import SimSockets
+import SwarmModel
+import SwarmNode
+
+/// The state of application traffic between containers, machines and users, as opposed to Swarm's control messages.
+///
+/// A connection is routed in one step (`World+Routes`), which picks the target, the links and the listener. Bytes then
+/// flow both ways in order, as with TCP, and blocked data is retransmitted with exponential backoff. Names, virtual IPs
+/// and published ports resolve through each node's own view of the swarm's networks, built by gossip (`Dataplane`).
+///
+/// **Differs from Docker:** there are no packets, windows or bandwidth; a datagram arrives if its path is open.
+struct ApplicationTrafficState: Sendable {
+  /// The network endpoints of all nodes' containers.
+  var endpoints = EndpointTable()
+  var gossip: GossipModel
+  /// The swarm that each node is in, or was in when it went down.
+  var clusters = SortedMap<HostID, ClusterID>()
+  var balancer = RoundRobinBalancer()
+  /// The ports that services currently publish on the routing mesh.
+  var meshPorts: [RoutingMeshPort] = []
+  /// The container that the load balancer chose for the previous connection attempt. The value is set only while a
+  /// retry is being routed.
+  var previousBackend: ContainerID?
+  /// The open and opening connections.
+  var flows = SortedMap<SimulatedConnectionID, SimulatedConnection>()
+  var lastFlow: UInt64 = 0
+  /// Maps each connection end (a program's socket or an external client) to its connection.
+  var sockets = SortedMap<TrafficConnectionEnd, SimulatedConnectionID>()
+  /// Programs that users run directly on machines.
+  var hostCommands = SortedMap<RequestID, MachineNetworkCommand>()
+  /// Engine API requests that programs inside the lab have made to their own machine.
+  var guestRequests = SortedMap<RequestID, ProgramEngineAPIRequest>()
+  var lastGuestRequest: UInt64 = 0
+  /// Events in transit to programs and clients.
+  var deliveries = SlabAllocator<InFlightNetworkEvent>()
+  /// Traffic events that the world has yet to move into its event queue.
+  var schedule: [(event: TrafficEvent, at: Instant)] = []
+  /// A separate RNG, so that application traffic does not change the latency of Swarm's control messages.
+  var rng: SeededRNG
+  /// The observations made while handling the current event.
+  var observations: [TrafficObservation] = []
+  /// Cached network views, by node and network.
+  var cachedViews = SortedMap<NetworkViewCacheKey, CachedNetworkView>()
+
+  init(rng: SeededRNG) {
+    gossip = GossipModel(rng: rng.forked("gossip"))
+    self.rng = rng.forked("traffic")
+  }
+
+  /// Schedules a delivery to a program or an external client.
+  mutating func scheduleDelivery(_ delivery: InFlightNetworkEvent, at instant: Instant) {
+    schedule.append((.deliver(deliveries.insert(delivery)), instant))
+  }
+}
+
+/// Identifies a connection. IDs are never reused.
+struct SimulatedConnectionID: Hashable, Comparable, BitwiseCopyable, Sendable {
+  var number: UInt64
+  static func < (a: SimulatedConnectionID, b: SimulatedConnectionID) -> Bool { a.number < b.number }
+}
+
+/// An application traffic event in the world's event queue.
+enum TrafficEvent: BitwiseCopyable, Sendable {
+  /// The caller sends or retransmits its SYN.
+  case synDue(SimulatedConnectionID)
+  /// The caller's SYN reaches the listener.
+  case arrive(SimulatedConnectionID)
+  /// The delivery at this index of `ApplicationTrafficState.deliveries` arrives.
+  case deliver(UInt32)
+  /// Data that was blocked is retransmitted.
+  case resend(SimulatedConnectionID, fromCaller: Bool)
+  /// A timer of a program running directly on a machine fires.
+  case hostCommandDue(RequestID)
+  /// An Engine API request from a program inside the lab, or further data for that request, arrives at the machine's
+  /// Docker engine.
+  case guestInputArrives(RequestID)
+}
+
+/// One end of a connection.
+enum TrafficConnectionEnd: Hashable, Comparable, Sendable {
+  /// A program in a container.
+  case program(HostID, NetworkProgramID, SocketNumber)
+  /// A program running directly on a machine.
+  case hostCommand(RequestID, SocketNumber)
+  /// A client outside the simulation, whose bytes are the world's inputs and outputs.
+  case caller(RequestID)
+
+  private var order: (Int, UInt64, Int, SocketNumber) {
+    switch self {
+    case .program(let host, let program, let socket): (0, UInt64(host.number), program.number, socket)
+    case .hostCommand(let request, let socket): (1, request.number, 0, socket)
+    case .caller(let request): (2, request.number, 0, .outgoing(0))
+    }
+  }
+  static func < (a: TrafficConnectionEnd, b: TrafficConnectionEnd) -> Bool { a.order < b.order }
+}
+
+/// A network event in transit to a program or an external client.
+struct InFlightNetworkEvent: Sendable {
+  /// The program or external client that receives a network event.
+  enum Recipient: Sendable, Equatable {
+    case program(HostID, NetworkProgramID)
+    case hostCommand(RequestID)
+    case caller(RequestID)
+  }
+
+  var to: Recipient
+  var event: NetworkProgramEvent
+  /// The event's connection, and whether the event goes to the caller's end; nil if it belongs to no connection.
+  var flow: (id: SimulatedConnectionID, toCaller: Bool)?
+}
+
+/// A TCP connection or UDP flow.
+struct SimulatedConnection: Sendable {
+  /// Where the caller connects from.
+  let origin: TrafficOrigin
+  let target: SocketAddress
+  let transport: TransportProtocol
+  /// The end that opened the connection.
+  let caller: TrafficConnectionEnd
+  /// The end that accepted the connection. Nil before the connection is accepted. Also nil if the port belongs to the
+  /// machine itself, which discards all data.
+  var answerer: TrafficConnectionEnd?
+  /// The container or machine that the last connection attempt was routed to. `path` is the network path to that
+  /// destination.
+  var listener: ConnectionDestination?
+  var path = NetworkPath()
+  var isOpen = false
+  /// Whether the connection was offered to a real container, which has not yet accepted or refused it.
+  var isOffered = false
+  /// Whether the peer died without sending a reset.
+  var isDead = false
+  /// How many SYNs the caller has sent.
+  var synCount = 0
+  /// The container that the load balancer chose for the last failed connection attempt.
+  var missed: (host: HostID, container: ContainerID)?
+  /// Whether the side that opened the connection has sent data and is waiting for a response. The flag is used only to
+  /// record the outcomes of requests.
+  var awaitsAnswer = false
+  /// The data stream from the side that opened the connection. `inbound` is the stream in the opposite direction.
+  var outbound = ConnectionSendQueue()
+  var inbound = ConnectionSendQueue()
+
+  subscript(fromCaller: Bool) -> ConnectionSendQueue {
+    _read { if fromCaller { yield outbound } else { yield inbound } }
+    _modify { if fromCaller { yield &outbound } else { yield &inbound } }
+  }
+}
+
+/// One direction of a connection.
+struct ConnectionSendQueue: Sendable {
+  /// Segments that wait for a blocked link or for the connection to be established.
+  var waiting: [ConnectionSegment] = []
+  /// The arrival time of the most recently sent segment. Later segments must not arrive before this time.
+  var lastArrival = Instant.zero
+  /// How many times the first waiting segment has been retransmitted.
+  var resends = 0
+  var isResending = false
+  /// Whether the sender has closed this direction.
+  var isFinished = false
+}
+
+/// A unit sent on a connection: data, FIN or RST.
+enum ConnectionSegment: Sendable {
+  case bytes([UInt8])
+  case finish
+  case reset
+}
+
+/// The links that a connection crosses, each with the port that the connection uses on it.
+struct NetworkPath: Sendable, Equatable {
+  struct PathLink: Sendable, Equatable {
+    var from: HostID
+    var to: HostID
+    var port: UInt16
+    var transport: TransportProtocol
+    /// The overlay network that this link tunnels; nil for a direct link.
+    var overlay: EngineNetworkID?
+  }
+
+  var legs: [PathLink] = []
+  /// The link through which an external client's traffic enters the cluster. Both `from` and `to` of this link are the
+  /// node that the client connects to.
+  var entrance: PathLink?
+  /// Whether the path goes through a node's load balancer, which drops idle connections.
+  var isBalanced: Bool = false
+
+  var balanced: NetworkPath { NetworkPath(legs: legs, entrance: entrance, isBalanced: true) }
+
+  func addingLink(from: HostID, to: HostID, port: UInt16, over transport: TransportProtocol) -> NetworkPath {
+    var path = self
+    if from != to { path.legs.append(PathLink(from: from, to: to, port: port, transport: transport)) }
+    return path
+  }
+
+  func addingTunnel(from: HostID, to: HostID, on overlay: EngineNetworkID) -> NetworkPath {
+    var path = self
+    if from != to {
+      path.legs.append(PathLink(from: from, to: to, port: World.overlayPort, transport: .udp, overlay: overlay))
+    }
+    return path
+  }
+}
+
+/// The container, node or external machine from which a connection is opened or a DNS query is sent.
+public enum TrafficOrigin: Sendable, Hashable {
+  /// The traffic comes from a container on the given node.
+  case container(HostID, ContainerID)
+  /// The traffic comes from a program that runs directly on a node, outside any container.
+  case node(HostID)
+  /// The traffic comes from a machine that is not one of the lab's nodes.
+  case outside
+}
+
+/// The cache key of one node's view of one network.
+struct NetworkViewCacheKey: Hashable, Comparable, Sendable {
+  var node: HostID
+  var network: EngineNetworkID
+  static func < (a: NetworkViewCacheKey, b: NetworkViewCacheKey) -> Bool { (a.node, a.network) < (b.node, b.network) }
+}
+
+/// A cached network view, with the revisions of the endpoint table and gossip state that it was built from.
+struct CachedNetworkView: Sendable {
+  var view: NodeViewOfSwarmNetwork
+  var endpoints: UInt64
+  var gossip: UInt64
+}

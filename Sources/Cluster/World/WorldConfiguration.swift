@@ -1,0 +1,47 @@
+import Engine
+import EngineTypes
+import SimBase
+import SimKernel
+
+/// The configuration of a world: its seed, its nodes and its simulated latencies.
+public struct WorldConfiguration: Sendable {
+  /// The configuration of one node.
+  public struct NodePlan: Sendable, Equatable {
+    /// The node's unique name in the lab.
+    public var name: String
+    /// The node's hostname; nil if it equals `name`.
+    public var hostname: String?
+    public var ip: String
+    /// The subnet that contains `ip`, which the node's own Docker networks must avoid.
+    public var subnet: IPv4Subnet?
+    /// The flags that the node's `dockerd` is started with.
+    public var daemon: DaemonFlags
+
+    public init(name: String, ip: String, daemon: DaemonFlags = DaemonFlags()) {
+      self.name = name
+      self.ip = ip
+      self.daemon = daemon
+    }
+  }
+
+  /// The seed of all RNGs in the world.
+  public var seed: UInt64
+  /// The source of the keys for the engines' TLS certificates, which stay the same when the lab is reset. If nil, the
+  /// keys are derived from the seed.
+  public var authority: DockerCertificateAuthority.KeyDerivationSeed?
+  /// The nodes, in order of host ID.
+  public var nodes: [NodePlan]
+  /// The one-way latency of a link.
+  public var linkLatency = Duration.microseconds(50)
+  /// How much a link's latency varies in either direction.
+  public var linkJitter = Duration.microseconds(10)
+  /// How long a disk sync takes.
+  public var diskSync = Duration.microseconds(20)
+  /// The engine configuration shared by all nodes, including simulated timings.
+  public var engine = EngineConfig()
+
+  public init(seed: UInt64, nodes: [NodePlan]) {
+    self.seed = seed
+    self.nodes = nodes
+  }
+}

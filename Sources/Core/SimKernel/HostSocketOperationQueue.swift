@@ -1,0 +1,75 @@
+import SimBase
+
+/// Queues a host's network operations until the simulation performs them.
+///
+/// A host never mutates the shared network directly. It posts actions here, and they are performed in order at the time
+/// of the event that posted them.
+public struct HostSocketOperationQueue<Message: Sendable>: Sendable {
+  enum SocketOperation: Sendable {
+    case listen(NetAddress)
+    case unlisten(NetAddress)
+    case dial(NetAddress)
+    case send(Message, ConnectionID)
+    case close(ConnectionID)
+    case crash(silently: Bool)
+    case powerOn
+  }
+
+  fileprivate var actions: [SocketOperation] = []
+  /// The number assigned to the most recently opened connection. Connection numbers are unique across the simulation.
+  fileprivate var lastConnection: UInt64 = 0
+
+  public init() {}
+
+  /// Starts listening on an address.
+  public mutating func listen(at address: NetAddress) { actions.append(.listen(address)) }
+
+  /// Stops listening on an address. Established connections stay open.
+  public mutating func stopListening(at address: NetAddress) { actions.append(.unlisten(address)) }
+
+  /// Starts connecting to an address. The host later receives a `connected` or `failed` notice.
+  public mutating func dial(to address: NetAddress) -> ConnectionID {
+    actions.append(.dial(address))
+    lastConnection += 1
+    return ConnectionID(number: lastConnection)
+  }
+
+  /// Sends a message; it is dropped if the connection is gone.
+  public mutating func send(_ message: Message, on id: ConnectionID) { actions.append(.send(message, id)) }
+
+  /// Closes a connection. The peer is notified after it has received all earlier messages.
+  public mutating func close(_ id: ConnectionID) { actions.append(.close(id)) }
+
+  /// Kills all of the host's processes. With `silently` (a power loss), peers get no reset.
+  public mutating func crash(silently: Bool) { actions.append(.crash(silently: silently)) }
+
+  /// Marks the host as powered on again after a power loss.
+  public mutating func powerOn() { actions.append(.powerOn) }
+}
+
+extension SimNetwork {
+  /// Copies the network's connection counter into a host's queue. Call this before the host handles an event, so that
+  /// the connections that it opens get unique IDs.
+  public func copyConnectionCounter(to uplink: inout HostSocketOperationQueue<Message>) {
+    uplink.lastConnection = lastConnection
+  }
+
+  /// Performs the network actions that a host has queued.
+  public mutating func performActions(
+    _ uplink: inout HostSocketOperationQueue<Message>, of host: HostID, at now: Instant
+  ) {
+    if uplink.actions.isEmpty { return }
+    for order in uplink.actions {
+      switch order {
+      case .listen(let address): listen(host, at: address)
+      case .unlisten(let address): stopListening(host, at: address)
+      case .dial(let address): dial(from: host, to: address, at: now)
+      case .send(let message, let id): send(message, on: id, from: host, at: now)
+      case .close(let id): close(id, from: host, at: now)
+      case .crash(let silently): crash(host, silently: silently, at: now)
+      case .powerOn: powerOn(host)
+      }
+    }
+    uplink.actions.removeAll(keepingCapacity: true)
+  }
+}

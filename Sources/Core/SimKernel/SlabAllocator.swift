@@ -1,0 +1,27 @@
+/// A pool of reusable numbered slots. It stores the payloads of network messages while their delivery events wait in
+/// the event queue.
+public struct SlabAllocator<Element: Sendable>: Sendable {
+  private var places: [Element?] = []
+  private var free: [UInt32] = []
+
+  public init() {}
+
+  public var count: Int { places.count - free.count }
+
+  /// Stores an element and returns its slot.
+  public mutating func insert(_ element: Element) -> UInt32 {
+    if let slot = free.popLast() {
+      places[Int(slot)] = element
+      return slot
+    }
+    places.append(element)
+    return UInt32(places.count - 1)
+  }
+
+  /// Removes and returns the element in a slot. Traps if the slot is empty: each slot must be removed exactly once.
+  public mutating func remove(at slot: UInt32) -> Element {
+    guard let element = places[Int(slot)].take() else { preconditionFailure("slab place \(slot) is empty") }
+    free.append(slot)
+    return element
+  }
+}

@@ -1,0 +1,163 @@
+import Shell
+import SimBase
+import Workloads
+
+/// Serializes an engine's disk as a delta from an earlier copy, or from an empty disk.
+///
+/// Labs persist this encoding, so the field order must never change. Append new fields at the end, and use the lab's
+/// format version to decide whether to read them.
+extension EnginePersistentState: Archivable {
+  /// A disk with no contents at all. It omits even the default host files, because those can differ between versions of
+  /// swarmlab.
+  public static let blank = {
+    var disk = EnginePersistentState()
+    disk.machineFiles = FileTree()
+    return disk
+  }()
+
+  /// Returns whether the disk is unchanged since the copy `old`. The check is cheap and can give false negatives.
+  public func isKnownUnchanged(since old: EnginePersistentState) -> Bool {
+    images.sharesStorage(with: old.images) && imageNames.sharesStorage(with: old.imageNames)
+      && tagged.sharesStorage(with: old.tagged)
+      && containers.sharesStorage(with: old.containers) && volumes.sharesStorage(with: old.volumes)
+      && networks.sharesStorage(with: old.networks) && links.sharesStorage(with: old.links)
+      && registries.sharesStorage(with: old.registries)
+      && machineFiles == old.machineFiles && nextContainer == old.nextContainer && nextHostPort == old.nextHostPort
+      && boots == old.boots
+  }
+
+  /// Archives the whole disk.
+  public mutating func archive(_ a: inout Archive) {
+    if a.isReading { self = .blank }
+    archiveChanges(&a, since: .blank)
+  }
+
+  /// Archives the changes since `old`. When reading, applies them to this disk.
+  public mutating func archiveChanges(_ a: inout Archive, since old: EnginePersistentState) {
+    a.mapChanges(
+      of: &images, since: old.images, blankKey: ImageID(), blankValue: Image(), key: { $0.field(&$1) },
+      value: { $0.field(&$1) })
+    a.mapChanges(
+      of: &imageNames, since: old.imageNames, blankKey: "", blankValue: ImageID(), key: { $0.field(&$1) },
+      value: { $0.field(&$1) })
+    a.mapChanges(
+      of: &tagged, since: old.tagged, blankKey: ImageID(), blankValue: .zero, key: { $0.field(&$1) },
+      value: { $0.field(&$1) })
+    a.field(&nextContainer)
+    let containersBefore = containers
+    a.mapChanges(
+      of: &containers, since: old.containers, blankKey: ContainerNumber(raw: 0), blankValue: Container.blank,
+      isSame: { $0.isUnchanged(since: $1) }, key: { $0.field(&$1.raw) },
+      value: { $1.archiveChanges(&$0, since: $2) })
+    a.mapChanges(
+      of: &volumes, since: old.volumes, blankKey: "", blankValue: Volume("", created: .zero), isSame: ==,
+      key: { $0.field(&$1) },
+      value: { $1.archiveChanges(&$0, since: $2) })
+    a.mapChanges(
+      of: &networks, since: old.networks, blankKey: EngineNetworkID(), blankValue: EngineNetworkState(),
+      key: { $0.field(&$1) },
+      value: { $0.field(&$1) })
+    machineFiles.archiveChanges(&a, since: old.machineFiles)
+    a.field(&boots)
+    a.field(&nextHostPort)
+    a.mapChanges(
+      of: &links, since: old.links, blankKey: "", blankValue: ContainerID(), key: { $0.field(&$1) },
+      value: { $0.field(&$1) })
+    a.mapChanges(
+      of: &registries, since: old.registries, blankKey: ContainerID(), blankValue: RegistryCatalog(), isSame: ==,
+      key: { $0.field(&$1) },
+      value: { $1.archiveChanges(&$0, since: $2) })
+    if !a.isReading { return }
+    let containers = containers
+    containers.forEachChange(since: containersBefore) { number, old, new in
+      if let old, names[old.name] == number { names[old.name] = nil }
+      if let old, numbers[old.id] == number { numbers[old.id] = nil }
+      if let new { (names[new.name], numbers[new.id]) = (number, number) }
+    }
+  }
+}
+
+extension Container {
+  fileprivate static let blank = Container(
+    id: ContainerID(), name: "", created: .zero, config: Shared(ContainerConfig()), host: Shared(HostConfig()),
+    task: nil, image: ImageID(), mounts: [])
+
+  fileprivate func isUnchanged(since old: Container) -> Bool {
+    id == old.id && name == old.name && host === old.host && state == old.state && endpoints == old.endpoints
+      && gatewayEndpoint == old.gatewayEndpoint && boundPorts == old.boundPorts && health == old.health
+      && log.endNumber == old.log.endNumber && log.count == old.log.count && files == old.files
+  }
+
+  /// Archives a changed container. Creation-time fields are written only once, files and the log as deltas, and all
+  /// other fields in full.
+  fileprivate mutating func archiveChanges(_ a: inout Archive, since old: Container) {
+    var isNew = id != old.id
+    var logChange = a.isReading ? ContainerLogDelta() : ContainerLogDelta(from: old.log, to: log)
+    a.field(&isNew, adding: &logChange)
+    if isNew { archiveCreationFields(&a) }
+    a.field(&name)
+    a.field(&host)
+    a.field(&state)
+    a.field(&endpoints)
+    a.field(&gatewayEndpoint)
+    a.archiveArray(&boundPorts, blank: BoundHostPort(ContainerPort(), address: .any, hostPort: 0)) {
+      $0.field(&$1.port)
+      $0.field(&$1.address)
+      $0.field(&$1.hostPort)
+    }
+    a.field(&health)
+    archiveFiles(&a, since: old)
+    // Up to format 4, the new log lines were stored here.
+    var lines: [LogLine] = []
+    a.field(lines: &lines)
+    guard a.isReading else { return }
+    for line in lines { log.append(line) }
+    logChange.apply(to: &log)
+  }
+
+  private mutating func archiveCreationFields(_ a: inout Archive) {
+    var id = id
+    var created = created
+    var image = image
+    var mounts = mounts
+    var config = config
+    var mark = task?.value
+    a.field(&id)
+    a.field(&created)
+    a.field(&config)
+    a.archiveOptional(&mark, blank: TaskIdentity.blank) { $1.archive(&$0) }
+    a.field(&image)
+    a.field(&mounts)
+    if !a.isReading { return }
+    self = Container(
+      id: id, name: "", created: created, config: config, host: host, task: mark.map { Shared($0) }, image: image,
+      mounts: mounts)
+  }
+
+  /// Encodes or decodes the container's file tree, if it has one. The tree is stored as a delta if `old` also had a
+  /// tree, and in full otherwise.
+  private mutating func archiveFiles(_ a: inout Archive, since old: Container) {
+    var hasOwn = files != nil
+    var continues = old.files != nil
+    a.field(&hasOwn)
+    a.field(&continues)
+    guard hasOwn else { return files = nil }
+    var tree = files ?? FileTree()
+    if continues { tree.archiveChanges(&a, since: old.files ?? FileTree()) } else { tree.archive(&a) }
+    if a.isReading { files = tree }
+  }
+}
+
+extension TaskIdentity {
+  fileprivate static var blank: TaskIdentity {
+    TaskIdentity(nodeID: "", serviceID: "", serviceName: "", taskID: "", taskName: "")
+  }
+
+  fileprivate mutating func archive(_ a: inout Archive) {
+    a.field(&nodeID)
+    a.field(&serviceID)
+    a.field(&serviceName)
+    a.field(&taskID)
+    a.field(&taskName)
+  }
+}

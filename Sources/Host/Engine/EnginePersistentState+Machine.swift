@@ -1,0 +1,67 @@
+import Shell
+import SimBase
+import Workloads
+
+/// The standard files of a Linux Docker host, which stacks often bind-mount into containers.
+extension EnginePersistentState {
+  /// Returns whether a bind mount's source exists. Every path under a system-managed directory is assumed to exist.
+  func hostPathExists(_ path: String) -> Bool {
+    machineFiles.exists(path) || EnginePersistentState.isSystemManaged(path)
+  }
+
+  package static func isSystemManaged(_ path: String) -> Bool { systemDirectories.contains { path.hasPrefix($0) } }
+
+  private static let systemDirectories = [
+    "/etc/ssl/", "/lib/modules/", "/proc/", "/sys/", "/usr/share/zoneinfo/", "/var/lib/docker/",
+  ]
+
+  /// Returns the host files at `path` for a bind mount. `/etc/hostname` is generated, as all machines share one tree.
+  func bindMountSourceFiles(at path: String, hostname: String) -> FileTree {
+    guard path == "/etc/hostname", machineFiles.readText(path) == "" else { return machineFiles.subtree(at: path) }
+    var named = FileTree()
+    try? named.makeDirectory("/etc", at: .zero)
+    try? named.write(path, contents: Array((hostname + "\n").utf8), at: .zero)
+    return named.subtree(at: path)
+  }
+
+  /// Adds the standard files of a Linux host to a disk that an earlier version of swarmlab saved without them.
+  mutating func addMissingHostFiles() {
+    if machineFiles.exists("/proc") { return }
+    let fresh = EnginePersistentState.freshMachine
+    for path in fresh.paths where !machineFiles.exists(path) {
+      if case .file(let bytes)? = fresh.entry(path)?.content {
+        try? machineFiles.write(path, contents: bytes, at: .zero)
+      } else {
+        try? machineFiles.makeDirectory(path, parents: true, at: .zero)
+      }
+    }
+  }
+
+  /// The initial host file system. It is built once and shared by all machines until they write to it.
+  package static let freshMachine: FileTree = {
+    var tree = FileTree()
+    let directories = """
+      /bin /boot /dev/disk /dev/mapper /dev/net /dev/pts /dev/shm /etc/docker /etc/ssl/certs /home /lib/modules /media /mnt
+      /opt /proc /root /run/containerd /run/systemd /run/udev /sbin /srv /sys/class /sys/fs/cgroup /tmp /usr/bin /usr/lib
+      /usr/local/bin /usr/sbin /usr/share/zoneinfo /var/cache /var/lib/docker/containers /var/lib/docker/overlay2
+      /var/lib/docker/swarm /var/lib/docker/volumes /var/log /var/run /var/spool /var/tmp
+      """
+    // These calls cannot fail in an empty tree.
+    for path in directories.split(whereSeparator: \.isWhitespace) {
+      try? tree.makeDirectory(String(path), parents: true, at: .zero)
+    }
+    for path in ["/dev/shm", "/tmp", "/var/tmp"] { try? tree.setMode(of: path, to: 0o1777) }
+    let name = "NAME=\"Debian GNU/Linux\"\nVERSION_ID=\"13\"\nID=debian\n"
+    let files = [
+      ("/dev/kmsg", ""), ("/dev/null", ""), ("/dev/random", ""), ("/dev/urandom", ""), ("/dev/zero", ""),
+      ("/etc/group", "root:x:0:\ndocker:x:999:\n"), ("/etc/hostname", ""), ("/etc/hosts", "127.0.0.1\tlocalhost\n"),
+      ("/etc/localtime", ""), ("/etc/machine-id", "5f0c1a6e8d3b4c7f9a2e6b1d4c8f7a30\n"),
+      ("/etc/os-release", "PRETTY_NAME=\"Debian GNU/Linux 13 (trixie)\"\n" + name),
+      ("/etc/passwd", "root:x:0:0:root:/root:/bin/bash\n"), ("/etc/resolv.conf", "nameserver 8.8.8.8\n"),
+      ("/etc/timezone", "Etc/UTC\n"), ("/proc/loadavg", "0.00 0.00 0.00 1/120 1\n"),
+      ("/proc/version", "Linux version 6.12.48\n"), ("/run/docker.sock", ""), ("/var/run/docker.sock", ""),
+    ]
+    for (path, text) in files { try? tree.write(path, contents: Array(text.utf8), at: .zero) }
+    return tree
+  }()
+}

@@ -1,0 +1,91 @@
+import EngineTypes
+import SimBase
+import SimSockets
+import Workloads
+
+/// Identifies a real process: the exec ID of an exec or probe, or a random ID for each run of a container.
+public typealias RealProcessID = ExecID
+
+/// A one-time request, such as start or exec, from a simulated engine to the real Docker engine. Persistent settings
+/// (paused state, limits and removal) are conveyed by `RealContainerDesiredState` instead.
+public enum RealDockerEngineRequest: Sendable {
+  /// Looks up an image on the real Docker engine, pulling it if needed. The engine replies with `.fetched` or
+  /// `.notFetched`.
+  case fetch(call: Int, ImageReference, login: String)
+  /// Starts a container on the real Docker engine, which replies with `.started` or `.failed`.
+  case start(RealProcessID, ContainerID)
+  /// Runs a command in a container.
+  case exec(RealProcessID, ContainerID, ExecSpec)
+  /// Sends a signal or stdin data to a process.
+  case sendInput(RealProcessID, ProcessInput)
+  /// Delivers an event from the lab's network to a container.
+  case deliverNetworkEvent(RealProcessID, NetworkProgramEvent)
+  /// Offers an incoming connection to a container.
+  case offerConnection(RealProcessID, InboundRealContainerConnection)
+  /// Discards a process that the simulation considers ended, killing its container on the real Docker engine if it is
+  /// still running.
+  case end(RealProcessID)
+}
+
+/// An incoming connection to a port of a real container.
+public struct InboundRealContainerConnection: Sendable {
+  /// The socket number that identifies the connection.
+  public var socket: SocketNumber
+  /// The destination port.
+  public var port: ListeningPort
+  /// The client's address.
+  public var caller: SocketAddress
+
+  public init(_ socket: SocketNumber, to port: ListeningPort, from caller: SocketAddress) {
+    self.socket = socket
+    self.port = port
+    self.caller = caller
+  }
+}
+
+/// An event reported by the real Docker engine.
+public enum RealDockerEngineEvent: Sendable, Equatable {
+  /// The real engine has an image with this name.
+  case image(Image, name: String)
+  /// The requested image was found or pulled.
+  case fetched(call: Int, Image)
+  /// The requested image could not be fetched. The text is the reason.
+  case notFetched(call: Int, String)
+  /// A container started.
+  case started(RealProcessID)
+  /// A process failed to start or was lost. The text is the reason.
+  case failed(RealProcessID, String)
+  /// A process has written something.
+  case wrote(RealProcessID, OutputStream, [UInt8])
+  /// A process has ended.
+  case exited(RealProcessID, code: Int32, isOutOfMemory: Bool)
+  /// A container on the real Docker engine performed a network action. Sending zero bytes means that it accepted an
+  /// incoming connection, and a reset means that it refused one.
+  case performedNetworkAction(RealProcessID, NetworkProgramAction)
+}
+
+/// The desired state of a container that runs on the real Docker engine instead of being simulated.
+public struct RealContainerDesiredState: Sendable {
+  /// A network interface of a real container.
+  public struct Interface: Sendable, Hashable {
+    public var address: IPv4Address
+    public var subnet: IPv4Subnet
+  }
+
+  /// The container's record on its simulated node.
+  public var container: Container
+  /// The image's name or ID on the real engine.
+  public var image: String
+  /// The container's secret and config files.
+  public var files: [SecretOrConfigFile]
+  /// The ID of the container whose network namespace this container uses. Usually this is the container's own ID.
+  public var namespace: ContainerID
+  /// The network interfaces. The last one carries outbound traffic.
+  public var interfaces: [Interface]
+  /// Whether the container can reach addresses outside its own networks.
+  public var hasExternalConnectivity: Bool
+  /// The contents of the container's `/etc/hosts`.
+  public var hosts: String
+  /// The ID of the container's current main process; nil if the container should not be running.
+  public var run: RealProcessID?
+}

@@ -1,0 +1,50 @@
+import Engine
+import EngineTypes
+import SimBase
+import Workloads
+import YAML
+
+/// The images available in a lab: the built-in personas, the user's personas, and the policy for unknown images.
+public struct ImagePersonaCatalog: Sendable, Equatable {
+  /// The user's persona files, in order.
+  public let files: [ImagePersonaFile]
+  /// Whether pulling an image that no persona describes fails, as it would on Docker Hub.
+  public let isStrict: Bool
+  /// The personas parsed from `files`.
+  public let entries: [ImagePersonaFile.ImageDefinition]
+
+  /// Overrides for the time that a server takes to start listening, by persona name.
+  public var startups: SortedMap<String, Duration> = [:]
+  /// Additional images that every node has from the start.
+  public var preloaded: [String] = []
+  /// The addresses of simulated file servers and log collectors that are not among the lab's machines, each as `HOST`
+  /// or `HOST:PORT`.
+  public var outsideServers: [String] = []
+
+  /// Creates a catalog of the built-in images. Unless `isStrict` is set, any other name gets a generic image.
+  public init(isStrict: Bool = false) {
+    files = []
+    self.isStrict = isStrict
+    entries = []
+  }
+
+  /// Creates a catalog in which the images of these files override the built-in images. Throws if a file is invalid or
+  /// an image is defined twice.
+  public init(_ files: [ImagePersonaFile], isStrict: Bool = false) throws(YAMLFileError) {
+    self.files = files
+    self.isStrict = isStrict
+    entries = try ImagePersonaFile.parseEntries(of: files)
+  }
+
+  /// The default Docker engine configuration, set up with this catalog's images and with its `outsideServers`.
+  public var engine: EngineConfig {
+    var engine = EngineConfig()
+    var library = ImagePersonaLibrary(userPersonas: entries.map(\.persona), isStrict: isStrict)
+    library.startups = startups
+    engine.library = Shared(library)
+    engine.preinstalledImages =
+      entries.flatMap(\.preloadedReferences) + preloaded.compactMap { try? ImageReference($0) }
+    engine.outsideServers = outsideServers
+    return engine
+  }
+}

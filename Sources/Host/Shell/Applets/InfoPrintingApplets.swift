@@ -1,0 +1,163 @@
+import SimBase
+
+/// Applets that print information and read no input, such as `echo`, `env`, `id` and `uname`.
+enum InfoPrintingApplets {
+  static func printTextAndExit(_ text: String, invocation: inout Applet.AppletInvocation, status: Int = 0)
+    -> Applet.StartResult
+  {
+    invocation.sink.print(text)
+    return .done(status)
+  }
+
+  static func runEcho(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+    var arguments = invocation.arguments[...]
+    var endsLine = true
+    var resolves = false
+    while let word = arguments.first, word.count > 1, word.hasPrefix("-"),
+      word.dropFirst().allSatisfy({ "neE".contains($0) })
+    {
+      arguments.removeFirst()
+      if word.contains("n") { endsLine = false }
+      if word.contains("e") { resolves = true }
+      if word.contains("E") { resolves = false }
+    }
+    var bytes = Array(arguments.joined(separator: " ").utf8)
+    if resolves {
+      let resolved = BackslashEscapeDecoder.unescape(bytes, octalNeedsZero: true)
+      bytes = resolved.bytes
+      if resolved.isCut { endsLine = false }
+    }
+    invocation.sink.out += bytes
+    if endsLine { invocation.sink.out.append(newlineByte) }
+    return .done(0)
+  }
+
+  static func runEnv(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+    var reader = CommandLineOptionReader(invocation.arguments, permutes: false)
+    var variables = invocation.variables
+    while let option = reader.nextOption() {
+      switch option {
+      case "i": variables = ShellVariables()
+      case "u": variables.unset(reader.takeOptionValue() ?? "")
+      default: return invocation.failWithError("invalid option -- '\(option)'", exitStatus: 125)
+      }
+    }
+    var operands = reader.operands[...]
+    while let word = operands.first, let value = splitAssignment(word).value {
+      operands.removeFirst()
+      variables.set(splitAssignment(word).name, to: value)
+      variables.export(splitAssignment(word).name)
+    }
+    if !operands.isEmpty { return .run(Array(operands), variables) }
+    for (name, value) in variables.environment { invocation.sink.print("\(name)=\(value)") }
+    return .done(0)
+  }
+
+  static func runPrintenv(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+    let environment = invocation.variables.environment
+    if invocation.arguments.isEmpty { for (name, value) in environment { invocation.sink.print("\(name)=\(value)") } }
+    var status = 0
+    for name in invocation.arguments {
+      if let value = environment[name] { invocation.sink.print(value) } else { status = 1 }
+    }
+    return .done(status)
+  }
+
+  static func runId(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+    let users = AccountFile.readPasswdFile(in: invocation.files)
+    let groups = AccountFile.readGroupFile(in: invocation.files)
+    var user = invocation.user
+    var arguments = invocation.arguments
+    if let name = arguments.last, !name.hasPrefix("-") {
+      guard let known = try? UserIdentity(name, in: invocation.files), users.findEntry(nameOrID: name) != nil else {
+        return invocation.failWithError("unknown user \(name)")
+      }
+      user = known
+      arguments.removeLast()
+    }
+    let all = [user.groupID] + user.groups.filter { $0 != user.groupID }
+    func formatIDWithName(_ id: Int, in file: AccountFile) -> String {
+      "\(id)" + (file.entryForID(id).map { "(\($0.name))" } ?? "")
+    }
+    func accountName(forID id: Int, in file: AccountFile) -> String {
+      file.entryForID(id)?.name ?? String(id)
+    }
+    switch arguments.joined().filter({ $0 != "-" }) {
+    case "u": invocation.sink.print("\(user.userID)")
+    case "g": invocation.sink.print("\(user.groupID)")
+    case "G": invocation.sink.print(all.map { "\($0)" }.joined(separator: " "))
+    case "un", "nu": invocation.sink.print(accountName(forID: user.userID, in: users))
+    case "gn", "ng": invocation.sink.print(accountName(forID: user.groupID, in: groups))
+    case "Gn", "nG": invocation.sink.print(all.map { accountName(forID: $0, in: groups) }.joined(separator: " "))
+    default:
+      invocation.sink.print(
+        "uid=\(formatIDWithName(user.userID, in: users)) gid=\(formatIDWithName(user.groupID, in: groups)) "
+          + "groups=\(all.map { formatIDWithName($0, in: groups) }.joined(separator: ","))")
+    }
+    return .done(0)
+  }
+
+  static func runWhoami(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+    guard let name = AccountFile.readPasswdFile(in: invocation.files).entryForID(invocation.user.userID)?.name else {
+      return invocation.failWithError("unknown uid \(invocation.user.userID)")
+    }
+    return printTextAndExit(name, invocation: &invocation)
+  }
+
+  static func runUname(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+    let host = invocation.variables["HOSTNAME"] ?? invocation.files.readText("/etc/hostname")?.trimmed() ?? "localhost"
+    let fields = ["s": "Linux", "n": host, "r": "6.8.0-swarmlab", "v": "#1 SMP", "m": "x86_64", "o": "GNU/Linux"]
+    var letters: [String] = []
+    var reader = CommandLineOptionReader(invocation.arguments)
+    while let option = reader.nextOption() { letters.append(option) }
+    let order = ["s", "n", "r", "v", "m", "o"]
+    let chosen =
+      if letters.contains("a") { order } else if letters.isEmpty { ["s"] } else { order.filter(letters.contains) }
+    invocation.sink.print(chosen.compactMap { fields[$0] }.joined(separator: " "))
+    return .done(0)
+  }
+}
+
+/// The `basename`, `dirname`, `readlink` and `realpath` applets.
+enum PathApplets {
+  static func runBasename(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+    guard let path = invocation.arguments.first else { return invocation.failWithError("missing operand") }
+    var name = path.split(separator: "/").last.map(String.init) ?? (path.hasPrefix("/") ? "/" : "")
+    if invocation.arguments.count > 1, name != invocation.arguments[1], name.hasSuffix(invocation.arguments[1]) {
+      name.removeLast(invocation.arguments[1].count)
+    }
+    invocation.sink.print(name)
+    return .done(0)
+  }
+
+  static func runDirname(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+    guard let path = invocation.arguments.first else { return invocation.failWithError("missing operand") }
+    var parts = path.split(separator: "/").map(String.init)
+    _ = parts.popLast()
+    let isRooted = path.hasPrefix("/")
+    let joined = parts.joined(separator: "/")
+    let directory = if isRooted { "/" + joined } else if parts.isEmpty { "." } else { joined }
+    invocation.sink.print(directory)
+    return .done(0)
+  }
+
+  static func runRealpath(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+    var status = 0
+    for word in invocation.arguments where !word.hasPrefix("-") {
+      let path = invocation.absolutePath(of: word)
+      if invocation.name == "readlink", !invocation.arguments.contains("-f") {
+        guard case .link(let target)? = invocation.files.entryWithoutFollowingLink(path)?.content else {
+          status = 1
+          continue
+        }
+        invocation.sink.print(target)
+      } else if let real = invocation.files.realPath(path) {
+        invocation.sink.print(real)
+      } else {
+        invocation.sink.writeError("\(invocation.name): \(word): No such file or directory")
+        status = 1
+      }
+    }
+    return .done(status)
+  }
+}

@@ -1,0 +1,167 @@
+import SimBase
+
+/// The `ls` applet.
+enum LsApplet {
+  private struct Options {
+    var isLong = false
+    var showsHidden = false
+    var showsDots = false
+    var isRecursive = false
+    var isReversed = false
+    var byTime = false
+    var bySize = false
+    var listsDirectories = true
+    var marks = false
+    var isHuman = false
+    var showsNumbers = false
+  }
+
+  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+    var options = Options()
+    var reader = CommandLineOptionReader(invocation.arguments)
+    while let option = reader.nextOption() {
+      switch option {
+      case "l", "g", "o": options.isLong = true
+      case "n":
+        options.isLong = true
+        options.showsNumbers = true
+      case "a":
+        options.showsHidden = true
+        options.showsDots = true
+      case "A": options.showsHidden = true
+      case "R": options.isRecursive = true
+      case "r": options.isReversed = true
+      case "t": options.byTime = true
+      case "S": options.bySize = true
+      case "d": options.listsDirectories = false
+      case "p", "F": options.marks = true
+      case "h": options.isHuman = true
+      case "1", "i", "s", "c", "C", "x": break
+      default:
+        if !option.hasPrefix("--color") { return invocation.failWithError("unrecognized option: \(option)") }
+      }
+    }
+    let operands = reader.operands.isEmpty ? ["."] : reader.operands.sorted()
+    var status = 0
+    var files: [String] = []
+    var directories: [String] = []
+    for word in operands {
+      guard
+        let entry = invocation.files.entry(invocation.absolutePath(of: word))
+          ?? invocation.files.entryWithoutFollowingLink(invocation.absolutePath(of: word))
+      else {
+        invocation.sink.writeError("ls: \(word): No such file or directory")
+        status = 1
+        continue
+      }
+      if !entry.isDirectory || !options.listsDirectories {
+        files.append(word)
+      } else if invocation.files.allowsAccess(.read, to: invocation.absolutePath(of: word)) {
+        directories.append(word)
+      } else {
+        invocation.sink.writeError("ls: can't open '\(word)': \(FileError.denied.message)")
+        status = 1
+      }
+    }
+    printEntries(files.map { ($0, invocation.absolutePath(of: $0)) }, options: options, invocation: &invocation)
+    let showsNames = operands.count > 1 || options.isRecursive
+    var isFirst = files.isEmpty
+    for word in directories {
+      listDirectory(word, options: options, showsNames: showsNames, isFirstListing: &isFirst, invocation: &invocation)
+    }
+    return .done(status)
+  }
+
+  private static func listDirectory(
+    _ pathArgument: String, options: Options, showsNames: Bool, isFirstListing isFirst: inout Bool,
+    invocation: inout Applet.AppletInvocation
+  ) {
+    let path = invocation.absolutePath(of: pathArgument)
+    if showsNames {
+      invocation.sink.print((isFirst ? "" : "\n") + "\(pathArgument):")
+      isFirst = false
+    }
+    let names = ((try? invocation.files.listDirectory(path)) ?? []).filter { options.showsHidden || !$0.hasPrefix(".") }
+    var rows = names.map { ($0, FileTree.absolutePath($0, from: path)) }
+    if options.isLong {
+      invocation.sink.print(
+        "total \(names.reduce(0) { $0 + diskUsageInKilobytes(of: invocation.files.entryWithoutFollowingLink(FileTree.absolutePath($1, from: path))) })"
+      )
+    }
+    if options.showsDots { rows = [(".", path), ("..", FileTree.absolutePath("..", from: path))] + rows }
+    printEntries(rows, options: options, invocation: &invocation)
+    guard options.isRecursive else { return }
+    for name in names
+    where invocation.files.entryWithoutFollowingLink(FileTree.absolutePath(name, from: path))?.isDirectory == true {
+      listDirectory(
+        pathArgument + "/" + name, options: options, showsNames: true, isFirstListing: &isFirst, invocation: &invocation
+      )
+    }
+  }
+
+  private static func diskUsageInKilobytes(of entry: FileEntry?) -> Int {
+    guard let entry, !entry.isLink else { return 0 }
+    return (entry.size + 4095) / 4096 * 4
+  }
+
+  private static func printEntries(
+    _ rows: [(name: String, path: String)], options: Options, invocation: inout Applet.AppletInvocation
+  ) {
+    var sorted = rows.compactMap { row in invocation.files.entryWithoutFollowingLink(row.path).map { (row.name, $0) } }
+    if options.byTime { sorted.sort { ($1.1.modified, $0.0) < ($0.1.modified, $1.0) } }
+    if options.bySize { sorted.sort { ($1.1.size, $0.0) < ($0.1.size, $1.0) } }
+    if options.isReversed { sorted.reverse() }
+    let sizes = sorted.map { options.isHuman ? humanReadableSize($0.1.size) : String($0.1.size) }
+    let width = max(9, sizes.map(\.count).max() ?? 0)
+    for (index, (name, entry)) in sorted.enumerated() {
+      let shown = name + (options.marks && entry.isDirectory ? "/" : "")
+      guard options.isLong else {
+        invocation.sink.print(shown)
+        continue
+      }
+      var target = ""
+      if case .link(let path) = entry.content { target = " -> " + path }
+      let size = String(repeating: " ", count: max(0, width - sizes[index].count)) + sizes[index]
+      let links = entry.isDirectory ? 2 : 1
+      let owners = [
+        (entry.user, AccountFile.readPasswdFile(in: invocation.files)),
+        (entry.group, .readGroupFile(in: invocation.files)),
+      ].map {
+        number, file in
+        (options.showsNumbers ? String(number) : file.displayName(forID: number)).padded(to: 8)
+      }.joined(separator: " ")
+      invocation.sink.print(
+        "\(formatPermissions(entry))   \(rightAlignedNumber(links, width: 2)) \(owners) \(size) \(formatModificationTime(entry, invocation: invocation)) \(shown)\(target)"
+      )
+    }
+  }
+
+  /// Formats a modification time: with the time of day if it is recent, otherwise with the year.
+  private static func formatModificationTime(_ entry: FileEntry, invocation: Applet.AppletInvocation) -> String {
+    let seconds = invocation.zeroSeconds + entry.modified.nanoseconds / 1_000_000_000
+    let age = (invocation.now - entry.modified).seconds
+    let moment = UTCDateTime(unixSeconds: seconds, nanosecond: 0)
+    return moment.formatted(age > 15_552_000 ? "%b %e  %Y" : "%b %e %H:%M")
+  }
+
+  private static func formatPermissions(_ entry: FileEntry) -> String {
+    var text = if entry.isDirectory { "d" } else if entry.isLink { "l" } else { "-" }
+    for shift in [6, 3, 0] as [UInt16] {
+      let bits = entry.mode >> shift & 7
+      text += (bits & 4 != 0 ? "r" : "-") + (bits & 2 != 0 ? "w" : "-") + (bits & 1 != 0 ? "x" : "-")
+    }
+    return text
+  }
+
+  private static func humanReadableSize(_ size: Int) -> String {
+    var value = Double(size)
+    var unit = ""
+    for next in ["K", "M", "G"] where value >= 1024 {
+      value /= 1024
+      unit = next
+    }
+    if unit.isEmpty { return String(size) }
+    let tenths = Int((value * 10).rounded())
+    return "\(tenths / 10).\(tenths % 10)\(unit)"
+  }
+}

@@ -1,0 +1,77 @@
+import SimBase
+
+/// The `tr` applet, which translates, deletes or squeezes bytes.
+struct TrApplet: StreamFilter {
+  private var map: [UInt8] = Array(0...255)
+  private var deleted: [Bool] = Array(repeating: false, count: 256)
+  private var squeezed: [Bool] = Array(repeating: false, count: 256)
+  private var last: UInt8?
+
+  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+    var filter = TrApplet()
+    var deletes = false
+    var squeezes = false
+    var complements = false
+    var reader = CommandLineOptionReader(invocation.arguments, permutes: false)
+    while let option = reader.nextOption() {
+      switch option {
+      case "d": deletes = true
+      case "s": squeezes = true
+      case "c", "C": complements = true
+      default: return invocation.failWithError("invalid option -- '\(option)'")
+      }
+    }
+    let sets = reader.operands
+    guard let first = sets.first else { return invocation.failWithError("missing operand") }
+    var from = TrApplet.expandSet(first)
+    if complements {
+      let listed = from
+      from = (0...255).filter { !listed.contains($0) }
+    }
+    let to = sets.count > 1 ? TrApplet.expandSet(sets[1]) : []
+    if deletes {
+      for byte in from { filter.deleted[Int(byte)] = true }
+    } else if let end = to.last {
+      for (index, byte) in from.enumerated() { filter.map[Int(byte)] = index < to.count ? to[index] : end }
+    } else if !squeezes {
+      return invocation.failWithError("missing operand")
+    }
+    if squeezes { for byte in to.isEmpty ? from : to { filter.squeezed[Int(byte)] = true } }
+    return .filter(filter, [])
+  }
+
+  /// Expands the ranges, classes and escapes of a `tr` set into its bytes.
+  private static func expandSet(_ text: String) -> [UInt8] {
+    let bytes = BackslashEscapeDecoder.unescape(Array(text.utf8)).bytes
+    var members: [UInt8] = []
+    var at = 0
+    while at < bytes.count {
+      if bytes[at] == UInt8(ascii: "["), at + 1 < bytes.count, bytes[at + 1] == UInt8(ascii: ":"),
+        let end = bytes[at...].firstRange(of: Array(":]".utf8))
+      {
+        for range in BracketExpression.posixClassRanges(String(decoding: bytes[at + 2..<end.lowerBound], as: UTF8.self))
+        {
+          members += Array(range)
+        }
+        at = end.upperBound
+      } else if at + 2 < bytes.count, bytes[at + 1] == UInt8(ascii: "-"), bytes[at] <= bytes[at + 2] {
+        members += Array(bytes[at]...bytes[at + 2])
+        at += 3
+      } else {
+        members.append(bytes[at])
+        at += 1
+      }
+    }
+    return members
+  }
+
+  mutating func processInput(_ bytes: [UInt8], into output: inout AppletOutput) {
+    output.work += bytes.count * 4
+    for byte in bytes where !deleted[Int(byte)] {
+      let out = map[Int(byte)]
+      if squeezed[Int(out)] && out == last { continue }
+      output.out.append(out)
+      last = out
+    }
+  }
+}

@@ -1,0 +1,59 @@
+import SimBase
+import SimSockets
+
+/// A request that a simulated service makes to another before it responds. Templates refer to the result by name.
+public struct OutgoingServiceRequest: Hashable, Sendable {
+  /// The protocol and content of the request.
+  enum OutgoingRequest: Hashable, Sendable {
+    case web(method: String, url: PlaceholderTemplate, body: PlaceholderTemplate?)
+    case redis(host: PlaceholderTemplate, arguments: [PlaceholderTemplate])
+    /// A one-line command to a `DatabaseServer`, which replies with one line.
+    case rows(host: PlaceholderTemplate, line: PlaceholderTemplate)
+  }
+
+  /// The placeholder name for the result in templates, such as `{visits}`.
+  public var name: String
+  /// The fallback result if the call fails; nil if the whole request should fail instead.
+  public var fallbackResult: PlaceholderTemplate?
+  /// A template that adds text around the call's result if the result is not empty. In the template, the call's name
+  /// stands for the original result, as in `, "quote": {quote}`.
+  public var resultTemplate: PlaceholderTemplate?
+  /// The time after which the call fails.
+  public var timeout = Duration.seconds(5)
+  let question: OutgoingRequest
+
+  private init(_ name: String, _ question: OutgoingRequest, otherwise: PlaceholderTemplate?) {
+    self.name = name
+    self.question = question
+    self.fallbackResult = otherwise
+  }
+
+  /// Creates an HTTP call whose result is the response body. A status of 400 or higher is a failure.
+  public static func httpCall(
+    named name: String, method: String = "GET", url: PlaceholderTemplate, body: PlaceholderTemplate? = nil,
+    fallback: PlaceholderTemplate? = nil
+  ) -> OutgoingServiceRequest {
+    OutgoingServiceRequest(name, .web(method: method, url: url, body: body), otherwise: fallback)
+  }
+
+  /// Creates a Redis call such as `INCR hits`. The command is split, with redis-cli's quoting, before placeholders are
+  /// expanded, so values may contain any bytes.
+  public static func redisCall(
+    named name: String, command: String, at host: PlaceholderTemplate = "redis:6379",
+    fallback: PlaceholderTemplate? = nil
+  ) -> OutgoingServiceRequest {
+    let arguments = RedisArgumentSplitter.split(Array(command.utf8)[...]) ?? [Array(command.utf8)]
+    let templates = arguments.map { PlaceholderTemplate(String(decoding: $0, as: UTF8.self)) }
+    return OutgoingServiceRequest(name, .redis(host: host, arguments: templates), otherwise: fallback)
+  }
+
+  /// Creates a call to a `DatabaseServer`, such as `COUNT votes a`.
+  public static func databaseCall(
+    named name: String, line: PlaceholderTemplate, at host: PlaceholderTemplate = "db:5432",
+    fallback: PlaceholderTemplate? = nil
+  )
+    -> OutgoingServiceRequest
+  {
+    OutgoingServiceRequest(name, .rows(host: host, line: line), otherwise: fallback)
+  }
+}

@@ -1,0 +1,189 @@
+import SimBase
+import SimSockets
+
+/// Performs service calls: resolves the host, tries its addresses in order, sends the request and reads one response.
+///
+/// Each call uses a new connection, so a load balancer distributes calls individually. A call's ID is its socket
+/// number. A call ends with a result, with a failure, or by `cancelCall`.
+struct ServiceCallClient: Sendable {
+  /// A response parser for the call's protocol.
+  private enum ResponseParser: Sendable {
+    case web(HTTPMessageReader)
+    /// Parses a Redis reply. `takesLast` is for `BLPOP`, which replies with a list name and an element: only the
+    /// element becomes the result.
+    case redis(RedisProtocolParser, takesLast: Bool)
+    case line([UInt8])
+  }
+
+  private struct InFlightServiceCall: Sendable {
+    var host: DNSLookup?
+    var port: UInt16
+    var addresses: ArraySlice<IPv4Address>
+    var question: [UInt8]
+    var reader: ResponseParser
+    var deadline: Instant
+  }
+
+  /// A finished call; `result` is nil if it failed.
+  struct CallResult {
+    var call: Int
+    var result: [UInt8]?
+  }
+
+  private var calls: SortedMap<Int, InFlightServiceCall> = [:]
+  private var last = 0
+
+  /// The earliest timeout of the calls in flight. A linear search is enough, because there are few.
+  var nextDeadline: Instant? { calls.isEmpty ? nil : calls.reduce(.distantFuture) { min($0, $1.value.deadline) } }
+
+  /// Starts a call and returns its ID, or nil if its URL or address is invalid.
+  mutating func startCall(
+    _ call: OutgoingServiceRequest, templateContext context: TemplateRenderingContext,
+    into out: inout Outbox<NetworkProgramAction>
+  ) -> Int? {
+    let host: String
+    let question: [UInt8]
+    let reader: ResponseParser
+    var usualPort: UInt16 = 80
+    switch call.question {
+    case .web(let method, let url, let body):
+      let text = context.renderString(url)
+      guard text.hasPrefix("http://") else { return nil }
+      let rest = text.dropFirst(7)
+      host = String(rest.prefix { $0 != "/" && $0 != "?" })
+      let path = String(rest.dropFirst(host.count))
+      question = ServiceCallClient.encodeHTTPRequest(
+        method: method, path: path, host: host, body: body.map { context.render($0) })
+      reader = .web(HTTPMessageReader(isAnswer: true, answersHead: method == "HEAD"))
+    case .redis(let address, let arguments):
+      host = context.renderString(address)
+      usualPort = 6379
+      question = RedisReply.array(arguments.map { .bulk(context.render($0)) }).bytes
+      let name = arguments.first.map { context.renderString($0).uppercased() }
+      reader = .redis(RedisProtocolParser(), takesLast: name == "BLPOP" || name == "BRPOP")
+    case .rows(let address, let line):
+      host = context.renderString(address)
+      usualPort = 5432
+      // Strip control characters, so that a client's value cannot inject another line.
+      question = context.render(line).filter { $0 >= 32 } + [10]
+      reader = .line([])
+    }
+    let parts = host.split(separator: ":")
+    guard let name = parts.first, let port = parts.count > 1 ? UInt16(parts[1]) : usualPort else { return nil }
+    last += 1
+    var began = InFlightServiceCall(
+      host: nil, port: port, addresses: [], question: question, reader: reader, deadline: context.now + call.timeout)
+    if let address = IPv4Address(String(name)) {
+      out.post(.dial(.outgoing(last), to: SocketAddress(address, port)))
+    } else {
+      let question = DNSLookup(String(name))
+      // One DNS query serves all calls that are waiting for the same name.
+      if !calls.contains(where: { $0.value.host == question }) { out.post(.resolve(question)) }
+      began.host = question
+    }
+    calls[last] = began
+    return last
+  }
+
+  /// Cancels a call and closes its connection.
+  mutating func cancelCall(_ callID: Int, into out: inout Outbox<NetworkProgramAction>) {
+    if let left = calls.removeValue(callID), left.host == nil { out.post(.close(.outgoing(callID))) }
+  }
+
+  /// Advances the calls in flight with a network or timer event, and returns those that finished, in order.
+  mutating func step(_ event: NetworkProgramEvent, at now: Instant, into out: inout Outbox<NetworkProgramAction>)
+    -> [CallResult]
+  {
+    switch event {
+    case .resolved(let question, let answer):
+      var failed: [CallResult] = []
+      for (number, call) in calls where call.host == question {
+        if case .addresses(let addresses) = answer { calls[existing: number].addresses = addresses[...] }
+        calls[existing: number].host = nil
+        if !tryConnectToNextAddress(callID: number, into: &out) {
+          failed.append(finishCall(callID: number, result: nil))
+        }
+      }
+      return failed
+    case .connected(.outgoing(let number)):
+      if let call = calls[number] { out.post(.send(.outgoing(number), call.question)) }
+    case .failed(.outgoing(let number), _):
+      if calls.contains(number), !tryConnectToNextAddress(callID: number, into: &out) {
+        return [finishCall(callID: number, result: nil)]
+      }
+    case .received(.outgoing(let number), let bytes):
+      guard calls.contains(number) else { break }
+      if let answer = ServiceCallClient.parseResponse(bytes, with: &calls[existing: number].reader) {
+        out.post(.close(.outgoing(number)))
+        return [finishCall(callID: number, result: answer.result)]
+      }
+    case .finished(.outgoing(let number)):
+      guard let call = calls[number] else { break }
+      out.post(.close(.outgoing(number)))
+      if case .web(var reader) = call.reader, let answer = reader.finishAtEndOfStream() {
+        return [finishCall(callID: number, result: ServiceCallClient.bodyIfSuccessful(of: answer))]
+      }
+      return [finishCall(callID: number, result: nil)]
+    case .reset(.outgoing(let number)):
+      if calls.contains(number) { return [finishCall(callID: number, result: nil)] }
+    case .due:
+      let late = calls.filter { $0.value.deadline <= now }.map(\.key)
+      for number in late { cancelCall(number, into: &out) }
+      return late.map { CallResult(call: $0, result: nil) }
+    default: break
+    }
+    return []
+  }
+
+  private mutating func finishCall(callID: Int, result: [UInt8]?) -> CallResult {
+    calls[callID] = nil
+    return CallResult(call: callID, result: result)
+  }
+
+  /// Connects to the call's next address. Returns false if none is left.
+  private mutating func tryConnectToNextAddress(callID: Int, into out: inout Outbox<NetworkProgramAction>) -> Bool {
+    guard let address = calls[existing: callID].addresses.popFirst() else { return false }
+    out.post(.dial(.outgoing(callID), to: SocketAddress(address, calls[existing: callID].port)))
+    return true
+  }
+
+  /// Parses more response bytes. Returns nil while the response is incomplete.
+  private static func parseResponse(_ bytes: [UInt8], with parser: inout ResponseParser) -> (result: [UInt8]?, Void)? {
+    switch parser {
+    case .web(var web):
+      guard let answers = try? web.parse(bytes) else { return (nil, ()) }
+      parser = .web(web)
+      return answers.first { ($0.status ?? 0) >= 200 }.map { (bodyIfSuccessful(of: $0), ()) }
+    case .redis(var redis, let takesLast):
+      guard let replies = try? redis.parse(bytes) else { return (nil, ()) }
+      parser = .redis(redis, takesLast: takesLast)
+      if takesLast, case .array(let parts)? = replies.first { return (parts.last?.text, ()) }
+      return replies.first.map { ($0.text, ()) }
+    case .line(var line):
+      line += bytes
+      parser = .line(line)
+      guard let end = line.firstIndex(of: 10) else { return nil }
+      return (line.starts(with: "ERROR".utf8) ? nil : Array(line[..<end]), ())
+    }
+  }
+
+  private static func bodyIfSuccessful(of response: HTTPWireMessage) -> [UInt8]? {
+    if (response.status ?? 500) >= 400 { return nil }
+    // Drop the trailing newline, because the result is embedded in another page.
+    return response.body.last == 10 ? response.body.dropLast() : response.body
+  }
+
+  private static func encodeHTTPRequest(method: String, path: String, host: String, body: [UInt8]?) -> [UInt8] {
+    let target = path.hasPrefix("/") ? path : "/" + path
+    var request = HTTPWireMessage(
+      start: "\(method) \(target) HTTP/1.1",
+      headers: [.init("Host", host), .init("User-Agent", "Go-http-client/1.1"), .init("Connection", "close")])
+    if let body {
+      let isJSON = body.first == UInt8(ascii: "{") || body.first == UInt8(ascii: "[")
+      request.headers.append(.init("Content-Type", isJSON ? "application/json" : "application/x-www-form-urlencoded"))
+      request.headers.append(.init("Content-Length", String(body.count)))
+      request.body = body
+    }
+    return request.bytes
+  }
+}

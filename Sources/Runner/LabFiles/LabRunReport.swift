@@ -1,0 +1,142 @@
+import ClusterControl
+import SimBase
+
+/// The result of running one command of a lab file and comparing its output.
+public struct LabCommandResult: Sendable, Equatable {
+  /// The outcome of comparing a command's output with the expected output.
+  public enum Verdict: Sendable, Equatable {
+    /// The output matched.
+    case passed
+    /// The output differed.
+    case failed
+    /// The backend does not support the command, for the given reason.
+    case skipped(String)
+  }
+
+  /// The path of the lab file.
+  public var file: String
+  /// The line on which the command begins.
+  public var line: Int
+  /// The machine on which the command ran.
+  public var machine: CommandLocation
+  /// The command as it ran, with the lab file's IDs and tokens replaced by this run's.
+  public var script: String
+  /// The expected output, with the lab file's IDs and tokens replaced by this run's.
+  public var expected: [String]
+  /// The actual output, including a status line such as `[exit 1]`.
+  public var actual: [String]
+  /// The command's exit status; nil if it timed out.
+  public var status: Int?
+  public var verdict: Verdict
+
+  /// Whether `lab bless` should write the actual output into the lab file, because it differs from the expected output
+  /// or is the output of a `swarmlab` command that the file omits.
+  public var needsBlessing: Bool {
+    verdict == .failed
+      || verdict == .passed && OutputMatcher.normalize(expected).isEmpty
+        && !OutputMatcher.normalize(actualWithoutOptionalLines).isEmpty
+  }
+
+  /// The result formatted for a report: the file and line, the command, and a diff of the output if the command failed.
+  public var text: String {
+    let head = "\(file):\(line): \(machine.prompt) \(script)"
+    if verdict == .passed { return head }
+    if case .skipped(let reason) = verdict { return "\(head)\n  skipped: \(reason)" }
+    let lines = LineDiff.diffLines(expected: OutputMatcher.normalize(expected), actual: OutputMatcher.normalize(actual))
+    return ([head] + lines.map { "  " + $0 }).joined(separator: "\n")
+  }
+}
+
+/// The result of running a lab file.
+public struct LabRunReport: Sendable, Equatable {
+  /// The lab's title.
+  public var title: String
+  /// The path of the lab file.
+  public var file: String
+  /// The commands that ran, in order.
+  public var steps: [LabCommandResult]
+  package var summary: ClusterRunSummary
+
+  public var failures: [LabCommandResult] { steps.filter { $0.verdict == .failed } }
+  public var skips: [LabCommandResult] { steps.filter { $0.verdict != .passed && $0.verdict != .failed } }
+  public var passed: Int { steps.count { $0.verdict == .passed } }
+  public var failed: Int { failures.count }
+
+  /// Whether no step failed and every invariant held.
+  public var isPassed: Bool { failed == 0 && summary.violations.isEmpty }
+
+  /// The report as text: failures with diffs, skipped commands, totals, and the trace hash and seed.
+  public var text: String {
+    let lines =
+      steps.filter { $0.verdict != .passed }.map(\.text) + summary.violations.map { "invariant broken: \($0)" }
+    return (lines + [Self.formatTotals(passed: passed, failed: failed, skipped: skips.count)] + traceLine).joined(
+      separator: "\n") + "\n"
+  }
+
+  var traceLine: [String] { summary.traceHash.map { ["trace \($0) seed \(summary.seed)"] } ?? [] }
+
+  static func formatTotals(passed: Int, failed: Int, skipped: Int) -> String {
+    "\(passed) passed, \(failed) failed" + (skipped > 0 ? ", \(skipped) skipped" : "")
+  }
+}
+
+/// Computes a line diff of expected and actual output.
+enum LineDiff {
+  /// Returns the diff, with `-` before missing lines, `+` before unexpected lines, and a space before common lines.
+  static func diffLines(expected: [String], actual: [String]) -> [String] {
+    // Lines that differ only in generated IDs are shown as common.
+    let wanted = expected.map(maskingIDs)
+    let found = actual.map(maskingIDs)
+    var common = Array(repeating: Array(repeating: 0, count: found.count + 1), count: wanted.count + 1)
+    for i in wanted.indices.reversed() {
+      for j in found.indices.reversed() {
+        common[i][j] = wanted[i] == found[j] ? common[i + 1][j + 1] + 1 : max(common[i + 1][j], common[i][j + 1])
+      }
+    }
+    // If only the IDs differ, show those differences.
+    if wanted == found {
+      return zip(expected, actual).flatMap { one, other -> [String] in
+        one == other ? ["  " + one] : ["- " + one, "+ " + other]
+      }
+    }
+    var i = 0
+    var j = 0
+    var lines: [String] = []
+    while i < wanted.count || j < found.count {
+      if i < wanted.count, j < found.count, wanted[i] == found[j] {
+        lines.append("  " + actual[j])
+        i = i + 1
+        j = j + 1
+      } else if j == found.count || (i < wanted.count && common[i + 1][j] >= common[i][j + 1]) {
+        lines.append("- " + expected[i])
+        i += 1
+      } else {
+        lines.append("+ " + actual[j])
+        j += 1
+      }
+    }
+    return lines
+  }
+
+  private static func maskingIDs(_ line: String) -> String {
+    GeneratedIDScanner.splitIntoPieces(of: line).map { if case .text(let text) = $0 { text } else { "\u{0}" } }.joined()
+  }
+}
+
+extension LabDocument {
+  /// Returns the lab file with its expected output replaced by the steps' actual output, for `lab bless`.
+  ///
+  /// A step that passed keeps its lines, which preserves `...` wildcards, ages and the author's IDs.
+  public func replacingExpectedOutput(with steps: [LabCommandResult]) throws(LabFileError) -> DecodedTextFile {
+    var text = source
+    for command in commands.reversed() {
+      guard let step = steps.first(where: { $0.line == command.line }), step.needsBlessing else { continue }
+      let range = command.expectedLines.lowerBound - 1..<command.expectedLines.upperBound - 1
+      if !text.tryReplaceLines(range, with: step.actual) {
+        throw LabFileError(
+          line: command.line, "this prints a character that a file in Latin-1 cannot hold; save the lab as UTF-8")
+      }
+    }
+    return text
+  }
+}

@@ -1,0 +1,72 @@
+import ClusterControl
+import OSSupport
+import Shell
+import SimBase
+
+/// The file system that the shells and programs of one machine use.
+///
+/// For a node it is a local copy, which `syncWithNode` refreshes and `pushLocalWrites` writes back. The files of the
+/// simulated client machine exist only here, so a lab file cannot reach the user's real files.
+package final class MachineFileSystem {
+  package var tree: FileTree
+  /// The error from the last failed attempt to send local writes to the node.
+  var error: LabError?
+  private let machine: CommandLocation
+  private let backend: any ClusterBackend
+  /// Whether `tree` is a local copy of a node's files, rather than the only copy.
+  private var isView: Bool = false
+  private let sizeLimit: Int
+
+  init(at machine: CommandLocation, among prompts: LabShellSessionPool, _ tree: FileTree?) {
+    self.machine = machine
+    backend = prompts.backend
+    sizeLimit = prompts.fileSpace
+    self.tree = tree ?? Self.initialTree(at: machine, now: backend.now)
+    self.tree.freeSpace = sizeLimit - self.tree.diskUsage()
+  }
+
+  /// Returns the initial files of a machine whose files the backend does not provide.
+  package static func initialTree(at location: CommandLocation, now: Instant) -> FileTree {
+    var files = FileTree()
+    for path in ["/tmp", "/root", "/etc", "/home/you/lab"] { try? files.makeDirectory(path, parents: true, at: now) }
+    try? files.write("/etc/hostname", contents: Array("\(location.name)\n".utf8), at: now)
+    return files
+  }
+
+  /// Replaces the tree with one that another process has stored.
+  func replace(with stored: FileTree) {
+    tree = stored
+    tree.freeSpace = sizeLimit - stored.diskUsage()
+  }
+
+  /// Writes a file, creating its parent folders. Returns an error message on failure.
+  package func writeFileReturningError(_ bytes: [UInt8], to path: String) -> String? {
+    syncWithNode()
+    do {
+      try tree.makeDirectory(FileTree.parentDirectory(of: path), parents: true, at: backend.now)
+      try tree.write(path, contents: bytes, at: backend.now)
+    } catch { return error.message }
+    pushLocalWrites()
+    return error.take()?.description
+  }
+
+  /// Sends the local writes to the node.
+  func pushLocalWrites() {
+    guard isView else { return }
+    let changes = tree.takeRecordedWrites()
+    tree.startRecordingWrites()
+    if changes.isEmpty { return }
+    do { try backend.applyFileChanges(changes, toNode: machine.name) } catch { self.error = error }
+  }
+
+  /// Sends the local writes to the node, and then fetches the node's current files.
+  package func syncWithNode() {
+    pushLocalWrites()
+    guard machine != .laptop, let fresh = backend.files(of: machine.name), !tree.isUnmodifiedCopy(of: fresh) else {
+      return
+    }
+    replace(with: fresh)
+    tree.startRecordingWrites()
+    isView = true
+  }
+}

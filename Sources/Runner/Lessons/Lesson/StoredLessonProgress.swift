@@ -1,0 +1,76 @@
+import ClusterControl
+import EngineTypes
+import LabFiles
+import LabStore
+import OSSupport
+import Shell
+import SimBase
+
+/// A lab's lesson progress and shell state, which all sessions of the lab share through a file.
+struct StoredLessonProgress: Equatable {
+  struct Progress: Equatable {
+    /// The lesson's `commandHash`.
+    var lesson = ""
+    /// The indices of the completed items.
+    var done: Set<Int> = []
+    /// The output of the commands that print generated IDs, by the command's index in `Lesson.commands`.
+    var printed: [Int: [String]] = [:]
+    /// When each item was first completed, by item index. The key `beginning` holds the lesson's start time.
+    var instants: [Int: Instant] = [:]
+
+    static let beginning: Int = -1
+  }
+
+  var progress = Progress()
+  var prompts: [CommandLocation: ShellSessionState] = [:]
+
+  init() {}
+
+  /// Reads a lab's progress file. The result is empty if the file is missing or unreadable.
+  init(of folder: LabFolder) {
+    var archive = Archive(reading: (try? Files.read(folder.progressPath)) ?? [])
+    var text = [UInt8]()
+    archive.field(&text)
+    guard let stored = try? JSON.parse(text) else { return }
+    progress.lesson = stored["book"].string ?? ""
+    progress.done = Set((stored["done"].array ?? []).compactMap { $0.int.map(Int.init) })
+    for item in stored["printed"].array ?? [] { progress.printed[Int(item[0].int ?? 0)] = item[1].strings }
+    for item in stored["instants"].array ?? [] {
+      progress.instants[Int(item[0].int ?? 0)] = Instant(nanoseconds: item[1].int ?? 0)
+    }
+    for prompt in stored["seats"].array ?? [] {
+      var files = FileTree()
+      files.archive(&archive)
+      if !archive.isValid { return }
+      var state = ShellSessionState()
+      state.files = files == FileTree() ? nil : files
+      state.directory = prompt["directory"].string
+      state.variables = prompt["variables"].string ?? ""
+      state.functions = prompt["functions"].strings
+      prompts[prompt["node"].string.map(CommandLocation.node) ?? .laptop] = state
+    }
+  }
+
+  /// Writes the progress file. `instant` must be the lab's current time: rewinds and forks use it (`LessonProgressFileHistory`).
+  func write(to folder: LabFolder, at instant: Instant) throws(LabError) {
+    let states = Array(prompts)
+    let prompts = states.map { machine, prompt -> JSON in
+      [
+        "node": machine == .laptop ? .null : .string(machine.name),
+        "directory": prompt.directory.map(JSON.string) ?? .null,
+        "variables": .string(prompt.variables), "functions": .stringArray(prompt.functions),
+      ]
+    }
+    let stored: JSON = [
+      "book": .string(progress.lesson), "done": .array(progress.done.map { .int(Int64($0)) }),
+      "printed": .array(progress.printed.map { [.int(Int64($0)), .stringArray($1)] }), "seats": .array(prompts),
+      "instants": .array(progress.instants.map { [.int(Int64($0)), .int($1.nanoseconds)] }),
+      LessonProgressFileHistory.instantKey: .int(instant.nanoseconds),
+    ]
+    var archive = Archive()
+    var text = Array(stored.text.utf8)
+    archive.field(&text)
+    for var files in states.map({ $0.value.files ?? FileTree() }) { files.archive(&archive) }
+    try Files.write(ProgressFileChecksum.addingChecksum(to: archive.exactBytes), to: folder.progressPath, synced: false)
+  }
+}

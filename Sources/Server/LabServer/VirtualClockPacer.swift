@@ -1,0 +1,102 @@
+import EngineTypes
+import OSSupport
+import SimBase
+
+/// Maps wall-clock time to virtual time, and virtual time to calendar dates.
+///
+/// Virtual time is wall time × speed since an anchor. A simulation that lags by more than 250 ms *slips*: the anchor
+/// moves and the lost time is counted. It does not try to catch up, which would only add lag. While
+/// paused, nothing is due.
+///
+/// Dates come from an `VirtualTimeEpoch`, whose zero is chosen so that the ages that a client computes from the real clock equal
+/// the virtual ages. At speed 1 the zero is fixed, so that two `inspect`s agree. It moves when virtual and wall time
+/// diverge: at a pause, resume, advance, slip or system sleep, and continuously at other speeds.
+struct VirtualClockPacer: Sendable {
+  /// The clock's speed, in virtual seconds per second of wall time.
+  private(set) var speed: Double
+  private(set) var isPaused = false
+  /// The total wall time that was dropped because the simulation could not keep up, in nanoseconds.
+  private(set) var slipped: Int64 = 0
+
+  private var wallAnchor: Int64
+  private var virtualAnchor: Instant
+  private var zero: Timestamp
+  /// The difference between the calendar clock and the monotonic clock when virtual time was last aligned with wall
+  /// time. The difference changes when the system sleeps or its date is set.
+  private var dateOffset: Int64
+
+  private static let lagLimit: Int64 = 250_000_000
+  private static let sleepLimit: Int64 = 1_000_000_000
+
+  init(speed: Double, at now: Instant, _ clock: SystemTimeSource) {
+    self.speed = speed
+    wallAnchor = clock.monotonic()
+    virtualAnchor = now
+    zero = Timestamp(unixNanoseconds: 0)
+    dateOffset = 0
+    anchorVirtualTimeToWallClock(at: now, clock: clock)
+  }
+
+  /// Maps the virtual instant `now` to the current wall-clock time.
+  mutating func anchorVirtualTimeToWallClock(at now: Instant, clock: SystemTimeSource) {
+    wallAnchor = clock.monotonic()
+    virtualAnchor = now
+    let date = clock.date()
+    dateOffset = date.unixNanoseconds - wallAnchor
+    zero = Timestamp(unixNanoseconds: date.unixNanoseconds - now.nanoseconds)
+  }
+
+  /// Returns the virtual instant that corresponds to the current wall-clock time.
+  func virtualTimeDueNow(clock: SystemTimeSource) -> Instant {
+    if isPaused { return virtualAnchor }
+    let elapsed = Double(max(0, clock.monotonic() - wallAnchor)) * speed
+    return virtualAnchor + .nanoseconds(elapsed < 9e18 ? Int64(elapsed) : .max)
+  }
+
+  /// Returns the monotonic clock's reading at which this instant is due, or nil while paused.
+  func monotonicTimeWhenDue(of instant: Instant) -> Int64? {
+    if isPaused { return nil }
+    let wait = Double((instant - virtualAnchor).nanoseconds) / speed
+    return wallAnchor + (wait < 9e17 ? Int64(wait.rounded(.up)) : 900_000_000_000_000_000)
+  }
+
+  /// Records the virtual time that the simulation has reached. If the simulation lags too far behind the wall clock,
+  /// the pacer gives up the lost time instead of trying to catch up.
+  mutating func recordSimulatedTime(reached now: Instant, clock: SystemTimeSource) {
+    if isPaused { return }
+    let lag = Double((virtualTimeDueNow(clock: clock) - now).nanoseconds) / speed
+    if lag > Double(VirtualClockPacer.lagLimit) {
+      slipped += Int64(lag)
+      anchorVirtualTimeToWallClock(at: now, clock: clock)
+    }
+  }
+
+  /// Changes the speed from this instant on.
+  mutating func setSpeed(_ speed: Double, at now: Instant, clock: SystemTimeSource) {
+    self.speed = speed
+    anchorVirtualTimeToWallClock(at: now, clock: clock)
+  }
+
+  /// Stops virtual time at this instant.
+  mutating func pause(at now: Instant, clock: SystemTimeSource) {
+    isPaused = true
+    anchorVirtualTimeToWallClock(at: now, clock: clock)
+  }
+
+  /// Resumes virtual time from this instant.
+  mutating func resume(at now: Instant, clock: SystemTimeSource) {
+    isPaused = false
+    anchorVirtualTimeToWallClock(at: now, clock: clock)
+  }
+
+  /// Returns the current mapping from virtual instants to calendar dates.
+  mutating func currentEpoch(at now: Instant, clock: SystemTimeSource) -> VirtualTimeEpoch {
+    let date = clock.date().unixNanoseconds
+    let movesAlways = speed != 1 && !isPaused
+    if movesAlways || abs(date - clock.monotonic() - dateOffset) > VirtualClockPacer.sleepLimit {
+      zero = Timestamp(unixNanoseconds: date - now.nanoseconds)
+      dateOffset = date - clock.monotonic()
+    }
+    return VirtualTimeEpoch(zero: zero)
+  }
+}

@@ -1,0 +1,31 @@
+import Simulation
+import Timeline
+import World
+
+/// Records the simulation's timeline for the dashboard. Recording starts at the first call of `fullTimelineFrame`.
+extension LabServerSimulation {
+  /// Returns a timeline frame with the complete state, as of the frame that was most recently taken. Starts timeline
+  /// recording if it is not running.
+  package func fullTimelineFrame() -> TimelineFrame {
+    let recorder = simulation.timeline ?? TimelineRecorder(world)
+    simulation.timeline = recorder
+    return recorder.frameWithAllRows(at: world.now)
+  }
+
+  /// Removes and returns the completed frames.
+  package func takeCompletedFrames() -> [TimelineFrame] { simulation.timeline?.takeFrames() ?? [] }
+
+  /// Removes and returns all frames up to the current instant.
+  package func takeAllFrames() -> [TimelineFrame] {
+    let world = simulation.world
+    return simulation.timeline?.finishAndTakeFrames(of: world) ?? []
+  }
+
+  /// The number of simulation events that must run before the dashboard's timeline next changes. Nil if the timeline
+  /// does not change within one minute of virtual time.
+  package var eventsUntilTimelineChange: Int? {
+    (simulation.timeline ?? TimelineRecorder(world)).eventsUntilNextTimelineMarker(in: world)
+  }
+
+  package func stopRecordingTimeline() { simulation.timeline = nil }
+}

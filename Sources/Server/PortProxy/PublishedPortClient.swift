@@ -1,0 +1,43 @@
+import EngineTypes
+import HTTP
+import LabStore
+import NIOCore
+
+/// A real program on the user's machine that is connected to a container's port. The lab's server delivers data to it.
+package protocol PublishedPortClient: AnyObject {
+  /// Delivers bytes from the container to the client.
+  func deliver(_ bytes: [UInt8])
+  /// Tells the client that the container has finished sending.
+  func deliverEnd()
+  /// Tells the client that the connection was refused or reset.
+  func deliverReset()
+  /// Tells the client that its data has reached the container, so that it may send more.
+  func resumeSending()
+}
+
+/// The interface through which published ports and the proxy use the lab's server. Call it on the server's loop.
+package protocol PortForwardingHost: AnyObject {
+  var loop: any EventLoop { get }
+  var plan: LabConfiguration { get }
+  var world: LabServerSimulation { get }
+  var machines: [LabMachine] { get }
+  var ports: PublishedPorts? { get }
+  var limiter: ConnectionLimiter { get }
+  var log: (String) -> Void { get }
+  /// The maximum number of output bytes to buffer for a client that is not reading.
+  var unreadLimit: Int { get }
+  /// The number of clients whose output is queued because they read too slowly.
+  var slowReaderCount: Int { get set }
+
+  /// Connects a client to a port in the lab, and returns the connection's ID.
+  func connect(_ client: any PublishedPortClient, to port: NodePortEndpoint) -> RequestID
+  func sendBytes(_ bytes: [UInt8], for id: RequestID)
+  /// Reports that the client has closed its side for writing.
+  func closeWriting(_ id: RequestID)
+  func hangUp(_ id: RequestID)
+  /// Calls the client's `resumeSending` once all its data has arrived. A paused clock or a partition delays the call.
+  func waitForDelivery(from client: any PublishedPortClient, connectionID id: RequestID)
+}
+
+/// The maximum number of bytes from one client that may be in transit on the simulated network.
+let sendWindow: Int = 256 << 10
