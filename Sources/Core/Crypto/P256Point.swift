@@ -105,13 +105,14 @@ extension P256 {
 
     // MARK: The generator's multiples
 
-    /// The number of scalar bits that each point addition handles in the comb method of scalar multiplication. Those
-    /// bits are `spacing` positions apart.
+    /// The number of "teeth" in the comb method of scalar multiplication. Each point addition processes this many bits
+    /// of the scalar, `spacing` positions apart.
     private static let teeth = 6
     private static let spacing = 43
 
-    /// A table of precomputed points for fast multiplication of the generator. Entry `j` is the sum of
-    /// `2^(spacing · k)` times the generator over the set bits `k` of `j`. Entry 0 is not used.
+    /// A table of precomputed points that speeds up multiplication of the generator G.
+    ///
+    /// Entry `j` is the sum of `2^(spacing · k) · G` for every bit `k` that is set in `j`. Entry 0 is not used.
     ///
     /// Source: Lim and Lee, *More Flexible Exponentiation with Precomputation* (1994).
     private static let comb: [Point] = {

@@ -2,7 +2,7 @@ import Crypto
 import SimBase
 
 extension DockerCertificateAuthority {
-  /// One of the files that a `docker:dind` keeps its certificates in.
+  /// A certificate or key file, as the `docker:dind` image stores it.
   public struct File: Sendable, Equatable {
     /// The path below `DOCKER_TLS_CERTDIR`: `client/ca.pem`.
     public let path: String

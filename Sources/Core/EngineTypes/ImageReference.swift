@@ -119,8 +119,8 @@ public struct ImageReference: Hashable, Sendable {
     text.utf8.allSatisfy { isWordCharacter($0) || [45, 46, 58, 91, 93].contains($0) } && !text.isEmpty
   }
 
-  /// Returns whether the text is a valid repository path: components of lower-case letters and digits, in which one
-  /// `.`, one or two `_`, or any number of `-` may separate words.
+  /// Returns whether the text is a valid repository path. Each path component consists of words of lower-case letters
+  /// and digits. Words are separated by `.`, `_`, `__`, or any number of `-`.
   private static func isValidPath(_ text: String) -> Bool {
     let parts = text.split(separator: "/", omittingEmptySubsequences: false)
     return text.utf8.count <= 255 && parts.allSatisfy { isValidPathComponent(Array($0.utf8)) }

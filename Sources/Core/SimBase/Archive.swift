@@ -64,8 +64,8 @@ public struct Archive: Sendable {
     return exact
   }
 
-  /// The encoded output as a list of chunks. Each large byte array that was written by sharing is its own chunk and is
-  /// not copied.
+  /// The encoded output as a list of chunks. A large byte array that was archived without copying is a chunk of its
+  /// own.
   public var exactPieces: [[UInt8]] { bytes.isEmpty ? sealed : sealed + [openPiece] }
 
   private var openPiece: [UInt8] {

@@ -5,8 +5,8 @@
 /// Source: `control-plane.md` §1.1 (moby/swarmkit `identity/randomid.go`). **Differs from Docker:** the last character is
 /// one of `0…e`, so that an ID fits 128 bits; nothing reads meaning into it.
 public struct ID<Tag>: Hashable, Comparable, Sendable {
-  /// The ID as a number. The characters of the ID's text are its base-36 digits, except that the last character is a
-  /// base-15 digit.
+  /// The ID as a 128-bit number. In the ID's text, the last character is a base-15 digit of this number, and the others
+  /// are base-36 digits.
   public let raw: UInt128
 
   /// Creates an ID from its numeric form, when decoding.

@@ -16,8 +16,8 @@ extension SimNetwork {
     var end: Instant?
   }
 
-  /// The cap on TCP's retransmission backoff. Linux allows up to 120 s; this value is fitted to a real 28.5.2 swarm,
-  /// whose leader is Ready 46 s after a one-minute partition.
+  /// The longest wait between two TCP retransmissions. Linux allows up to 120 s. This value was chosen to match a real
+  /// Docker 28.5.2 swarm, whose leader is Ready 46 s after a one-minute partition.
   private static var longestRetransmissionWait: Duration { .seconds(30) }
 
   /// Records that a connection timed out during a partition while the host that initiated it still had data to send.
@@ -33,7 +33,7 @@ extension SimNetwork {
       dialler: a.host, acceptor: b.host, since: now - Self.timeout)
   }
 
-  /// Schedules the next TCP retransmission of each connection that was stalled by a partition that has since healed.
+  /// Schedules the next TCP retransmission for each stalled connection whose network partition has healed.
   mutating func scheduleRetransmissions(at now: Instant) {
     for (key, stall) in stalls where stall.end == nil && connectivity.isConnected(stall.dialler, stall.acceptor) {
       var next = stall.since

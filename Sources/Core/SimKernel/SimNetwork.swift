@@ -39,7 +39,7 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   var connectivity = ReachabilityRules()
   var stalls: SortedMap<UInt64, StalledConnection> = [:]
   var transport: MessageDeliveryState
-  /// The IP addresses of the single machine on which all hosts run as processes; nil if each host is a separate
+  /// The IP addresses that all hosts share when they run as processes on one machine. Nil if each host is a separate
   /// machine.
   public var sharedAddresses: [String]?
 
@@ -54,8 +54,8 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   static var noRouteDelay: Duration { .milliseconds(3_060) }
   /// TCP's initial retransmission timeout. Source: Linux `TCP_RTO_MIN`.
   static var resendDelay: Duration { .milliseconds(200) }
-  /// The retransmission timeout at which the simulation stops dropping a message on a lossy link. The connection would
-  /// have timed out by then anyway.
+  /// The longest retransmission timeout that is simulated on a lossy link. Once the timeout has grown to this value,
+  /// the message is no longer dropped, because a real connection would have timed out.
   static var resendLimit: Duration { .seconds(12) }
 
   /// Creates a network with no hosts.
@@ -65,8 +65,8 @@ public struct SimNetwork<Message: Sendable>: Sendable {
 
   // MARK: Socket operations
 
-  /// Assigns an IP address to a host. If several hosts share the address, the first one is the host that refuses
-  /// connections to ports on which nothing listens.
+  /// Assigns an IP address to a host. Several hosts may share an address. In that case, the first of them refuses
+  /// connections to ports that have no listener.
   public mutating func attach(_ host: HostID, ip: String) {
     connectivity.addresses[host] = IPv4Address(ip)
     if hosts.contains(ip) { return }
@@ -123,8 +123,8 @@ public struct SimNetwork<Message: Sendable>: Sendable {
     return id
   }
 
-  /// Returns the listening address that receives connections to `address` when all hosts share one machine. That is
-  /// `address` itself if some host listens on it, and otherwise the wildcard address.
+  /// Returns the listening address that receives connections to `address`, when all hosts share one machine. Falls back
+  /// to the wildcard address if no host listens on `address` itself.
   private func listenAddress(for address: NetAddress) -> NetAddress {
     guard let sharedAddresses, address.isLocal || sharedAddresses.contains(address.ip) else { return address }
     let meant = address.ip == NetAddress.anyIP ? NetAddress(ip: NetAddress.loopbackIP, port: address.port) : address

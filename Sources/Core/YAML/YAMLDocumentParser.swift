@@ -92,7 +92,8 @@ public struct YAMLDocumentParser {
 
   // MARK: Values
 
-  /// Parses a node with its anchor and tag. A sequence that is a mapping value may be at its key's indentation.
+  /// Parses a YAML node with its anchor and tag. If `allowsIndentlessSequence` is true, the node may be a list that is
+  /// indented no deeper than its mapping key.
   private mutating func parseNode(inFlow: Bool = false, allowsIndentlessSequence: Bool = false) throws(YAMLError)
     -> YAMLNode
   {

@@ -24,8 +24,7 @@ public struct YAMLNode: Sendable, Equatable {
   public var tag: String?
   /// The 1-based line number at which the node begins.
   public var line: Int
-  /// The number of nodes in this subtree. An alias to this node counts that many nodes towards the limit on alias
-  /// expansion.
+  /// The number of YAML nodes in this subtree. The parser uses it to limit how much aliases can expand a document.
   let weight: Int
   /// The depth of this subtree.
   let height: Int

@@ -109,7 +109,7 @@ package enum ControlCommand: Equatable {
   /// Runs `swarmlab experiment` with these arguments. The experiment uses its own simulated swarms, and reads its input
   /// files through the calling program.
   case experiment([String])
-  /// Runs `swarmlab chaos storm` on separate swarms.
+  /// Runs `swarmlab chaos storm`, which injects random faults into separate simulated swarms.
   case storm([String])
   /// Explains the state of a service, task or node.
   case explain(String)

@@ -48,8 +48,8 @@ package final class CooperativeScheduler {
     }
   }
 
-  /// Lets other tasks run until the condition holds, the cluster's clock reaches `alarm`, or the `atMost` duration has
-  /// elapsed. Returns whether the condition holds.
+  /// Suspends the current task and lets other tasks run. The wait ends when the condition holds, when the cluster's
+  /// clock reaches `alarm`, or after the `atMost` duration. Returns whether the condition holds.
   @discardableResult
   package func wait(
     until alarm: Instant? = nil, atMost duration: Duration? = nil, for condition: @escaping () -> Bool = { false }

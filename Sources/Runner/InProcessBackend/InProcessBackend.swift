@@ -22,7 +22,8 @@ package final class InProcessBackend: ClusterBackend {
   /// Whether virtual time is paused. Commands then wait until they time out, as in a running lab.
   var isPaused: Bool = false
   var speed: Double = 1
-  /// The target time of a `clock advance` in progress, which also works while paused.
+  /// The time to which a running `clock advance` command is moving the clock. The command works even while the clock is
+  /// paused.
   var jumpTarget: Instant?
   private var timeInPauses: Duration = .zero
 

@@ -16,8 +16,8 @@ public struct LabDocument: Sendable, Equatable {
   public var hasStrictImages = false
   /// Whether each exercise can be skipped, and stays passed once it is solved: `exercises: independent`.
   public var hasIndependentExercises = false
-  /// The value of the `personas:` key: the path, relative to the lab file, of the files that describe how the lab's
-  /// simulated images behave. Nil if the key is absent.
+  /// The path of the files that describe how the lab's simulated images behave, relative to the lab file. It comes from
+  /// the `personas:` key, and is nil if that key is absent.
   public var personas: String?
   /// The dockerd flags of each node, by node name: `dockerd:`.
   public var daemons = SortedMap<String, DaemonFlags>()

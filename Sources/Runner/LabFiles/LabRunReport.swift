@@ -29,8 +29,8 @@ public struct LabCommandResult: Sendable, Equatable {
   public var status: Int?
   public var verdict: Verdict
 
-  /// Whether `lab bless` should write the actual output into the lab file, because it differs from the expected output
-  /// or is the output of a `swarmlab` command that the file omits.
+  /// Whether `lab bless` should write this command's actual output into the lab file. That is so if the output differs
+  /// from the expected output, or if the file omits the output of a `swarmlab` command.
   public var needsBlessing: Bool {
     verdict == .failed
       || verdict == .passed && OutputMatcher.normalize(expected).isEmpty

@@ -113,7 +113,7 @@ package final class LabRunner {
     runCommand(command, timeout: options.commandTimeout)
   }
 
-  /// Runs a command with the given time limit. `typed` is the command's text as the user typed it, if the user did.
+  /// Runs a command with the given time limit. If the user typed the command, `typed` is the text that they typed.
   package func runCommand(_ command: LabCommand, typedAs typed: String? = nil, timeout limit: Duration?)
     -> LabCommandResult
   {
@@ -158,7 +158,8 @@ package final class LabRunner {
 
   // MARK: Checks
 
-  /// Runs a check's commands, and returns the unmet goals. After `delay` of wall time, waits are fast-forwarded.
+  /// Runs an exercise check's commands, and reports which goals are not met. Once `delay` of real time has passed, the
+  /// cluster's clock skips ahead whenever a command waits.
   package func evaluateCheck(_ check: ExerciseCheck, fastForwardingAfter delay: Duration = .seconds(1))
     -> ExerciseCheckResult
   {

@@ -7,7 +7,8 @@ public struct LabSection: Sendable, Equatable {
   public var title: String
   /// The 1-based line on which the section begins. For `end`, the line after the last.
   public var line: Int
-  /// The index of the section's first item, or the number of items if none follows.
+  /// The index of the section's first item among the lab's items. If no item follows the section's start, this is the
+  /// total number of items.
   public var firstItem: Int
 }
 

@@ -1,7 +1,7 @@
 import ClusterControl
 
 extension LabTestResult {
-  /// Returns a message for each way in which a lab marked `exercises: independent` is not independent.
+  /// Verifies a lab marked `exercises: independent`, and returns a message for each problem.
   ///
   /// Students skip exercises and run checks at any time. So no check may pass on a fresh lab, each solution must work
   /// alone, and the transcript must match without any solution. This takes several runs, so it uses only one seed.

@@ -106,7 +106,8 @@ public struct OutputMatcher: Sendable {
     }
   }
 
-  /// Returns whether the segments after a `...` wildcard match from some position in the rest of the actual line.
+  /// Returns whether the expected segments that follow a `...` wildcard match the actual line. The wildcard may skip
+  /// any amount of text.
   private mutating func matchAfterWildcard(
     expected wanted: ArraySlice<OutputLineSegment>, actual found: ArraySlice<OutputLineSegment>
   ) -> Bool {

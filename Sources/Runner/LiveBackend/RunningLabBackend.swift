@@ -16,7 +16,8 @@ package final class RunningLabBackend: ClusterBackend {
   /// The names of the lab's initial nodes; empty if the lab file creates its own machines.
   package var firstNodeNames: [String]
   package private(set) var failure: LabError?
-  /// The observer to notify when the session waits while the lab's clock is paused and is not being fast-forwarded.
+  /// A callback that is told when this session waits while the lab's clock is paused. It is not called during a
+  /// fast-forward.
   package var waitObserver: WaitObserver?
 
   private let control: ControlClient

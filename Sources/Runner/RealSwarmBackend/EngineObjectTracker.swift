@@ -19,8 +19,7 @@ final class EngineObjectTracker {
   private var creations: [CreatedObject] = []
   /// The unfinished requests that may still make an engine join a swarm.
   private var joins: [NameTranslatingExchange] = []
-  /// Maps the name of each engine that has left a swarm which existed before the run to the node ID that the engine had
-  /// in that swarm.
+  /// The former node ID of each engine that has left a pre-existing swarm during this run, by engine name.
   private var departed: [String: String] = [:]
   private var updatedNodes: Set<String> = []
   /// The names of the engines that this run has added to a swarm, or has tried to add.
@@ -42,7 +41,7 @@ final class EngineObjectTracker {
     return SortedMap(all.map { ($0.id, $0) }).values
   }
 
-  /// Returns whether a node of a pre-existing swarm is one of the backend file's engines.
+  /// Returns whether a swarm node is one of the Docker engines that the `--backend` file lists.
   func isListedInBackendFile(_ node: EngineObjectInventory.ObjectRecord) -> Bool {
     engines.contains { $0.firstInfo["Swarm"]["NodeID"].string == node.id }
   }

@@ -49,8 +49,8 @@ struct HostNameTranslator {
 final class NameTranslatingExchange: EngineHTTPExchange {
   private let inner: any EngineHTTPExchange
   private let map: HostNameTranslator
-  /// Whether the request keeps running after its client disconnects, so that the backend can learn which objects the
-  /// request created and remove them later.
+  /// Whether the request keeps running after its client disconnects. The backend then still learns which objects the
+  /// request created, and can remove them later.
   private let outlivesClient: Bool
   private var partial: [UInt8] = []
   private var ready: [UInt8] = []

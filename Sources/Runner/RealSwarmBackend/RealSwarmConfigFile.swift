@@ -147,8 +147,8 @@ package struct RealSwarmConfigFile {
 }
 
 extension FaultVerb {
-  /// The placeholders, other than `{node}` and `{address}`, that a `--backend` file may use in the shell commands for
-  /// this verb. Nil if a `--backend` file cannot define commands for this verb.
+  /// The placeholders that a `--backend` file may use in its shell commands for this kind of fault. `{node}` and
+  /// `{address}` are always allowed and are not listed. Nil if the file cannot define this kind of fault.
   fileprivate var backendPlaceholders: [String]? {
     switch self {
     case .kill, .powerCut, .stop, .freeze, .wipe, .cut, .fillDisk: []

@@ -21,7 +21,7 @@ final class RealSwarmFaultTargets: FaultTargetCluster {
 
   private lazy var swarms: [JSON] = machines.map { stopped.contains($0) ? .null : members[$0.index].engine.swarm }
 
-  /// A manager that has a quorum, and the nodes that it knows.
+  /// A manager that can reach a quorum, together with that manager's list of swarm nodes.
   private lazy var view: (manager: RemoteEngine, nodes: [JSON])? = machines.lazy.compactMap { [self] host in
     let engine = members[host.index].engine
     guard swarms[host.index]["ControlAvailable"].bool == true else { return nil }

@@ -40,7 +40,8 @@ package struct ExperimentSpec: Sendable {
   /// Variables for the stack files. They take precedence over the environment.
   package var variables: SortedMap<String, String> = [:]
   package var personas: String?
-  /// The start-up time of containers, by image name. The key "" applies to all images that have no specific simulation.
+  /// How long containers take to start, by image name. The empty key gives the default for images that the simulator
+  /// does not model individually.
   package var startups: SortedMap<String, Duration> = [:]
   package var rate: Int = 10
   package var timeout: Duration = .seconds(1)
@@ -80,14 +81,14 @@ package struct AvailabilityProbe: Sendable {
   package var hostHeader: String?
   /// Whether the probe only opens a TCP connection; nil until a trial has shown whether the port speaks HTTP.
   package var onlyConnects: Bool?
-  /// Whether a 3xx or 4xx response counts as a lost request. Behind a reverse proxy, such responses come
-  /// from the proxy.
+  /// Whether a 3xx or 4xx response counts as a lost request. This is used behind a reverse proxy, where such a response
+  /// comes from the proxy and not from the service.
   package var needsSuccess: Bool = false
   package var rate: Int
   package var timeout: Duration
   /// The service that publishes the port.
   var service: String = ""
-  /// The backend service to which the publishing service, a reverse proxy, routes the requests.
+  /// The service that finally receives the requests, if the published port belongs to a reverse proxy.
   var routedTo: String?
   /// Whether the port is published in host mode, and so is open only on nodes that run a task of the service.
   var isHostMode: Bool = false

@@ -6,8 +6,8 @@ package struct FaultScenario: Sendable {
   enum Action: Sendable {
     /// Injects a fault, given as the arguments of `swarmlab chaos`.
     case fault([String])
-    /// Partitions the network, isolating the leader, a third of the workers, and as many other managers as possible
-    /// while the remaining managers keep a majority.
+    /// Splits the network in two. The isolated side has the leader and a third of the workers. It also has as many
+    /// other managers as possible without taking the majority from the other side.
     case partition
     /// Drains the nodes that the selector matches, or if it is nil, the node with the most tasks.
     case drain(String?)

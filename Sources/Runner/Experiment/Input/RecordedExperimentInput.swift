@@ -20,7 +20,8 @@ package struct RecordedExperimentInput: Sendable, Archivable {
   }
 }
 
-/// Reads an experiment's input, either from the user's machine while recording it, or from an earlier recording.
+/// Reads the files and environment variables that an experiment needs. It either reads and records them from the user's
+/// machine, or replays an earlier recording.
 package final class ExperimentInputReader {
   package private(set) var recorded: RecordedExperimentInput
   private let machine: (any CLIHost)?
@@ -84,7 +85,7 @@ package final class ExperimentInputReader {
 
 /// The reason why an experiment, or one of its runs, has no result.
 package enum ExperimentError: Error, Sendable, Equatable {
-  /// A file or flag is wrong, whatever the swarm does.
+  /// An input file or command-line flag is invalid.
   case badInput(String)
   case cannotTell(String)
 

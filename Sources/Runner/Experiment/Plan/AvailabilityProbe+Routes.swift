@@ -2,8 +2,8 @@ import EngineTypes
 import SimBase
 
 extension AvailabilityProbe {
-  /// Returns a probe for each router in the services' Traefik labels, on each port that Traefik publishes. A trial in
-  /// the steady state later shows which of these probes reach the service.
+  /// Returns a probe for each combination of a Traefik router and a port that Traefik publishes. The routers come from
+  /// the services' labels. A later test run shows which probes reach their service.
   static func probesForTraefikRoutes(
     in services: [(key: String, value: JSON)], publishedPortProbes published: [AvailabilityProbe]
   )

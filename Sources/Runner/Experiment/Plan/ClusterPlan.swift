@@ -98,8 +98,10 @@ package struct ClusterPlan: Sendable {
     nodes[index].name = rule.value
   }
 
-  /// Adds the node labels that a service's constraints require. A single replica gets one node. Other services get
-  /// all eligible nodes, or an equal share of them if the stacks require several values of a label.
+  /// Adds the node labels that a service's placement constraints require.
+  ///
+  /// For a service with one replica, one node is labelled. For other services, all eligible nodes are labelled. If the
+  /// stacks need different values of the same label, the nodes are divided equally among those values.
   private mutating func addRequiredLabels(
     for rules: [Constraint], replicas: Int, userLabelKeys: [String], allConstraints all: [Constraint]
   ) {

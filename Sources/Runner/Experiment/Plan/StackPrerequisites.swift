@@ -20,7 +20,8 @@ struct StackPrerequisites: Sendable {
   /// The maximum number of files and bytes that are copied from the user's machine for one bind mount source.
   private static let copyLimit: (files: Int, bytes: Int) = (200, 256 << 10)
 
-  /// Collects the stacks' prerequisites. `reachesNodes` is false for real nodes, whose files are never changed.
+  /// Collects what must exist before the stacks can be deployed. Pass false for `reachesNodes` on real nodes, whose
+  /// files must never be changed.
   init(
     for stacks: [(description: MergedStackDefinition, folder: String)], _ input: ExperimentInputReader,
     reachesNodes: Bool

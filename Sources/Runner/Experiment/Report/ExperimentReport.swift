@@ -50,7 +50,8 @@ package struct ExperimentReport {
     }
     var worstRun: ScenarioResult? { runs.reversed().max { $0.longestOutage < $1.longestOutage } }
 
-    /// How many of a storm's faults were skipped, with the first as an example; nil if none was.
+    /// A summary of the random faults that could not be injected: their number, and the first one as an example. Nil if
+    /// all were injected.
     var skippedStepsSummary: String? {
       guard let first = runs.first(where: { !$0.skippedSteps.isEmpty }) else { return nil }
       let skipped = runs.reduce(0) { $0 + $1.skippedSteps.count }

@@ -55,7 +55,7 @@ package struct ReplicaCounts: Equatable {
   package init(services count: Int) { services = Array(repeating: ServiceCounts(), count: count) }
 }
 
-/// Lets the experiment's own docker commands wait on the backend's clock.
+/// Lets the docker commands that an experiment runs sleep and wait, using the clock of the cluster under test.
 final class ExperimentClockWaiter: BlockingWaiter {
   private let backend: any ExperimentBackend
 

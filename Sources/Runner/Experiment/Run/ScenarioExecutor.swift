@@ -26,9 +26,9 @@ final class ScenarioExecutor {
   private var firstLeader: HostID?
   /// The time at which the last step ended, or at which its fault's `--for` duration will end.
   private var busyUntil: Duration = .zero
-  /// Whether no step so far can have a delayed effect, so that the run may end once the swarm is stable.
+  /// Whether all scenario steps so far take effect immediately. If so, the run may end as soon as the swarm is stable.
   private var hasOnlyImmediateEffects: Bool = true
-  /// Whether a step has had an effect that `haveFaultsHadEffect` does not count, such as a drain or an update.
+  /// Whether a scenario step other than a fault, such as a node drain or a service update, has affected the cluster.
   private var hadEffect: Bool = false
 
   /// How long a scenario is monitored after its last step. Monitoring ends sooner if the swarm is stable, and lasts

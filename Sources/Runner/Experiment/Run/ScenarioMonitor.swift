@@ -23,7 +23,8 @@ final class ScenarioMonitor {
   private(set) var losses: [[LostRequest]]
   /// For each service, the intervals in which a task received traffic before its server was listening.
   private(set) var notListeningTimes: [[Outage]]
-  /// The last time at which a request was lost, a replica or the leader was missing, or a recovery was in progress.
+  /// The last time at which the cluster was disrupted. A disruption is a lost request, a missing replica, a missing
+  /// leader, or a recovery in progress.
   private(set) var lastDisruption: Duration = .zero
   private(set) var lastLoss: Duration?
   private let backend: any ExperimentBackend

@@ -48,7 +48,7 @@ package struct ScenarioResult: Sendable, Archivable {
 
   package var seed: UInt64 = 0
   package var performedSteps: [PerformedStep] = []
-  /// For each of a storm's faults that could not be injected, the reason.
+  /// The reason for each randomly generated fault that could not be injected.
   var skippedSteps: [String] = []
   /// The reason why the run is inconclusive; nil if it has a result.
   package var inconclusiveReason: String?

@@ -1,7 +1,7 @@
 import ClusterControl
 import SimBase
 
-/// The result of trying a probe before any fault.
+/// The result of testing an availability probe before any fault is injected.
 struct ProbeTrial {
   let probe: AvailabilityProbe
   /// The outcome of the first lost request; nil if none was lost.
@@ -20,7 +20,8 @@ extension SteadyState {
     return try Self.selectProbes(from: trials)
   }
 
-  /// Decides which probes to use, given their trials. Throws if a port fails for a reason that cannot be ignored.
+  /// Selects the probes to use, based on their test runs. Throws if a port failed its test for a reason that cannot be
+  /// ignored.
   static func selectProbes(from trials: [ProbeTrial]) throws(ExperimentError) -> (
     probes: [AvailabilityProbe], gaps: [String]
   ) {
@@ -60,7 +61,8 @@ extension SteadyState {
     return (probes, gaps)
   }
 
-  /// Tries a probe once for each replica, with HTTP and, if the port does not speak that, with a bare connection.
+  /// Tests a probe by sending one HTTP request for each replica. If the port does not speak HTTP, opens plain TCP
+  /// connections instead.
   private func runTrial(of probe: AvailabilityProbe, on backend: any ExperimentBackend) throws(ExperimentError)
     -> ProbeTrial
   {

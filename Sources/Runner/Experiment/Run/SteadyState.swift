@@ -10,9 +10,10 @@ import SimServers
 struct SteadyState {
   /// The replica count of each running service. Services whose tasks have completed are left out.
   private(set) var replicas: SortedMap<String, Int> = [:]
-  /// The usable probes, each with `onlyConnects` determined by a trial.
+  /// The availability probes that passed a test run. The test run also decided whether each probe sends HTTP requests
+  /// or only opens connections.
   private(set) var probes: [AvailabilityProbe] = []
-  /// One report line for each port or route that turned out not to be measurable.
+  /// A line for the report about each port or route whose availability could not be measured.
   private(set) var gaps: [String] = []
   private(set) var nodeNames: SortedMap<String, String> = [:]
   let view: SwarmStateSnapshot
@@ -36,7 +37,8 @@ struct SteadyState {
     gaps += backend.unmodelled.filter { !$0.hasSuffix(UnsimulatedFeature.standIn) }
   }
 
-  /// Returns the node to which a probe connects: the first that is not excluded and, for a host-mode port, runs a task.
+  /// Returns the first node that is not excluded, as the target of a probe. For a host-mode port, the node must also
+  /// run a task of the service.
   func entryNode(of probe: AvailabilityProbe, excluding excludedNodes: Set<HostID>, on backend: any ExperimentBackend)
     -> HostID
   {
@@ -134,7 +136,7 @@ struct SteadyState {
     return "\(error). \(remedy)"
   }
 
-  /// Returns the change to the experiment's setup that lets tasks with this error run.
+  /// Returns advice on how to change the experiment's setup when tasks fail for this reason.
   private static func setupRemedy(for cause: TaskErrorCause) -> String? {
     switch cause {
     case .insufficientResources: "Give the nodes' real size with --cpus and --memory"

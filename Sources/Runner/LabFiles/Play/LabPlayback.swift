@@ -13,8 +13,8 @@ public final class LabPlayback {
     var lines: [String] = []
     /// A description of how the output differs from the lab file; nil if it matches.
     var difference: String?
-    /// Whether the commands that the presenter improvised had to be undone, so that this step would print the same
-    /// output as in the rehearsal.
+    /// Whether the presenter's ad hoc commands were undone before this step. That happens when they would make the
+    /// step's output differ from the rehearsal.
     var isRecovered = false
   }
 
@@ -28,8 +28,8 @@ public final class LabPlayback {
   /// Rewinds the running lab to before the given line of the lab file.
   public var rewindLive: ((_ line: Int) throws -> Void)?
   private let live: LabRunner?
-  /// The runner for the playback's own simulated cluster. This runner stays at the start when the steps are played on a
-  /// running lab instead.
+  /// The runner for the playback's own simulated cluster. It is not advanced while the steps are played on a running
+  /// lab.
   private var runner: LabRunner
   private let fresh: () throws -> LabRunner
   /// The outcome of each playback step in the silent trial run of `rehearse`; empty before that run.
@@ -37,8 +37,8 @@ public final class LabPlayback {
   private var hasStrayed = false
   private var prompted: [String] = []
 
-  /// Creates a playback at the first step, on the running lab `live` if given. `makeRunner` must create an identical
-  /// simulated cluster on every call.
+  /// Creates a playback that starts at the first step. If `live` is given, the steps run on that running lab.
+  /// `makeRunner` must create an identical simulated cluster on every call.
   package init(live: LabRunner? = nil, makeRunner: @escaping () throws -> LabRunner) throws {
     self.live = live
     self.fresh = makeRunner

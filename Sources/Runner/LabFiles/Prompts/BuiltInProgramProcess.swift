@@ -130,8 +130,8 @@ final class BuiltInProgramProcess {
 
   // MARK: Interrupts
 
-  /// Whether the program may still change the cluster after Ctrl+C, as `compose up` does when it stops its containers.
-  /// Programs that may not do so get one second to finish read-only requests and print output.
+  /// Whether the program may still change the cluster after Ctrl+C. For example, `compose up` stops its containers.
+  /// Other programs get one second to finish read-only requests and print output.
   private var cleansUpAfterInterrupt: Bool {
     commandArguments.contains("up") && commandArguments.contains { $0.hasSuffix("compose") }
   }
@@ -154,9 +154,11 @@ final class BuiltInProgramProcess {
 
   // MARK: Engines
 
-  /// Returns an engine client. On a node, it connects to that node's engine. On the simulated client machine, it
-  /// connects to the node with the given address, or else to the first node. The client machine uses its own engine if
-  /// the lab began without nodes, or if `docker cp` names a node.
+  /// Returns a client for the Docker engine that this program should use.
+  ///
+  /// A program on a node uses that node's engine. A program on the simulated client machine uses the node at `address`,
+  /// or by default the first node. It uses the client machine's own engine instead if the lab began without nodes, or
+  /// if `docker cp` names a node.
   func makeEngineClient(for address: String?) throws(EngineUnreachableError) -> any EngineClient {
     if address == Self.laptopAddress { return makeEngineClient(of: .laptop) }
     if machine != .laptop { return makeEngineClient(of: machine) }

@@ -56,7 +56,8 @@ package final class LabShellSession {
     }
   }
 
-  /// Returns a second session on the same files. Its variables and working directory are not persisted.
+  /// Returns a new shell session that shares this session's files. The new session's variables and working directory
+  /// are not saved.
   package func makeSessionSharingFiles() -> LabShellSession {
     let sibling = LabShellSession(at: machine, state, among: prompts)
     sibling.files = files

@@ -33,7 +33,7 @@ package final class MachineFileSystem {
     return files
   }
 
-  /// Replaces the tree with one that another process has stored.
+  /// Replaces this machine's files with a file tree that another process has saved.
   func replace(with stored: FileTree) {
     tree = stored
     tree.freeSpace = sizeLimit - stored.diskUsage()

@@ -19,11 +19,12 @@ package final class ShellProcessRunner {
   private var lastClusterTime: Instant = .zero
   private var isTicking: Bool = false
   private var isClosed: Bool = false
-  /// The time at which a `swarmlab` command last ended, on the backend's `elapsed` clock, which never pauses.
+  /// The time at which the last `swarmlab` command ended. It is measured on the backend's `elapsed` clock, which keeps
+  /// running while the cluster is paused.
   private var lastVerbEnd: Instant = .zero
 
-  /// The longest wait that is treated as a short pause in a busy shell script. A longer wait is treated as a sleep, and
-  /// is measured on the cluster's clock.
+  /// The longest wait that counts as a brief pause in a busy shell script. A longer wait counts as a sleep, and is
+  /// measured on the cluster's clock.
   private static let longestRest: Duration = .milliseconds(128)
   /// The maximum number of running programs. Each is a thread, and a loop could start them without end.
   private static let programLimit: Int = 1_000

@@ -97,8 +97,8 @@ final class DashboardTerminal {
     }
   }
 
-  /// Handles Ctrl+C. A second press kills the command, or a third press if the terminal is attached to a container.
-  /// `line` is the text that was typed but not entered.
+  /// Handles Ctrl+C. Pressing it twice kills the command. If the terminal is attached to a container, three presses are
+  /// needed. `line` is the text that was typed but not entered.
   func interrupt(pendingLine line: String) {
     typed = []
     guard promptSession.isBusy else {

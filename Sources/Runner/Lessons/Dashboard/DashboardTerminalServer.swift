@@ -28,7 +28,8 @@ package final class DashboardTerminalServer {
   private let write: ([UInt8]) -> Void
   private var terminals: [DashboardTerminal.ID: DashboardTerminal] = [:]
   private var wantsMore = true
-  /// The line numbers of the clicked lesson parts that have not finished, in order.
+  /// The lesson blocks that the user has clicked and that have not finished running. Each is identified by its line
+  /// number, in click order.
   private var clicks: [Int] = []
   private var lessonStamps: [FileChangeFingerprint?] = []
   private var shownProgress: StoredLessonProgress.Progress?

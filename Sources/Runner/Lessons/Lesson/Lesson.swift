@@ -105,7 +105,8 @@ package struct Lesson: Equatable, Sendable {
 
   package var managers: Int { document.nodes.managers }
 
-  /// Returns the nodes that the lesson starts with. Nodes of a formed swarm have a nil address, meaning the default.
+  /// Returns the nodes that the lesson starts with. If the lesson starts with a swarm, each node's address is nil,
+  /// which selects the default address.
   package func initialNodes() throws(LabError) -> [LabNode] {
     switch document.nodes {
     case .formed(let managers, let workers):

@@ -51,8 +51,8 @@ extension LiveLabSession {
     _ = try rewindLab(beforeItemAt: items.firstIndex { $0.firstLine >= line } ?? items.count)
   }
 
-  /// Rewinds the lab to the last time at which a lesson item before `index` had been completed but no item from `index`
-  /// on had been.
+  /// Rewinds the lab to just before the lesson item at `index`. That is the latest time at which an earlier item was
+  /// complete, but neither this item nor any later one was.
   private func rewindLab(beforeItemAt index: Int) throws(LabError) -> Instant {
     var progress = progress
     let limit = progress.instants.filter { $0.key >= index }.values.min() ?? .distantFuture
@@ -87,8 +87,10 @@ extension LiveLabSession {
     return nil
   }
 
-  /// The index of the lesson item that the student should do next. Students may skip blocks and try later ones, so the
-  /// index is chosen to have the most completed items before it and the fewest completed items after it.
+  /// The index of the lesson item that the student should do next.
+  ///
+  /// Students may do items out of order. The index is therefore the point that best separates the completed items from
+  /// the remaining ones.
   var position: Int {
     var best = (index: 0, lead: 0)
     var lead = 0

@@ -37,8 +37,8 @@ extension LiveLabSession {
     return unifier
   }
 
-  /// Returns whether a join token in the lesson is for managers or workers, based on the first lesson command that
-  /// prints the token. Returns nil if no command prints the token, which means that it is deliberately invalid.
+  /// Returns whether a join token in the lesson is for managers or for workers. The role comes from the first lesson
+  /// command that prints the token. Returns nil if no command prints it, as with a deliberately invalid token.
   private func joinTokenRole(of token: String) -> String? {
     let source = lesson?.commands.first { $0.expected.contains { $0.includes(token) } }
     return source.map { command in

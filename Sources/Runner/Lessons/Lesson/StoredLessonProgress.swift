@@ -15,7 +15,8 @@ struct StoredLessonProgress: Equatable {
     var done: Set<Int> = []
     /// The output of the commands that print generated IDs, by the command's index in `Lesson.commands`.
     var printed: [Int: [String]] = [:]
-    /// When each item was first completed, by item index. The key `beginning` holds the lesson's start time.
+    /// The time at which each lesson item was first completed, by item index. The special key `beginning` holds the
+    /// time at which the lesson started.
     var instants: [Int: Instant] = [:]
 
     static let beginning: Int = -1
@@ -51,7 +52,8 @@ struct StoredLessonProgress: Equatable {
     }
   }
 
-  /// Writes the progress file. `instant` must be the lab's current time: rewinds and forks use it (`LessonProgressFileHistory`).
+  /// Writes the progress file. `instant` must be the lab's current time, because `LessonProgressFileHistory` uses it to
+  /// restore the progress when the lab is rewound or forked.
   func write(to folder: LabFolder, at instant: Instant) throws(LabError) {
     let states = Array(prompts)
     let prompts = states.map { machine, prompt -> JSON in
