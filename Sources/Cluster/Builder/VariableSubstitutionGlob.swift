@@ -2,8 +2,8 @@ import SimBase
 
 /// A glob in a `${…}` substitution, which trims or replaces part of a value. It supports `*` and `?`, but not `[…]`.
 ///
-/// Docker compiles it to a regular expression. Here the ends of all matches are found in one backward pass, so the
-/// time is at most the pattern's length times the value's.
+/// Docker compiles the glob to a regular expression. This implementation finds all matches in one backward pass over
+/// the value, in O(pattern length × value length) time.
 ///
 /// Source: moby/buildkit `frontend/dockerfile/shell/lex.go` (`convertShellPatternToRegex`).
 struct VariableSubstitutionGlob {
@@ -40,7 +40,8 @@ struct VariableSubstitutionGlob {
     }
   }
 
-  /// Returns, for each start index in `value`, the index at which the match ends; nil where nothing matches.
+  /// Tries the pattern at every index of `value`. Each element of the result is the end index of the match that starts
+  /// there, or nil if no match starts there.
   private func matchEndIndices(in value: [Unicode.Scalar], isLongest: Bool) -> [Int?] {
     var ends: [Int?] = Array(0...value.count)
     for piece in pieces.reversed() {

@@ -14,14 +14,15 @@ import SwarmModel
 struct CertificateRequester: Sendable {
   /// The reason for requesting a certificate: joining a swarm, or renewal.
   enum Purpose: Sendable {
-    /// The certificate is for joining a swarm. If there is no join token, the node accepts the root CA certificate
-    /// unverified, and the CA then rejects the request.
+    /// The certificate is requested in order to join a swarm. Without a valid join token, the node cannot verify the
+    /// root CA certificate; it continues anyway, and the CA rejects the request.
     case join(JoinToken?, text: String, availability: Availability)
     case renew(NodeID)
   }
 
   enum Action: Sendable {
-    /// Connect to a manager. A join uses its one address; a renewal picks a known manager.
+    /// Connect to a manager. A joining node connects to the address that it was given; a node that renews its
+    /// certificate picks a known manager.
     case connect
     /// Send this call to the certificate authority over the open connection.
     case call(CARequest)

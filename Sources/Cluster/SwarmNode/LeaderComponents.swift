@@ -106,8 +106,10 @@ struct LeaderComponentStarter: LeaderComponentVisitor {
   }
 }
 
-/// Notifies each leader component of a commit. The component that proposed the commit first gets a confirmation. Every
-/// component then receives each change, followed by a signal that the commit has ended.
+/// Notifies each leader component that a store transaction has been committed.
+///
+/// First, the component that proposed the transaction gets a confirmation. Then every component receives each change,
+/// followed by an end-of-commit notification.
 struct ComponentCommitNotifier: LeaderComponentVisitor {
   let store: Store
   let events: [StoreEvent]

@@ -109,9 +109,10 @@ extension Manager {
     runReadyLoop(at: now, rng: &rng, into: &out)
   }
 
-  /// Serves a call, forwards it, queues it until there is a leader, or rejects it.
+  /// Serves a call, forwards it to the leader, queues it until there is a leader, or rejects it.
   ///
-  /// Lost quorum is checked only on the first attempt: a call that is already waiting waits until its deadline.
+  /// Only a new call is rejected because quorum is lost. A call that is already queued keeps waiting until its
+  /// deadline.
   private mutating func dispatchCall(
     _ callID: ManagerCallID, isWaiting: Bool = false, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>

@@ -35,7 +35,7 @@ extension Manager {
   static let sendTimeout = Duration.seconds(2)
   static let probeTimeout = Duration.seconds(5)
   static let heldLimit = 256
-  /// A manager that restarts with more than this many bytes of log entries takes a snapshot.
+  /// The Raft log size in bytes above which a restarting manager takes a snapshot.
   static let longLogBytes: Int = 64 << 10
 
   /// Processes Raft's `Ready` batches and lets the leader components propose writes. Returns when there is no more
@@ -131,11 +131,12 @@ extension Manager {
     store = Store(contents: changes)
   }
 
-  /// Compacts the Raft log into a snapshot, at the cluster's snapshot interval and also after the manager restarts with
-  /// a long log.
+  /// Compacts the Raft log into a snapshot. This happens at the cluster's snapshot interval, and also after the manager
+  /// restarts with a long log.
   ///
-  /// **Differs from Docker**, which uses only the interval. Each restart of a lab replaces all tasks in a few large log
-  /// entries. With the interval alone, the saved lab's size and load time would keep growing for hundreds of restarts.
+  /// **Differs from Docker**, which uses only the interval. Restarting a lab replaces all tasks, which adds a few very
+  /// large log entries. The interval counts entries, so it would take hundreds of restarts to reach it. Meanwhile the
+  /// saved lab would keep growing and take longer to load.
   private mutating func compactLogIfDue(into out: inout Outbox<ManagerAction>) {
     guard let spec = store.cluster?.value.spec else { return }
     let hasReplayedLog = compactionIndex.map { raft.status.applied >= $0 } ?? false
@@ -306,10 +307,13 @@ extension Manager {
 
   // MARK: Joining
 
-  /// Handles a request to join Raft. The leader first connects back to the node, and only then proposes it.
+  /// Handles a node's request to join Raft. The leader first checks that it can connect to the node, and then proposes
+  /// adding the node as a member.
   ///
-  /// If the node is already a Raft member that has replicated entries, it must have lost its log when it was demoted,
-  /// so the old member is removed first. (**Differs from Docker**, where the member is reused and its daemon panics.)
+  /// The node may already be a member with replicated entries. In that case it must have lost its log when it was
+  /// demoted, so its old membership is removed first.
+  ///
+  /// **Differs from Docker**, which reuses the old membership, so that the node's daemon panics.
   mutating func handleRaftJoinRequest(
     _ callID: ManagerCallID, node: NodeID, addr: String, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>

@@ -6,17 +6,18 @@ import SwarmManager
 import SwarmModel
 import SwarmStore
 
-/// A swarm manager: a Raft member, its copy of the cluster store and, while it leads, the leader components.
+/// A swarm manager: a Raft member with its own copy of the cluster store. While it is the leader, it also runs the
+/// leader components, such as the scheduler.
 ///
-/// It performs no I/O: it takes messages, calls and time, and emits `ManagerAction`s. Every manager applies committed
-/// entries to its store; only the leader's components watch commits and propose changes, one proposal at a time.
-/// A manager that is not the leader forwards calls to the leader, queues them until there is one, or rejects them.
+/// The manager performs no I/O. It receives messages, calls and the time, and emits `ManagerAction`s. Every manager
+/// applies committed entries to its store. Only the leader's components watch commits and propose changes, one proposal
+/// at a time. Any other manager forwards calls to the leader, queues them until there is a leader, or rejects them.
 ///
 /// Source: moby/swarmkit `manager/manager.go`, `manager/state/raft/raft.go`, `protobuf/plugin/raftproxy/raftproxy.go`.
 ///
-/// **Differs from Docker:** a Raft message to a peer that cannot be reached is dropped after its connection failed,
-/// instead of after 2 s each. A leader that joined while this manager was away is answered on the connection that it
-/// made, where swarmkit asks another peer for its address.
+/// **Differs from Docker:** Raft messages to an unreachable peer are dropped when the connection fails, whereas
+/// swarmkit waits 2 s for each message. Also, this manager may not know the address of a leader that joined while it
+/// was offline. It then replies on the leader's inbound connection, whereas swarmkit asks another peer for the address.
 public struct Manager: Sendable {
   /// The ID of the node that runs this manager.
   public let node: NodeID

@@ -34,8 +34,8 @@ public struct PersistedNodeState: Sendable {
   }
 }
 
-/// A node's disk has two sections, engine data and swarm state, stored separately as in Docker's data root. Either can
-/// be removed, or restored from a copy.
+/// Reads and writes the two sections of a node's disk: engine data and swarm state. As in Docker's data root, they are
+/// stored separately, so either can be removed or restored from a copy.
 extension PersistedNodeState {
   /// One of the two separately stored parts of a node's disk.
   public enum DiskSection: CaseIterable, Sendable {

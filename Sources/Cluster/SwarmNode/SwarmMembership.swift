@@ -33,7 +33,7 @@ struct SwarmMembership: Sendable {
   static let renewalBackoff = Duration.seconds(5)
   static let maxRenewalBackoff = Duration.hours(1)
   static let joinTimeout = Duration.seconds(20)
-  /// How long the node that created a swarm omits store changes from its event stream after becoming active.
+  /// How long store changes are omitted from the event stream after a node has created a swarm and become active.
   static let foundingEventDelay = Duration.milliseconds(1)
   static let raftJoinTimeout = Duration.seconds(25)
   static let raftJoinPause = Duration.seconds(1)
@@ -52,8 +52,8 @@ struct SwarmMembership: Sendable {
   var sessionError: String?
   /// The number of times that the agent has tried to connect since the node started.
   var agentAttempts = 0
-  /// Whether the agent should connect to a remote manager, because the manager on its own node did not grant it a
-  /// session at startup. That happens if the node was demoted while it was down.
+  /// Whether the agent should connect to a manager on another node. Set if the local manager did not grant the agent a
+  /// session at startup, which happens when the node was demoted while it was down.
   var triesOtherManager = false
   var agentCalls = SortedMap<UInt64, AgentSession.CallKind>()
   /// The agent's queued task status reports: the one being sent, followed by the next one.
@@ -64,12 +64,11 @@ struct SwarmMembership: Sendable {
   var certificateChannel: CertificateChannel?
   var lastCall: UInt64 = 0
 
-  /// When the node's certificate is next renewed. The related `renewalFailures` counts the renewals that failed or
-  /// returned a certificate for the wrong role.
+  /// When the node will next renew its certificate.
   var renewAt: Instant?
   var renewalFailures: Int64 = 0
-  /// The time at which a manager that was removed from Raft stops waiting for a worker certificate. The node requests
-  /// that certificate halfway through the wait.
+  /// When a manager that was removed from Raft stops waiting to be issued a worker certificate. Halfway through the
+  /// wait, the node requests that certificate itself.
   ///
   /// Source: moby/swarmkit `node/node.go` (`superviseManager`).
   var demotionDeadline: Instant?
@@ -77,11 +76,12 @@ struct SwarmMembership: Sendable {
   /// The role that the node's spec asks for, according to the dispatcher's last session message.
   var desiredRole: NodeRole?
 
-  /// The time until which the node that created the swarm omits store changes from its event stream. This imitates
-  /// Docker, which starts watching the store only once the node is active.
+  /// The node that created the swarm omits store changes from its event stream until this time. This imitates Docker,
+  /// which starts watching the store only once the node is active.
   var ignoresStoreEventsUntil: Instant?
 
-  /// The time until which a restarted engine waits for its swarm before serving requests; nil afterwards.
+  /// The deadline for a restarted engine to rejoin its swarm. Until then, the engine holds back API requests while it
+  /// rejoins. Nil once the wait is over.
   ///
   /// Source: moby/moby `daemon/cluster/cluster.go` (`Start`), `cmd/dockerd/daemon.go` (`createAndStartCluster`).
   var startupDeadline: Instant?

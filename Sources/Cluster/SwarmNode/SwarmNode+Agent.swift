@@ -84,8 +84,10 @@ extension SwarmNode {
     swarm?.agentChannel = .remote(connection, peer)
   }
 
-  /// Sends a task status report. A local manager replies immediately, which triggers the next report, so reports are
-  /// queued and sent in a loop: recursion would overflow the stack with a few hundred tasks.
+  /// Sends a task status report to the dispatcher.
+  ///
+  /// A manager on the same node replies immediately, and each reply triggers the next report. Reports are therefore
+  /// queued and sent in a loop, because recursion would overflow the stack with a few hundred tasks.
   private mutating func sendStatusReport(_ call: DispatcherCall, at now: Instant) {
     swarm?.statusReports.append(call)
     guard swarm?.statusReports.count == 1 else { return }

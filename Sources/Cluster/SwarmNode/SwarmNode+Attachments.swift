@@ -32,11 +32,11 @@ extension StandaloneNetworkAttachment: Archivable {
   }
 }
 
-/// Tracks the swarm network attachments of standalone containers. A container releases its attachments when it stops or
-/// is removed, for whatever reason, and gets new ones when it starts again.
+/// Tracks the swarm network attachments of standalone containers. A container releases its attachments whenever it
+/// stops or is removed, and gets new ones when it starts again.
 ///
-/// Attachments are persisted. Those of containers that stopped while the node was inactive are released when it
-/// rejoins.
+/// Attachments are saved to disk. If a container stops while the node is inactive, its attachments are released when
+/// the node rejoins the swarm.
 ///
 /// Source: moby/moby `daemon/cluster/networks.go` (`WaitForDetachment`).
 extension SwarmNode {

@@ -6,7 +6,8 @@ import SwarmManager
 import SwarmModel
 import SwarmWorker
 
-/// Drives the node's certificate request, and acts on the issued certificate: takes its role and schedules its renewal.
+/// Requests the node's TLS certificate. Once it is issued, the node adopts the role in the certificate and schedules
+/// its renewal.
 ///
 /// Source: moby/swarmkit `node/node.go`, `ca/renewer.go`, `ca/certificates.go`.
 extension SwarmNode {
@@ -156,8 +157,8 @@ extension SwarmNode {
     if !engine.config.behavesAsInFormat1 { becomeActiveIfReady(at: now) }
   }
 
-  /// Handles a timeout on a manager that was removed from Raft but has no worker certificate yet. At the first timeout
-  /// the node requests a certificate; at the second it rejoins Raft.
+  /// Handles a timeout while a demoted manager, already removed from Raft, waits for its worker certificate. At the
+  /// first timeout, the node requests the certificate. At the second, it rejoins Raft.
   mutating func handleDemotionTimeout(at now: Instant) {
     if swarm?.hasAskedForDemotion == false {
       swarm?.hasAskedForDemotion = true
@@ -169,7 +170,8 @@ extension SwarmNode {
     startRaftJoin(at: now)
   }
 
-  /// Schedules another renewal after a failure or a certificate with the wrong role, with random exponential backoff.
+  /// Schedules another certificate renewal, with random exponential backoff. Called when a renewal has failed or has
+  /// returned a certificate for the wrong role.
   private mutating func backOffRenewal(failureCount failures: Int64, at now: Instant) {
     swarm?.renewalFailures = failures + 1
     let bound = min(

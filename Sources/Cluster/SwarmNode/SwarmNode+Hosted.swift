@@ -11,8 +11,8 @@ public enum DockerdHostEvent: Sendable {
   case reloaded(DaemonFlags)
   /// The manager's port could not be bound, for this reason.
   case cannotListen(String)
-  /// An idle placeholder process with this PID has started on the host. It will stand in for the main process of the
-  /// next container.
+  /// The host has started an idle process with this PID. The next container to start will report that process as its
+  /// main process.
   case spareProcess(Int)
   /// A container's process has received the named signal.
   case signal(String, process: Int)
@@ -76,8 +76,8 @@ extension SwarmNode {
     }
   }
 
-  /// Handles a failure to bind the manager's port. If the node is running its first `init` or `join`, that is undone.
-  /// Otherwise the node keeps its swarm state for the next start.
+  /// Handles a failure to bind the manager's port. If the node is running its first `init` or `join`, that operation is
+  /// rolled back. Otherwise the node keeps its swarm state for the next start.
   ///
   /// **Differs from Docker:** the node does not retry by itself.
   ///

@@ -172,7 +172,8 @@ extension SwarmNode {
     }
   }
 
-  /// Fails the pending requests of this node's manager, with the error for the given status.
+  /// Fails the Engine API requests that are waiting for this node's manager. Each gets the "not a manager" error that
+  /// corresponds to `nodeStatus`.
   mutating func failPendingManagerRequests(status nodeStatus: NodeSwarmStatus) {
     guard let refusal = nodeStatus.notManagerError else { return }
     for request in swarm?.manager?.value.localRequests ?? [] {

@@ -7,8 +7,8 @@ import SwarmWorker
 
 /// The node's own addresses and ports on the networks that its containers use.
 extension SwarmNode {
-  /// Returns the address of the node's load balancer on a swarm network; nil if it has none. Containers see it as the
-  /// source address of connections that this node has balanced.
+  /// Returns the address of the node's load balancer on a swarm network; nil if it has none. When the load balancer
+  /// forwards a connection, the receiving container sees this address as the source.
   public func loadBalancerAddress(on network: EngineNetworkID) -> IPv4Address? {
     for attachment in ownAttachments where EngineNetworkID(attachment.network.value.id) == network {
       return attachment.addresses.first.flatMap { IPv4Address(String($0.prefix { $0 != "/" })) }

@@ -101,7 +101,8 @@ public struct SwarmNode: Sendable {
     case swarm(Result<NodeID, APIError>)
   }
 
-  /// Creates a new, running machine. Given persisted state, the machine is instead down until it boots.
+  /// Creates a machine. Without `persistedState`, it starts out running. With `persistedState`, it is down until it is
+  /// booted.
   public init(
     host: HostID, hostname: String, ip: String, persistedState: PersistedNodeState? = nil, syncTime: Duration,
     rng: SeededRNG,

@@ -50,8 +50,8 @@ public struct BuildStageGraph: Sendable {
   public private(set) var paths = SortedMap<String, [String]>()
   /// The names of the secrets that are mounted.
   public private(set) var secrets: [String] = []
-  /// Whether step titles include the stage name, as they do in a build with several stages. For this purpose BuildKit
-  /// counts every mount or `--from` source as a stage.
+  /// Whether step titles include the stage name, which they do if the build has several stages. BuildKit also counts
+  /// each source of a mount or of `--from` as a stage here.
   public private(set) var showsNames = false
   private let contexts: SortedMap<String, String>
 

@@ -22,8 +22,8 @@ extension ContainerCreateRequest {
     }
   }
 
-  /// Moves a container-wide MAC address to the container's main network. Older clients send the address this way; for
-  /// newer clients, returns a deprecation warning.
+  /// Moves the container-wide MAC address, which older clients send, to the container's main network. Returns a
+  /// deprecation warning if a newer client has sent it.
   mutating func migrateMACAddressReturningWarning(_ address: String, for version: APIVersion) throws(JSONDecodingError)
     -> String?
   {

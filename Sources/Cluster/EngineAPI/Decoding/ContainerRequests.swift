@@ -78,7 +78,8 @@ public struct LogOptions: Sendable, Equatable {
     until = try TimeParameterParser.parseInstant(query["until"])
   }
 
-  /// Parses every option except `since` and `until`, which can be invalid.
+  /// Parses the log options from a query, except `since` and `until`. Those two are parsed separately, because parsing
+  /// them can fail.
   init(ignoringTimesIn query: URLQuery) {
     stdout = query.boolValue("stdout")
     stderr = query.boolValue("stderr")
@@ -122,11 +123,11 @@ enum TimeParameterParser {
 
 /// The container state that `docker wait` waits for. Source: moby/moby `api/types/container/waitresponse.go`.
 public enum WaitCondition: String, Sendable {
-  /// Returns when the container is not running, which may be immediately.
+  /// The wait ends when the container is not running, which may be immediately.
   case notRunning = "not-running"
-  /// Returns when the container next exits.
+  /// The wait ends when the container next exits.
   case nextExit = "next-exit"
-  /// Returns when the container is removed.
+  /// The wait ends when the container is removed.
   case removed
 
   init(_ query: URLQuery) throws(APIError) {

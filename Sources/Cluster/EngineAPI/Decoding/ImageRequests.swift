@@ -48,7 +48,7 @@ public struct ImageBuildRequest: Sendable, Equatable {
   public var networkMode: String
   /// Extra `/etc/hosts` entries for `RUN` steps, each as `name:address`.
   public var extraHosts: [String]
-  /// The images to use as cache sources (`--cache-from`); nil for all.
+  /// The images that may be used as a build cache (`--cache-from`); nil if any image may be used.
   public var cacheSources: [String]?
   /// Whether to pull base images even if they are present.
   public var pulls: Bool
@@ -90,8 +90,8 @@ public struct ImageBuildRequest: Sendable, Equatable {
     context = request.body
   }
 
-  /// Decodes a JSON string map from a query parameter. A `null` value refers to the client's environment, which is
-  /// unknown here, so it is skipped.
+  /// Decodes a query parameter that holds a JSON map of strings. Entries whose value is `null` are skipped: they stand
+  /// for a variable in the client's environment, which the daemon cannot read.
   private static func decodeStringMap(from query: URLQuery, parameter name: String, nameInErrors noun: String)
     throws(APIError) -> Labels
   {
@@ -111,7 +111,7 @@ public struct VolumeCreateRequest: Sendable, Equatable {
   public var name: String
   /// The volume driver; empty for `local`.
   public var driver: String
-  /// The driver's options; nil where absent.
+  /// The volume driver's options; nil if the request has none.
   public var options: Labels?
   /// The volume's labels; nil if the request has no `Labels` field.
   public var labels: Labels?
@@ -164,7 +164,7 @@ public struct EventsQuery: Sendable, Equatable {
   public var since: Instant?
   /// The time at which the stream ends; nil for never.
   public var until: Instant?
-  /// The filters. An unknown filter name matches nothing but is not an error.
+  /// The event filters. An unknown filter name is not an error.
   public var filters: FilterArguments
 
   init(_ query: URLQuery) throws(APIError) {

@@ -2,11 +2,11 @@ import EngineTypes
 import SimBase
 import SwarmModel
 
-/// An error in a request's JSON body. The case determines whether any node rejects the request, or only a manager.
+/// An error in a request's JSON body. Some cases are reported by every node, and others only by a manager.
 enum JSONDecodingError: Error, Equatable {
   /// The JSON type does not match the field. Rejected before any other check.
   case malformed(String)
-  /// A field has an invalid value. Only a manager reports this error, after its own checks have passed.
+  /// A field has an invalid value. Only a manager reports this error; other nodes reply that they are not managers.
   case conversion(String)
   /// The value is invalid, and Docker gives the error no category, so a manager responds with status 500.
   case unspecific(String)
@@ -18,8 +18,8 @@ struct JSONObjectDecoder {
   private let json: JSON
   /// The Go root struct and the field path, for error messages: `ServiceSpec.TaskTemplate`.
   private let path: String
-  /// The Go package, such as `swarm`, that error messages name for the top-level struct and for field types that have
-  /// no package of their own.
+  /// The Go package name used in error messages, such as `swarm`. It qualifies the top-level struct and any field type
+  /// that is given without a package.
   private let package: String
 
   /// Wraps a JSON document. `type` is the name of the Go struct that Docker decodes it into.
@@ -43,8 +43,8 @@ struct JSONObjectDecoder {
     self.package = package
   }
 
-  /// A decoder for the same JSON object whose error messages omit the name of the top-level struct, as Go's do for the
-  /// fields of an embedded struct.
+  /// A decoder for the same JSON object, for reading the fields of an embedded Go struct. As in Go, its error messages
+  /// omit the name of the top-level struct.
   var embedded: JSONObjectDecoder { JSONObjectDecoder(json: json, path: "", package: package) }
 
   /// Returns whether a field is present, even if it is `null`.
@@ -240,6 +240,7 @@ struct JSONObjectDecoder {
 }
 
 extension Labels {
-  /// The labels, or nil if there are none: the control API's wire format does not distinguish the two.
+  /// The labels, or nil if they are empty. The control API's wire format does not distinguish empty labels from absent
+  /// ones.
   var orNil: Labels? { isEmpty ? nil : self }
 }

@@ -7,7 +7,7 @@ import SwarmModel
 ///
 /// Source: moby/moby `daemon/network.go` (`createNetwork`), `daemon/cluster/convert/network.go`.
 public struct NetworkCreateRequest: Sendable, Equatable {
-  /// A requested subnet. Empty strings let IPAM choose.
+  /// A subnet requested for a new network. IPAM chooses a value for each field that is an empty string.
   public struct Subnet: Sendable, Equatable {
     /// The subnet in CIDR notation.
     public var subnet = ""
@@ -29,11 +29,11 @@ public struct NetworkCreateRequest: Sendable, Equatable {
   public var scope = ""
   /// Whether IPv4 is on.
   public var hasIPv4 = true
-  /// Whether IPv6 is on; nil where absent.
+  /// Whether IPv6 is enabled; nil if the request does not say.
   public var hasIPv6: Bool?
   /// The IPAM driver's name; nil if the request has no IPAM settings.
   public var ipamDriver: String?
-  /// The IPAM driver's options; nil where absent.
+  /// The IPAM driver's options; nil if the request has none.
   public var ipamOptions: Labels?
   /// The requested subnets.
   public var subnets: [Subnet] = []

@@ -3,10 +3,10 @@ import SimBase
 import SwarmModel
 
 extension ServiceSpec {
-  /// Decodes a service spec with Docker's normalisation: an absent field stays absent if inspect output would reveal
-  /// the difference, and otherwise gets its default. Networks keep the names that the client gave.
+  /// Decodes a service spec and normalises it as Docker does. An omitted field gets its default value, unless `docker
+  /// service inspect` shows it as omitted. Networks keep the names that the client gave.
   ///
-  /// **Differs from Docker:** plugin services do not exist.
+  /// **Differs from Docker:** plugin services are not supported.
   ///
   /// Source: moby/moby `daemon/cluster/convert/service.go`, `daemon/server/router/swarm/helpers.go`.
   init(_ json: JSON, version: APIVersion) throws(JSONDecodingError) {

@@ -48,8 +48,8 @@ public struct SwarmJoinParameters: Sendable, Equatable {
 }
 
 extension SwarmInitParameters {
-  /// Decodes the body of `POST /swarm/init`. If the node is already in a swarm, the client gets that error instead of
-  /// any invalid-value error thrown here.
+  /// Decodes the body of `POST /swarm/init`. If a value is invalid and the node is already in a swarm, the client is
+  /// told only that the node is already in a swarm.
   init(_ json: JSON, version: APIVersion) throws(JSONDecodingError) {
     let fields = try JSONObjectDecoder(json, goType: "swarm.InitRequest")
     let listen = try fields.decodeString("ListenAddr")

@@ -60,7 +60,7 @@ struct ContainerResponseModel {
     let name: String
     let record: EngineNetworkState?
     let endpoint: EngineEndpoint
-    /// The network's ID; empty until the endpoint is first set up, unless the container belongs to a task.
+    /// The network's ID. For a standalone container, it is empty until the endpoint is first set up.
     let networkID: String
   }
 

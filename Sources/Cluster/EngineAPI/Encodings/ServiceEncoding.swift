@@ -70,8 +70,8 @@ extension JSONWriter {
     writeUnlessEmpty("Ports", spec.ports) { $0.writePort($1) }
   }
 
-  /// Writes a service's `Endpoint`. For a service that needs no addresses, the endpoint's spec is written as empty,
-  /// regardless of the endpoint spec that the service was created with.
+  /// Writes a service's `Endpoint` object. A service that needs no addresses has no endpoint; its `Endpoint.Spec` is
+  /// then written as an empty object.
   private mutating func writeServiceEndpoint(_ endpoint: ServiceEndpoint?) {
     object("Spec") { writer in
       if let spec = endpoint?.spec { writer.writeEndpointSpec(spec) }

@@ -126,7 +126,8 @@ public struct EngineSwarmInfo: Sendable, Equatable {
 }
 
 extension SimulatedAPIResponse {
-  /// Returns the `/_ping` response, without a body for HEAD. `swarm` is `EngineSwarmInfo.pingHeaderValue`.
+  /// Returns the `/_ping` response, which has no body for a HEAD request. `swarm` is the value of the `Swarm` header,
+  /// such as `active/manager`.
   public static func pingResponse(swarmHeaderValue swarm: String, isHead: Bool) -> SimulatedAPIResponse {
     SimulatedAPIResponse(
       status: 200,

@@ -102,7 +102,8 @@ struct RouteMatchedRequest {
     }
   }
 
-  /// Decodes the body, returning a conversion error as a result so that other errors can be reported first.
+  /// Decodes the JSON request body. An invalid field value is returned as a failure instead of being thrown, so that
+  /// the caller can report other errors first.
   func decodeBodyDeferringErrors<Value>(
     _ decode: (JSON) throws(JSONDecodingError) -> Value
   ) throws(RouteError) -> Result<Value, APIError> {

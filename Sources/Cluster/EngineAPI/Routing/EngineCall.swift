@@ -128,7 +128,7 @@ public enum ContainerCall: Sendable {
   case stop(String, signal: String?, seconds: Int?)
   /// Restarts a container.
   case restart(String, signal: String?, seconds: Int?)
-  /// Sends a signal to a container; empty for `SIGKILL`.
+  /// Sends a signal to a container. An empty `signal` means `SIGKILL`.
   case kill(String, signal: String)
   /// Pauses a container.
   case pause(String)
@@ -176,7 +176,7 @@ public enum ExecCall: Sendable {
 public enum ImageCall: Sendable {
   /// Lists images.
   case list(all: Bool, sharedSize: Bool, FilterArguments)
-  /// Inspects an image. `platform` is passed as sent.
+  /// Inspects an image. `platform` is the unparsed `platform` query parameter.
   case inspect(String, platform: String)
   /// Returns an image's layer history.
   case history(String)
@@ -210,15 +210,16 @@ public enum ImageCall: Sendable {
 
 /// An Engine API call on volumes. `knowsSwarm` is false for older clients, which do not see cluster volumes.
 public enum VolumeCall: Sendable {
-  /// Lists volumes.
+  /// Lists volumes. `knowsSwarm` is true if the client's API version supports cluster volumes.
   case list(FilterArguments, knowsSwarm: Bool)
-  /// Inspects a volume.
+  /// Inspects a volume. `knowsSwarm` is true if the client's API version supports cluster volumes.
   case inspect(String, knowsSwarm: Bool)
   /// Creates a volume.
   case create(VolumeCreateRequest)
-  /// Changes a cluster volume's availability; nil leaves it unchanged. `version` is passed as sent.
+  /// Changes a cluster volume's availability; nil leaves it unchanged. `version` is the unparsed `version` query
+  /// parameter.
   case update(String, version: String, Availability?)
-  /// Removes a volume.
+  /// Removes a volume. `knowsSwarm` is true if the client's API version supports cluster volumes.
   case remove(String, force: Bool, knowsSwarm: Bool)
   /// Removes unused volumes.
   case prune(FilterArguments)

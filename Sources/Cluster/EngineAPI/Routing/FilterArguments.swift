@@ -4,8 +4,8 @@ import SwarmModel
 
 /// The parsed `filters` parameter of a list request: filter names with their values.
 ///
-/// Go clients send a map of maps, `{"label":{"a=b":true}}`, in which even a false entry counts; others send a map of
-/// lists, `{"label":["a=b"]}`. Values of a name are alternatives and come in order of their text.
+/// Go clients send a map of maps, such as `{"label":{"a=b":true}}`; the Booleans are ignored. Other clients send a map
+/// of lists, such as `{"label":["a=b"]}`. Multiple values for one filter are alternatives, and are kept sorted.
 ///
 /// Source: moby/moby `daemon/internal/filters/parse.go`.
 public struct FilterArguments: Sendable, Equatable {

@@ -124,7 +124,8 @@ extension RouteMatchedRequest {
     query.allValues(ofParameter: "changes").flatMap { $0.split(separator: "\n").map(String.init) }
   }
 
-  /// Returns the error for a BuildKit route called from inside a lab, where BuildKit's protocol is not supported.
+  /// Returns the error for a request to a BuildKit route, whose protocol the simulated engine does not support. If the
+  /// request has no `Upgrade` header, returns the given error instead.
   fileprivate func buildKitUnsupportedError(fallback plain: APIError) -> APIError {
     request.header("Upgrade") == nil
       ? plain : APIError(.notImplemented, "building with BuildKit is not supported by this engine")

@@ -34,7 +34,7 @@ public struct SimulatedAPIResponse: Sendable, Equatable {
       status: status, headers: [HTTPHeader("Content-Type", "application/json")], body: writer.content)
   }
 
-  /// Returns a response without a body: 200 for most changes, or 204 where Docker uses that.
+  /// Returns a response without a body. The status is 200 by default; some Docker routes use 204.
   public static func emptyResponse(_ status: Int = 200) -> SimulatedAPIResponse { SimulatedAPIResponse(status: status) }
 
   /// Returns an error response. A 304 response has no body.

@@ -4,10 +4,10 @@ import SimBase
 import SwarmManager
 import SwarmNode
 
-/// The Engine API server of one node: routes requests, answers them immediately where possible, and tracks the rest as
-/// operations until they finish.
+/// The Engine API server of one node. It routes requests and answers them immediately where possible. It tracks the
+/// other requests as operations until they finish.
 ///
-/// A node crash discards the service and all requests in flight.
+/// A node crash discards the server and all requests in flight.
 public struct EngineAPIRequestServer: Sendable {
   /// A request that arrived while the engine was starting, and the input that its client has sent since.
   private struct QueuedRequest: Sendable {
@@ -20,7 +20,7 @@ public struct EngineAPIRequestServer: Sendable {
   /// The requests that are connected but wait for the engine to start.
   private var queuedRequests = SortedMap<RequestID, QueuedRequest>()
 
-  /// Creates a service with no requests.
+  /// Creates a server with no requests in progress.
   public init() {}
 
   /// The earliest deadline of any operation.

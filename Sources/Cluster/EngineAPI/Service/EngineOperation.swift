@@ -4,10 +4,10 @@ import SimBase
 import SwarmNode
 import SwarmStore
 
-/// An Engine API request in progress, which waits for events. It is a value-type state machine.
+/// An Engine API request that is still in progress, modelled as a value-type state machine.
 ///
-/// Each operation has its own file. It begins, handles the events of its node, and writes its response. The service
-/// drops it when it finishes or its client disconnects.
+/// An operation is started, then handles events from its node until it has written its response. The request server
+/// discards the operation when it finishes or its client disconnects.
 protocol EngineOperation: Sendable {
   /// Starts the operation and does the work that needs no waiting.
   mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode)
@@ -24,7 +24,7 @@ protocol EngineOperation: Sendable {
 extension EngineOperation {
   /// Does nothing when the client disconnects, because most operations hold no resources.
   mutating func releaseResources(at now: Instant, on node: inout SwarmNode) {}
-  /// Nil unless an operation overrides it, because most operations wait only for events and have no deadline.
+  /// Returns nil by default, because most operations wait only for events and have no deadline.
   var nextDeadline: Instant? { nil }
 }
 

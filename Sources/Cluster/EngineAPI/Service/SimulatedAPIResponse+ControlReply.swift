@@ -6,7 +6,8 @@ import SwarmModel
 extension SimulatedAPIResponse {
   /// Converts a control API reply or error to an HTTP response.
   ///
-  /// Traps if the reply does not fit the encoding, because the router chose both the request and the encoding.
+  /// Traps if `encoding` cannot encode this kind of reply. That would be a programming error, because the router
+  /// chooses the request and its encoding together.
   public init(_ result: Result<ControlAPIReply, APIError>, as encoding: ControlReplyHTTPEncoding) {
     switch result {
     case .failure(let error): self = .errorResponse(error)

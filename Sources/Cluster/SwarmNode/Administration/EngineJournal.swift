@@ -8,7 +8,7 @@ public struct EngineJournal: Sendable {
     case started, stopped, killed, reloaded
     /// The daemon failed to start, with this message.
     case failed(String)
-    /// A log line at `level=error`, starting at `msg=`.
+    /// An error logged by the daemon. The string is the part of the log line from `msg=` onwards.
     case error(String)
   }
 

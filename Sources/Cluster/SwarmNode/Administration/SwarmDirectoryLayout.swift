@@ -15,7 +15,7 @@ enum SwarmDirectoryLayout {
   static let managers: String = root + "/state.json"
   static let rootCertificate: String = root + "/certificates/swarm-root-ca.crt"
 
-  /// Maps each record file's path to the name of the file on the simulated disk.
+  /// Maps the path of each record file in `/var/lib/docker/swarm` to the name under which the simulated disk stores it.
   static let recordFiles: SortedMap<String, String> = [
     root + "/certificates/swarm-node.crt": SwarmNode.identityFile,
     root + "/certificates/swarm-node.key": SwarmNode.secretsFile, log: SwarmNode.walFile,
@@ -48,8 +48,9 @@ enum SwarmDirectoryLayout {
   }
 }
 
-/// Shows the node's swarm state as files in `/var/lib/docker/swarm`. A file that a shell writes or removes there
-/// becomes an ordinary machine file, and replaces the stored state at the engine's next start.
+/// Exposes the node's swarm state as files in `/var/lib/docker/swarm`. If a shell writes or removes one of these files,
+/// the edit is kept with the machine's ordinary files. The edit replaces the stored swarm state when the engine next
+/// starts.
 extension SwarmNode {
   /// The name of the file on the simulated disk that lists the paths in `/var/lib/docker/swarm` that a user has written
   /// or removed.

@@ -2,13 +2,14 @@ import Engine
 import Shell
 import SimBase
 
-/// Repairs a node loaded from a lab saved in format version 5. That version could record an outdated copy of Docker's
-/// data root as if the user had edited `/var/lib/docker/swarm`.
+/// Repairs a node loaded from a lab file in save format 5. Because of a bug in that format, an outdated copy of
+/// Docker's data root could be mistaken for the user's edits to `/var/lib/docker/swarm`.
 extension SwarmNode {
-  /// Discards the pending edits to `/var/lib/docker/swarm` if they merely reproduce `dataRoot`, an outdated copy of
-  /// Docker's data root.
+  /// Discards the pending edits to `/var/lib/docker/swarm` if they are identical to the files in `dataRoot`, an
+  /// outdated copy of Docker's data root.
   ///
-  /// Returns the directory in which that copy is saved, in case it was a backup that the user meant to restore.
+  /// The copy is saved to a separate directory, because it may be a backup that the user meant to restore. Returns the
+  /// path of that directory.
   public mutating func setAsideStaleSwarmDirectory(_ dataRoot: FileTree, at now: Instant) -> String? {
     guard hasFolderEdits, let identity = storedIdentity else { return nil }
     let edited = editedPaths

@@ -140,7 +140,8 @@ private struct ResolvedContainerPath {
   let entry: FileEntry
   var target = ""
 
-  /// The Base64-encoded stat header, which the client reads before extracting. `mode` uses Go's file type bits.
+  /// The `X-Docker-Container-Path-Stat` header, which holds the path's metadata as Base64-encoded JSON. Its `mode`
+  /// field uses Go's file type bits.
   var header: HTTPHeader {
     var writer = JSONWriter()
     var mode = Int64(entry.mode)

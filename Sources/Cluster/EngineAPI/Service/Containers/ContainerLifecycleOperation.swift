@@ -24,7 +24,8 @@ struct ContainerLifecycleOperation: EngineOperation {
   private var container: ContainerID?
   private var attaching: SwarmNetworkAttacher?
   private var attachedNetworks: [EngineNetworkID] = []
-  /// Whether this restart is a separate stop and start, with new swarm network attachments in between.
+  /// Whether this restart runs as a stop followed by a start, so that the container can be reattached to its swarm
+  /// networks in between.
   private var isRestartingInTwoSteps = false
 
   init(_ change: LifecycleAction, _ name: String) {
@@ -160,7 +161,7 @@ extension ContainerLifecycleOperation {
 }
 
 extension Int? {
-  /// This number of seconds as the time to wait before sending SIGKILL. A negative value means no limit, and nil
-  /// selects the container's own stop timeout.
+  /// A stop timeout in seconds, converted to the `Duration` to wait before sending SIGKILL. A negative value means no
+  /// limit. Nil means that the container's own stop timeout applies.
   fileprivate var timeout: Duration? { map { .seconds(Int64($0)) } }
 }

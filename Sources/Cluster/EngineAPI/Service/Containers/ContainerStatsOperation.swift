@@ -74,7 +74,7 @@ struct ContainerStatsOperation: EngineOperation {
 
 /// The data of one `docker stats` sample.
 struct ContainerStatsSample {
-  /// The container whose name and ID the response includes; nil to omit both, as a one-shot response does.
+  /// The container whose name and ID appear in the response. Nil for a one-shot response, which omits both.
   let name: Container?
   /// The time of the sample.
   let at: Instant

@@ -86,7 +86,8 @@ struct ExecStartOperation: EngineOperation {
     }
   }
 
-  /// Hijacks the connection. Unlike attach, exec also sends the engine's common headers, after the stream headers.
+  /// Hijacks the connection. The response has the stream headers followed by the engine's common headers, which `docker
+  /// attach` responses omit.
   private func hijackConnection(_ context: inout EngineOperationContext) {
     let head = framing.hijackResponseHead(upgrades: upgrades, for: version)
     context.hijackConnection(

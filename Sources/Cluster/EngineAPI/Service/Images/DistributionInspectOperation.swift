@@ -48,8 +48,8 @@ struct DistributionInspectOperation: EngineOperation {
     }
   }
 
-  /// Converts an engine error to an API error with the registry's own wording, which differs from that of `docker
-  /// pull`.
+  /// Converts an engine error to an API error that quotes the registry's message. `docker pull` words the same errors
+  /// differently.
   private static func registryError(_ error: EngineError) -> APIError {
     switch error {
     case .pullDenied:

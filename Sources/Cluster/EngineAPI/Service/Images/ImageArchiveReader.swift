@@ -7,8 +7,9 @@ import Workloads
 
 /// Reads the images in a `docker load` archive, saved by swarmlab or by a real engine.
 ///
-/// **Differs from Docker:** the programs in a loaded image are not run. An image from a real engine gets the persona of
-/// its name, if that is known, or otherwise one that fits its files: Alpine, busybox or Debian.
+/// **Differs from Docker:** the programs in a loaded image are not run. Instead, an image from a real engine is given a
+/// simulated behaviour (a persona). The persona is chosen by the image's name if that is known, and otherwise by its
+/// files: Alpine, busybox or Debian.
 ///
 /// Source: moby/moby `image/tarexport/load.go`.
 struct ImageArchiveReader {

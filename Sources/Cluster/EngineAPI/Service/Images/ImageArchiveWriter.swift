@@ -17,8 +17,10 @@ struct ImageArchiveWriter {
     var document: [UInt8]
     var names: [ImageReference]
 
-    /// The path of the image's config file within the archive. Clients derive the image ID from this path. A pulled
-    /// image's ID is not the digest of its config, so its config is stored as `ID.json` instead of as a blob.
+    /// The path of the image's config file within the archive. Clients derive the image ID from this path.
+    ///
+    /// The ID of a pulled image is not the digest of its config. Such a config is therefore stored as `ID.json` instead
+    /// of as a blob.
     var documentPath: String { image.isLocallyCreated ? "blobs/sha256/\(image.id)" : "\(image.id).json" }
   }
 
@@ -59,8 +61,8 @@ struct ImageArchiveWriter {
     throw APIError(.notFound, hasTag ? "reference does not exist" : "No such image: \(name)")
   }
 
-  /// Returns the names to record for a saved image. A repository name without a tag gives all of its tags, and an image
-  /// ID gives no names.
+  /// Returns the image names to write to a `docker save` archive. If `name` is a repository without a tag, the result
+  /// has all of its tags. If `name` is an image ID, the result is empty.
   private static func savedReferences(forName name: String, image: Image, on engine: Engine) -> [ImageReference] {
     let bare = name.hasPrefix("sha256:") ? String(name.dropFirst(7)) : name
     guard let reference = try? ImageReference(name), reference.digest == nil else { return [] }

@@ -36,7 +36,8 @@ struct ImageListSelector {
     return try rethrowingAsAPIError { () throws(EngineError) in try engine.findImage(name).created }
   }
 
-  /// The matching images. A `reference` filter also hides the names that it does not match.
+  /// The images that match the filters. With a `reference` filter, each image lists only the names that match that
+  /// filter.
   var images: [ImageResponseModel] {
     let admitted = engine.images.map { ImageResponseModel($0, engine) }.filter(matchesFilters)
     let shown =
@@ -70,7 +71,8 @@ extension FilterValuePattern {
     return !text[open...].dropFirst().contains("]")
   }
 
-  /// Compiles a glob for whole names: `*` and `?` stop at slashes, and `[a-z]` is a set. Source: Go `path.Match`.
+  /// Compiles a glob that must match a whole name. `*` and `?` do not match a slash, and `[a-z]` matches one character
+  /// of a set. Source: Go `path.Match`.
   init(glob text: String) {
     var expression = "^"
     for character in text {

@@ -34,7 +34,8 @@ struct ImageTransferProgressMessage {
     progress = (current, total)
   }
 
-  /// The encoded message. A layer's message has a `progressDetail` field even without progress.
+  /// The message encoded as JSON. A message about a layer always has a `progressDetail` field, even if there is no
+  /// progress to report.
   var bytes: DatePlaceholderBuffer {
     var writer = JSONWriter(escapingHTML: true)
     writer.object { writer in

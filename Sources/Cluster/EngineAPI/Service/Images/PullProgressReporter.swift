@@ -24,7 +24,7 @@ struct PullProgressReporter: Sendable {
     return lines
   }
 
-  /// Returns the remaining lines once the image has been pulled.
+  /// Returns the last progress lines of a successful pull: the completed layers, the digest and the final status.
   mutating func successLines(for image: Image) -> [DatePlaceholderBuffer] {
     completionLines(of: image) + [
       PullProgressReporter.statusLine(for: reference, isNew: differsFromPreviousImage(image))

@@ -28,7 +28,8 @@ extension SwarmNode {
   /// The engine's networks, including swarm networks present on this node, oldest first.
   var networksByAge: [EngineNetworkState] { engine.networks.sorted { ($0.created, $0.id) < ($1.created, $1.id) } }
 
-  /// Requests the swarm's networks, including its own `bridge` and `host`. Returns false if this node is not a manager.
+  /// Asks the control API for the swarm's networks, including the predefined `bridge` and `host` networks. Returns
+  /// false, and sends nothing, if this node is not a manager.
   mutating func requestSwarmNetworksIfManager(
     _ filter: NetworkFilter, for id: RequestID, at now: Instant
   ) -> Bool {

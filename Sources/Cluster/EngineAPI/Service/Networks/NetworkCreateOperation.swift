@@ -68,7 +68,8 @@ struct NetworkCreateOperation: EngineOperation {
     }
   }
 
-  /// Checks that this node can create the swarm network. The error status differs from that for other swarm objects.
+  /// Throws if this node cannot create the swarm network. The error has a different HTTP status than the equivalent
+  /// error for other swarm objects.
   private func checkCanCreateSwarmNetwork(_ node: SwarmNode) throws(APIError) {
     if node.swarmStatus == .manager {
       if creation.hasIPv4 { return }

@@ -8,9 +8,11 @@ import SwarmNode
 /// Handles `docker network inspect`: reports a network's local endpoints and, for a swarm network, its peer nodes. With
 /// `verbose`, it also reports the network's services and tasks on all nodes.
 ///
-/// A real node learns peers and services by gossip. This one queries the swarm, and uses local state if no reply comes.
+/// A real node learns about peers and services by gossip. The simulated node queries the control API instead, and falls
+/// back to local state if no reply comes.
 ///
-/// It requests the network; then the nodes, if the network is in use here; then the tasks, if `verbose` is set.
+/// The operation first requests the network. It then requests the nodes if the network is in use on this node, and the
+/// tasks if `verbose` is set.
 ///
 /// Source: moby/moby `daemon/server/router/network/network_routes.go` (`getNetwork`), `daemon/libnetwork/agent.go`
 /// (`Services`).

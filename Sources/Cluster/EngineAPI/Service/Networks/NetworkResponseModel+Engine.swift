@@ -52,8 +52,9 @@ extension NetworkResponseModel {
     containers = endpoints.sorted { $0.key < $1.key }
   }
 
-  /// Returns the endpoint that the node itself has on a network, if any. On the ingress network and the gateway bridge
-  /// it belongs to the routing mesh. On an overlay network that local containers use it belongs to the load balancer.
+  /// Returns the node's own endpoint on a network, if it has one. On the ingress network and the gateway bridge, this
+  /// is the routing mesh's endpoint. On an overlay network that local containers use, it is the load balancer's
+  /// endpoint.
   fileprivate static func sandboxEndpoint(on record: EngineNetworkState, isUsed: Bool, node: SwarmNode) -> Endpoint? {
     if record.lacksSandbox { return nil }
     let id = EndpointID(hashOf: "sandbox \(record.id) \(node.hostname)")
@@ -75,10 +76,10 @@ extension NetworkResponseModel {
       id: id.description, macAddress: address.macAddress, ipv4: cidr)
   }
 
-  /// Sets the peers of a swarm network: the nodes that have it, as far as this node knows.
+  /// Fills in the peers of a swarm network, which are the nodes connected to it.
   ///
-  /// **Differs from Docker:** peers are the nodes with an allocated address on the network; a worker knows itself and,
-  /// on ingress, the managers.
+  /// **Differs from Docker:** a node counts as a peer if it has an address allocated on the network. A worker lists
+  /// only itself, plus the managers if this is the ingress network.
   mutating func addPeers(_ nodes: [NodeWithManagerStatus], on node: SwarmNode) {
     var found: [Peer] = []
     if nodes.isEmpty {

@@ -31,10 +31,11 @@ struct NetworkServiceResponseModel: Sendable, Equatable {
 }
 
 extension NetworkResponseModel {
-  /// Sets the services on this network, derived from all tasks in the cluster.
+  /// Fills in the services on this network from the tasks of the whole cluster.
   ///
-  /// **Differs from Docker:** firewall marks number the current services by age, whereas Docker counts every service it
-  /// has seen. The names of standalone containers on other nodes are invented.
+  /// **Differs from Docker:** firewall marks are assigned to the existing services in order of age. Docker keeps a
+  /// counter over all services that it has ever seen. Also, the names of standalone containers on other nodes are made
+  /// up.
   mutating func addServices(_ tasks: [Shared<SwarmTask>], nodes: [NodeWithManagerStatus], on node: SwarmNode) {
     let own = EngineNetworkID(id).map { node.engine.networkMembers(of: $0) } ?? []
     var found = SortedMap<String, NetworkServiceResponseModel>()

@@ -31,8 +31,8 @@ struct ClassicBuildOperation: EngineOperation {
   private var arguments: BuildArguments
   /// The number of steps started so far.
   private var startedStepCount = 0
-  /// The instructions still to execute for the current step: the step's own, or the `ONBUILD` triggers of the base
-  /// image that it names.
+  /// The instructions that remain to be executed in the current step. For a `FROM` step, these can include the base
+  /// image's `ONBUILD` triggers.
   private var work: [ClassicBuildPlan.Step] = []
   /// The stages started so far, each with its latest image.
   private var stages: [(name: String?, image: Image?)] = []

@@ -2,14 +2,17 @@ import Engine
 import Shell
 import SimBase
 
-/// Creates placeholders for the files that a compiler would have produced in a build stage. Compilers do nothing in the
-/// simulation, but later stages still copy their output. Placeholders also stand in for the programs of a published
-/// image, such as `composer`, that the simulation does not model.
+/// Creates placeholder files for the output of compilers in a build stage. Compilers do nothing in the simulation, but
+/// later stages still copy their output.
+///
+/// Placeholders are also created for programs that a published image contains but the simulation does not model, such
+/// as `composer`.
 struct CompiledFilePlaceholders {
   /// Whether the output is a directory, as from npm and dotnet, rather than one executable.
   private let isFolder: Bool
 
-  /// Infers the kind of compiler output from an image's history; nil for a locally built image that ran no compiler.
+  /// Inspects an image's history to decide whether its compiler output is a directory or an executable. Returns nil for
+  /// a locally built image whose build ran no compiler.
   init?(of image: Image) {
     if !image.isLocallyCreated {
       isFolder = false

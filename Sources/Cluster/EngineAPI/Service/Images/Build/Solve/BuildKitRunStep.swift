@@ -10,8 +10,8 @@ import Workloads
 
 /// A `RUN` step with BuildKit's semantics.
 ///
-/// The command runs in a container of a temporary image, made of the stage and a layer with the mounted files.
-/// The step's result is the changes outside the mounts.
+/// The command runs in a container created from a temporary image. That image is the current stage plus one layer that
+/// holds the mounted files. The step's result is the set of file changes outside the mounts.
 ///
 /// Source: moby/buildkit `frontend/dockerfile/dockerfile2llb/convert.go` (`dispatchRun`), `convert_runmount.go`.
 struct BuildKitRunStep: Sendable {

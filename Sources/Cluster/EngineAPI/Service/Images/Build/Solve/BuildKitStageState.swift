@@ -9,8 +9,8 @@ import Workloads
 struct BuildKitStageState: Sendable {
   /// The stage's image config.
   var configEditor: ImageConfigEditor
-  /// The stage's cache key: a digest of every input that has affected its files. Settings that no step depends on are
-  /// excluded.
+  /// The stage's cache key: a digest of every input that has affected the stage's files. A config setting is included
+  /// only if a step depends on it.
   private(set) var key: String
   private let base: Image
   private var layers: [Image.Layer]
