@@ -4,7 +4,7 @@ import SimBase
 public enum RaftInput<Payload: Sendable>: Sendable {
   /// The member's `nextDeadline` has been reached, so its logical clock advances by one tick.
   case wake
-  /// A message from another member has arrived. Check it with `RaftNode.disposition(of:)` before passing it in.
+  /// A message from another member has arrived. Check it with `RaftNode.handlingDecision(for:)` before passing it in.
   case message(RaftMessage<Payload>)
   /// Proposes a log entry; `size` is its encoded size in bytes.
   case propose(Shared<Payload>, size: Int)
@@ -24,8 +24,8 @@ public enum RaftInput<Payload: Sendable>: Sendable {
 public enum RaftStepResult: Hashable, Sendable {
   /// The input was accepted; its effects arrive in a `RaftReady`.
   case accepted
-  /// The proposal was appended to the leader's log at this index. It succeeded if the entry that is eventually
-  /// applied at that index has the same term.
+  /// The proposal was appended to the leader's log with this index and term. It has succeeded once an entry with the
+  /// same index and term is applied.
   case appended(index: UInt64, term: UInt64)
   /// The membership change was replaced by an empty entry, because an earlier change is not applied yet.
   case replaced(index: UInt64, term: UInt64)

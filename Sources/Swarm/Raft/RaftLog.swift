@@ -92,9 +92,9 @@ struct RaftLog<Payload: Sendable>: Sendable {
     return found
   }
 
-  /// Returns the index and term of the last entry at or before `index` whose term is at most `term`. This is the last
-  /// entry that can match another log whose entry at `index` has that term. The returned term is 0 if the entry was
-  /// compacted.
+  /// Finds the last entry that could match another member's log, given that the other log has term `term` at `index`.
+  /// That is the last entry up to `index` whose term is at most `term`. Returns its index and term. The term is 0 if
+  /// the entry was compacted.
   func lastPossiblyMatchingEntry(upTo index: UInt64, termAtMost term: UInt64) -> (index: UInt64, term: UInt64) {
     var index = index
     while index > 0 {

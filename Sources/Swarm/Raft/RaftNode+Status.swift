@@ -11,15 +11,17 @@ extension RaftNode {
   /// Whether this member is the leader.
   public var isLeader: Bool { role == .leader }
 
-  /// Whether proposals may be made: this member is the leader and has applied the entries that it was elected with.
+  /// Whether this member is the leader and may make proposals.
   ///
-  /// It becomes true in the `advance` call for the last of those entries, and false with the `RaftReady` that reports
-  /// the loss of leadership. It is also false during a leadership transfer, and after this member has been removed.
+  /// A new leader must first apply all entries that were in its log when it was elected. The value becomes true when
+  /// the caller acknowledges the last of them. It becomes false with the `RaftReady` that reports the loss of
+  /// leadership. It is also false during a leadership transfer, and after this member has been removed.
   ///
   /// Source: moby/swarmkit `manager/state/raft/raft.go` (`signalledLeadership`, `caughtUp`).
   public var isReadyForProposals: Bool { isReadyToLead && mayPropose }
 
-  /// Whether this member has had no leader for so long that requests fail immediately.
+  /// Whether this member has been without a leader for more than `config.electionTicks` ticks. Requests then fail
+  /// immediately.
   ///
   /// Source: moby/swarmkit `manager/state/raft/raft.go` (`lostQuorumTimeout`).
   public var hasLostQuorum: Bool { ticksWithoutLeader > config.electionTicks }

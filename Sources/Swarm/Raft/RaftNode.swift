@@ -88,11 +88,12 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     let committed: [RaftEntry<Payload>]
   }
 
-  /// Restarts a member from its persisted state.
+  /// Restarts a member from its persisted state. It waits for its election timeout before it campaigns, unless it is
+  /// the only member.
   ///
-  /// The member waits for its election timeout, unless it is the only member. `rejoined` is the member list from a
-  /// repeated join. A member that crashed after being added but before its first message from the leader knows no
-  /// peers, and votes for no candidate until the leader contacts it or it joins again.
+  /// `rejoined` is the member list that the member received if it joined the cluster again. This matters if it crashed
+  /// after being added but before the leader's first message. Such a member knows no peers, so it cannot vote until the
+  /// leader contacts it or it joins again.
   public init(
     restarting durable: RaftPersistedState<Payload>, rejoined: [RaftMember<Payload>]? = nil,
     config: RaftConfig = RaftConfig(), at now: Instant, rng: inout SeededRNG
@@ -242,9 +243,9 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   /// Whether this member has heard from the leader so recently that it ignores vote requests (the leader lease).
   private var isInLease: Bool { leader != nil && electionElapsedTicks < config.electionTicks }
 
-  /// Replies to an append or heartbeat from an earlier term, so that the stale leader learns the current term. That
-  /// leader would not learn it from vote requests, which it ignores under CheckQuorum. Other stale messages are
-  /// dropped.
+  /// Replies to an append or heartbeat from an earlier term, so that the old leader learns the current term and steps
+  /// down. Vote requests would not tell it, because CheckQuorum makes it ignore them. Other messages from earlier terms
+  /// are dropped.
   private mutating func replyToStaleLeader(_ message: RaftMessage<Payload>) {
     switch message.kind {
     case .append, .heartbeat: enqueueMessage(.appendReply(index: 0), to: message.from)

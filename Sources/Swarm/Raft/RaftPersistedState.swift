@@ -29,7 +29,8 @@ public enum RaftWALRecord<Payload: Sendable>: Sendable {
   case hardState(RaftHardState)
   /// A log entry, which replaces the entry at its index and discards all later entries.
   case entry(RaftEntry<Payload>)
-  /// A snapshot. Earlier entries are dropped; later entries are kept only if the log matches the snapshot.
+  /// A snapshot of the state machine, which replaces the entries up to its index. Later entries are kept only if the
+  /// log agrees with the snapshot.
   case snapshot(RaftSnapshot<Payload>)
   /// Discards all log entries after this index.
   case truncation(after: UInt64)
@@ -94,7 +95,8 @@ public struct RaftPersistedState<Payload: Sendable>: Sendable {
     }
   }
 
-  /// The minimal records that reproduce this state. A new WAL file starts with them after a snapshot.
+  /// The smallest list of write-ahead log records that rebuilds this state. After a snapshot, the new log file starts
+  /// with these records.
   public var records: [RaftWALRecord<Payload>] {
     var records: [RaftWALRecord<Payload>] = [.owner(owner)]
     if let snapshot { records.append(.snapshot(snapshot)) }
@@ -103,13 +105,14 @@ public struct RaftPersistedState<Payload: Sendable>: Sendable {
     return records
   }
 
-  /// Makes the owner the only member, to recover from the permanent loss of a majority.
+  /// Makes this member the cluster's only member, to recover from the permanent loss of a majority. Returns the records
+  /// to persist. `payload` is this member's metadata.
   ///
-  /// Uncommitted entries are dropped. Then entries that add the owner (if needed) and remove every other member are
-  /// appended and marked committed without a vote. Returns the records to write. The changes take effect when the
-  /// restarted member applies them; `payload` describes the owner.
+  /// Uncommitted entries are dropped. New entries add this member if needed and remove every other member. They are
+  /// marked committed without a vote, and take effect when the restarted member applies them.
   ///
-  /// **Differs from Docker:** swarmkit adds the owner last, and etcd panics on a change that leaves no voter.
+  /// **Differs from Docker:** swarmkit adds the surviving member last, and etcd panics on a change that leaves no
+  /// voter.
   ///
   /// Source: moby/swarmkit `manager/state/raft/storage.go`, `manager/state/raft/raft.go` (`createConfigChangeEnts`).
   public mutating func forceNewCluster(payload: Shared<Payload>?, size: Int) -> [RaftWALRecord<Payload>] {
@@ -150,7 +153,7 @@ extension RaftWALRecord: Archivable where Payload: Archivable {
   /// Creates a placeholder record to decode into.
   public init() { self = .truncation(after: 0) }
 
-  /// Encodes or decodes a tag for the record's kind, followed by its value.
+  /// Encodes or decodes this record as a tag that identifies its kind, followed by its value.
   public mutating func archive(_ a: inout Archive) {
     if a.isReading { self = RaftWALRecord.read(from: &a) } else { write(to: &a) }
   }

@@ -10,7 +10,7 @@
 public struct RaftProgress: Hashable, Sendable {
   /// The replication mode for a follower.
   public enum ReplicationMode: Hashable, Sendable {
-    /// One append at a time, to find where the logs agree.
+    /// The leader sends one append message at a time, to find the last entry that the follower shares.
     case probe
     /// Appends are pipelined, up to the in-flight limit.
     case replicate
@@ -47,7 +47,8 @@ public struct RaftProgress: Hashable, Sendable {
     inflight.removeAll(keepingCapacity: true)
   }
 
-  /// Switches to the probe state, starting after the snapshot if one was sent, and otherwise after the match index.
+  /// Switches to probe mode, in which the leader searches for the last entry that the follower shares. Probing starts
+  /// after the snapshot if one was sent, and otherwise after the last entry known to match.
   mutating func switchToProbeMode() {
     let sent = state == .snapshot ? pendingSnapshot : 0
     resetForReplicationMode(.probe)
@@ -102,8 +103,8 @@ public struct RaftProgress: Hashable, Sendable {
     inflight.removeFirst(inflight.firstIndex { $0 > index } ?? inflight.count)
   }
 
-  /// Lowers `next` to at most `hint + 1` after the follower rejected the append at `index`. Returns false if the
-  /// rejection is stale.
+  /// Handles a follower's rejection of the append at `index`, by moving the next index to send back to at most `hint +
+  /// 1`. Returns false if the rejection is outdated.
   mutating func recordRejectionUnlessStale(at index: UInt64, hint: UInt64) -> Bool {
     if state == .replicate {
       if index <= match { return false }

@@ -20,28 +20,29 @@ public struct RaftReady<Payload: Sendable>: Sendable {
   public let mustSync: Bool
   /// The messages to send once the snapshot, hard state and entries are persisted.
   public let messages: [RaftMessage<Payload>]
-  /// The role and leader, if they changed. The caller handles them after `messages` and before `committed`.
+  /// The member's new role and leader; nil if neither changed. The caller handles this after sending `messages` and
+  /// before applying `committed`.
   ///
-  /// A leader that steps down cancels its pending proposals before applying anything. Such a proposal may still be
-  /// committed, and is then applied as if another leader had proposed it.
+  /// A leader that steps down cancels its pending proposals before it applies any entry. A cancelled proposal may still
+  /// be committed. It is then applied as if another leader had proposed it.
   public let softState: RaftSoftState?
   /// The committed entries, oldest first. The caller applies them as its last step.
   public let committed: [RaftEntry<Payload>]
   /// Whether the committed entries remove this follower's current leader from the cluster.
   ///
-  /// In that case swarmkit asks the follower to start an election while the entries are still being applied. Raft
-  /// refuses, because the membership change is not applied yet, so the followers wait for their election timeouts. An
-  /// election that is requested after `advance` does start, but the other members ignore its vote requests until their
-  /// leader leases expire.
+  /// Swarmkit then asks the follower to start an election at once. Raft refuses, because the membership change is not
+  /// applied yet, so the followers wait for their election timeouts. An election would start if it were requested after
+  /// the change is applied. Even then, the other members would ignore its vote requests until their leader leases
+  /// expire.
   public let removesLeader: Bool
   /// Whether the committed entries remove this member itself. The caller must then stop it and erase its Raft data.
   public let removesSelf: Bool
 
-  /// The WAL records to persist, in the order of writing.
+  /// The write-ahead log records to persist, in order.
   ///
-  /// **Differs from Docker:** etcd writes the entries before the hard state; here the hard state comes first. So a torn
-  /// write cannot keep a membership change while losing the commit index of the previous change, which would leave a
-  /// restarted member two changes behind.
+  /// **Differs from Docker:** etcd writes the entries before the hard state; here the hard state comes first. With
+  /// etcd's order, a torn write could keep a new membership change but lose the commit index of the previous one. The
+  /// restarted member would then be two changes behind.
   public var records: [RaftWALRecord<Payload>] {
     var records: [RaftWALRecord<Payload>] = []
     if let snapshot { records.append(.snapshot(snapshot)) }

@@ -12,7 +12,7 @@ public struct InitialSwarmObjects: Sendable {
   public var certificate: Certificate?
   /// The availability of the first node: active, paused or drained.
   public var availability = Availability.active
-  /// Whether `swarm init` passed an empty list of address pools.
+  /// Whether `swarm init` was given an explicitly empty list of default address pools.
   public var hasEmptyPools = false
 
   public init() {}

@@ -139,7 +139,7 @@ public struct Cluster: StoreObject {
   public var blacklist: [BlacklistedCertificate] = []
   /// Pools that overlay subnets come from, as CIDRs; empty means `10.0.0.0/8`.
   public var defaultAddressPool: [String] = []
-  /// Prefix length of a subnet.
+  /// The prefix length of the subnets that are allocated from the default address pools.
   public var subnetSize: UInt32 = 24
   /// The UDP port for VXLAN overlay traffic; 0 means 4789.
   public var dataPathPort: UInt32 = 0

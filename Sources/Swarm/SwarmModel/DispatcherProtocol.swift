@@ -106,7 +106,7 @@ public enum DispatcherCall: Sendable {
 public enum DispatcherReply: Sendable {
   /// The next session message; the stream stays open.
   case session(SessionMessage)
-  /// When to send the next heartbeat.
+  /// The reply to a heartbeat, with the time to wait before sending the next one.
   case heartbeat(period: Duration)
   /// The next assignments; the stream stays open.
   case assignments(AssignmentsMessage)

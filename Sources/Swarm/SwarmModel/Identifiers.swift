@@ -40,8 +40,8 @@ public typealias Labels = SortedMap<String, String>
 ///
 /// Source: moby/swarmkit `api/objects.proto` (`Meta`).
 public struct ObjectMeta: Sendable, Equatable, Archivable {
-  /// The store's Raft index at the start of the transaction that last wrote the object. An update request must give
-  /// this version, so that concurrent updates are detected.
+  /// The object's version: the store's Raft index when the last transaction that wrote it began. An update request must
+  /// include this version, so that concurrent updates are detected.
   public var version: UInt64 = 0
   /// The time at which the object was created, by the leader's clock.
   public var createdAt = Instant.zero

@@ -25,7 +25,7 @@ public struct Mount: Sendable, Equatable, Archivable {
   /// The mount point in the container.
   public var target = ""
   public var readOnly = false
-  /// `default`, `consistent`, `cached` or `delegated`; empty if absent.
+  /// The mount's consistency requirement: `default`, `consistent`, `cached` or `delegated`; empty if absent.
   public var consistency = ""
   /// The propagation mode of a bind mount, such as `rprivate`; empty if absent.
   public var bindPropagation = ""

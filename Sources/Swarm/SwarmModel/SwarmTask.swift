@@ -71,7 +71,8 @@ public struct SwarmTask: StoreObject {
   public var specVersion: UInt64?
   /// The task's service; nil for a standalone container's network attachment.
   public var serviceID: ServiceID?
-  /// The slot number, from 1. It is 0 for global services, whose slot is the node, and for a job's first slot.
+  /// The task's slot number. A replicated service numbers its slots from 1, and a replicated job from 0. It is always 0
+  /// for global services, whose tasks are identified by node.
   public var slot: UInt64 = 0
   /// The task's node; nil until it is scheduled, and never changed afterwards.
   public var nodeID: NodeID?
@@ -96,8 +97,7 @@ public struct SwarmTask: StoreObject {
 
   public init() {}
 
-  /// The task's spec. The `_read` accessor lends it without copying, because a copy would cost more than most callers'
-  /// use of it.
+  /// The task's spec. It is returned through a `_read` accessor to avoid a costly copy.
   public var spec: TaskSpec {
     _read { if let attachmentSpec { yield attachmentSpec.value } else { yield serviceSpec.value.task } }
   }

@@ -37,7 +37,7 @@ public enum StoreChange: Sendable, Archivable {
   /// Creates a placeholder to decode into.
   public init() { self = .removeNode(NodeID(raw: 0)) }
 
-  /// Encodes or decodes a tag for the kind of change, followed by the object or its ID.
+  /// Encodes or decodes this change as a tag that identifies its kind, followed by the object or its ID.
   public mutating func archive(_ a: inout Archive) {
     var kind = number
     a.field(&kind)

@@ -112,9 +112,10 @@ public struct Agent: Sendable {
     updateSessionAndForwardActions(into: &out) { $0.handleDisconnected(at: now, rng: &rng, into: &$1) }
   }
 
-  /// Passes a dispatcher's reply to the session. The caller passes any resulting actions to `performSessionActions`.
+  /// Passes a dispatcher's reply to the agent's session. The caller must then pass any resulting actions to
+  /// `performSessionActions`.
   ///
-  /// The two steps are separate because only the second needs the engine, and most replies produce no actions.
+  /// That is a separate call because it needs the engine, and most replies produce no actions.
   public mutating func handleDispatcherReply(
     to callKind: AgentSession.CallKind, reply: DispatcherReply, at now: Instant, rng: inout SeededRNG,
     into actions: inout Outbox<AgentSession.Action>
@@ -310,8 +311,8 @@ public struct Agent: Sendable {
     }
   }
 
-  /// Reports a task's status after the wait for its container's exit was interrupted. As in swarmkit, the status says
-  /// that the task is still running, with exit code -1 and no ports.
+  /// Reports a task's status after the agent was interrupted while waiting for the task's container to exit. As in
+  /// swarmkit, the task is reported as still running, with exit code -1 and no ports.
   ///
   /// Source: moby/swarmkit `agent/exec/controller.go` (`Do`).
   private mutating func reportInterruptedContainerWait(

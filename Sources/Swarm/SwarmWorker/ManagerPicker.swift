@@ -58,7 +58,7 @@ public struct ManagerPicker: Sendable, Equatable, Archivable {
     return candidates.last?.peer
   }
 
-  /// Sets a manager's weight to the mean of its old weight and `weight`, rounded up and limited to ±256.
+  /// Moves a manager's selection weight halfway towards `weight`. The result is rounded up and limited to ±256.
   private mutating func updateWeight(of peer: ManagerPeer, towards weight: Int64) {
     let index = entries.firstIndex { $0.peer.addr >= peer.addr } ?? entries.count
     if index < entries.count && entries[index].peer.addr == peer.addr {

@@ -45,8 +45,8 @@ extension Allocator {
     unallocatedNetworks[network.id] = nil
   }
 
-  /// Retries the allocation of the first network after `id` that failed to allocate earlier, and queues a retry for the
-  /// remaining failed networks.
+  /// Retries the next network after `id` whose allocation failed. The other failed networks are queued to be retried
+  /// afterwards.
   mutating func retryFailedNetworkAllocations(after id: NetworkID?, in tx: inout Transaction) {
     for (candidate, _) in unallocatedNetworks.entries(from: id ?? NetworkID(raw: 0)) where candidate != id {
       if !networks.isAllocated(candidate) { tryAllocateNetwork(candidate, in: &tx) }

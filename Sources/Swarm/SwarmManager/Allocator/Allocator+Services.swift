@@ -49,8 +49,8 @@ extension Allocator {
     ports.releasePorts(of: &service)
   }
 
-  /// Retries the allocation of the first service after `id` that failed to allocate earlier, and queues a retry for the
-  /// remaining failed services.
+  /// Retries the next service after `id` whose allocation failed. The other failed services are queued to be retried
+  /// afterwards.
   mutating func retryFailedServiceAllocations(after id: ServiceID?, in tx: inout Transaction) {
     for (candidate, failed) in unallocatedServices.entries(from: id ?? ServiceID(raw: 0)) where candidate != id {
       if !isAllocated(failed.service) { allocateService(failed.service, existingOnly: false, in: &tx) }

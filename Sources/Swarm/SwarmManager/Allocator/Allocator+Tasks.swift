@@ -28,8 +28,8 @@ extension Allocator {
     removeTaskFromAllocationQueues(task.id)
   }
 
-  /// Allocates a task's addresses when a new leader starts. If `existingOnly` is true, only a task that already has
-  /// addresses is handled, and those addresses are reserved again.
+  /// Allocates a task's addresses when a new leader starts. If `existingOnly` is true, this only reserves the addresses
+  /// that the task already has.
   mutating func allocateTaskAtLeaderStart(_ id: TaskID, existingOnly: Bool, in tx: inout Transaction) {
     guard var task = tx.store.tasks[id]?.value, task.status.state <= .running else { return }
     let service = task.serviceID.flatMap { tx.store.services[$0]?.value }
@@ -148,8 +148,9 @@ extension Allocator {
     try networks.allocate(&task)
   }
 
-  /// Returns a task's existing network attachments, or else creates them: ingress if the service publishes ports
-  /// there, then the networks of the task spec or, if it has none, those of the service spec.
+  /// Returns a task's network attachments, and creates them if it has none. The ingress network comes first if the
+  /// service publishes ports through it. The task spec's networks follow. If the task spec lists none, the service
+  /// spec's networks are used.
   private func networkAttachments(of task: SwarmTask, service: Service?, in store: Store) -> [NetworkAttachment] {
     if !task.networks.isEmpty { return task.networks }
     var found: [NetworkAttachment] = []
@@ -174,8 +175,8 @@ extension Allocator {
 }
 
 extension SwarmTask {
-  /// Returns whether another version of the task has the same addresses, endpoint and status. Changes to the network
-  /// objects themselves are ignored.
+  /// Returns whether `other`, another version of this task, has the same addresses, endpoint and status. The copies of
+  /// the networks in the task's attachments are not compared.
   fileprivate func hasSameAllocation(as other: SwarmTask) -> Bool {
     status == other.status && endpoint == other.endpoint && networks.count == other.networks.count
       && zip(networks, other.networks).allSatisfy {

@@ -40,8 +40,8 @@ import SwarmStore
 ///
 /// Source: moby/swarmkit `manager/allocator/network.go`, `allocator.go`.
 public struct Allocator: LeaderComponent {
-  /// How long the allocator waits before it retries failed allocations; the retry happens at the next store commit
-  /// after that. Source: swarmkit's `retryInterval`.
+  /// The minimum wait before failed allocations are retried. The retry happens at the first store commit after the
+  /// wait. Source: swarmkit's `retryInterval`.
   public static let retryInterval = Duration.minutes(5)
   /// The status message of a fully allocated task. Source: swarmkit's `allocatedStatusMessage`.
   public static let allocatedMessage = "pending task scheduling"
@@ -85,16 +85,16 @@ public struct Allocator: LeaderComponent {
   /// The tasks whose allocation failed earlier and will be retried.
   var unallocated = TaskAllocationQueue()
   var unallocatedNetworks = SortedMap<NetworkID, AllocationError>()
-  /// The services whose allocation failed, each with its error. Each service is stored as it was after the failed
-  /// attempt, because that attempt may have released ports or addresses that the service held before.
+  /// The services whose allocation failed, with their errors. Each is a copy from after the failed attempt, which may
+  /// have released some of the service's ports or addresses.
   var unallocatedServices = SortedMap<ServiceID, (service: Service, reason: AllocationError)>()
   var lastRetry = Instant.zero
   var somethingWasFreed = false
 
   /// How many live tasks a node has on each overlay network.
   private var taskCountsByNodeAndNetwork = SortedMap<NodeNetworkIDPair, Int>()
-  /// The nodes that may lack a network address or hold one that they no longer need. Each is checked the next time that
-  /// any of its tasks changes. Other nodes are checked only when the node or its set of networks changes.
+  /// The nodes whose network addresses may be missing or no longer needed. Such a node is checked again as soon as any
+  /// of its tasks changes. Any other node is checked only when it changes itself or needs different networks.
   var nodesToCheck = SortedMap<NodeID, SetMembershipMarker>()
   private var queue: [AllocationWork] = []
   private var queueHead = 0
@@ -172,7 +172,8 @@ public struct Allocator: LeaderComponent {
   /// Whether any allocation work is queued.
   public var wantsToWrite: Bool { isBusy }
 
-  /// Runs queued work until the transaction is full. A new leader commits each kind of object separately.
+  /// Runs queued allocation work until the transaction is full. While a new leader restores allocations, each kind of
+  /// object gets its own transaction.
   public mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG) {
     while !tx.isFull, let work = dequeueWork() {
       if case .boundary = work, !tx.changes.isEmpty { return }
@@ -281,8 +282,8 @@ public struct Allocator: LeaderComponent {
     }
   }
 
-  /// Adds `delta` to the number of tasks that the task's node has on each of the task's overlay networks. Returns
-  /// whether the set of networks that the node needs has changed.
+  /// Updates the per-network task counts of the task's node: adds `delta` for each overlay network that the task uses.
+  /// Returns true if the node now needs a different set of networks.
   private mutating func adjustCountsAndDetectNetworkChange(for task: SwarmTask, by delta: Int) -> Bool {
     guard let node = task.nodeID, task.status.state <= .running else { return false }
     var changed = false

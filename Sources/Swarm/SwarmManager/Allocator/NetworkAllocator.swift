@@ -18,7 +18,8 @@ struct NetworkAllocator: Sendable {
     var isIngress = false
     var pools: [AddressPoolID] = []
     var vxlans: [UInt32] = []
-    /// The addresses assigned to tasks, services and nodes, with the index of their pool.
+    /// The addresses assigned to tasks, services and nodes. Each value is the index of the address pool that the
+    /// address came from.
     var endpoints = SortedMap<UInt64, Int>()
   }
 
@@ -186,11 +187,11 @@ struct NetworkAllocator: Sendable {
     service.endpoint = endpoint
   }
 
-  /// If a service has only some of the virtual IPs that it needs, reserves the ones that it has and returns true.
-  /// Otherwise returns false.
+  /// Reserves a service's existing virtual IPs if it has only some of those that it needs. Returns whether that was the
+  /// case.
   ///
-  /// A leader that is starting does not allocate new addresses yet, because they could collide with the addresses of a
-  /// service that has not been restored.
+  /// A new leader does not allocate the missing addresses yet. They could collide with those of a service that it has
+  /// not restored.
   mutating func tryRestorePartialVirtualIPs(of service: Service) -> Bool {
     let held = service.endpoint?.virtualIPs ?? []
     let spec = service.spec.value
@@ -292,7 +293,8 @@ struct NetworkAllocator: Sendable {
     return allocation.endpoints.contains(given.key)
   }
 
-  /// Reserves one address for an attachment: the first available of those requested, or any if none is requested.
+  /// Reserves one IP address for a network attachment. If the attachment requests addresses, the first available one is
+  /// taken. Otherwise any free address is taken.
   private mutating func reserveAttachmentAddress(_ attachment: inout NetworkAttachment) throws(AllocationError) {
     let network = attachment.network.value.id
     guard entries.contains(network) else { throw .unknownNetwork(network) }
@@ -340,8 +342,8 @@ struct NetworkAllocator: Sendable {
     return nil
   }
 
-  /// Frees an address, but only if it was reserved for an endpoint. So the gateway's address stays reserved even if an
-  /// endpoint requested it by mistake.
+  /// Frees an address if it was reserved for a task, service or node. The gateway's address is never freed, even if one
+  /// of them requested it by mistake.
   private mutating func releaseAddress(_ interface: IPv4AddressWithPrefix, on network: NetworkID) {
     // The entry must not be held while it changes: a second reference would copy its table.
     guard let index = entries.update(network, { $0.endpoints.removeValue(interface.key) }) ?? nil else { return }

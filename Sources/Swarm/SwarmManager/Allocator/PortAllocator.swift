@@ -4,16 +4,16 @@ import SwarmModel
 
 /// Allocates the published ports of the routing mesh.
 ///
-/// Ports in host mode are only copied: their nodes' engines open them.
+/// Host-mode ports are copied from the spec without being allocated, because each node's engine opens them itself.
 ///
 /// Source: moby/swarmkit `manager/allocator/portallocator.go`.
 struct PortAllocator: Sendable {
   private var spaces: [PublishedPortAllocator] = Array(repeating: PublishedPortAllocator(), count: 3)
 
-  /// Whether a service holds the ports that its spec asks for.
+  /// Returns whether the ports that a service's spec asks for are allocated.
   ///
-  /// With `atLeaderStart`, a service with a dynamic port counts as unallocated, because a new leader must reserve that
-  /// port again.
+  /// If `atLeaderStart` is true, a dynamically assigned port counts as unallocated, because the new leader must reserve
+  /// it again.
   func hasRequiredPorts(_ service: Service, atLeaderStart atStart: Bool = false) -> Bool {
     guard let wanted = service.spec.value.endpoint, let endpoint = service.endpoint else {
       return service.spec.value.endpoint == nil && service.endpoint == nil
@@ -87,11 +87,10 @@ struct PortAllocator: Sendable {
     service.endpoint?.ports = []
   }
 
-  /// Returns the ports in the service's spec, with any published port numbers that the service already holds and may
-  /// keep.
+  /// Returns the ports in the service's spec, with the published numbers that the service already holds filled in.
   ///
-  /// A port keeps its number as long as its name, protocol and target port stay the same. Host-mode ports and ports
-  /// with a published number come first, followed by those that still need a number.
+  /// A port keeps its number as long as its name, protocol and target port stay the same. Ports that still need a
+  /// number come last, after host-mode ports and numbered ports.
   static func portsToAllocate(for service: Service) -> [PortConfig] {
     let wanted = service.spec.value.endpoint?.ports ?? []
     guard let endpoint = service.endpoint, endpoint.ports.count == wanted.count else { return wanted }
@@ -122,8 +121,8 @@ private struct AllocatedPortSet {
     }
   }
 
-  /// Removes and returns the allocated port that matches a requested port. If the request has a published number, the
-  /// numbers must be equal; otherwise the matching port with the lowest number is chosen.
+  /// Removes and returns the allocated port that matches `request`. A request with a published port number matches only
+  /// that number. For any other request, the match with the lowest number is chosen.
   mutating func removePort(matching request: PortConfig) -> PortConfig? {
     let ports = portsByTarget[request.targetPort] ?? []
     let fits = ports.indices.filter { index in

@@ -1,9 +1,11 @@
 import SimBase
 import SwarmModel
 
-/// A queue of tasks waiting for allocation, in order of arrival. A task that is added again keeps its position.
+/// A queue of tasks that wait for network allocation, in order of arrival. Adding a task that is already queued does
+/// not change its position.
 struct TaskAllocationQueue: Sendable {
-  /// A waiting task, its network attachments when it was queued, and why its last allocation failed.
+  /// A task that waits for network allocation. The entry holds the task's network attachments from when it was queued,
+  /// and the reason for its last failed allocation.
   struct QueuedTask: Sendable {
     var id: TaskID
     var networks: [NetworkAttachment]

@@ -61,7 +61,8 @@ public struct CAServer: LeaderComponent {
   /// object changes during signing, its request is signed again.
   private var signing: [(node: NodeID, done: Instant)] = []
   private var waiting: [(ref: ManagerCallID, node: NodeID)] = []
-  /// Whether the simulated signing time of the oldest certificate request in progress has elapsed.
+  /// Whether the oldest certificate request in progress is ready to be issued, because its simulated signing delay has
+  /// passed.
   private var hasSigned = false
   /// The nodes whose certificate requests stay pending because only an external CA may sign them.
   private var unsigned = SortedMap<NodeID, Bool>()

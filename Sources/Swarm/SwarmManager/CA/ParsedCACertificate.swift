@@ -57,7 +57,7 @@ struct ParsedCACertificate {
     }
   }
 
-  /// The public key without its algorithm.
+  /// The certificate's raw public key, without the algorithm identifier.
   var publicKeyBits: [UInt8]? { DERValue(publicKeyInfo)?.parts.last.map { Array($0.content.dropFirst()) } }
 
   /// Cross-signs this certificate with another CA's key, and returns the result as PEM.

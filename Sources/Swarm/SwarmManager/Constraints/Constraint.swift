@@ -41,8 +41,8 @@ public struct Constraint: Sendable, Equatable {
     return parsed
   }
 
-  /// Returns the constraints of a placement, or none if they cannot be parsed: the control API has already validated
-  /// them, and swarmkit's orchestrators ignore the error too.
+  /// Parses a placement's constraints, and returns an empty array if parsing fails. The error is ignored because the
+  /// control API has already validated the constraints. Swarmkit's orchestrators ignore it too.
   public static func parseIgnoringErrors(_ placement: Placement?) -> [Constraint] {
     (try? parse(placement?.constraints ?? [])) ?? []
   }
@@ -118,7 +118,7 @@ extension [Constraint] {
 
 /// A constraint syntax error. The messages are swarmkit's, and reach users with the gRPC code Unknown.
 public enum ConstraintError: Error, Sendable, Equatable, CustomStringConvertible {
-  /// Neither `==` nor `!=` occurs.
+  /// The constraint expression contains neither `==` nor `!=`.
   case noOperator
   /// The key is not a letter or `_` followed by at least one of `[a-z0-9-_.]`.
   case badKey(String)

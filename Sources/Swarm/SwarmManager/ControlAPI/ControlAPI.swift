@@ -31,9 +31,10 @@ public struct ControlAPI: LeaderComponent {
   /// accepts only one proposal at a time.
   private var written: ControlAPICallResult?
   private var answers: [ControlAPICallResult] = []
-  /// Whether `docker info` and cluster inspection show the default address pool when the cluster has no configured
-  /// pools. It is false on a leader that initialized the swarm with an empty list of pools; that leader shows the empty
-  /// list until it loses leadership.
+  /// Whether `docker info` and cluster inspection show the default address pool when no pools are configured.
+  ///
+  /// This is false on the leader that ran `swarm init` with an empty list of pools. That leader shows the empty list
+  /// until it loses leadership.
   ///
   /// Source: moby/swarmkit `manager/controlapi/cluster.go` (`redactClusters`); measured, a real 28.5.2 engine.
   public var showsDefaultPool = true

@@ -90,8 +90,8 @@ struct ControlAPIReadHandler {
     return SortedMap(lists.joined().map { ($0.value.id, $0) }).values
   }
 
-  /// Returns the objects that a list filter has to examine. If there is exactly one ID prefix, these are the objects
-  /// with that prefix; otherwise they are all objects in the table.
+  /// Returns the objects that a list request has to check against its filter. With exactly one ID prefix, only the
+  /// objects with that prefix are returned. Otherwise the whole table is returned.
   private func objectsToFilter<Object: StoreObject>(
     in table: SortedMap<ID<Object.Tag>, Shared<Object>>, idPrefixes prefixes: [String]
   ) -> [Shared<Object>] {

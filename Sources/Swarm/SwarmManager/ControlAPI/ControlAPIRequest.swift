@@ -93,8 +93,8 @@ public enum ControlAPIRequest: Sendable {
 }
 
 extension ControlAPIRequest {
-  /// Adds the receiving engine's local networks to a service create or update request, so that the leader can resolve
-  /// network names that the swarm does not know. Call it before forwarding the request to the leader.
+  /// Returns this service create or update request with the local networks of the engine that received it. The leader
+  /// needs them to resolve network names that the swarm does not know, so call this before forwarding the request.
   public func withLocalNetworks(_ networks: [ServiceSpecWithLocalNetworks.EngineLocalNetwork]) -> ControlAPIRequest {
     if case .createService(var submission) = self {
       submission.localNetworks = networks
@@ -139,7 +139,7 @@ public struct ServiceSpecWithLocalNetworks: Sendable, Equatable {
 public struct ServiceUpdate: Sendable, Equatable {
   /// The service's version when the client last read it, which is used to detect concurrent updates.
   public var version: UInt64
-  /// The new spec, which is validated even when a rollback ignores it.
+  /// The submitted service spec. It is validated even if the request is a rollback, which does not use it.
   public var submission: ServiceSpecWithLocalNetworks
   /// The spec from which registry credentials are copied if the request has none: `spec` (or empty) for the current
   /// spec, or `previous-spec`.
@@ -190,8 +190,8 @@ public struct ClusterSpecPatch: Sendable, Equatable {
   public var heartbeatPeriod = Duration.zero
   /// The validity period of node certificates; zero if absent.
   public var nodeCertExpiry = Duration.zero
-  /// A counter; changing it forces a rotation of the root CA. A zero in other fields means "absent", but a zero here is
-  /// applied to the cluster.
+  /// A counter that forces a rotation of the root CA when it changes. Unlike in other fields, zero does not mean
+  /// "absent": it is stored like any other value.
   public var forceRotate: UInt64 = 0
   /// External authorities as compact JSON; empty if absent.
   public var externalCAs = ""
@@ -201,8 +201,8 @@ public struct ClusterSpecPatch: Sendable, Equatable {
   public var signingCACert = ""
   /// The PEM key for `signingCACert`; empty if absent.
   public var signingCAKey = ""
-  /// Whether managers need the unlock key after a restart. A zero or empty value in other fields means "absent", but
-  /// `false` here is applied to the cluster.
+  /// Whether managers need the unlock key after a restart. Unlike a zero value in other fields, `false` does not mean
+  /// "absent": it turns autolock off.
   public var autoLockManagers = false
 
   public init() {}
@@ -230,8 +230,8 @@ public struct ClusterSpecPatch: Sendable, Equatable {
     return spec
   }
 
-  /// The complete cluster spec that an update with these settings stores. Absent fields become zero, because an update
-  /// replaces the whole spec.
+  /// The complete cluster spec that an update request with these settings would store. An update replaces the whole
+  /// spec, so absent fields become zero.
   var replacement: ClusterSpec {
     var blank = ClusterSpec()
     blank.taskHistoryRetentionLimit = 0

@@ -66,7 +66,7 @@ public struct TaskFilter: Sendable, Equatable {
   /// Nodes, by ID, hostname or ID prefix; each must exist.
   public var nodes: [String] = []
   public var desiredStates: [TaskState] = []
-  /// The task runtimes to list, `container` by default. An empty string in this list matches no task.
+  /// The task runtimes to list; `container` by default. The empty string in the default value matches no task.
   public var runtimes = ["container", ""]
   /// Whether to list only tasks that match their service's current spec.
   public var isUpToDate = false
@@ -141,8 +141,8 @@ extension TaskRuntime {
   }
 }
 
-/// Returns whether the text starts with any of the prefixes; true if `prefixes` is empty. The text is an autoclosure
-/// so that it is not computed for every task of a long list when there are no prefixes.
+/// Returns whether the text starts with any of the prefixes, or true if there are no prefixes. The text is an
+/// autoclosure, so that it is computed only if there is a prefix to check.
 private func matchesAnyPrefix(_ text: @autoclosure () -> String, prefixes: [String]) -> Bool {
   if prefixes.isEmpty { return true }
   let text = text()

@@ -114,8 +114,8 @@ enum ServiceSpecValidator {
     if health.retries < 0 { throw .healthRetriesNegative }
   }
 
-  /// Rejects a service mode whose counts are negative when read as signed integers. A client can send such a count by
-  /// letting an unsigned value wrap around.
+  /// Rejects a service mode with a replica, concurrency or completion count that is negative when read as a signed
+  /// integer. Such a count results from unsigned wraparound in a client.
   private static func validateMode(_ mode: ServiceMode) throws(ControlError) {
     switch mode {
     case .replicated(let replicas): if Int64(bitPattern: replicas) < 0 { throw .replicasNegative }
@@ -143,8 +143,8 @@ enum ServiceSpecValidator {
 }
 
 extension ContainerSpec {
-  /// The config that holds the Windows credential spec, or nil if there is none. It is read from `privileges`, which is
-  /// stored as JSON with the credential spec as its first field.
+  /// The config that holds the Windows credential spec, or nil if there is none. It is parsed from the first field of
+  /// the JSON in `privileges`.
   fileprivate var credentialSpecConfig: String? {
     let opening = "{\"CredentialSpec\":{\"Config\":\""
     guard privileges.hasPrefix(opening) else { return nil }

@@ -11,8 +11,9 @@ import SwarmStore
 public struct ServiceTaskCounts: Sendable, Equatable {
   /// Tasks observed running.
   public var running: UInt64 = 0
-  /// The desired task count: the replicas of a replicated service; the tasks desired to run of a global service; or
-  /// the maximum concurrency of a replicated job, even after it has finished.
+  /// The number of tasks that the service should be running. For a replicated service, this is its replica count. For a
+  /// global service, it is the number of tasks that are desired to run. For a replicated job, it is the maximum
+  /// concurrency, even after the job has finished.
   public var desired: UInt64 = 0
   /// Tasks of the job's current iteration that are complete.
   public var completed: UInt64 = 0

@@ -48,7 +48,8 @@ enum ServiceWriteHandler {
       service.id, version: update.version, Shared(spec), isRollback: update.rollback == "previous")
   }
 
-  /// Returns the spec with a name and resolved network IDs. Service-level networks are used if the task has none.
+  /// Returns the submitted spec with its name filled in and its network references resolved to IDs. If the task
+  /// template lists no networks, the service-level networks are used.
   private static func resolvedSpec(
     from submission: ServiceSpecWithLocalNetworks, in store: Store, rng: inout SeededRNG
   ) throws(APIError) -> ServiceSpec {

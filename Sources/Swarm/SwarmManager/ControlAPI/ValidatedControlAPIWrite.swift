@@ -3,10 +3,10 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// A queued control API write, with its objects resolved and its spec validated.
+/// A control API write that has been validated and is waiting for its transaction.
 ///
-/// The initializer does everything that swarmkit does before its transaction, and `perform` does the rest. `perform`
-/// must throw any error before it makes its first change, because a transaction cannot be undone.
+/// The initializer resolves names and validates the spec, as swarmkit does before its transaction. `applyToTransaction`
+/// does the rest. It must throw any error before its first change, because a transaction cannot be undone.
 enum ValidatedControlAPIWrite: Sendable {
   case updateNode(NodeID, version: UInt64, NodeSpec)
   case removeNode(NodeID, force: Bool)

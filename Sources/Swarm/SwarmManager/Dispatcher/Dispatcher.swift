@@ -243,7 +243,8 @@ public struct Dispatcher: LeaderComponent {
     }
   }
 
-  /// Sends a session message to each agent whose node changed in this commit, or whose registration this commit stored.
+  /// Sends a session message to each agent that this commit affects, either by changing its node or by storing its
+  /// registration.
   public mutating func didObserveCommit(in store: Store, at now: Instant, rng: inout SeededRNG) {
     for registration in batch.takeWrittenRegistrations() {
       sessionsToNotify[registration.node] = nil

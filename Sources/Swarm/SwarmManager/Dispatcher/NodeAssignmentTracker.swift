@@ -85,8 +85,8 @@ struct NodeAssignmentTracker: Sendable {
     return AssignmentsMessage(isComplete: false, changes: changes, appliesTo: number - 1, resultsIn: number)
   }
 
-  /// Appends two kinds of assignment changes. The first kind sends the agent each secret or config that its unfinished
-  /// tasks need and that it does not have yet. The second kind removes those that it no longer needs.
+  /// Appends the changes that bring the agent's secrets and configs up to date. Those that its unfinished tasks need
+  /// are added if it lacks them. Those that it no longer needs are removed.
   private mutating func appendSecretAndConfigChanges(in store: Store, to changes: inout [AssignmentChange]) {
     var neededSecrets = SortedMap<SecretID, Bool>()
     var neededConfigs = SortedMap<ConfigID, Bool>()

@@ -31,7 +31,7 @@ public struct ConstraintEnforcer: LeaderComponent {
     for (_, node) in store.nodes { enqueueCheckIfNodeIsActive(node.value) }
   }
 
-  /// Queues an updated active node for a check.
+  /// Queues a node for a check of its tasks when the node is updated and its availability is active.
   public mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
     if case .node(.some, let new?) = event { enqueueCheckIfNodeIsActive(new.value) }
   }
@@ -93,8 +93,8 @@ private func tasksViolatingPlacement(on node: Node, in store: Store) -> [TaskID]
   return misplaced
 }
 
-/// Returns whether a generic resource that is assigned to a task is still among `resources`. The first element of the
-/// same kind determines whether that kind is compared as a count or by name.
+/// Returns whether `resources` still provides a generic resource that is assigned to a task. A discrete resource needs
+/// a large enough count, and a named resource needs the same name. A discrete resource never matches a named one.
 ///
 /// Source: moby/swarmkit `api/genericresource/validate.go` (`HasResource`).
 private func hasResource(_ assignedResource: GenericResource, in resources: [GenericResource]) -> Bool {

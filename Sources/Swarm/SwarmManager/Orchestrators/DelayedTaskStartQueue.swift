@@ -129,9 +129,9 @@ struct DelayedTaskStartQueue: Sendable {
     due.append(replacement)
   }
 
-  /// Removes a replacement task from the list of tasks that wait for the task `old` to stop.
+  /// Stops a replacement task from waiting for the task `old`.
   ///
-  /// Invariant: `awaiting` lists a replacement if and only if its pending start names an old task to wait for.
+  /// Invariant: a replacement is listed in `awaiting` exactly when it is waiting for an old task to stop.
   private mutating func stopWaiting(forOldTask old: TaskID, replacement: TaskID) {
     let isEmpty = awaiting.update(old) { replacements in
       replacements.removeAll { $0 == replacement }

@@ -16,10 +16,10 @@ enum PlannedTaskWrite: Sendable {
   case delete(TaskID)
 }
 
-/// The queue of planned task writes that have not been written yet.
+/// A queue of task writes that an orchestrator has planned but not yet performed.
 ///
-/// A reconciliation is planned once, from one state of the store, and then written in batches. Planning it again
-/// halfway would give a different result, because of the part that is already written.
+/// A reconciliation is planned once and then written in batches. It cannot be planned again between batches, because
+/// the writes already made would change the plan.
 ///
 /// Source: moby/swarmkit `manager/state/store/memory.go` (`Batch`).
 struct PlannedTaskWriteQueue: Sendable {

@@ -145,8 +145,8 @@ public struct ReplicatedOrchestrator: LeaderComponent {
     }
   }
 
-  /// Plans `count` new tasks in the lowest slot numbers that no running slot uses. If a slot without a running task is
-  /// reused, its old tasks are kept as history.
+  /// Plans `count` new tasks, using the lowest slot numbers that have no running task. If such a slot still has old
+  /// tasks, they are kept as its history.
   private mutating func planTasksInFreeSlots(
     count: Int, for service: Shared<Service>, runningSlots running: [SlotTasks], deadSlots dead: inout [SlotTasks]
   ) {

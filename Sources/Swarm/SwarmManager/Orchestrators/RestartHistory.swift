@@ -1,10 +1,10 @@
 import SimBase
 import SwarmModel
 
-/// The restarts of one slot, for restart policies that limit the number of attempts.
+/// The restart attempts of one task slot, used to enforce a restart policy's attempt limit.
 ///
-/// Attempts are counted per spec version, so updating the service resets the count. Otherwise an attempt stops counting
-/// only when it leaves the policy's window, however long the task has run since.
+/// Updating the service resets the count, because attempts are counted per spec version. An attempt also stops counting
+/// once it is older than the policy's window. A task that runs for a long time does not reset the count.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/restart/restart.go` (`instanceRestartInfo`).
 struct RestartHistory: Sendable {

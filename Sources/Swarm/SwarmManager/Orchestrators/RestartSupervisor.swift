@@ -72,8 +72,8 @@ struct RestartSupervisor: Sendable {
     starts.addDelayedStart(task.id, of: task.serviceID, after: delay, waitingFor: old, at: now)
   }
 
-  /// Starts the replacement tasks whose delay has expired, until the transaction is full. Returns those tasks,
-  /// including any that no longer needed starting.
+  /// Starts the replacement tasks whose delay has expired, until the transaction is full. Returns every task that it
+  /// took from the queue, even one that no longer had to be started.
   mutating func startTasksWhoseDelayExpired(in tx: inout Transaction) -> [(replacement: TaskID, service: ServiceID?)] {
     var ended: [(replacement: TaskID, service: ServiceID?)] = []
     while !tx.isFull, let (replacement, service) = starts.popDueTask() {
@@ -129,11 +129,12 @@ struct RestartSupervisor: Sendable {
     } ?? true
   }
 
-  /// Returns the tasks of a slot that a rolling update may replace: those desired to run, or else the newest task if
-  /// the restart policy will not replace it. An empty result means that the slot no longer counts as a replica.
+  /// Returns the tasks in a slot that a rolling update may replace. An empty result means that the slot no longer
+  /// counts as a replica.
   ///
-  /// The second case keeps a finished slot occupied. It does not hold while the service rolls back, so that a rollback
-  /// always ends with every slot alive.
+  /// Normally these are the tasks that are desired to run. If there are none and the restart policy will not replace
+  /// the newest task, that task is returned, so the slot stays occupied. This exception does not apply during a
+  /// rollback, which must end with a live task in every slot.
   mutating func tasksReplaceableByUpdate(in slot: SlotTasks, of service: Service) -> SlotTasks {
     let wanted = slot.filter { $0.value.desiredState <= .running }
     if !wanted.isEmpty || service.updateStatus?.state == .rollbackStarted { return wanted }

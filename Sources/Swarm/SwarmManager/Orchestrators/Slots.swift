@@ -52,11 +52,11 @@ private func groupTasks<Key: Hashable & Comparable>(
   return groups.sorted { $0.key < $1.key }
 }
 
-/// Sorts a service's slots for scaling down: the slots to keep come first, and those to remove come last.
+/// Sorts a service's slots for scaling down, so that the slots to remove come last.
 ///
-/// Slots are first ordered with running slots before others, then by slot number. In that order, each slot gets its
-/// rank among the service's slots on the same node. Lower ranks are kept, so the fullest nodes lose tasks first. A slot
-/// without a node, or in the middle of an update, is removed before all others.
+/// The slots on each node are numbered, with running slots first and then in order of slot number. Slots with a higher
+/// position on their node are removed earlier, so the fullest nodes lose tasks first. A slot that has no node or is
+/// being updated is removed before all others.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/replicated/services.go`, `slot.go`.
 func sortedForScaleDown(_ slots: [SlotTasks]) -> [SlotTasks] {

@@ -2,12 +2,14 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Moves each node's observed role towards the desired one, and takes demoted and deleted managers out of Raft.
+/// Carries out node promotions and demotions, and removes demoted and deleted managers from the Raft group.
 ///
-/// A promotion is written at once; the node itself then renews its certificate and joins Raft. A demotion first removes
-/// the Raft member, if a quorum remains; the role follows once the membership is gone, with the node's next change (its
-/// agent soon registers with another manager) or on the next 5 s tick. A leader that is to be demoted hands leadership
-/// over, and its successor finishes.
+/// A promotion is written at once. The node then renews its certificate and joins the Raft group.
+///
+/// A demotion first removes the node's Raft member, provided that a quorum remains. Once the member is gone, the new
+/// role is written at the node's next change or at the next 5 s retry. Such a change comes soon, because the node's
+/// agent registers with another manager. A leader that is being demoted transfers leadership, and the new leader
+/// finishes the demotion.
 ///
 /// Source: moby/swarmkit `manager/role_manager.go`.
 public struct RoleManager: LeaderComponent {
@@ -21,13 +23,14 @@ public struct RoleManager: LeaderComponent {
 
   static let reconcileInterval = Duration.seconds(5)
 
-  /// The nodes whose current role differs from their desired role. Each value is true if the node's removal from the
-  /// Raft group has been requested since the last retry.
+  /// The nodes whose current role differs from their desired role. A value is true if this component has already asked,
+  /// since its last retry, to remove the node from the Raft group.
   private var pending = SortedMap<NodeID, Bool>()
   private var removed = SortedMap<NodeID, Bool>()
   private var toWrite = SortedMap<NodeID, NodeRole>()
   private var retryAt: Instant?
-  /// The Raft membership. The manager refreshes it before `start`, `handleDeadline` and each node event.
+  /// A copy of the Raft group's membership. The manager refreshes it before calling `start` or `handleDeadline`, and
+  /// before delivering a node event.
   public var view = RaftMembershipView()
   /// The Raft operations that the manager has yet to collect with `drainActions()` and perform.
   public private(set) var actions: [RaftAction] = []

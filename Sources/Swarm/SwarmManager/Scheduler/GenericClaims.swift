@@ -1,15 +1,15 @@
 import SwarmModel
 
-/// The scheduler's accounting of a node's free generic resources: one count per discrete kind, and the free names of
-/// each named kind, in the node's order.
+/// Operations on a node's list of free generic resources. A discrete kind has one entry with a count. A named kind has
+/// one entry per free name, in the order that the node advertises.
 ///
 /// Source: moby/swarmkit `api/genericresource/resource_management.go`, `helpers.go`, `validate.go`.
 extension [GenericResource] {
   /// Returns the resources of one kind.
   func resourcesMatching(kind: String) -> [GenericResource] { filter { $0.kind == kind } }
 
-  /// Returns whether these free resources can satisfy a reservation. A reservation is always a count, even for a kind
-  /// whose units have names.
+  /// Returns whether this list of free generic resources has enough units for a reservation. A reservation always asks
+  /// for a number of units, even if the units have names.
   func canSatisfyReservation(for request: GenericResource) -> Bool {
     guard case .discrete(let kind, let wanted) = request else { return false }
     let held = resourcesMatching(kind: kind)
@@ -20,8 +20,9 @@ extension [GenericResource] {
     }
   }
 
-  /// Removes and returns the generic resources that satisfy the reservations. For a counted kind it takes the requested
-  /// amount, and for a named kind it takes the first free names. It takes nothing if any requested kind is missing.
+  /// Removes and returns the generic resources that satisfy the reservations. A discrete resource is reduced by the
+  /// requested amount. For a named resource, the first free names are taken. Nothing is taken if any requested kind is
+  /// missing.
   mutating func claimResources(_ reservations: [GenericResource]) -> [GenericResource] {
     var claimed: [GenericResource] = []
     for request in reservations {
@@ -76,8 +77,8 @@ extension [GenericResource] {
     resetKindsThatDifferFromNode(to: node)
   }
 
-  /// Finds each kind of generic resource whose free units no longer match what the node advertises, removes those
-  /// units, and appends the node's advertised values for that kind.
+  /// Corrects this list of free generic resources against what the node advertises. If a kind of resource no longer
+  /// matches, its entries are replaced with the advertised ones.
   private mutating func resetKindsThatDifferFromNode(to advertisedResources: [GenericResource]) {
     var kept: [GenericResource] = []
     var reset: [GenericResource] = []
@@ -111,7 +112,8 @@ extension GenericResource {
     }
   }
 
-  /// Returns true if this is a named resource, and the node advertises other names of the same kind but not this name.
+  /// Returns whether this is a named resource and the node still advertises its kind by name. Call it only after
+  /// `isConsistent(with:)` has returned false: a true result then means that only this name is gone.
   fileprivate func isNamedUnitMissing(from advertisedResources: [GenericResource]) -> Bool {
     guard case .named = self, !advertisedResources.isEmpty else { return false }
     return advertisedResources.allSatisfy { if case .named = $0 { true } else { false } }

@@ -1,10 +1,10 @@
 import SimBase
 import SwarmModel
 
-/// Checks nodes against one task's scheduling filters, and counts the nodes that each filter rejected.
+/// Checks nodes against one task's scheduling filters, and counts how many nodes each filter rejected.
 ///
-/// A node's test stops at the first filter that it fails. **Every node that passes resets all counts**, so an
-/// explanation covers only the nodes tested last.
+/// A node is counted only under the first filter that it fails. **A node that passes resets all counts**, so the "no
+/// suitable node" message covers only the nodes checked since then.
 ///
 /// **Differs from Docker**: no storage plugin exists here, so no node can ever reach a cluster volume.
 ///
@@ -111,8 +111,8 @@ private struct TaskPlacementRequirements: Sendable {
     return nil
   }
 
-  /// Returns whether a node has the plugins that the task requires. A node without a description passes, and a node
-  /// that lists no log plugins passes the check for the log plugin.
+  /// Returns whether a node has the plugins that the task requires. A node that has not reported a description is
+  /// assumed to have them. A node that lists no log plugins is assumed to have the task's log plugin.
   private func areRequiredPluginsInstalled(on node: NodeDescription?) -> Bool {
     guard let plugins = node?.plugins else { return true }
     for name in volumeDrivers where !hasPlugin(in: plugins, type: "Volume", name: name) { return false }

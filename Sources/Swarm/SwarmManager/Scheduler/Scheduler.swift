@@ -41,7 +41,8 @@ public struct Scheduler: LeaderComponent {
       case assign([GenericResource])
       /// The task stays pending, with this error message.
       case explain(String)
-      /// The task's status is left as it is. The task is written only if the status in the store differs from it.
+      /// The scheduler does not change the task's status. It writes the task only if the store holds a different
+      /// status.
       case leave
       /// The task is no longer desired, and is marked as shut down.
       case shutDown
@@ -82,8 +83,8 @@ public struct Scheduler: LeaderComponent {
 
   public init() {}
 
-  /// Returns, for each node in order of ID, the first filter that the node would fail for this task, or nil if the node
-  /// is suitable. It changes nothing, and is used by `swarmlab explain`.
+  /// Returns the first scheduling filter that each node would fail for this task, in order of node ID. The filter is
+  /// nil for a suitable node. `swarmlab explain` uses this read-only query.
   public func firstFailedFilterPerNode(for task: SwarmTask) -> [(node: NodeID, failed: NodePlacementFilterKind?)] {
     let pipeline = NodeFilterPipeline(for: task)
     let held = nodes.activeTaskCounts(of: task.serviceID ?? ServiceID(raw: 0))
@@ -162,8 +163,8 @@ public struct Scheduler: LeaderComponent {
     }
   }
 
-  /// Continues the scheduling pass once all decisions of its current stage are committed. After the tasks that already
-  /// had a node, it schedules the queued tasks; after the queued tasks, it ends the pass.
+  /// Continues the scheduling pass once all decisions of its current stage are committed. The first stage checks tasks
+  /// that already have a node. The second stage places the queued tasks, and then the pass ends.
   public mutating func didCommitWrite(in store: Store, at now: Instant) {
     if stage != .idle && written == decisions.count { finishSchedulingStage(in: store, at: now) }
   }

@@ -1,11 +1,11 @@
 import SimBase
 import SwarmModel
 
-/// The scheduler's nodes and their tasks, in ascending order of node ID. An array position identifies a node for the
-/// duration of one pass.
+/// The scheduler's nodes and their tasks, sorted by node ID. During a scheduling pass, a node is identified by its
+/// array index.
 ///
-/// Nodes are stored in plain arrays, not chunks, because a pass visits all of them. Task counts are stored by service,
-/// because a pass reads the counts of all nodes for one service at a time.
+/// The nodes are stored in plain arrays because every pass visits all of them. Task counts are grouped by service
+/// because a pass places one service's tasks at a time.
 ///
 /// Source: moby/swarmkit `manager/scheduler/nodeset.go`, `nodeinfo.go` (`addTask`, `removeTask`).
 struct SchedulerNodeSet: Sendable {
@@ -77,7 +77,8 @@ struct SchedulerNodeSet: Sendable {
     return counts
   }
 
-  /// Adds a task and reserves its resources. For a known task, only updates whether it is active.
+  /// Records a task on a node and reserves the task's resources there. If the task is already recorded, this only
+  /// updates whether it counts as active.
   mutating func addTask(_ record: inout SchedulerTaskRecord, toNodeAt position: Int) {
     if let known = infos[position].tasks[record.id] {
       if known.isActive == record.isActive { return }
@@ -134,8 +135,8 @@ struct SchedulerNodeSet: Sendable {
 }
 
 extension SortedMap<NodeID, Int32> {
-  /// Adds `delta` to a node's count, and removes the node's entry if the count drops to zero. Returns true if that
-  /// removal left the map empty.
+  /// Adds `delta` to a node's task count, and removes the node's entry if the count reaches zero. Returns true if the
+  /// map's last entry was removed.
   fileprivate mutating func adjustCountAndCheckEmpty(by delta: Int32, for node: NodeID) -> Bool {
     self[node, default: 0] += delta
     if delta < 0 && self[node] == 0 {

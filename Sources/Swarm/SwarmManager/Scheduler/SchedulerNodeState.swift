@@ -15,7 +15,7 @@ struct NodeResourceAvailability: Sendable {
   /// The unreserved memory, in bytes.
   var memoryBytes: Int64
 
-  /// Creates the load of a node without tasks.
+  /// Creates the resource record of a node that has no tasks yet.
   init(_ node: Node) {
     isReady = node.status.state == .ready && node.spec.availability == .active
     nanoCPUs = node.description?.resources.nanoCPUs ?? 0

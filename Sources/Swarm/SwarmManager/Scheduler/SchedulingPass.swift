@@ -2,20 +2,20 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// One scheduling pass, which makes a decision for each pending task.
+/// One run of the scheduler, which makes a decision for each pending task.
 ///
-/// Tasks with the same service and spec version form a group, and are placed together. Each task's index in the pass is
-/// fixed in advance by task ID, so the decisions come out in ID order although the groups are placed one by one.
+/// Tasks with the same service and spec version are placed together as a group. The decisions are nevertheless stored
+/// in order of task ID.
 ///
 /// Source: moby/swarmkit `manager/scheduler/scheduler.go` (`tick`, `scheduleTaskGroup`, `scheduleNTasksOnSubtree`,
 /// `scheduleNTasksOnNodes`, `noSuitableNode`).
 struct SchedulingPass {
-  /// Tasks of one service and spec.
+  /// A group of pending tasks with the same service and spec version, which are placed together.
   private struct TaskGroup {
     var service: ServiceID
     var specVersion: UInt64
-    /// The ascending indexes of this group's tasks in the scheduling pass's task list. The first `placed` of these
-    /// tasks have been given a node.
+    /// The indexes of this group's tasks in the scheduling pass's task list, in ascending order. Tasks are given nodes
+    /// in this order, and `placed` counts those that have one.
     var members: [Int] = []
     var placed = 0
   }
@@ -163,10 +163,11 @@ struct SchedulingPass {
     return placed
   }
 
-  /// Places up to `count` tasks on the sorted candidate nodes, and returns the number placed.
+  /// Places up to `count` tasks on the candidate nodes, which are sorted best first. Returns the number of tasks
+  /// placed.
   ///
-  /// Each node gets tasks until it ranks worse than the next node; after the last node, tasks are assigned round-robin.
-  /// A node that no longer passes the filters is skipped from then on.
+  /// A node receives tasks until its rank is worse than the next node's. Once the last node is reached, the remaining
+  /// tasks are assigned round-robin. A node that stops passing the scheduling filters gets no more tasks.
   private mutating func placeTasks(on candidates: inout [RankedPlacementCandidate], count: Int) -> Int {
     var placed = 0
     var isFull = Array(repeating: false, count: candidates.count)
@@ -198,9 +199,8 @@ struct SchedulingPass {
     return placed
   }
 
-  /// Removes the candidate nodes that no longer pass the scheduling filters. As in swarmkit, the last candidate takes
-  /// the place of each removed one; this matters because the order of the checks affects the failure counts that users
-  /// see.
+  /// Removes the candidate nodes that no longer pass the scheduling filters. As in swarmkit, each gap is filled with
+  /// the last candidate. The order matters because it affects the rejection counts that users see.
   private mutating func removeUnsuitableNodes(_ candidates: inout [RankedPlacementCandidate]) {
     var index = 0
     while index < candidates.count {

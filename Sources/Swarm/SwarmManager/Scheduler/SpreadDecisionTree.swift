@@ -3,8 +3,9 @@ import SwarmModel
 
 /// A node with its rank for one group of tasks. A lower rank is better; ties go to the lower node ID.
 struct RankedPlacementCandidate: Comparable, Sendable {
-  /// The node's rank; lower is better. From the high bits to the low bits, it packs the number of recent task failures
-  /// (if at least five), the number of the service's tasks on the node, and the number of all tasks on the node.
+  /// The node's rank; lower is better. Three counts are packed into it. The high bits hold the recent task failures, if
+  /// there are at least five. The middle bits hold the service's tasks on the node. The low bits hold all tasks on the
+  /// node.
   var rank: UInt64
   /// The node's position in the node set.
   var position: Int32
@@ -13,9 +14,10 @@ struct RankedPlacementCandidate: Comparable, Sendable {
     a.rank != b.rank ? a.rank < b.rank : a.position < b.position
   }
 
-  /// Computes a node's rank for placing a task; lower is better. Nodes are compared first by recent failures of this
-  /// service and spec version (counted only if there are at least five), then by their number of this service's tasks,
-  /// then by their total number of tasks.
+  /// Computes a node's rank for placing a task; lower is better.
+  ///
+  /// Recent failures of this service and spec version weigh most, but count only if there are at least five. Ties are
+  /// broken by the number of the service's tasks on the node, and then by the node's total number of tasks.
   ///
   /// Source: moby/swarmkit `scheduler.go` (`nodeLess`).
   static func placementRank(recentFailures failures: Int, serviceTaskCount ofService: Int32, totalTaskCount all: Int32)
@@ -34,7 +36,7 @@ struct RankedPlacementCandidate: Comparable, Sendable {
 ///
 /// Source: moby/swarmkit `manager/scheduler/decision_tree.go`, `nodeset.go` (`tree`), `nodeheap.go`.
 struct SpreadDecisionTree {
-  /// A subtree, which covers the nodes that have the same values for the spread labels of all levels above it.
+  /// A branch of the spread decision tree. It covers the nodes that share the label values on the path from the root.
   struct Subtree {
     /// The number of the service's active tasks on this subtree's nodes.
     var tasks = 0
@@ -54,7 +56,8 @@ struct SpreadDecisionTree {
 
   init(limit: Int) { self.limit = limit }
 
-  /// Returns the leaf for these label values, creating it if needed, and adds `tasks` to each subtree on the path.
+  /// Returns the index of the leaf for these label values, and creates the leaf if needed. Adds `tasks` to the task
+  /// count of every subtree from the root to that leaf.
   mutating func findOrCreateLeaf(labelValues values: [String], addingTaskCount tasks: Int) -> Int {
     var part = 0
     subtrees[part].tasks += tasks
@@ -96,7 +99,8 @@ struct SpreadDecisionTree {
     return lent
   }
 
-  /// Puts back the candidate nodes that `takeCandidates` removed from a leaf, and marks the leaf as used.
+  /// Puts back the candidate nodes that `takeCandidates` removed from a leaf, and records that tasks have been placed
+  /// on that leaf.
   mutating func restoreCandidates(_ candidates: [RankedPlacementCandidate], toLeaf leaf: Int) {
     subtrees[leaf].candidates = candidates
     subtrees[leaf].isUsed = true

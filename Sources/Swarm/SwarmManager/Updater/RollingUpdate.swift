@@ -66,8 +66,8 @@ struct RollingUpdate: Sendable {
 
   /// The result of shutting down a slot's old tasks.
   private enum OldTaskShutdownResult {
-    /// The old tasks are stopping. The value is the last task that was shut down, or nil if no task had a desired state
-    /// of RUNNING or earlier when the update began.
+    /// The old tasks are stopping. The value is the last task that was told to shut down. It is nil if the slot had no
+    /// task to shut down when the update began.
     case stopping(SwarmTask?)
     /// Every task that was desired to run has already been shut down or deleted by another component.
     case tooLate
@@ -81,7 +81,7 @@ struct RollingUpdate: Sendable {
   private let isRollback: Bool
   private var monitor: Duration
   private var phase = Phase.handingOut
-  /// Whether the failure action has ended the update early.
+  /// Whether the update was ended early because too many tasks failed.
   private var isStopped = false
   private var steps = FIFOQueue<UpdateStatusChange>()
 
@@ -95,8 +95,8 @@ struct RollingUpdate: Sendable {
   /// Maps each task that has yet to start to the index of the update worker that waits for it.
   private var awaiting = SortedMap<TaskID, Int>()
 
-  /// The tasks that this rolling update created. Each value is the time at which the task was seen in RUNNING or a
-  /// later state, or nil if it has not been yet.
+  /// The tasks that this rolling update created, each with the time at which it was seen to reach RUNNING or a later
+  /// state. The time is nil until then.
   private var createdTasks = SortedMap<TaskID, Instant?>()
   private var failed = SortedWorkQueue<TaskID>()
   private var deferredFailures = FIFOQueue<TaskID>()
@@ -130,7 +130,8 @@ struct RollingUpdate: Sendable {
 
   // MARK: Events
 
-  /// Checks a task that reached RUNNING or a later state for failure, and advances the worker that waits for it.
+  /// Handles a task that reached RUNNING or a later state. Checks whether the task counts as a failure of the update,
+  /// and continues the slot update that was waiting for it.
   mutating func handleTaskChanged(_ task: SwarmTask, at now: Instant) {
     let state = task.status.state
     if state > .running && config.failureAction != .continue {
@@ -242,8 +243,8 @@ struct RollingUpdate: Sendable {
 
   // MARK: Workers
 
-  /// Advances an update worker whose new task has started or ended. If the task runs and the order is start-first, the
-  /// worker stops the old tasks next; otherwise it begins the update delay.
+  /// Continues a slot's update after its new task has started or ended. If the task is running and the update order is
+  /// start-first, the old tasks are stopped next. Otherwise the update delay begins.
   private mutating func handleNewTaskStartedOrEnded(
     _ task: TaskID, state: TaskState, workerIndex worker: Int, slotIndex slot: Int, at now: Instant
   ) {
@@ -288,8 +289,8 @@ struct RollingUpdate: Sendable {
     }
   }
 
-  /// Returns a slot's first up-to-date task that is desired RUNNING. If there is none, returns the slot's last
-  /// up-to-date task with an earlier desired state.
+  /// Returns a task in the slot that already matches the target spec. The first such task with the desired state
+  /// RUNNING is preferred. Otherwise the last one with an earlier desired state is returned.
   private func findUpToDateTask(in slot: SlotTasks, store: Store) -> Shared<SwarmTask>? {
     var found: Shared<SwarmTask>?
     for task in slot where task.value.desiredState <= .running {

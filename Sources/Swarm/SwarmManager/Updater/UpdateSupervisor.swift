@@ -106,8 +106,8 @@ struct UpdateSupervisor: Sendable {
 }
 
 extension [SlotTasks] {
-  /// Reorders the array as Go's map iteration would. An array of up to eight elements is rotated by a random offset,
-  /// and a longer array is shuffled.
+  /// Reorders the array to imitate the random iteration order of a Go map. Up to eight elements are rotated by a random
+  /// offset. More elements are shuffled.
   fileprivate mutating func shuffleLikeGoMapIteration(rng: inout SeededRNG) {
     if count > 8 { return rng.shuffle(&self) }
     let start = rng.int(in: 0..<8)
