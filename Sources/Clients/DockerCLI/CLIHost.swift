@@ -18,7 +18,8 @@ public protocol CLIHost: AnyObject {
   func readFile(_ path: String) throws(HostFileError) -> [UInt8]
   /// Writes a file as a shell's `>` does, creating its parent directories as needed.
   func writeFile(_ path: String, contents bytes: [UInt8]) throws(HostFileError)
-  /// Atomically replaces a file by a new one that only its owner can read, writing through symbolic links.
+  /// Atomically replaces a file with a new one that only its owner can read. If `path` is a symbolic link, the link's
+  /// target is replaced.
   func replaceFile(_ path: String, contents bytes: [UInt8]) throws(HostFileError)
   /// Creates a directory and its parents. An existing directory is left unchanged.
   func makeFolder(_ path: String) throws(HostFileError)
@@ -32,8 +33,8 @@ public protocol CLIHost: AnyObject {
   func isFolder(_ path: String) -> Bool
   /// Removes a file, or a directory with its contents. A `CLIHost` that cannot delete files empties them instead.
   func remove(_ path: String) throws(HostFileError)
-  /// Whether a message that is not part of the command's output has been printed on the terminal. Progress bars must
-  /// not overwrite such a message when they are redrawn.
+  /// Whether something other than the command has printed a message on the terminal. Progress bars must not overwrite
+  /// that message when they are redrawn.
   var hasPrintedNotice: Bool { get }
   /// Returns the sorted names in a directory, or an empty array if it does not exist.
   func listDirectory(_ folder: String) -> [String]
@@ -62,24 +63,23 @@ public protocol CLIHost: AnyObject {
 }
 
 extension CLIHost {
-  /// The default implementation, which returns a client that ignores the TLS credentials, because a simulated network
-  /// does not need TLS.
+  /// Returns an engine client that ignores the TLS credentials. This is the default implementation, because a simulated
+  /// network needs no TLS.
   public func makeEngineClient(
     for host: String?, credentials: DockerTLSCredentials, verifying: Bool
   ) throws(EngineUnreachableError) -> any EngineClient { try makeEngineClient(for: host) }
 
-  /// The default implementation, which overwrites the file directly. It suits hosts on which a write cannot fail
-  /// halfway.
+  /// Overwrites the file directly. This default implementation is for hosts on which a write cannot fail halfway.
   public func replaceFile(_ path: String, contents bytes: [UInt8]) throws(HostFileError) {
     try writeFile(path, contents: bytes)
   }
 
-  /// The default implementation, which returns `path` unchanged. It suits hosts that follow symbolic links by
-  /// themselves when they write a file.
+  /// Returns `path` unchanged. This default implementation is for hosts that follow symbolic links themselves when they
+  /// write a file.
   public func resolvingSymlinks(_ path: String) -> String { path }
 
-  /// The default implementation, which always returns nil. It suits hosts that do not distinguish symbolic links from
-  /// their targets.
+  /// Always returns nil. This default implementation is for hosts that do not distinguish symbolic links from their
+  /// targets.
   public func linkTarget(_ path: String) -> String? { nil }
 
   /// Reads a file that the user named. Errors use the wording of Go's `os.ReadFile`.
@@ -91,7 +91,7 @@ extension CLIHost {
 
   public var hasPrintedNotice: Bool { false }
 
-  /// The default implementation, which empties the file, or all files in the directory, instead of deleting them. Code
+  /// Empties the file, or every file in the directory, instead of deleting it. This is the default implementation. Code
   /// that reads these files treats an empty file as missing.
   public func remove(_ path: String) throws(HostFileError) {
     if isFolder(path) {
@@ -106,8 +106,7 @@ extension CLIHost {
     stream.closeWriting()
   }
 
-  /// The default implementation, which first sends all of standard input to the stream and then prints the stream's
-  /// output.
+  /// Sends all of standard input to the stream, then prints the stream's output. This is the default implementation.
   public func relayTerminal(with stream: any EngineStream) {
     copyStandardInput(to: stream)
     while let more = stream.read() { write(more, to: .output) }

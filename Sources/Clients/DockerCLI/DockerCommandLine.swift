@@ -144,7 +144,8 @@ public enum DockerCommandLine {
     try body(CommandInvocation(session: session, flags: flags, arguments: arguments, path: path, command: command))
   }
 
-  /// Reports that a command requires an engine with experimental features, whatever its arguments.
+  /// Throws the error that says the command requires an engine with experimental features. The command's arguments are
+  /// not validated first.
   private static func rejectExperimentalCommand(
     _ command: CLICommand, path: String, arguments: [String], in session: CLISession
   ) throws(CLIError) {

@@ -6,9 +6,10 @@ package protocol EngineHTTPExchange: AnyObject {
   var head: EngineResponse? { get }
   /// Whether `takeBytes()` would return any bytes.
   var hasBytes: Bool { get }
-  /// Success once the response is complete, failure if the connection broke, or nil while more may arrive.
+  /// The outcome of the request: success if the response is complete, or failure if the connection broke. Nil while
+  /// more of the response may arrive.
   var end: Result<Void, EngineUnreachableError>? { get }
-  /// Whether so many bytes are still unsent that a writer should wait.
+  /// Whether the buffer of unsent bytes is full, so that the caller should wait before writing more.
   var isCongested: Bool { get }
 
   func takeBytes() -> [UInt8]

@@ -123,8 +123,8 @@ package final class EngineSocketConnector: @unchecked Sendable {
   }
 }
 
-/// Watches a connection that runs through a subprocess such as `ssh`. When the connection closes, reports the
-/// subprocess's last line of standard error, such as `Permission denied`, as the error.
+/// A channel handler for a connection made through a subprocess such as `ssh`. When the connection closes, it reports
+/// an error with the last line of the subprocess's standard error, such as `Permission denied`.
 private final class SubprocessStderrErrorHandler: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
 

@@ -4,7 +4,7 @@ import Engine
 import Shell
 
 extension ExtraContainerCommands {
-  /// The `docker` and `docker-compose` commands that simulated machines provide.
+  /// The `docker` and `docker-compose` commands that are available on simulated machines.
   public static let docker = ExtraContainerCommands { command, hasTerminal in
     switch command.arguments.first?.split(separator: "/").last {
     case "docker":

@@ -5,8 +5,9 @@ import SimBase
 import SimSockets
 
 /// The `CLIHost` of a command on a simulated machine. It answers the command's requests from a log of recorded replies,
-/// and suspends the command when the log runs out. Once `isAbandoned` is set, the command gets no further replies, so
-/// that it terminates, and its actions are discarded.
+/// and suspends the command when the log runs out.
+///
+/// Setting `isAbandoned` makes the command terminate: it gets no further replies, and its actions are discarded.
 final class ReplayingCLIHost: CLIHost {
   /// All replies that the command has received, including the results of non-blocking lookups.
   var replies: [RecordedCLIHostReply]
@@ -14,7 +15,7 @@ final class ReplayingCLIHost: CLIHost {
   private(set) var blockedRequest: BlockingCLIRequest?
   /// The command's exit code, once it has exited.
   var status: Int32?
-  /// Whether the command will receive no further replies.
+  /// Whether the simulation has given up on this command and will send it no further replies.
   var isAbandoned = false
   /// Passes control between the command's thread and the simulation.
   var handoff = ThreadControlHandoff()
@@ -23,7 +24,7 @@ final class ReplayingCLIHost: CLIHost {
 
   /// Bytes received on each socket that the command has not read yet.
   var streams: [Int: UnreadByteBuffer]
-  /// The command's view of its machine, such as its files.
+  /// The simulated machine's resources that the command can access, such as files.
   var programEnvironment: ProgramEnvironment
   var date: Timestamp
   var interruption: Int?
@@ -62,8 +63,8 @@ final class ReplayingCLIHost: CLIHost {
     return replies[replayPosition - 1]
   }
 
-  /// Returns the result of a non-blocking lookup, such as a socket poll. `lookUp` runs only the first time; when the
-  /// command is replayed, the recorded result is returned, so that it is the same.
+  /// Returns the result of a non-blocking lookup, such as polling a socket. On the command's first run, it calls
+  /// `lookUp` and records the result. On a replay, it returns the recorded result.
   fileprivate func recordOrReplayLookup(_ lookUp: () -> RecordedCLIHostReply) -> RecordedCLIHostReply? {
     if isAbandoned { return nil }
     if replayPosition == replies.count { replies.append(lookUp()) }

@@ -6,10 +6,13 @@ import SimSockets
 
 /// Runs a blocking CLI, such as `docker`, as a simulated program on one of the lab's machines.
 ///
-/// A CLI blocks on its requests, but simulated programs are stepped and must not block. So the command's state is the
-/// log of replies that it has received: run again with that log, it reaches the same point, and the actions that it
-/// already performed are skipped. The log is a value, so a copy of the simulation includes it. As long as no other copy
-/// has advanced the command, a suspended thread avoids replaying from the start (`SuspendableCommandThread`).
+/// A CLI blocks on its requests, but a simulated program runs in steps and must not block. The command's state is
+/// therefore stored as the log of replies that it has received. Running the command again with that log brings it to
+/// the same point, skipping the actions that it already performed.
+///
+/// The log is a value, so a copy of the simulation includes it. To avoid replaying from the start at each step, a
+/// `SuspendableCommandThread` keeps the command suspended. That thread is used until another copy of the simulation
+/// advances it.
 struct SimulatedCLIProgram: SimulatedNetworkProgram {
   /// Runs a command with its arguments and host, and returns its exit code.
   typealias CommandImplementation = @Sendable ([String], any CLIHost) -> Int32
@@ -21,18 +24,19 @@ struct SimulatedCLIProgram: SimulatedNetworkProgram {
   private var replies: [RecordedCLIHostReply] = []
   /// The request that the command is blocked on.
   private var blockedRequest: BlockingCLIRequest?
-  /// The number of the command's actions that have already been posted to the simulation's outbox.
+  /// How many of the command's network actions have already been handed to the simulation.
   private var postedActionCount = 0
   /// Bytes received on each socket that the command has not read yet.
   private var streams: [Int: UnreadByteBuffer] = [:]
   private var input = UnreadByteBuffer()
   private var isReadingInput = false
-  /// The number of replies that the command had received when ^C was pressed.
+  /// How many replies to its requests the simulated command had received when the user pressed Ctrl+C; nil if it was
+  /// not pressed.
   private var replyCountAtInterrupt: Int?
   /// The time at which the command's current sleep ends.
   private(set) var nextDeadline: Instant?
-  /// The suspended thread that runs the command. Copies of the simulation share this thread, so another copy may
-  /// already have run the command further than this one has.
+  /// The suspended thread that runs the command. When the simulation is copied, all copies share this thread. Another
+  /// copy may therefore have advanced the thread beyond this copy's state.
   private var thread: SuspendableCommandThread?
 
   init(_ command: ExternalCommand, hasTerminal: Bool, _ body: @escaping CommandImplementation) {
@@ -79,10 +83,11 @@ struct SimulatedCLIProgram: SimulatedNetworkProgram {
     if replies.count > replyCountWhenBlocked { runCommandAndPostNetActions(in: context, at: now, into: &out) }
   }
 
-  /// The number of replies that the command had received when it last blocked.
+  /// How many replies the simulated command had received when it last blocked on a request.
   private var replyCountWhenBlocked = 0
 
-  /// Runs the command with all replies so far, until it exits or blocks on a new request.
+  /// Runs the command until it exits or blocks on a new request. Its earlier requests are answered from the recorded
+  /// replies.
   private mutating func runUntilBlocked(in context: ProgramEnvironment, at now: Instant) -> ReplayingCLIHost {
     let date = VirtualTimeEpoch.fixed.date(at: now)
     // The thread is reusable only if no other copy of the world has advanced it with different replies.
@@ -162,7 +167,8 @@ struct UnreadByteBuffer: Sendable {
     return bytes
   }
 
-  /// Returns the reply to a blocking read, or nil if the reader has to wait.
+  /// Removes the buffered bytes and returns them as the reply to a blocking read. Returns nil if the reader must wait
+  /// for more bytes.
   mutating func takeReplyIfReadable() -> RecordedCLIHostReply? {
     if bytes.isEmpty { return hasEnded ? .bytes(nil) : nil }
     defer { bytes = [] }

@@ -63,7 +63,7 @@ enum ComposeCommandsDelegatedToDocker {
 }
 
 extension ComposeInvocation {
-  /// Returns, as command-line arguments, those flags of this invocation that the given docker command also accepts.
+  /// Returns the given flags that the docker command `command` also accepts, formatted as command-line arguments.
   fileprivate func forwardedFlags(for command: CLICommand) -> [String] {
     command.options.filter { flags.isSet($0.name) }.flatMap { option in
       option.isRepeatable

@@ -63,7 +63,8 @@ enum ComposeConfigCommand {
     flags.isSet("hash") || ["services", "volumes", "networks", "models"].contains { flags.isOn($0) }
   }
 
-  /// Returns the lines that a flag such as `--services` lists, or nil if the whole file is to be printed.
+  /// Returns the list that a flag such as `--services` asks for, one item per line. Returns nil if no such flag was
+  /// given.
   private static func linesForListingFlag(of project: ComposeProject, for invocation: ComposeInvocation)
     throws(CLIError)
     -> [String]?
@@ -115,7 +116,8 @@ enum ComposeConfigCommand {
 /// Converts a loaded project back into a Compose document.
 struct ComposeProjectEncoder {
   let project: ComposeProject
-  /// Whether the output is JSON, which sorts the top-level sections by name and has `null` where YAML omits a field.
+  /// Whether the output is JSON instead of YAML. JSON output sorts the top-level sections by name, and writes `null`
+  /// for fields that YAML omits.
   let isJSON: Bool
 
   func makeComposeDocument() throws(CLIError) -> JSON {

@@ -98,7 +98,7 @@ enum ComposePsCommand {
 }
 
 extension Option {
-  /// Returns the option with `note` appended to its help text in place of the generated default value.
+  /// Returns a copy of the option whose help text ends with `note` instead of the usual `(default …)` suffix.
   func withDefaultValueNote(_ note: String) -> Option {
     var option = self
     option.usage += " " + note

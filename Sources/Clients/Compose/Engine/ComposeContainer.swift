@@ -50,8 +50,8 @@ struct ComposeContainerQuery {
   var includesStopped = true
   var services: [String] = []
   var number = 0
-  /// Whether a container must have Compose's config-hash label to match the query. Compose does not require the label
-  /// when it starts services.
+  /// Whether the query matches only containers that have Compose's config-hash label. Some commands, such as `start`,
+  /// do not require the label.
   var requiresConfigHash = true
 
   var query: URLQueryParameters {

@@ -27,7 +27,8 @@ final class ComposeLogFollower {
   private var alive: Set<String> = []
   private var attached: Set<String> = []
   private var restarting: Set<String> = []
-  /// Whether the containers' standard error goes to standard error: true for attached `up`, false for `logs`.
+  /// Whether the containers' standard error is written to the CLI's standard error instead of its standard output. True
+  /// for attached `up`, false for `logs`.
   var separatesErrors = false
   /// Called with the service name and exit code when a container exits and will not restart.
   var onExit: (String, Int32) -> Void = { _, _ in }

@@ -8,9 +8,9 @@ struct ComposeCreateOptions {
 
   /// The services named on the command line; empty means all.
   var services: [String] = []
-  /// The policy that decides whether the containers of the services named on the command line are recreated.
+  /// When to recreate the containers of the services that the user named on the command line.
   var recreation = RecreatePolicy.changed
-  /// The policy that decides whether containers are recreated for services that are included only as dependencies.
+  /// When to recreate the containers of services that the user did not name but that are needed as dependencies.
   var dependencyRecreation = RecreatePolicy.changed
   /// Whether a recreated container inherits the anonymous volumes of the one it replaces.
   var inheritsAnonymousVolumes = true

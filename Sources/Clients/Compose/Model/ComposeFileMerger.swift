@@ -17,7 +17,8 @@ struct ComposeFileMerger {
   var interpolates = true
   /// Whether to behave as docker-compose 1.29, which accepts `version` without a warning.
   var isLegacy = false
-  /// Whether this file is being loaded because another file `extends` it. Validation is then left to that other file.
+  /// Whether this file is being loaded because another file refers to it in `extends`. If so, it is not validated on
+  /// its own; the referring file is validated instead.
   var isExtendedFile = false
   /// The chain of files that include or extend this one, for detecting cycles.
   var including: [String] = []
@@ -64,8 +65,8 @@ struct ComposeFileMerger {
     }
   }
 
-  /// Returns the file's top-level `name`. This is read before the file is loaded, so YAML syntax errors are reported
-  /// here first.
+  /// Returns the file's top-level `name`. It is called before the file is fully loaded, so it is the first place that
+  /// throws for a YAML syntax error.
   static func declaredProjectName(in bytes: [UInt8], filePath path: String) throws(CLIError) -> String? {
     do throws(YAMLError) {
       guard let root = try YAMLDocumentParser.firstDocument(in: bytes) else { return nil }

@@ -79,8 +79,8 @@ struct ComposeNormalizer {
     return result
   }
 
-  /// Gives each variable that is listed without a value its value from the project's environment. A variable that is
-  /// unset there too is removed, unless `keepsEmpty` is true.
+  /// Fills in variables that are listed without a value, using the project's environment. If the environment does not
+  /// set such a variable, `keepsEmpty` decides whether it is kept as null or removed.
   private func fillingUnsetVariablesFromEnvironment(_ json: JSON, keepsEmpty: Bool) -> JSON {
     var result: [JSON.Field] = []
     for field in ComposeValueNormalizer.keyValuePairsAsObject(json).fields ?? [] {

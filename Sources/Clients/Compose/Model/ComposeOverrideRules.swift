@@ -6,7 +6,8 @@ import SimBase
 ///
 /// Source: compose-spec/compose-go `override/merge.go`, `override/uncity.go`.
 enum ComposeOverrideRules {
-  /// Returns the value `override` from a later file merged over the value `base` from the earlier files.
+  /// Merges two values and returns the result. `base` comes from the earlier Compose files, and `override` from a later
+  /// one.
   static func merged(base old: JSON, override new: JSON, at path: ComposeKeyPath = ComposeKeyPath()) throws(CLIError)
     -> JSON
   {

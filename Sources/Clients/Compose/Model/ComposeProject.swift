@@ -20,7 +20,8 @@ struct ComposeProject: Sendable {
   var volumes = SortedMap<String, JSON>()
   var secrets = SortedMap<String, JSON>()
   var configs = SortedMap<String, JSON>()
-  /// The values of secrets and configs that come from environment variables, by `secrets.NAME` or `configs.NAME`.
+  /// The contents of the secrets and configs that are read from environment variables. The keys have the form
+  /// `secrets.NAME` or `configs.NAME`.
   var contents = SortedMap<String, String>()
   var extensions: [JSON.Field] = []
   /// The separator between the parts of a container's name.
@@ -65,11 +66,12 @@ struct ComposeProject: Sendable {
     return result
   }
 
-  /// Which other services, such as dependencies, are included when some of a project's services are selected.
+  /// The choice of which related services, such as dependencies, are selected along with the services that the user
+  /// names.
   enum SelectionScope { case dependencies, dependents, none }
 
-  /// Returns the names of the services in `roots` and of the related services that `reach` includes, such as their
-  /// dependencies. Related services come first. An empty `roots` means all services.
+  /// Returns the service names in `roots`, preceded by the names of the related services that `reach` selects, such as
+  /// dependencies. If `roots` is empty, all services are used.
   func serviceNames(from roots: [String], including reach: SelectionScope = .dependencies) throws(CLIError) -> [String]
   {
     var seen: Set<String> = []
@@ -97,8 +99,8 @@ struct ComposeProject: Sendable {
     return order
   }
 
-  /// Returns a copy of the project in which only the services in `roots` are enabled, together with the related
-  /// services that `reach` includes, such as their dependencies.
+  /// Returns a copy of the project with only some services enabled: those named in `roots`, and the related services
+  /// that `reach` selects, such as their dependencies.
   func selectingServices(_ roots: [String], including reach: SelectionScope = .dependencies) throws(CLIError)
     -> ComposeProject
   {
@@ -150,7 +152,7 @@ struct ComposeProject: Sendable {
 
   // MARK: Order
 
-  /// The services grouped by dependency level: a service depends only on services in earlier groups. Real Compose
+  /// The service names, grouped so that each service depends only on services in earlier groups. The real Compose
   /// handles the services of one group concurrently.
   var dependencyLevels: [[String]] {
     var done: Set<String> = []

@@ -7,8 +7,8 @@ struct ComposeProjectVariables {
   let host: any CLIHost
   /// Variables from env files. The process environment overrides them.
   var fromFiles = SortedMap<String, String>()
-  /// Variables that take precedence over the process environment and env files. This holds the project's name, once
-  /// that is known.
+  /// The variables that override both the process environment and env files. The project's name is added here once it
+  /// is known.
   var fixed = SortedMap<String, String>()
 
   subscript(name: String) -> String? { fixed[name] ?? host.environmentVariable(name) ?? fromFiles[name] }

@@ -67,8 +67,8 @@ struct CanonicalComposeEncoder {
     }
   }
 
-  /// Returns a mapping of `fields`, which the caller must have sorted bytewise by key. JSON output keeps that order;
-  /// for YAML output the keys are sorted as go-yaml sorts them.
+  /// Returns a mapping of `fields`, which must already be sorted bytewise by key. JSON output keeps that order. YAML
+  /// output sorts the keys again, in the go-yaml library's order.
   private func makeOrderedMapping(_ fields: [JSON.Field]) -> JSON {
     isJSON ? .object(fields) : YAMLWriter.sortedMapping(fields)
   }

@@ -22,8 +22,10 @@ struct TarOutputDestination {
   private let path: String
   private let refusal: String
 
-  /// Uses the path from `--output`. Throws if the output is a terminal or the file's directory does not exist.
-  /// `verb` names the action in the terminal error, and `errorPrefix` begins the missing-directory error.
+  /// Creates the destination from `--output`.
+  ///
+  /// Throws if the output would go to a terminal; `verb` names the action in that error. Also throws if the file's
+  /// directory does not exist; that error begins with `errorPrefix`.
   init(_ invocation: CommandInvocation, errorPrefix refusal: String, verb: String) throws(CLIError) {
     session = invocation.session
     path = invocation.flags.stringValue("output")

@@ -59,8 +59,8 @@ package enum ContainerListCommand {
     call.session.write(try listing.formatRows(rows, format: format, quiet: isQuiet))
   }
 
-  /// Returns whether a template uses the size, which the engine computes only on request. The template is run on an
-  /// empty row, so an invalid template fails here.
+  /// Returns whether a `--format` template uses the container's size, which the engine computes only on request. It
+  /// finds out by running the template on an empty row, and throws if the template is invalid.
   private static func templateUsesSize(_ format: String) throws(CLIError) -> Bool {
     if format.isEmpty { return false }
     let template: Template

@@ -33,8 +33,9 @@ enum ContainerRunCommand {
   private static let notTerminal = CLIError("the input device is not a TTY")
   private static let attachDetachConflict = CLIError("conflicting options: cannot specify both --attach and --detach")
 
-  /// Adds the `docker:` prefix and a usage hint to an error from before the container's process starts. The exit
-  /// status is 125, or as in a shell, 127 for a missing command and 126 for one that cannot be executed.
+  /// Adds the `docker:` prefix and a usage hint to an error that occurred before the container's process started.
+  ///
+  /// The exit status is 127 if the command is missing, 126 if it cannot be executed, and otherwise 125.
   private static func addingUsageHint(to failure: CLIError, invocation: CommandInvocation) -> CLIError {
     if failure.message.isEmpty || failure == notTerminal || failure == attachDetachConflict { return failure }
     let text = failure.message

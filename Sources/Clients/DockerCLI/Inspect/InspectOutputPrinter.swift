@@ -9,7 +9,7 @@ struct InspectOutputPrinter {
   struct InspectedObject {
     /// The object decoded into its Go struct; nil if templates see only the raw JSON.
     var typed: GoValue?
-    /// The engine's raw JSON; nil if the struct is printed instead.
+    /// The JSON that the engine returned; nil if the object is printed from its decoded Go struct instead.
     var raw: [UInt8]?
   }
 
@@ -85,8 +85,8 @@ struct InspectOutputPrinter {
 }
 
 extension InspectOutputPrinter.InspectedObject {
-  /// Creates the object from an engine's JSON response. A `--format` template is tried on the response decoded as the
-  /// Go struct named `type`, and on the raw JSON if that fails.
+  /// Creates the object from an engine's JSON response. A `--format` template is first run on the response decoded as
+  /// the Go struct `type`. If that fails, it is run on the raw JSON.
   init(document: [UInt8], as type: String) {
     self.init(typed: (try? JSON.parse(document)).map { GoValue($0, as: type) }, raw: document)
   }

@@ -26,8 +26,8 @@ enum InspectResponseConverter {
     "Ulimits", "Devices", "DeviceRequests", "Mounts", "Log", "RemoteManagers", "GenericResources",
     "SecondaryIPAddresses",
   ]
-  /// The response fields that the engine omits when they are empty, each with the zero value that a `--format` template
-  /// gets when it accesses the omitted field.
+  /// The fields that the engine omits from a response when they are empty. Each has the zero value that a `--format`
+  /// template sees in its place.
   private static let optional: [String: [(key: String, zero: GoValue)]] = [
     "State": [("Health", nothing)],
     "Config": [
@@ -46,8 +46,8 @@ enum InspectResponseConverter {
     "system.dockerInfo": [("ProductLicense", .string("")), ("ServerErrors", .stringSlice([String]?.none))],
   ]
   private static let nothing = GoValue.pointer(.any, nil)
-  /// The Go type names that template errors show, by field name, for the structs whose type is not named after their
-  /// field.
+  /// Maps a field's name to the Go type name that template errors show for it. Only fields whose type name differs from
+  /// the field name are listed.
   private static let types = ["Client": "system.clientVersion", "Server": "*types.Version"]
   /// Go field names that differ from their JSON keys.
   private static let names = [

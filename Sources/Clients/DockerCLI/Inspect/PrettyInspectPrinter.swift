@@ -2,8 +2,8 @@
 ///
 /// Source: docker/cli `cli/command/node/inspect.go`, `cli/command/service/inspect.go`.
 enum PrettyInspectPrinter {
-  /// Prints the objects named on the command line. If `format` is `pretty`, prints their human-readable form, but
-  /// prints no object if any of them is not found. Other formats are passed to `InspectOutputPrinter`.
+  /// Prints the objects named on the command line. The format `pretty` prints them in human-readable form, or prints
+  /// none if any object is not found. `InspectOutputPrinter` handles all other formats.
   static func printObjects(
     _ call: CommandInvocation, format: String, find: (String) throws(CLIError) -> InspectOutputPrinter.InspectedObject,
     pretty: (GoValue) throws(CLIError) -> String

@@ -28,10 +28,10 @@ package struct ProgressPrinter {
   private let width: Int
   /// The last image ID that a build reported.
   private(set) var builtID: String?
-  /// The output that has been collected instead of printed; nil if this printer prints its output immediately.
+  /// The text buffered so far, if this printer buffers its output. Nil if it prints immediately.
   private(set) var bufferedOutput: String?
-  /// The terminal line that shows each message ID, among the progress lines that are currently redrawn in place. A
-  /// message without an ID or without progress makes those lines final, so that later progress starts below them.
+  /// Maps each message ID to the terminal line on which its progress is redrawn. A message without an ID or without
+  /// progress ends the redrawing of these lines, and later progress starts below them.
   private var lines: [String: Int] = [:]
   private var isBelowNotice: Bool = false
 

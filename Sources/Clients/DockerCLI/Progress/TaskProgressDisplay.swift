@@ -62,9 +62,8 @@ struct TaskProgressSnapshot {
   var isMeantToEnd: Bool { Self.stateRank(desired) > 9 }
   var isRunning: Bool { !isMeantToEnd && state == "running" }
 
-  /// Returns whether the progress display should show this task rather than `other`, which has the same slot. The task
-  /// whose desired state comes earlier in the task lifecycle is shown; if those are equal, the task whose current state
-  /// comes earlier.
+  /// Returns whether the progress display should show this task instead of `other`, a task in the same slot. The task
+  /// with the earlier desired state in the lifecycle is shown. Ties go to the task with the earlier current state.
   func takesDisplayPriority(over other: TaskProgressSnapshot) -> Bool {
     let mine = Self.stateRank(desired)
     let theirs = Self.stateRank(other.desired)

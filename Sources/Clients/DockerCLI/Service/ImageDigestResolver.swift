@@ -5,8 +5,8 @@ import SimBase
 ///
 /// Source: docker/docker `client/service_create.go` (`resolveContainerSpecImage`, `digestWarning`).
 enum ImageDigestResolver {
-  /// Adds the default tag to the task's image and, if `queryRegistry` is true, sets its digest and platforms from the
-  /// registry. Returns a warning if the registry cannot be queried.
+  /// Adds the default tag to the task's image if it has none. If `queryRegistry` is true, also sets the image's digest
+  /// and platforms from the registry. Returns a warning if that query fails.
   static func pinImageDigest(
     in task: inout GoValue, queryRegistry asksRegistry: Bool, authorization: String?, engine: DaemonClient
   )

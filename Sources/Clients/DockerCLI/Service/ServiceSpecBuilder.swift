@@ -115,8 +115,8 @@ struct ServiceSpecBuilder {
     return spec
   }
 
-  /// Returns the service's environment variables in the order given. A variable that is given more than once appears
-  /// only at its last position, with its last value.
+  /// Returns the service's environment variables in the order given. If a variable is given more than once, only its
+  /// last occurrence is kept.
   private func environmentVariables() throws(CLIError) -> [String] {
     let given = try EnvVariableReader.collectVariables(
       files: flags.allValues("env-file"), flags: flags.allValues("env"), in: session.host)

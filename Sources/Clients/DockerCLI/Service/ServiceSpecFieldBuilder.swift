@@ -117,8 +117,8 @@ enum ServiceSpecFieldBuilder {
     container["Configs"] = makeReferenceSlice(kept + [reference], kind: "config")
   }
 
-  /// Looks up a config on the engine and returns a reference to it whose target is the container runtime, so that the
-  /// config is not mounted as a file.
+  /// Looks up a config on the engine and returns a reference to it. The reference has the `Runtime` target, so the
+  /// config is passed to the container runtime instead of being mounted as a file.
   static func makeRuntimeConfigReference(_ name: String, in session: CLISession) throws(CLIError) -> GoValue {
     var filters = APIListFilters()
     filters.add(key: "name", value: name)

@@ -217,9 +217,11 @@ struct ServiceSpecUpdater {
     spec["Healthcheck"] = health
   }
 
-  /// Applies `--cap-add` and `--cap-drop`. A capability given to both flags is added, and the value `RESET` first
-  /// empties that flag's list. Dropping a capability that the service currently adds only removes it from the added
-  /// list, and vice versa; a second update is needed to put it in the dropped list.
+  /// Applies `--cap-add` and `--cap-drop`. A capability given to both flags is added. The value `RESET` first empties
+  /// that flag's list.
+  ///
+  /// If the service currently adds a capability, dropping it only removes it from the added list. A second update is
+  /// needed to put it in the dropped list. Adding a dropped capability works the same way.
   private func updateCapabilities(_ spec: inout GoValue) {
     var adds = Set(spec["CapabilityAdd"].texts)
     var drops = Set(spec["CapabilityDrop"].texts)

@@ -16,7 +16,7 @@ struct MergedStackFile {
   )
 
   let version: String
-  /// The services by name. The properties below hold the entries of the other sections in the same way.
+  /// The services, keyed by name. The properties for the file's other sections are keyed the same way.
   private(set) var services = SortedMap<String, JSON>()
   private(set) var networks = SortedMap<String, JSON>()
   private(set) var volumes = SortedMap<String, JSON>()
@@ -33,8 +33,8 @@ struct MergedStackFile {
     ]
   }
 
-  /// Reads and merges stack files; the path `-` means standard input. If `explainsErrors` is true, the error for a
-  /// field that swarm services forbid includes advice.
+  /// Reads and merges stack files; the path `-` means standard input. If `explainsErrors` is true, an error about a
+  /// forbidden service field also includes advice.
   init(_ paths: [String], in session: CLISession, interpolates: Bool = true, explainsErrors explains: Bool = true)
     throws(CLIError)
   {
@@ -75,8 +75,8 @@ struct MergedStackFile {
     }
   }
 
-  /// Adds one stack file to the result. Each service is merged over its definition from earlier files, whereas a
-  /// network, volume, secret or config replaces the earlier one of the same name.
+  /// Merges one stack file into the files merged so far. A service is merged with its earlier definition. A network,
+  /// volume, secret or config replaces its earlier definition.
   private mutating func mergeEntries(of root: JSON, resolver: StackFileEntryResolver) throws(CLIError) {
     for entry in root["services"].fields ?? [] {
       let service = try resolver.resolveServiceEnvironmentAndMounts(entry.value)

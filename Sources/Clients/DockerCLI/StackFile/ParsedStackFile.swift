@@ -28,8 +28,8 @@ struct ParsedStackFile {
     return text.isEmpty || text == "3" ? "3.13" : text
   }
 
-  /// Walks the YAML node, records the scalars that are dates, and throws for an infinite or NaN number. JSON can
-  /// represent neither dates nor such numbers.
+  /// Records every date scalar under the YAML node, and throws if a number is infinite or NaN. Both need special
+  /// handling because JSON cannot represent them.
   private mutating func recordDatesAndRejectNonFinite(in node: YAMLNode) throws(CLIError) {
     switch node.content {
     case .sequence(let elements): for element in elements { try recordDatesAndRejectNonFinite(in: element) }

@@ -7,8 +7,8 @@ import SimBase
 /// Source: docker/cli `cli/compose/loader/loader.go` (`Transform`); go-viper/mapstructure for the error messages.
 struct StackFileDecoder {
   private let session: CLISession
-  /// The text of each YAML scalar that was parsed as a date. A stack file may use a date only as the value of an
-  /// environment variable or a label.
+  /// The text of each YAML scalar that was parsed as a date. Dates are allowed only as values of environment variables
+  /// and labels.
   private let dates: [String]
   private var errors: [String] = []
 

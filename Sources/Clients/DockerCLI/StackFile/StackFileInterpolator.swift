@@ -94,8 +94,8 @@ struct StackFileInterpolator {
     }
   }
 
-  /// Substitutes the variables in a string. Throws if a required variable is missing, or if the syntax is malformed, in
-  /// which case the error contains the string.
+  /// Substitutes the variables in a string. Throws if a required variable is missing or the syntax is malformed. A
+  /// syntax error includes the string.
   private func substituteVariables(_ text: String) throws(FlagError) -> String {
     var result = ""
     var rest = text[...]
@@ -117,8 +117,8 @@ struct StackFileInterpolator {
     return result + rest
   }
 
-  /// The interpolation operators, in the order in which they are searched for. Because `-` comes before `:?`,
-  /// `${A:?no-go}` is read as having the default value `go`.
+  /// The interpolation operators, in search order. The order matters: in `${A:?no-go}`, `-` is found before `:?`, so
+  /// `go` is taken as a default value.
   private static let operators = [":-", "-", ":?", "?"]
 
   /// Consumes the variable reference that follows a `$`, such as `NAME` or `{NAME:-default}`, and returns it without

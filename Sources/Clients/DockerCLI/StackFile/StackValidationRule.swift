@@ -12,12 +12,12 @@ struct StackValidationRule: Sendable {
     case word([String])
     case elements(StackValidationRule, areDistinct: Bool)
     case fields(StackMappingSchema)
-    /// A mapping whose entries must satisfy the rule if their keys match the pattern. Other entries are rejected if
-    /// `refusesOthers` is true, and otherwise ignored.
+    /// Requires a mapping. Each entry whose key matches the pattern must satisfy the rule. Other entries are rejected
+    /// if `refusesOthers` is true, and are otherwise ignored.
     case entries(KeyPattern, StackValidationRule, refusesOthers: Bool)
     case oneOf([StackValidationRule])
-    /// A rule that depends on the stack file's format `3.x`: the first rule applies if `x` is at least the given
-    /// number, and `before` applies otherwise.
+    /// A choice between two rules by stack file version. The first rule applies from format `3.N` on, where N is the
+    /// integer. The rule `before` applies to older formats.
     case since(Int, StackValidationRule, before: StackValidationRule)
   }
 

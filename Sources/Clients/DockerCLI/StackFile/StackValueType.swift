@@ -44,10 +44,11 @@ indirect enum StackValueType: Sendable {
 /// The schema of a mapping in a stack file: its known keys, in the order in which docker writes them.
 struct StackMappingSchema: Sendable {
   let fields: [StackSchemaField]
-  /// The first stack file format, given as the `x` of `3.x`, in which unknown keys of this mapping are ignored.
+  /// The minor version from which unknown keys in this mapping are ignored. For example, 4 means stack file format 3.4
+  /// and later.
   let ignoresUnknownKeysSince: Int
-  /// The first stack file format, given as the `x` of `3.x`, in which this mapping may have `x-` extension keys, which
-  /// are then kept.
+  /// The minor version from which this mapping accepts and keeps `x-` extension keys. For example, 4 means stack file
+  /// format 3.4 and later.
   let allowsExtensionsSince: Int
   let required: [String]
 
@@ -70,7 +71,7 @@ struct StackMappingSchema: Sendable {
 struct StackSchemaField: Sendable {
   /// The condition under which a field of a stack file is kept in the decoded result.
   enum ValueRetention {
-    /// The field is kept unless its value is zero, false or empty, in which case it is treated as absent.
+    /// The field is kept unless its value is zero, false or empty. Such a value is treated as if the field were absent.
     case unlessZero
     /// The field is kept even if its value is zero, because zero is meaningful, as in `replicas: 0`.
     case always
@@ -81,7 +82,7 @@ struct StackSchemaField: Sendable {
   let key: String
   let shape: StackValueType
   let keeping: ValueRetention
-  /// The stack file format that introduced the field, given as the `x` of `3.x`.
+  /// The minor version of the stack file format that introduced the field, such as 4 for format 3.4.
   let since: Int
   /// A validation rule that overrides the default rule of the field's type.
   let rule: StackValidationRule?

@@ -31,7 +31,8 @@ struct UnsupportedStackKeyChecker {
       "Exposing ports is unnecessary - services on the same network can access each other's containers on any port.",
   ]
 
-  /// Records the service keys of a file. Throws for a forbidden key; the error includes advice if `explainsErrors`.
+  /// Records which keys the file's services use, and throws if a key is forbidden in stacks. The error optionally
+  /// includes advice.
   mutating func recordKeysAndRejectForbidden(in document: JSON, explainsErrors explains: Bool) throws(CLIError) {
     for service in document["services"].fields ?? [] { keys.formUnion((service.value.fields ?? []).map(\.key)) }
     guard let found = formatKeyReasons(by: Self.forbidden) else { return }

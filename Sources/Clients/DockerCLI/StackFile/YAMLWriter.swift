@@ -27,7 +27,7 @@ package enum YAMLWriter {
     }
   }
 
-  /// Returns a value that fits on its key's line, or nil if the value needs lines of its own.
+  /// Formats a value for output on the same line as its key. Returns nil if the value needs lines of its own.
   private static func formatInline(_ json: JSON) -> String? {
     switch json {
     case .object(let fields): fields.isEmpty ? "{}" : nil

@@ -1,7 +1,7 @@
 import EngineTypes
 
-/// Creates and removes the Docker contexts that belong to one lab. A field in a context's metadata names the lab that
-/// owns it, and contexts without that field are never changed.
+/// Creates and removes the Docker contexts of one lab. It marks each context that it creates with the lab's identity in
+/// a metadata field, and never changes a context without that field.
 package struct LabDockerContextManager {
   private static let ownerField: String = "swarmlab.lab"
   private let owner: String

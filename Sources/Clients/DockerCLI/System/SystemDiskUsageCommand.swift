@@ -180,8 +180,8 @@ enum SystemDiskUsageCommand {
 }
 
 extension TableRow {
-  /// Returns the row with the text of the field `name` cut off before the first `mark`. With the mark `(`, `0B (virtual
-  /// 2MB)` becomes `0B`.
+  /// Returns a copy of the row in which the field `name` is cut off at the first occurrence of `mark`. For example,
+  /// cutting at `(` turns `0B (virtual 2MB)` into `0B`.
   fileprivate func truncatingField(_ name: String, from mark: Character) -> TableRow {
     var row = self
     for index in row.fields.indices where row.fields[index].name == name {

@@ -134,7 +134,7 @@ package final class CLISession {
     return DockerContextStore(session: self).currentContext ?? "default"
   }
 
-  /// The name of the context in use if that context does not exist; otherwise nil.
+  /// The name of the selected Docker context, if no context with that name exists. Otherwise nil.
   package var missingContext: String? {
     let name = contextName
     if name == "default" || globals.host != nil { return nil }
@@ -163,7 +163,7 @@ package final class CLISession {
     return (try? JSON.parse(Array(DecodedTextFile(bytes).text.utf8))) ?? .object([])
   }()
 
-  /// Writes `config.json`. The file keeps its permissions, and stays a symbolic link if it is one.
+  /// Writes `config.json`, keeping the file's permissions. If the file is a symbolic link, its target is written.
   func save(settings: JSON) throws(HostFileError) {
     let path = host.resolvingSymlinks(configFolder + "/config.json")
     let mode = host.fileMode(path)

@@ -53,7 +53,8 @@ package struct CommandParser {
 
   private enum HelpFlagForm { case byName, byShorthand }
 
-  /// Parses `--name`, `--name=value` or `--name value`. Returns the value of `--help`, or nil for any other flag.
+  /// Parses `--name`, `--name=value` or `--name value`. If the flag is `--help`, returns its boolean value; otherwise
+  /// returns nil.
   private func parseLongFlag(
     _ text: String, remainingArguments rest: inout ArraySlice<String>, into flags: inout ParsedFlags
   )
@@ -129,10 +130,10 @@ package struct CommandParser {
 }
 
 extension CLICommand.Arity {
-  /// Returns the error message for a wrong number of arguments and the first word of the `--help` hint that follows it.
-  /// Returns nil if the number is valid.
+  /// Returns the error message for a wrong number of arguments, or nil if the number is valid. `hint` is the first word
+  /// of the sentence that suggests `--help`, usually `Run`.
   ///
-  /// Source: docker/cli `cli/required.go`, which has the inconsistent `See` and `SRun`.
+  /// Source: docker/cli `cli/required.go`, which inconsistently also uses `See` and the typo `SRun`.
   package func argumentCountError(_ count: Int) -> (text: String, hint: String)? {
     func pluralizeArguments(count n: Int) -> String { n == 1 ? "1 argument" : "\(n) arguments" }
     switch self {

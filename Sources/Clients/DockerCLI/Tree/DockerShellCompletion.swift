@@ -4,7 +4,8 @@ import SimBase
 package enum DockerShellCompletion: Equatable {
   /// A fixed list of candidates: command names or flags.
   case words([String])
-  /// The candidates are the names of objects of one type, written as in a usage line: `SERVICE`, `NODE` or `FILE`.
+  /// The word should be completed with the name of an object. The value is the object's type as a usage line writes it:
+  /// `SERVICE`, `NODE` or `FILE`.
   case names(of: String)
 
   /// Computes the completions for the arguments typed after `docker`. `plugins` are additional commands.

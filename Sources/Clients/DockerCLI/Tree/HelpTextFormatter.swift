@@ -80,8 +80,8 @@ package struct HelpTextFormatter {
     return result
   }
 
-  /// Splits text into a first line of at most `width` columns and the rest. The line may be up to `tolerance` columns
-  /// longer if the whole text then fits on it.
+  /// Splits text into a first line of at most `width` columns, and the remainder. Text that exceeds `width` by at most
+  /// `tolerance` columns is not split.
   private static func splitFirstLine(_ text: String, width room: Int, tolerance slop: Int) -> (String, String) {
     if room + slop > text.count { return (text, "") }
     let window = text.prefix(room)

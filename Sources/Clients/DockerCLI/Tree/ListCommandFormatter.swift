@@ -13,8 +13,8 @@ package struct TableRow: GoObject {
   package var fields: [Field]
   /// The labels that `.Label "key"` looks up; nil if the row type has no labels.
   package var labels: SortedMap<String, String>?
-  /// Whether this is the table's header row. In the header row, `.Label "a.b"` returns the last part of the label's key
-  /// as a column title, and an unknown field has no value.
+  /// Whether this is the table's header row. In the header row, the template call `.Label "a.b"` returns a column title
+  /// made from the last part of the key. An unknown field has no value there.
   package var isHeader = false
 
   package init(_ type: String, _ fields: [(String, GoValue)], labels: SortedMap<String, String>? = nil) {

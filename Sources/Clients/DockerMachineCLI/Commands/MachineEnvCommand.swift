@@ -67,8 +67,8 @@ enum MachineEnvCommand {
 
   private static let names = ["DOCKER_TLS_VERIFY", "DOCKER_HOST", "DOCKER_CERT_PATH", "DOCKER_MACHINE_NAME"]
 
-  /// Returns the shell lines for `env --unset`. Inside `swarmlab shell` they point `DOCKER_HOST` at the lab's simulated
-  /// client machine, because unsetting the variable would select the user's real Docker.
+  /// Returns the shell statements that `env --unset` prints. Inside `swarmlab shell`, they set `DOCKER_HOST` to the
+  /// lab's simulated client machine instead of unsetting it. Unsetting it would select the user's real Docker.
   private static func makeUnsetStatements(for invocation: MachineInvocation, syntax: ShellSyntax) -> [String] {
     let names = names + (invocation.flags.isOn("no-proxy") ? [noProxyVariable(in: invocation).name] : [])
     guard invocation.session.host.environmentVariable("SWARMLAB_LAB") != nil, let laptop = invocation.session.address

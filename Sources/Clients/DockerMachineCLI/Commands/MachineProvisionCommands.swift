@@ -46,7 +46,8 @@ enum MachineProvisionCommands {
     }
   }
 
-  /// Waits for a machine's engine and saves its certificates. `driver` is given only for a newly created machine.
+  /// Waits for a machine's engine to respond and saves its certificates. For a newly created machine, pass its driver,
+  /// so that the driver's provisioning messages are printed.
   static func provisionMachine(
     _ machine: Machine, in invocation: MachineInvocation, announcing driver: MachineDriver? = nil
   ) throws(CLIError) {

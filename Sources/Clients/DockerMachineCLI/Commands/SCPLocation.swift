@@ -15,8 +15,8 @@ enum SCPLocation {
     }
   }
 
-  /// The name that the copied file or directory gets: the path's last component, or `.` if the path stands for the
-  /// contents of a directory.
+  /// The name to give the copy, which is the last component of this path. It is `.` if the path refers to the contents
+  /// of a directory.
   var name: String {
     let last = path.split(separator: "/").last ?? "."
     return last == ".." ? "." : String(last)
@@ -53,8 +53,8 @@ enum SCPLocation {
     }
   }
 
-  /// Returns the parent directory and the name that the file or directory `name` will have after it is copied to this
-  /// location.
+  /// Returns where a file or directory called `name` ends up when it is copied to this location: its parent directory
+  /// and its new name.
   func copyDestination(of name: String, isFolder isCopyFolder: Bool) throws(CLIError) -> (folder: String, name: String)
   {
     var whole = path

@@ -18,10 +18,11 @@ struct MachineDriver: Sendable {
   var startMessages: [String] = []
   /// The messages printed while a machine stops.
   var stopMessages: [String] = []
-  /// The driver's required flags, each group with the error to report if one is missing.
+  /// The groups of flags that the driver requires. Each group has the error message to report if one of its flags is
+  /// missing.
   var requiredFlags: [(flags: [String], complaint: String)] = []
-  /// A closure that returns the error message for an unsupported power operation such as `start`. It is nil if the
-  /// driver supports power operations.
+  /// Returns the error message for a power operation, such as `start`, that the driver does not support. The closure is
+  /// nil if the driver supports power operations.
   var unsupportedMessage: (@Sendable (_ verb: String) -> String)?
 
   /// Whether the machine boots from the boot2docker image that docker-machine caches.
@@ -37,8 +38,8 @@ struct MachineDriver: Sendable {
     all.first { $0.name == name }
   }
 
-  /// Returns whether the value of a `create` flag may be stored in the lab. Cloud drivers receive passwords and keys,
-  /// also from the environment, and those must not be stored.
+  /// Returns whether the value of a `docker-machine create` flag may be stored in the lab. The passwords and keys that
+  /// cloud drivers take from flags or environment variables must not be stored.
   static func isFlagSafeToStore(_ flag: String) -> Bool {
     MachineCreateFlags.shared.contains { $0.name == flag }
       || ["virtualbox-", "hyperv-", "generic-"].contains { flag.hasPrefix($0) }

@@ -52,7 +52,7 @@ struct MachineStorageDirectory {
     }
   }
 
-  /// The external machines that were recorded with the driver `none`.
+  /// The machines outside the lab, which were added with `docker-machine create --driver none`.
   var externalMachines: [Machine] { host.listDirectory(root + "/machines").compactMap(externalMachine) }
 
   /// Returns the named machine if it was recorded with the driver `none`, as an engine outside the lab; otherwise nil.

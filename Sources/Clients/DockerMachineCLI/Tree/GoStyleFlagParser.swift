@@ -9,8 +9,8 @@ struct GoStyleFlagParser {
   /// An invalid command line. The help is shown together with the reason.
   struct UsageError: Error {
     var reason: String
-    /// Whether the error is that one flag was given under two of its names. In that case the error's reason is printed
-    /// above the help, instead of `Incorrect Usage.`.
+    /// Whether the user gave the same flag under two of its names. If so, the error's reason is printed above the help
+    /// in place of the usual `Incorrect Usage.` line.
     var isDuplicateFlag = false
   }
 

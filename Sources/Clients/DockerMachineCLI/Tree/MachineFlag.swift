@@ -73,7 +73,7 @@ struct MachineFlag: Sendable {
 
 /// The parsed flag values of a docker-machine command line.
 struct MachineFlags: Sendable {
-  /// The values that were given, by the flag's first name.
+  /// The values that the user gave, keyed by each flag's primary name.
   private(set) var given = SortedMap<String, [String]>()
   private var standards = SortedMap<String, String>()
 
