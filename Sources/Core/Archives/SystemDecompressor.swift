@@ -12,8 +12,8 @@ final class SystemDecompressor {
 
   private let format: CompressionFormat
   private let library: Pointer
-  /// zstd's context, or a `z_stream`, `bz_stream` or `lzma_stream`. On 64-bit systems these three have `next_in`,
-  /// `avail_in`, `next_out` and `avail_out` at the same offsets.
+  /// The decompression library's state: a zstd context, a `z_stream`, a `bz_stream` or an `lzma_stream`. On 64-bit
+  /// systems, the last three have `next_in`, `avail_in`, `next_out` and `avail_out` at the same offsets.
   private var stream: Pointer?
 
   init(_ format: CompressionFormat) throws(DecompressionError) {

@@ -133,7 +133,7 @@ public struct TarArchive: Sendable {
 
   /// A failure to parse a tar archive.
   public struct ReadError: Error, Equatable {
-    /// The error message. It matches Go's where Docker also fails.
+    /// The error message. For archives that Docker also rejects, the message is the same as that of Go's tar reader.
     public let message: String
     public init(_ message: String) { self.message = message }
 
@@ -148,8 +148,8 @@ public struct TarArchive: Sendable {
     block.count == 512 && parseOctal(block[148..<156]) == checksum(block)
   }
 
-  /// Parses an archive; nil if it is corrupt or compressed. Sparse files are accepted, because this initializer
-  /// also reads image layers that are already stored.
+  /// Parses a tar archive; nil if it is corrupt or compressed. Sparse files are accepted, because image layers that are
+  /// already stored must remain readable.
   public init?(_ bytes: [UInt8]) { try? self.init(reading: bytes, refusingSparseFiles: false) }
 
   /// Reads an archive that is not compressed.

@@ -11,7 +11,8 @@ package enum TaskErrorCause: CaseIterable, Sendable {
   case hostPortInUse
   case missingPlugin
   case unsatisfiedConstraints
-  /// The scheduler found no node that can run the task. The preceding cases give the specific reasons.
+  /// The scheduler found no node that can run the task. This is the general cause, used when no more specific one
+  /// applies.
   case noSuitableNode
   case missingImage
   case diskFull

@@ -64,7 +64,8 @@ struct TemplateLexer: Sendable {
 
   // MARK: Text
 
-  /// Scans text or an action's opening delimiter; nil if there is no token, as when trimming leaves the text empty.
+  /// Scans plain template text, or the `{{` that opens an action. Returns nil if there is no token, for example when
+  /// whitespace trimming leaves no text.
   private mutating func scanText() -> TemplateToken? {
     guard !nextBytesMatch("{{") else { return scanLeftDelimiter() }
     while offset < bytes.count, !nextBytesMatch("{{") { offset += 1 }

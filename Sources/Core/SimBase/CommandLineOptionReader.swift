@@ -6,7 +6,8 @@ package struct CommandLineOptionReader {
   private var operandsSoFar: [String] = []
   private var hasEnded = false
 
-  /// Creates a parser. With `permutes`, options may follow operands; `env` and `xargs` turn that off.
+  /// Creates an option parser. If `permutes` is true, options may also appear after operands. Programs such as `env`
+  /// and `xargs` pass false.
   package init(_ arguments: [String], permutes: Bool = true) {
     self.arguments = arguments[...]
     self.permutes = permutes

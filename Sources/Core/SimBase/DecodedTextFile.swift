@@ -59,7 +59,8 @@ public struct DecodedTextFile: Sendable, Equatable {
     return true
   }
 
-  /// Splits lines by bytes, because Swift treats `\r\n` as one `Character` that differs from `\n`.
+  /// Splits text into lines. It works on bytes, because Swift treats `\r\n` as a single `Character` that is not equal
+  /// to `\n`.
   private static func splitLines(_ bytes: ArraySlice<UInt8>, encoding form: TextEncoding) -> [(
     bytes: [UInt8], end: String
   )] {

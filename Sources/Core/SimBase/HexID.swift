@@ -58,7 +58,8 @@ public struct HexID<Tag>: Hashable, Comparable, Sendable {
     return x.c != y.c ? x.c < y.c : x.d < y.d
   }
 
-  /// Derives another ID from this one and a number, so that the derived ID need not be stored.
+  /// Derives a new ID from this ID and a number. The result is deterministic, so it can be recomputed instead of
+  /// stored.
   public func derivedID<Other>(salt number: UInt64) -> HexID<Other> {
     var rng = SeededRNG(seed: a ^ d ^ number, label: "derived")
     return HexID<Other>(drawnFrom: &rng)

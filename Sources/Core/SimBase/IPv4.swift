@@ -35,7 +35,7 @@ public struct IPv4Address: Hashable, Comparable, Sendable {
     raw = number << 8 | octet
   }
 
-  /// `0.0.0.0`: every address of a host.
+  /// The wildcard address `0.0.0.0`, which stands for all addresses of a host.
   public static let any = IPv4Address(raw: 0)
 
   public static func < (a: IPv4Address, b: IPv4Address) -> Bool { a.raw < b.raw }

@@ -4,7 +4,8 @@
 /// stream does not affect another. It uses SplitMix64's finaliser over the counter rather than the standard library,
 /// whose algorithms may change between versions.
 public struct SeededRNG: Hashable, Sendable {
-  /// The value that selects this generator's random sequence, derived from the seed and the label.
+  /// The value that selects this generator's random sequence. It is derived from the seed and label with which the
+  /// generator was created.
   public let stream: UInt64
   /// The number of random values generated so far.
   public private(set) var drawn: UInt64 = 0

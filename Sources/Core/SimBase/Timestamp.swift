@@ -75,7 +75,8 @@ public struct Timestamp: Hashable, Comparable, Sendable {
     return String(decoding: bytes, as: UTF8.self)
   }
 
-  /// Appends `2026-11-21 03:06:55.18226918` to a buffer. This avoids a string for each of a response's many dates.
+  /// Appends the date to a byte buffer, in the form `2026-11-21 03:06:55.18226918`. Writing directly avoids allocating
+  /// a string for every date in a response.
   public func write(separator: String, precision decimals: SecondsPrecision, to bytes: inout [UInt8]) {
     let c = calendar
     bytes.append(number: c.year, digits: 4)
@@ -139,7 +140,7 @@ public struct VirtualTimeEpoch: Hashable, Sendable {
 
   public init(zero: Timestamp) { self.zero = zero }
 
-  /// The epoch of in-process simulations, which have no real clock: 2026-01-01T00:00:00Z.
+  /// The fixed start date, 2026-01-01T00:00:00Z, of simulations that run in this process and have no real clock.
   public static let fixed = VirtualTimeEpoch(zero: Timestamp(year: 2026, month: 1, day: 1))
 
   /// Converts an instant of virtual time to a calendar date.

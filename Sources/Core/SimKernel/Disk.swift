@@ -45,8 +45,8 @@ public struct Disk: Sendable {
   /// Removes a file immediately and durably.
   public mutating func remove(_ name: String) { files[name] = nil }
 
-  /// Makes all of a file's records durable immediately. This is also used for small files whose writers do not wait for
-  /// a simulated sync delay.
+  /// Makes all of a file's records durable immediately. Writers of small files also call this to skip the simulated
+  /// sync delay.
   public mutating func sync(_ name: String) { sync(name, upTo: .max) }
 
   /// Makes the first `count` records of a file durable. `count` is the number of records that the file had when the

@@ -11,7 +11,7 @@ public struct EventQueue<Event: BitwiseCopyable & Sendable>: Sendable {
     public var instant: Int64
     /// The event's sequence number, starting at 1. Other events refer to it in `cause`.
     public var sequence: UInt64
-    /// The sequence number of the event that caused this event; 0 for an external input.
+    /// The sequence number of the event that caused this event. Zero if the event came from outside the simulation.
     public var cause: UInt64
     public var event: Event
   }

@@ -40,7 +40,7 @@ public struct HostSocketOperationQueue<Message: Sendable>: Sendable {
   /// Closes a connection. The peer is notified after it has received all earlier messages.
   public mutating func close(_ id: ConnectionID) { actions.append(.close(id)) }
 
-  /// Kills all of the host's processes. With `silently` (a power loss), peers get no reset.
+  /// Kills all of the host's processes. After a power loss, the host's peers receive no TCP reset.
   public mutating func crash(silently: Bool) { actions.append(.crash(silently: silently)) }
 
   /// Marks the host as powered on again after a power loss.
@@ -48,8 +48,8 @@ public struct HostSocketOperationQueue<Message: Sendable>: Sendable {
 }
 
 extension SimNetwork {
-  /// Copies the network's connection counter into a host's queue. Call this before the host handles an event, so that
-  /// the connections that it opens get unique IDs.
+  /// Copies the network's connection counter into a host's operation queue. Call this before the host handles an event,
+  /// so that the host's new connections get unique IDs.
   public func copyConnectionCounter(to uplink: inout HostSocketOperationQueue<Message>) {
     uplink.lastConnection = lastConnection
   }

@@ -56,7 +56,8 @@ extension SimNetwork {
       sampleLatency(between: connection.dialler.host, and: connection.acceptor.host)
     }
 
-    /// Returns a degraded link's extra delay: its added latency plus TCP's doubling retransmission timeouts.
+    /// Returns a random extra delay for a host's degraded link. The delay is the link's added latency plus the TCP
+    /// retransmission timeouts for any lost packets.
     private mutating func sampleImpairmentDelay(at host: HostID) -> Duration {
       guard let cable = impairments[host] else { return .zero }
       var extra = cable.addedLatency

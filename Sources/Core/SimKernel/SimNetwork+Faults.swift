@@ -12,7 +12,7 @@ extension SimNetwork {
     /// The blocked ports at which a firewall rejects connections with "host prohibited" instead of dropping them
     /// silently.
     var rejectingPorts: SortedMap<UInt64, Bool> = [:]
-    /// Ports with UDP blocked. Swarm's own control messages are not affected.
+    /// The host ports on which UDP traffic is blocked. The block does not affect Swarm's own control messages.
     var blockedDatagrams = SortedMap<UInt64, Bool>()
     var firewalls: SortedMap<HostID, [Firewall]> = [:]
     /// Each host's source address, as firewalls see it.
@@ -65,8 +65,8 @@ extension SimNetwork {
     var lossPercent: UInt64 = 0
   }
 
-  /// Kills a host's processes, closing its ports and resetting reachable peers. With `silently` (a power loss), peers
-  /// get no reset and time out instead.
+  /// Kills a host's processes and closes its ports. Reachable peers receive a TCP reset. After a power loss they
+  /// receive none, and time out instead.
   public mutating func crash(_ host: HostID, silently: Bool, at now: Instant) {
     for (address, listener) in listeners where listener == host { listeners[address] = nil }
     if silently { poweredOffHosts[host] = true }

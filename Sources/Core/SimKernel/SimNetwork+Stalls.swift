@@ -12,7 +12,8 @@ extension SimNetwork {
     let dialler: HostID
     let acceptor: HostID
     let since: Instant
-    /// The time of the connection's first TCP retransmission after the partition heals; nil while the partition lasts.
+    /// The time of the connection's first TCP retransmission after the network partition has healed. Nil while the
+    /// partition lasts.
     var end: Instant?
   }
 

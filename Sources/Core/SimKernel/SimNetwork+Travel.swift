@@ -16,7 +16,8 @@ extension SimNetwork {
       connectivity.portKey(host: host, port: port))
   }
 
-  /// Returns whether a connection attempt reaches a firewall that rejects it. `a` is nil for an external client.
+  /// Returns whether a firewall actively rejects a connection from host `a` to a port of host `b`. Pass nil for `a` if
+  /// the client is outside the cluster.
   public func rejectsConnection(toPort port: UInt16, from a: HostID?, at b: HostID) -> Bool {
     connectivity.rejectingPorts.contains(connectivity.portKey(host: b, port: port))
       && a.map { connectivity.canInitiateConnection(from: $0, to: b) } ?? !connectivity.cutHosts.contains(b)
@@ -25,8 +26,8 @@ extension SimNetwork {
   /// Returns the packet loss percentage of a host's link.
   public func lossPercent(at host: HostID) -> Int { Int(transport.impairments[host]?.lossPercent ?? 0) }
 
-  /// Returns the one-way delay of a packet between two hosts, including retransmissions. It draws from the caller's
-  /// random generator rather than the network's, so that the timing of Swarm's control messages is unaffected.
+  /// Returns the one-way delay of a packet between two hosts, including retransmissions. It uses the caller's random
+  /// generator, so that the timing of Swarm's control messages is unaffected.
   public mutating func travelTime(from a: HostID, to b: HostID, rng: inout SeededRNG) -> Duration {
     swap(&transport.rng, &rng)
     defer { swap(&transport.rng, &rng) }

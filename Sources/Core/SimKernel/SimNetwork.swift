@@ -43,8 +43,8 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   /// machine.
   public var sharedAddresses: [String]?
 
-  /// The network events that are waiting to be added to the simulation's event queue. The simulation reads them after
-  /// each call into the network, and then clears the list.
+  /// The network events that have not yet been added to the simulation's event queue. After each call into the network,
+  /// the simulation takes these events and clears the list.
   public var schedule: [ScheduledEvent] { _read { yield transport.schedule } }
   /// The maximum number of messages in flight in one direction.
   public static var window: Int { 256 }
@@ -77,8 +77,8 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   /// Releases the address of a host that was permanently removed.
   public mutating func detach(_ host: HostID, ip: String) { if hosts[ip] == host { hosts[ip] = nil } }
 
-  /// Makes a host listen on an address. Does nothing if the IP address belongs to another host or, when all hosts share
-  /// one machine, if another listener already has the address.
+  /// Makes a host listen on an address. Does nothing if the IP address belongs to another host. When all hosts share
+  /// one machine, it also does nothing if the address is already in use.
   public mutating func listen(_ host: HostID, at address: NetAddress) {
     let isFree = sharedAddresses == nil ? hosts[address.ip] ?? host == host : !listeners.contains(address)
     if isFree { listeners[address] = host }

@@ -12,7 +12,8 @@ public struct YAMLError: Error, Equatable {
   /// line if that is zero.
   public let message: String
 
-  /// Creates an encoding or semantic error. go-yaml's message for these has no line number.
+  /// Creates an error for invalid text encoding or for a well-formed document with invalid content. As in go-yaml, the
+  /// message has no line number.
   init(_ problem: String, line: Int?) {
     self.problem = problem
     self.line = line

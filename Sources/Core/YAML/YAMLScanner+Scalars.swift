@@ -1,6 +1,7 @@
 // Scanning of plain, quoted and block scalars.
 
-/// Whitespace between two words of a scalar. One line break folds to a space, and n breaks fold to n - 1 breaks.
+/// The whitespace between two words of a YAML scalar. A single line break becomes a space. Several consecutive line
+/// breaks become one fewer.
 private struct YAMLFoldedWhitespace {
   var blanks: [UInt8] = []
   var firstBreak: [UInt8] = []

@@ -22,7 +22,8 @@ struct YAMLScanner {
   /// The indentation column of the current block; -1 outside any block.
   private(set) var indent = -1
   private var outerIndents: [Int] = []
-  /// One candidate key for the block context, plus one for each open flow collection.
+  /// The tokens that may turn out to be mapping keys. There is one entry for block context, and one more for each open
+  /// `[` or `{`.
   private var possibleKeys = [CandidateMappingKey()]
   private var mayBeginKey = true
 
@@ -146,8 +147,8 @@ struct YAMLScanner {
 
   // MARK: Levels
 
-  /// Opens a block collection if the column is deeper than the current indentation. The block's start token is
-  /// inserted before the token whose index is `token`.
+  /// Opens a YAML block collection if the column is deeper than the current indentation. If a token index is given, the
+  /// block's start token is inserted before that token.
   private mutating func openBlock(_ kind: YAMLToken.Kind, at mark: YAMLPosition, before token: Int? = nil) {
     guard !isInFlow, indent < mark.column else { return }
     outerIndents.append(indent)

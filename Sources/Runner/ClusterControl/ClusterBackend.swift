@@ -33,8 +33,8 @@ package protocol ClusterBackend: SchedulerClock {
   func files(of node: String) -> FileTree?
   func applyFileChanges(_ changes: FileTreeChanges, toNode node: String) throws(LabError)
 
-  /// Runs `body`. Once `delay` of wall time has passed, the cluster's clock skips ahead whenever `body` waits, instead
-  /// of running in real time.
+  /// Runs `body` with fast-forwarding. The cluster's clock runs in real time for `delay`. After that, it skips ahead
+  /// whenever `body` waits.
   func fastForwarding<Result>(after delay: Duration, _ body: () -> Result) -> Result
   /// Releases the backend's resources, and removes anything that the run must not leave behind.
   func close()

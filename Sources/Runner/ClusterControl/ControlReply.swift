@@ -7,7 +7,7 @@ package enum ControlReply {
   case done
   /// The exit status of a network tool, an experiment or a storm.
   case exitCode(Int)
-  /// The result of injecting or healing a fault: whether that changed anything.
+  /// The result of injecting or healing a fault, which says whether the cluster was changed.
   case fault(FaultOutcome)
   /// The table of active faults, with its header row.
   case faultTable([[String]])
@@ -17,7 +17,7 @@ package enum ControlReply {
   case rewound(RewindResult)
   case explanation(ExplanationReply)
 
-  /// The exit status of the program that the command ran; nil if it ran none.
+  /// The exit status of the program that the control command ran; nil if the command did not run a program.
   package var exitStatus: Int? { if case .exitCode(let code) = self { code } else { nil } }
 }
 

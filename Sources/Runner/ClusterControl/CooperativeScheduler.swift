@@ -10,8 +10,8 @@ package protocol SchedulerClock: AnyObject {
   /// The current time on the timeout clock, which keeps running while the cluster's clock is paused.
   var elapsed: Instant { get }
 
-  /// Called when no task can run. Lets time pass until something may have changed, but not beyond `alarm` on the
-  /// cluster's clock or `timeout` on the timeout clock.
+  /// Lets time pass when no task can run. Returns when something may have changed. At the latest, it returns at `alarm`
+  /// on the cluster's clock, or at `timeout` on the timeout clock.
   func idle(untilAlarm alarm: Instant?, orTimeout timeout: Instant?)
 }
 

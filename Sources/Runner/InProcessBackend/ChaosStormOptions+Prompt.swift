@@ -3,7 +3,8 @@ import DockerCLI
 import OSSupport
 
 extension ChaosStormOptions {
-  /// Runs `swarmlab chaos storm` from a lab's simulated shell, on separate swarms, without advancing the lab's clock.
+  /// Runs `swarmlab chaos storm` from a lab's simulated shell. The faults are injected into separate swarms, and the
+  /// lab's clock does not advance.
   package static func runStormCommand(_ arguments: [String], in host: any CLIHost) throws(LabError) -> Int {
     do {
       let command = try parse(arguments)

@@ -110,7 +110,7 @@ package final class InProcessBackend: ClusterBackend {
 private final class SimulatedHTTPExchange: EngineHTTPExchange {
   private let id: RequestID
   private let backend: InProcessBackend
-  /// A copy of the response, saved when the exchange was closed.
+  /// A copy of the HTTP response, saved when this request's connection was closed.
   private var finalResponse: EngineResponseBuffer?
 
   init(_ id: RequestID, on backend: InProcessBackend) {

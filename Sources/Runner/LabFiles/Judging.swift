@@ -21,7 +21,8 @@ extension OutputMatcher {
     return step
   }
 
-  /// Splits output into lines, and appends `[exit N]` for a nonzero status. A timeout gives only `[no answer]`.
+  /// Splits a command's output into lines, and appends `[exit N]` if the status is nonzero. If the command timed out,
+  /// returns the single line `[no answer]`.
   private static func splitOutputLines(_ output: [UInt8], exitStatus status: Int?) -> [String] {
     guard let status else { return ["[no answer]"] }
     var lines = output.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map { line in
@@ -32,8 +33,8 @@ extension OutputMatcher {
     return lines + (status == 0 ? [] : ["[exit \(status)]"])
   }
 
-  /// Returns whether a line is `swarmlab clock` status or a `load` outage. Such lines are compared only if the
-  /// expected output contains a line of this kind.
+  /// Returns whether a line is status output of `swarmlab clock`, or an outage reported by `load`. Such lines are
+  /// ignored unless the expected output also contains one.
   fileprivate static func isLineComparedOnlyIfExpected(_ line: String) -> Bool {
     ClockCommand.lineLabels.contains { line.hasPrefix($0.trimmed() + "  ") }
       || line.hasPrefix("outage ") && line.hasSuffix(" s")

@@ -14,7 +14,8 @@ public struct LabDocument: Sendable, Equatable {
   public var seed: UInt64?
   /// Whether pulling an unknown image fails, as it would on Docker Hub: `images: strict`.
   public var hasStrictImages = false
-  /// Whether each exercise can be skipped, and stays passed once it is solved: `exercises: independent`.
+  /// Whether the lab file sets `exercises: independent`. Students can then skip any exercise, and a solved exercise
+  /// stays solved.
   public var hasIndependentExercises = false
   /// The path of the files that describe how the lab's simulated images behave, relative to the lab file. It comes from
   /// the `personas:` key, and is nil if that key is absent.
@@ -25,8 +26,7 @@ public struct LabDocument: Sendable, Equatable {
   public var items: [ExecutableLabItem]
   /// The lab file's original text, for display and for rewriting.
   public var source: DecodedTextFile
-  /// The 1-based numbers of the lab file's prose lines, which excludes front matter, commands, outputs,
-  /// checks and notes.
+  /// The 1-based numbers of the lab file's prose lines. Front matter, commands, output, checks and notes are not prose.
   public var prose: [Int] = []
   /// The `##` sections, in file order.
   public var sections: [LabSection] = []

@@ -3,7 +3,7 @@ import OSSupport
 import Shell
 import SimBase
 
-/// Stores how far a lab file has been run on a running lab, so that the progress outlives the `LabRunner`.
+/// Stores which commands of a lab file have been run on a running lab. The stored progress outlives the `LabRunner`.
 package protocol LessonProgressStore: AnyObject {
   /// Returns a matcher that maps the IDs and tokens written in the lab file, including any in `text`, to the lab's own.
   func makeOutputMatcher(for text: String) -> OutputMatcher
@@ -34,8 +34,8 @@ package final class LabRunner {
   private var unifier: OutputMatcher = OutputMatcher()
   private var next: Int = 0
   private var steps: [LabCommandResult] = []
-  /// The backend's summary of the run, saved when the runner is closed. Nil before then, and always nil if the runner
-  /// uses shell sessions that it does not own.
+  /// The backend's summary of the run, saved when the runner is closed. Nil before then. Always nil if the runner
+  /// borrows its shell sessions from another owner.
   private var finalSummary: ClusterRunSummary?
   private var ownsPrompts: Bool = false
 
@@ -89,7 +89,7 @@ package final class LabRunner {
     return steps.count > count ? steps.last : nil
   }
 
-  /// Runs the remaining commands and writes the remaining files before the item at `index`.
+  /// Runs the lab's remaining commands and file writes, stopping before the item at `index`.
   func runItems(before index: Int) {
     while next < min(index, document.items.count), backend.failure == nil {
       switch document.items[next] {

@@ -73,8 +73,8 @@ public struct LabTestResult: Sendable, Equatable {
       && agreements.allSatisfy { !$0.command.isRequired || $0.differing.isEmpty }
   }
 
-  /// Tests a lab file on the given seeds; the expected output was written for the first seed. Each run gets a new
-  /// backend, after the previous backend is closed.
+  /// Tests a lab file on each seed. The first seed must be the one for which the expected output was written. Each run
+  /// uses a new backend, created after the previous one is closed.
   package static func testLab(
     _ document: LabDocument, file: String, seeds: [UInt64], options: LabRunner.Options = .init(),
     makeBackend: (_ seed: UInt64) throws -> any ClusterBackend

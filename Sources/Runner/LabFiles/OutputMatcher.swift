@@ -27,7 +27,8 @@ public struct OutputMatcher: Sendable {
     return result
   }
 
-  /// Returns whether the output matches. The IDs that were matched before the first differing line stay bound.
+  /// Returns whether the actual output matches the expected output. Even on a mismatch, the matcher remembers the IDs
+  /// that it paired before the first differing line.
   public mutating func matches(expected: [String], actual: [String], isUnordered: Bool = false) -> Bool {
     let wanted = OutputMatcher.normalize(expected)
     let found = OutputMatcher.normalize(actual)

@@ -3,7 +3,7 @@ import SimBase
 /// Normalises the parts of command output that vary at random: packet timings, MAC addresses, and the order of DNS
 /// answers. These differences do not matter when output is compared with a lab file.
 enum RandomOutputNormalizer {
-  /// Removes the image pulls of `docker run` from the output, and sorts the DNS answers of each name.
+  /// Removes the image pull messages that `docker run` prints, and sorts the DNS answers for each name.
   static func normalizedLines(_ lines: [String]) -> [String] { sortingDNSAnswers(removingImagePulls(lines)) }
 
   /// Removes each `Unable to find image 'alpine:latest' locally` line and the pull output that follows it.

@@ -8,7 +8,7 @@ final class EngineObjectTracker {
   private struct CreatedObject {
     let engine: RemoteEngine
     let kind: EngineObjectInventory.ObjectType
-    /// The created object's name, or nil if the name must be read from the engine's response.
+    /// The name of the created Docker object. Nil if the name is only known from the engine's response.
     var name: String?
     var exchange: NameTranslatingExchange?
   }
@@ -46,7 +46,8 @@ final class EngineObjectTracker {
     engines.contains { $0.firstInfo["Swarm"]["NodeID"].string == node.id }
   }
 
-  /// Finds a pre-existing object by name or ID, on the engine itself or in a swarm that it may have joined since.
+  /// Finds a Docker object that existed before the run, by name or ID. It searches the engine itself, and any swarm
+  /// that the engine may have joined during the run.
   private func findPreexistingObject(
     ofType kind: EngineObjectInventory.ObjectType, nameOrID reference: String, at engine: RemoteEngine
   )
@@ -162,7 +163,8 @@ final class EngineObjectTracker {
       + Self.runStepsWithRetry(removalSteps(of: [.secrets, .configs, .networks, .volumes, .images]), on: scheduler)
   }
 
-  /// Retries the steps for up to 30 seconds, until they succeed. Returns a message for each that did not.
+  /// Runs the cleanup steps, retrying failed ones for up to 30 seconds. Returns a message for each step that still
+  /// fails.
   private static func runStepsWithRetry(_ steps: [CleanupStep], on scheduler: CooperativeScheduler) -> [String] {
     var steps = steps
     var left = [String]()

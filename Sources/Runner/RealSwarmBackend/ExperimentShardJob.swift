@@ -43,8 +43,10 @@ package final class ExperimentShardJob {
     } ?? 1
   }
 
-  /// Runs `command` in `shards` tasks, each with its slot in `SWARMLAB_SLOT`, and passes each completed task's log to
-  /// `output`. Returns the last task error, if any. The job and its secret are removed afterwards.
+  /// Runs `command` as a swarm job with `shards` tasks. Each task finds its slot number in `SWARMLAB_SLOT`. The log of
+  /// each completed task is passed to `output`.
+  ///
+  /// Returns the last task error, if any. The job and its secret are removed afterwards.
   package func run(
     image: String, command: [String], input: [UInt8], shards: Int, output: (String) -> Void
   ) throws(LabError) -> String? {

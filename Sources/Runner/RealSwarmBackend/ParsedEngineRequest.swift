@@ -57,7 +57,8 @@ struct ParsedEngineRequest {
     return [query["repo"] + (query["tag"].isEmpty ? "" : ":" + query["tag"])]
   }
 
-  /// A description of the access to the engine's host that the request would grant; nil if it grants none.
+  /// A description of the host access, such as a bind mount, that this request would give a container. Nil if it gives
+  /// none.
   var hostAccess: String? {
     if path.first == "plugins" || bodyValues(of: "pluginspec").contains(where: { !$0.isNull }) { return "a plugin" }
     if let path = mountSources.first(where: { $0.contains("/") }) { return "a bind mount of \(path)" }

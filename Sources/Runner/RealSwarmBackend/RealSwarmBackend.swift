@@ -6,7 +6,8 @@ import OSSupport
 import SimBase
 import World
 
-/// The backend for real Docker engines, in real time. It uses only their API, and restores them afterwards.
+/// The backend that runs a lab on real Docker engines, in real time. It uses only the Engine API, and undoes its
+/// changes afterwards.
 package final class RealSwarmBackend: ClusterBackend {
   /// A node of the lab, and the real engine that is assigned to it.
   struct NodeAssignment {
@@ -26,8 +27,8 @@ package final class RealSwarmBackend: ClusterBackend {
   private(set) lazy var faults: RealSwarmFaultInjector = RealSwarmFaultInjector(self)
   private let start: Int64 = SystemTimeSource.system.monotonic()
 
-  /// The maximum time that a `wait` lasts on real engines. Lab files may wait for days of virtual time, and such waits
-  /// are skipped on a real swarm.
+  /// The longest `wait` that is performed on real engines. Longer waits are skipped, because a lab file may wait for
+  /// days of virtual time.
   private static let longestWait: Duration = .seconds(900)
 
   init(_ file: RealSwarmConfigFile, seed: UInt64) {

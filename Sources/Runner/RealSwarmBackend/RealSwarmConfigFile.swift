@@ -28,7 +28,8 @@ package struct RealSwarmConfigFile {
   package private(set) var nodes: [Node] = []
   /// Whether a lab may give containers access to the host, such as bind mounts or privileges.
   package private(set) var allowsHostAccess: Bool = false
-  /// The file's folder: the base of its relative paths, and the working directory of its commands.
+  /// The folder that contains the `--backend` file. Relative paths in the file start here, and the file's shell
+  /// commands run here.
   let folder: String
 
   package init(_ text: String, path: String) throws(YAMLFileError) {

@@ -177,7 +177,7 @@ final class RealSwarmFaultInjector {
     for host in wereStopped where !stoppedHosts.contains(host) { try awaitEngine(of: host, timeout: .seconds(60)) }
   }
 
-  /// Waits until a node's real engine responds. Lab files do not wait for this themselves, because a simulated engine
+  /// Waits until a node's real Docker engine responds. Lab files contain no such wait, because a simulated engine
   /// responds immediately.
   private func awaitEngine(of host: HostID, timeout limit: Duration) throws(LabError) {
     let engine = backend.members[host.index].engine

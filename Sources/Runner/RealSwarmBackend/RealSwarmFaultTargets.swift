@@ -5,7 +5,8 @@ import SimBase
 import SimKernel
 import World
 
-/// A real swarm's state for one `chaos` command. Engines are queried only if the command names roles or tasks.
+/// The nodes and tasks of a real swarm that one `chaos` command can target. The engines are queried only if the command
+/// refers to node roles or tasks.
 final class RealSwarmFaultTargets: FaultTargetCluster {
   let activeFaults: [ActiveFault]
   let targetRNG: SeededRNG

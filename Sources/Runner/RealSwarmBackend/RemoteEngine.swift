@@ -78,8 +78,8 @@ final class RemoteEngine {
   /// The `Swarm` section of the engine's current `/info`; `null` if it does not respond within five seconds.
   var swarm: JSON { (try? sendJSONRequest(method: "GET", path: "/info", timeout: .seconds(5)))?["Swarm"] ?? .null }
 
-  /// Returns the address that the engine would advertise. The API reports that address only in a swarm, so this
-  /// creates a temporary swarm.
+  /// Returns the address that the engine would advertise to a swarm. The API reports this address only for swarm
+  /// members, so the method creates a temporary swarm.
   func discoverAdvertiseAddress() throws(EngineUnreachableError) -> String? {
     try sendJSONRequest(method: "POST", path: "/swarm/init", body: ["ListenAddr": "0.0.0.0:2377"])
     let address = swarm["NodeAddr"].string

@@ -16,7 +16,8 @@ final class ExperimentCLIHost: CLIHost {
   private(set) var unsetVariables: [String] = []
   private var errors: [UInt8] = []
 
-  /// Creates a CLI host. Without an `engine`, it only reads stack files, and records the missing files and variables.
+  /// Creates the environment in which the built-in docker CLI runs. If `engine` is nil, the CLI can only read stack
+  /// files, and any missing files and variables are recorded.
   init(
     _ input: ExperimentInputReader, variables: SortedMap<String, String>, substitutes: SortedMap<String, [UInt8]> = [:],
     engine: (any EngineClient)? = nil

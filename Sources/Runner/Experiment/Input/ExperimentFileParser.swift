@@ -12,7 +12,8 @@ package struct ExperimentFileParser {
     "update-to", "scenarios", "variants",
   ]
 
-  /// The keys for which null means an empty list, so that a variant can clear one. Other null values are ignored.
+  /// The experiment file's keys for which null means an empty list. This lets a variant clear the list. Null is ignored
+  /// for all other keys.
   private static let listKeys: [String] = ["stacks", "probes", "update-to", "scenarios", "labels", "kinds"]
 
   /// Reads an experiment file, and returns one spec for each variant.

@@ -49,9 +49,11 @@ package struct ExperimentSpec: Sendable {
   package var probes: [AvailabilityProbe] = []
   /// The scenarios to run. If empty, the standard set is used.
   package var scenarios: [FaultScenario] = []
-  /// The stack files that the standard rolling update deploys. If empty, it forces an update of the same stack.
+  /// The stack files that the standard rolling-update scenario deploys. If there are none, the scenario forces an
+  /// update of the deployed stack.
   package var updateFiles: [String] = []
-  /// How long to observe a scenario that sets no duration of its own; nil means until the swarm is stable again.
+  /// How long to observe a scenario that does not set its own duration. If nil, the scenario is observed until the
+  /// swarm is stable again.
   package var window: Duration?
   package var thresholds: AvailabilityThresholds = AvailabilityThresholds()
   package var seeds: Int?

@@ -78,7 +78,8 @@ extension FaultScenario {
 }
 
 extension FaultScenario.Action {
-  /// Parses a fault's arguments, or `drain NODES`. Only the fault's name is validated, as the swarm does not exist yet.
+  /// Parses the arguments of a fault, or `drain NODES`. Only the fault's name is validated here, because the swarm does
+  /// not exist yet.
   init(fault line: String) throws(FaultParser.ParseError) {
     let tokens = line.replacing(", ", with: ",").split(whereSeparator: \.isWhitespace).map(String.init)
     let verbs = FaultParser.verbs.map(\.word)

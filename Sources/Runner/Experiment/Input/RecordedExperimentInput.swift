@@ -27,8 +27,8 @@ package final class ExperimentInputReader {
   private let machine: (any CLIHost)?
   private var size: (String) -> Int? = { _ in 0 }
 
-  /// Creates a reader that records what it reads from the user's machine. `size` returns the size of a regular file
-  /// without reading the file, and nil for any other path.
+  /// Creates a reader that reads from the user's machine and records the results. `size` must return the size of a
+  /// regular file without reading it, and nil for any other path.
   package init(_ machine: any CLIHost, size: @escaping (String) -> Int? = { _ in 0 }) {
     self.machine = machine
     self.size = size

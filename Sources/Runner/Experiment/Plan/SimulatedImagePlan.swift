@@ -19,8 +19,8 @@ package struct SimulatedImagePlan: Sendable {
     let startup: Duration
   }
 
-  /// How long the generic replacement for an unknown image takes to start listening. The delay is long enough to reveal
-  /// a missing health check.
+  /// The time that a container takes to start listening when its image is unknown and a generic simulated image
+  /// replaces it. The delay is long enough to reveal a missing health check.
   static let genericStartup: Duration = .seconds(2)
 
   package private(set) var catalog: ImagePersonaCatalog

@@ -48,8 +48,8 @@ extension ExperimentReport {
 }
 
 extension ExperimentReport.ScenarioSection {
-  /// Returns an SVG chart with a row for each affected port and service: the worst run's timeline on the left, and a
-  /// dot for each seed on the right.
+  /// Returns an SVG chart with a row for each affected port and service. The left side shows the timeline of the worst
+  /// run. The right side shows a dot for each seed.
   fileprivate func renderChartsHTML(longestOutage: Double) -> String {
     guard let run = worstRun else { return "" }
     let hurt = (ports + services).filter { $0.outage.max > 0 || $0.samples.contains { !$0.measure.shortages.isEmpty } }

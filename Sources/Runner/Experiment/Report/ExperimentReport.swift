@@ -39,7 +39,7 @@ package struct ExperimentReport {
     let runs: [ScenarioResult]
     let ports: [MeasurementRow]
     let services: [MeasurementRow]
-    /// The reason why some or all runs gave no result.
+    /// The reason why some or all of the scenario's runs were inconclusive; nil if every run gave a result.
     let inconclusiveReason: String?
     /// For each port or service that exceeded a threshold, a description of its worst run.
     let breaches: [String]
@@ -60,7 +60,8 @@ package struct ExperimentReport {
         + first.skippedSteps[0]
     }
 
-    /// Returns the seconds from the first missing replica to full recovery, or nil if any run never recovered.
+    /// Returns the distribution of recovery times over all runs, in seconds. Recovery lasts from the first missing
+    /// replica until all are back. Returns nil if any run never recovered.
     func recoveryTime(of service: String? = nil) -> Percentiles? {
       let measures = runs.map { $0.services.filter { service ?? $0.name == $0.name } }
       if measures.joined().contains(where: \.endsShort) { return nil }
@@ -229,7 +230,8 @@ extension ExperimentReport.ScenarioSection {
     return [outages.map(\.p95).max() ?? -1, outages.map(\.median).max() ?? 0, recoveryTime()?.max ?? .infinity]
   }
 
-  /// The rows to show, worst first: ports that lost requests, and other services that were down or did not recover.
+  /// The report rows to show, worst first. They cover the ports that lost requests, and any other services that were
+  /// down or did not recover.
   var affectedRows: [ExperimentReport.MeasurementRow] {
     let shown = ports.filter { $0.lost.max > 0 }
     let others = services.filter { row in

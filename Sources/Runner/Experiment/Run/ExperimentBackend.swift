@@ -33,7 +33,7 @@ package protocol RunningProbe: AnyObject {
   func stop()
 }
 
-/// A count of the replicas that actually work, which may differ from the state that the managers report.
+/// The number of service replicas that actually work. It may differ from the number that the swarm managers report.
 package struct ReplicaCounts: Equatable {
   package struct ServiceCounts: Equatable {
     /// The desired number of replicas; nil if no leader is reachable.

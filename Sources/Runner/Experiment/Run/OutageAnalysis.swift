@@ -41,7 +41,7 @@ struct ExperimentFinding: Sendable, Archivable {
   }
 }
 
-/// What a scenario's steps did to the cluster: the lost nodes, the hung services, and whether an update ran.
+/// What a scenario did to the cluster: which nodes were lost, which services hung, and whether a service update ran.
 struct ScenarioImpact {
   var lostNodes: Set<String> = []
   /// The node label, such as `zone=a`, by which a fault selected its nodes; nil if no fault used a label.

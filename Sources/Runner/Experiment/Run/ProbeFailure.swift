@@ -50,6 +50,7 @@ package enum ProbeFailure: Sendable, Equatable, CustomStringConvertible {
   var isRedirectOrClientError: Bool { (300..<500).contains(status ?? 0) }
   var isServerError: Bool { (500..<600).contains(status ?? 0) }
 
-  /// Whether the status is 501, with which a simulated server rejects what the simulator does not model.
+  /// Whether the response had status 501. A simulated server returns that status for requests that the simulator does
+  /// not model.
   var isNotImplemented: Bool { status == 501 }
 }

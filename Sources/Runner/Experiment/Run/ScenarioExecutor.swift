@@ -24,15 +24,16 @@ final class ScenarioExecutor {
   /// The nodes that are drained or affected by a fault, to which the probes must not connect.
   private var victims: Set<HostID> = []
   private var firstLeader: HostID?
-  /// The time at which the last step ended, or at which its fault's `--for` duration will end.
+  /// The time at which the scenario's last step ended. If that step injected a fault with `--for`, this is the time at
+  /// which the fault will end.
   private var busyUntil: Duration = .zero
   /// Whether all scenario steps so far take effect immediately. If so, the run may end as soon as the swarm is stable.
   private var hasOnlyImmediateEffects: Bool = true
   /// Whether a scenario step other than a fault, such as a node drain or a service update, has affected the cluster.
   private var hadEffect: Bool = false
 
-  /// How long a scenario is monitored after its last step. Monitoring ends sooner if the swarm is stable, and lasts
-  /// longer if it is still recovering.
+  /// The usual time for which the cluster is monitored after a scenario's last step. Monitoring ends sooner if the
+  /// swarm is stable, and lasts longer if it is still recovering.
   private static let usualWindow: Duration = .minutes(2)
   private static let longestRecovery: Duration = .minutes(15)
   private static let stablePeriod: Duration = .seconds(15)

@@ -16,7 +16,8 @@ final class ScenarioMonitor {
     let running: any RunningProbe
   }
 
-  /// The node from which the cluster is observed: the first node that no fault has affected, preferring managers.
+  /// The node from which the cluster is observed. It is the first node that no fault has affected, and managers are
+  /// preferred.
   private(set) var observer: HostID = HostID(0)
   private(set) var replicaCounts: ReplicaCounts
   /// The lost requests of each probe.

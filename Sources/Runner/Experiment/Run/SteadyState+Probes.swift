@@ -9,7 +9,8 @@ struct ProbeTrial {
 }
 
 extension SteadyState {
-  /// Tests the probes before any fault. Returns the usable probes, and a report line for each limited or dropped probe.
+  /// Tests the probes before any fault is injected. Returns the usable probes, and a report line for each probe that
+  /// was dropped or can only partly measure its port.
   func findUsableProbes(among candidates: [AvailabilityProbe], on backend: any ExperimentBackend)
     throws(ExperimentError) -> (
       probes: [AvailabilityProbe], gaps: [String]

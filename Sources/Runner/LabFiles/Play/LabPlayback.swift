@@ -32,7 +32,8 @@ public final class LabPlayback {
   /// lab.
   private var runner: LabRunner
   private let fresh: () throws -> LabRunner
-  /// The outcome of each playback step in the silent trial run of `rehearse`; empty before that run.
+  /// The result of each step in the rehearsal, a hidden trial run before the presentation. Empty until the rehearsal
+  /// has run.
   private var rehearsed: [StepResult] = []
   private var hasStrayed = false
   private var prompted: [String] = []
@@ -54,8 +55,8 @@ public final class LabPlayback {
     return rehearsed.compactMap(\.difference?.printable)
   }
 
-  /// Plays all steps before a section without showing them. When presenting on a running lab, the caller must first
-  /// advance that lab to the section.
+  /// Plays all steps before a section without showing them. If the steps are played on a running lab, the caller must
+  /// first advance that lab to the section.
   public func skip(to step: LabSection) { skip(toStepAt: cues.firstIndex { $0.line >= step.line } ?? cues.count) }
 
   /// Returns the next step, or nil at the end. Calls `showNotes` if the step begins a new section.
@@ -102,7 +103,8 @@ public final class LabPlayback {
     return true
   }
 
-  /// Runs a presenter's ad hoc command on the given machine, unless the line names another: `worker1# docker ps`.
+  /// Runs a command that the presenter improvised. It runs on the given machine, unless the line starts with another
+  /// machine's prompt, as in `worker1# docker ps`.
   func runAdHocCommand(_ line: String, at location: CommandLocation) -> [String] {
     var own = LabCommand(
       line: 0, machine: location, script: line, expected: [], expectedLines: 0..<0, isUnordered: false,

@@ -22,7 +22,8 @@ struct PlaybackStep {
   /// The step's line in the lab file. All steps of an exercise have the line of its check.
   var line: Int
 
-  /// Whether the presentation waits for the presenter at this step. Stepping back returns only to such steps.
+  /// Whether the presentation pauses at this step until the presenter presses a key. Stepping back returns only to
+  /// steps that pause.
   var isStop: Bool {
     switch kind {
     case .command, .exercise, .solution: true

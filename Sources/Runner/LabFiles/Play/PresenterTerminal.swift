@@ -2,7 +2,7 @@ import DockerCLI
 
 /// The terminal on which a lab is presented: finished lines, and below them the line that is being typed.
 public struct PresenterTerminal {
-  /// A text style. The raw values are ANSI SGR codes.
+  /// A terminal text style. Each raw value is the number that selects the style in an ANSI escape sequence (SGR).
   enum Style: Int {
     case plain = 0, strong = 1, faint = 2, stressed = 3, prompt = 32, remark = 33, code = 36
   }

@@ -6,7 +6,7 @@ package final class LabShellSessionPool {
   package let backend: any ClusterBackend
   /// The lab's name, which `swarmlab` commands in these shells accept as the value of `--name`.
   let labName: String?
-  /// Returns the persisted state with which a machine's session starts, if there is one.
+  /// A function that returns the saved state from which a machine's shell session starts, or nil if there is none.
   package var storedState: (CommandLocation) -> ShellSessionState? = { _ in nil }
   /// The maximum total size of one machine's files, in bytes.
   package var fileSpace: Int = 256 << 20
@@ -15,8 +15,8 @@ package final class LabShellSessionPool {
   var runningPrograms: Int = 0
   var startedPrograms: Int = 0
 
-  /// The virtual time that a shell takes to start a command, and to start each additional program in that command. The
-  /// delay models the start-up time of a CLI.
+  /// The virtual time that a shell needs to start a command. Each additional program in the command takes the same time
+  /// again. This models the start-up time of a CLI.
   package static let startTime: Duration = .milliseconds(40)
 
   package init(on backend: any ClusterBackend, labName: String? = nil) {

@@ -13,7 +13,7 @@ package final class MachineFileSystem {
   var error: LabError?
   private let machine: CommandLocation
   private let backend: any ClusterBackend
-  /// Whether `tree` is a local copy of a node's files, rather than the only copy.
+  /// Whether `tree` is a cached copy of files that a node stores. If false, the files exist only in `tree`.
   private var isView: Bool = false
   private let sizeLimit: Int
 

@@ -7,13 +7,16 @@ package final class SessionConsole {
   package var show: ([UInt8]) -> Void = { _ in }
   /// The terminal's size; nil if the session is not interactive.
   package var size: (columns: Int, rows: Int)?
-  /// Whether the current command comes from a lab file, so that its programs read end-of-file from the terminal.
+  /// Whether the current command comes from a lab file. If so, its programs get end-of-file when they read from the
+  /// terminal.
   package var isScripted: Bool = false
   /// The stream of an interactive program, such as `docker exec -it`, that currently receives the keyboard input.
   package internal(set) var attachedStream: (any EngineStream)?
-  /// The file that `vi` or `nano` has open in the dashboard's editor. The program waits until this is nil again.
+  /// The file that `vi` or `nano` has opened in the dashboard's editor. That program keeps running until this property
+  /// is reset to nil.
   package var editedFile: (place: CommandLocation, path: String)? { didSet { show([]) } }
-  /// Whether the session runs a check's commands, which must not inject faults or change the clock.
+  /// Whether this session runs the commands of an exercise check. Such commands must not inject faults or change the
+  /// clock.
   var isReadOnly: Bool = false
   /// Whether a program has written terminal output, which may contain cursor movements.
   var wasDrawnOn: Bool = false

@@ -13,8 +13,8 @@ package final class ShellProcessRunner {
   private let write: (ShellOutputStream, [UInt8]) -> Void
   private var programs: [ExternalProcessID: BuiltInProgramProcess] = [:]
   private var rng: SeededRNG = SeededRNG(seed: 1, label: "labbook")
-  /// How far the shell's clock is ahead of the cluster's clock. The difference arises because the shell keeps running
-  /// while the cluster is paused.
+  /// How far the shell's clock is ahead of the cluster's clock. The shell gets ahead because it keeps running while the
+  /// cluster is paused.
   private var lead: Duration = .zero
   private var lastClusterTime: Instant = .zero
   private var isTicking: Bool = false

@@ -8,7 +8,8 @@ import SimBase
 
 /// A terminal in the dashboard. It routes typed lines to the shell or a program, and buffers output for the browser.
 final class DashboardTerminal {
-  /// Identifies a terminal. Each of the two panes has its own shell on a machine; lesson commands run in pane 0.
+  /// Identifies a terminal by its machine and pane. The dashboard has two panes, each with its own shell. Lesson
+  /// commands run in pane 0.
   struct ID: Hashable {
     var machine: CommandLocation
     var pane: Int = 0
@@ -29,8 +30,8 @@ final class DashboardTerminal {
   /// How often Ctrl+C was pressed during the current command.
   private var interrupts = 0
 
-  /// The limit on buffered output, in bytes. When more than twice this amount has accumulated, only the most recent
-  /// output is sent to the browser.
+  /// The limit on buffered terminal output, in bytes. Once the buffer exceeds twice this size, older output is dropped
+  /// and is not sent to the browser.
   private static let outputBufferLimit = 128 << 10
 
   init(_ id: ID, at session: LiveLabSession) {

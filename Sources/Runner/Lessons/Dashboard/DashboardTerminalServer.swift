@@ -123,8 +123,8 @@ package final class DashboardTerminalServer {
 
   // MARK: The lesson
 
-  /// Notifies the page of changes to the lesson or its progress, made by `lab goto`, another page or an
-  /// edit of the file.
+  /// Notifies the dashboard page when the lesson or its progress has changed. The change may come from `lab goto`, from
+  /// another page, or from an edit of the lesson file.
   private func sendLessonChanges() {
     if terminals.values.contains(where: \.promptSession.isBusy) { isPaused = session.backend.isPaused }
     let stamps = [
@@ -205,7 +205,8 @@ package final class DashboardTerminalServer {
     }
   }
 
-  /// Runs a lesson item, and appends any error messages or hints. Returns false if it was interrupted.
+  /// Runs a lesson item, and appends any error messages or hints to `messages`. Returns false if the user interrupted
+  /// the item.
   private func tryRunLessonItem(_ item: ExecutableLabItem, messages: inout [String]) -> Bool {
     guard let runner = session.runner else { return false }
     switch item {

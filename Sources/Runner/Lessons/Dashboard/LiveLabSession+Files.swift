@@ -10,7 +10,8 @@ import SimBase
 extension LiveLabSession {
   private static let largestFile: Int = 4 << 20
 
-  /// Returns a folder's `names`, or a file's `bytes` in Base64 and its `version`, which is empty for a new file.
+  /// Reads a path for the dashboard's editor. For a folder, the reply has the entries' `names`. For a file, it has the
+  /// `bytes` in Base64 and a `version`, which is empty for a new file.
   func readFile(_ path: String, at location: CommandLocation) -> JSON {
     if let lack = location.unknownNodeMessage(among: backend.nodeNames) { return ["error": .string(lack)] }
     let tree = syncedFiles(at: location).tree

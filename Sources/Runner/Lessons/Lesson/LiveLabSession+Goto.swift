@@ -105,7 +105,8 @@ extension LiveLabSession {
     return best.index
   }
 
-  /// Runs a command with the clock fast-forwarded. Returns a message if it fails, and throws if the swarm is unusable.
+  /// Runs a command while fast-forwarding the clock. Returns a message if the command fails. Throws if the swarm is
+  /// unusable.
   private func runFastForwarded(_ command: LabCommand, using runner: LabRunner, reportProgress: (String) -> Void)
     throws(LabError)
     -> [String]

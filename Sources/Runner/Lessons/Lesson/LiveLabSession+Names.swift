@@ -4,7 +4,7 @@ import LabFiles
 import LiveBackend
 import SimBase
 
-/// Maps the IDs and tokens in a lesson's text to those of the running lab.
+/// Maps the IDs and join tokens written in a lesson to the actual values in the running lab.
 extension LiveLabSession {
   /// A matcher that maps the IDs written in the lesson to the IDs in the running lab. The mapping comes from the most
   /// recent output of the lesson's commands.
@@ -20,8 +20,8 @@ extension LiveLabSession {
     return unifier
   }
 
-  /// Returns a matcher that maps the IDs in the lab file to this lab's IDs. The join tokens that `text` mentions are
-  /// fetched from the nodes, since the user may have created the swarm by hand.
+  /// Returns a matcher that maps the IDs in the lab file to the running lab's IDs. Any join tokens in `text` are looked
+  /// up on the nodes, because the user may have created the swarm by hand.
   package func makeOutputMatcher(for text: String) -> OutputMatcher {
     reloadProgress()
     var unifier = bound

@@ -75,8 +75,7 @@ package final class LiveLabSession: LessonProgressStore {
       ?? (isOthers ? "Another file's commands have run in lab \(backend.plan.name)." : nil)
   }
 
-  /// An explanation of why an exercise's check may fail even though the student has solved the exercise, or nil if
-  /// there is no such reason.
+  /// The reason why an exercise's check may fail even after the student has solved the exercise; nil if there is none.
   var checkObstacle: String? {
     if backend.isPaused {
       return "The lab's clock is paused, so nothing starts or moves: `swarmlab clock resume` lets it go on."
@@ -84,7 +83,7 @@ package final class LiveLabSession: LessonProgressStore {
     return planMismatch
   }
 
-  /// How the lab's nodes differ from those that the lesson is written for.
+  /// A description of how the lab's nodes differ from those that the lesson needs; nil if they match.
   package var planMismatch: String? { lesson?.describeMismatch(with: backend.plan) }
 
   package func observeWaits(with observer: @escaping WaitObserver) { backend.waitObserver = observer }

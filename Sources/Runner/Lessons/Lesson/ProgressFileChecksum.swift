@@ -23,7 +23,8 @@ package enum ProgressFileChecksum {
     return archive.exactBytes + files
   }
 
-  /// Returns whether a lab's progress file matches its checksum or, if it has none, can be parsed completely.
+  /// Returns whether a lab's progress file is undamaged. A file with a checksum must match it. A file without one must
+  /// parse completely.
   package static func isIntact(in folder: LabFolder) -> Bool {
     guard let bytes = try? Files.read(folder.progressPath) else { return false }
     let head = parseHeader(of: bytes).json

@@ -9,11 +9,11 @@ import SimBase
 /// A lab's lesson progress and shell state, which all sessions of the lab share through a file.
 struct StoredLessonProgress: Equatable {
   struct Progress: Equatable {
-    /// The lesson's `commandHash`.
+    /// The hash of the commands of the lesson that this progress belongs to (`Lesson.commandHash`).
     var lesson = ""
     /// The indices of the completed items.
     var done: Set<Int> = []
-    /// The output of the commands that print generated IDs, by the command's index in `Lesson.commands`.
+    /// The saved output of each command that prints generated IDs. The key is the command's index in `Lesson.commands`.
     var printed: [Int: [String]] = [:]
     /// The time at which each lesson item was first completed, by item index. The special key `beginning` holds the
     /// time at which the lesson started.

@@ -53,8 +53,8 @@ package struct StudentResults: Equatable, Sendable {
     RedundantJSONFile(path: folder.absolutePath + ".results")
   }
 
-  /// Writes an empty results file for a new student. If the file is missing later, the student's results are known to
-  /// have been lost.
+  /// Writes an empty results file for a new student. A missing file then always means that the student's results were
+  /// lost.
   package static func create(for folder: LabFolder) throws(LabError) {
     try resultsFile(of: folder).write(StudentResults().stored)
   }
@@ -116,8 +116,8 @@ package struct StudentResults: Equatable, Sendable {
     ]
   }
 
-  /// Updates the student's results file, repairing the file if needed. The update holds a file lock, because each open
-  /// dashboard page runs in a separate process.
+  /// Updates the student's results file, and repairs it if it is damaged. The file is locked during the update, because
+  /// each open dashboard page runs in its own process.
   package static func updateStoredResults(in folder: LabFolder, using change: (inout StudentResults) -> Void)
     throws(LabError)
   {
