@@ -17,8 +17,8 @@ enum BenchmarkRunner {
 
   enum InstructionCountingMethod {
     case none
-    /// Counts the mean number of CPU instructions in each call to `BenchmarkClock.time`, and divides it by `per`, the
-    /// number of operations in one call.
+    /// Counts the CPU instructions per operation in the code that `BenchmarkClock.time` measures. `per` is the number
+    /// of operations in each measured section.
     case timedSections(per: Double)
     /// Counts the CPU instructions that `swarmlab` executes with these arguments, and divides the count by `per`.
     case command(String, per: Double)

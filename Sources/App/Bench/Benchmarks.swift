@@ -255,8 +255,8 @@ enum Benchmarks {
     }
   }
 
-  /// Measures the median time, in seconds, to compute and encode the changes to the nodes' simulated disks after one
-  /// more service is created.
+  /// Measures the median time, in seconds, of one incremental save. Each sample creates a service, and then computes
+  /// and encodes the changes to the nodes' simulated disks.
   private static var checkpoint: Double {
     get throws {
       var lab = try makeSwarmWithReplicas(100, workers: 3)

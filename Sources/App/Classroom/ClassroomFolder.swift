@@ -21,7 +21,8 @@ package struct ClassroomFolder: Sendable {
   }
 
   var recordFile: RedundantJSONFile { RedundantJSONFile(path: server.absolutePath + "/class.json") }
-  /// Whether the classroom exists on disk. Student labs or results count, even if `class.json` has been lost.
+  /// Whether the classroom exists on disk. It is also true if `class.json` is missing but student labs or results
+  /// remain.
   package var exists: Bool { recordFile.exists || !storedNumbers.isEmpty }
 
   /// The student numbers for which a lab or results exist on disk.

@@ -6,8 +6,8 @@ import SimBase
 
 /// Serves a student's published ports through the lab's proxy, which can reach only that lab's nodes.
 ///
-/// The student controls the content and the teacher may open it, so every response is sandboxed: it has no origin,
-/// storage or cookies, and loads nothing from other sites.
+/// The teacher may open these pages, whose content the student controls. Every response is therefore sandboxed: the
+/// page has no origin, storage or cookies, and cannot load anything from other sites.
 extension ClassroomGateway {
   private static let sandboxHeaders: [HTTPHeader] = [
     HTTPHeader(

@@ -5,8 +5,8 @@ import LabStore
 import Lessons
 import NIOCore
 
-/// The HTTP routes for a student. They are the routes of the lab's dashboard, plus two routes that work even when the
-/// student's lab is not running.
+/// The HTTP routes for a student. Most are forwarded to the dashboard of the student's lab. Two others work even when
+/// that lab is not running.
 extension ClassroomGateway {
   private static let maxConcurrentRequests: Int = 24
   private static let maxOpenPages: Int = 4

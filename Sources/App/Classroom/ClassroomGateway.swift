@@ -74,8 +74,9 @@ final class ClassroomGateway: HTTPService {
     return ["/join/", "/lab/", "/site/", "/teacher/"].contains(where: rest.hasPrefix) ? rest : path
   }
 
-  /// Throws for a cross-site request, unless the user is following a link. Pages that a student's services serve are
-  /// sandboxed, so requests from those pages have the origin `null`.
+  /// Throws if a request comes from another website, unless the user is following a link.
+  ///
+  /// Pages served by a student's containers are sandboxed, so their requests have the origin `null`.
   private func rejectCrossSiteRequest(of request: EngineRequest, isDocument: Bool, isSite: Bool)
     throws(ClassroomRequestError)
   {

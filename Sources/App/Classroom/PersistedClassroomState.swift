@@ -14,8 +14,8 @@ package struct PersistedClassroomState: Sendable {
     package var name: String
     var key: String
 
-    /// An access key that opens only the student's published ports. It differs from the student's main `key`, because
-    /// pages served on those ports can read the key in their own URL.
+    /// An access key that grants access only to the student's published ports. A page served on those ports can read
+    /// this key from its URL, so the student's main `key` is not used there.
     var siteKey: String { String(hexText(SHA256.digest(("site " + key).utf8)).prefix(32)) }
   }
 

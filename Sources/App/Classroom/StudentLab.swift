@@ -22,8 +22,7 @@ final class StudentLab {
   var requestLimit: TokenBucketRateLimiter = TokenBucketRateLimiter(burst: 200, perSecond: 40)
   /// Limits the rate, in bytes, of the student's request bodies, terminal input and responses from published ports.
   var byteLimit: TokenBucketRateLimiter = TokenBucketRateLimiter(burst: Double(32 << 20), perSecond: Double(512 << 10))
-  /// The number of this student's requests in progress, including the dashboard terminal connections that `pageCount`
-  /// counts.
+  /// The number of this student's requests that are in progress, including open dashboard terminal connections.
   var requestCount: Int = 0
   var pageCount: Int = 0
   // Process starts are rate-limited, because each may use a burst of CPU: page helpers, new labs and resumed labs.

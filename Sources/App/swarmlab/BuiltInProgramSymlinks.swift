@@ -9,8 +9,8 @@ import OSSupport
 
 /// Creates the links to built-in programs in the folder that `swarmlab shell` adds to the PATH.
 enum BuiltInProgramSymlinks {
-  /// The folder that contains the swarmlab executable. It is put last in the PATH, so that the shell still finds
-  /// `swarmlab` after `swarmlab down` has deleted the lab's symbolic links.
+  /// The folder that contains the swarmlab executable. It is appended to the PATH, so that `swarmlab` can still be run
+  /// after the lab and its symbolic links are deleted.
   static let ownFolder: String = Files.parentFolder(of: CommandLineIO.executable)
 
   /// Links the built-in docker and docker-compose into the lab's folder if the user lacks them. docker-machine is always linked,

@@ -5,7 +5,8 @@ import World
 
 /// Parses `up --dockerd 'NODES=FLAGS'`, which gives dockerd flags to some nodes. `NODES` is a name or a pattern (`worker*`).
 enum DockerdOptionParser {
-  /// Returns a node's own flags, followed by those of each option that matches its name.
+  /// Returns a node's dockerd flags: `baseFlags`, followed by the flags of each `--dockerd` option whose pattern
+  /// matches the node's name.
   static func daemonFlags(ofNode node: String, dockerdOptions options: [String], baseFlags own: DaemonFlags) throws
     -> DaemonFlags
   {

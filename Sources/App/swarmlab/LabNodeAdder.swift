@@ -11,8 +11,8 @@ struct LabNodeAdder {
   private let folder: LabFolder
   private let laptop: BlockingEngineClient
   private let status: JSON
-  /// The words in the `freeze` rows of the output of `swarmlab chaos ls`. A node whose name is among these words is
-  /// frozen, and would never respond to a request.
+  /// The text of the active `freeze` faults, split into words. It is used to skip frozen nodes, which would never
+  /// respond: their names appear in this list.
   private let frozen: [Substring]
   /// An HTTP header that marks all requests for adding nodes as one command, so that `swarmlab clock rewind` undoes
   /// them together.

@@ -44,7 +44,7 @@ final class PausedClockWarningPrinter {
     if isPaused(folder) { printNoticeOnce(for: folder) }
   }
 
-  /// Throws if the lab's clock is paused. It is for commands that cannot begin until the clock runs.
+  /// Throws if the lab's virtual clock is paused. Commands that need a running clock call this before they start.
   static func throwIfPaused(_ folder: LabFolder, consequence: String) throws(LabError) {
     if isPaused(folder) {
       throw .refused("the clock is paused, so \(consequence): `\(resumeCommand(for: folder))` first")

@@ -134,7 +134,7 @@ final class BuildJob {
     }
   }
 
-  /// Reports the result to the call that asked to solve the Dockerfile.
+  /// Sends the built image's ID, or the build error, to the gRPC call that requested the build.
   private func reportResult(_ result: Result<String, GRPCError>) {
     cancelPendingWork()
     let call = gateway?.call
@@ -148,7 +148,7 @@ final class BuildJob {
 }
 
 extension GRPCError {
-  /// Creates an error with its Dockerfile lines, which clients print with a `>>>` marker.
+  /// Creates a build error that quotes the failing Dockerfile lines. Clients print those lines with a `>>>` marker.
   ///
   /// Source: moby/buildkit `solver/errdefs/source.go`.
   fileprivate init(_ failure: BuildKitError, in filename: String, dockerfileText text: String) {

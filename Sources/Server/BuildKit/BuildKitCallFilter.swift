@@ -2,7 +2,8 @@
 public final class BuildKitCallFilter {
   /// The filter's decision to forward or reject the bytes that a client has sent.
   public enum FilterDecision: Equatable, Sendable {
-    /// Forward the bytes to BuildKit. `building` lists the names of the images whose builds they request.
+    /// Forward the client's bytes to BuildKit. `building` lists the names of any images that the client is asking to
+    /// build.
     case pass(building: [String])
     /// Answer with these bytes, and close the connection.
     case refuse([UInt8])

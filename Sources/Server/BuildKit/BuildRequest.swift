@@ -14,8 +14,8 @@ import SwiftProtobuf
 ///
 /// Source: moby/buildkit `frontend/dockerui/config.go`; docker/buildx `build/opt.go`, `build/build.go`.
 struct BuildRequest {
-  /// The build request for the engine, with the build options and image names. The context files are added after they
-  /// have been fetched.
+  /// The request to send to the engine. It initially has only the build options and image names; the context files are
+  /// added once they are fetched.
   let order: BuildKitRequest
   /// The ID of the session that provides the files.
   let session: String
@@ -30,8 +30,8 @@ struct BuildRequest {
     "add-hosts", "build-arg", "context", "force-network-mode", "image-resolve-mode", "label", "no-cache", "platform",
     "target",
   ]
-  /// The metadata key under which a build result carries its image config. Clients return the value without reading it,
-  /// so this implementation stores the image's ID there instead.
+  /// The metadata key for the image config in a build result. Clients pass the value back without reading it, so
+  /// swarmlab stores the image's ID under this key instead.
   private static let configKey = "containerimage.config"
 
   /// Parses a `BuildKitControlService.Solve` request and the options for its frontend.

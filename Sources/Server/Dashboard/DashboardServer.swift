@@ -7,11 +7,13 @@ import NIOPosix
 import OSSupport
 import SimBase
 
-/// Serves a lab's dashboard; docs/reference/feed.md has the routes.
+/// Serves a lab's dashboard; docs/reference/feed.md has the routes. The dashboard belongs to no node, so it survives
+/// node failures.
 ///
-/// It belongs to no node, so it survives node failures. In addition to the `CrossSiteRequestFilter` checks, a request needs the
-/// key and must not come from another origin, which includes pages that containers serve on `localhost:8080`. A
-/// sandboxed classroom lab listens on a Unix socket instead, and the class server makes these checks.
+/// A request must pass `CrossSiteRequestFilter`, contain the secret key, and not come from another origin. Pages that
+/// containers serve on `localhost:8080` count as another origin.
+///
+/// A sandboxed classroom lab listens on a Unix socket instead, and the class server makes these checks.
 package final class DashboardServer: HTTPService {
   /// The dashboard's port and secret key, or nil in a sandboxed classroom lab, which listens on a Unix socket.
   package let address: DashboardAddress?

@@ -41,7 +41,8 @@ struct CertificateFileWriter {
     try Files.write(Array(text.utf8), to: folder + "/" + name, synced: false)
   }
 
-  /// Returns a certificate's issuing CA and, during a rotation, the cross-signed chain to the root that nodes trust.
+  /// Returns the CA that issued a certificate. During a CA rotation, `chain` is the cross-signed certificate chain that
+  /// links this CA to the root that nodes trust.
   private func findIssuingCA(of certificate: Certificate, in world: World) -> (RootCA, chain: String)? {
     for cluster in world.hosts.compactMap({ world.node($0).store?.cluster?.value }) {
       if cluster.rootCA.digest == certificate.issuer { return (cluster.rootCA, "") }

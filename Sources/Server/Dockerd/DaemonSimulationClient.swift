@@ -14,8 +14,8 @@ import SimBase
 
 /// A daemon's connection to the `DaemonSimulationServer` process, which the first daemon starts.
 ///
-/// Daemons share a folder in `TMPDIR` that is named after their user, build and namespaces. The simulation server binds
-/// ports, opens paths and starts processes for them, so these must mean the same in both processes.
+/// Daemons find the server through a folder in `TMPDIR` that is named after their user, build and Linux namespaces. The
+/// namespaces must match, because the server binds ports, opens files and starts processes on the daemons' behalf.
 struct DaemonSimulationClient {
   private let folder: String
   private let client: BlockingEngineClient

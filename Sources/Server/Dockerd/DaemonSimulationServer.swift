@@ -174,8 +174,8 @@ extension DaemonSimulationServer: HTTPService {
   package func backpressureDidChange(on connection: HTTPConnection, isClientBehind isBehind: Bool) {}
 }
 
-/// Gives the simulated nodes the real ports and placeholder processes that they need after each event, and saves the
-/// nodes to disk before each response is sent.
+/// Connects the simulation to real resources. After each event, it acquires the ports and placeholder processes that
+/// the nodes need. Before each response, it saves the nodes to disk.
 extension DaemonSimulationServer: ServedSimulationDelegate {
   package func intercept(_ input: JournalInput, accept: @escaping () -> Void) {
     guard case .request(let id, let number, let request) = input, let node = nodes[HostID(number)] else {

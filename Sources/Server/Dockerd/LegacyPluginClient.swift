@@ -25,7 +25,7 @@ final class LegacyPluginClient {
 
   /// Called when a plugin has been activated.
   var found: (LegacyDockerPlugin) -> Void = { _ in }
-  /// Called with the error message of a plugin call whose result no API request is waiting for.
+  /// Logs the error of a background plugin call, which has no API client to report to.
   var writeError: (String) -> Void = { _ in }
 
   private let folders: [String]
@@ -42,13 +42,14 @@ final class LegacyPluginClient {
 
   deinit { thread.shutdownGracefully { _ in } }
 
-  /// Activates the plugins of the volumes that a daemon finds on its disk.
+  /// Activates the driver plugins of a node's existing volumes when the daemon starts.
   func activateVolumePlugins(_ volumes: [Volume]) {
     claims = Set(volumes.filter { $0.driver != "local" }.map { VolumeOrMount(driver: $0.driver, volume: $0.name) })
     for driver in Set(claims.map(\.driver)) { activatePlugin(driver) { _ in } }
   }
 
-  /// Calls the plugin that a create request names, if any. The completion handler gets the plugin's error or nil.
+  /// Calls the driver plugin of a volume-create or network-create request, if it uses one. The completion handler
+  /// receives the plugin's error message, or nil on success.
   func callPluginForCreateRequest(before request: EngineRequest, then resume: @escaping (String?) -> Void) {
     let isVolume = request.target.hasSuffix("/volumes/create")
     guard isVolume || request.target.hasSuffix("/networks/create"), let body = try? JSON.parse(request.body),

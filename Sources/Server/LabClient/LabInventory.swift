@@ -22,8 +22,8 @@ package struct LabInventory {
   private static let kinds: [String] = [
     "node", "service", "task", "fault", "network", "volume", "config", "secret", "swarm",
   ]
-  /// Maps each summary field to the path in the spec from which it is derived. A difference at that path is not
-  /// reported separately if the summary field's difference is already listed.
+  /// The spec path from which each summary field is derived. It is used to avoid reporting the same difference twice,
+  /// once for the summary field and once for the spec.
   private static let summarisedPaths: [String: String] = [
     "role": "Spec.Role", "availability": "Spec.Availability", "labels": "Spec.Labels.",
     "replicas": "Spec.Mode.Replicated.Replicas", "image": "Spec.TaskTemplate.ContainerSpec.Image",
@@ -113,7 +113,8 @@ package struct LabInventory {
     }
   }
 
-  /// Returns a row for each field that differs. An object that exists in only one lab gets a row for its first field.
+  /// Compares two labs and returns one difference for each field whose values differ. An object that exists in only one
+  /// lab is reported as a single difference.
   package func differences(from other: LabInventory) -> [Difference] {
     var found: [Difference] = []
     for kind in Self.kinds {

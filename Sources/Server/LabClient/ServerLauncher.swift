@@ -26,7 +26,8 @@ public struct ServerLauncher {
       folder, arguments: ["serve", "--name", folder.name] + (allowingOtherUsers ? ["--allow-other-users"] : []))
   }
 
-  /// Creates a launcher for another kind of server that, like a lab, has a folder, a log and a lock.
+  /// Creates a launcher for a server that is not a lab, such as the class server. `folder` holds that server's log and
+  /// lock files.
   package init(_ folder: LabFolder, arguments: [String]) {
     self.folder = folder
     self.serverArguments = arguments

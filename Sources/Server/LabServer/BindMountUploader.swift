@@ -48,8 +48,8 @@ final class BindMountUploader {
     return sources.sorted().compactMap(makeUploadRequest)
   }
 
-  /// Tells the uploader which lab it serves. The existing bind mounts are trusted as created by the user, unless a
-  /// lesson terminal has ever used the lab.
+  /// Sets the lab that this uploader serves. The paths of the existing bind mounts are recorded as trusted, unless a
+  /// lesson terminal has ever used the lab and could have created them.
   func attachToLab(_ folder: LabFolder, binds: [String]) {
     self.folder = folder
     if !hasPrompts { persistUserMountSources(Set(binds.filter(BindMountUploader.isNonSystemAbsolutePath))) }
@@ -58,8 +58,8 @@ final class BindMountUploader {
   /// Forgets what was uploaded. Call it after a rewind, since the restored simulation may have other files.
   func clearUploadedDigests() { uploadedDigests = [:] }
 
-  /// Whether a lab file or a dashboard terminal has ever sent requests to the lab. If so, existing containers may have
-  /// been created by untrusted commands.
+  /// Whether a lab file or a dashboard terminal has ever sent requests to the lab. Those sources are untrusted, so the
+  /// bind mounts of existing containers cannot then be trusted.
   private var hasPrompts: Bool { folder.map { Files.exists($0.progressPath) } ?? false }
 
   private func persistUserMountSources(_ sources: Set<String>) {

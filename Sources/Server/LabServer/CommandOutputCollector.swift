@@ -35,8 +35,10 @@ final class CommandOutputCollector {
 }
 
 extension LabServer {
-  /// Runs a command and responds when it ends. With `"follow":true`, streams a JSON line for each chunk of `output` or
-  /// `errors` and each file to `save`; the last line has the `code`. Disconnecting ends the command.
+  /// Runs a network command and responds when it ends. The command is cancelled if the client disconnects.
+  ///
+  /// With `"follow":true`, the response is a stream of JSON lines. Each line has a chunk of stdout (`output`), a chunk
+  /// of stderr (`errors`) or a file (`save`). The last line has the exit `code`.
   package func handleRunRequest(body: JSON, from connection: HTTPConnection) {
     let arguments = body["words"].array?.compactMap(\.string) ?? []
     if arguments.isEmpty {

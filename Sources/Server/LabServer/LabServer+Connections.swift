@@ -41,8 +41,8 @@ extension LabServer: HTTPService {
     }
   }
 
-  /// Copies the user's changed files into the bind mounts of containers on the simulated client machine's engine. Only
-  /// requests on the owner-only socket may trigger this.
+  /// Copies changed host files into the bind mounts of containers on the simulated client machine. For security, call
+  /// it only for requests on the Unix socket that only the lab's user can open.
   private func syncBindMountedFiles(before request: EngineRequest, on node: Int) {
     let laptop = plan.nodes.count
     // A node's containers may bind what is mounted into that node, but can name nothing of the laptop themselves.
@@ -98,6 +98,6 @@ extension LabServer: HTTPService {
 }
 
 extension EngineResponsePart {
-  /// Whether a client may treat this response part as confirming its request. True for every part except stream chunks.
+  /// Whether this response part tells the client that its request was handled. True for all parts except stream chunks.
   package var acknowledges: Bool { if case .bytes = self { false } else { true } }
 }

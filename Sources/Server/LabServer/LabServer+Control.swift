@@ -130,7 +130,7 @@ extension LabServer: DashboardHost {
     }
   }
 
-  /// The active faults as table rows, after a header row.
+  /// The active faults, encoded as a JSON table whose first row is the header.
   private var faultsJSON: [UInt8] {
     encodeJSONObject {
       $0.field("rows") {

@@ -88,8 +88,8 @@ extension LabServer {
     } catch { sendErrorResponse(to: connection, status: 404, message: error.message) }
   }
 
-  /// Drains pending inputs and returns the rewinder. Rejects the request and returns nil if there is no rewinder or the
-  /// clock is advancing.
+  /// Applies pending inputs and returns the lab's rewinder. If the lab cannot be rewound or a `clock advance` is
+  /// running, sends an error response and returns nil.
   private func rewinderOrRejectRequest(actionName request: String, replyingTo connection: HTTPConnection)
     -> LabRewinder?
   {
@@ -109,8 +109,8 @@ extension LabServer {
     return rewinder
   }
 
-  /// Returns the warning shown when the journal could not be saved after a rewind. The warning omits the error's advice
-  /// to retry, because repeating the command would rewind the lab further.
+  /// Returns the warning for a rewind that succeeded but whose journal could not be saved. It omits the error's advice
+  /// to retry, because retrying would rewind the lab a second time.
   private static func unsavedJournalWarning(for error: LabError) -> String {
     let reason = if case .system(_, _, let code) = error { LabError.systemMessage(of: code) } else { error.description }
     return
@@ -131,7 +131,7 @@ extension LabServer {
     sendErrorResponse(to: connection, status: 409, message: error.description)
   }
 
-  /// Aborts all open requests and waits, which belong to the simulation state that the rewind replaced.
+  /// Aborts all open requests, including `wait` requests, after a rewind. The restored simulation cannot answer them.
   private func abortOpenRequests() {
     let open = replies
     let sleepers = waiting

@@ -34,7 +34,8 @@ extension LabServer {
     for (node, order) in actions { real.submit(order, of: node) }
   }
 
-  /// Lets the real engine handle or prepare a request. `resume` passes the request on to the simulated node.
+  /// Forwards a request to the real engine if that engine must handle it. Otherwise calls `resume` to send the request
+  /// to the simulated node, after any preparation on the real engine.
   func routeRequestThroughRealEngine(
     about request: EngineRequest, from connection: HTTPConnection, on node: Int,
     forwardToSimulation resume: @escaping () -> Void

@@ -45,7 +45,8 @@ package final class LabServer {
   var dashboard: DashboardServer?
   /// The rewinder that restores earlier states of the lab, or nil if the lab cannot be rewound.
   var rewinder: LabRewinder?
-  /// The open requests that the rewinder has recorded as changes.
+  /// The unanswered requests that are recorded as undoable changes. A record is removed if its request turns out to
+  /// have no effect.
   var pendingChanges: [RequestID: CommandLog.TentativeChange] = [:]
   /// Logs a bug in swarmlab itself.
   var logBug: (String) -> Void = { CurrentProcess.log($0) }
@@ -78,7 +79,7 @@ package final class LabServer {
   private(set) var replies: [RequestID: ReplyTarget] = [:]
   /// Requests that may have changed the lab, so that their response must wait until the state is on disk.
   private var changes: Set<RequestID> = []
-  /// For each modifying request, the number of response parts that are held back until the state is persisted.
+  /// For each modifying request, the number of response parts that are waiting for the state to be written to disk.
   private var heldOutputCounts: [RequestID: Int] = [:]
   /// The pending binds of listeners for nodes that have restarted.
   private var opening: [EventLoopFuture<any Channel>] = []
@@ -371,8 +372,8 @@ package final class LabServer {
     pendingChanges[id] = nil
   }
 
-  /// Ends one round of `processPendingWork`: completes the clock advances and waits that are due, refreshes published
-  /// ports, and persists the lab once a second.
+  /// Does the periodic work after each round of event processing. It answers finished `clock advance` and `wait`
+  /// requests, refreshes published ports, and persists the lab once a second.
   private func finishProcessingRound() {
     let now = world.now()
     if let jump {
@@ -480,7 +481,8 @@ extension LabServer {
     if hasBegun { store?.serverState.isPaused = pace.isPaused }
   }
 
-  /// Rejects a modifying request that could not be journaled. Returns false for inputs that cannot be rejected.
+  /// Rejects a modifying request because writing it to the journal failed, and returns true. Returns false if the input
+  /// is not a modifying request that awaits a response.
   private func tryRejectUnjournaledRequest(_ input: JournalInput, because failure: LabError) -> Bool {
     guard case .request(let id, _, _) = input, changes.contains(id), let reply = replies[id] else { return false }
     if let change = pendingChanges[id] { rewinder?.removeIneffectiveChange(change) }

@@ -3,10 +3,11 @@ import LabStore
 import OSSupport
 import SimBase
 
-/// Runs a lab that has just booted from its disks, at full speed, until engines respond, nodes are Ready and services
+/// Runs a newly booted lab at full speed until its swarm has recovered: engines respond, nodes are Ready and services
 /// have their tasks. Clients are served only afterwards.
 ///
-/// It gives up on problems that waiting cannot fix: a locked manager, a lost quorum or a failing service.
+/// It stops waiting if a manager is locked, the quorum is lost or a service is failing, because waiting cannot fix
+/// those problems.
 struct SwarmBootWaiter {
   let server: LabServer
   let plan: LabConfiguration

@@ -4,13 +4,13 @@ import SimBase
 
 /// Maps wall-clock time to virtual time, and virtual time to calendar dates.
 ///
-/// Virtual time is wall time × speed since an anchor. A simulation that lags by more than 250 ms *slips*: the anchor
-/// moves and the lost time is counted. It does not try to catch up, which would only add lag. While
-/// paused, nothing is due.
+/// Virtual time advances by the elapsed wall time multiplied by the speed, and stands still while paused. If the
+/// simulation lags by more than 250 ms, it *slips*: the lost time is counted and skipped. Trying to catch up would only
+/// add lag.
 ///
-/// Dates come from an `VirtualTimeEpoch`, whose zero is chosen so that the ages that a client computes from the real clock equal
-/// the virtual ages. At speed 1 the zero is fixed, so that two `inspect`s agree. It moves when virtual and wall time
-/// diverge: at a pause, resume, advance, slip or system sleep, and continuously at other speeds.
+/// Dates come from a `VirtualTimeEpoch`. Its zero is chosen so that an object's age, as a client computes it from the
+/// real clock, equals its virtual age. At speed 1 the zero is fixed, so that repeated `inspect` calls show the same
+/// dates. The zero moves at a pause, resume, advance, slip or system sleep, and continuously at other speeds.
 struct VirtualClockPacer: Sendable {
   /// The clock's speed, in virtual seconds per second of wall time.
   private(set) var speed: Double
@@ -21,8 +21,8 @@ struct VirtualClockPacer: Sendable {
   private var wallAnchor: Int64
   private var virtualAnchor: Instant
   private var zero: Timestamp
-  /// The difference between the calendar clock and the monotonic clock when virtual time was last aligned with wall
-  /// time. The difference changes when the system sleeps or its date is set.
+  /// The calendar clock minus the monotonic clock, as last measured. A change in this offset shows that the system has
+  /// slept or its date was set.
   private var dateOffset: Int64
 
   private static let lagLimit: Int64 = 250_000_000

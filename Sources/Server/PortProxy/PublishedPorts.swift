@@ -11,12 +11,13 @@ import OSSupport
 #endif
 
 /// Opens the lab's published ports on the user's machine. Each port is opened on its node's loopback address, and also
-/// on 127.0.0.1 for the first running node that has the port.
+/// on 127.0.0.1 for the first running node that has the port. If a port number is unavailable, another number is used,
+/// and this is logged once.
 ///
-/// A real listener opens and closes when the port does in the lab; existing connections continue. The nodes are
-/// rescanned when `publishedPortsRevision` changes, at most 50 times a second and for 1 ms at a time, so that a
-/// thousand nodes do not delay clients. A node is also scanned before a change on that node is acknowledged. If a port
-/// number is unavailable on the user's machine, another number is used, and this is logged once.
+/// A real listener opens and closes together with the simulated port. Closing it leaves existing connections open.
+///
+/// The nodes are rescanned when `publishedPortsRevision` changes. Scans run at most 50 times a second, for 1 ms each,
+/// so that a thousand nodes do not delay clients. A node is also scanned before it responds to a modifying request.
 package final class PublishedPorts {
   /// Identifies a listener: a port of one node or, if `node` is nil, the port on 127.0.0.1 that all nodes share.
   private struct ListenerKey: Hashable {
@@ -258,7 +259,7 @@ package final class PublishedPorts {
     listener.channel?.close(promise: nil)
   }
 
-  /// Logs a notice about a port once, rather than once per node.
+  /// Logs a notice about a port number and protocol, unless one was already logged for any node.
   private func logOnce(for listenerKey: ListenerKey, message: String) {
     if !loggedPorts.insert(ListenerKey(number: listenerKey.number, isUDP: listenerKey.isUDP)).inserted { return }
     lab.log(
@@ -296,8 +297,8 @@ package final class PublishedPorts {
 
   // MARK: Queries
 
-  /// The 20 published TCP ports with the lowest numbers, each listed for the first node on which it is open. `place` is
-  /// the address at which the port can be reached on the user's machine.
+  /// Up to 20 published TCP ports, those with the lowest numbers. A port that is open on several nodes is listed only
+  /// for the first node. `place` is the port's address on the user's machine.
   package var firstHolders: [(port: NodePortEndpoint, place: String?)] {
     holders.keys.filter { !$0.isUDP }.sorted { $0.number < $1.number }.prefix(20).compactMap { spot in
       destination(of: spot).map { ($0, listeners[spot]?.address) }
@@ -310,8 +311,8 @@ package final class PublishedPorts {
     return ports[port.node].contains(port)
   }
 
-  /// Returns a node's ports with their addresses on the user's machine: the node's own loopback address, followed by
-  /// 127.0.0.1 if that forwards to this node.
+  /// Returns each published port of a node, with the addresses at which the user's machine can reach it. The node's own
+  /// loopback address comes first. 127.0.0.1 is included if it forwards the port to this node.
   package func listeningAddresses(of node: Int) -> [(port: NodePortEndpoint, places: [String])] {
     ports[node].map { port in
       let own = ListenerKey(node: node, number: port.number, isUDP: port.isUDP)

@@ -8,10 +8,11 @@ import SimBase
   import Glibc
 #endif
 
-/// Decides which paths a real container may bind: those in a shared folder that do not expose the real engine.
+/// Decides which host paths a real container may bind-mount. A path must be inside a shared folder, and must not expose
+/// the real engine.
 ///
-/// Access to the engine's socket means root on its host, and a lab's sockets lead to that engine too. Symbolic links
-/// and mounts are resolved on this machine; for a remote engine, only the standard paths are known.
+/// Access to the engine's socket gives root access to its host, and a lab's sockets also lead to that engine. Symbolic
+/// links and mounts are resolved on this machine. For a remote engine, only the standard socket paths can be checked.
 public struct BindMountPolicy: Sendable {
   /// The reason why a path may not be bind-mounted into a real container.
   struct Refusal {
@@ -21,7 +22,7 @@ public struct BindMountPolicy: Sendable {
   }
 
   private let shared: [String]
-  /// The engine's socket and the labs' socket folders, which must not be exposed.
+  /// The paths that containers must not reach: the real engine's socket and the labs' socket folders.
   private let ownPaths: [String]
 
   /// Paths that are always protected. `/proc` is included because it exposes every process's root folder.
@@ -96,7 +97,8 @@ public struct BindMountPolicy: Sendable {
     return stat(path, &facts) == 0 && facts.st_mode & S_IFMT == S_IFSOCK && facts.st_nlink > 1
   }
 
-  /// Searches a folder for the sockets. Symbolic links are not followed, since they resolve differently in a container.
+  /// Returns whether a folder contains any of the given Unix sockets, at any depth. Symbolic links are not followed,
+  /// because they resolve differently in a container.
   private static func directoryContainsSocket(at path: String, anyOf sockets: [FileIdentity]) -> Bool {
     var facts = stat()
     if lstat(path, &facts) != 0 { return false }

@@ -27,10 +27,10 @@ public struct RealNodeSnapshot: Sendable {
   }
 }
 
-/// Performs the nodes' container actions on the real engine, and reports the results.
+/// Performs the simulated nodes' container actions on the real engine, and reports the results.
 ///
-/// It receives one-off actions, and a snapshot of the nodes whenever they change. Anything missing from the snapshot is
-/// removed, which covers removals, node crashes, a killed lab and engine outages alike.
+/// It also receives a snapshot of the nodes whenever they change, and removes the real resources that are not in the
+/// snapshot. This one mechanism cleans up after removals, node crashes, a killed lab and engine outages.
 @RealContainerActor public final class RealContainerRuntime {
   let engine: RealEngineClient
   let binds: BindMountPolicy

@@ -15,8 +15,8 @@ public struct RealEngineRequest: Sendable {
     case pass(RealEngineRequest)
     /// The simulated node answers the request.
     case simulate
-    /// The real engine first adds a tag to this image so that it cannot be deleted, and then the simulated node answers
-    /// the request.
+    /// The simulated node answers the request. Before that, this image is tagged on the real engine to protect it from
+    /// deletion.
     case hold(String)
     /// The request is rejected with this message.
     case refuse(String)
@@ -38,11 +38,11 @@ public struct RealEngineRequest: Sendable {
   }
 
   fileprivate let subject: TargetResource
-  /// The request to forward to the real engine. Its target is relative to the API path of the resource that the request
-  /// concerns.
+  /// The request to forward to the real engine. Its URL is relative to the API path of the target resource, such as a
+  /// container.
   fileprivate let request: EngineRequest
   fileprivate let upgrade: String?
-  /// Maps the name of each real image that the request may use on this node to the image's ID.
+  /// The IDs of the real images that the request may use, keyed by their names on the simulated node.
   fileprivate var idsByName: [String: String] = [:]
   /// The names of the images that the request creates, or nil if its query names none.
   fileprivate var madeNames: [String]?

@@ -34,8 +34,8 @@ import Workloads
     held.insert(id)
   }
 
-  /// Includes these newly built or loaded image names in the next report to the node, even if the node had removed
-  /// images with those names.
+  /// Forgets that these image names were reported to the node, so that the next report includes them again. This lets a
+  /// build or load restore an image that the node had removed.
   func includeInNextImageReport(_ names: [String], on node: Int) {
     let names = Set(names.compactMap { try? ImageReference($0).withDefaultTag.familiar })
     reportedIDs[node] = reportedIDs[node]?.filter { names.isEmpty ? $0.key != $0.value : !names.contains($0.key) }

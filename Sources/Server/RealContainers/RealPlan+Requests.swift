@@ -39,7 +39,8 @@ extension RealContainerDesiredState {
     return options.first(where: \.isAsked).map { RealContainerDesiredState.unsupportedOptionMessage(of: $0.words) }
   }
 
-  /// Returns the container's create request. Logs, health checks and restarts are left to the simulated node.
+  /// Returns the body of the request that creates this container on the real engine. It omits logging, health checks
+  /// and restart policies, which the simulated node handles.
   func containerCreateBody(to engine: RealEngineClient, on node: RealNodeSnapshot, network: String) -> JSON {
     let config = container.config.value
     let host = container.host.value
@@ -78,7 +79,8 @@ extension RealContainerDesiredState {
     ]
   }
 
-  /// Returns the sidecar's create request. The sidecar joins no real network, and exits when the lab disconnects.
+  /// Returns the body of the request that creates the network sidecar container. The sidecar joins no real network, and
+  /// exits when the lab disconnects from it.
   func sidecarCreateBody(image: String) -> JSON {
     let path = JSON.string(SidecarProgram.device)
     let device: JSON = ["PathOnHost": path, "PathInContainer": path, "CgroupPermissions": "rw"]

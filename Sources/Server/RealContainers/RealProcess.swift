@@ -91,7 +91,8 @@ import Workloads
     do { try await waitAndReportExit() } catch { container.sendReportToSimulation(.failed(id, "\(error)")) }
   }
 
-  /// Polls until the process has exited, and reports its exit code. It may close its output long before it exits.
+  /// Polls until the process has exited, and reports its exit code. Polling is needed because a process may close its
+  /// output long before it exits.
   private func waitAndReportExit() async throws {
     var pauseMilliseconds = 5
     while let path, !isOver {

@@ -12,8 +12,8 @@ struct FuzzCaseGenerator {
 
   /// Each sample split at its `«»` markers. The parts at odd indices may be varied.
   private let samples: [[String]]
-  /// The systematic fuzz cases, in shuffled order. Each case replaces one marked part of a sample input. A number is
-  /// replaced by a boundary value, and other text is replaced by several copies of that text.
+  /// The systematic fuzz cases, in shuffled order. Each case replaces one marked part of a sample input: a number
+  /// becomes a boundary value, and text is repeated several times.
   private var sweep: [(sample: Int, part: Int, value: String)] = []
   private let seed: UInt64
 
@@ -41,8 +41,8 @@ struct FuzzCaseGenerator {
 
   var originals: [String] { samples.map { $0.joined() } }
 
-  /// Returns the fuzz input with this number. Even numbers select the boundary-value cases in `sweep` one after
-  /// another. Odd numbers give combinations of those cases, or random mutations.
+  /// Returns the fuzz input with this number. An even number selects the next systematic case in `sweep`. An odd number
+  /// gives a combination of systematic cases, or a random mutation.
   subscript(number: Int) -> String {
     if number % 2 == 0, number / 2 < sweep.count {
       let (sample, part, value) = sweep[number / 2]

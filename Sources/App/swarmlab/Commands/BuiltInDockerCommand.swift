@@ -42,11 +42,11 @@ struct BuiltInDockerCommand: ParsableCommand {
       arguments, dockerHost: try BuiltInDockerCommand.resolveDockerHost(ofLab: lab.name, arguments: arguments))
   }
 
-  /// Returns the address of the engine for the built-in docker. If no lab is named and `$DOCKER_HOST` points into a
-  /// lab, that address is used. Otherwise it is the simulated client machine inside `swarmlab shell` or in a lab
-  /// created without nodes, and the first node (a manager, if there is any) in all other cases.
+  /// Returns the engine address that the built-in docker CLI connects to. `--help` and `--version` need no lab.
   ///
-  /// `--help` and `--version` need no lab.
+  /// If no lab is named and `$DOCKER_HOST` points into a lab, that address is used. Inside `swarmlab shell`, or in a
+  /// lab created without nodes, the simulated client machine is used. Otherwise the first node is used, which is a
+  /// manager if the lab has one.
   static func resolveDockerHost(ofLab name: String?, arguments dockerArguments: [String]) throws -> String {
     do {
       return try resolveDockerHost(ofLab: name)

@@ -63,7 +63,7 @@ struct LabUpCommand: ParsableCommand {
   @Flag(help: "Let every user of this machine control the nodes on port 2375, until the lab stops.")
   var allowOtherUsers: Bool = false
 
-  /// Whether any option describes the lab's nodes or images.
+  /// Whether the user gave any command-line option that configures the lab's nodes or images.
   private var describesLab: Bool {
     managers != nil || workers != nil || bare || file != nil || subnet != nil || !dockerd.isEmpty || images.areGiven
       || real.areGiven || lesson != nil || empty
@@ -233,8 +233,8 @@ struct LabUpCommand: ParsableCommand {
     }
   }
 
-  /// Returns whether the options specify nothing but node counts, and those counts are at least the lab's current
-  /// counts. In that case `up` adds any missing nodes to the existing lab.
+  /// Returns whether the command-line options only ask for at least as many managers and workers as the lab has. If so,
+  /// `up` adds the missing nodes to the existing lab.
   private func requestsOnlyAdditionalNodes(than plan: LabConfiguration) -> Bool {
     let asksForMore = (managers ?? plan.managers) >= plan.managers && (workers ?? plan.workers) >= plan.workers
     return !plan.isBare && !bare && !empty && file == nil && subnet == nil && dockerd.isEmpty && !images.areGiven

@@ -4,9 +4,11 @@ extension EngineRequest {
   /// The HTTP header that marks a request as coming from a lab file or from a dashboard terminal.
   package static let promptHeader: String = "Swarmlab-Desk"
 
-  /// Returns the request with `promptHeader` set, so that the server exposes none of the user's files to it.
+  /// Returns a copy of the request that is marked as untrusted with `promptHeader`. The server exposes none of the
+  /// user's files to such a request.
   ///
-  /// Length headers are removed: with `curl`, a lab file could use them to smuggle in a second, unmarked request.
+  /// Length headers are removed, because a lab file could use them with `curl` to smuggle in a second, unmarked
+  /// request.
   package func markedAsUntrusted() -> EngineRequest {
     var marked = self
     marked.headers.removeAll { header in

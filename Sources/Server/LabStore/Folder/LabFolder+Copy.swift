@@ -2,9 +2,9 @@ import OSSupport
 
 /// Atomically creates a lab from a recorded run, for `fork`, `up --from` and `experiment --open`.
 ///
-/// The marker file `copied` is written first, and the marker file `formed` is written last. An unlocked folder that has
-/// `copied` but not `formed` is an abandoned copy. The next process that takes the `LabFolders` lock removes such a
-/// folder.
+/// Copying begins by writing the marker file `copied`, and ends by writing the marker file `formed`. If an unlocked
+/// folder has only the first marker, copying was interrupted. The next process that takes the `LabFolders` lock removes
+/// that folder.
 extension LabFolder {
   /// The expected content of the marker file `copied`. The content is checked before an abandoned copy is removed, so
   /// that an unrelated folder is never deleted.

@@ -131,9 +131,10 @@ public struct LabFolder: Sendable {
   public var shellPath: String { path + "/shell" }
   /// The lab file (lesson) that the user is working through.
   public var lessonPath: String { path + "/book" }
-  /// The lesson's progress, and the files and variables of the dashboard's terminals.
+  /// The path of the file that stores the lesson's progress and the state (files and variables) of the dashboard's
+  /// terminals.
   public var progressPath: String { path + "/desk" }
-  /// The path of the file that lists which of the user's real folders the user has bind-mounted into containers.
+  /// The path of the file that lists the host folders that the user has bind-mounted into containers.
   package var mountsPath: String { path + "/mounts" }
   /// A backup of `lab.json`, used if that file is damaged.
   var planCopyPath: String { planPath + ".copy" }
@@ -145,10 +146,11 @@ public struct LabFolder: Sendable {
   /// The path of the folder that holds a backup of the lab's files, made before the last recovery from a crash or from
   /// corruption.
   var recoveryPath: String { path + "/recovery" }
-  /// The path of the folder that holds a backup of the lab's files, made before the current start in case the server
-  /// crashes while starting.
+  /// The path of the folder to which the lab's files are backed up before the server starts, in case it crashes during
+  /// startup.
   package var beforeStartPath: String { recoveryPath + ".new" }
-  /// The path of a marker file that exists from the time that copying a lab begins until the copied lab first starts.
+  /// The path of a marker file that identifies a copied lab. It is written when copying begins, and removed when the
+  /// new lab first starts.
   package var copiedPath: String { path + "/copied" }
   /// The path of a temporary folder that older swarmlab versions used during `save`, and left behind if they were
   /// interrupted.
@@ -174,8 +176,8 @@ public struct LabFolder: Sendable {
   }
   /// The file with the dashboard's port and key.
   public var dashboardPath: String { path + "/page" }
-  /// The path of a file that records where the lab's socket folder is. Processes whose environment variables would
-  /// select a different socket folder read this file to find the sockets.
+  /// The path of a file that contains the location of the lab's socket folder. The default location depends on
+  /// environment variables, so other processes read this file to find the sockets.
   var socketsPointerPath: String { path + "/sockets" }
 
   /// The plain files in a lab's folder, in the order in which `down` removes them. It removes no unknown files.
@@ -263,9 +265,10 @@ public struct LabFolder: Sendable {
     return inside
   }
 
-  /// Creates the lab's socket folder, in the runtime directory that this process's environment selects.
+  /// Creates the lab's socket folder in the runtime directory, which is determined by environment variables.
   ///
-  /// `listen` must open the control socket, which shows other processes that the folder is in use.
+  /// The `listen` closure must open the control socket. Other processes treat the folder as in use while that socket is
+  /// open.
   package func createSocketFolder<T>(
     for plan: LabConfiguration, listen: (LabSocketFolder) throws(LabError) -> T
   ) throws(LabError) -> (LabSocketFolder, T) {

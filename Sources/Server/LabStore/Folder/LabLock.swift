@@ -27,9 +27,11 @@ public struct LabLockOwner: Sendable, Equatable {
 
 /// The exclusive lock on a lab. Only its holder may serve the lab, or change or remove the lab's files.
 ///
-/// It is a lock on the file `pid`, whose first line has the holder's process ID and, unless the lab is running, its
-/// status. `up` takes the lock before the lab becomes visible and passes it to the server that it starts, so a
-/// concurrent `up` or `down` never finds a new lab unlocked.
+/// The lock is held on the file `pid`. That file contains the holder's process ID, followed by the lab's status unless
+/// it is running.
+///
+/// `up` takes the lock before the lab becomes visible, and passes it to the server process. A concurrent `up` or `down`
+/// therefore never finds a new lab unlocked.
 public final class LabLock: Sendable {
   private let lock: FileLock
 

@@ -6,11 +6,13 @@ import OSSupport
   import Glibc
 #endif
 
-/// The folder of a lab's sockets.
+/// The folder that holds a lab's Unix sockets.
 ///
-/// It is outside the lab's state folder, so a marker file records the owning lab and the names of its sockets. Cleanup
-/// removes only sockets with those names, and then the folder if it is empty. The lab's own file `sockets` does not
-/// prove ownership, because users copy and edit files.
+/// It is outside the lab's state folder, so it contains a marker file with the owning lab and the socket names. Cleanup
+/// removes only the sockets with those names, and then the folder if it is empty.
+///
+/// The file `sockets` in the state folder also points here, but it does not prove ownership, because users may copy or
+/// edit it.
 public struct LabSocketFolder: Sendable {
   public let folder: String
 
@@ -77,7 +79,8 @@ public struct LabSocketFolder: Sendable {
     var ownerExists: Bool { FileIdentity(at: lab)?.description == identity }
   }
 
-  /// Returns whether this lab owns these sockets. While a lab is stopped, a lab of the same name may claim the folder.
+  /// Returns whether this socket folder belongs to the given lab. While a lab is stopped, another lab with the same
+  /// name may take over the folder.
   package func areOwned(by lab: LabFolder) -> Bool { OwnerMarker(at: markPath)?.identifiesLab(lab) == true }
 
   private static func socketNames(_ plan: LabConfiguration) -> [String] {
@@ -116,8 +119,8 @@ public struct LabSocketFolder: Sendable {
     return true
   }
 
-  /// Removes the sockets that this lab's server left behind when it was killed. Returns the other files that remain in
-  /// the socket folder, unless another lab owns the folder.
+  /// Removes the sockets that a killed server of this lab left behind. Returns a report of any unrelated files in the
+  /// socket folder. Does nothing if another lab owns the folder.
   func removeStaleSockets(for lab: LabFolder) throws(LabError) -> UndeletedFolderReport? {
     if !Files.exists(folder) || isServed { return nil }
     if let mark = OwnerMarker(at: markPath) {
@@ -139,7 +142,8 @@ public struct LabSocketFolder: Sendable {
     _ = try removeSockets(OwnerMarker(at: markPath)?.names ?? LabSocketFolder.socketNames(plan))
   }
 
-  /// Removes the sockets with these names, and then the marker file and the folder if no other files remain.
+  /// Removes the named sockets. If no unrelated files remain, also removes the folder and its marker file. Otherwise
+  /// returns a report of the remaining files.
   private func removeSockets(_ names: [String]) throws(LabError) -> UndeletedFolderReport? {
     for name in names where Files.isSocket(folder + "/" + name) { try Files.removeFile(folder + "/" + name) }
     let others = Files.allEntryNames(in: folder).filter { folder + "/" + $0 != markPath }
@@ -150,7 +154,8 @@ public struct LabSocketFolder: Sendable {
 }
 
 extension LabFolders {
-  /// The socket folders of all running labs, and the parent folder that future labs will use.
+  /// The folders that contain lab sockets: the folder of each running lab, and the parent folder in which new labs
+  /// create theirs.
   package var socketFolders: [String] { [runtime] + labs.filter(\.isRunning).map(\.sockets.folder) }
 }
 

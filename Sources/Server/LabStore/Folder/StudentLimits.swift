@@ -7,13 +7,14 @@ package enum StudentLimits {
   package static let tasks: Int = 300
   /// The maximum size of the lab's folder.
   package static let diskBytes: Int = 128 << 20
-  /// The maximum size of a lesson terminal's files, and of the files that one node's containers write.
+  /// The size limit, in bytes, for the files in a lesson terminal. The same limit applies to the files written by each
+  /// node's containers.
   package static let fileBytes: Int = 8 << 20
   /// The maximum output buffered for a client that is not reading.
   package static let unreadBytes: Int = 16 << 20
 
-  /// Limits this process's memory and CPU if the lab is sandboxed. A helper process is also made to exit
-  /// with its parent.
+  /// Limits this process's memory and CPU use if the lab is sandboxed. Unless this process is the lab's server, it is
+  /// also set to exit when its parent exits.
   package static func limitProcess(for plan: LabConfiguration, isServer: Bool = false) {
     if !plan.isConfined { return }
     ProcessResourceLimiter.start(memoryBytes: 256 << 20, cpuPercent: 25, burstSeconds: 5, endsWithParent: !isServer)

@@ -4,8 +4,8 @@ import SimBase
 
 /// A content-addressed store: a folder of large byte arrays (blobs), each named by its SHA-256 digest.
 ///
-/// The store retains known blobs and recognises them by their memory address, to avoid hashing them again. It releases
-/// a blob after writing it or, with `retainsWhileInUse`, once nothing else uses it.
+/// To avoid hashing a blob twice, the store keeps it in memory and recognises it by its address. By default, a blob is
+/// released once it has been written. With `retainsWhileInUse`, it is kept while other code references it.
 package final class BlobStore {
   /// The minimum size, in bytes, of data that is stored as a separate blob. The record that refers to a blob contains
   /// only the blob's digest.
@@ -16,7 +16,7 @@ package final class BlobStore {
   package let folder: String
   private let comeAgain: Bool
   private var known: [UnsafeRawPointer: (bytes: [UInt8], digest: [UInt8])] = [:]
-  /// The memory addresses of the blobs that were still in use the last time that unreferenced blobs were freed.
+  /// The memory addresses of the blobs that survived the last cleanup because they were still in use.
   private var lasting: Set<UnsafeRawPointer> = []
   /// The digests that were read or written since `clearUsedDigests`.
   private(set) var used: Set<[UInt8]> = []
@@ -83,10 +83,10 @@ package final class BlobStore {
     return code
   }
 
-  /// Frees the cached blobs that nothing else references in memory.
+  /// Frees the cached blobs that no other code references.
   ///
-  /// Returns the total size of the freed blobs that were still in use at the previous call. The total therefore counts
-  /// content that was deleted, but not temporary bytes that were only encoded for writing.
+  /// Returns the total size of the deleted content, in bytes. A blob counts as deleted content only if it was in use at
+  /// the previous call, which excludes temporary buffers.
   @discardableResult
   func releaseUnreferencedBlobs() -> Int {
     var removedBytes = 0
@@ -134,8 +134,9 @@ package final class BlobStore {
   package func blobPath(forDigest digest: [UInt8]) -> String { folder + "/" + hexText(digest) }
 }
 
-/// A class used only as the type of an array's storage reference, to test whether that storage is uniquely referenced.
-/// `AnyObject` cannot be used, because an unoptimised build copies the reference before testing it.
+/// A placeholder class for testing whether an array's storage is uniquely referenced. The array's storage pointer is
+/// reinterpreted as this type. `AnyObject` does not work, because an unoptimised build copies the reference before
+/// testing it.
 private final class ArrayUniquenessProbe {}
 
 extension [UInt8] {

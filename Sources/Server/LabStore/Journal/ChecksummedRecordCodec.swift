@@ -1,10 +1,11 @@
 import SimBase
 
-/// Reads and encodes the records of the journal and the state file. Each has a 4-byte length, a 4-byte checksum and
-/// data.
+/// Reads and encodes the records of the journal and the state file. Each record has a 4-byte length, a 4-byte checksum
+/// and data.
 ///
-/// A torn record at the end of the file was never acknowledged and is ignored. Any other mismatch is damage: a single
-/// flipped bit is corrected, and anything worse is reported with its offset, so no later record is dropped silently.
+/// A partly written record at the end of the file is ignored, because it was never acknowledged. Any other invalid
+/// record is corrupt. A single flipped bit is corrected. Worse corruption is reported with its offset, so that later
+/// records are never dropped silently.
 struct ChecksummedRecordCodec {
   /// The result of reading at an offset.
   enum ReadResult: Equatable {
@@ -108,8 +109,8 @@ struct ChecksummedRecordCodec {
     return nil
   }
 
-  /// Whether more data follows the invalid record. A crash can leave only the last record incomplete, so following data
-  /// means that the file is corrupt.
+  /// Whether more data follows the invalid record at the current offset. If so, the file is corrupt, because a crash
+  /// can damage only the last record.
   private var hasRecordLater: Bool {
     let length = Int(readUInt32(at: offset))
     if length < bytes.count - offset - ChecksummedRecordCodec.headSize { return true }

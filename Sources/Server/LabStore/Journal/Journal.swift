@@ -60,7 +60,8 @@ package final class Journal {
   package let bodies: BlobStore
   /// The file's length in bytes.
   private(set) var length: Int
-  /// The total size of the separately stored bodies, which counts toward the journal's size limit.
+  /// The total size, in bytes, of the request bodies that are stored as blobs. They count toward the journal's size
+  /// limit.
   private var bodyBytes: Int = 0
   package private(set) var isFull: Bool = false
   /// Encoded records that are buffered until `flush`.
@@ -271,8 +272,8 @@ extension Journal {
     }
   }
 
-  /// The maximum size of a stream chunk that is stored directly in the journal rather than as a blob. The limit equals
-  /// one socket read; hashing a chunk this small would take longer than writing it.
+  /// The maximum size, in bytes, of a stream chunk that is stored in the journal itself. Larger chunks are stored as
+  /// blobs. The limit is the size of one socket read, which is faster to write than to hash.
   private static let inlineChunkLimit = 64 << 10
 
   private func encode(body: [UInt8], storesAsBlob isApart: Bool, into archive: inout Archive) throws(LabError) {

@@ -20,14 +20,15 @@ package struct JournalReplayer {
     package var lastRequest: UInt64 = 0
     /// The requests that were still open.
     package var open: [RequestID] = []
-    /// The index of the first input before which the simulation had diverged, or nil if it never did.
+    /// The index of the first input at which the replay no longer matched the journal's hashes, or nil if it always
+    /// matched.
     package var divergedAt: Int?
   }
 
   package let world: LabServerSimulation
   package let build: String
   package let report: (String) -> Void
-  /// Called after each batch of events.
+  /// A callback that the replayer calls after each batch of simulation events.
   var watch: () -> Void = {}
 
   package init(
@@ -39,9 +40,10 @@ package struct JournalReplayer {
     self.watch = watch
   }
 
-  /// Runs the simulation to the end of the journal, or to `reached` if that is later. Outputs are discarded.
+  /// Replays the journal records and discards the simulation's outputs. If the instant `reached` is after the last
+  /// record, the simulation then runs on to that instant.
   ///
-  /// `openRequests` lists the requests that are in progress at the start.
+  /// `openRequests` lists the requests that are in progress when the replay starts.
   package func replay(
     _ records: [JournalRecord], to reached: Instant, onDivergence divergencePolicy: DivergencePolicy = .refused,
     openRequests open: [RequestID] = []

@@ -23,9 +23,9 @@ package final class LabStore {
   private let world: LabServerSimulation
   let journal: Journal
   private let state: StateFile
-  /// The digests of the blobs that are referenced by the state saved at the lab's last boot.
+  /// The digests of the blobs that the lab's boot-time state refers to.
   let startBodies: Set<[UInt8]>
-  /// The CPU time, in nanoseconds, that the lab had already used between its last boot and the opening of this store.
+  /// The CPU time, in nanoseconds, that earlier server processes have spent on this lab since its machines last booted.
   private let workBefore: Int64
   private var threadBefore: Int64
   /// Whether the last state write failed. If so, the next write must contain the whole state.
@@ -34,7 +34,8 @@ package final class LabStore {
   private var parts: [PendingWrite] = []
   /// Whether other threads are writing large blobs.
   private(set) var isStoring = false
-  /// The callers that wait for the background blob writes to finish.
+  /// The completion handlers of the `persist` calls that are waiting for background blob writes. `synced` is whether
+  /// the caller asked for a sync to disk.
   private var waiting: [(synced: Bool, resume: (LabError?) -> Void)] = []
 
   package init(
@@ -75,8 +76,8 @@ package final class LabStore {
   /// Writes the buffered journal records.
   package func flushJournal() throws(LabError) { try journal.flush() }
 
-  /// Resets the estimate of the CPU time needed to replay the journal. The next start then replays the journal, however
-  /// long the replay takes.
+  /// Resets the estimated CPU time of a journal replay. A lab skips the replay at startup if the estimate is too high,
+  /// so this forces a replay at the next start.
   func resetReplayCPUTimeEstimate() { threadBefore = CurrentProcess.threadTime }
 
   /// Records that an input which the simulation accepted is missing from the journal. The journal can then no longer be
@@ -114,13 +115,13 @@ package final class LabStore {
   /// An estimate of the memory that the simulation's persistent state uses.
   var stateSize: Int { state.size }
 
-  /// Persists the state after a rewind, and replaces the journal from an offset on. On failure, the
-  /// folder is unchanged.
+  /// Persists the state after a rewind, and replaces the journal from an offset on. If this throws, the folder is
+  /// unchanged.
   ///
-  /// A kill at any point leaves either the old lab or the new one: the new state has `hasGap` until the journal
-  /// matches.
+  /// A kill at any point leaves either the old lab or the new one, because the new state is marked with `hasGap` until
+  /// the journal has been replaced.
   ///
-  /// - Returns: The error that prevented storing the journal if only the state was stored; otherwise nil.
+  /// - Returns: The error if the state was stored but the journal was not; otherwise nil.
   func replaceJournalRecords(from start: Int, with records: [UInt8]) throws(LabError) -> LabError? {
     var marked = serverState
     marked.hasGap = true

@@ -7,17 +7,17 @@ extension StateFile {
   package struct DecodedRecords {
     /// The server's own state, as stored in the last record.
     package var serverState: PersistedLabServerState = PersistedLabServerState()
-    /// The simulation state in each record, as a list of encoded pieces.
+    /// The encoded simulation state of each record, in file order. Each state is a list of byte chunks.
     package var changes: [[[UInt8]]] = []
-    /// A description of the damage that hides later records, or nil if the file is intact.
+    /// A description of the corruption that prevented reading the rest of the state file, or nil if the file is intact.
     package var damage: String?
     /// The files that were damaged and could be corrected.
     package var repaired: [String] = []
-    /// The blobs that could not be repaired, each with the bytes that replace it in `changes`.
+    /// The paths of the blobs that could not be repaired, each with the placeholder bytes that are used instead.
     package var lost: [(path: String, substitute: [UInt8])] = []
   }
 
-  /// Reads a state file, omitting the records that were written after the journal grew beyond `journalEnd`.
+  /// Reads a state file as it was when the journal was `journalEnd` bytes long. Later state records are ignored.
   package static func read(_ path: String, bodies: BlobStore, upTo journalEnd: Int = .max) throws(LabError)
     -> DecodedRecords
   {
@@ -47,7 +47,7 @@ extension StateFile {
   }
 }
 
-/// Decodes records, and reads each of their blobs once.
+/// Decodes the records of a state file. Blobs are cached, so a blob that several records refer to is read only once.
 private struct StateFileRecordDecoder {
   let bodies: BlobStore
   var content: StateFile.DecodedRecords = StateFile.DecodedRecords()
@@ -75,10 +75,10 @@ private struct StateFileRecordDecoder {
     return archive.isValid && archive.isAtEnd ? (serverState, pieces) : nil
   }
 
-  /// Repairs a damaged blob, or creates a substitute if the blob cannot be repaired.
+  /// Repairs a damaged blob, or creates a placeholder if it cannot be repaired.
   ///
-  /// A blob of file content can be padded to its original length, which is stored in the field just before the blob. A
-  /// blob of encoded fields is never decoded if it is damaged.
+  /// File content is padded to its original length, which the preceding field records. A damaged blob of encoded fields
+  /// is never decoded.
   private mutating func repairOrSubstituteDamagedBlob(
     digest: [UInt8], repairCode code: ErrorCorrectingChecksum, after pieces: [[UInt8]]
   )

@@ -74,18 +74,20 @@ package final class StateFile {
 
   deinit { if file >= 0 { close(file) } }
 
-  /// Returns whether the byte chunk at this index of an encoded state contains ordinary encoded fields. Chunks of
-  /// fields alternate with chunks of shared content, which `Archive.field(sharing:)` writes.
+  /// Returns whether the chunk at this index holds encoded fields. An encoded state is a list of byte chunks: even
+  /// indices hold fields, and odd indices hold content such as file data (see `Archive.field(sharing:)`).
   static func isFieldDataChunk(at index: Int) -> Bool { index % 2 == 0 }
 
-  /// Frees the memory of blobs that the simulation has deleted. Once the deleted blobs exceed half of the state's size,
-  /// the next write compacts the state file.
+  /// Frees the memory of blobs that the simulation has deleted.
+  ///
+  /// If the deleted blobs amount to more than half of the state's size, the next write compacts the state file.
   func releaseDeletedBlobs() {
     removedBytes += bodies.releaseUnreferencedBlobs()
     if removedBytes > max(StateFile.leastLimit, (length + blobBytes) / 2) { limit = 0 }
   }
 
-  /// An estimate of the state's size in memory, where fields are about four times as large as on disk.
+  /// The estimated size of the state in memory, in bytes. Decoded fields are assumed to take four times their size on
+  /// disk.
   var size: Int { 4 * length + blobBytes }
 
   /// Whether the next write should be the whole state.
@@ -118,7 +120,8 @@ package final class StateFile {
     bodies.remove(before.subtracting(bodies.used).subtracting(others))
   }
 
-  /// Returns the file that `writeFullState` would write, and its blobs by digest.
+  /// Encodes a complete state file in memory. Returns the file's bytes, and the blobs that it refers to, keyed by
+  /// digest.
   static func encodeFileWithoutWriting(serverState: PersistedLabServerState, simulationState whole: [[UInt8]])
     throws(LabError)
     -> (file: [UInt8], blobs: [[UInt8]: [UInt8]])
@@ -131,7 +134,8 @@ package final class StateFile {
     return (LabFolderFormat.headerLine(forFileKind: "disks") + record, bodies.collected ?? [:])
   }
 
-  /// Appends a change record. It survives a killed process at once, and a power cut after `sync`.
+  /// Appends a change record to the state file. The record immediately survives a killed process, but survives a power
+  /// cut only after `sync` is called.
   package func appendChanges(serverState: PersistedLabServerState, changes: [[UInt8]]) throws(LabError) {
     var written = 0
     let bytes = try encodeStateRecord(
@@ -182,8 +186,8 @@ package final class StateFile {
     return ChecksummedRecordCodec.encodeRecord(archive.exactPieces)
   }
 
-  /// Records the state file's minimum length in a separate file. A reader can then tell a truncated state file from one
-  /// whose last record was only partly written.
+  /// Writes the state file's length to a separate `.length` file. A state file that is shorter than this length has
+  /// been truncated, and not merely interrupted during a write.
   private func writeLengthFile(length: Int, synced: Bool = false) {
     let note = open(path + ".length", O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
     if note < 0 { return }

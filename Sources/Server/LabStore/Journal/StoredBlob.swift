@@ -24,7 +24,7 @@ package struct StoredBlob: Sendable {
   /// The minimum size of a body that is written on another thread. Smaller bodies take about a millisecond.
   package static let minimumSize = 256 << 10
 
-  /// The memory address of the bytes, by which the blob store recognises them without hashing them again.
+  /// The memory address of the blob's bytes. The blob store uses it to recognise the blob without hashing it again.
   package var baseAddress: UnsafeRawPointer? { bytes.withUnsafeBytes { $0.baseAddress } }
 
   /// Hashes a body and writes it to the folder on a background thread.

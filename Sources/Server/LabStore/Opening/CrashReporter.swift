@@ -56,7 +56,7 @@ package enum CrashReporter {
     #endif
   }
 
-  /// Restarts the watchdog: a lab whose clock advances is slow, not hung.
+  /// Resets the hang watchdog's timer. Call it when the virtual clock advances, which shows that the lab is not hung.
   package static func resetWatchdog() { if hangSeconds > 0 { watchForHang(cpuSeconds: hangSeconds) } }
 
   /// Stores a description of the latest input, so that a crash report can name it.

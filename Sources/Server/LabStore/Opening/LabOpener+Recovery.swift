@@ -10,8 +10,8 @@ import World
 
 /// Opens a lab after crashes or file damage. Any loss is reported, and the old files are saved in `recovery`.
 extension LabOpener {
-  /// The number of most recent changes to undo when the server crashes repeatedly. The first element applies after the
-  /// second crash in a row, the next after the third, and so on.
+  /// How many recent changes to undo after consecutive server crashes: 1 after the second crash, 4 after the third, 16
+  /// after the fourth, and then all.
   package static let rollbackSteps: [Int] = [1, 4, 16, .max]
 
   private var backupNotice: String { "The earlier files are kept in \(Files.absolutePath(folder.recoveryPath))." }
@@ -27,7 +27,8 @@ extension LabOpener {
     }
   }
 
-  /// Reads as much of a state file as possible. Throws only for other errors, such as a newer format or denied access.
+  /// Reads the undamaged part of a state file. Corruption or a missing file is reported in the result. Other errors,
+  /// such as a newer format or denied access, are thrown.
   func readState(_ path: String) throws(LabError) -> StateFile.DecodedRecords {
     do {
       let state = try StateFile.read(path, bodies: blobs)
@@ -42,8 +43,7 @@ extension LabOpener {
     }
   }
 
-  /// Warns if the journal file's length differs from the length recorded in the state file, although the state file
-  /// appears intact.
+  /// Warns if the journal's actual length differs from the length that an intact state file records for it.
   func warnIfJournalLengthDiffers(_ serverState: PersistedLabServerState) {
     let length = Files.size(of: folder.journalPath)
     if length < serverState.journalEnd {

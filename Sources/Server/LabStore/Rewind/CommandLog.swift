@@ -18,8 +18,7 @@ package struct CommandLog {
     let start: HistoryPosition
     /// A description of the command's first change, shown to the user.
     let summary: String
-    /// The key that a later change must have to be grouped into this command. Nil if no later change can be grouped
-    /// into it.
+    /// The key that identifies further changes of the same command, or nil if the command can have no further changes.
     let group: CommandGroupingKey?
     var changeCount: Int = 1
   }
@@ -47,14 +46,16 @@ package struct CommandLog {
   }
 
   private(set) var commands: [Command] = []
-  /// The user agent and number of the last `/_ping` request. It is cleared when another client changes something.
+  /// The user agent of the last `/_ping` request, and the sequence number of the command that it began. Set to nil when
+  /// a different client changes the lab.
   private var ping: (agent: String?, number: Int)?
   private var lastNumber: Int = 0
 
   private static let countLimit: Int = 1_000
 
-  /// Records a client's request as a change. Returns nil if the request is read-only. A build request is attributed to
-  /// the client that last sent `/_ping`, because BuildKit sends the request on that client's behalf.
+  /// Records a client's request as an undoable change. Returns nil if the request is read-only.
+  ///
+  /// BuildKit sends build requests on a client's behalf, so they are attributed to the client that last sent `/_ping`.
   mutating func recordIfModifying(_ request: EngineRequest, isFromBuildKit: Bool, at position: HistoryPosition)
     -> TentativeChange?
   {
@@ -80,7 +81,8 @@ package struct CommandLog {
     if commands.count > Self.countLimit { commands.removeFirst() }
   }
 
-  /// Removes a change that had no effect, and its command if that has no other changes.
+  /// Removes a change that turned out to have no effect. If it was its command's only change, the command is removed
+  /// too.
   mutating func removeIneffectiveChange(_ change: TentativeChange) {
     guard let index = commands.lastIndex(where: { $0.number == change.command }) else { return }
     commands[index].changeCount -= 1

@@ -21,7 +21,8 @@ package final class LabRewinder {
     package let reached: LabSnapshot
     /// A summary of the first command that the rewind undid, if any.
     package let undone: String?
-    /// The error that prevented storing the journal, if only the state was stored.
+    /// The error from saving the journal after the rewind, or nil if it was saved. The rewound state was saved in
+    /// either case.
     package let historyError: LabError?
   }
 
@@ -31,7 +32,7 @@ package final class LabRewinder {
     /// The instant at which the branch diverges from the current history.
     var instant: Instant
     var journalStart: Int
-    /// The branch's journal records from `journalStart` on.
+    /// The encoded journal records of this alternative history, starting at the offset `journalStart`.
     var journal: [UInt8]
     var log: CommandLog
     var progress: LessonProgressFileHistory
@@ -84,7 +85,7 @@ package final class LabRewinder {
     if snapshots?.isSnapshotDue(in: served.world) == true { snapshots?.add(present) }
   }
 
-  /// Records a new version of the progress file if a session has changed it.
+  /// Records a new version of the lesson progress file if its content has changed.
   package func recordProgressFile() {
     // A file that cannot be read is tried again, and a rewind or a copy that needs it fails with the reason.
     try? progress.recordVersionIfChanged(at: position)
@@ -104,8 +105,8 @@ package final class LabRewinder {
     log.addCommand("chaos " + arguments.joined(separator: " "), at: position)
   }
 
-  /// Records a change other than a request or fault, before it is made. Changes with the same summary within 100 ms
-  /// count as one command.
+  /// Records an undoable change that is neither an API request nor a fault. Call it before making the change. Changes
+  /// with the same summary within 100 ms are undone together.
   package func recordUndoableChange(summary: String) {
     if let last = log.commands.last, last.summary == summary, served.world.now - last.start.instant < .milliseconds(100)
     {
@@ -123,7 +124,8 @@ package final class LabRewinder {
 
   // MARK: Rewinding
 
-  /// Reconstructs the lab at an instant, including that instant's inputs up to the journal offset `journalEnd`.
+  /// Reconstructs the lab's state at a past instant. Inputs at exactly that instant are included if they precede the
+  /// journal offset `journalEnd`.
   package func reconstructSnapshot(at instant: Instant, journalEnd: Int = .max) throws(LabError) -> LabSnapshot {
     let snapshots = try usableSnapshots()
     if instant > served.world.now {

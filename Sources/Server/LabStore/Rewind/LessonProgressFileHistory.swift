@@ -5,17 +5,16 @@ import SimBase
 /// Keeps every version of a lab's lesson progress file since the lab started, so that a rewind or fork can restore the
 /// matching version.
 ///
-/// Lesson sessions write the file from their own processes. Before each write, a session asks the server for the
-/// current virtual time and stores that time in the file. The server checks the file at every control request, so it
-/// sees every version.
+/// Other processes write the file, but they first ask the server for the virtual time, which they store in the file.
+/// The server checks the file on every control request, so it sees every version.
 package struct LessonProgressFileHistory {
   /// The key under which the file's leading JSON stores the instant of the write, in nanoseconds.
   package static let instantKey: String = "at"
 
   private struct Version {
     let position: CommandLog.HistoryPosition
-    /// The progress file's content, split into its header and the terminals' saved files. If the saved files equal
-    /// those of the previous version, both versions share the same storage.
+    /// The progress file's content: its JSON header, and the files saved from the terminals. To save memory, unchanged
+    /// `files` bytes are shared with the previous version.
     var content: (head: [UInt8], files: [UInt8])?
     let sharesFiles: Bool
   }
@@ -63,7 +62,8 @@ package struct LessonProgressFileHistory {
     throw .refused("the prompts' files are large, and are kept only from \(oldest) s on: choose a later time.")
   }
 
-  /// Removes the versions after a position. Throws if the content of the version at that position was dropped.
+  /// Discards the file versions recorded after a position in the lab's history. Throws if the version at that position
+  /// is no longer stored.
   mutating func removeAll(after position: CommandLog.HistoryPosition) throws(LabError) {
     _ = try content(at: position)
     versions.removeSubrange((versionIndex(at: position).map { $0 + 1 } ?? 0)...)

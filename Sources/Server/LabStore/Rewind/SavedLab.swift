@@ -47,8 +47,10 @@ public struct SavedLab {
       }
   }
 
-  /// Writes the saved lab's files into a folder that was prepared for a copy. For a fork, `original` is the source lab;
-  /// the copy may read the same folders on the user's machine as the source lab.
+  /// Writes the saved lab's files into a new lab's folder.
+  ///
+  /// For a fork, `original` is the lab being copied. The new lab inherits its permission to read bind-mounted host
+  /// folders.
   public func unpack(into folder: LabFolder, original: LabFolder?) throws(LabError) {
     // While this file exists, containers see only the laptop folders that the user mounts from now on.
     if original == nil { try Files.write([], to: folder.progressPath) }

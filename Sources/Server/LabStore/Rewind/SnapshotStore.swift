@@ -10,7 +10,7 @@ package struct LabSnapshot {
   var journalEnd: Int
   /// The requests that were in progress.
   package var openRequests: [RequestID]
-  /// An estimate of the snapshot's size in bytes if no data is shared.
+  /// The estimated size of the snapshot in bytes, ignoring the memory that copy-on-write saves.
   var size: Int = 0
 
   package var now: Instant { simulation.now }

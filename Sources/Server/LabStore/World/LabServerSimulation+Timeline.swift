@@ -4,8 +4,8 @@ import World
 
 /// Records the simulation's timeline for the dashboard. Recording starts at the first call of `fullTimelineFrame`.
 extension LabServerSimulation {
-  /// Returns a timeline frame with the complete state, as of the frame that was most recently taken. Starts timeline
-  /// recording if it is not running.
+  /// Returns a timeline frame that describes the complete state, not just the changes since the previous frame. Starts
+  /// timeline recording if it is not running.
   package func fullTimelineFrame() -> TimelineFrame {
     let recorder = simulation.timeline ?? TimelineRecorder(world)
     simulation.timeline = recorder

@@ -111,7 +111,8 @@ package class LabServerSimulation {
   /// Returns the hash of all simulation events so far, which is equal for identical runs.
   package func traceHash() -> UInt64 { world.traceHash }
 
-  /// Returns the part of the trace hash that the journal records with each input.
+  /// Returns a hash of the simulation's history so far. The journal records it with each input, so that a replay can
+  /// detect divergence.
   package func replayHash() -> UInt64 { world.replayHash }
 
   /// Returns the invariant violations, oldest first. Each is a bug in swarmlab.
@@ -175,7 +176,8 @@ package class LabServerSimulation {
   /// Returns a value that changes whenever a node may have opened or closed a port for a container.
   package func publishedPortsRevision() -> UInt64 { world.portsRevision }
 
-  /// Starts a scan of the ports that lead to containers. The returned function lists one node's ports.
+  /// Returns a function that lists the ports on which a node accepts traffic for containers. Use one such function for
+  /// each scan of the nodes.
   package func makeNodePortLister() -> (_ node: Int) -> [NodePortEndpoint] {
     var survey = OpenPortLister(of: world)
     return { [self] node in

@@ -4,10 +4,11 @@ import SimBase
 
 /// Manages the image tags that the lab adds on the real engine. `swarmlab down` removes them all.
 ///
-/// A *hold* is a tag that keeps an image in use from being deleted, because the containerd store deletes an image when
-/// its last tag is removed. An *alias* is a name created by `docker tag` in the lab, which is added to the real engine
-/// during a build or save. An extra marker tag records each alias, so that the alias can be cleaned up if the lab's
-/// process is killed.
+/// A *hold* is a tag that protects an image from deletion while it is in use. It is needed because the containerd store
+/// deletes an image when its last tag is removed.
+///
+/// An *alias* is a name that `docker tag` created in the lab. It is added to the real engine during a build or save.
+/// Each alias also gets a marker tag, so that it can be cleaned up if the lab's process is killed.
 extension RealEngineClient {
   private static let tagPrefix: String = "swarmlab-held-"
   private var ownRepository: String { Self.tagPrefix + SHA256.hexDigest(owner).prefix(12) }
