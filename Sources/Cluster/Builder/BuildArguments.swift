@@ -40,7 +40,8 @@ public struct BuildArguments: Sendable {
     return resolveValues(ofDeclarations: table)
   }
 
-  /// Returns the arguments that affect the build cache. Proxy variables do so only if they are declared.
+  /// Returns the build arguments that affect the build cache. Proxy variables such as `HTTP_PROXY` are included only if
+  /// the Dockerfile declares them.
   public func argumentsAffectingBuildCache(_ pairs: [DockerfileInstruction.NameValuePair]) -> [DockerfileInstruction
     .NameValuePair]
   {

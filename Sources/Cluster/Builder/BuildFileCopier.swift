@@ -169,7 +169,8 @@ public struct BuildFileCopier: Sendable {
     }
   }
 
-  /// Returns the archive at a source path, if this is an `ADD` that should unpack it.
+  /// Returns the tar archive at a source path if the instruction is an `ADD` that should unpack the archive; otherwise
+  /// nil.
   private func archiveToUnpack(at path: String) throws(TarArchive.ReadError) -> TarArchive? {
     guard isAddition, let bytes = try? source.read(path), try TarArchive.isArchive(bytes) else { return nil }
     return try TarArchive.unpack(bytes).archive

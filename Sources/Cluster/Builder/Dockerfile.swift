@@ -32,7 +32,8 @@ public struct Dockerfile: Sendable {
   /// The buffer size of Docker's line scanner; a line must be shorter than this.
   private static let lineLimit = 65_536
 
-  /// Decodes a Dockerfile's bytes. UTF-16 is not converted, so that it is rejected, as a real engine would reject it.
+  /// Decodes a Dockerfile's bytes as text. A UTF-16 file is deliberately not converted, so that parsing fails as it
+  /// does on a real engine.
   public static func decodeText(of bytes: [UInt8]) -> String {
     let saved = DecodedTextFile(bytes)
     return saved.encoding == .latin1 ? saved.text : String(decoding: bytes, as: UTF8.self)

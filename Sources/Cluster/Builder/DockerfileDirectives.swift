@@ -38,7 +38,8 @@ struct DockerfileDirectives {
     return isName && !value.isEmpty ? (name, value) : nil
   }
 
-  /// Strips a line continuation and reports whether there was one. Two trailing escapes are a literal escape.
+  /// Removes a trailing line continuation character, and reports whether there was one. A line that ends with two
+  /// escape characters is not continued.
   func splitContinuation(_ line: String) -> (text: String, isContinued: Bool) {
     var end = line[...]
     while end.last == " " || end.last == "\t" { end.removeLast() }

@@ -12,7 +12,8 @@ struct DockerfileInstructionFlags {
   private(set) var owner: String?
   private(set) var platform: String?
   private(set) var health = HealthCheck()
-  /// The first flag that the classic builder rejects. That builder ignores some other BuildKit flags, such as `--link`.
+  /// The first BuildKit-only flag that makes the classic builder fail; nil if there is none. Flags that the classic
+  /// builder merely ignores, such as `--link`, do not count.
   private(set) var buildKitOnly: String?
 
   /// The type of a flag's value.

@@ -15,7 +15,7 @@ struct DockerfileWordExpander {
     var message: String { word.isEmpty ? reason : "failed to process \(word.goQuoted): \(reason)" }
   }
 
-  /// Options that leave parts of the input unexpanded, for callers that only need word boundaries.
+  /// Options that leave quotes, escapes or unset variables unexpanded.
   struct Options {
     /// Whether quotes are kept in the result.
     var keepsQuotes = false
@@ -53,7 +53,7 @@ struct DockerfileWordExpander {
   private let escape: Unicode.Scalar
   private let behavior: Options
   private var depth: Int = 0
-  /// The total size of the variable values expanded so far.
+  /// The total size in bytes of the variable values that have been substituted so far.
   private var expandedBytes: Int = 0
   private var rest: ArraySlice<Unicode.Scalar>
 

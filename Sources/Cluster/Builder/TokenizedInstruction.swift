@@ -83,7 +83,8 @@ struct TokenizedInstruction: Hashable {
     rest = String(left)
   }
 
-  /// Parses the arguments as a JSON array. Returns false if they are not valid JSON, so that they are read as text.
+  /// Parses the arguments as a JSON array. Returns false if they are not one; the caller then parses them as plain
+  /// text.
   private mutating func tryParseArgumentsAsJSONArray() throws(DockerfileError) -> Bool {
     guard rest.hasPrefix("["), let list = try? JSON.parse(rest), let elements = list.array else { return false }
     let texts = elements.compactMap(\.string)

@@ -59,7 +59,7 @@ struct CertificateRequester: Sendable {
   private var hasRoot = false
   private var node: NodeID?
   private var statusFailures: Int64 = 0
-  /// The timeout of the current phase, or the end of a pause.
+  /// When the current call times out or, between calls, when the next one is due.
   private(set) var nextDeadline: Instant?
 
   init(_ purpose: Purpose, rng: inout SeededRNG) {

@@ -59,8 +59,8 @@ struct LeaderComponents: Sendable {
   // These two methods are `mutating`, although they change nothing, so that the components are read in place. A
   // non-mutating call through an optional would copy them, and they are large.
 
-  /// Returns whether the component at this index has changes to write. Checking first avoids starting a transaction in
-  /// the usual case, in which it has none.
+  /// Returns whether the leader component at this index has changes to write. Usually it has none, so this check avoids
+  /// starting an empty transaction.
   mutating func hasPendingWrites(componentAt index: Int) -> Bool {
     switch index {
     case 0: keys.wantsToWrite

@@ -28,7 +28,7 @@ struct PendingManagerCall: Sendable {
   var origin: ReplyDestination
   var call: ManagerRPCRequest
   var caller: RPCCallerIdentity
-  /// When the call times out. It matters only while the call waits for a leader.
+  /// When the call times out if it is still waiting for a leader to be elected.
   var deadline: Instant
   /// The connection to the leader and the call's number on it, once the call has been forwarded.
   var forwardedAs: (connection: ConnectionID, number: UInt64)?

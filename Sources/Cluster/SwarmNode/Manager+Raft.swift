@@ -22,7 +22,8 @@ struct RaftPeer: Sendable {
   var unansweredSince: Instant?
   /// The messages for this peer that are queued until the connection to it is established.
   var held: [InterNodeMessage] = []
-  /// The Raft vote requests received from this peer that are deferred until a connection to the peer succeeds.
+  /// The Raft vote requests received from this peer. They are not processed until this manager has connected to the
+  /// peer.
   var heldVotes: [RaftMessage<ManagerLogEntry>] = []
 
   var openConnection: ConnectionID? { isConnected ? connection : nil }
@@ -38,8 +39,8 @@ extension Manager {
   /// The Raft log size in bytes above which a restarting manager takes a snapshot.
   static let longLogBytes: Int = 64 << 10
 
-  /// Processes Raft's `Ready` batches and lets the leader components propose writes. Returns when there is no more
-  /// work, or when log records must be written to disk first.
+  /// Processes Raft's `Ready` batches, and lets the leader components propose writes. The loop ends when no work
+  /// remains, or when it must wait for log records to reach the disk.
   mutating func runReadyLoop(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
     flushLeaderComponentOutput(at: now, rng: &rng, into: &out)
     while unpersisted == nil, !isRemoved {
@@ -117,8 +118,8 @@ extension Manager {
     }
   }
 
-  /// Passes the current Raft membership to the role manager if any of the events changed a node object. Other events
-  /// are ignored, because the role manager reads the membership only after a node changes.
+  /// Passes the current Raft membership to the role manager, if any of the store events changed a node. The role
+  /// manager reads the membership only after such a change.
   private mutating func updateRoleManagerMembership(after events: [StoreEvent]) {
     guard events.contains(where: { if case .node = $0 { true } else { false } }) else { return }
     let view = view

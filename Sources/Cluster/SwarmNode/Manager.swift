@@ -38,8 +38,8 @@ public struct Manager: Sendable {
   var bootstrap: InitialSwarmObjects
   var pendingProposal: PendingProposal?
   var lastPart = LeaderComponents.count - 1
-  /// The illegal task state transitions that this manager's components have attempted, for the invariant checker. Only
-  /// the earliest are kept.
+  /// The illegal task state transitions that this manager's components have attempted. The invariant checker reads
+  /// them. Once the list reaches its limit, later attempts are not recorded.
   public internal(set) var rejectedTaskWrites: [RejectedTaskWrite] = []
   var peers = SortedMap<RaftID, RaftPeer>()
   var peerConnections = SortedMap<ConnectionID, RaftID>()
@@ -53,8 +53,8 @@ public struct Manager: Sendable {
   var lastNumber: UInt64 = 0
   var waitingForLeader: [ManagerCallID] = []
   var leaderPoll: Instant?
-  /// The earliest time at which a control API request that was forwarded to the leader times out. The value can be
-  /// stale, if that request has been answered since.
+  /// The earliest timeout of the control API requests that were forwarded to the leader. It is not updated when a
+  /// request is answered, so it may be too early.
   var forwardDeadline: Instant?
   var joinsInFlight = SortedMap<UInt64, ManagerCallID>()
   var probes = SortedMap<ManagerCallID, Instant>()
@@ -65,8 +65,8 @@ public struct Manager: Sendable {
   /// Which variant of the rolling update algorithm this manager runs while it is the leader.
   var updateBehavior = RollingUpdateRealismLevel.lifelike
   var taskLimit: Int = InputLimits.tasks
-  /// The Raft log index at which to take a snapshot, once entries have been applied that far. It is set only when the
-  /// manager restarts with a long log.
+  /// The Raft log index that triggers a snapshot once it has been applied. It is set only when the manager restarts
+  /// with a long log.
   var compactionIndex: UInt64?
 
   /// The approximate maximum length of `rejectedTaskWrites`.
@@ -339,7 +339,8 @@ public enum ManagerAction: Sendable {
   /// Connect to a Raft peer. The connection carries Raft messages and forwarded calls. The node reports the result by
   /// calling `handlePeerConnected` or `handlePeerDisconnected`.
   case dialPeer(RaftID, addr: String)
-  /// Connect to a joining manager to check that it is reachable; `handleJoinProbeResult` follows.
+  /// Connect to a joining manager to check that it is reachable. The node reports the result by calling
+  /// `handleJoinProbeResult`.
   case probe(ManagerCallID, addr: String)
   /// Close a connection.
   case close(ConnectionID)

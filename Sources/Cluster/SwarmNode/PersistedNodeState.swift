@@ -15,8 +15,8 @@ public struct PersistedNodeState: Sendable {
     self.files = files
   }
 
-  /// Returns the names of the stored objects that contain these bytes, to identify the damaged data in a corruption
-  /// report.
+  /// Returns the names of the stored objects that contain these bytes. A corruption report uses the names to say which
+  /// data is damaged.
   public func namesOfStoredObjects(containing bytes: [UInt8]) -> [String] {
     engine.describeFilesAndImages(withContent: bytes)
       + (files.hasRecord(bytes) ? ["the swarm's state (its Raft log)"] : [])
@@ -27,7 +27,8 @@ public struct PersistedNodeState: Sendable {
     engine.isKnownUnchanged(since: old.engine) && files.isUnmodified(since: old.files)
   }
 
-  /// Writes the changes since the copy `old` to an archive or, when reading, applies them.
+  /// Saves or loads the changes since the earlier copy `old`. If the archive is writing, the changes are encoded into
+  /// it; if it is reading, they are applied to this state.
   public mutating func archiveChanges(_ a: inout Archive, since old: PersistedNodeState) {
     engine.archiveChanges(&a, since: old.engine)
     files.archiveChanges(&a, since: old.files)
@@ -58,7 +59,8 @@ extension PersistedNodeState {
     section == .engine ? engine.isKnownUnchanged(since: old.engine) : files.isUnmodified(since: old.files)
   }
 
-  /// Encodes the changes to one section of the disk since `old`, which may be an empty disk, for `tryRestoreFromChanges`.
+  /// Encodes the changes made to one section of the disk since the earlier copy `old`, which may be an empty disk.
+  /// `tryRestoreFromChanges` applies the result.
   public func encodeChanges(in section: DiskSection, since old: PersistedNodeState) -> [[UInt8]] {
     var a = Archive()
     var disk = self

@@ -48,7 +48,8 @@ struct SwarmMembership: Sendable {
   var raftJoin: RaftJoinAttempt?
 
   var agentChannel: AgentChannel?
-  /// The error to log when the agent's dispatcher session ends; nil if the session simply times out.
+  /// The error to log when the agent's dispatcher session ends; nil if no error has occurred, as when the session times
+  /// out.
   var sessionError: String?
   /// The number of times that the agent has tried to connect since the node started.
   var agentAttempts = 0
@@ -56,7 +57,7 @@ struct SwarmMembership: Sendable {
   /// session at startup, which happens when the node was demoted while it was down.
   var triesOtherManager = false
   var agentCalls = SortedMap<UInt64, AgentSession.CallKind>()
-  /// The agent's queued task status reports: the one being sent, followed by the next one.
+  /// The agent's queued task status reports. The first element is the report that is being sent.
   var statusReports: [DispatcherCall] = []
   /// The Engine API requests that await a manager's reply over the agent's connection, by call number.
   var requestCalls = SortedMap<UInt64, RequestID>()
@@ -86,7 +87,8 @@ struct SwarmMembership: Sendable {
   /// Source: moby/moby `daemon/cluster/cluster.go` (`Start`), `cmd/dockerd/daemon.go` (`createAndStartCluster`).
   var startupDeadline: Instant?
 
-  /// The request that waits for `init`, `join` or `unlock` to finish. It times out at `waitDeadline`.
+  /// The Engine API request (`init`, `join` or `unlock`) that is waiting for the node to become active. It times out at
+  /// `waitDeadline`.
   var waiting: RequestID?
   var waitDeadline: Instant?
   var joinAddr: String?

@@ -4,8 +4,8 @@ import SimKernel
 
 /// Manages the addresses on which a manager listens, and changes of the machine's IP address.
 extension SwarmNode {
-  /// The name of the file on the simulated disk that stores the machine's IP address. It is written when the address
-  /// changes, or when the machine receives another machine's swarm directory.
+  /// The name of the file on the simulated disk that stores the machine's IP address. The file is written when the
+  /// address changes, or when another machine's swarm directory is copied to this one.
   static let addressFile: String = "address"
 
   mutating func startListeningOnManagerPort() { for address in listenAddresses { uplink.listen(at: address) } }

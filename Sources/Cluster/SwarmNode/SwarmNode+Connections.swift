@@ -14,7 +14,8 @@ extension SwarmNode {
     if let end = swarm?.identity?.certificate.notAfter { end < now } else { false }
   }
 
-  /// Returns whether the node's clock is so skewed that certificates like its own appear expired or not yet valid.
+  /// Returns whether the node's clock is so far off that the swarm's node certificates appear to be expired or not yet
+  /// valid.
   func clockSkewInvalidatesCertificates(at now: Instant) -> Bool {
     let skew = engine.condition.clockSkew
     guard skew != .zero, let certificate = swarm?.identity?.certificate else { return false }

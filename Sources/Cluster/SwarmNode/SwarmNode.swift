@@ -41,8 +41,8 @@ public struct SwarmNode: Sendable {
   public let hostname: String
   /// The machine's IP address.
   public internal(set) var ip: String
-  /// The node's Docker engine. It is stored copy-on-write, so that copies of the node share it; most simulation events
-  /// do not modify it.
+  /// The node's Docker engine. It is stored copy-on-write, because most simulation events do not modify it and copies
+  /// of the node can then share it.
   var docker: CopyOnWriteBox<Engine>
   /// Whether the machine is running; false after it has been killed.
   public internal(set) var isUp = true
@@ -234,7 +234,8 @@ public struct SwarmNode: Sendable {
     advanceEngineClock(to: now)
   }
 
-  /// Returns the number of Raft log records to sync and clears the request; nil if no sync is requested.
+  /// Takes the pending request to sync the Raft log to disk, and returns the number of records to sync. Returns nil if
+  /// no sync is pending.
   public mutating func takeRaftRecordCountToSync() -> Int? {
     guard swarm?.wantsSync == true else { return nil }
     swarm?.wantsSync = false

@@ -12,7 +12,7 @@ public struct BuildKitRequest: Sendable {
   public var names: [String]?
   /// The text of the Dockerfile.
   public var dockerfile = ""
-  /// The size of `.dockerignore`, which the client has already applied.
+  /// The size in bytes of the `.dockerignore` file. The client has already left out the files that it excludes.
   public var ignoreFileBytes = 0
   /// Whether the context contains only the paths that the Dockerfile names.
   public var isPartial = false

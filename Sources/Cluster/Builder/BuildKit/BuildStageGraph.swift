@@ -16,8 +16,8 @@ public struct BuildStageGraph: Sendable {
     case image(ImageReference)
     /// A build context from the client, by name.
     case folder(String)
-    /// The image that another build produced, identified by its ID. `docker buildx bake` uses this when one target
-    /// builds on another.
+    /// An image produced by another build, identified by its image ID. `docker buildx bake` uses this when one target
+    /// is based on another target.
     case result(String)
   }
 
@@ -46,7 +46,7 @@ public struct BuildStageGraph: Sendable {
   public private(set) var arguments: BuildArguments
   /// The images that the build needs, each with the line numbers that refer to it.
   public private(set) var images: [(reference: ImageReference, lines: [Int])] = []
-  /// The paths that the build needs from each of the client's contexts, as written.
+  /// The source paths that the build reads, as written in the Dockerfile, keyed by the name of their build context.
   public private(set) var paths = SortedMap<String, [String]>()
   /// The names of the secrets that are mounted.
   public private(set) var secrets: [String] = []

@@ -41,8 +41,10 @@ extension ImageConfigEditor {
     return name.uppercased() + text.dropFirst(name.count)
   }
 
-  /// Returns the command line of a `RUN`, including its here-documents. If the command is a here-document that starts
-  /// with `#!`, also returns the script file that the command line executes.
+  /// Returns the command line of a `RUN` instruction, including its here-documents.
+  ///
+  /// If the whole command is a here-document that starts with `#!`, it runs as a script. The result then also has the
+  /// script's path and text.
   public func runStepCommandLine(
     _ command: DockerfileInstruction.Command, of instruction: DockerfileInstruction
   ) -> (words: [String], file: (path: String, text: String)?) {

@@ -9,8 +9,8 @@ import Workloads
 // `handleVolumeDriverBC`, `handleMACAddressBC`, `handleSysctlBC`, `epConfigForNetMode`).
 
 extension ContainerCreateRequest {
-  /// Applies the limits of older API versions: one network at creation (before 1.44), no gateway priority (before
-  /// 1.48).
+  /// Applies the restrictions of older API versions. Before 1.44, a container can be created on only one network.
+  /// Before 1.48, gateway priorities are not supported.
   mutating func applyLegacyNetworkRules(for version: APIVersion) throws(JSONDecodingError) {
     if version < APIVersion("1.44"), spec.networks.count > 1 {
       throw .malformed(
@@ -54,8 +54,8 @@ extension ContainerCreateRequest {
     return "The container-wide MacAddress field is now deprecated. It should be specified in EndpointsConfig instead."
   }
 
-  /// Moves `eth0` sysctls to the main network's driver options, because the interface does not exist yet when container
-  /// sysctls are applied. Returns a warning if any were moved.
+  /// Moves the sysctls for `eth0` into the driver options of the container's main network. They cannot be applied with
+  /// the other sysctls, because the interface does not exist yet. Returns a warning if any were moved.
   mutating func migrateSysctlsReturningWarning(for version: APIVersion) throws(JSONDecodingError) -> String? {
     let option = "com.docker.network.endpoint.sysctls"
     let mode = spec.host.value.effectiveNetworkMode
@@ -92,7 +92,8 @@ extension ContainerCreateRequest {
 
   private static let noMatch = "HostConfig.NetworkMode must match the identity of a network in NetworkSettings.Networks"
 
-  /// Returns the index of the network that `NetworkMode` names; nil if the request lists only other networks.
+  /// Returns the index, among the requested networks, of the one that `HostConfig.NetworkMode` names; nil if it is not
+  /// among them.
   private mutating func mainNetworkIndex(for version: APIVersion) -> Int? {
     let requested = spec.host.value.networkMode
     let mode = requested.isEmpty ? "default" : requested
@@ -104,8 +105,8 @@ extension ContainerCreateRequest {
 }
 
 extension HostConfig {
-  /// Returns the warning that the container-wide volume driver is ignored for volumes given with `--mount`, if it
-  /// applies.
+  /// Returns a warning if the container sets a volume driver and also has `--mount` volumes, which ignore that driver;
+  /// otherwise nil.
   func volumeDriverWarning(for version: APIVersion) -> String? {
     let isIgnored = (mounts ?? []).contains { $0.kind == .volume && $0.driver.isEmpty }
     guard !volumeDriver.isEmpty, version >= APIVersion("1.48"), isIgnored else { return nil }

@@ -89,7 +89,8 @@ public struct LogOptions: Sendable, Equatable {
     tail = query["tail"]
   }
 
-  /// The number of last lines to show; nil for all. Container logs treat an invalid `tail` as all.
+  /// How many lines to show from the end of the log; nil for all lines. For container logs, an invalid `tail` value
+  /// also means all lines.
   public var lineLimit: Int? {
     guard let number = Int(tail), number >= 0 else { return nil }
     return number

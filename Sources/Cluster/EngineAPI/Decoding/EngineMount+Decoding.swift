@@ -53,8 +53,8 @@ extension EngineMount {
     return isInside ? nil : "subpath must be a relative path within the volume"
   }
 
-  /// Checks that the fields suit the mount type: only that type's options, a target, and a source if the type needs
-  /// one.
+  /// Checks a mount's fields against its type. The mount must have a target, must have a source if its type needs one,
+  /// and must not have the options of another type.
   ///
   /// Source: moby/moby `daemon/server/router/container/container_routes.go` (`postContainersCreate`),
   /// `volume/mounts/linux_parser.go` (`validateMountConfigImpl`).

@@ -8,7 +8,7 @@ enum JSONDecodingError: Error, Equatable {
   case malformed(String)
   /// A field has an invalid value. Only a manager reports this error; other nodes reply that they are not managers.
   case conversion(String)
-  /// The value is invalid, and Docker gives the error no category, so a manager responds with status 500.
+  /// A value is invalid. Docker does not classify this error as a bad request, so a manager responds with status 500.
   case unspecific(String)
 }
 
@@ -187,8 +187,8 @@ struct JSONObjectDecoder {
     return JSONObjectDecoder(json: value, path: "\(path).\(key)", package: package)
   }
 
-  /// Returns an array of objects; empty if absent. A `null` element is read as an empty object. `type` starts with `*`
-  /// if the Go slice holds pointers.
+  /// Returns a decoder for each object in an array field; empty if the field is absent. A `null` element counts as an
+  /// empty object. `type` is the Go element type, with a leading `*` for pointers.
   func nestedObjects(_ key: String, goType type: String = "struct") throws(JSONDecodingError) -> [JSONObjectDecoder] {
     let value = json.field(key)
     if value.isNull { return [] }
@@ -213,8 +213,8 @@ struct JSONObjectDecoder {
   /// Returns a field's raw JSON value; `null` if absent.
   func rawJSON(forKey key: String) -> JSON { json.field(key) }
 
-  /// Returns the error that Go's JSON decoder gives for a value of the wrong type. For an array element, the message
-  /// has the element's index and omits the words "struct field".
+  /// Returns the error that Go's JSON decoder gives for a value of the wrong type. If the value is an array element,
+  /// the message includes its index and, as in Go, omits the words "struct field".
   private func typeMismatchError(
     key: String, at index: Int? = nil, value: JSON, expectedGoType type: String
   ) -> JSONDecodingError {
@@ -224,7 +224,8 @@ struct JSONObjectDecoder {
     )
   }
 
-  /// Returns Go's name for a JSON value's type. Go includes a number's value only if the target type is numeric.
+  /// Returns the name that Go's error messages use for a JSON value's type. For a number, the name includes the value
+  /// itself if the target Go type is numeric.
   private static func goTypeName(of value: JSON, targetGoType type: String = "") -> String {
     let isNumeric = ["int", "uint", "float", "time.Duration"].contains { type.hasPrefix($0) }
     return switch value {

@@ -53,7 +53,7 @@ enum ImageConfigCodec {
 }
 
 extension Image {
-  /// Returns this image with its config document and the ID derived from it.
+  /// Returns a copy of this image with its config document encoded, and its ID set to the digest of that document.
   func withComputedID() -> Image {
     var image = self
     // An image derived from a persona's image no longer has the registry's digest.

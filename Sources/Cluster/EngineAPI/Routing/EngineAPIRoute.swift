@@ -65,7 +65,7 @@ struct EngineAPIRoute: Sendable {
   }
 }
 
-/// An error in decoding a routed request. The case determines which nodes report the error to the client.
+/// An error in decoding a routed request. Some cases are reported by every node, and others only by a manager.
 enum RouteError: Error {
   /// Every node returns this error.
   case refused(APIError)

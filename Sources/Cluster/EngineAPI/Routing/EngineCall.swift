@@ -18,7 +18,7 @@ public enum EngineCall: Sendable {
   case info
   /// A control API request, and how to encode its reply. Only an active manager accepts it.
   case control(ControlAPIRequest, ControlReplyHTTPEncoding)
-  /// An error that only an active manager returns; other nodes respond that they are not managers.
+  /// The request is invalid. An active manager returns this error; any other node replies that it is not a manager.
   case managerRefusal(APIError)
   /// A change to the node's own swarm membership: init, join, leave or unlock.
   case swarm(SwarmMembershipCall)
@@ -52,17 +52,17 @@ public enum ControlReplyHTTPEncoding: Sendable, Equatable {
   case serviceUpdated
   /// Status 201 with the new network's ID.
   case networkCreated
-  /// Status 200 with the reply's object, list or unlock key as JSON.
+  /// Status 200 with a JSON body that holds the reply's content: an object, a list or the unlock key.
   case object
 }
 
 /// An Engine API call that changes the node's own swarm membership.
 public enum SwarmMembershipCall: Sendable {
-  /// Initialises a swarm. If the body was invalid, the result holds the error, which is returned only if the node is
-  /// not already in a swarm.
+  /// Initialises a swarm. The value is the decoded request body, or the decoding error. The client sees that error only
+  /// if the node is not already in a swarm.
   case initialize(Result<SwarmInitParameters, APIError>)
-  /// Joins a swarm. If the body was invalid, the result holds the error, which is returned only if the node is not
-  /// already in a swarm.
+  /// Joins a swarm. The value is the decoded request body, or the decoding error. The client sees that error only if
+  /// the node is not already in a swarm.
   case join(Result<SwarmJoinParameters, APIError>)
   /// Leaves the swarm.
   case leave(force: Bool)

@@ -39,7 +39,8 @@ public struct NetworkListFilter: Sendable, Equatable {
 
   /// Returns whether a network matches the filter.
   ///
-  /// Listed networks carry no endpoints, so every network except the built-in ones counts as dangling.
+  /// A network list does not include endpoints, so the `dangling` filter treats every network as unused, except the
+  /// built-in ones.
   public func matches(_ network: NetworkResponseModel) -> Bool {
     let isBuiltin = ["bridge", "host", "none", "default"].contains(network.name)
     if let isDangling, isDangling == isBuiltin { return false }

@@ -43,7 +43,7 @@ public struct SimulatedAPIResponse: Sendable, Equatable {
     return jsonResponse(error.status) { $0.object { $0.field("message", error.message) } }
   }
 
-  /// The response to an unknown route. Docker's router sends it before the common headers are set.
+  /// The response to a request for an unknown route. As in Docker, it lacks the headers that all other responses have.
   public static let pageNotFound: SimulatedAPIResponse = {
     var answer = jsonResponse(404) { $0.object { $0.field("message", "page not found") } }
     answer.headers.removeAll { field in common.contains { $0.name == field.name } }

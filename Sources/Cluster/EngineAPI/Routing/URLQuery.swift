@@ -51,7 +51,8 @@ public struct URLQuery: Sendable, Equatable {
       "invalid value for \(name): \(value): strconv.ParseBool: parsing \(value.goQuoted): invalid syntax")
   }
 
-  /// Parses the object version that an update is based on. `kind` names the object in the error: `service`.
+  /// Parses the `version` parameter: the version of the swarm object that an update is based on. `kind` is the object
+  /// type to name in an error, such as `service`.
   func parseObjectVersion(objectType kind: String) throws(APIError) -> UInt64 {
     try URLQuery.parseObjectVersion(self["version"], objectType: kind)
   }

@@ -18,7 +18,7 @@ public enum EngineResponsePart: Sendable {
   case closed(RequestID)
   /// Output of a command that runs directly on a machine.
   case wrote(RequestID, OutputStream, [UInt8])
-  /// A file that a command on a simulated machine, such as `wget`, has produced for its caller to save.
+  /// A file downloaded by a command such as `wget` on a simulated machine. The caller saves the bytes at `path`.
   case saved(RequestID, path: String, [UInt8])
   /// A command that ran directly on a simulated machine has exited with this code.
   case exited(RequestID, Int32)

@@ -4,9 +4,9 @@ import SimBase
 import SwarmNode
 
 /// Handles `docker stats`. A streaming request gets a resource usage sample every second. A non-streaming request gets
-/// one sample, together with the sample of the second before for comparison.
+/// one sample, plus a baseline sample taken a second earlier.
 ///
-/// A one-shot request is answered immediately. A container that is not running reports no usage.
+/// A request with `one-shot` is answered immediately. A container that is not running reports no usage.
 ///
 /// Source: moby/moby `daemon/stats.go`, `daemon/stats/collector.go`.
 struct ContainerStatsOperation: EngineOperation {

@@ -54,7 +54,8 @@ struct ImageArchiveWriter {
   /// The IDs of the images in the archive.
   var images: [ImageID] { entries.map(\.image.id) }
 
-  /// Looks up an image. The error message depends on whether the name has a tag.
+  /// Looks up an image by name. Throws if it is not found; the wording of the error depends on whether the name
+  /// includes a tag.
   private static func findImage(named name: String, on engine: Engine) throws(APIError) -> Image {
     if let image = try? engine.findImage(name) { return image }
     let hasTag = (try? ImageReference(name))?.tag != nil

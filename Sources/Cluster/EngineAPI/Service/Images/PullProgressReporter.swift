@@ -34,7 +34,7 @@ struct PullProgressReporter: Sendable {
   /// Returns whether the pulled image differs from the one that had this name before, if any.
   func differsFromPreviousImage(_ image: Image) -> Bool { known != image.id }
 
-  /// Returns the final status line of a pull, whether of one tag or of all.
+  /// Returns the final `Status:` line of a pull. It is used both for a single tag and for all tags of a repository.
   static func statusLine(for reference: ImageReference, isNew: Bool) -> DatePlaceholderBuffer {
     ImageTransferProgressMessage(
       status: "Status: \(isNew ? "Downloaded newer image" : "Image is up to date") for \(reference.familiar)"
@@ -83,8 +83,8 @@ private struct LayerProgressReporter: Sendable {
 
   init(_ layer: Image.Layer) { self.layer = layer }
 
-  /// Returns the progress lines for a layer's new state: one for each phase passed since the last call, then the
-  /// current one.
+  /// Returns the progress lines for a layer's new state. There is one line for each phase that the layer has passed
+  /// since the last call, and one for its current phase.
   mutating func progressLines(_ state: ActiveImagePull.LayerState) -> [ImageTransferProgressMessage] {
     let id = String(layer.digest.prefix(12))
     func makeProgressLine(status: String) -> ImageTransferProgressMessage {

@@ -36,8 +36,8 @@ extension NetworkResponseModel {
     labels = record.labels
   }
 
-  /// Describes a network with its endpoints on a node: those of containers, and of the ingress and load balancer
-  /// sandboxes.
+  /// Creates the API model of a network, including its endpoints on `node`. These belong to containers, the ingress
+  /// sandbox and the load balancer sandbox.
   init(_ record: EngineNetworkState, inUseOn node: SwarmNode) {
     self.init(record)
     let length = record.subnet?.prefixLength ?? 0

@@ -4,7 +4,8 @@ import SwarmManager
 import SwarmModel
 import SwarmNode
 
-/// A service as `docker network inspect --verbose` shows it. Standalone containers appear as one unnamed service.
+/// A service as `docker network inspect --verbose` shows it. All standalone containers are grouped under one service
+/// with an empty name.
 struct NetworkServiceResponseModel: Sendable, Equatable {
   /// A task of the service.
   struct Task: Sendable, Equatable {

@@ -95,7 +95,8 @@ struct SwarmNetworkAttacher: Sendable {
     return .pending
   }
 
-  /// Creates the network on this node once the attachment task has its address.
+  /// Creates the swarm network on this node if the attachment task has been allocated an address. Returns nil if the
+  /// task has no address yet.
   private func createLocalNetwork(
     _ task: SwarmTask, on node: inout SwarmNode, at now: Instant
   ) -> AttachmentStatus? {

@@ -5,10 +5,10 @@ import SwarmManager
 import SwarmModel
 import SwarmNode
 
-/// Handles a volume request that a manager must forward to the swarm's control API. That is every list request, and any
-/// request for a volume that does not exist on the local engine.
+/// Handles a volume request that a manager forwards to the swarm's control API. A manager forwards every list request,
+/// and any request for a volume that its local engine does not have.
 ///
-/// It sends one control API request; after creating a volume, it sends a second to fetch it.
+/// Most operations send one control API request. Creating a volume sends a second one to fetch the new volume.
 ///
 /// Source: moby/moby `daemon/server/router/volume/volume_routes.go`, `daemon/cluster/volumes.go`.
 struct ClusterVolumeOperation: EngineOperation {

@@ -186,7 +186,8 @@ extension EngineContainerSpec {
 }
 
 extension ImageBuildRequest {
-  /// Returns whether a step may be served from this cached image: any image, unless `--cache-from` restricts it.
+  /// Returns whether a build step may reuse this cached image. With `--cache-from`, only the named images and their
+  /// ancestors qualify; otherwise any image does.
   func allowsCachedImage(_ image: Image, on engine: Engine) -> Bool {
     guard let sources = cacheSources else { return true }
     return sources.contains { name in

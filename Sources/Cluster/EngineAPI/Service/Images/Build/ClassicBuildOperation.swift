@@ -312,7 +312,8 @@ struct ClassicBuildOperation: EngineOperation {
 
   private mutating func setCurrentImage(_ image: Image) { stages[stages.count - 1].image = image }
 
-  /// Commits the image of a step that only changes the config and, for `WORKDIR`, creates a directory.
+  /// Commits the image for a step that changes only the image config. For `WORKDIR`, the step also creates the
+  /// directory.
   private mutating func commitConfigStep(
     command commandLine: [String], creatingDirectory directory: String? = nil, _ context: inout EngineOperationContext,
     on node: inout SwarmNode

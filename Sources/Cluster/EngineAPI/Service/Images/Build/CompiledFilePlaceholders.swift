@@ -8,7 +8,7 @@ import SimBase
 /// Placeholders are also created for programs that a published image contains but the simulation does not model, such
 /// as `composer`.
 struct CompiledFilePlaceholders {
-  /// Whether the output is a directory, as from npm and dotnet, rather than one executable.
+  /// Whether the compiler's output is a directory, as with npm and dotnet, instead of a single executable.
   private let isFolder: Bool
 
   /// Inspects an image's history to decide whether its compiler output is a directory or an executable. Returns nil for

@@ -40,7 +40,7 @@ struct BuildKitBuildOperation: EngineOperation {
   let graph: BuildStageGraph
   var sources: BuildKitFileSources
   var arguments: BuildArguments
-  /// The state of the stage that is being built. The stage's index is stored in `number`.
+  /// The state of the stage that is being built.
   var stage = BuildKitStageState(on: .scratch(at: .zero))
   private(set) var number = 0
   /// The `RUN` step in progress.

@@ -180,6 +180,6 @@ struct BuildKitRunStep: Sendable {
 }
 
 extension DockerfileRunMount {
-  /// The build cache key of this cache mount's directory.
+  /// The key under which the build cache stores this cache mount's directory.
   var cacheKey: String { SHA256.hexDigest("cache mount \(id)") }
 }

@@ -15,8 +15,8 @@ struct BuildKitStageState: Sendable {
   private let base: Image
   private var layers: [Image.Layer]
   private var history: [Image.HistoryEntry]
-  /// When the stage's most recent layer was created. Steps that only change the config use this date too, so that a
-  /// fully cached build gets the same image ID.
+  /// When the stage's most recent layer was created. Steps that change only the config reuse this date, so that a fully
+  /// cached rebuild produces the same image ID.
   private var changedAt: Instant
 
   /// Creates a build stage that starts from a base image. The file contents of the image's layers must already be
@@ -50,7 +50,7 @@ struct BuildKitStageState: Sendable {
     SHA256.hexDigest(([key] + inputs).joined(separator: "\0"))
   }
 
-  /// Adds a history entry, by default for a step that only changes the config.
+  /// Adds an entry to the image's history. `isEmpty` is true for a step that changes only the config and adds no layer.
   mutating func recordHistory(_ text: String, isEmptyLayer isEmpty: Bool = true) {
     history.append(.init(created: changedAt, createdBy: text, comment: "buildkit.dockerfile.v0", isEmpty: isEmpty))
   }
