@@ -67,7 +67,7 @@ struct Curl: SimulatedNetworkProgram {
   var reader = HTTPMessageReader(isAnswer: true)
   var isKept = false
 
-  /// The time at which curl starts its next retry, or continues with the next batch of URLs.
+  /// The time at which curl wakes up to retry a transfer or to continue with the remaining URLs.
   var wakeTime: Instant?
   var connectDeadline: Instant?
   var deadline: Instant?

@@ -86,8 +86,8 @@ struct CurlGlob {
     if !text.isEmpty || parts.isEmpty { parts.append(.text(text)) }
   }
 
-  /// The URL at this index among all the URLs that the pattern expands to, and the text that each `[…]` or `{…}` glob
-  /// stands for in that URL. As the index increases, the rightmost glob changes fastest.
+  /// Returns one of the URLs that the pattern expands to. `words` holds the text that replaced each `[…]` or `{…}` glob
+  /// in that URL. As the index increases, the rightmost glob changes fastest.
   subscript(index: Int) -> (url: String, words: [String]) {
     var rest = index
     var url = ""

@@ -28,8 +28,11 @@ struct ParsedToolArguments {
   /// The arguments that are not options.
   private(set) var operands: [String] = []
 
-  /// Parses arguments. `short` is a getopt string, with a colon after each letter that takes a value. `long` maps each
-  /// long option to its getopt letter and colon. With `stopsAtFirstOperand`, the first operand ends option parsing.
+  /// Parses command-line arguments.
+  ///
+  /// `short` lists the option letters in getopt's format, where a colon follows each letter that takes a value. `long`
+  /// maps each long option to its letter in the same format. If `stopsAtFirstOperand` is true, everything after the
+  /// first operand is an operand too.
   init(
     _ arguments: ArraySlice<String>, short: String, long: SortedMap<String, String> = [:],
     stopsAtFirstOperand: Bool = false

@@ -28,8 +28,8 @@ struct Ping: SimulatedNetworkProgram {
   /// The time at which `ping` stops waiting for missing replies.
   private var replyDeadline: Instant?
   private var deadline: Instant?
-  /// The host name of the machine that replies. The iputils `ping` looks up this name when the first reply arrives, and
-  /// holds back its output until the lookup finishes.
+  /// The host name of the machine that replies. The iputils `ping` looks up this name when the first reply arrives. It
+  /// prints no replies until the lookup finishes.
   private var peer: String?
   private var heldLines: [String] = []
 

@@ -20,8 +20,8 @@ struct RedisCLI: SimulatedNetworkProgram {
   /// The interval between repetitions of the command (`-i`).
   private var pause: Duration? { isInteractive ? nil : options["i"].flatMap { Duration(seconds: $0) } }
 
-  /// The commands waiting to be sent. The queue starts with the `AUTH` and `SELECT` commands that `-a` and `-n`
-  /// require. `greetings` is the number of those commands, and their replies are not printed.
+  /// The Redis commands that are waiting to be sent. The options `-a` and `-n` put `AUTH` and `SELECT` at the front of
+  /// the queue. `greetings` counts those setup commands, whose replies are not printed.
   private var queue: [[[UInt8]]] = []
   private var greetings = 0
   private var isWaiting = false

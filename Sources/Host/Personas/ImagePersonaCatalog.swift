@@ -17,8 +17,8 @@ public struct ImagePersonaCatalog: Sendable, Equatable {
   public var startups: SortedMap<String, Duration> = [:]
   /// Additional images that every node has from the start.
   public var preloaded: [String] = []
-  /// The addresses of simulated file servers and log collectors that are not among the lab's machines, each as `HOST`
-  /// or `HOST:PORT`.
+  /// The addresses of simulated servers outside the cluster, such as file servers and log collectors. Each is `HOST` or
+  /// `HOST:PORT`.
   public var outsideServers: [String] = []
 
   /// Creates a catalog of the built-in images. Unless `isStrict` is set, any other name gets a generic image.
@@ -36,7 +36,8 @@ public struct ImagePersonaCatalog: Sendable, Equatable {
     entries = try ImagePersonaFile.parseEntries(of: files)
   }
 
-  /// The default Docker engine configuration, set up with this catalog's images and with its `outsideServers`.
+  /// A Docker engine configuration that uses this catalog's images and outside servers. All other settings have their
+  /// defaults.
   public var engine: EngineConfig {
     var engine = EngineConfig()
     var library = ImagePersonaLibrary(userPersonas: entries.map(\.persona), isStrict: isStrict)

@@ -41,8 +41,8 @@ struct PersonaServerYAMLParser {
     return .site(site)
   }
 
-  /// Parses a server that a persona file defines with the shorthand key `visits-in` or `page`. If neither key is
-  /// present, returns a site with no content.
+  /// Parses the short form of a server in a persona file. The key `visits-in` gives a web app that counts visits, and
+  /// `page` gives a server with one page. If neither key is present, returns a site with no content.
   private func parseShorthandServer(_ values: [String: YAMLField]) throws(YAMLFileError) -> SimulatedServerDefinition {
     if let host = values["visits-in"] { return .visitCounter(in: try host.stringValue()) }
     if let page = values["page"] {
@@ -59,7 +59,8 @@ struct PersonaServerYAMLParser {
     return .site(WebServerDefinition())
   }
 
-  /// The web servers that the `like` key of a persona file can name, each with its default access log format.
+  /// The real web servers that a persona can imitate, by the name that the `like` key of a persona file gives. Each
+  /// comes with its default access log format.
   private static let styles: [(word: String, value: (WebServerFlavor, AccessLogFormat?))] = [
     ("nginx", (.nginx, .nginx)), ("apache", (.apache, .common)), ("python", (.python, .python)),
     ("flask", (.flask, .python)), ("go", (.go, nil)), ("spring", (.spring, nil)), ("express", (.express, nil)),

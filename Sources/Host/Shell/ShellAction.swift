@@ -25,8 +25,8 @@ public struct ExternalCommand: Sendable, Equatable {
   public var environment: SortedMap<String, String>
   /// The program's working directory.
   public var directory: String
-  /// Whether the shell has nothing left to run after this command, as for the last command of an entrypoint script or
-  /// of a background job.
+  /// Whether this is the last command that the shell will run, as at the end of an entrypoint script or a background
+  /// job.
   public var isLast: Bool
 
   public init(
@@ -63,7 +63,7 @@ public enum ShellInput: Sendable {
   case ended(ExternalProcessID, status: Int)
   /// The host has no program with the requested name.
   case notFound(ExternalProcessID)
-  /// The container or node has run out of memory, and this shell is its largest consumer. The shell must kill its
+  /// The container or node has run out of memory, and this shell uses the most. The shell must respond by killing its
   /// largest process.
   case outOfMemory
 }

@@ -42,7 +42,8 @@ public struct ShellProcess: Sendable {
     /// The names of the external programs that the container or node provides. Such a program takes precedence over an
     /// applet with the same name, and `which` reports it.
     public var programs: [String]
-    /// Whether `timeout` exits with 128 plus the signal number, as busybox's does, instead of GNU's 124.
+    /// Whether the tools are busybox's. After a timeout, busybox's `timeout` exits with 128 plus the signal number,
+    /// whereas GNU's exits with 124.
     public var hasBusybox = false
     /// Whether the shell runs on a machine instead of in a container, and so has `sudo`.
     public var isMachine: Bool = false
@@ -56,8 +57,8 @@ public struct ShellProcess: Sendable {
     public var limits = SortedMap<String, ProcessResourceLimit>()
     /// The maximum estimated CPU time that the shell uses at one simulated instant, in nanoseconds (see `ShellCPUBudget`).
     var work = ShellCPUBudget.work
-    /// The names of the external programs that install signal handlers. Unlike other programs, they exit on a
-    /// terminating signal even when they are PID 1 of a container.
+    /// The names of the external programs that install signal handlers. These programs exit on a terminating signal
+    /// even as PID 1 of a container, where other programs would ignore it.
     public var signalHandlingPrograms: [String]
 
     public init(
@@ -101,8 +102,7 @@ public struct ShellProcess: Sendable {
   var lastExternal = 0
   /// How many times in a row the shell has had to yield because it exhausted its CPU budget.
   var consecutivePreemptions = 0
-  /// The simulated time of the shell's most recent step, and how much of its CPU budget the shell has used at that
-  /// time.
+  /// How much of its CPU budget the shell has used at one instant of simulated time, namely that of its latest step.
   var budgetUsage = CPUBudgetUsage(at: .zero)
   /// The process ID of the task that runs first when the shell resumes after exhausting its CPU budget.
   var nextToRun: Int?
@@ -206,7 +206,7 @@ public struct ShellProcess: Sendable {
 /// The time, files, random number generator and outbox that a shell uses during one step.
 struct ShellStepContext {
   let now: Instant
-  /// The real CPU time, in estimated nanoseconds, that has been used but not yet added to the shell's work budget. It
+  /// The estimated real CPU time, in nanoseconds, that has been used but not yet charged to the shell's budget. It
   /// excludes the cost of executing stack frames.
   var work = 0
   var files: FileTree

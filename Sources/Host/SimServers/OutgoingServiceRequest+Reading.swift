@@ -31,9 +31,11 @@ extension OutgoingServiceRequest {
     }
   }
 
-  /// Parses an HTTP request (`GET http://quotes:8080/api/quote`), a Redis command (`INCR hits`) or a `DatabaseServer`
-  /// command (`COUNT votes`). `GET` exists in both Redis and the database; it is a database command if it has two
-  /// arguments, a table and a key.
+  /// Parses a service call from one line of text. The call is an HTTP request (`GET http://quotes:8080/api/quote`), a
+  /// Redis command (`INCR hits`) or a `DatabaseServer` command (`COUNT votes`).
+  ///
+  /// Both Redis and the database have a `GET` command. A `GET` with two arguments, a table and a key, is taken to be
+  /// the database's.
   public init(
     _ name: String, _ text: String, at host: PlaceholderTemplate? = nil, otherwise: PlaceholderTemplate? = nil
   ) throws(ParseError) {
@@ -71,7 +73,8 @@ extension OutgoingServiceRequest {
   }
 
   private static let methods = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"]
-  /// The allowed word count for each database command. The value of `PUT` may contain spaces.
+  /// The number of words that each `DatabaseServer` command may have. `PUT` allows more words, because its value may
+  /// contain spaces.
   private static let rowCommands: [String: ClosedRange<Int>] = [
     "PUT": 4...1_000, "GET": 3...3, "COUNT": 2...3, "CLEAR": 2...2,
   ]

@@ -1,7 +1,8 @@
 import SimBase
 import SimSockets
 
-/// A request that a simulated service makes to another before it responds. Templates refer to the result by name.
+/// A request that a simulated service sends to another service before it sends its own response. Templates can refer to
+/// the result by the request's name.
 public struct OutgoingServiceRequest: Hashable, Sendable {
   /// The protocol and content of the request.
   enum OutgoingRequest: Hashable, Sendable {
@@ -15,8 +16,8 @@ public struct OutgoingServiceRequest: Hashable, Sendable {
   public var name: String
   /// The fallback result if the call fails; nil if the whole request should fail instead.
   public var fallbackResult: PlaceholderTemplate?
-  /// A template that adds text around the call's result if the result is not empty. In the template, the call's name
-  /// stands for the original result, as in `, "quote": {quote}`.
+  /// A template that wraps a non-empty result of the call in extra text. The placeholder with the call's name stands
+  /// for the result. For a call named `quote`, an example is `, "quote": {quote}`.
   public var resultTemplate: PlaceholderTemplate?
   /// The time after which the call fails.
   public var timeout = Duration.seconds(5)

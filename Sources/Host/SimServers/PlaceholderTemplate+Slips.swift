@@ -5,8 +5,8 @@ extension PlaceholderTemplate {
   public struct Scope: Sendable {
     /// The names of path parameters and service call results.
     public var names: [String]
-    /// Whether placeholders that refer to the HTTP request may be used. False for a queue worker's templates, because a
-    /// worker handles no HTTP requests.
+    /// Whether the template may use placeholders that refer to the HTTP request. This is false for a queue worker,
+    /// which handles no HTTP requests.
     public var hasRequest: Bool
 
     public init(names: [String] = [], hasRequest: Bool = true) {

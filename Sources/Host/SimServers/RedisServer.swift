@@ -33,7 +33,8 @@ struct RedisServer: Sendable {
     var deadline: Instant?
   }
 
-  /// The size up to which the append-only file is written after every change.
+  /// The largest append-only file, in bytes, that is still rewritten after every change. A larger file is written less
+  /// often.
   private static let smallAppendOnlyFileSize: Int = 64 << 10
 
   var store = RedisStore()

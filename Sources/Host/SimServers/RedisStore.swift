@@ -27,10 +27,11 @@ struct RedisStore: Sendable {
   var changes = 0
   /// The memory limit in bytes.
   static let limit = 64 << 20
-  /// An upper bound on the memory use in bytes. Each write increases the estimate, and the real use is computed only
-  /// when the estimate exceeds the memory limit.
+  /// An upper bound on the memory use in bytes. Each write raises this estimate. The real use is computed only when the
+  /// estimate exceeds the memory limit.
   private var estimatedMemory = 0
-  /// When memory was last found to be full. Memory use is not recomputed until a key is removed or a second has passed.
+  /// The time at which the store last found that it had reached its memory limit. It does not recompute its memory use
+  /// until a key is removed or a second has passed.
   private var isFullSince: Instant?
 
   var count: Int { entries.count }

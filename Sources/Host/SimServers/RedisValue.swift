@@ -2,7 +2,8 @@ import SimBase
 
 /// A Redis key or collection member: arbitrary bytes, ordered lexicographically.
 struct RedisKey: Hashable, Comparable, Sendable {
-  /// The database number, from 0 to 15; always 0 for collection members.
+  /// The number of the Redis database that holds the key, from 0 to 15. It is always 0 when this type represents a
+  /// member of a collection instead of a key.
   var database: UInt8 = 0
   var bytes: [UInt8]
 
@@ -104,10 +105,10 @@ enum RedisValue: Sendable {
   }
 }
 
-/// Describes a Redis collection type by two functions: one extracts the collection from a `RedisValue`, and one wraps
-/// it.
+/// Describes one type of Redis collection, such as a list or a hash. One function extracts the collection from a
+/// `RedisValue`, and the other wraps it in a `RedisValue` again.
 ///
-/// A collection is moved out before it is mutated, so that it is uniquely referenced and not copied.
+/// A collection is removed from the store before it is mutated, so that the mutation does not trigger a copy-on-write.
 struct RedisCollectionType<Collection: Sendable>: Sendable {
   var empty: Collection
   var take: @Sendable (inout RedisValue) -> Collection?

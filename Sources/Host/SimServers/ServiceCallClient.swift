@@ -9,8 +9,8 @@ struct ServiceCallClient: Sendable {
   /// A response parser for the call's protocol.
   private enum ResponseParser: Sendable {
     case web(HTTPMessageReader)
-    /// Parses a Redis reply. `takesLast` is for `BLPOP`, which replies with a list name and an element: only the
-    /// element becomes the result.
+    /// Parses a Redis reply. If `takesLast` is true, only the last element of an array reply becomes the result.
+    /// `BLPOP` needs this, because it replies with the list's name followed by the element.
     case redis(RedisProtocolParser, takesLast: Bool)
     case line([UInt8])
   }

@@ -1,11 +1,11 @@
 import SimBase
 import SimSockets
 
-/// A running simulated server: a `ServerDescription` with its connections, counters and data.
+/// A running simulated server: a `SimulatedServerDefinition` together with its connections, counters and data.
 ///
-/// The host delivers `.started` first, then events for incoming and outgoing connections. Redis and the database handle
-/// SIGINT and SIGTERM by saving and exiting with 0; the other servers leave stopping to their container. Memory use is
-/// bounded, and a copy of the value is a snapshot.
+/// The server receives `.started` first, then events for incoming and outgoing connections. The Redis and database
+/// servers handle SIGINT and SIGTERM by saving their data and exiting with 0. The other servers ignore these signals
+/// and are stopped by their container. Memory use is bounded, and a copy of the value is a snapshot.
 public struct SimulatedServer: SimulatedNetworkProgram {
   /// The description that this server was created from.
   public let description: SimulatedServerDefinition

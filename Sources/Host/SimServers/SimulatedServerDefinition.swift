@@ -14,7 +14,8 @@ public enum SimulatedServerDefinition: Hashable, Sendable {
   /// A server that accepts connections but whose protocol is not simulated.
   case opaque
 
-  /// Returns a server with one page: at `/` and `/index.html` for HTML, or on every path for other content types.
+  /// Returns a web server that serves a single page. An HTML page is served at `/` and `/index.html`. Any other content
+  /// type is served on every path.
   public static func page(_ text: PlaceholderTemplate, type: String = "text/html; charset=utf-8")
     -> SimulatedServerDefinition
   {

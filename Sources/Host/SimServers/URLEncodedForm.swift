@@ -47,8 +47,8 @@ package enum URLEncodedForm {
 
 /// Minimal JSON helpers that extract one field of an object and quote strings.
 ///
-/// `JSON.parse` cannot do this job. A persona's body is a template, so it need not be valid JSON or UTF-8, and a field
-/// is passed on as it was written: `1.50` stays `1.50`.
+/// `JSON.parse` is not used, for two reasons. A simulated server renders its responses from templates, so they may not
+/// be valid JSON or UTF-8. Also, a field must keep its original spelling: `1.50` stays `1.50`.
 enum JSONFieldScanner {
   /// Returns a top-level field of a JSON object: a string unquoted, any other value as raw JSON. Nil if it is absent.
   static func extractField(_ name: String, of json: [UInt8]) -> [UInt8]? {

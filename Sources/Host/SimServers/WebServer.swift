@@ -91,8 +91,8 @@ struct WebServer: Sendable {
     return connections.removeValue(socket) != nil || isSocket
   }
 
-  /// Sets a connection's timer, unless the connection already has one that fires earlier. In that case the later timer
-  /// is scheduled when the earlier one fires.
+  /// Sets a connection's timer to fire at `instant`. Does nothing if the connection already has an earlier timer; the
+  /// later deadline is scheduled again once that timer fires.
   private mutating func scheduleTimer(for socket: SocketNumber, at instant: Instant) {
     if let armed = deadlines[socket], armed <= instant { return }
     deadlines.set(socket, to: instant)
@@ -254,7 +254,8 @@ struct WebServer: Sendable {
     serveQueuedRequests(on: socket, in: context, at: now, into: &out)
   }
 
-  /// Records the result of an exchange's service call. If the call failed without a fallback, sends an error response.
+  /// Records the result of a service call that a pending HTTP request was waiting for. If the call failed and has no
+  /// fallback, sends an error response to the client.
   private mutating func recordServiceCallResult(
     _ result: [UInt8]?, on socket: SocketNumber, templateContext context: TemplateRenderingContext,
     into out: inout Outbox<NetworkProgramAction>

@@ -24,7 +24,8 @@ public struct WebServerDefinition: Hashable, Sendable {
   public var portOption: String?
   /// The maximum request body size in bytes; a larger body gets 413.
   public var bodyLimit = 64 << 20
-  /// The kind of reverse proxy that this site is, if any. When `proxy` is set, `routes` and `folder` are ignored.
+  /// The kind of reverse proxy that this web server is; nil for an ordinary web server. Once the proxy's configuration
+  /// is stored in `proxy`, the server ignores `routes` and `folder`.
   public var proxyKind: ReverseProxyKind?
   public var proxy: ProxyConfig?
   /// Whether this site was created by reloading the configuration of a running proxy. If so, an invalid configuration

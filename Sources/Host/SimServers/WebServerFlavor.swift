@@ -18,7 +18,7 @@ public enum WebServerFlavor: UInt8, Hashable, Sendable {
   case spring
   /// Express on Node.js.
   case express
-  /// Busybox's `httpd` with a script.
+  /// The `httpd` of busybox, running a CGI script.
   case busybox
 
   /// Identifies one HTTP response header, so that each imitated server can list the order in which it sends its

@@ -44,7 +44,8 @@ public struct HTTPMessageReader: Sendable {
   /// The received bytes. The unparsed ones begin at `readOffset`.
   private var buffer: [UInt8] = []
   private var readOffset = 0
-  /// The offset up to which an incomplete head has been searched for its end, so that no byte is searched twice.
+  /// The buffer offset at which the search for the end of the HTTP headers resumes when more bytes arrive. It avoids
+  /// searching the same bytes again.
   private var searched = 0
   private var stage = ParsePhase.head
   /// The status code of the current or most recent response; 0 for requests.
@@ -91,8 +92,8 @@ public struct HTTPMessageReader: Sendable {
     return messages
   }
 
-  /// Parses more bytes and returns the parts of the next message, up to its end. The body is not buffered, which suits
-  /// callers that print a truncated or endless body, or only count its bytes.
+  /// Parses more bytes and returns the pieces of one HTTP message that they contain, stopping at the end of that
+  /// message. The body is not buffered. A caller can therefore print or count a body that is truncated or endless.
   public mutating func parseParts(_ bytes: [UInt8]) -> [MessagePart] {
     if failure != nil { return [] }
     appendToBuffer(bytes)

@@ -3,13 +3,14 @@ import SimBase
 
 /// A simulated network program: a command such as `ping` or `curl`, or a container's server.
 ///
-/// The program is a state machine. Its owner delivers events, wakes it at `nextDeadline` and performs its actions. The
-/// first event is `.started`, and none follows the `.exit` action. Events are its only source of network information.
+/// The program is a state machine. The code that runs it delivers events, wakes it at `nextDeadline` and performs the
+/// actions that it posts. The first event is `.started`, and no event follows the `.exit` action. The program learns
+/// about the network only through events.
 public protocol SimulatedNetworkProgram: Sendable {
   /// When the program must next be woken; nil if it has no timer.
   var nextDeadline: Instant? { get }
-  /// The port that the program listens on. It is nil for commands that do not listen, and also for container servers,
-  /// because the engine keeps track of their ports.
+  /// The port that the program listens on; nil for a command that does not listen. It is also nil for a container's
+  /// server, because the engine keeps track of those ports.
   var openPort: ListeningPort? { get }
   /// Advances the program's state machine by one event, and posts the resulting actions to `out`.
   mutating func step(
@@ -70,8 +71,8 @@ public struct ProgramEnvironment {
   }
 }
 
-/// Identifies a socket within one network program. The program chooses the numbers of outgoing connections, and the
-/// code that runs the program chooses those of incoming connections.
+/// Identifies a socket within one network program. The program numbers its outgoing connections itself. Its incoming
+/// connections are numbered by the code that runs the program.
 public enum SocketNumber: Hashable, Comparable, Sendable {
   /// A connection that the program opened.
   case outgoing(Int)
@@ -95,8 +96,8 @@ public enum NetworkProgramAction: Sendable, Equatable {
   case reset(SocketNumber)
   /// Sends an ICMP echo request with a sequence number and a TTL of `hops`. The reply, if any, is `.echoed`.
   case echo(Int, to: IPv4Address, hops: Int = 64, size: Int = 56)
-  /// Sends a request to the machine's Docker API. The reply is `.answered`. With `streams`, the reply has only the
-  /// response head, and the socket then carries data in both directions.
+  /// Sends a request to the machine's Docker API. The reply is the event `.answered`. If `streams` is true, the reply
+  /// has only the status and headers, and the socket then carries data in both directions.
   case ask(SocketNumber, EngineRequest, streams: Bool)
   /// Requests delivery of the program's stdin.
   case readInput
@@ -144,14 +145,15 @@ public enum NetworkProgramEvent: Sendable, Equatable {
   case reset(SocketNumber)
   /// The machine's Docker API responded; nil if no daemon is reachable.
   case answered(SocketNumber, EngineResponse?)
-  /// A ping was answered by its destination or, if `isExpired`, by the hop at which its TTL ran out.
+  /// A reply to a ping arrived. If `isExpired` is true, the reply came from the router at which the packet's TTL ran
+  /// out, instead of from the destination.
   case echoed(Int, from: IPv4Address, after: Duration, isExpired: Bool)
 }
 
 /// The protocol of a connection.
 public enum TransportProtocol: UInt8, Hashable, Comparable, Sendable {
   case tcp
-  /// UDP. A socket is "connected" immediately, and each send is one datagram.
+  /// UDP. There is no handshake, so a socket counts as connected immediately. Each send is one datagram.
   case udp
   case sctp
 

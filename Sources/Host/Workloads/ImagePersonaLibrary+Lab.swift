@@ -26,8 +26,8 @@ extension ImagePersonaLibrary {
       program: SimulatedProgram(prologue: [.pause(.seconds(1)), .print("done")], ending: .exit(0), onStop: .none)),
   ]
 
-  /// Creates the persona of a `lab/` image whose script is simulated by `program` instead of being run in a shell. This
-  /// keeps containers cheap, because a load test (`storm`) starts thousands of them.
+  /// Creates the persona of a built-in `lab/` image whose command is a shell script. `program` imitates the script, so
+  /// no shell has to run. This keeps containers cheap, because a load test (`storm`) starts thousands of them.
   private static func makeLabScriptPersona(named name: String, tag: String, script: String, program: SimulatedProgram)
     -> Persona
   {

@@ -119,7 +119,7 @@ extension ImagePersonaLibrary {
     return persona
   }
 
-  /// The other command names by which each image's main program can be invoked.
+  /// The alternative command names of each image's main program, keyed by image name.
   private static let otherNames: SortedMap<String, [String]> = [
     "config.yml": ["registry"], "httpd-foreground": ["httpd"], "mariadbd": ["mysqld"],
   ]

@@ -23,8 +23,8 @@ public struct ImagePersonaLibrary: Sendable {
   public var userPersonas: [Persona]
   /// Whether unknown repositories are rejected, as Docker Hub would reject them.
   public var isStrict: Bool
-  /// Whether images get realistic file owners, modes and configuration files. It is false for labs loaded from a save
-  /// file format older than version 4; their images have only a minimal set of files.
+  /// Whether images get realistic file owners, modes and configuration files. If false, they get only a minimal set of
+  /// files. It is false only in simulations restored from a save file format older than version 4.
   public var hasDetailedFiles = true
 
   /// Overrides of the server startup time, by persona name.
@@ -100,7 +100,8 @@ public struct ImagePersonaLibrary: Sendable {
     return fields == ["stackdemo", "web"] ? matchingPersona(named: "stackdemo") : nil
   }
 
-  /// Returns the persona with the name and tag stored in an image, or the generic persona if it no longer exists.
+  /// Returns the persona with this name, adjusted for the image tag. Returns the generic persona if the library has
+  /// none with this name.
   public func persona(named name: String, tag: String?) -> Persona {
     if name == ImagePersonaLibrary.scratch.name { return ImagePersonaLibrary.scratch }
     let known = personas(named: name)

@@ -20,7 +20,7 @@ public struct LocallyBuiltImage: Sendable {
   public enum BehaviourInferenceSource: Hashable, Sendable {
     /// The image's command is a known program with this name.
     case command(String)
-    /// The image contains a program file that was recognized as the program of a known image, whose name is in `like`.
+    /// A program file in the image was recognized. `like` is the name of the known image that runs the same program.
     case program(String, like: String)
     /// The image's name resembles that of a known image.
     case name(like: String)
@@ -76,11 +76,11 @@ public struct LocallyBuiltImage: Sendable {
 }
 
 extension Persona {
-  /// Adapts this persona, which describes a base image, to an image built on that base. Returns how the behaviour was
-  /// chosen, or nil if the built image has no command.
+  /// Adapts this persona, which describes a base image, to an image built on that base. Returns how the simulated
+  /// behaviour was chosen, or nil if the built image has no command.
   ///
-  /// The behaviour is inferred from the command first, then from the program's content, then from the image's name.
-  /// If the command is a script, the content and the name can still identify the server that the script starts.
+  /// The image's command is examined first, then the contents of the program file, then the image's name. If the
+  /// command is a script, the last two can still identify the server that the script starts.
   public mutating func inferBehaviour(ofBuiltImage image: LocallyBuiltImage, with library: ImagePersonaLibrary)
     -> LocallyBuiltImage.BehaviourInferenceSource?
   {
@@ -154,8 +154,8 @@ extension Persona {
     }
   }
 
-  /// Copies the main program and services of another persona. Interpreters such as `python` also run the copied
-  /// program, because the simulator cannot execute their scripts.
+  /// Copies the main program and services of another persona. The image's interpreters, such as `python`, are set to
+  /// run the copied program too, because the simulator cannot execute real scripts.
   private mutating func copyProgramAndServices(from other: Persona) {
     if let program = other.binaries.first?.program { fallbackProgram = program }
     addServices(other.services)

@@ -2,8 +2,8 @@ import SimBase
 
 /// The administration commands that a simulated node supports, and the hints printed for commands that it lacks.
 public enum NodeAdminCommands {
-  /// The names of the commands whose effects reach beyond one node. They are passed to the lab-wide simulation
-  /// (`World`) to run.
+  /// The names of the administration commands that affect more than the node they run on. The simulation of the whole
+  /// cluster (`World`) runs them.
   static let names: [String] = [
     "exportfs", "firewall-cmd", "halt", "journalctl", "poweroff", "reboot", "service", "shutdown", "systemctl", "ufw",
   ]

@@ -1,11 +1,11 @@
 import SimBase
 
-/// The page and Redis settings extracted from the Python source of a tutorial's hit counter.
+/// The page text and Redis settings of a tutorial web app that counts visits, extracted from its Python source.
 struct ParsedHitCounterApp {
-  /// The page that the hit counter serves, as `Template` text in which `{visits}` stands for the count.
+  /// The page that the web app serves, as the text of a `PlaceholderTemplate`. `{visits}` stands for the visit count.
   let page: String
   let key: String
-  /// The Redis host, as a `Template`.
+  /// The host name of the Redis server, as the text of a `PlaceholderTemplate`.
   let host: String
 
   /// Parses Python source. Returns nil unless the program only counts visits to `/` and builds its page from a single
@@ -48,7 +48,8 @@ struct ParsedHitCounterApp {
     return found
   }
 
-  /// Converts a Python format string to `Template` text. Returns nil unless exactly one placeholder is the visit count.
+  /// Converts a Python format string to the text of a `PlaceholderTemplate`. Returns nil unless exactly one of the
+  /// string's placeholders stands for the visit count.
   private static func templateText(fromPythonLiteral literal: (text: String, rest: Substring)) -> String? {
     var arguments = literal.rest.split(separator: ",")[...]
     var page = ""

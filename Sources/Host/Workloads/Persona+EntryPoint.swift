@@ -8,10 +8,11 @@ extension Persona {
   public struct EntryPoint: Equatable, Sendable {
     /// The program that the script prepends.
     public var program: String
-    /// The first arguments, other than options, that make the entrypoint script prepend the main program. An element is
-    /// either a subcommand such as `serve` or a file suffix such as `.conf`.
+    /// The arguments that make the entrypoint script prepend the main program when they come first in the command. Each
+    /// is a subcommand such as `serve`, or a file suffix such as `.conf`. An option that starts with `-` always has
+    /// this effect, so options are not listed.
     public var triggerArguments: [String]
-    /// Whether the entrypoint script prepends the main program whenever the first argument is not itself a command. For
+    /// Whether the entrypoint script prepends the main program to any first argument that is not a command. For
     /// example, the curl image prepends `curl` to a URL.
     public var acceptsAnyArgument: Bool
 

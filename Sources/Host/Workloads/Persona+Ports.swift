@@ -32,8 +32,9 @@ extension Persona {
     return .traefik(major: major)
   }
 
-  /// Returns the services of a reverse proxy with this configuration. There is one service for each port, plus one
-  /// without a port, which makes the proxy start before its first request arrives. All run the same server.
+  /// Returns the services to run for a reverse proxy with this configuration. There is one service for each listening
+  /// port. An extra service has no port; it makes the proxy start without waiting for its first request. All of them
+  /// run the same server.
   public func reverseProxyServices(for config: ProxyConfig, isReloaded: Bool) -> [PersonaServerOrWorker] {
     guard var site = proxySite else { return [] }
     site.proxy = config

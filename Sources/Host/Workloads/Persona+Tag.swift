@@ -1,7 +1,8 @@
 import SimBase
 
 extension Persona {
-  /// Returns this persona adjusted for an image tag, with the tag's version and the tools of its variant.
+  /// Returns a copy of this persona for a specific image tag, such as `1.27-alpine`. The copy has the tag's version
+  /// number and the tools of the tag's variant (`alpine`).
   ///
   /// **Differs from Docker:** a tag variant such as `alpine` also has the tools of the image's default variant.
   func adjustedForImageTag(_ tag: String?) -> Persona {

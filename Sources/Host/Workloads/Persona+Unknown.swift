@@ -4,8 +4,8 @@ import SimBase
 // Fallback behaviour for programs that an image has but the lab does not model.
 
 extension Persona {
-  /// Returns whether the engine can run this command on behalf of a shell: either the image has the tool, or the image
-  /// is unknown and the command starts a recognized server.
+  /// Returns whether the container engine can run this command for a shell. It can if the image has the tool. For an
+  /// unknown image, it also can if the command starts a recognized server.
   public func canStartCommand(_ commandLine: [String]) -> Bool {
     has(tool: commandLine.first.map(LocallyBuiltImage.baseName) ?? "") || startsServer(commandLine)
   }
@@ -37,8 +37,8 @@ extension Persona {
     return Shared(SimulatedProgram(prologue: [.writeError(text)], ending: .exit(2), onStop: .none))
   }
 
-  /// Returns the simulation of a script that a shell passes to an interpreter. The script acts as a server if it is the
-  /// container's main command, and otherwise exits.
+  /// Returns the simulated program for a command that runs a script with an interpreter, such as `python app.py`. The
+  /// program acts as a server if it is the container's main command, and otherwise exits.
   func simulatedProgram(ofScriptIn command: ExternalCommand, files: FileTree, isMain: Bool) -> Shared<SimulatedProgram>?
   {
     guard let script = scriptArgument(in: command.arguments) else { return nil }
@@ -62,7 +62,7 @@ extension Persona {
     return persona
   }
 
-  /// Returns the simulated program for a command that invokes, by its path, a binary file that was added to the image.
+  /// Returns the simulated program to run when a command gives the path of a binary file that was added to the image.
   func simulatedProgram(forBinaryInvokedBy command: ExternalCommand, files: FileTree) -> Shared<SimulatedProgram>? {
     guard let word = command.arguments.first, word.includes("/"),
       case .file(let bytes)? = files.entry(FileTree.absolutePath(word, from: command.directory))?.content,

@@ -26,7 +26,7 @@ public struct Persona: Equatable, Sendable {
     public var names: [String]
     /// The exact arguments that this entry matches; nil to match any arguments.
     public var arguments: [String]?
-    /// The simulated behaviour, shared by all runs.
+    /// The simulated program that this executable runs. Every process that runs it shares this one value.
     public var program: Shared<SimulatedProgram>
 
     public init(_ names: String..., arguments: [String]? = nil, program: SimulatedProgram) {
@@ -71,8 +71,8 @@ public struct Persona: Equatable, Sendable {
   public var config = ImageConfig()
   /// Entrypoint scripts that execute their arguments, such as `/docker-entrypoint.sh`.
   public var wrappers: [String] = []
-  /// Describes when the image's entrypoint script puts the main program's name in front of the command; nil if the
-  /// script never does.
+  /// The rule by which the image's entrypoint script inserts the main program's name before the container's command.
+  /// Nil if the script never inserts it.
   public var entryPoint: EntryPoint?
   /// The version number that the image's tag contains, such as `1.27` in `nginx:1.27`; nil if the tag has none.
   public var release: String?
@@ -83,10 +83,10 @@ public struct Persona: Equatable, Sendable {
   /// The image's executables. The default command runs the first.
   public var binaries: [Binary] = []
   public var toolbox = StandardToolSet.debian
-  /// Tools in addition to the toolbox, such as `curl`.
+  /// The tools that the image has in addition to its standard tool set, such as `curl`.
   public var extraTools: [String] = []
-  /// Whether any command is accepted and behaves like the first entry of `binaries`. True for images that the simulator
-  /// does not know.
+  /// Whether the image accepts any command and runs its main program (the first of `binaries`) for it. This is true for
+  /// images that the simulator does not know.
   public var runsAnything = false
   /// Whether the persona is used for a build step.
   var isForBuilding: Bool = false
@@ -96,7 +96,7 @@ public struct Persona: Equatable, Sendable {
   public var files: [File] = []
   /// The image's servers and background workers.
   public var services: [PersonaServerOrWorker] = []
-  /// The simulated program that runs for an executable file that was added to the image and is not recognized.
+  /// The simulated program that runs in place of any unrecognized executable file that was added to the image.
   public var fallbackProgram = Shared(SimulatedProgram(prologue: [.pause(.milliseconds(200)), .print("started")]))
 
   public init(_ name: String, layers: [Layer]) {
@@ -130,7 +130,7 @@ public struct PersonaServerOrWorker: Hashable, Sendable {
 public enum ResolvedCommand: Equatable, Sendable {
   /// One of the persona's programs.
   case program(Shared<SimulatedProgram>)
-  /// A command line that the simulated shell runs, as an applet or as the shell itself.
+  /// A command line that the simulated shell runs: either an applet or an invocation of the shell itself.
   case command([String])
 }
 
@@ -169,8 +169,9 @@ public enum CommandLaunchError: Error, Hashable, Sendable {
 }
 
 extension Persona {
-  /// Resolves a command line to a simulated program or a shell command of this image. An unknown program acts as a
-  /// server if `isMain` is true (it is the container's main process), and otherwise exits successfully.
+  /// Resolves a command line to one of this image's simulated programs or to a shell command.
+  ///
+  /// An unknown program acts as a server if it is the container's main process. Otherwise it exits successfully.
   public func resolveCommand(_ commandLine: [String], isMain: Bool = true) throws(CommandLaunchError) -> ResolvedCommand
   {
     let commandLine = commandLineAfterEntrypoint(commandLine)

@@ -36,9 +36,9 @@ struct PrintAndExitCommand {
 
   /// Describes one known program: its version, and the invocations that only print information and exit.
   private struct ProgramVersionInfo {
-    /// The program's official image.
+    /// The name of the official Docker image that provides this program.
     var image: String
-    /// The newest version.
+    /// The newest version number of the program that the simulator knows.
     var version: String
     var inquiries: [PrintAndExitCommand]
 

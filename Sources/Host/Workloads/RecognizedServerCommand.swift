@@ -10,7 +10,8 @@ public struct RecognizedServerCommand: Sendable {
   public var service: PersonaServerOrWorker
   /// Whether the command exits immediately and leaves the server running in the background.
   public var isDaemon = false
-  /// The startup message. It is printed only on a terminal, because the real program buffers its output otherwise.
+  /// The message that the server prints at startup. It is shown only on a terminal, because elsewhere the real program
+  /// keeps it in its output buffer.
   public var startupMessage: String?
 
   /// Returns the server that a command line starts in `directory`, or nil if it is not a known server.

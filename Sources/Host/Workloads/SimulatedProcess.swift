@@ -26,8 +26,8 @@ public enum ProcessInput: Sendable {
   case ended(ExternalProcessID, Int32)
   /// An external command does not exist.
   case notFound(ExternalProcessID)
-  /// The container has run out of memory, and this process is its largest consumer. The process must kill its largest
-  /// subprocess.
+  /// The container has run out of memory, and this simulated process uses the most. It must respond by killing its
+  /// largest subprocess.
   case outOfMemory
 }
 
@@ -63,20 +63,20 @@ public struct ProcessStartOptions: Sendable {
   public var processID = 1
   /// Whether the process is PID 1, which the kernel protects from signals that it does not handle.
   public var isInit = true
-  /// Whether this process runs the container's main command. It is true even when a separate init process (`--init`) is
-  /// PID 1.
+  /// Whether this process runs the container's main command. This is also true with `--init`, where a separate init
+  /// process is PID 1.
   public var isMain = true
   /// Whether the process is interactive, with stdin open on a terminal.
   public var isTerminal = false
   /// Whether the standard file descriptors are attached to a terminal.
   public var hasTerminal = false
-  /// The container's configured stop signal. The program treats this signal as a request to shut down, as it does
-  /// SIGTERM, SIGINT and SIGQUIT.
+  /// The container's configured stop signal. The program shuts down on this signal, as well as on SIGTERM, SIGINT and
+  /// SIGQUIT.
   public var stopSignal = Signal.terminate
-  /// Whether signals sent to a shell script go to the server that the script started with `exec`. It is false only for
-  /// labs loaded from version 1 of the save file format.
+  /// Whether a signal sent to a shell script is delivered to the server that the script started with `exec`. This is
+  /// true except in simulations restored from version 1 of the save file format, which keep their old behaviour.
   public var signalsSuccessor = true
-  /// Whether the process runs in a node container.
+  /// Whether the process runs directly on a simulated node, instead of in an application container.
   public var isMachine: Bool = false
   /// How far the machine's clock is ahead of simulated time.
   public var clockSkew: Duration = .zero
@@ -106,9 +106,11 @@ public struct ProcessStartOptions: Sendable {
 
 /// A simulated process: a persona's program, or a shell together with the programs that it starts.
 ///
-/// The process is a state machine. Its owner starts it, wakes it at `nextDeadline`, delivers input and signals, and
-/// performs its actions. It does nothing after `.exit`. The owner does not wake a frozen process; on resuming, it calls
-/// `postponeDeadlines(for:)` with the elapsed time, so that the process's clock continues where it stopped.
+/// The process is a state machine. The calling code starts it, wakes it at `nextDeadline`, delivers input and signals,
+/// and performs the actions that it posts. The process does nothing after `.exit`.
+///
+/// A frozen process must not be woken. When it resumes, call `postponeDeadlines(by:)` with the time spent frozen, so
+/// that its clock continues where it stopped.
 public struct SimulatedProcess: Sendable {
   /// The shell's state. It is large, so it is stored out of line to keep the many processes without a shell small.
   private struct EmbeddedShell: Sendable {
@@ -126,7 +128,7 @@ public struct SimulatedProcess: Sendable {
   private let isMain: Bool
   private let stopSignal: Signal
   private let signalsSuccessor: Bool
-  /// The user ID.
+  /// The ID of the user that the process runs as.
   public let user: UInt32
   private var frozenFor = Duration.zero
 
@@ -185,8 +187,8 @@ public struct SimulatedProcess: Sendable {
   /// The shell and its subprocesses, with their command lines; empty for a persona's program.
   public var processes: [(processID: Int, command: String)] { commands.first?.shell.processes ?? [] }
 
-  /// The memory usage in bytes when it was last measured. A measurement is taken after each large increase. The value
-  /// is 0 for a process that has no shell.
+  /// The process's memory use in bytes at the last measurement. Memory is measured again after each large increase. The
+  /// value is 0 for a process that has no shell.
   public var lastMeasuredMemory: Int { commands.first?.shell.lastMeasuredMemory ?? 0 }
   /// The current memory usage in bytes, measured on each access.
   public var currentMemory: Int { commands.first?.shell.currentMemory ?? 0 }

@@ -12,8 +12,8 @@ public enum SimulatedProgramStep: Hashable, Sendable {
   case checkProxy(reloads: Bool)
 }
 
-/// The script of a simulated program. It runs the `prologue`, and then either repeats the `rounds` forever or, if there
-/// are none, applies the `ending`.
+/// The steps that a simulated program performs. The startup steps (`prologue`) run first. The repeating steps
+/// (`rounds`) then run forever. If there are no repeating steps, `ending` decides whether the program serves or exits.
 public struct SimulatedProgram: Hashable, Sendable {
   /// What a program does after its last step.
   public enum BehaviorAfterLastStep: Hashable, Sendable {

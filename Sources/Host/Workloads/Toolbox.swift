@@ -27,8 +27,8 @@ extension Persona.StandardToolSet {
     "rabbitmq": ["rabbitmq-diagnostics", "rabbitmqctl"],
   ]
 
-  /// The names of the tools that the container engine runs on the shell's behalf, because they are neither shell
-  /// builtins nor applets.
+  /// The names of the tools that are neither shell builtins nor applets. The shell asks the container engine to run
+  /// them.
   static let hosted: [String] =
     [
       "ab", "apachectl", "apk", "apt", "apt-get", "arp", "clear", "curl", "df", "dig", "docker", "free", "getent",
@@ -57,7 +57,8 @@ extension Persona {
     }
   }
 
-  /// The image's tools and programs that the shell must run as external commands.
+  /// The names of the image's tools and programs that the simulated shell does not implement, and so runs as external
+  /// commands.
   var hostedTools: [String] {
     StandardToolSet.hosted.filter { has(tool: $0) } + binaries.flatMap { $0.arguments == nil ? $0.names : [] }
   }

@@ -18,9 +18,10 @@ enum TutorialProgramMatcher {
     (["Processing vote for"], "worker"), (["Starting accountservice"], "accountservice"),
   ]
 
-  /// Finds the persona for a locally built image. Tries, in order: a user-defined persona that matches the image's
-  /// name, a persona that matches the program that the command runs, and a built-in persona that matches the image's
-  /// name. Returns nil if none matches.
+  /// Finds the persona that should simulate a locally built image, or returns nil if none matches.
+  ///
+  /// The first choice is a user-defined persona with the image's name. The second is a persona for the program that the
+  /// command runs. The last is a built-in persona with the image's name.
   static func matchPersona(for commandLine: [String], of image: LocallyBuiltImage, in library: ImagePersonaLibrary)
     -> PersonaMatch?
   {
@@ -81,8 +82,9 @@ enum TutorialProgramMatcher {
 
   // MARK: Ports and hosts
 
-  /// Adapts a persona to listen on the port that the program's source code, the command line or the image specifies. If
-  /// the program is a hit counter, also adopts its page text and Redis settings.
+  /// Makes a persona listen on the port that the tutorial program uses. The port comes from the program's source code,
+  /// the command line or the image. If the program is a web app that counts visits, the persona also takes its page
+  /// text and Redis settings.
   private static func adaptPersona(
     _ persona: Persona, toSource text: String, commandLine: [String], image: LocallyBuiltImage
   )

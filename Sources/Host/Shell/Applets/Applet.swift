@@ -43,8 +43,8 @@ enum Applet: String, CaseIterable, Sendable {
     /// The applet has finished with this exit status.
     case done(Int)
     case filter(any StreamFilter, [String])
-    /// The applet is `dd`, which reads from `from` and writes to `to` instead of standard input and output where those
-    /// are given.
+    /// The applet is `dd`. It reads the file `from` and writes the file `to`. If either is nil, it uses standard input
+    /// or standard output instead.
     case copy(DDApplet, from: DDApplet.FileLocation?, to: DDApplet.FileLocation?)
     case sleep(Duration)
     case yes([UInt8])

@@ -8,7 +8,7 @@ struct PasteFilter: LineFilter {
   private var columns: [BufferedLines] = []
   /// The number of rows printed so far.
   private var printedRowCount = 0
-  /// The number of columns that the lines of standard input are distributed over, as in `paste - -`.
+  /// The number of output columns that take their lines from standard input. For example, it is 2 for `paste - -`.
   private var standardInputColumnCount = 1
 
   static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {

@@ -64,23 +64,22 @@ struct SedFilter: LineFilter {
   private var appended: [[UInt8]] = []
   private var hasQuit = false
   private var status = 0
-  /// The most recently read line. It is not processed until the next line arrives or the input ends, so that the
-  /// address `$` can tell whether it is the last line.
+  /// The most recently read line, which has not been processed yet. `sed` holds it back until the next line arrives or
+  /// the input ends. Only then can the address `$` tell whether it is the last line.
   private var lookaheadLine: (bytes: [UInt8], hasEnd: Bool)?
-  /// Where the `sed` script continues once the `n` or `N` command has read the next line. `at` is the index of the
-  /// command to resume at. For `N`, `space` is the pattern space that the new line is appended to.
+  /// The state of a `sed` script that is waiting for its `n` or `N` command to read the next line. `at` is the index of
+  /// the command to resume at. For `N`, `space` holds the pattern space, to which the next line will be appended.
   private var resumption: (space: [UInt8]?, at: Int)?
   /// The line that the script is currently processing.
   private var currentLineState: LineState?
-  /// The state of the script's commands before any input was read. It is saved only for in-place editing (`-i`), which
-  /// restores it at the start of each file.
+  /// The state of the `sed` commands before any input was read. In-place editing (`-i`) restores this state at the
+  /// start of each file. Nil without `-i`.
   private var initialCommands: [Command]?
   private let directory: String
   private var file = ""
   private var edited: [UInt8] = []
 
-  /// The CPU cost of regular expression searches that has accumulated since it was last added to the shell's work
-  /// budget.
+  /// The CPU cost of the regular expression searches that have not yet been charged to the shell's work budget.
   private var unchargedSearchCost = 0
 
   private struct LineState: Sendable {

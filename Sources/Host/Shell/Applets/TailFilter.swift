@@ -12,7 +12,7 @@ struct TailFilter: StreamFilter {
   private var showsNames = false
   private var hasShown = false
   private var ending = TailBuffer(count: 0, countsBytes: false)
-  /// With `fromStart`, the number of lines or bytes still to skip.
+  /// The number of lines or bytes that `tail -n +N` or `tail -c +N` must still skip before it starts printing.
   private var unitsToSkip = 0
   private var block: [UInt8] = []
 

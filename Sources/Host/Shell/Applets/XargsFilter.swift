@@ -37,7 +37,7 @@ struct XargsFilter: StreamFilter {
     return .filter(filter, [])
   }
 
-  /// Whether `xargs` has collected enough arguments to run a batch: either one long command line, or many short ones.
+  /// Whether `xargs` has collected enough arguments to run commands now, without waiting for more input.
   private var isBatchReady: Bool { size >= 131_072 || most < arguments.count / 1_024 }
 
   var hasPendingInput: Bool { !unread.isEmpty && !isBatchReady }

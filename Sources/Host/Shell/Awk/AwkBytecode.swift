@@ -29,8 +29,8 @@ enum AwkLValue: Sendable {
   case field
 }
 
-/// A reference to an `awk` array by the slot number of its variable. For a function parameter, the reference leads to
-/// the array that the caller passed.
+/// A reference to an `awk` array, given as the slot number of the variable that names it. If the variable is a function
+/// parameter, the reference means the array that the caller passed.
 enum AwkArrayReference: Sendable {
   case global(Int)
   case local(Int)
@@ -41,7 +41,8 @@ enum AwkOperator: String, Sendable {
   case less = "<", lessOrEqual = "<=", equal = "==", different = "!=", greater = ">", greaterOrEqual = ">="
 }
 
-/// One instruction of the `awk` stack machine. An "address" operand is the subscript or field number of an `AwkLValue`.
+/// One instruction of the `awk` stack machine. An instruction that accesses an array element or a field takes the
+/// subscript or field number from the stack.
 enum AwkInstruction: Sendable {
   case push(AwkValue)
   case drop

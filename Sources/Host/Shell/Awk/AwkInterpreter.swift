@@ -35,7 +35,8 @@ struct AwkInterpreter: Sendable {
   private var localArrays: [Int] = []
   private var walks: [(keys: [AwkArrayKey], next: Int)] = []
   private var isInRange: [Bool]
-  /// Arrays by slot: first those of global variables, then temporary ones for function parameters.
+  /// The contents of all `awk` arrays, indexed by slot number. Global arrays come first, followed by the temporary
+  /// arrays of function parameters.
   private var arrays: [SortedMap<AwkArrayKey, AwkValue>]
   private var heldInArrays = 0
 
@@ -389,9 +390,10 @@ struct AwkInterpreter: Sendable {
 
   // MARK: Calls
 
-  /// Calls a user-defined awk function. Each parameter is given both a scalar value and an array, because it is not yet
-  /// known which of the two the function uses. If the argument is a variable, the array is the caller's; otherwise it
-  /// is a new, empty array.
+  /// Calls a user-defined awk function.
+  ///
+  /// awk parameters have no declared type, so each one gets both a scalar value and an array. If the argument is a
+  /// variable, the parameter shares the caller's array of that name. Otherwise it gets a new, empty array.
   private mutating func callFunction(_ function: AwkBytecode.Function, arrayArguments given: [AwkArrayReference?]) {
     let values = popValues(given.count)
     let known = given.map { array in array.map { storageSlot(of: $0) } }

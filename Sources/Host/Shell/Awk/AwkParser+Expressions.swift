@@ -96,7 +96,8 @@ extension AwkParser {
     return left
   }
 
-  /// Whether the current token can start an operand, and so continues an awk string concatenation.
+  /// Whether the current token can start an operand. In awk, an operand that directly follows another is concatenated
+  /// with it.
   private var beginsOperand: Bool {
     switch token {
     case .number, .text, .callName: true

@@ -1,8 +1,9 @@
 import SimBase
 
-/// Records a program's writes, so that only those are applied to the original file tree.
+/// Records which files a program writes, so that only those writes are applied to the original file tree.
 ///
-/// A program works on a copy that may be stale. Files that it only reads are never copied back.
+/// A program works on a copy of the tree, and the original may change meanwhile. Copying back the files that the
+/// program only read would undo such changes.
 extension FileTree {
   enum LoggedChangeKind: Sendable {
     /// The entry was created, filled, replaced or removed.

@@ -9,7 +9,7 @@ import SimBase
 public struct FileTree: Sendable, Equatable {
   /// The entries by absolute path. Invariant: the root exists, and every entry's parent is a directory in this map.
   var entries: SortedMap<String, FileEntry>
-  /// The paths of the read-only mount points. A path that starts with `!` instead marks a writable location below a
+  /// The paths of the read-only mount points. An entry with the prefix `!` is an exception: a writable path below a
   /// read-only mount point. This property is not archived.
   public var readOnly: [String] = []
   /// The free disk space in bytes; nil if unlimited. Not archived, and ignored by `==`.
@@ -26,8 +26,7 @@ public struct FileTree: Sendable, Equatable {
     entries = SortedMap([("/", FileEntry(.directory, mode: 0o755, modified: .zero))])
   }
 
-  /// An empty placeholder tree. It is assigned to a variable while the variable's real tree is temporarily moved
-  /// elsewhere.
+  /// An empty tree. It temporarily fills a variable whose real tree has been moved elsewhere.
   static let none = FileTree(entries: SortedMap())
 
   private init(entries: SortedMap<String, FileEntry>) { self.entries = entries }
@@ -308,8 +307,8 @@ public struct FileTree: Sendable, Equatable {
     return "/" + parts.joined(separator: "/")
   }
 
-  /// Returns true if a path is certainly normalized already. This quick check lets callers skip splitting the path into
-  /// components, which is slower than looking up the file.
+  /// Returns true if the path is certainly normalized; false means that it may not be. This quick check lets callers
+  /// skip splitting the path into components, which costs more than the file lookup itself.
   private static func isNormalizedPath(_ path: String) -> Bool {
     let slash = UInt8(ascii: "/")
     let dot = UInt8(ascii: ".")
@@ -400,8 +399,8 @@ extension FileTree: Archivable {
     archiveChanges(&a, since: FileTree.none)
   }
 
-  /// When the archive is being written, encodes the entries that were removed, added or changed since `old`. When the
-  /// archive is being read, applies those changes to this tree.
+  /// Writes the difference between `old` and this tree to the archive: the removed, added and changed entries. If the
+  /// archive is being decoded instead, reads that difference and applies it to this tree.
   public mutating func archiveChanges(_ a: inout Archive, since old: FileTree) {
     a.mapChanges(
       of: &entries, since: old.entries, blankKey: "", blankValue: FileEntry(.directory, mode: 0, modified: .zero),

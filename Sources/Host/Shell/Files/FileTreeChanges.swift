@@ -16,7 +16,7 @@ public struct FileTreeChanges: Sendable, Equatable, Archivable {
     }
   }
 
-  /// Computes the changes that copy into `tree` every entry that `other` has and `tree` lacks.
+  /// Computes the changes that add to `tree` the entries that exist only in `other`.
   public init(adding other: FileTree, to tree: FileTree) {
     for (path, entry) in other.entries where tree.entries[path] == nil { entries[path] = entry }
   }
@@ -70,8 +70,10 @@ extension FileTree {
     return first == "/" || second == "/" || (first + "/").hasPrefix(second + "/") || second.hasPrefix(first + "/")
   }
 
-  /// Copies into this tree the entries of `other` that differ from `base`. When that overwrites an entry with different
-  /// content, the old entry is kept as `PATH.orig`, unless the old entry equals the one in `pristine`.
+  /// Copies into this tree every entry that was added or changed between `base` and `other`.
+  ///
+  /// If that overwrites different content, the old entry is backed up as `PATH.orig`. No backup is made if the old
+  /// entry is the same as in `pristine`.
   public mutating func mergeChangedEntries(from other: FileTree, changedSince base: FileTree, pristine: FileTree) {
     var changes = FileTreeChanges()
     for case (let path, let entry?) in FileTreeChanges(from: base, to: other).entries {

@@ -8,13 +8,14 @@ struct ArithmeticEvaluator {
 
   private let bytes: [UInt8]
   private var at = 0
-  /// Whether the current operand is parsed without side effects: the untaken side of `&&`, `||` or `?:`.
+  /// Whether the current operand is only parsed, with its side effects suppressed. This applies to the branch of `&&`,
+  /// `||` or `?:` that is not taken.
   private var isSkipping = false
   private(set) var variables: ShellVariables
   /// The current nesting depth of operators and parentheses, including those of variables being evaluated.
   private var depth: Int
-  /// How many more expressions may be evaluated. The limit is needed because a variable's value is itself evaluated as
-  /// an expression, which can name further variables.
+  /// How many more expressions may be evaluated before evaluation fails. A limit is needed because a variable's value
+  /// is itself evaluated as an expression, which can name further variables.
   private var expressionsLeft: Int
 
   private init(_ text: String, _ variables: ShellVariables, depth: Int, expressionsLeft: Int) {

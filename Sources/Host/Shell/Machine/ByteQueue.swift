@@ -14,7 +14,8 @@ struct ByteQueue: Sendable {
   /// The number of unconsumed bytes.
   var count: Int { bytes.count - start }
   var isEmpty: Bool { start == bytes.count }
-  /// Whether the queue may hold a complete line, because some of its bytes have not been searched for a line feed yet.
+  /// Whether the queue may hold a complete line. This is true while some of its bytes have not been searched for a line
+  /// feed.
   var mayHaveLine: Bool { searched < bytes.count }
 
   mutating func append(_ newBytes: [UInt8]) {

@@ -148,8 +148,10 @@ struct OpenFileTable: Sendable {
     }
   }
 
-  /// Reads one line, including its newline if it has one. With `allowsPartialLine`, returns the received part of an
-  /// incomplete line, since a line longer than the pipe's capacity would otherwise block forever.
+  /// Reads one line, including its newline if it has one.
+  ///
+  /// If `allowsPartialLine` is true, an incomplete line is returned too. Otherwise a line that is longer than the
+  /// pipe's capacity would block the reader forever.
   mutating func readLine(_ openFileID: Int, allowsPartialLine: Bool = false, files: FileTree, rng: inout SeededRNG)
     -> OpenFileReadResult
   {

@@ -1,11 +1,11 @@
 /// Limits on the real CPU time that a simulated shell may use at one instant of simulated time.
 ///
-/// A lab runs on one thread, so a busy shell would block everything else. Work is therefore estimated in nanoseconds of
-/// real time. A shell that exhausts its budget yields and resumes at a slightly later simulated time, so only that
-/// shell slows down. The number of executed stack frames (`ExecutionFrame`) has a separate limit.
+/// A lab runs on one thread, so a busy shell would block everything else. The shell therefore estimates the cost of its
+/// work in nanoseconds of real time. When it exhausts its budget, it yields and resumes at a slightly later simulated
+/// time. Only that shell slows down. The number of executed stack frames (`ShellStackFrame`) has a separate limit.
 ///
-/// Memory is limited as the kernel would: by the container's limit, capped at `ShellProcess.maxMemory`. The process
-/// that holds the most is killed.
+/// Memory use may not exceed the container's limit or `ShellProcess.maxMemory`, whichever is lower. As in Linux, the
+/// process that uses the most memory is then killed.
 enum ShellCPUBudget {
   /// The maximum number of stack frames that a shell executes at one instant of simulated time before it must yield.
   static let frames = 20_000

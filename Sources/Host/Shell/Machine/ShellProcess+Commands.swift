@@ -70,8 +70,8 @@ extension ShellProcess {
     task.wait = .external(id)
   }
 
-  /// Returns whether nothing remains to run after the task's current command, either in this task or in a parent task
-  /// that is waiting for it.
+  /// Returns whether the task's current command is the last one to run. That requires that neither this task nor a
+  /// parent task that is waiting for it has any commands left.
   private func isRunningLastCommand(_ task: ShellTask) -> Bool {
     guard task.frames.allSatisfy(\.isCleanupOnly) else { return false }
     guard let parent = task.parent.flatMap({ tasks[$0] }) else { return true }
@@ -236,7 +236,8 @@ extension ShellProcess {
     return resolved
   }
 
-  /// Applies redirections and returns the previous descriptors. On failure, reports it, undoes them and returns nil.
+  /// Applies redirections and returns the descriptors that they replaced. If a redirection fails, reports the error,
+  /// undoes the earlier ones and returns nil.
   mutating func applyRedirections(
     _ redirections: [ResolvedRedirection], task: inout ShellTask, context: inout ShellStepContext
   ) -> [SavedFileDescriptor]? {

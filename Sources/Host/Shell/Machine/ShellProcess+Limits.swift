@@ -22,8 +22,7 @@ extension ShellProcess {
     let letter: String
     let name: String
     let title: String
-    /// The scale of the value that `ulimit` displays: how many of the kernel's units, such as bytes, one displayed unit
-    /// stands for.
+    /// The number of kernel units, such as bytes, in one unit that `ulimit` displays.
     let unit: Int64
     let usual: ProcessResourceLimit
 

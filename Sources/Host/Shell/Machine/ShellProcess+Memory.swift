@@ -2,10 +2,10 @@ import SimBase
 
 /// Tracks the memory use of a shell's processes and simulates the OOM killer.
 ///
-/// Allocations are not counted individually. Every allocation costs CPU work, which is counted, so memory is measured
-/// whenever the work done since the last measurement could have allocated enough to exceed the limit.
+/// Allocations are not counted individually. Instead, the shell's CPU work gives an upper bound on how much it can have
+/// allocated. Memory is measured whenever that bound could exceed the memory limit.
 ///
-/// An applet counts as a separate process and can be killed alone, although it runs in its shell's task. Data that a
+/// An applet runs in its shell's task, but it counts as a separate process and can be killed alone. Data that a
 /// subshell inherits is counted once, because the kernel would share it too.
 extension ShellProcess {
   /// The maximum total memory of a shell's processes in bytes, even if the container's limit is higher.
@@ -28,8 +28,8 @@ extension ShellProcess {
     var hasKilled = false
   }
 
-  /// The memory use in bytes when it was last measured. Reading it takes no new measurement, and it is accurate while
-  /// memory use is low.
+  /// The memory use in bytes at the last measurement. Reading this property does not measure again. The value is
+  /// accurate while memory use is low.
   public var lastMeasuredMemory: Int { memory.measuredBytes }
   /// The current memory use of the shell's processes in bytes, measured on each access.
   public var currentMemory: Int { measureMemory().held }

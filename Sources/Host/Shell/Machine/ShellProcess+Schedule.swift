@@ -97,7 +97,8 @@ extension ShellProcess {
     consecutivePreemptions += 1
   }
 
-  /// Returns the task IDs in run order: ascending, starting after the task that last exhausted the work budget.
+  /// Returns the task IDs in the order in which the tasks should run. The order is ascending. If `nextToRun` is set,
+  /// the order starts at that ID and wraps around, and `nextToRun` is cleared.
   private mutating func takeTaskIDsInRunOrder() -> [Int] {
     let order = tasks.keys
     guard let first = nextToRun else { return order }
@@ -227,8 +228,8 @@ extension ShellProcess {
     return id
   }
 
-  /// Returns whether the task is now running a program that handles signals in place of the shell. A program replaces
-  /// the shell when it is the initial command, is run by `exec`, or is a script's last command.
+  /// Returns whether the task's shell has been replaced by an external program that installs its own signal handlers. A
+  /// program replaces the shell when it is the initial command, is run by `exec`, or is a script's last command.
   private func runsSignalHandlingProgram(_ task: ShellTask) -> Bool {
     guard case .external? = task.wait else { return false }
     let program = task.title.prefix { $0 != " " }.split(separator: "/").last.map(String.init) ?? ""

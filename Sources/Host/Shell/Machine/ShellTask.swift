@@ -72,7 +72,8 @@ struct ShellTask: Sendable {
   var pendingSignals: [Int] = []
   /// Whether the task was started within a condition, so that `set -e` does not apply.
   var startedInCondition = false
-  /// The status of the last command substitution, which becomes the status of an assignment-only command.
+  /// The exit status of the most recent command substitution. A command that only assigns variables, such as
+  /// `x=$(false)`, exits with this status.
   var substitutionStatus: Int?
   /// The index of the next letter that `getopts` reads within a combined option argument such as `-abc`.
   var getoptsLetterIndex = 0
@@ -131,7 +132,7 @@ enum ShellStackFrame: Sendable {
   case negate
   /// Runs the right side of `&&` or `||`, depending on the exit status of the left side.
   case then(ParsedShellCommand, onSuccess: Bool)
-  /// Chooses a branch of an `if` after the first clause's condition has run.
+  /// Runs after the condition of the first `if` clause in the list, and uses its exit status to choose what runs next.
   case conditional(ArraySlice<IfClause>, otherwise: ParsedShellCommand?)
   case loopCondition(WhileLoop, status: Int)
   case loopBody(WhileLoop)
@@ -140,8 +141,8 @@ enum ShellStackFrame: Sendable {
   /// Waits for the command that `timeout` started, and sends it `signal` if it is still running at the time `until`.
   case awaitTimeoutChild(child: Int, until: Instant, signal: Int)
   case call(positional: [String], locals: [SavedVariable])
-  /// Marks where a file run with `source` or `.` ends on the stack. A `return` in that file pops frames down to this
-  /// one.
+  /// The frame below the commands of a file that `source` or `.` is running. A `return` in that file pops frames until
+  /// it reaches this one.
   case sourced(positional: [String]?)
   case restoreDescriptors([SavedFileDescriptor])
   case restoreVariables([SavedVariable])
@@ -154,7 +155,8 @@ enum ShellStackFrame: Sendable {
   case xargs(XargsBatch)
   case read(PendingReadBuiltin)
   case interactive(pending: String, hasPrompted: Bool)
-  /// Sets `$?` to this status. This frame runs after a trap handler, or just before the task ends.
+  /// Sets `$?` to this status. This frame is used to restore `$?` after a trap handler, and to set it just before a
+  /// task ends.
   case status(Int)
   /// Ends the task with the status in `$?`.
   case leave
@@ -167,7 +169,7 @@ enum ShellStackFrame: Sendable {
     }
   }
 
-  /// Whether this stack frame has no commands of its own left to run after the frames above it have finished.
+  /// Whether this stack frame has no more commands to start.
   var isExhausted: Bool {
     switch self {
     case .leave: true

@@ -7,7 +7,7 @@ struct ShellVariables: Sendable {
     var value: String?
     var isExported = false
     var isReadOnly = false
-    /// How many subshells deep the process that set this value was. It distinguishes a process's own values from
+    /// The subshell nesting depth of the process that set this value. It tells a process's own values apart from
     /// inherited ones.
     fileprivate var generation: Int32 = 0
 

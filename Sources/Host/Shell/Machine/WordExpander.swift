@@ -2,9 +2,9 @@ import SimBase
 
 /// Performs shell word expansion: parameters, command substitution, field splitting and globbing.
 ///
-/// A command substitution takes simulated time to run. When the expander meets one whose output it lacks, it throws
-/// `.ask`. The shell runs the command, appends the output to `answers` and restarts the expansion with the original
-/// variables. Expansion is thus a pure function of words, variables and answers.
+/// A command substitution takes simulated time, so the expander cannot run one itself. When it needs a command's
+/// output, it throws `.ask`. The shell then runs the command, appends the output to `answers` and restarts the
+/// expansion with the original variables. The result therefore depends only on the words, the variables and `answers`.
 ///
 /// Source: POSIX.1-2017, Shell & Utilities, §2.6.
 struct WordExpander {
@@ -16,8 +16,9 @@ struct WordExpander {
 
   /// Why an expansion stopped.
   enum ExpansionError: Error {
-    /// The expansion cannot continue until the shell supplies a value, such as a command's output. Carries the
-    /// variables assigned so far, so that the command in `${x:=1}$(echo $x)` sees `x`.
+    /// The expansion cannot continue until the shell supplies a value, such as a command's output. The second
+    /// associated value holds the variables as assigned so far. For example, the command in `${x:=1}$(echo $x)` must
+    /// see the new `x`.
     case ask(RequiredShellValue, ShellVariables)
     case failure(String)
     /// The result would exceed the memory limit.

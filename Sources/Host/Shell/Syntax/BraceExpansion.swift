@@ -18,7 +18,8 @@ struct BraceExpansion {
   }
 
   private let elements: [Element]
-  /// For each opening brace, the index of its closing brace; nil for unmatched braces and all other elements.
+  /// The index of the matching `}` for each element of the word. It is nil unless the element is a `{` that has a
+  /// match.
   private let ends: [Int?]
   private var bytesLeft: Int
 

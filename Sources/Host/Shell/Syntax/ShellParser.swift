@@ -12,8 +12,8 @@ import SimBase
 struct ShellParser {
   let bytes: [UInt8]
   var at: Int
-  /// If the current line is followed by here-document bodies, the offset just after them, at which parsing continues
-  /// once the line ends; otherwise nil.
+  /// The offset at which parsing continues after the current line, skipping the here-document bodies that follow the
+  /// line. Nil if the line has no here-documents.
   var resumeAfterLine: Int?
   /// The current nesting depth of commands and expansions.
   private var depth = 0

@@ -17,7 +17,8 @@ extension GlobPattern {
     return start.map { String(decoding: bytes[..<$0], as: UTF8.self) } ?? text
   }
 
-  /// Replaces the first longest match, or all of them. Returns nil if the result would exceed `limit` bytes.
+  /// Replaces the first match in the text, or every match, taking the longest match at each position. Returns nil if
+  /// the result would exceed `limit` bytes.
   func replacingMatches(in text: String, with other: String, all: Bool, atMost limit: Int) -> String? {
     let bytes = Array(text.utf8)
     let replacement = Array(other.utf8)
@@ -86,8 +87,8 @@ extension GlobPattern {
     return found
   }
 
-  /// Returns one flag for each offset in `bytes`, including the end offset: whether the bytes from that offset to the
-  /// end match the pattern. With `stopsAtFirst`, only the flag of the shortest matching suffix is set.
+  /// Tests every suffix of `bytes` against the pattern. Element `i` of the result is true if `bytes[i...]` matches; the
+  /// last element is for the empty suffix. If `stopsAtFirst` is true, only the shortest matching suffix is marked.
   private func suffixMatchFlagsByOffset(in bytes: [UInt8], stopsAtFirst: Bool) -> [Bool] {
     var starts = [Bool](repeating: false, count: bytes.count + 1)
     // `fits[i]`: the pieces from i on match the rest of the text. `beyond` is `fits` after the current character.

@@ -44,7 +44,7 @@ extension [UInt8] {
     }
   }
 
-  /// The number of line feeds.
+  /// The number of line feed bytes (`\n`) in this array.
   var lineFeedCount: Int {
     withUnsafeBytes { bytes in
       var found = 0

@@ -5,11 +5,11 @@
 struct NFASimulation {
   private let program: RegexProgram
   private let bytes: [UInt8]
-  /// For each instruction of the compiled regular expression, the earliest input offset at which a partial match that
-  /// is now at that instruction began; `Int.max` if no partial match is there.
+  /// The partial matches in progress, indexed by the regular expression instruction that they have reached. Each value
+  /// is the earliest input offset at which such a match began, or `Int.max` if there is none.
   private var activeStarts: [Int]
-  /// For each instruction that will be reached once the current multi-byte character has been consumed, the earliest
-  /// input offset at which a partial match leading there began.
+  /// The partial matches that are in the middle of a multi-byte character. The index is the instruction at which a
+  /// match continues after that character. The value is the earliest input offset at which such a match began.
   private var pendingStarts: [Int]
   private var open: [(step: Int, start: Int)] = []
 

@@ -70,7 +70,8 @@ struct RegexMatcher {
   }
 
   /// Finds a match that begins at `start`, by backtracking. If `requiredEnd` is given, the match must end there.
-  /// Otherwise the result is the first match found, or the longest match if the regular expression has alternatives.
+  /// Otherwise the first match found is returned, except that a regular expression with alternatives returns its
+  /// longest match.
   private mutating func matchByBacktracking(from start: Int, endingAt requiredEnd: Int?) -> MatchResult {
     choices.removeAll(keepingCapacity: true)
     for index in groups.indices { groups[index] = nil }

@@ -5,7 +5,7 @@ import SimSockets
 public enum ReverseProxyKind: Hashable, Sendable {
   case nginx, haproxy, caddy
   case traefik(major: Int)
-  /// A proxy whose configuration is not parsed, so its responses cannot be simulated.
+  /// A reverse proxy whose configuration format the simulator cannot read, so its responses cannot be simulated.
   case other(name: String)
 
   /// Reads the proxy's configuration from a container. Returns nil for an nginx that only serves its default directory.
@@ -55,8 +55,8 @@ public struct ProxyConfig: Hashable, Sendable {
     self.error = error
   }
 
-  /// Creates the configuration of a proxy that uses a feature that is not simulated. Because the proxy's ports are
-  /// unknown, the configuration lists port 0, which stands for every port.
+  /// Creates the configuration for a proxy that relies on `feature`, which the simulator does not model. The proxy's
+  /// ports are unknown in that case, so the configuration lists port 0, which stands for every port.
   init(_ kind: ReverseProxyKind, notModelling feature: String) {
     self.init(kind)
     addRoute(ProxyRoute(port: 0, action: .notModelled(feature)))
@@ -151,7 +151,8 @@ struct UpstreamServerGroup: Hashable, Sendable {
     var port: UInt16
     /// Whether the host is resolved for each request, instead of once at startup.
     var resolvesPerRequest: Bool = false
-    /// The error with which the proxy exits if the host does not resolve at startup; nil if it starts anyway.
+    /// The error message with which the proxy exits if this server's host name does not resolve at startup. Nil if the
+    /// proxy starts even then.
     var unknownNameError: String?
     /// Whether the server receives requests only when all others have failed.
     var isBackup: Bool = false
@@ -212,8 +213,8 @@ func splitConfigLine(_ line: some StringProtocol, quotingWithinWords: Bool = fal
 }
 
 extension ProgramEnvironment {
-  /// The text of each entrypoint script that the container's command line refers to, followed by the command line
-  /// itself.
+  /// The texts to search for a program's options. First come the contents of any `.sh` scripts among the container's
+  /// first three arguments, and then all the arguments themselves.
   var startupScriptsAndArguments: [String] {
     arguments.prefix(3).filter { $0.hasSuffix(".sh") }.compactMap(readTextFile) + arguments
   }
