@@ -93,7 +93,8 @@ public struct AddressPoolID: Hashable, Sendable {
 public struct IPAMAddressSpace: Sendable {
   private struct Pool: Sendable {
     var addresses: IntegerAllocator
-    /// The ranges in use. A pool that was created for a range is released with its last range.
+    /// The IP ranges of this subnet that are in use. If the pool was created by a request for a range, it is released
+    /// when its last range is released.
     var ranges: [IPv4Subnet] = []
     var goesWithLastRange = false
   }

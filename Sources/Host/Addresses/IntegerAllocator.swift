@@ -2,10 +2,12 @@ import SimBase
 
 /// An allocator for a range of integers, such as ports, VXLAN IDs or the addresses of a subnet.
 ///
-/// Allocated numbers are stored in a sparse bitmap, so an empty space of sixteen million costs nothing. Allocating any
-/// free number moves a cursor past it, and serial allocation continues from the cursor, wrapping around. Reserving a
-/// specific number does not move the cursor. That is why a released address is not reused immediately, and why a new
-/// leader, which reserves every recorded number, starts again from the lowest.
+/// Allocated numbers are stored in a sparse bitmap, so even a range of sixteen million uses no memory while it is
+/// empty.
+///
+/// A cursor points just past the number allocated last. Serial allocation continues from the cursor and wraps around,
+/// so a released address is not reused immediately. Reserving a specific number does not move the cursor. A newly
+/// elected swarm leader restores its state by reserving numbers, so it allocates from the lowest free number again.
 ///
 /// Source: moby/swarmkit `internal/idm/idm.go`, moby/moby `daemon/libnetwork/bitmap/sequence.go`.
 public struct IntegerAllocator: Sendable {
@@ -51,8 +53,8 @@ public struct IntegerAllocator: Sendable {
     markAllocated(number)
   }
 
-  /// Allocates the lowest free number in `part`, which defaults to the whole range. With `isSerial`, allocates the next
-  /// free number from the cursor instead.
+  /// Allocates a free number in `part`, which defaults to the whole range. Normally this is the lowest free number. In
+  /// serial mode, it is the first free number after the one allocated last.
   public mutating func allocate(in part: ClosedRange<UInt32>? = nil, isSerial: Bool) throws(ReservationError) -> UInt32
   {
     let part = (part ?? range).clamped(to: range)

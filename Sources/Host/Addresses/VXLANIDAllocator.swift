@@ -16,7 +16,8 @@ public struct VXLANIDAllocator: Sendable {
 
   public init() {}
 
-  /// Allocates an ID for each of `count` subnets, using the IDs listed in the option `text` first and then free ones.
+  /// Allocates one VXLAN ID for each of `count` subnets. `text` is the driver option's comma-separated list of
+  /// requested IDs, which are used first. The remaining subnets get free IDs.
   ///
   /// If any allocation fails, none takes effect.
   public mutating func allocate(count: Int, preferring text: String?) throws(VXLANError) -> [UInt32] {
@@ -52,6 +53,7 @@ public struct VXLANIDAllocator: Sendable {
 public enum VXLANError: Error, Sendable, Equatable {
   /// The driver option contains something other than numbers.
   case invalid(String)
-  /// The ID for the subnet at this zero-based index is in use, or no ID is left.
+  /// No VXLAN ID could be allocated for a subnet, because the requested ID is in use or no IDs are left. `subnet` is
+  /// the subnet's zero-based index.
   case refused(IntegerAllocator.ReservationError, subnet: Int)
 }

@@ -6,7 +6,7 @@ import SimSockets
 public struct DNSSearchNetwork: Sendable {
   /// The network's name, which can be used as a domain suffix, as in `web.frontend`.
   public var name: String
-  /// The endpoints that the node knows on the network.
+  /// This node's view of the network: the endpoints that it has learned about.
   public var view: NodeViewOfSwarmNetwork
 
   public init(name: String, view: NodeViewOfSwarmNetwork) {
@@ -45,7 +45,8 @@ public enum EmbeddedDNSResolver {
     }
   }
 
-  /// Looks up the full name on every network, and then as `NAME.NETWORK` on the network that the suffix names.
+  /// Resolves a name by first looking it up unchanged on every network. If that fails and the name has the form
+  /// `NAME.NETWORK`, looks up `NAME` on the network `NETWORK`.
   private static func resolveName(of name: String, on networks: [DNSSearchNetwork]) -> [IPv4Address]? {
     let name = name.hasSuffix(".") ? String(name.dropLast()) : name
     for network in networks {

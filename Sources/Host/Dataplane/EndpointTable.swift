@@ -3,13 +3,15 @@ import SimBase
 import SimKernel
 import SimSockets
 
-/// The endpoint records of all nodes on all swarm networks, with the times at which each joined, was disabled and left.
+/// The endpoint records of all nodes on all swarm networks. Each record has the times at which its endpoint joined, was
+/// disabled and left.
 ///
-/// A node sees other nodes' records as this table was slightly earlier, or much earlier if gossip is disrupted.
-/// `NodeViewOfSwarmNetwork` computes one node's view of one network. A healthy swarm therefore needs no per-node copies of the
-/// table and no gossip messages.
+/// Gossip delay is simulated by letting each node see an earlier state of this table. The lag is small normally and
+/// large when gossip is disrupted. `NodeViewOfSwarmNetwork` computes one node's view of one network. A healthy swarm
+/// therefore needs no per-node copies of the table and no gossip messages.
 public struct EndpointTable: Sendable {
-  /// An endpoint record with the node that owns it and the times at which it joined, was disabled and left.
+  /// One endpoint's record, the node that hosts the endpoint, and the times at which the endpoint joined, was disabled
+  /// and left.
   struct Entry: Sendable {
     let owner: HostID
     let record: EndpointRecord
@@ -25,7 +27,8 @@ public struct EndpointTable: Sendable {
   /// When the table last changed.
   private(set) var lastChange = Instant.zero
 
-  /// How long a departed endpoint's record is retained, since a node with disrupted gossip may still see it.
+  /// How long an endpoint's record is kept after the endpoint leaves its network. A node whose gossip is disrupted may
+  /// still see the endpoint during this time.
   private static let retention = Duration.minutes(5)
 
   /// The sorted routing mesh ports of all services that have a task.

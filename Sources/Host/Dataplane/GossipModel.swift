@@ -15,15 +15,16 @@ import SimKernel
 /// Source: hashicorp/memberlist `config.go`, `suspicion.go`, `state.go`; moby/moby
 /// `daemon/libnetwork/networkdb/cluster.go`; times measured on a real 28.5.2 swarm.
 public struct GossipModel: Sendable {
-  /// The state of gossip from one node to another node (the observer) while it is disrupted.
+  /// The state of disrupted gossip between two nodes, as seen by the receiving node (the observer).
   enum PeerState: Sendable, Equatable {
-    /// The observing node has received no gossip from the peer since `since`. It will declare the peer dead at the time
-    /// `forgets`.
+    /// The observing node has received no gossip from the peer since the time `since`. The second value, `forgets`, is
+    /// the time at which the node will declare the peer dead.
     case silent(since: Instant, forgets: Instant)
-    /// The observing node had declared the peer dead. It will receive the peer's full state again at the given instant.
+    /// The peer is reachable again after the observing node declared it dead. The associated value is the time at which
+    /// the observing node will receive the peer's full state.
     case returning(Instant)
-    /// UDP packets are blocked, so the node receives gossip updates only through the full state exchange over TCP every
-    /// 30 seconds.
+    /// UDP is blocked between the two nodes. Updates arrive only through the full state exchange, which uses TCP and
+    /// runs every 30 seconds.
     case inBulk(since: Instant)
   }
 
@@ -35,8 +36,8 @@ public struct GossipModel: Sendable {
 
   /// The state of each pair of nodes whose gossip is disrupted. Usually empty.
   private var peerStates = SortedMap<NodePair, PeerState>()
-  /// The nodes that cannot exchange full gossip state over TCP because their gossip port accepts only UDP, each with
-  /// the time at which this began.
+  /// The nodes whose gossip port is blocked for TCP, mapped to the time at which the block began. These nodes cannot
+  /// exchange their full gossip state (a bulk sync).
   private(set) var withoutBulk = SortedMap<HostID, Instant>()
   /// The packet loss percentage of each node whose link loses packets.
   private var losses: SortedMap<HostID, Int> = [:]
@@ -46,8 +47,8 @@ public struct GossipModel: Sendable {
 
   /// The maximum propagation delay between connected nodes.
   public static let longestDelay = Duration.milliseconds(200)
-  /// The packet loss, in percent, at which a node fails gossip probes and cannot refute its peers' suspicion that it is
-  /// dead. Real nodes fail at 90 %; the threshold of 80 % is an estimate.
+  /// The packet loss, in percent, at which a node's peers declare it dead because too many gossip probes fail. Real
+  /// nodes fail at 90 %; the threshold of 80 % is an estimate.
   public static let fatalLoss: Int = 80
   private static let bulkInterval = Duration.seconds(30)
 
@@ -103,8 +104,8 @@ public struct GossipModel: Sendable {
     }
   }
 
-  /// Sets whether a node can download a network's whole endpoint table over TCP (a bulk sync) when it joins the
-  /// network. Returns true if the setting changed.
+  /// Sets whether a node can perform a bulk sync, in which it downloads all of a network's endpoint records over TCP on
+  /// joining the network. Returns true if the setting changed.
   public mutating func setBulkSyncIfChanged(of host: HostID, isEnabled getsBulk: Bool, at now: Instant) -> Bool {
     if getsBulk != withoutBulk.contains(host) { return false }
     withoutBulk[host] = getsBulk ? nil : now
@@ -144,8 +145,8 @@ public struct GossipModel: Sendable {
       && !losses.contains(owner)
   }
 
-  /// Returns whether, by `now`, gossip has finished propagating the endpoint table to every node, so that no node's
-  /// view will change without a new event.
+  /// Returns whether gossip has delivered the whole endpoint table to every node by `now`. After that, no node's view
+  /// changes until a new event occurs.
   public func hasConverged(_ table: EndpointTable, by now: Instant) -> Bool {
     losses.isEmpty && now - table.lastChange > GossipModel.longestDelay
       && peerStates.allSatisfy { _, hearing in
@@ -156,8 +157,8 @@ public struct GossipModel: Sendable {
       }
   }
 
-  /// Returns the time up to which node `observer` has received the changes to node `owner`'s endpoint records, or nil
-  /// if `observer` has none of those records. `salt` varies the propagation delay from one update to another.
+  /// Returns how up to date node `observer`'s copy of node `owner`'s endpoint records is: it includes every change up
+  /// to the returned time. Returns nil if `observer` has no copy. `salt` seeds the random propagation delay.
   func lastSyncedInstant(of observer: HostID, withRecordsOf owner: HostID, salt: UInt64, at now: Instant) -> Instant? {
     if observer == owner { return now }
     if !peerStates.isEmpty, let hearing = peerStates[NodePair(observer: observer, owner: owner)] {
@@ -173,7 +174,8 @@ public struct GossipModel: Sendable {
     return now - propagationDelay(to: observer, salt: salt) - GossipModel.longestDelay * Int64(loss) / Int64(100 - loss)
   }
 
-  /// Returns the delay of one update to a node, which models waiting for the sender's next gossip tick.
+  /// Returns how long one gossip update takes to reach a node. The delay models the wait for the sender's next gossip
+  /// round.
   private func propagationDelay(to observer: HostID, salt: UInt64) -> Duration {
     var word = (salt &+ UInt64(observer.number) &* 0x9E37_79B9_7F4A_7C15) ^ (salt >> 29)
     word = (word ^ (word >> 30)) &* 0xBF58_476D_1CE4_E5B9
@@ -253,7 +255,8 @@ public struct GossipModel: Sendable {
     }
   }
 
-  /// Returns the number of each node's connected component, indexed by host.
+  /// Groups the nodes into connected components. Returns an array, indexed by host, in which nodes of the same
+  /// component have the same number.
   private static func connectedComponents(of hosts: [HostID], canReach reach: (HostID, HostID) -> Bool) -> [Int] {
     var groups = Array(repeating: -1, count: (hosts.last?.index ?? -1) + 1)
     for (number, first) in hosts.enumerated() where groups[first.index] < 0 {

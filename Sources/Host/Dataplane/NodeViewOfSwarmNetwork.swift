@@ -22,7 +22,8 @@ public struct NodeViewOfSwarmNetwork: Sendable {
 
   public init() {}
 
-  /// Computes the endpoints of a network that node `observer` has learned of through gossip by `now`.
+  /// Creates node `observer`'s view of a network. The view contains the endpoints that the node has learned of through
+  /// gossip by the time `now`.
   public init(
     of network: EngineNetworkID, from observer: HostID, table: EndpointTable, gossip: GossipModel, at now: Instant
   ) {

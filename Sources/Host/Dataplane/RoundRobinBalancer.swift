@@ -4,7 +4,7 @@ import SimKernel
 
 /// The tasks of a service across which a node load-balances connections.
 public struct ServiceBackends: Sendable {
-  /// The service's ID.
+  /// The ID of the swarm service whose tasks are the backends.
   public let service: String
   /// The service's tasks, in round-robin order.
   public let endpoints: [NodeViewOfSwarmNetwork.KnownEndpoint]

@@ -2,8 +2,8 @@ import Shell
 import SimBase
 import Workloads
 
-/// Identifies the swarm task that a container runs. The task labels are derived from this, so that thousands of tasks
-/// can share one container config.
+/// The identity of the swarm task that a container runs. The container's task labels are computed from this value
+/// instead of being stored in its config, so thousands of tasks can share one config.
 public struct TaskIdentity: Hashable, Sendable {
   public var nodeID: String
   public var serviceID: String
@@ -139,19 +139,20 @@ public struct Container: Sendable {
   /// The swarm task that the container runs; nil for a standalone container.
   public let task: Shared<TaskIdentity>?
   public let image: ImageID
-  /// The resolved mounts, with volumes under their actual names.
+  /// The container's mounts. Each anonymous volume appears under the name that was generated for it.
   public let mounts: [Mount]
   public internal(set) var state = ContainerState()
   /// The container's network endpoints.
   public internal(set) var endpoints: [Endpoint] = []
-  /// The endpoint on `docker_gwbridge`, which carries outbound traffic while the container is only on overlays.
+  /// The container's endpoint on `docker_gwbridge`. A container that is connected only to overlay networks sends its
+  /// outbound traffic through this endpoint.
   public internal(set) var gatewayEndpoint: Endpoint?
   /// The published ports, while the container runs.
   public internal(set) var boundPorts: [BoundHostPort] = []
   /// The health check results; nil if the container has no health check or has never run.
   public internal(set) var health: Health?
-  /// The backing storage of `files`. It is an array of at most one element, so that containers without a file tree
-  /// (most of them) do not pay for the tree's large inline size.
+  /// The backing storage of `files`, as an array of zero or one elements. Most containers have no file tree, and an
+  /// empty array takes much less space than an optional `FileTree`.
   var storedFiles: [FileTree] = []
   /// The container's stdout and stderr log.
   public internal(set) var log = ContainerLog()
@@ -202,7 +203,8 @@ public struct BoundHostPort: Hashable, Sendable {
   /// The host address; `0.0.0.0` for all addresses.
   public var address: IPv4Address
   public var hostPort: UInt16
-  /// Whether the port is also bound on `[::]`, as every port published on all addresses is.
+  /// Whether the port is also bound on the IPv6 wildcard address `[::]`. This is true of every port that is published
+  /// on all addresses.
   public var isOnIPv6: Bool { address == .any }
 
   public init(_ port: ContainerPort, address: IPv4Address, hostPort: UInt16) {

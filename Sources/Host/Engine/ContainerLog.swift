@@ -31,7 +31,7 @@ public struct ContainerLog: Sendable {
   public var count: Int { endNumber - firstNumber }
   /// The line number that the next appended line will get.
   public var endNumber: Int { openNumber + open.count }
-  /// The number of the first log line that is still stored individually rather than packed into a chunk.
+  /// The line number of the oldest line that has not yet been packed into a chunk.
   private var openNumber: Int { (dropped + packed.count) * ContainerLog.chunk }
 
   public mutating func append(_ line: LogLine) {
@@ -104,9 +104,11 @@ public struct ContainerLog: Sendable {
 /// Consecutive log lines whose text is stored in one buffer.
 private struct PackedLogLines: Sendable {
   private let text: [UInt8]
-  /// The end offset of each line's text. The two highest bits hold the line's stream and its `isWhole` flag.
+  /// The offset in the text buffer at which each line ends. The two highest bits of each value are flags: the line's
+  /// stream, and whether the line ended with a newline.
   private let ends: [UInt32]
-  /// Run-length encoded timestamps: each instant with the index of the first line written at it.
+  /// The lines' timestamps, run-length encoded. Each entry holds a timestamp and the index of the first line that has
+  /// it.
   private let instants: [(first: Int, instant: Instant)]
   let size: Int
 

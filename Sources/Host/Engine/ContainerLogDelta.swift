@@ -1,14 +1,14 @@
 import SimBase
 import Workloads
 
-/// The persisted delta of a container's log.
+/// The changes to a container's log since it was last saved.
 ///
 /// New lines are encoded in separate segments, so that a corrupt segment loses only its own lines.
 struct ContainerLogDelta: Archivable, Equatable {
   private static let linesPerSegment: Int = 8_192
 
   private var segments: [[UInt8]] = []
-  /// The number of lines that remain after rotation; nil if the log has not changed.
+  /// The number of lines left in the log after rotation has dropped old ones; nil if the log has not changed.
   private var lineCount: UInt64?
 
   init() {}

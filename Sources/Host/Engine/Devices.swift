@@ -36,7 +36,7 @@ public struct DeviceRateLimit: Equatable, Sendable {
 ///
 /// Weights are not stored: the simulated kernel does not support them, so the engine discards them with a warning.
 public struct BlockIOLimits: Equatable, Sendable {
-  /// Whether the request had a list of device weights, even an empty one.
+  /// Whether the request included a list of per-device block I/O weights, even an empty list.
   public var hasWeights = false
   /// Limits on bytes read per second.
   public var readBytes: [DeviceRateLimit]?

@@ -6,7 +6,8 @@ public struct EndpointSettings: Equatable, Sendable {
   public var aliases: [String] = []
   /// The requested IPv4 address. The swarm always specifies one.
   public var address: IPv4Address?
-  /// Whether the swarm assigned the address for this run only, rather than the user requesting it.
+  /// Whether the address was assigned by the swarm rather than requested by the user. A swarm-assigned address lasts
+  /// only until the container stops.
   public var isAddressSwarmAssigned = false
   /// The requested MAC address.
   public var macAddress: String?
@@ -14,7 +15,8 @@ public struct EndpointSettings: Equatable, Sendable {
   public var links: [String] = []
   /// Driver options.
   public var driverOptions: SortedMap<String, String> = [:]
-  /// The endpoint with the highest priority provides the container's default route.
+  /// The endpoint's gateway priority. Among a container's endpoints, the one with the highest priority provides the
+  /// default route.
   public var gatewayPriority = 0
 
   /// Whether the request had an `IPAMConfig`, even an empty one.
@@ -32,7 +34,7 @@ public struct EndpointSettings: Equatable, Sendable {
 }
 
 extension EndpointSettings {
-  /// Whether `docker inspect` shows an `IPAMConfig` for the endpoint.
+  /// Whether the endpoint has IP address settings for `docker inspect` to show as `IPAMConfig`.
   public var hasAddresses: Bool { address != nil || specifiesAddresses }
 }
 
@@ -63,12 +65,13 @@ public struct Endpoint: Equatable, Sendable {
   public internal(set) var settings: Shared<EndpointSettings>?
   /// The IPv4 address while the container runs; always nil on the `host` and `none` networks.
   public internal(set) var address: IPv4Address?
-  /// The number of times that the endpoint has been brought up. The endpoint's ID and MAC address are computed from
-  /// this number, so they need not be stored.
+  /// The number of times that the endpoint has been brought up. The endpoint's ID and MAC address are derived from this
+  /// count instead of being stored.
   public internal(set) var generation: UInt64 = 0
   /// Whether the endpoint is up, which it is while the container is starting or running.
   public internal(set) var isUp = false
-  /// Whether the endpoint has DNS names, which it gets at the first start or from `docker network connect`.
+  /// Whether the endpoint has been given DNS names. That happens when the container first starts, or on `docker network
+  /// connect`.
   public internal(set) var hasDNSNames = false
   /// The offset of the endpoint's IPv6 address within the network's subnet. Unused if a specific address was requested.
   /// It is not saved to disk.
@@ -93,8 +96,8 @@ public struct Endpoint: Equatable, Sendable {
     isUp ? container.derivedID(salt: generation &* 0x9E37_79B9 &+ networkHash) : nil
   }
 
-  /// Returns the endpoint's MAC address. If none was requested, an endpoint that is up has one derived from its IP
-  /// address on an overlay network, and a random one on other networks.
+  /// Returns the endpoint's MAC address. A requested address takes precedence. Otherwise the endpoint has an address
+  /// only while it is up: derived from its IP address on an overlay network, and random on other networks.
   ///
   /// Source: measured, a real 28.5.2 engine.
   public func macAddress(in container: ContainerID, isOverlay: Bool) -> String? {
@@ -131,8 +134,8 @@ extension Endpoint: Archivable {
 }
 
 extension EndpointID {
-  /// Creates the ID that a container's endpoint has the first time that it is brought up. A task's container starts
-  /// only once, so other nodes can compute a task's endpoint ID with this initializer.
+  /// Creates the ID that a container's endpoint gets when the container first joins the network. A task's container
+  /// starts only once, so any node can compute a task's endpoint ID this way.
   public init(of container: ContainerID, on network: EngineNetworkID) {
     var endpoint = Endpoint(network)
     endpoint.generation = 1

@@ -27,8 +27,8 @@ public struct EndpointRecord: Sendable, Equatable {
   }
 }
 
-/// A swarm service's ID, DNS names, virtual IP and ports on one network. The gossiped endpoint record of each of its
-/// tasks includes this.
+/// A swarm service's ID, DNS names, virtual IP and ports on one network. Nodes gossip this as part of the endpoint
+/// record of each of the service's tasks.
 public struct GossipedServiceRecord: Sendable, Equatable {
   public var id: String
   /// The service's DNS names on the network: its name, then its aliases.
@@ -62,13 +62,13 @@ public struct RoutingMeshPort: Sendable, Hashable {
   }
 }
 
-/// A change to the endpoint records of one engine's containers.
+/// A change to the gossiped endpoint record of a container on this engine.
 public enum EndpointRecordChange: Sendable, Equatable {
   /// A container became reachable on a network.
   case joined(EndpointRecord)
   /// A task was removed from DNS and load balancing. Its open connections continue.
   case disabled(ContainerID)
-  /// A container left a network, or all networks if the ID is nil.
+  /// A container left the given network. If the network ID is nil, it left all of its networks.
   case left(ContainerID, EngineNetworkID?)
 }
 
@@ -121,8 +121,8 @@ extension Engine {
           network: record.id, container: container.id, address: address, names: names, service: service)))
   }
 
-  /// Queues an endpoint change to be gossiped to other nodes. A standalone engine that is not part of a lab has no
-  /// peers and discards the change.
+  /// Queues an endpoint change to be gossiped to other nodes. If the engine is not part of a lab, there are no other
+  /// nodes and the change is discarded.
   mutating func queueEndpointEvent(_ event: EndpointRecordChange) {
     if config.isConnectedToLab { memory.endpointEvents.append(event) }
   }

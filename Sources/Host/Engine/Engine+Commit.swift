@@ -4,9 +4,9 @@ import Shell
 import SimBase
 import Workloads
 
-/// Creating images locally, by commit, import, load or build.
+/// Creates images locally, for commit, import, load and build.
 ///
-/// The caller gets the layer, writes the image config, and then stores the image with `storeImage`.
+/// The caller first obtains the new layer, then writes the image config, and finally saves the image with `storeImage`.
 extension Engine {
   /// Returns a container's file system changes as a layer on top of its image.
   ///
@@ -26,8 +26,8 @@ extension Engine {
     return base
   }
 
-  /// Returns the image that a public registry would serve for a built-in image definition (persona), with the given
-  /// digest; nil if no definition has this name.
+  /// Returns the image that a public registry would serve for the named built-in image definition (persona). The image
+  /// gets the given digest. Returns nil if there is no such definition.
   public func registryImage(ofPersona name: String, tag: String?, digest: String) -> Image? {
     let text = tag.map { "\(name):\($0)" } ?? name
     guard let reference = try? ImageReference(text), let persona = try? config.library.value.persona(for: reference)
@@ -37,8 +37,8 @@ extension Engine {
     return persona.name == name ? image : nil
   }
 
-  /// Chooses the built-in image definition (persona) that will simulate an imported image, based on the image's names
-  /// or else on its files.
+  /// Chooses which built-in image definition (persona) simulates an imported image. The image's names are tried first,
+  /// and then its files.
   public func inferPersona(ofNames names: [ImageReference], files: FileTree) -> (name: String, tag: String?) {
     for name in names {
       if let known = config.library.value.matchingPersona(of: name) {

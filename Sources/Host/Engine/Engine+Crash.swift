@@ -83,7 +83,8 @@ extension Engine {
     }
   }
 
-  /// Frees all addresses except gateways and auxiliary addresses, because no container is attached at boot.
+  /// Frees the addresses that containers held on every network. Called at boot, when no container is attached. Gateway
+  /// and auxiliary addresses stay reserved.
   private mutating func releaseAllAddresses() {
     for id in disk.networks.keys {
       disk.networks.update(id) { record in

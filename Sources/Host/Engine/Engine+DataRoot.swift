@@ -18,7 +18,8 @@ extension Engine {
     return files
   }
 
-  /// Applies writes to the machine's files; those below a volume's mount point go to the volume.
+  /// Applies file changes to the machine's file system. A change below a volume's mount point is applied to that
+  /// volume.
   public mutating func applyFileChanges(_ changes: FileTreeChanges) {
     func isVolumeAffectedByChanges(_ volume: Volume) -> Bool {
       changes.overlaps(FileTree.parentDirectory(of: volume.mountpoint))

@@ -1,12 +1,14 @@
 import Shell
 import SimBase
 
-/// Migrates labs saved in storage format 5. That format kept a copy of a node's `/var/lib/docker`, as a shell had last
-/// seen it, in the volume mounted at that path in the node's container.
+/// Migrates older saved labs (storage format 5). In those labs, each node's container had a volume at
+/// `/var/lib/docker`. The volume held a copy of the node's directory from the last time that a shell accessed it.
 extension Engine {
-  /// Returns the copy of `/var/lib/docker` that a lab saved in storage format 5 kept in a node container's volume, if
-  /// that copy may have overwritten the node's files. That could happen when the container was restarted. An anonymous
-  /// volume is also emptied.
+  /// Returns the copy of `/var/lib/docker` that older saved labs (storage format 5) kept in a volume of a node's
+  /// container. If that volume is anonymous, it is emptied.
+  ///
+  /// Returns nil unless the container has been restarted, because only a restart could have overwritten the node's
+  /// files with the copy.
   public mutating func extractLegacyDataRootCopy(of id: ContainerID) -> FileTree? {
     guard let container = self.container(id),
       let mount = container.mounts.first(where: { $0.kind == .volume && $0.target == Engine.dataRoot }),

@@ -1,7 +1,8 @@
 import SimBase
 
 extension Engine {
-  /// The sequence number that the next event will get. Events are never renumbered, and at least the last 256 are kept.
+  /// The sequence number that the next event will get. Sequence numbers stay the same when old events are dropped. At
+  /// least the last 256 events are kept.
   public var eventEnd: Int { memory.events.endNumber }
 
   /// Returns the retained events starting at sequence number `number`.
@@ -15,7 +16,7 @@ extension Engine {
     return memory.events.endNumber
   }
 
-  /// Appends an event to the engine's event log. The swarm components of the node use this too.
+  /// Appends an event to the log that `docker events` reads. The node's swarm components also record their events here.
   public mutating func recordEvent(_ event: EngineEvent, into out: inout Outbox<EngineClientNotification>) {
     memory.events.append(event)
     memory.events.dropOldest(keepingAtLeast: 256)

@@ -95,7 +95,8 @@ extension Engine {
     return changes.map { FileChange(path: $0.key, kind: $0.value) }
   }
 
-  /// Returns the directories that the engine created as mount points; none before the container's first start.
+  /// Returns the directories that the engine had to create as mount points because the image lacks them. The result is
+  /// empty if the container has never started.
   private func mountPoints(of container: Container, in image: FileTree) -> [String] {
     if container.state.startedAt == nil { return [] }
     var made: [String] = []
@@ -109,8 +110,8 @@ extension Engine {
     return made
   }
 
-  /// Returns the file tree that a container writes to, or nil if it has never been accessed. For a container that
-  /// represents a node, this is the node's file tree.
+  /// Returns the file tree that a container writes to, or nil if the container's files have never been accessed. A
+  /// container that represents a node writes to that node's file tree.
   func writableLayerFiles(of containerNumber: ContainerNumber) -> FileTree? {
     let container = disk.containers[existing: containerNumber]
     return memory.nodeViews[container.id]?.files ?? container.files
@@ -176,8 +177,8 @@ extension Engine {
 
   // MARK: Checking files out and in around a process step
 
-  /// Takes a container's file tree out of the engine for modification, with its mounts and generated files brought up
-  /// to date. The caller must give it back with `storeEditedFiles`.
+  /// Moves a container's file tree out of the engine so that the caller can modify it. Its mounts and generated files
+  /// are refreshed first. The caller must return the tree by calling `storeEditedFiles`.
   mutating func takeFilesForEditing(of containerNumber: ContainerNumber, at now: Instant) -> FileTree {
     let nodeView = takeNodeFilesForEditing(of: containerNumber)
     var files =
@@ -219,8 +220,8 @@ extension Engine {
     return files
   }
 
-  /// Gives a container's file tree back to the engine after editing, and copies the changes under its mount points to
-  /// the volumes or host paths that they come from.
+  /// Stores a container's file tree after it was edited. Changes below a mount point are also written to the mounted
+  /// volume or host path.
   mutating func storeEditedFiles(_ checkedOutFiles: FileTree, of containerNumber: ContainerNumber, at now: Instant) {
     var files = checkedOutFiles
     let isDiskFull = machineFaults(in: disk.containers[existing: containerNumber].id).isDiskFull
@@ -261,8 +262,8 @@ extension Engine {
     return use
   }
 
-  /// Discards the cached disk usage after files are deleted, so that it is recomputed. If the disk is at most half
-  /// full, the cached value is kept as an upper bound.
+  /// Discards the cached disk usage after files are deleted, so that it is recomputed. As an optimization, the old
+  /// value is kept if the disk is at most half full, because an overestimate is harmless then.
   mutating func invalidateCachedDiskUsage() {
     if let use = memory.fileUse, use > config.fileSpace / 2 { memory.fileUse = nil }
   }
@@ -301,7 +302,7 @@ extension FileTree {
     return bytes
   }
 
-  /// Returns the differences from an older tree, sorted by path, for the paths that `isOwn` accepts.
+  /// Returns the differences from an older tree, sorted by path. Only paths that satisfy the predicate are compared.
   func changes(since before: FileTree, where isOwn: (String) -> Bool = { _ in true }) -> [FileChange] {
     var changes = SortedMap<String, FileChange.Kind>()
     for path in paths where isOwn(path) {
@@ -316,7 +317,8 @@ extension FileTree {
     return changes.map { FileChange(path: $0.key, kind: $0.value) }
   }
 
-  /// Marks the parent directories of each change as changed, as an overlay file system's copy-up does.
+  /// Marks every parent directory of a changed path as changed too. Docker reports the same, because OverlayFS copies
+  /// parent directories into the writable layer.
   fileprivate static func markParentDirectoriesChanged(in changes: inout SortedMap<String, FileChange.Kind>) {
     for path in changes.keys {
       var above = parentDirectory(of: path)

@@ -7,7 +7,7 @@ struct HealthProbe: Sendable {
   let began: Instant
   let execID: ExecID
   let command: [String]
-  /// When the command starts, after containerd's simulated exec delay.
+  /// The time at which the probe's command starts. It includes a delay that simulates containerd starting an exec.
   let runsAt: Instant
   /// The time at which the probe times out: `runsAt` plus the health check's timeout.
   let timeoutAt: Instant
@@ -42,7 +42,8 @@ extension Engine {
     memory.running[existing: containerNumber].nextProbe = now + wait
   }
 
-  /// Begins, continues or ends a container's health probe, whichever is due.
+  /// Performs the next step of a container's health check if that step is due. A step starts, continues or finishes a
+  /// probe.
   mutating func runDueHealthProbeStep(
     of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {

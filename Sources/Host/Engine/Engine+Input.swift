@@ -45,7 +45,8 @@ extension Engine {
     updateContainerDeadline(number)
   }
 
-  /// Delivers the input that a client sent before the main process started. Clients attach before starting a container.
+  /// Delivers the stdin data that a client sent before the container's main process started. Such data can exist
+  /// because clients attach first and start the container afterwards.
   mutating func deliverBufferedStdin(
     to containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {

@@ -23,7 +23,8 @@ extension Engine {
     }
   }
 
-  /// Returns the output of a network listing command, or nil if the command is not one of them.
+  /// Returns the output of a command that lists network information, such as `ip address`. Returns nil for any other
+  /// command.
   func networkListingOutput(_ commandLine: [String], of containerNumber: ContainerNumber) -> String? {
     let container = disk.containers[existing: containerNumber]
     let interfaces = networkInterfaces(of: container, containerNumber: containerNumber)
@@ -53,7 +54,8 @@ extension Engine {
     }
   }
 
-  /// Returns the error output of a network command that modifies state or is not simulated; nil for a plain listing.
+  /// Returns the error text for a network command, such as `ip`, that tries to change settings or is not simulated.
+  /// Returns nil if the command only lists information.
   func networkCommandErrorOutput(_ commandLine: [String], of containerNumber: ContainerNumber) -> String? {
     let name = commandLine[0].split(separator: "/").last ?? ""
     let plain = commandLine.dropFirst().filter { !$0.hasPrefix("-") }

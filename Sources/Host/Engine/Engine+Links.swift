@@ -2,10 +2,11 @@ import SimBase
 import SimSockets
 import Workloads
 
-/// Legacy container links on the default bridge: `web/db` is another name for the container that `web` calls `db`.
+/// Legacy container links (`--link`) on the default bridge. If container `web` links to another under the alias `db`,
+/// the link is named `web/db`.
 ///
-/// A link is removed when either container is. The linking container gets the target's address in `/etc/hosts`, and the
-/// target's ports and environment as environment variables.
+/// The linking container gets the target's address in `/etc/hosts`. It also gets the target's ports and environment as
+/// environment variables. Removing either container removes the link.
 ///
 /// Source: moby/moby `daemon/links.go`, `daemon/links/links.go`; measured, a real 28.5.2 engine.
 extension Engine {
@@ -41,7 +42,8 @@ extension Engine {
     disk.links[name] = nil
   }
 
-  /// Registers a new container's links. User-defined networks need none, because their DNS resolves all names.
+  /// Records a new container's legacy `--link` options. Links are not recorded on a user-defined network, where DNS
+  /// already resolves container names.
   mutating func registerLinks(ofContainerNamed name: String, hostConfig host: HostConfig) throws(EngineError) {
     guard let wanted = host.links, host.hasPredefinedNetwork else { return }
     for text in wanted {

@@ -26,10 +26,11 @@ public struct ContainerLogFilter: Sendable, Hashable {
 }
 
 extension Engine {
-  /// The names of the available log drivers. `gcplogs` is left out, as it is in a Linux distribution's build of Docker.
+  /// The names of the available log drivers. `gcplogs` is omitted, because Linux distributions build Docker without it.
   public static let logDrivers = ["awslogs", "fluentd", "gelf", "journald", "json-file", "local", "splunk", "syslog"]
 
-  /// Returns the selected log lines, oldest first, and the line number at which a follower continues.
+  /// Returns the log lines that match the filter, oldest first. Also returns the line number from which to continue
+  /// when following the log.
   public func readLog(of key: ContainerReference, selection: ContainerLogFilter = ContainerLogFilter())
     throws(EngineError) -> (
       lines: [LogLine], next: Int
@@ -40,7 +41,8 @@ extension Engine {
     return (log.retainedLines(in: range).filter { selection.includes($0) }, log.endNumber)
   }
 
-  /// Returns the range of line numbers that contains all selected lines, without scanning the log.
+  /// Returns the range of line numbers within which all lines that match the filter lie. The log is not scanned line by
+  /// line.
   ///
   /// Source: moby/moby `daemon/logger/loggerutils/logfile.go`: `tail` is applied before the other filters.
   public func logRange(of key: ContainerReference, selection: ContainerLogFilter) throws(EngineError) -> Range<Int> {
@@ -87,7 +89,8 @@ extension Engine {
     container(id)?.log.retainedLines(in: range) ?? []
   }
 
-  /// Returns the number of a container's next log line, where an up-to-date follower continues.
+  /// Returns the line number that a container's next log line will get. A log follower that has read everything so far
+  /// resumes from this number.
   public func nextLogLineNumber(of id: ContainerID) -> Int { container(id)?.log.endNumber ?? 0 }
 
   /// Registers a log follower, so that `.logged` is posted for the container's new lines.
@@ -146,8 +149,8 @@ extension Engine {
     appendLogLines(lines, to: containerNumber, into: &out)
   }
 
-  /// Splits output into lines, fragmenting those longer than Docker's buffer. Returns the offset of the unconsumed
-  /// rest.
+  /// Splits output into log lines. A line longer than Docker's buffer is split into fragments. Returns the number of
+  /// bytes consumed; the remaining bytes are an incomplete line.
   ///
   /// Source: moby/moby `daemon/logger/copier.go` (`defaultBufSize`).
   private static func splitLines(
@@ -175,7 +178,7 @@ extension Engine {
     return start
   }
 
-  /// Logs the output that an exited process left without a final newline.
+  /// Appends an exited process's last, unterminated line of output to the container's log.
   mutating func flushOutput(
     of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {

@@ -20,12 +20,13 @@ public enum MachineLifecycleEvent: Sendable, Equatable {
   case rewired(ContainerID, isConnected: Bool)
   /// The machine's daemon must reload its configuration.
   case reload(ContainerID)
-  /// An administration command was run on the machine. The receiver must call `answerNodeAdminCommand`.
+  /// An administration command, such as `systemctl`, was run on the machine. The code that handles this event must
+  /// reply by calling `answerNodeAdminCommand`.
   case command(ContainerID, id: Int, [String])
 }
 
-/// Handles the containers that represent lab nodes. They are the `docker:dind` containers on the engine of the user's
-/// simulated machine. The engine runs such a container's main process like any other, while `World` simulates the node
+/// Handles the containers that represent lab nodes. These are `docker:dind` containers on the engine that simulates the
+/// user's machine. This engine runs only the container's main process; the cluster simulation (`World`) runs the node
 /// itself.
 extension Engine {
   /// Whether any machine events are waiting to be collected by `drainMachineEvents`.
@@ -64,7 +65,8 @@ extension Engine {
     updateContainerDeadline(number)
   }
 
-  /// Starts a node container because its machine rebooted. If the container is still exiting, it starts afterwards.
+  /// Starts the container that represents a node, after the node's machine has rebooted. If the container is still
+  /// exiting, it is started once it has exited.
   public mutating func handleMachineReboot(
     _ id: ContainerID, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
@@ -76,7 +78,7 @@ extension Engine {
     }
   }
 
-  /// Queues a machine event if the container is a node.
+  /// Queues a machine lifecycle event if the container represents a lab node. Does nothing for other containers.
   mutating func queueMachineEvent(
     for containerNumber: ContainerNumber, _ makeEvent: (ContainerID) -> MachineLifecycleEvent
   ) {
@@ -119,8 +121,8 @@ extension Engine {
       + volumes.compactMap { if case .folder(let path) = storage(ofVolume: $0.name) { path } else { nil } }
   }
 
-  /// Returns the command unchanged, unless an unprivileged container is trying to run `dockerd`. In that case, returns
-  /// a program that fails as `dockerd` would.
+  /// Returns the program to run for a command. If an unprivileged container tries to run `dockerd`, this is a program
+  /// that fails as `dockerd` would. Any other command is returned unchanged.
   func commandFailingIfUnprivileged(_ launch: ResolvedCommand, in containerNumber: ContainerNumber) -> ResolvedCommand {
     let container = disk.containers[existing: containerNumber]
     guard case .program = launch, !container.host.value.isPrivileged,
@@ -131,7 +133,8 @@ extension Engine {
 }
 
 extension Engine {
-  /// An existing machine for which this engine should create a node container.
+  /// The description of an existing lab machine, from which the engine creates the container that represents that
+  /// machine.
   public struct NodeContainerSpec: Sendable {
     /// The machine's name, which is also its host name.
     public var name: String
@@ -149,8 +152,10 @@ extension Engine {
     }
   }
 
-  /// Creates node containers for existing machines on a new network, as if they had run since the lab began. Call this
-  /// only on a newly created engine, because it advances the engine's clock from zero.
+  /// Creates a new network and, on that network, a container to represent each existing machine. The containers appear
+  /// to have been running since the lab began.
+  ///
+  /// Call this only on a newly created engine, because it advances the engine's clock from zero.
   public mutating func createNodeContainers(
     for machines: [NodeContainerSpec], networkName name: String, subnet: IPv4Subnet, gateway: IPv4Address,
     until now: Instant,

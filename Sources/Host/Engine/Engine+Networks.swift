@@ -186,7 +186,8 @@ extension Engine {
     if !record.isIngress { recordEvent(makeNetworkEvent(action: "create", network: record, at: now), into: &out) }
   }
 
-  /// Removes a swarm network that a task has finished with, unless another container uses it or is about to.
+  /// Removes a swarm network from this engine after a task has stopped using it. The network is kept if another
+  /// container still uses it or is about to.
   public mutating func releaseSwarmNetwork(
     _ id: EngineNetworkID, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {

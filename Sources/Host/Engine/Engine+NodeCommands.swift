@@ -41,8 +41,8 @@ extension Engine {
     return true
   }
 
-  /// Cancels a pending node administration command, such as `systemctl`, because the process waiting for it received a
-  /// signal. Returns false if no such command is pending.
+  /// Cancels the node administration command, such as `systemctl`, that a process is waiting for. Called when that
+  /// process receives a signal. Returns false if no such command is pending.
   mutating func tryCancelNodeAdminCommand(_ external: ExternalProcessID, of owner: ContainerProcessKey) -> Bool {
     let caller = ProcessAwaitingNodeCommand(owner: owner, external: external)
     return memory.nodeCommands.first { $0.value == caller }.flatMap { memory.nodeCommands.removeValue($0.key) } != nil

@@ -39,8 +39,8 @@ extension Engine {
     enforceMemoryLimit(owner, at: now, into: &out)
   }
 
-  /// Kills a container's largest process if the total memory use of its processes exceeds its limit, as the OOM killer
-  /// does. A single process that exceeds the limit by itself is detected by that process's own check.
+  /// Simulates the OOM killer: if a container's processes together exceed its memory limit, kills the largest one. The
+  /// case of one process exceeding the limit alone is not handled here, because each process checks that itself.
   private mutating func enforceMemoryLimit(
     _ owner: ContainerProcessKey, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
@@ -60,7 +60,7 @@ extension Engine {
     updateDeadline(of: largest.owner)
   }
 
-  /// Updates the deadline of the container or exec that owns a process.
+  /// Recomputes the next timer deadline of the container or exec that a process belongs to.
   mutating func updateDeadline(of owner: ContainerProcessKey) {
     switch owner {
     case .main(let number), .probe(let number): updateContainerDeadline(number)
@@ -100,7 +100,8 @@ extension Engine {
 
   private static let noFiles = FileTree()
 
-  /// Returns a process's container and whether the process uses the file system; nil if the process does not exist.
+  /// Returns the container that a process runs in, and whether the process accesses the container's file system.
+  /// Returns nil if the process does not exist.
   private func containerAndUsesFilesFlag(of owner: ContainerProcessKey) -> (ContainerNumber, Bool)? {
     switch owner {
     case .main(let number):
@@ -120,7 +121,8 @@ extension Engine {
       EngineEvent("oom", container: disk.containers[existing: containerNumber], attributes: [], at: now), into: &out)
   }
 
-  /// Performs a process's action and returns the inputs to deliver to the process immediately.
+  /// Performs an action that a simulated process requested, such as writing output or exiting. Returns any inputs that
+  /// the process must receive straight away as a result.
   mutating func performProcessAction(
     _ action: ProcessAction, of owner: ContainerProcessKey, at now: Instant,
     into out: inout Outbox<EngineClientNotification>

@@ -17,14 +17,14 @@ public struct NetworkProgramID: Hashable, Comparable, Sendable {
 
 /// A request from a simulated network client or server in a container to the simulated network.
 public enum ProgramNetworkRequest: Sendable {
-  /// The program requests a network action.
+  /// A simulated network client or server in the given container asks the network to perform an action.
   case order(NetworkProgramID, in: ContainerID, NetworkProgramAction)
   /// The program has exited, so its connections must be closed.
   case ended(NetworkProgramID)
 }
 
-/// A simulated network client or server that runs in a container: a command that a process started, such as `curl`, or
-/// the container's own server.
+/// A simulated network client or server that is running in a container. It is either the container's own server or a
+/// command, such as `curl`, that a process started.
 struct RunningNetworkProgram: Sendable {
   enum Role: Sendable, Equatable {
     /// A foreground command. The process that started it waits for its output and exit code.
@@ -53,7 +53,7 @@ extension Engine {
   /// Whether any network requests from simulated clients or servers are waiting to be collected.
   public var hasNetworkCalls: Bool { !memory.networkCalls.isEmpty }
 
-  /// Removes and returns the pending network calls, oldest first.
+  /// Removes and returns the pending requests of simulated network clients and servers, oldest first.
   public mutating func drainProgramNetworkRequests() -> [ProgramNetworkRequest] {
     defer { memory.networkCalls = [] }
     return memory.networkCalls
@@ -107,8 +107,8 @@ extension Engine {
     return isShared || commandProgramListening(on: port, of: containerNumber) != nil ? nil : any
   }
 
-  /// Returns the simulated server for the container's service at this index. It is created on first use, because most
-  /// containers never receive a request.
+  /// Returns the ID of the simulated server at the given index in the container's list of services. The server is
+  /// created on first use, because most containers never receive a request.
   private mutating func ensureServerProgram(
     serviceIndex index: Int, of containerNumber: ContainerNumber, at now: Instant,
     into out: inout Outbox<EngineClientNotification>
@@ -124,7 +124,8 @@ extension Engine {
     return id
   }
 
-  /// Starts a container's background workers (services without a port) once its main process is serving.
+  /// Starts a container's simulated background workers, which do not listen on any port. Called once the main process
+  /// has finished starting.
   mutating func startBackgroundWorkers(
     of containerNumber: ContainerNumber, isReloading: Bool = false, at now: Instant,
     into out: inout Outbox<EngineClientNotification>
@@ -155,8 +156,8 @@ extension Engine {
 
   // MARK: Commands
 
-  /// Starts a network command, such as `curl`, for a process. Returns the inputs to deliver to the process immediately,
-  /// or nil if the command is not a network command.
+  /// Starts a network command, such as `curl`, on behalf of a process. Returns any inputs that the process must receive
+  /// straight away. Returns nil if the command is not a network command.
   mutating func startNetworkCommand(
     _ command: ExternalCommand, processID external: ExternalProcessID, for owner: ContainerProcessKey,
     in containerNumber: ContainerNumber,
@@ -197,14 +198,14 @@ extension Engine {
   /// Network commands that read their standard input.
   private static let stdinCommands = ["nc", "redis-cli", "telnet"]
 
-  /// Returns the ID of the simulated network client or server that a process started, given the ID by which the process
-  /// knows that command.
+  /// Returns the engine's ID for a network command, such as `curl`, that the process `owner` started. `external` is the
+  /// ID that the process itself uses for the command.
   func networkCommandID(_ external: ExternalProcessID, of owner: ContainerProcessKey) -> NetworkProgramID? {
     memory.programs.first { $0.value.role == .command(owner, external) }?.key
   }
 
-  /// Ends the network commands (such as `curl`) and node administration commands (such as `systemctl`) that an exited
-  /// process had started.
+  /// Ends the commands that a process left running when it exited. These are network commands such as `curl` and node
+  /// administration commands such as `systemctl`.
   mutating func endChildCommands(of owner: ContainerProcessKey) {
     endRealProcess(of: owner)
     for (id, caller) in memory.nodeCommands where caller.owner == owner { memory.nodeCommands[id] = nil }
@@ -246,8 +247,8 @@ extension Engine {
     return id
   }
 
-  /// Delivers an event to a simulated network client or server and performs the actions that it requests. Returns the
-  /// inputs to deliver to the process that started that client or server.
+  /// Delivers an event to a simulated network client or server, such as `curl`, and performs the actions that it
+  /// requests. Returns any resulting input for the process that launched it.
   mutating func stepNetworkProgram(
     _ id: NetworkProgramID, event: NetworkProgramEvent, at now: Instant,
     into out: inout Outbox<EngineClientNotification>
@@ -325,16 +326,18 @@ extension Engine {
     return []
   }
 
-  /// Returns the context that a container's simulated network clients and servers run in. The context holds its own
-  /// copy of the engine, so the caller may keep it.
+  /// Returns the environment of a container's simulated network clients and servers. The environment contains a copy of
+  /// the engine, so the caller may store it.
   func programEnvironment(of containerNumber: ContainerNumber) -> ProgramEnvironment {
     programEnvironment(
       of: containerNumber, readFile: { [self] in readFileForProgram($0, in: containerNumber) },
       listDirectory: { [self] in listDirectory(at: $0, of: containerNumber) })
   }
 
-  /// Calls `body` with the context that a container's simulated network clients and servers run in. `body` must not
-  /// keep the context. This avoids copying the engine, which would take longer than serving a request.
+  /// Calls `body` with the environment of a container's simulated network clients and servers.
+  ///
+  /// `body` must not store the environment. Storing it would force a copy of the engine, which takes longer than
+  /// serving a request.
   private mutating func withProgramEnvironment(
     of containerNumber: ContainerNumber, _ body: (ProgramEnvironment) -> Void
   ) {
@@ -367,8 +370,8 @@ extension Engine {
   }
 }
 
-/// A network program that does nothing. It temporarily replaces a program that has been taken out to be run, and it
-/// stands in for a container that runs on the real Docker engine.
+/// A network program that does nothing. It has two uses: it fills a program's slot in the engine while that program is
+/// being run, and it represents a container that runs on the real Docker engine.
 struct NoOpNetworkProgram: SimulatedNetworkProgram {
   var nextDeadline: Instant? { nil }
   mutating func step(

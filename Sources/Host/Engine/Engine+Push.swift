@@ -28,9 +28,10 @@ public struct ActiveImagePush: Sendable {
 extension Engine {
   /// Starts pushing an image. `.pushed` is posted when all layers are uploaded.
   ///
-  /// For a locally built image, the caller passes the digest of the manifest that it generated.
+  /// For a locally built image, `digest` is the digest of the manifest that the caller generated.
   ///
-  /// **Differs from Docker:** a registry outside the lab already has every image, by name, and requires no login.
+  /// **Differs from Docker:** a registry outside the lab requires no login, and behaves as if it already had an image
+  /// of every name.
   public mutating func beginPush(
     _ reference: ImageReference, digest: String = "", login: String = "", at now: Instant
   ) throws(EngineError) -> ImagePushID {

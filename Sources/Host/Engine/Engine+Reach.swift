@@ -2,7 +2,7 @@ import SimBase
 import SimSockets
 import Workloads
 
-/// Local routing queries: which container a packet on this machine reaches at a given address and port.
+/// Looks up which container on this machine receives a packet sent to a given address and port.
 extension Engine {
   /// Returns the container that owns this container's network namespace, which may be the container itself.
   public func networkNamespaceOwner(of id: ContainerID) -> Container? {
@@ -15,7 +15,8 @@ extension Engine {
     return found
   }
 
-  /// Returns the container that listens on a port in a network namespace: its owner, or a container that shares it.
+  /// Returns the container that listens on a port in a network namespace. This is either the container that created the
+  /// namespace or one that has joined it.
   public func listeningContainer(in namespace: ContainerID, on port: ContainerPort) -> ContainerID? {
     if isListening(namespace, on: port) { return namespace }
     return containers.first { other in

@@ -8,7 +8,7 @@ import Workloads
 public struct RegistryRequestID: Hashable, Comparable, Sendable {
   public let number: Int
 
-  /// Orders calls by creation.
+  /// Orders registry requests by when they were created.
   public static func < (a: RegistryRequestID, b: RegistryRequestID) -> Bool { a.number < b.number }
 }
 
@@ -22,13 +22,14 @@ public struct RegistryRequest: Sendable {
   /// The credentials, encoded as in the `X-Registry-Auth` header.
   public let login: String
 
-  /// The registry's address: `localhost:5000`, `docker.io`.
+  /// The registry's address, such as `localhost:5000` or `docker.io`.
   public var address: String { reference.domain }
 }
 
-/// The outcome of a `RegistryCall`.
+/// A registry's reply to a `RegistryRequest`.
 public enum RegistryReply: Sendable, Equatable {
-  /// The registry is not part of the simulation, so the engine generates the image from its built-in definition.
+  /// The registry is not one of the lab's simulated registries. The engine therefore generates the image from
+  /// swarmlab's built-in definition of that image.
   case outsideLab
   /// The connection was refused.
   case refused
@@ -99,10 +100,10 @@ extension RegistryCatalog {
   }
 }
 
-/// Registries that run in the lab as `registry:2` containers. Any node can pull what was pushed to them.
+/// Simulates registries that run in the lab as `registry:2` containers. Any node can pull the images pushed to them.
 ///
-/// Registry traffic is not simulated as packets. `World` drains the calls from the requesting engine and passes them to
-/// the engine that runs the registry's container, which stores the pushed images.
+/// Registry traffic is not simulated as packets. Instead, the cluster simulation (`World`) passes each request directly
+/// to the engine that runs the registry's container. That engine stores the pushed images.
 extension Engine {
   /// Whether any registry requests are waiting to be collected by `drainRegistryCalls`.
   public var hasRegistryCalls: Bool { !memory.registryCalls.isEmpty }
@@ -141,7 +142,8 @@ extension Engine {
     out.post(.registryReplied(id, reply))
   }
 
-  /// Returns the image that a registry's reply describes, or throws the matching pull error.
+  /// Returns the image described by a registry's reply. If the reply is a failure, throws the error that `docker pull`
+  /// would report.
   public func imageFromReply(_ reply: RegistryReply, of reference: ImageReference) throws(EngineError) -> Image {
     switch reply {
     case .found(let image): return image
@@ -164,8 +166,8 @@ extension Engine {
     }
   }
 
-  /// The reply to assume for every registry request when the engine is not connected to a lab and so cannot send one.
-  /// Nil if the engine is in a lab.
+  /// The fixed reply that every registry request gets when the engine is not part of a lab. Nil if the engine is in a
+  /// lab, which delivers requests to registries.
   var replyWithoutCall: RegistryReply? { config.isConnectedToLab ? nil : .outsideLab }
 
   // MARK: The registry's side
@@ -187,8 +189,8 @@ extension Engine {
     return disk.registries[id, default: RegistryCatalog()].respond(to: call)
   }
 
-  /// Returns whether a registry accepts a login. If it requires authentication but has no htpasswd file, any login
-  /// passes.
+  /// Returns whether a registry accepts a login. A registry that requires authentication but has no htpasswd file
+  /// accepts any login.
   private func isLoginAcceptedByRegistry(_ login: RegistryLogin?, to containerNumber: ContainerNumber) -> Bool {
     let variables = disk.containers[existing: containerNumber].config.value.env
     if !variables.contains(where: { $0.hasPrefix("REGISTRY_AUTH") }) { return true }

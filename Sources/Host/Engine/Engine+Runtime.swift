@@ -32,8 +32,8 @@ extension Engine {
 
   /// Returns the Linux capabilities of a user's processes in a container.
   ///
-  /// Capabilities that bypass file permissions are added when the real file owners are unknown. That is the case for an
-  /// unknown image, and for a container with bind mounts from the simulated client machine.
+  /// If the simulator does not know who owns the container's files, it adds the capabilities that bypass file
+  /// permissions. This applies to unknown images, and to containers with bind mounts from the simulated client machine.
   func capabilities(of user: UserIdentity, in container: Container, persona: Persona) -> LinuxCapabilities {
     let own = user.userID == 0 ? container.host.value.capabilities : []
     let showsLaptop = config.hostsMachines && container.mounts.contains { $0.kind == .bind }

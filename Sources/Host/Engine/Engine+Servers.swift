@@ -1,6 +1,7 @@
 import SimBase
 
-/// The log collector and network shares that a starting container depends on. `World` checks that they are reachable.
+/// The log collector and network shares that a container needs in order to start. The cluster simulation (`World`)
+/// checks that they are reachable.
 public struct ContainerStartDependencies: Sendable {
   public let container: ContainerID
   public let collector: ExternalServerAddress?
@@ -10,8 +11,8 @@ public struct ContainerStartDependencies: Sendable {
 extension Engine {
   public var hasStartDependencies: Bool { !memory.startDependencies.isEmpty }
 
-  /// Removes and returns the log collectors and network shares that starting containers are waiting for. The caller
-  /// must check each container's dependencies and report the result to the engine.
+  /// Removes and returns the pending dependency checks. Each lists the log collector and network shares that a starting
+  /// container needs. The caller must check that they are reachable and report the result to the engine.
   public mutating func drainStartDependencies() -> [ContainerStartDependencies] {
     defer { memory.startDependencies = [] }
     return memory.startDependencies
@@ -33,7 +34,8 @@ extension Engine {
       ? nil : ContainerStartDependencies(container: container.id, collector: collector, shares: shares)
   }
 
-  /// Schedules the start of a container that was waiting for its dependencies, or its failure if `failure` is set.
+  /// Resumes a container that was waiting for its log collector or network shares. Schedules the container to start, or
+  /// to fail with `failure` if that is not nil.
   public mutating func finishWaitingForStartDependencies(of id: ContainerID, failure: EngineError?, at instant: Instant)
   {
     guard let number = disk.numbers[id], case .starting? = memory.running[number]?.phase else { return }

@@ -6,12 +6,16 @@ import Workloads
 
 /// Determines which servers a container runs and on which ports.
 ///
-/// The servers are determined when the main process starts, because its arguments, environment and files can change the
-/// default ports. An unknown program gets a generic server on every port declared by its image, `--expose`, `-p`, its
-/// health check or its service, or on all ports if none is declared. A command can also listen on a port while it runs.
+/// This is decided when the main process starts, because its arguments, environment and files can change the default
+/// ports.
+///
+/// A program that the simulator does not know gets a generic server. That server listens on every port declared by the
+/// image, `--expose`, `-p`, the health check or the swarm service. If no port is declared, it listens on all ports.
+///
+/// A command can also listen on a port while it runs.
 extension Engine {
-  /// A wildcard port. A server on this port accepts connections to every TCP port on which no command in the container
-  /// is listening.
+  /// A wildcard port. A server bound to it accepts connections on every TCP port, except ports on which a command such
+  /// as `nc` is listening in the container.
   static let anyPort: ContainerPort = ContainerPort(0)
 
   /// Returns the simulated servers, such as an HTTP server, that a container runs while its main process is up.
@@ -59,8 +63,8 @@ extension Engine {
     return kind.parseConfig(in: programEnvironment(of: containerNumber))
   }
 
-  /// Returns the error with which the official nginx image fails to start in a container where it cannot write its
-  /// temporary directories; nil if it starts.
+  /// Returns the startup error of the official nginx image if it cannot write its temporary directories in this
+  /// container. Returns nil if nginx can start.
   private func nginxStartError(in containerNumber: ContainerNumber) -> String? {
     let container = disk.containers[existing: containerNumber]
     let host = container.host.value
@@ -104,8 +108,8 @@ extension Engine {
     startBackgroundWorkers(of: containerNumber, isReloading: true, at: now, into: &out)
   }
 
-  /// Makes the generic server that simulates an unknown image listen on the target ports of the container's swarm
-  /// service.
+  /// Makes the container's fallback server listen on the target ports of its swarm service. The fallback server is the
+  /// generic server that runs when the simulator does not know the image.
   mutating func bindFallbackServerToTargetPorts(_ ports: [RoutingMeshPort], of containerNumber: ContainerNumber) {
     if ports.isEmpty || !personaWithoutCaching(of: containerNumber).usesGenericServer { return }
     memory.running.update(containerNumber) { run in
@@ -114,8 +118,8 @@ extension Engine {
     }
   }
 
-  /// Returns the idle time before a container sends TCP keepalive probes: Redis's default, or else the kernel's
-  /// setting.
+  /// Returns how long a container's TCP connection must be idle before keepalive probes are sent. A Redis container
+  /// uses Redis's default; any other uses the kernel's setting.
   public func keepaliveTime(of id: ContainerID) -> Duration {
     guard let number = disk.numbers[id] else { return .seconds(7_200) }
     if services(of: number).contains(where: { $0.server == .redis }) { return .seconds(300) }

@@ -107,7 +107,7 @@ extension Container {
     return texts
   }
 
-  /// Descriptions of the settings of this node container that have no effect in the simulation.
+  /// Descriptions of the container settings that the simulation ignores when this container represents a node.
   fileprivate var nodeGaps: [String] {
     var texts: [String] = []
     if limitsSpeed || host.value.memory > 0 { texts.append("the limits of a node's container have no effect") }

@@ -28,7 +28,7 @@ extension Engine {
     if isRestart { memory.running[existing: number].isRestart = true }
   }
 
-  /// Stops a container if it runs, and starts it again. `.restarted` follows.
+  /// Stops a container if it is running, and starts it again. The engine posts `.restarted` when that is done.
   ///
   /// Source: moby/moby `daemon/restart.go`.
   public mutating func restartContainer(
@@ -50,7 +50,8 @@ extension Engine {
     memory.running[existing: number].isRestart = true
   }
 
-  /// Sets up a container's networks and mounts and resolves its command. The process starts after containerd's delay.
+  /// Begins starting a container: sets up its networks and mounts, and resolves its command. The main process starts
+  /// later, after a delay that simulates containerd.
   mutating func beginContainerStart(
     _ containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) {
@@ -94,8 +95,8 @@ extension Engine {
     updateContainerDeadline(containerNumber)
   }
 
-  /// Returns the extra start delay of the first container on an overlay network while gossip is blocked. The start has
-  /// to wait for the network's gossip sync to time out.
+  /// Returns how much longer a container takes to start while gossip is blocked. Only the first container on an overlay
+  /// network is delayed, because it waits for the network's gossip sync to time out.
   ///
   /// Source: moby/moby `daemon/libnetwork/networkdb/networkdb.go` (`JoinNetwork`); measured, a real 28.5.2 swarm.
   func startDelayFromBlockedGossip(of containerNumber: ContainerNumber) -> Duration {
@@ -274,8 +275,8 @@ extension Engine {
     return persona
   }
 
-  /// Returns the origin of the simulated behaviour that containers of a locally built image will have; nil if the image
-  /// has no command. `names` are the image's tags.
+  /// Returns what determines the simulated behaviour of containers created from a locally built image. Returns nil if
+  /// the image has no command. `names` are the image's tags.
   public func simulatedBehaviourOrigin(of image: Image, named names: [ImageReference]) -> LocallyBuiltImage
     .BehaviourInferenceSource?
   {

@@ -48,7 +48,8 @@ extension Engine {
     updateContainerDeadline(containerNumber)
   }
 
-  /// Sends a signal to a container's process. With SIGKILL, `.died` follows.
+  /// Sends a signal to a container's main process. If the signal is SIGKILL, the engine later posts a `.died`
+  /// notification.
   ///
   /// Source: moby/moby `daemon/kill.go`.
   public mutating func killContainer(

@@ -21,8 +21,10 @@ extension Engine {
     }
   }
 
-  /// Assigns a network's subnets and gateway: the requested ones, or else the lowest free subnet and its first address.
-  /// A gateway chosen for a requested subnet is not written back into the requested config.
+  /// Assigns a network its subnets and gateway. If none were requested, it gets the lowest free subnet, with the first
+  /// address as the gateway.
+  ///
+  /// When a subnet is requested without a gateway, the chosen gateway is not added to the network's IPAM config.
   func allocateSubnets(_ requestedSubnets: [SubnetConfig], for record: inout EngineNetworkState) throws(EngineError) {
     var configs = requestedSubnets
     var isOwnChoice = true
@@ -73,8 +75,8 @@ extension Engine {
     }
   }
 
-  /// Throws if a config-only network is ingress, internal, attachable or scoped, or if a `--config-from` network has
-  /// settings of its own.
+  /// Validates the `--config-only` and `--config-from` options. A config-only network must not be ingress, internal or
+  /// attachable, and must not have a scope. A network created with `--config-from` must not have settings of its own.
   private func validateConfigNetwork(_ spec: NetworkSpec) throws(EngineError) {
     if spec.isConfigOnly, spec.isIngress || spec.isInternal || spec.isAttachable || !spec.scope.isEmpty {
       throw .network(.operatorFields)

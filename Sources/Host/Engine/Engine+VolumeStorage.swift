@@ -15,8 +15,8 @@ enum VolumeStorage: Equatable {
 }
 
 extension Engine {
-  /// Whether the engine runs in a lab, where host paths and external servers are simulated. False under `swarmlab
-  /// dockerd`, where they refer to the user's real machine.
+  /// Whether the engine runs in a lab, where host paths and external servers are simulated. This is false under
+  /// `swarmlab dockerd`, where paths and servers are those of the user's real machine.
   var isInLab: Bool { config.isConnectedToLab && config.daemon.hosted == nil }
 
   func storage(ofVolume name: String) -> VolumeStorage {
@@ -71,8 +71,8 @@ extension Engine {
     }
   }
 
-  /// This machine's local copy of the files of a mounted NFS or SMB volume; nil if the volume is not mounted. `World`
-  /// keeps the copy in sync with the file server.
+  /// This machine's local copy of the files in a mounted NFS or SMB volume; nil if the volume is not mounted. The
+  /// cluster simulation (`World`) keeps the copy in sync with the file server.
   public subscript(mountedShare volume: String) -> FileTree? {
     get { memory.mountedFiles[volume] }
     set { memory.mountedFiles[volume] = newValue }

@@ -91,8 +91,8 @@ extension Engine {
     }
   }
 
-  /// Resolves a container's mounts and creates their volumes. `-v`, `--mount` and `--tmpfs` come first;
-  /// `--volumes-from` and the image's volumes apply only to paths that those do not cover.
+  /// Determines a container's mounts and creates the volumes that they need. Mounts from `-v`, `--mount` and `--tmpfs`
+  /// take precedence. `--volumes-from` and the image's volumes are used only for the remaining paths.
   mutating func resolveMounts(
     config: ContainerConfig, hostConfig host: HostConfig, isReal: Bool, at now: Instant
   ) throws(EngineError) -> [Mount] {

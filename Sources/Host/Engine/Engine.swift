@@ -27,9 +27,11 @@ public struct Engine: Sendable {
   /// The machine's host name.
   public var hostname: String
   public var config: EngineConfig
-  /// Whether the machine is in a swarm, in which case a network unknown to this engine may be a swarm network.
+  /// Whether this machine belongs to a swarm. If it does, a network name that this engine does not know may still refer
+  /// to a swarm network.
   public var isInSwarm = false
-  /// Whether gossip with other nodes is blocked, which delays the start of the first container on each overlay.
+  /// Whether this node cannot gossip with other nodes. While that is so, the first container on each overlay network
+  /// takes longer to start.
   public var isGossipBlocked = false
   public var condition: MachineFaultState = MachineFaultState()
   var disk: EnginePersistentState
@@ -147,10 +149,11 @@ struct EngineVolatileState: Sendable {
   var events = ChunkedList<EngineEvent>()
   var watches: SortedMap<ContainerNumber, AttachedClientCounts> = [:]
   var eventFollowers = 0
-  /// Caches the result of the last merge of a container config with its image's defaults, so that all tasks of a
-  /// service share one merged config.
+  /// The most recent merge of a container config (`given`) with an image's defaults, and its result (`filled`). Reusing
+  /// the result lets all tasks of a service share one merged config.
   var lastFill: (given: Shared<ContainerConfig>, image: ImageID, filled: Shared<ContainerConfig>)?
-  /// Caches the most recently used host config, so that all tasks of a service share one instance.
+  /// The most recently used host config. It is reused for the next container with an equal config, so that all tasks of
+  /// a service share one copy in memory.
   var lastHost: Shared<HostConfig>?
   var nextPID = 2_000
   var sparePID: Int?
@@ -164,14 +167,14 @@ struct EngineVolatileState: Sendable {
   var machineEvents: [MachineLifecycleEvent] = []
   /// The processes that are waiting for node administration commands, by command ID.
   var nodeCommands: SortedMap<Int, ProcessAwaitingNodeCommand> = [:]
-  /// Each node container's view of its node's files.
+  /// For each container that represents a node, the node's file system as seen from inside the container.
   var nodeViews: SortedMap<ContainerID, NodeContainerFileSystemView> = [:]
   var nodeConditions: SortedMap<ContainerID, MachineFaultState> = [:]
-  /// File changes made inside node containers that have not yet been applied to the nodes that those containers
-  /// represent.
+  /// File changes made inside containers that represent nodes. Each change is queued here until it is applied to the
+  /// node's own file system.
   var nodeWrites: [(container: ContainerID, changes: FileTreeChanges)] = []
-  /// The contents of each container's mounts when its process last ran. Comparing with them shows whether the container
-  /// or the mount's source has changed since.
+  /// A snapshot of each container's mounts, taken when one of its processes last ran. Comparing against the snapshot
+  /// shows whether a later change was made in the container or in the mount's source.
   var seenMounts: SortedMap<ContainerNumber, [FileTree]> = [:]
   /// Each container's secret and config files, which are never written to disk.
   var injectedFiles: SortedMap<ContainerNumber, [SecretOrConfigFile]> = [:]
@@ -180,12 +183,13 @@ struct EngineVolatileState: Sendable {
   /// The containers that run a build step.
   var buildSteps: SortedMap<ContainerNumber, Bool> = [:]
   var buildCache = BuildCache()
-  /// The files of mounted tmpfs and network share volumes, by volume name.
+  /// The files in each currently mounted tmpfs, NFS or SMB volume, keyed by volume name.
   var mountedFiles: SortedMap<String, FileTree> = [:]
   var startDependencies: [ContainerStartDependencies] = []
   /// A cache of each image's initial file system.
   var freshFiles: SortedMap<ImageID, FileTree> = [:]
-  /// An upper bound on the bytes that containers have written to the disk; nil if it must be recomputed.
+  /// A cached estimate of the bytes that containers have written to disk. It is never too low. Nil means that it must
+  /// be recomputed.
   var fileUse: Int?
   var isShuttingDown = false
   var real = RealDockerProcessTracker()

@@ -10,10 +10,10 @@ public struct ImagePullID: Hashable, Comparable, Sendable {
   public static func < (a: ImagePullID, b: ImagePullID) -> Bool { a.number < b.number }
 }
 
-/// A notification from an engine to a client that is waiting on it, such as an API request or the swarm agent.
+/// A notification from an engine to a client that is waiting for it, such as an API request or the swarm agent.
 ///
-/// The engine posts notifications in chronological order. The code that calls the engine delivers them after every
-/// call.
+/// The engine queues notifications in chronological order. After each call into the engine, the caller must deliver
+/// them to the clients.
 public enum EngineClientNotification: Sendable, Equatable {
   /// A pull made progress.
   case pullProgressed(ImagePullID)
@@ -21,7 +21,7 @@ public enum EngineClientNotification: Sendable, Equatable {
   case pulled(ImagePullID, EngineError?)
   /// A push finished, with an error if it failed.
   case pushed(ImagePushID, EngineError?)
-  /// A registry replied to a call that is not part of a pull or push.
+  /// A registry replied to a request that does not belong to an image pull or push.
   case registryReplied(RegistryRequestID, RegistryReply)
   /// A container's main process started.
   case started(ContainerID)

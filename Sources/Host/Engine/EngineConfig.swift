@@ -18,22 +18,22 @@ public struct EngineConfig: Sendable {
   public var library = Shared(ImagePersonaLibrary())
   /// The images that are preinstalled on a new machine.
   public var preinstalledImages: [ImageReference] = []
-  /// Whether the engine is part of a simulated cluster (a lab), which delivers its registry requests and endpoint
-  /// events. If not, every pulled image is generated from a built-in image definition.
+  /// Whether the engine belongs to a simulated cluster (a lab). The lab delivers the engine's registry requests and
+  /// endpoint events. Without a lab, every pulled image is generated from a built-in image definition.
   public var isConnectedToLab = false
   /// The subnets of the machine's own network, which the engine avoids when allocating subnets.
   public var hostSubnets: [IPv4Subnet] = []
   /// File servers and log collectors that are assumed to be reachable, as `HOST` or `HOST:PORT`.
   public var outsideServers: [String] = []
-  /// Whether each `docker:dind` container on this engine represents a node of the lab. True for the engine of the
-  /// simulated machine on which the user's Docker CLI runs.
+  /// Whether each `docker:dind` container on this engine represents a node of the lab. This is true only for the engine
+  /// that simulates the user's own machine, where the Docker CLI runs.
   public var hostsMachines = false
   /// The maximum number of node containers.
   public var machineLimit: Int = InputLimits.nodes
   /// The maximum total number of replicas of the swarm's services.
   public var taskLimit: Int = InputLimits.tasks
-  /// The value from which the containers that represent nodes derive their TLS client certificates; nil if they
-  /// generate no certificates.
+  /// The seed from which TLS client certificates are generated in the containers that represent nodes; nil if no
+  /// certificates are generated.
   public var machineAuthority: DockerCertificateAuthority.KeyDerivationSeed?
   /// Extra commands available in containers, such as `docker`.
   public var commands = ExtraContainerCommands()
@@ -41,9 +41,11 @@ public struct EngineConfig: Sendable {
   public var real: RealContainerSelector?
   /// The `docker stop` timeout when neither the request nor the container specifies one.
   public var stopTimeout = Duration.seconds(10)
-  /// Whether to use the legacy behaviour that labs saved in storage format 1 need in order to replay identically. In
-  /// that mode, tasks stop without the task runner's delay, unhealthy tasks stop immediately, stopped tasks do not
-  /// release their networks, and updates proceed in slot order.
+  /// Whether to behave like the early swarmlab versions that saved labs in storage format 1, so that those labs replay
+  /// identically.
+  ///
+  /// In this mode, tasks stop without the task runner's delay and unhealthy tasks stop immediately. Stopped tasks do
+  /// not release their networks, and updates proceed in slot order.
   public var behavesAsInFormat1 = false
   /// The maximum total size of all container logs, in bytes. Beyond it, the largest log loses its oldest lines.
   public var logSpace = 128 << 20
@@ -56,8 +58,10 @@ public struct EngineConfig: Sendable {
   /// Creates the config of a small machine with the built-in images.
   public init() {}
 
-  /// Makes images use minimal file systems instead of detailed ones. This is needed to load labs saved in storage
-  /// format 3 or earlier, whose file changes are recorded relative to the minimal file systems.
+  /// Gives images minimal file systems instead of detailed ones.
+  ///
+  /// Older saved labs (storage format 3 or earlier) need this, because they store each container's files as differences
+  /// from the minimal file system.
   public mutating func useMinimalImageFiles() {
     var sparse = library.value
     sparse.hasDetailedFiles = false
@@ -65,12 +69,15 @@ public struct EngineConfig: Sendable {
   }
 }
 
-/// Extra command-line programs, such as `docker`, that the creator of a lab makes available in containers.
+/// Extra command-line programs, such as `docker`, that can be run in containers. The code that creates the lab supplies
+/// them.
 public struct ExtraContainerCommands: Sendable {
-  /// Returns the program that a command line invokes, or nil if it is not in the catalog.
+  /// A closure that returns the program to run for a command line, or nil if the command is not one of the extra
+  /// commands.
   public var program: @Sendable (ExternalCommand, _ hasTerminal: Bool) -> (any SimulatedNetworkProgram)?
 
-  /// Creates a catalog from a function that looks up the program for a command line. By default, no program is found.
+  /// Creates a set of extra commands from a closure that returns the program for a command line. The default closure
+  /// recognizes no commands.
   public init(
     _ program: @escaping @Sendable (ExternalCommand, _ hasTerminal: Bool) -> (any SimulatedNetworkProgram)? = { _, _ in
       nil
@@ -82,8 +89,9 @@ public struct ExtraContainerCommands: Sendable {
 
 /// The latencies of engine operations. Each delay is drawn uniformly from its range.
 ///
-/// Source: a real 28.5.2 swarm on one machine: a container whose process ends at once lives 0.2 s from request to
-/// report, one that handles SIGTERM is reported dead 0.19 s later, a cheap health probe takes 0.07 to 0.1 s.
+/// Source: measured on a real 28.5.2 swarm on one machine. For a process that exits at once, 0.2 s pass between the
+/// start request and the exit report. A container that handles SIGTERM is reported dead 0.19 s after the signal. A
+/// cheap health probe takes 0.07 to 0.1 s.
 public struct EngineLatencies: Sendable, Hashable {
   /// The delay from a start request until the process runs.
   public var start = Duration.milliseconds(120)..<Duration.milliseconds(180)

@@ -219,8 +219,9 @@ extension EngineError.ConfigError {
 }
 
 extension EngineError {
-  /// Returns Docker's "connection refused" message for a registry. Source: measured, a real 28.5.2 engine: for a
-  /// registry on localhost, plain HTTP is tried last.
+  /// Returns Docker's "connection refused" message for a registry.
+  ///
+  /// Source: measured on a real 28.5.2 engine, which tries plain HTTP last when the registry is on localhost.
   fileprivate static func connectionRefusedMessage(of address: String) -> String {
     let host = address.prefix { $0 != ":" }
     let port = address.dropFirst(host.count + 1)

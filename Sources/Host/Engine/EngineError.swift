@@ -28,7 +28,7 @@ public enum EngineError: Error, Sendable, Hashable {
   case noSuchSubpath(String)
   /// The container whose `PID` or `IPC` namespace is to be joined is not running.
   case sharesWithStopped(namespace: String, ContainerID)
-  /// A request to remove a link named a container itself instead of one of its links.
+  /// A request to remove a link (`docker rm --link`) gave a container's own name instead of a link name.
   case defaultLink
   /// Neither the image nor the request specifies a command.
   case noCommand
@@ -63,7 +63,8 @@ public enum EngineError: Error, Sendable, Hashable {
   case emptyRename
   /// The new name equals the container's current name.
   case sameName
-  /// The new name could not be reserved.
+  /// A container could not be renamed because its new name could not be reserved. The associated value is the
+  /// underlying error.
   indirect case rename(EngineError)
   /// The command cannot be started in the container.
   case launch(CommandLaunchError)
@@ -111,11 +112,12 @@ public enum EngineError: Error, Sendable, Hashable {
   case registryUnreachable(String)
   /// The connection to the registry was refused.
   case registryRefused(String)
-  /// The registry requires a login. The value describes the failed request and prefixes the message.
+  /// The registry requires a login. The associated string describes the failed request and is printed at the start of
+  /// the error message.
   case noCredentials(String)
   /// The registry replied with plain HTTP where HTTPS is required.
   case registrySpeaksNoTLS(String)
-  /// The last reference to an image that a container uses cannot be removed without force.
+  /// An image's last tag or digest cannot be removed without force while a container uses the image.
   case imageNameInUse(name: String, by: ContainerID, ImageID)
   /// An image cannot be removed.
   case imageInUse(ImageID, canBeForced: Bool, ImageInUseReason)
@@ -137,7 +139,7 @@ public enum EngineError: Error, Sendable, Hashable {
   /// A network operation failed.
   case network(NetworkError)
 
-  /// The operation for which a signal was specified, with the container's name.
+  /// The operation that was asked to send a signal. Each case holds the container's name for use in an error message.
   public enum SignalOperation: Sendable, Hashable {
     case kill(String)
     case stop(String)

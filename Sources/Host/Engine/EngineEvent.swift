@@ -39,8 +39,8 @@ public struct EngineEvent: Sendable, Equatable {
   /// Whether the event has swarm scope rather than local scope.
   public var isSwarm: Bool
   private var own: [Attribute]
-  /// The container's config, kept so that the event's labels and image can be computed on demand. Most events are never
-  /// read.
+  /// The config of the container that the event is about. The event's labels and image are computed from it only when
+  /// needed, because most events are never read.
   private var config: Shared<ContainerConfig>?
   private var task: Shared<TaskIdentity>?
 
@@ -77,6 +77,6 @@ public struct EngineEvent: Sendable, Equatable {
     return table
   }
 
-  /// For a container event, the image reference that the container was created with.
+  /// The image reference from which the event's container was created; nil if this is not a container event.
   public var from: String? { config?.value.image }
 }

@@ -45,7 +45,8 @@ public struct EngineNetworkState: Equatable, Sendable {
   public var subnets: [SubnetConfig] = []
   /// The gateway that the engine chose because none was requested.
   var impliedGateway: IPv4Address?
-  /// Whether the node's ingress or load balancer endpoint was forcibly disconnected.
+  /// Whether this node's own endpoint on the network (the ingress or load balancer sandbox) was removed by a forced
+  /// disconnect.
   public private(set) var lacksSandbox = false
   /// Whether the user specified the subnets, which allows containers to request static addresses.
   public var hasOwnSubnet = false

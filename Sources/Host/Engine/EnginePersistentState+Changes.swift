@@ -7,15 +7,16 @@ import Workloads
 /// Labs persist this encoding, so the field order must never change. Append new fields at the end, and use the lab's
 /// format version to decide whether to read them.
 extension EnginePersistentState: Archivable {
-  /// A disk with no contents at all. It omits even the default host files, because those can differ between versions of
-  /// swarmlab.
+  /// A completely empty disk. It does not even contain the default host files, because those can differ between
+  /// versions of swarmlab.
   public static let blank = {
     var disk = EnginePersistentState()
     disk.machineFiles = FileTree()
     return disk
   }()
 
-  /// Returns whether the disk is unchanged since the copy `old`. The check is cheap and can give false negatives.
+  /// Returns true if a quick check shows that the disk is unchanged since the earlier copy `old`. A false result means
+  /// only that the disk may have changed.
   public func isKnownUnchanged(since old: EnginePersistentState) -> Bool {
     images.sharesStorage(with: old.images) && imageNames.sharesStorage(with: old.imageNames)
       && tagged.sharesStorage(with: old.tagged)
@@ -134,8 +135,8 @@ extension Container {
       mounts: mounts)
   }
 
-  /// Encodes or decodes the container's file tree, if it has one. The tree is stored as a delta if `old` also had a
-  /// tree, and in full otherwise.
+  /// Encodes or decodes the container's file tree, if it has one. If the earlier version `old` also had a tree, only
+  /// the differences are stored. Otherwise the whole tree is stored.
   private mutating func archiveFiles(_ a: inout Archive, since old: Container) {
     var hasOwn = files != nil
     var continues = old.files != nil

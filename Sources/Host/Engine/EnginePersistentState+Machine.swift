@@ -15,7 +15,8 @@ extension EnginePersistentState {
     "/etc/ssl/", "/lib/modules/", "/proc/", "/sys/", "/usr/share/zoneinfo/", "/var/lib/docker/",
   ]
 
-  /// Returns the host files at `path` for a bind mount. `/etc/hostname` is generated, as all machines share one tree.
+  /// Returns the host files at `path` for a bind mount. `/etc/hostname` is generated from `hostname`, because all
+  /// machines start from the same shared file tree.
   func bindMountSourceFiles(at path: String, hostname: String) -> FileTree {
     guard path == "/etc/hostname", machineFiles.readText(path) == "" else { return machineFiles.subtree(at: path) }
     var named = FileTree()
@@ -24,7 +25,8 @@ extension EnginePersistentState {
     return named.subtree(at: path)
   }
 
-  /// Adds the standard files of a Linux host to a disk that an earlier version of swarmlab saved without them.
+  /// Adds the standard files of a Linux host if they are missing. Disks saved by earlier versions of swarmlab do not
+  /// have them.
   mutating func addMissingHostFiles() {
     if machineFiles.exists("/proc") { return }
     let fresh = EnginePersistentState.freshMachine

@@ -24,7 +24,8 @@ public struct EnginePersistentState: Sendable {
   var networks: SortedMap<EngineNetworkID, EngineNetworkState> = [:]
   /// The host's file system, which is the source of bind mounts.
   var machineFiles = EnginePersistentState.freshMachine
-  /// The number of engine starts on this disk, so that each start generates different IDs.
+  /// How many times an engine has started from this disk. The count ensures that each start generates different random
+  /// IDs.
   var boots: UInt64 = 0
   /// The next ephemeral host port to assign.
   ///

@@ -21,7 +21,8 @@ public struct ExternalServerAddress: Sendable, Hashable, CustomStringConvertible
     self.init(host: String(parts[0]), port: parts.dropFirst().last.flatMap { UInt16($0) } ?? usualPort)
   }
 
-  /// Returns the collector that a log driver connects to at startup; nil if it has none or connects lazily.
+  /// Creates the address of the log server that a log driver connects to when the container starts. Returns nil if the
+  /// driver uses no server or connects to it only later.
   public init?(logDriver: String, options: SortedMap<String, String>) {
     let address = options[logDriver + "-address"] ?? ""
     func booleanOption(named name: String) -> Bool? {

@@ -41,7 +41,8 @@ extension HostConfig {
       .map { .unknownLogOption($0, driver: logDriver) }
   }
 
-  /// The error with which the log driver fails to start because of invalid option values, if any.
+  /// The error message that the log driver reports at startup if an option has an invalid value; nil if all values are
+  /// valid.
   var logStartError: String? {
     if logDriver == "gelf", !logOptions.contains("gelf-address") { return "gelf-address is a required parameter" }
     guard !logOptions.isEmpty, ["json-file", "local"].contains(logDriver) else { return nil }

@@ -128,11 +128,11 @@ public struct HostConfig: Equatable, Sendable {
   /// The runtime; empty for `runc`.
   public var runtime = ""
   public var isolation = ""
-  /// Relative weight of processor time.
+  /// The container's share of CPU time relative to other containers (`--cpu-shares`).
   public var cpuShares: Int64 = 0
   /// Memory limit in bytes; 0 for none.
   public var memory: Int64 = 0
-  /// Processor limit in billionths of a processor; 0 for none.
+  /// The CPU limit (`--cpus`) in billionths of a CPU; 0 for no limit.
   public var nanoCPUs: Int64 = 0
   /// Memory reservation in bytes.
   public var memoryReservation: Int64 = 0
@@ -140,9 +140,9 @@ public struct HostConfig: Equatable, Sendable {
   public var memorySwap: Int64 = 0
   /// The kernel's swappiness for the container, from 0 to 100.
   public var memorySwappiness: Int64?
-  /// Processor period in microseconds.
+  /// The length of the CPU scheduler's quota period (`--cpu-period`), in microseconds.
   public var cpuPeriod: Int64 = 0
-  /// Processor quota in microseconds.
+  /// The CPU time that the container may use per scheduler period (`--cpu-quota`), in microseconds.
   public var cpuQuota: Int64 = 0
   /// The CPUs that the container may run on.
   public var cpusetCpus = ""

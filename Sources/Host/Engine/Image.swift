@@ -34,7 +34,8 @@ public struct Image: Sendable, Equatable {
   public internal(set) var digest: String
   /// The name of the built-in definition (persona) that determines the image's simulated files and behaviour.
   public internal(set) var persona: String
-  /// The tag that selects a variant of the image's persona (its simulated behaviour); nil if there are no variants.
+  /// The tag that selects which variant of the image's simulated behaviour (persona) to use; nil if there are no
+  /// variants.
   public internal(set) var personaTag: String?
   /// When the image was built. For a pulled image this is before simulated time zero.
   public internal(set) var created: Instant
@@ -47,15 +48,15 @@ public struct Image: Sendable, Equatable {
   public internal(set) var dockerVersion = ""
   /// The local image that this one was built on; nil for a pulled or loaded image.
   public internal(set) var parent: ImageID?
-  /// The command that produced the image from its parent, which the classic builder uses as its cache key.
+  /// The build command that produced this image from its parent. The classic builder uses the command as its cache key.
   public internal(set) var step: [String] = []
   /// The recorded history, oldest first. It is empty for most pulled images, whose `history` is generated on demand.
   public internal(set) var ownHistory: [HistoryEntry] = []
   /// The image config as JSON; nil for a pulled image.
   public internal(set) var document: Shared<[UInt8]>?
 
-  /// Creates the image that a public registry would serve under `reference`, from a built-in image definition
-  /// (persona).
+  /// Creates the image that a public registry would return for `reference`. `persona` is the built-in definition of the
+  /// image's files and behaviour.
   public init(of persona: Persona, as reference: ImageReference) {
     let name = "\(persona.name):\(reference.tag ?? persona.tags.first ?? "latest")"
     id = ImageID(hashOf: "config \(name)")

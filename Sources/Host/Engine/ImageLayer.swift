@@ -153,8 +153,8 @@ extension TarArchive {
 }
 
 extension Persona {
-  /// Returns `layers` with a tar archive attached to each. The top layer gets all files of this image definition, and
-  /// the lower layers get empty archives.
+  /// Returns `layers` with a tar archive added to each. The top layer's archive holds all of the image's files. The
+  /// archives of the lower layers are empty.
   func layersFilledWithImageFiles(_ layers: [Image.Layer]) -> [Image.Layer] {
     var archive = TarArchive()
     let tree = initialFileTree()

@@ -82,7 +82,8 @@ extension Mount {
     details.memoryOptions.last { $0.hasPrefix(name + "=") }?.dropFirst(name.count + 1)
   }
 
-  /// The initial contents of a tmpfs: an empty root that is world-writable unless the options set a mode.
+  /// The initial contents of a tmpfs mount: an empty root directory. The directory is world-writable unless the mount
+  /// options set a mode.
   var emptyTmpfs: FileTree {
     var tree = FileTree()
     let mode = tmpfsOption("mode").flatMap { UInt16($0, radix: 8) } ?? UInt16(memoryMode & 0o7777)

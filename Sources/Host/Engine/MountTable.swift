@@ -78,7 +78,7 @@ struct MountTable {
     return Int64(digits).map { $0 << (10 * power) }
   }
 
-  /// The output of `mount`.
+  /// The mount table formatted as the `mount` command prints it.
   var text: String { rows.map { "\($0.source) on \($0.path) type \($0.type) (\($0.options))\n" }.joined() }
 
   /// The contents of `/proc/mounts`.

@@ -18,13 +18,15 @@ public enum NetworkError: Sendable, Hashable {
   /// The default address pools are exhausted.
   case poolsUsedUp
   case noSuchDriver(String)
-  /// The driver allows only one network, which already exists.
+  /// The network driver allows only one network, and that network already exists.
   case onlyOne(driver: String)
-  /// A config-only network sets the ingress, internal, attachable or scope option, none of which it may have.
+  /// A config-only network was given the ingress, internal, attachable or scope option. These options are not allowed
+  /// on such a network.
   case operatorFields
-  /// A config-only network uses `--config-from`.
+  /// A network was created with both `--config-only` and `--config-from`, which is not allowed.
   case nestedConfiguration
-  /// A `--config-from` network has settings of its own. `isOption` is true if they are driver options.
+  /// A network created with `--config-from` also specifies its own settings, which is not allowed. `isOption` is true
+  /// if those settings are driver options.
   case settingsBesideConfiguration(isOption: Bool)
   /// The `--config-from` network does not exist.
   case noConfiguration(String)
@@ -46,7 +48,8 @@ public enum NetworkError: Sendable, Hashable {
   case addressesUsedUp(name: String, id: String)
   /// The requested address is in use.
   case addressInUse
-  /// The container already has an interface with the requested name. `link` is the new veth's temporary name.
+  /// The container already has a network interface with the requested name. `link` is the temporary name of the veth
+  /// device that could not be renamed.
   case interfaceExists(String, link: String)
   /// The container is already connected to the network.
   case endpointExists(container: String, network: String)
@@ -62,20 +65,22 @@ public enum NetworkError: Sendable, Hashable {
   case sharedNamespace
   /// The MAC address is malformed.
   case badMACAddress(String)
-  /// The endpoint settings are invalid. The network's name is included when a container is being created.
+  /// The endpoint settings are invalid, for the listed reasons. `network` is the network's name if the error occurred
+  /// while creating a container.
   case badEndpoint([String], network: String?)
   /// Another container has already published the host port.
   case portAllocated(endpoint: String, EndpointID, address: String, port: UInt16)
-  /// Binding the host port failed, for example because the routing mesh uses it or the address is not the host's.
+  /// The host port could not be bound. For example, the routing mesh already uses the port, or the IP address does not
+  /// belong to the host.
   case portNotBound(endpoint: String, EndpointID, BoundHostPort, container: IPv4Address, reason: String)
   /// Neither the engine nor its swarm has a network of this name.
   case couldNotAttach(String)
-  /// A container could not be renamed because its endpoint's name had already been gossiped to the other nodes of a
-  /// swarm network.
+  /// A container could not be renamed because the other nodes of a swarm network already know its endpoint under the
+  /// old name.
   case endpointAnnounced(newName: String, network: String, EndpointID)
   /// The container named in a `container:` network mode does not exist.
   case joinMissing(String)
-  /// A container named itself in its `container:` network mode.
+  /// A container tried to join its own network namespace with `--network container:NAME`.
   case joinSelf
   /// The container named in a `container:` network mode is not running.
   case joinStopped(name: String, status: String)

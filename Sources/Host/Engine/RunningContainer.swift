@@ -26,7 +26,8 @@ struct RunningContainer: Sendable {
   var isStopRequested = false
   /// Whether the container starts again right after it exits, as for `docker restart`.
   var restartsAfter = false
-  /// Whether the container is starting because of a restart request. If so, the engine posts `.restarted` once it runs.
+  /// Whether this start is part of a `docker restart`. If so, the engine posts the `.restarted` notification once the
+  /// container is running.
   var isRestart = false
   /// Set if the container must be removed after it exits.
   var removal: PendingRemovalOptions?
@@ -99,7 +100,7 @@ struct HostPort: Hashable, Comparable, Sendable {
   static func < (a: HostPort, b: HostPort) -> Bool { (a.transport, a.number) < (b.transport, b.number) }
 }
 
-/// The container that has bound a host port, and the host address that it bound.
+/// The owner of a bound host port: the container, and the host IP address on which it bound the port.
 struct HostPortOwner: Sendable {
   var container: ContainerNumber
   var address: IPv4Address

@@ -38,7 +38,8 @@ public struct DaemonFlags: Sendable, Equatable {
   public private(set) var resources: [GenericNodeResource] = []
   public private(set) var cpus: Int?
   public private(set) var memoryBytes: UInt64?
-  /// Extra settings of a daemon that runs as a process on the user's machine; nil on a lab node.
+  /// The extra settings that apply when the daemon runs as its own process on the user's machine; nil if it runs on a
+  /// lab node.
   public var hosted: DaemonProcessSettings?
 
   public init() {}

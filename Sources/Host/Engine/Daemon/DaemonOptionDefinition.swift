@@ -22,7 +22,7 @@ package struct DaemonOptionDefinition: Sendable {
     self.help = help
   }
 
-  /// All `dockerd` options of Docker 28.5, plus `--allow-other-users`.
+  /// All `dockerd` options of Docker 28.5, plus swarmlab's own `--allow-other-users`.
   static let all =
     [
       DaemonOptionDefinition(

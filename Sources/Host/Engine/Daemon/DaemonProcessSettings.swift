@@ -1,7 +1,8 @@
 import SimBase
 import Workloads
 
-/// The settings of an engine that runs as a `dockerd` process on the user's machine, possibly beside other daemons.
+/// The settings of a simulated engine that runs as its own `dockerd` process on the user's machine. Several such
+/// daemons can run side by side.
 public struct DaemonProcessSettings: Sendable, Equatable {
   /// The engine's UUID.
   public var id = ""
@@ -19,9 +20,9 @@ public struct DaemonProcessSettings: Sendable, Equatable {
 
 /// A plugin running on the user's machine that the engine discovered through its spec file.
 public enum LegacyDockerPlugin: Sendable, Hashable {
-  /// A volume driver.
+  /// A plugin that provides a volume driver.
   case volumes(String)
-  /// A network driver with global scope.
+  /// A plugin that provides a network driver with global scope.
   case globalNetworks(String)
 }
 
@@ -32,8 +33,8 @@ extension Engine {
   /// The offset added to simulated PIDs so that they never match a real process on the user's machine.
   var pidOffset: Int { config.daemon.hosted == nil ? 0 : Engine.lastRealPID }
 
-  /// The PID of an existing operating system process, which the next container to start reports as its own PID; nil
-  /// once a container has used it.
+  /// The PID of a real operating system process, held in reserve. The next container that starts reports this PID as
+  /// its own, after which the value is nil.
   public var sparePID: Int? {
     get { memory.sparePID }
     set { memory.sparePID = newValue }

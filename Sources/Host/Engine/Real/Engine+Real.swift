@@ -11,20 +11,23 @@ struct RealDockerProcessTracker: Sendable {
   func process(of owner: ContainerProcessKey) -> RealProcessID? { owners.first { $0.value == owner }?.key }
 }
 
-/// Containers whose processes run on a real Docker engine.
+/// Support for containers whose processes run on a real Docker engine.
 ///
-/// This engine still owns their names, states, logs, events, restart policies, grace periods and health status. An idle
-/// placeholder represents each real process: its input is forwarded as a `RealDockerEngineRequest`, and each
-/// `RealEngineReport` is handled as if it came from the placeholder. SIGKILL ends the placeholder at once, without
-/// waiting for a report, so a hung real engine cannot block a node.
+/// The simulated engine still manages their names, states, logs, events, restart policies, grace periods and health
+/// status. Each real process is represented by an idle placeholder process. Input to the placeholder is forwarded as a
+/// `RealDockerEngineRequest`. Each `RealDockerEngineEvent` that comes back is handled as if the placeholder had
+/// produced it.
+///
+/// SIGKILL ends the placeholder at once, without waiting for the real engine, so a hung real engine cannot block a
+/// node.
 extension Engine {
-  /// The idle simulated program that takes the place of a process running on the real Docker engine.
+  /// An idle simulated program. It is the placeholder for a process that actually runs on the real Docker engine.
   static let standIn = ResolvedCommand.program(Shared(SimulatedProgram(onStop: .none)))
 
   /// Whether any requests for the real Docker engine are waiting to be collected.
   public var hasRealActions: Bool { !memory.real.actions.isEmpty }
 
-  /// Removes and returns the pending actions for the real engine, oldest first.
+  /// Removes and returns the pending requests to the real Docker engine, oldest first.
   public mutating func drainRealDockerRequests() -> [RealDockerEngineRequest] {
     defer { memory.real.actions = [] }
     return memory.real.actions
@@ -53,7 +56,7 @@ extension Engine {
     config.real == nil ? nil : disk.numbers[id].flatMap { memory.real.process(of: .main($0)) }
   }
 
-  /// The desired state of each of this engine's real containers.
+  /// The desired state of each container that this simulated engine runs on the real Docker engine.
   public var realPlans: [RealContainerDesiredState] {
     disk.containers.keys.filter(runsOnRealDocker).map(realContainerDesiredState)
   }
@@ -95,8 +98,8 @@ extension Engine {
     memory.real.actions.append(.exec(id, disk.containers[existing: containerNumber].id, spec))
   }
 
-  /// Forwards a signal or stdin data to a process on the real Docker engine. Returns false if the input was not
-  /// forwarded and the simulated process must handle it.
+  /// Forwards a signal or stdin data to a process on the real Docker engine. Returns false if nothing was forwarded, in
+  /// which case the caller must deliver the input to the simulated process.
   mutating func tryForwardToRealProcess(_ input: ProcessInput, to owner: ContainerProcessKey) -> Bool {
     guard let id = memory.real.process(of: owner) else { return false }
     if case .wake = input { return false }
@@ -105,15 +108,16 @@ extension Engine {
     return true
   }
 
-  /// Ends a real process. Later reports about it are ignored.
+  /// Ends a process that runs on the real Docker engine. Any later events that the real engine reports for it are
+  /// ignored.
   mutating func endRealProcess(of owner: ContainerProcessKey) {
     guard let id = memory.real.process(of: owner) else { return }
     memory.real.owners[id] = nil
     memory.real.actions.append(.end(id))
   }
 
-  /// Returns the ID of the placeholder program that carries the simulated network traffic of a container running on the
-  /// real Docker engine.
+  /// For a container that runs on the real Docker engine, returns the ID of the placeholder program that relays its
+  /// traffic to and from the simulated network.
   func placeholderProgramForRealContainer(of containerNumber: ContainerNumber) -> NetworkProgramID? {
     memory.real.process(of: .main(containerNumber)).flatMap { id in
       memory.programs.first { $0.value.role == .real(id) }?.key

@@ -3,7 +3,8 @@ import SimBase
 import SimSockets
 import Workloads
 
-/// Identifies a real process: the exec ID of an exec or probe, or a random ID for each run of a container.
+/// Identifies a process on the real Docker engine. An exec or health probe uses its exec ID. A container's main process
+/// gets a new random ID on every start.
 public typealias RealProcessID = ExecID
 
 /// A one-time request, such as start or exec, from a simulated engine to the real Docker engine. Persistent settings
@@ -20,10 +21,10 @@ public enum RealDockerEngineRequest: Sendable {
   case sendInput(RealProcessID, ProcessInput)
   /// Delivers an event from the lab's network to a container.
   case deliverNetworkEvent(RealProcessID, NetworkProgramEvent)
-  /// Offers an incoming connection to a container.
+  /// Asks a container on the real Docker engine to accept or refuse an incoming connection.
   case offerConnection(RealProcessID, InboundRealContainerConnection)
-  /// Discards a process that the simulation considers ended, killing its container on the real Docker engine if it is
-  /// still running.
+  /// Stops tracking a process that has ended in the simulation. If its container is still running on the real Docker
+  /// engine, that container is killed.
   case end(RealProcessID)
 }
 
@@ -59,8 +60,8 @@ public enum RealDockerEngineEvent: Sendable, Equatable {
   case wrote(RealProcessID, OutputStream, [UInt8])
   /// A process has ended.
   case exited(RealProcessID, code: Int32, isOutOfMemory: Bool)
-  /// A container on the real Docker engine performed a network action. Sending zero bytes means that it accepted an
-  /// incoming connection, and a reset means that it refused one.
+  /// A container on the real Docker engine performed a network action. For an incoming connection, an action that sends
+  /// zero bytes means "accepted" and a reset means "refused".
   case performedNetworkAction(RealProcessID, NetworkProgramAction)
 }
 
@@ -78,7 +79,8 @@ public struct RealContainerDesiredState: Sendable {
   public var image: String
   /// The container's secret and config files.
   public var files: [SecretOrConfigFile]
-  /// The ID of the container whose network namespace this container uses. Usually this is the container's own ID.
+  /// The ID of the container whose network namespace this container uses. It is this container's own ID unless it has
+  /// joined another container's namespace.
   public var namespace: ContainerID
   /// The network interfaces. The last one carries outbound traffic.
   public var interfaces: [Interface]
