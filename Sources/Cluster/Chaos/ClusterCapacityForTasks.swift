@@ -50,8 +50,10 @@ struct ClusterCapacityForTasks {
     return service
   }
 
-  /// Returns the reason why a service exceeds the cluster's capacity, or nil if it fits. A node promotion, a rollback
-  /// or concurrent requests can make a service exceed it.
+  /// Returns the reason why a service exceeds the cluster's capacity, or nil if it fits.
+  ///
+  /// A service that once fitted can stop fitting after a node is promoted, after a rollback, or because of concurrent
+  /// requests.
   func capacityProblem(of spec: ServiceSpec) -> String? {
     if !hasWorker, spec.task.placement?.constraints.contains(Self.workerConstraint) == true {
       return "it needs a worker, and all nodes are managers"

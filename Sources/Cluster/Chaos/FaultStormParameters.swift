@@ -20,8 +20,8 @@ public struct FaultStormParameters: Sendable, Equatable, CustomStringConvertible
   /// nodes. If true, nodes also freeze, lose their disks, slow down, lose packets or leave, and the cluster's keys,
   /// certificates and autolock setting change.
   public var isWide: Bool
-  /// The steps to execute, numbered from 1, or nil for all. Any other step only lets time pass. The list is set when a
-  /// failing run is minimized.
+  /// The numbers of the steps to run, starting at 1; nil to run all steps. A step that is not listed only lets time
+  /// pass. This list is used to reduce a failing run to fewer steps.
   public var only: [Int]?
 
   /// Draws a plan from the seed.

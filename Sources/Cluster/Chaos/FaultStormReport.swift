@@ -55,8 +55,10 @@ public struct FaultStormReport: Sendable, CustomStringConvertible {
     return lines.isEmpty ? [] : lines + ["again: \(plan.command)"]
   }
 
-  /// The text of a lab file that reruns this fault test, and that fails until the cause is fixed. The file describes
-  /// the steps in prose only, because running them as commands would change their timing and produce a different run.
+  /// The text of a lab file that reruns this fault test. The file fails until the cause of the failure is fixed.
+  ///
+  /// The file describes the steps in prose only. Running them as commands would change their timing and produce a
+  /// different run.
   public var labFile: String {
     let lines =
       [

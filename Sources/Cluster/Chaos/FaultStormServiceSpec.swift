@@ -25,8 +25,8 @@ struct FaultStormServiceSpec: Sendable {
   var forced: Int64 = 0
   var mode: Mode
   var behaviour = ContainerBehaviour.runs
-  /// A counter that is included in the service's spec and changes with each update, so that every update replaces the
-  /// service's tasks.
+  /// A counter that changes with each update of the service. It is included in the spec so that every update replaces
+  /// the service's tasks.
   var edit: Int64 = 0
   var startsFirst = false
   var failureAction = "continue"

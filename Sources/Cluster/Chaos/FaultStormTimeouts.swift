@@ -1,14 +1,14 @@
 import SimBase
 import SwarmModel
 
-/// The virtual-time limits for service updates and for recovery in a storm (a randomized fault test). The limits grow
-/// with the number of nodes, because a rolling update of a global service takes longer on more nodes.
+/// The timeouts, in virtual time, for service updates and for recovery in a randomized fault test. They grow with the
+/// number of nodes, because a rolling update of a global service takes longer on more nodes.
 enum FaultStormTimeouts {
-  /// The number of rolling-update batches that the base timeouts allow for, which is the most that a small cluster
-  /// needs. Each further batch extends the timeouts.
+  /// The default timeouts allow for a rolling update with this many batches. A small cluster never needs more. Each
+  /// additional batch extends the timeouts.
   private static let baseBatches: Int = 8
-  /// The time allowed for one update batch. It is twice the real need: a delay of up to two seconds, plus stopping and
-  /// starting a task.
+  /// The number of seconds allowed for one batch of a rolling update. A batch waits up to two seconds and then stops
+  /// and starts a task. This value is twice the time that takes.
   private static let secondsPerBatch: Int64 = 8
 
   /// Returns how long an update may run before users consider it stuck and replace it.
@@ -19,7 +19,8 @@ enum FaultStormTimeouts {
     return updateTimeout(batchCount: (nodeCount + Int(parallelism) - 1) / Int(parallelism))
   }
 
-  /// Returns how long the swarm has to recover: enough for a stuck update across all nodes, and for its replacement.
+  /// Returns how long the swarm may take to recover after a fault test. The time allows for two rolling updates across
+  /// all nodes: one that gets stuck, and one that replaces it.
   static func recoveryTimeout(nodeCount: Int) -> Duration {
     .seconds(600 + 2 * extraTimeoutSeconds(forUpdateBatches: nodeCount))
   }

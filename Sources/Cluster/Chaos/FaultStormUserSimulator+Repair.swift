@@ -8,8 +8,8 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// The repairs that simulated users make after a randomized fault test. They revert the requests that the swarm cannot
-/// fulfil, and wait for the other requests to take effect.
+/// The repairs that simulated users make after a randomized fault test. The users undo requests that the swarm cannot
+/// fulfil, and wait for the remaining requests to take effect.
 extension FaultStormUserSimulator {
   /// Sends one round of repair requests. Does nothing while earlier requests are open or there is no leader.
   mutating func sendRepairRequests(in lab: inout Simulation) {
@@ -88,9 +88,11 @@ extension FaultStormUserSimulator {
 
   // MARK: Services
 
-  /// Returns why a service cannot converge; nil if it can run, is not stuck in an update, and restarts tasks that exit.
+  /// Returns the reason why a service cannot reach its desired state. Returns nil if the service can run, is not stuck
+  /// in an update, and restarts tasks that exit.
   ///
-  /// As in Docker, an update waits forever for a task that was deleted with its node, until the spec changes again.
+  /// As in Docker, an update waits forever for a task that was deleted together with its node. Only another change to
+  /// the spec ends that wait.
   private func convergenceProblem(of service: Service, in lab: Simulation) -> String? {
     let spec = service.spec.value
     if spec.mode.isJob { return nil }

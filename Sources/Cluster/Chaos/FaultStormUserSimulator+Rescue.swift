@@ -56,7 +56,8 @@ extension FaultStormUserSimulator {
     return !locked.isEmpty
   }
 
-  /// Forces a new cluster on the manager with the longest log, once the quorum has been lost for `rescueDelay`.
+  /// Runs `--force-new-cluster` on the manager with the longest Raft log. This happens only after the swarm has been
+  /// without a quorum for `rescueDelay`.
   private mutating func forceNewCluster(in lab: inout Simulation) {
     let managers = lab.world.hosts.filter { lab.world[$0].isUp && lab.world[$0].raftStatus != nil }
     let best = managers.max { a, b in lastLogPosition(of: a, in: lab.world) < lastLogPosition(of: b, in: lab.world) }
@@ -82,14 +83,17 @@ extension FaultStormUserSimulator {
     sendRequest(method: "POST", path: "/swarm/init", body: body, at: best, in: &lab)
   }
 
-  /// Returns the term and index of a manager's last Raft log entry. The manager with the highest position is the best
-  /// one to recover from: if any manager has all committed entries, that manager does.
+  /// Returns the term and index of a manager's last Raft log entry.
+  ///
+  /// The manager with the highest term and index is the best one to recover from. If any manager has every committed
+  /// entry, that manager does.
   private func lastLogPosition(of host: HostID, in world: World) -> (term: UInt64, index: UInt64) {
     guard let status = world[host].raftStatus else { return (0, 0) }
     return (world[host].logEntry(at: status.lastIndex)?.term ?? status.term, status.lastIndex)
   }
 
-  /// Returns whether too few of the Raft members that this manager knows are up to elect a leader.
+  /// Returns whether the swarm has lost its quorum: of the Raft members that this manager knows, too few are running to
+  /// elect a leader.
   private func isQuorumLost(at host: HostID, in world: World) -> Bool {
     let members = world[host].raftMembers
     let alive = members.count { member in
@@ -100,8 +104,8 @@ extension FaultStormUserSimulator {
 
   // MARK: Nodes
 
-  /// Makes two kinds of node leave the swarm so that they can rejoin: nodes that know no current manager, and workers
-  /// that are still Raft members.
+  /// Forces nodes that cannot recover to leave the swarm, so that they can join again. This applies to a node that
+  /// knows no current manager, and to a worker that is still a Raft member.
   private mutating func evictUnrecoverableNodes(leader: HostID, in lab: inout Simulation) {
     let members = lab.world[leader].raftMembers
     let nodes = lab.world[leader].store?.nodes ?? [:]
@@ -150,10 +154,10 @@ extension FaultStormUserSimulator {
     }
   }
 
-  /// Returns whether a slot has two tasks that are running and desired to run.
+  /// Returns whether any slot of a replicated service has two tasks whose actual and desired states are both `running`.
   ///
-  /// Source: moby/swarmkit `manager/orchestrator/update/updater.go` (`updateTask`), which removes the tasks that it saw
-  /// when it began.
+  /// Source: moby/swarmkit `manager/orchestrator/update/updater.go` (`updateTask`). That function removes only the
+  /// tasks that existed when it began.
   func hasSlotWithTwoRunningTasks(_ service: Service, in store: Store) -> Bool {
     guard case .replicated = service.spec.value.mode else { return false }
     let running = store.tasks(of: service.id).map(\.value).filter {

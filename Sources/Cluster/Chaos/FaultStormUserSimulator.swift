@@ -58,7 +58,8 @@ struct FaultStormUserSimulator: Sendable {
   var rescues: [String] = []
   /// Services that were removed and are waiting to be recreated.
   var servicesToRecreate: [FaultStormServiceSpec] = []
-  /// For each condition that the simulated users monitor, by name, the time at which it became true.
+  /// The time at which each monitored problem began, keyed by the problem's name. The simulated users consult it to
+  /// decide when to intervene.
   var since = SortedMap<String, Instant>()
 
   private var pending: [PendingRequest] = []

@@ -3,8 +3,10 @@ import Simulation
 
 /// Reduces a failing storm (a randomized fault test) to the fewest steps that still reproduce its failure.
 extension Storm {
-  /// Returns a plan with as few steps as possible that still violates the same invariant, or still fails to recover;
-  /// nil if `plan` does not fail. Steps are removed in halves, quarters and so on, down to single steps.
+  /// Reduces a failing test plan to as few steps as possible. The reduced plan fails in the same way: it violates the
+  /// same invariant, or the swarm does not recover. Returns nil if `plan` does not fail.
+  ///
+  /// The search tries removing half of the steps, then a quarter, and so on down to single steps.
   ///
   /// Source: Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (`ddmin`).
   public static func shrinkToMinimalFailingPlan(_ plan: FaultStormParameters) throws(SwarmSetupError)
@@ -32,8 +34,8 @@ extension Storm {
     return best
   }
 
-  /// Runs a storm and returns the name of the first violated invariant. Returns an empty string if no invariant was
-  /// violated but the swarm did not recover, and nil if the storm passed.
+  /// Runs a randomized fault test and returns the name of the first violated invariant. Returns nil if the test passed.
+  /// Returns an empty string if the only failure was that the swarm did not recover.
   private static func runAndReturnFailureName(_ plan: FaultStormParameters) throws(SwarmSetupError) -> String? {
     var storm = try Storm(plan)
     let report = storm.run()

@@ -25,8 +25,8 @@ extension Storm {
       lab.startCommand(["curl", "-s", "-m", "5", "http://\(name)/"], at: .container(host, container.id)))
   }
 
-  /// Sends a request to published port 8080 on each node where a listening task backs that port. Returns a message for
-  /// each request that fails.
+  /// Sends a test request to published port 8080 on each running node, and returns a message for each failure. A node
+  /// is skipped unless the tasks behind that port are listening.
   mutating func publishedPortProbeFailures() -> [String] {
     var lost: [String] = []
     for host in lab.world.hosts where lab.world[host].isUp && lab.isPortServed(8080, at: host) {

@@ -24,7 +24,7 @@ public struct Storm: Sendable {
     case cut(HostID)
     /// The two groups of nodes are partitioned from each other.
     case partitioned([HostID], [HostID])
-    /// An active fault that has no case of its own. It lasts until the fault test heals it by its ID.
+    /// Any other kind of fault. It stays active until the fault test heals it by ID.
     case persistent(Fault)
   }
 
@@ -62,8 +62,8 @@ public struct Storm: Sendable {
     return report
   }
 
-  /// Lets some virtual time pass, then takes one random step: a user request, a fault or a repair. Returns false once
-  /// all steps have been taken or an invariant is violated.
+  /// Advances virtual time and then takes one random step: a user request, a fault or a repair. Returns false if no
+  /// steps remain or an invariant has been violated.
   public mutating func runNextStepIfAny() -> Bool {
     if stepsDone >= plan.lastStep || lab.checker?.violations.isEmpty == false { return false }
     stepsDone += 1
@@ -178,7 +178,8 @@ public struct Storm: Sendable {
     }
   }
 
-  /// Injects a random fault of a type that only storms with `FaultStormParameters.isWide` use, such as packet loss or a lost disk.
+  /// Injects a random fault from the extended set, such as packet loss or a lost disk. The extended set is used only if
+  /// `FaultStormParameters.isWide` is true.
   private mutating func injectExtendedFault(among hosts: [HostID], rng: inout SeededRNG) {
     guard let host = rng.pick(hosts) else { return }
     switch rng.nextBelow(8) {

@@ -67,8 +67,8 @@ extension Diagnosis {
     suggestRollback(of: service)
   }
 
-  /// Diagnoses the tasks of the service's current spec that failed or exited. If the service has its desired number of
-  /// tasks, only failures from the last minute are considered.
+  /// Diagnoses a service's tasks that failed or exited. Tasks with an outdated spec are ignored. If the service has its
+  /// desired number of tasks, failures older than a minute are ignored too.
   private mutating func diagnoseFailedTasks(
     of service: Service, tasks tally: ServiceTaskSummary, in swarm: SwarmDashboardRowBuilder
   ) {

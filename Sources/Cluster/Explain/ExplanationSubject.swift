@@ -52,8 +52,10 @@ enum ExplanationSubject {
     self = found
   }
 
-  /// Returns the IDs of the service's running tasks, or an empty array for a node. Returns nil if the service or node
-  /// is unhealthy. If two calls return different IDs, tasks were started or replaced in between.
+  /// Returns nil if the service or node is unhealthy. Otherwise returns the IDs of the service's running tasks, or an
+  /// empty array for a node.
+  ///
+  /// Callers compare the IDs from two calls to detect that tasks were started or replaced.
   func runningTaskIDsIfHealthy(in world: World) -> [TaskID]? {
     let stores = world.machines.filter { world[$0].isLeading && !world.isFrozen($0) }.compactMap { world[$0].store }
     switch self {

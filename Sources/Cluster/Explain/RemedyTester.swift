@@ -42,8 +42,10 @@ struct RemedyTester {
 
   var isExhausted: Bool { eventsLeft <= 0 }
 
-  /// Returns the first remedy that works. If a remedy reveals a further cause of the problem, it is tried again
-  /// followed by each remedy for that cause.
+  /// Tests the suggested fixes in order and returns the first that works.
+  ///
+  /// A fix may fail but reveal another cause of the problem. That fix is then tested again in combination with each fix
+  /// for the new cause.
   mutating func findWorkingRemedy(among remedies: [[RemedyCommandStep]]) -> (
     steps: [RemedyCommandStep], recovery: Duration
   )? {
@@ -64,8 +66,10 @@ struct RemedyTester {
     return nil
   }
 
-  /// Runs a remedy's steps in a copy of the simulation. Returns the time that the service or node took to become
-  /// healthy (nil if it did not), and the final simulation state (nil if a step failed).
+  /// Runs a suggested fix in a copy of the simulation.
+  ///
+  /// In the result, `recovery` is how long the service or node took to become healthy, or nil if it did not. `world` is
+  /// the final state of the copy, or nil if a step failed.
   mutating func tryRemedy(_ steps: [RemedyCommandStep]) -> (recovery: Duration?, world: World?) {
     var copy = start
     func handledEventCount() -> Int { Int(copy.world.handledEvents - start.world.handledEvents) }

@@ -3,7 +3,8 @@ import SwarmManager
 import SwarmModel
 import SwarmStore
 
-/// Checks the invariants that a single store change can violate, against the state at the end of its transaction.
+/// Checks the invariants that a single change to the store can violate. Each change is checked against the store as it
+/// is at the end of the change's transaction.
 extension SwarmInvariantCheckerState {
   func checkTaskEvent(_ event: StoreEvent, at now: Instant, into findings: inout CheckResults) {
     guard case .task(let old, let new?) = event else { return }
@@ -124,8 +125,10 @@ private struct NodeResourceUsage {
   private var memoryBytes: Int64 = 0
   private var generic: [GenericResource] = []
 
-  /// Sums a node's usage of only those resources that `task` reserves or limits. Most tasks set none, and scanning the
-  /// node's tasks for each of them would take quadratic time.
+  /// Computes a node's usage of the resources that `task` reserves or limits.
+  ///
+  /// Other resources are skipped for speed. Most tasks reserve nothing, and scanning the node's tasks for every task
+  /// would take quadratic time.
   init(on node: NodeID, relevantTo task: SwarmTask, in store: Store) {
     if task.spec.placement?.maxReplicas ?? 0 > 0, let service = task.serviceID {
       replicas = store.tasks(of: service).count { $0.value.nodeID == node && $0.value.isLive }
@@ -142,7 +145,8 @@ private struct NodeResourceUsage {
     }
   }
 
-  /// Returns the reasons why the task may not run on this node. The usage already includes the task itself.
+  /// Returns the reasons why the task may not run on this node. The resource totals in this value must already include
+  /// the task.
   func placementProblems(of task: SwarmTask, on node: Node) -> [String] {
     var found: [String] = []
     if node.status.state != .ready { found.append("the node is \(node.status.state.apiName)") }

@@ -28,7 +28,8 @@ public enum ConvergenceChecker {
     return missing
   }
 
-  /// Describes the Raft state of a manager without a leader, or of a node that is changing roles; nil for a worker.
+  /// Describes a node's Raft state if the node is a manager without a leader or is changing roles. Returns nil for a
+  /// worker.
   private static func raftSummary(of host: HostID, in world: World) -> String? {
     let node = world[host]
     guard let status = node.raftStatus else {

@@ -43,13 +43,13 @@ public struct InvariantChecker: Sendable {
   private let sweepLimit: Int
   private let sweepInterval: Duration
   private var forcedClusters: Int = 0
-  /// The swarms on which `--force-new-cluster` was run while other managers were still running. The value is true once
-  /// the old and new Raft histories have diverged.
+  /// The swarms that were split in two by running `--force-new-cluster` while other managers were still running. Each
+  /// value tells whether the Raft logs of the two parts have diverged yet.
   private var splits: SortedMap<ClusterID, Bool> = SortedMap()
   private var seen = SortedMap<HostID, RaftStatus>()
   /// For each manager, how many of its rejected task writes the checker has already reported.
   private var refused = SortedMap<HostID, Int>()
-  /// The log index at which each manager's store was last compared in full.
+  /// For each manager, the Raft log index at which its whole store was last compared with the checker's store.
   private var compared = SortedMap<HostID, UInt64>()
   private var swarms = SortedMap<ClusterID, SwarmInvariantCheckerState>()
   private var nextSweep = Instant.zero
@@ -62,8 +62,10 @@ public struct InvariantChecker: Sendable {
     case traps
   }
 
-  /// Creates an invariant checker. A sweep is a full check of all nodes. With `sweepsAlways`, the checker sweeps after
-  /// every event, which should find no additional violations. Automatic sweeps are skipped while the number of nodes
+  /// Creates an invariant checker.
+  ///
+  /// The checker periodically runs a full check of all nodes, called a sweep. If `sweepsAlways` is true, it sweeps
+  /// after every event, which should find no additional violations. It skips automatic sweeps while the number of nodes
   /// and slots exceeds `sweepLimit`.
   public init(
     _ mode: ViolationPolicy = .collects, sweepsAlways: Bool = false, sweepLimit: Int = .max,

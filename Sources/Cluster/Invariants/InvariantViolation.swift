@@ -12,14 +12,15 @@ public enum Invariant: String, Sendable, CaseIterable {
   case committedForGood = "a committed entry never changes"
   /// Stores that have applied the same log index are equal.
   case storesAgree = "state machines agree at equal indexes"
-  /// States and desired states only advance, and a task's service, slot and spec never change.
+  /// A task's actual and desired states never move backwards in the task lifecycle. Its service, slot and spec never
+  /// change.
   case taskStates = "task states never go back"
   /// Each change to a task is made by a component that `TaskWritePermissions` allows to make it.
   case taskMoves = "each move of a task is made by its owner"
   /// A task's node never changes once the task has been assigned.
   case taskNode = "a task's node never changes"
-  /// A service slot has at most one task that is desired to run, plus one for each `start-first` update that is
-  /// replacing it.
+  /// At most one task in a service slot has the desired state `running`. Each `start-first` update that is replacing
+  /// the task may add one more.
   case slots = "no two live tasks share a slot beyond what the update's order allows"
   /// An address of a network belongs to one service, task or node.
   case addresses = "addresses are unique in their network"
@@ -34,7 +35,8 @@ public enum Invariant: String, Sendable, CaseIterable {
   case history = "history stays within its limit"
   /// A node holds a secret only if one of its tasks uses it, and deletes the secret soon after the last such task ends.
   case secrets = "a secret is only on nodes that need it"
-  /// A task that was removed from load balancing gets no new connections once gossip has had time to reach all nodes.
+  /// A task that was removed from its service's load balancer must get no new connections. This applies once gossip has
+  /// had time to reach all nodes.
   case rotation = "no connection goes to a task that has left its service's rotation"
   /// A DNS name resolves only to addresses that belong to that name now, or belonged to it recently.
   case names = "a name never leads to another service"

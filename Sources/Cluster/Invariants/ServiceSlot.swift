@@ -38,12 +38,12 @@ struct ServiceSlotOccupancy: Sendable {
   var count = 0
   /// The tasks that are desired to run.
   var tasks: [TaskID] = []
-  /// The service updates that have each added an extra task to this slot. The list is cleared when at most one of the
-  /// slot's tasks is desired to run.
+  /// The service updates that started a new task in this slot while the old task was still wanted. The list is cleared
+  /// once at most one task in the slot has the desired state `running`.
   var overlaps: [OverlappingUpdate] = []
 
-  /// Identifies a service update that added an extra task to a slot. The target spec version alone is not enough,
-  /// because a rollback may reuse a version.
+  /// Identifies a service update that started a new task in a slot before stopping the old one. The new spec's version
+  /// cannot identify the update by itself, because a rollback may reuse a version.
   struct OverlappingUpdate: Equatable, Sendable {
     var version: UInt64
     var isRollback: Bool

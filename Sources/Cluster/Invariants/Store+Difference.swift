@@ -16,7 +16,7 @@ extension Store {
       ?? firstDifference(between: volumes, and: other.volumes, objectType: "volume")
   }
 
-  /// Returns whether both stores have the same version of the object that a change wrote.
+  /// Returns whether this store and `other` hold the same version of one object: the object that `change` modified.
   func hasSameObjectVersion(as other: Store, writtenBy change: StoreChange) -> Bool {
     switch change {
     case .putCluster: cluster == other.cluster

@@ -30,8 +30,8 @@ extension SwarmInvariantCheckerState {
     return found
   }
 
-  /// Clears the record of when a slot exceeded the task history limit, if the slot is now within the limit. A slot that
-  /// is trimmed and then grows again between two periodic checks is therefore not reported.
+  /// If a slot is back within the task history limit, forgets when it exceeded the limit. This prevents a false
+  /// violation for a slot that is trimmed and then grows again between two periodic checks.
   mutating func clearHistoryOverflowIfWithinLimit(_ serviceSlot: ServiceSlot) {
     if overlong.contains(serviceSlot), let limit = taskHistoryLimit(of: serviceSlot),
       (slotOccupancies[serviceSlot]?.count ?? 0) <= limit
@@ -49,8 +49,9 @@ extension SwarmInvariantCheckerState {
     return max(Int(clamping: limit), 1)
   }
 
-  /// Returns whether the task reaper must have trimmed a slot's history: the slot got a new task under the current
-  /// leader and history limit, and at most one of its tasks has not ended.
+  /// Returns whether the task reaper should already have deleted a slot's excess old tasks. Two conditions must hold.
+  /// The slot got a new task since the leader and the history limit last changed, and at most one of its tasks is
+  /// unfinished.
   private func shouldTaskHistoryBeTrimmed(in serviceSlot: ServiceSlot) -> Bool {
     let tasks = store.tasks(of: serviceSlot.service).lazy.map(\.value).filter { ServiceSlot(of: $0) == serviceSlot }
     guard let newest = tasks.map(\.meta.createdAt).max(), newest > max(leadingSince, limitSince) else {

@@ -46,11 +46,11 @@ struct SwarmInvariantCheckerState: Sendable {
   var claims = ExclusiveResourceTracker()
   /// The tasks in each slot of a replicated service, and on each node for a global service.
   var slotOccupancies = SortedMap<ServiceSlot, ServiceSlotOccupancy>()
-  /// The recent earlier versions of each node object, each with the time at which it was replaced. The scheduler may
-  /// have based a placement on one of them.
+  /// Recently replaced versions of each node object, with the time at which each was replaced. They are kept because
+  /// the scheduler may have placed a task using an outdated version.
   private(set) var nodeVersions = SortedMap<NodeID, [(until: Instant, node: Shared<Node>)]>()
-  /// For each node and secret, the number of the node's unfinished tasks that use the secret. A count of 0 means that a
-  /// task used the secret earlier.
+  /// Counts, for each pair of node and secret, the node's unfinished tasks that use the secret. An entry of 0 is kept
+  /// to show that the node needed the secret earlier.
   private var secretUses = SortedMap<NodeSecretIDPair, Int>()
   var needlessSince = SortedMap<NodeSecretIDPair, Instant>()
   private var everMade = SortedMap<SwarmObjectID, Bool>()
@@ -60,15 +60,19 @@ struct SwarmInvariantCheckerState: Sendable {
   var overlong = SortedMap<ServiceSlot, TaskHistoryOverflowStart>()
   private(set) var commits = 0
 
-  /// The number of log entries retained for comparison: more than a manager can lag before it is sent a snapshot.
+  /// The number of Raft log entries that the checker keeps for comparison. This is enough for any lagging manager,
+  /// because a manager that falls further behind is sent a snapshot instead.
   static let retainedEntryCount: UInt64 = 20_000
   /// How long a node that can be reached may keep a secret that it no longer needs.
   static let secretGracePeriod = Duration.seconds(60)
-  /// Returns an upper bound on the time that the scheduler spends on preassigned tasks at the start of a scheduling
-  /// pass, given the duration of one Raft commit. The scheduler waits for each of the leader's other components to
-  /// commit a write, and then for its own commit.
+  /// Returns the longest time that the scheduler can spend on tasks that already have a node, at the start of a
+  /// scheduling pass. `commitTime` is the duration of one Raft commit.
+  ///
+  /// The scheduler first waits for each other component of the leader to commit a write. It then waits for its own
+  /// commit.
   static func maxPreassignedSchedulingDuration(commitTime: Duration) -> Duration { .milliseconds(500) + commitTime * 8 }
-  /// How long a node's former version is kept. No scheduling decision waits longer for its commit.
+  /// How long the checker keeps a replaced version of a node object. A scheduling decision based on that version is
+  /// always committed within this time.
   static let nodeVersionRetention = Duration.seconds(60)
 
   /// The state of a swarm that has just been created.
@@ -80,7 +84,8 @@ struct SwarmInvariantCheckerState: Sendable {
     self.store = store
   }
 
-  /// Starts from an empty swarm if the manager's log is complete, and otherwise from the manager's current store.
+  /// Creates the checker's state from a manager. If the manager still has its whole Raft log, checking starts from an
+  /// empty swarm. Otherwise it starts from the manager's current store.
   init(startingFrom node: SwarmNode) {
     let status = node.raftStatus
     if node.logEntry(at: 1) != nil || status?.committed == 0 {
@@ -109,7 +114,7 @@ struct SwarmInvariantCheckerState: Sendable {
   func hasEverNeededSecret(node: NodeID, secret: SecretID) -> Bool {
     secretUses.contains(NodeSecretIDPair(node, secret))
   }
-  /// Whether a task of the node that has not ended uses the secret.
+  /// Returns whether the secret is used by any unfinished task on the node.
   func needsSecret(node: NodeID, secret: SecretID) -> Bool { (secretUses[NodeSecretIDPair(node, secret)] ?? 0) > 0 }
   /// Whether the object was ever committed.
   func wasEverCommitted(_ object: SwarmObjectID) -> Bool { everMade.contains(object) }
@@ -150,7 +155,7 @@ struct SwarmInvariantCheckerState: Sendable {
   private struct TaskChange {
     var old: Shared<SwarmTask>?
     var new: Shared<SwarmTask>?
-    /// Whether the task holds the same exclusive resources before and after the entry.
+    /// Whether the Raft entry left the task's exclusive resources, such as IP addresses and host ports, unchanged.
     var keepsExclusiveResources = false
   }
 
@@ -238,7 +243,8 @@ struct SwarmInvariantCheckerState: Sendable {
     nodeVersions[node.value.id, default: []].append((now, node))
   }
 
-  /// Adjusts the use counts of a task's secrets. A task uses them from its assignment to a node until it has ended.
+  /// Adds `step` to the use count of each secret that a task uses. A task counts as using its secrets from the time it
+  /// is assigned to a node until it ends.
   private mutating func adjustSecretUseCounts(of task: SwarmTask, by step: Int) {
     guard let node = task.nodeID, task.status.state <= .running, let secrets = task.spec.container?.secrets else {
       return

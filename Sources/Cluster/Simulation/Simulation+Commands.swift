@@ -42,8 +42,8 @@ extension Simulation {
     return id
   }
 
-  /// Returns whether all tasks to which this node's load balancer forwards the published port are listening on their
-  /// target port.
+  /// Returns whether every task behind a published port is listening on its target port. Only the tasks that this
+  /// node's load balancer knows are considered.
   public mutating func isPortServed(_ port: UInt16, at host: HostID) -> Bool {
     world.areBackendsListening(port: port, at: host)
   }

@@ -2,17 +2,17 @@ import SimBase
 import World
 
 extension Simulation {
-  /// Encodes the changes to the machines' disks since the state in `persisted`, so that the lab server can save them.
-  /// Then updates `persisted` to the current state.
+  /// Encodes how the machines' disks have changed since `persisted` was captured, and then brings `persisted` up to
+  /// date. The lab server saves the returned bytes.
   public mutating func encodeDiskChanges(since persisted: inout PersistedWorld) -> [[UInt8]] {
     persisted.encodeChanges(in: &world)
   }
 
-  /// Stops all machines and restarts them from their encoded disks, as when the user's computer reboots. With
-  /// `gracefully`, containers shut down first. Open client connections are lost.
+  /// Stops all machines and restarts them from their saved disks, as if the user's computer had rebooted. Open client
+  /// connections are lost. If `gracefully` is true, containers are shut down first.
   ///
-  /// `persisted` is the previously saved state. It is updated with the disk changes made since then, and the size of
-  /// those changes in bytes is returned.
+  /// `persisted` is the state that was last saved, and is updated with the disk changes made since. Returns the size of
+  /// those changes in bytes.
   @discardableResult
   public mutating func restart(from persisted: inout PersistedWorld, gracefully inGoodOrder: Bool = false) -> Int {
     if inGoodOrder { world.shutDown() }

@@ -113,8 +113,10 @@ public struct Simulation: Sendable {
   /// Checks all of the simulation's invariants against its current state.
   public mutating func checkAllInvariants() { checker?.checkAllNodes(in: world) }
 
-  /// Passes an external input, such as a request or a fault, to the simulation. All events due at the current instant
-  /// are handled first, so that the input's time alone determines its position in a replay.
+  /// Passes an external input, such as a request or a fault, to the simulation.
+  ///
+  /// All events due at the current instant are handled first. A replay can therefore place the input correctly from its
+  /// time alone.
   public mutating func acceptInput(_ input: SimulationInput) {
     if world.nextEventAt == now { run(until: now) }
     recorder?.recordInput(input, into: world)

@@ -1,7 +1,8 @@
 import SimBase
 import World
 
-/// Records a simulation's inputs and one line per event, for replay and for finding where two runs diverge.
+/// Records a simulation's inputs, and one line of text for each event. The inputs allow a replay, and the lines show
+/// where two runs diverge.
 ///
 /// Recording has no effect on the simulation.
 public struct TraceRecorder: Sendable {

@@ -15,9 +15,10 @@ struct UnverifiedWriteRequest: Sendable {
   let cluster: ClusterID
   private let kind: ExpectedWrite
 
-  /// Creates the record for a request that creates, updates or deletes a swarm object. Returns nil for a request whose
-  /// effect cannot be verified in the Raft log. Object names are resolved to IDs with `store`, the state at the time of
-  /// the request.
+  /// Creates a record of a request that creates, updates or deletes a swarm object. Returns nil if the request's effect
+  /// cannot be verified in the Raft log.
+  ///
+  /// `store` is the swarm's state at the time of the request. It is used to resolve object names to IDs.
   init?(_ request: EngineRequest, in cluster: ClusterID, store: Store) {
     self.cluster = cluster
     var path = Substring(request.target)
@@ -46,8 +47,7 @@ struct UnverifiedWriteRequest: Sendable {
     }
   }
 
-  /// Returns the change to the swarm's store that the engine confirmed by answering this request successfully with
-  /// `body`.
+  /// Returns the store change that a successful response to this request confirms. `body` is the body of that response.
   func acknowledgedWrite(answeredBy body: [UInt8]) -> AcknowledgedWrite? {
     switch kind {
     case .given(let promise): return promise
@@ -57,8 +57,8 @@ struct UnverifiedWriteRequest: Sendable {
     }
   }
 
-  /// Parses the ID of a swarm object. Returns nil for the ID of a node-local network, which is longer than a swarm ID:
-  /// such networks are not in the swarm's store.
+  /// Parses the ID of a swarm object. Returns nil for a node-local network, because such a network is not in the
+  /// swarm's store. Its ID is recognized by being longer than a swarm ID.
   private static func parseObjectID(collection: String, id: String) -> SwarmObjectID? {
     switch collection {
     case "services": ServiceID(id).map(SwarmObjectID.service)

@@ -11,7 +11,7 @@ struct CommittedSwarmState: Sendable {
   let store: Store
   let index: UInt64
 
-  /// Reads a manager's committed state; nil if it is not newer than `known`.
+  /// Reads the committed swarm state from the manager `host`. Returns nil if that state is no newer than `known`.
   init?(at host: HostID, in world: World, ifNewerThan known: CommittedSwarmState?) {
     guard let status = world[host].raftStatus else { return nil }
     let known = known?.index ?? 0
@@ -29,8 +29,8 @@ struct CommittedSwarmState: Sendable {
 }
 
 extension SortedMap {
-  /// Compares this table with `other`, and returns a pair for each object that differs: `old` is its value in `other`,
-  /// and `new` is its value in this table.
+  /// Returns the objects that differ between this table and `other`. In each pair, `old` is the object in `other` and
+  /// `new` is the object in this table.
   func differences<Object: StoreObject>(from other: SortedMap) -> [(old: Object?, new: Object?)]
   where Value == Shared<Object> {
     var found: [(old: Object?, new: Object?)] = []

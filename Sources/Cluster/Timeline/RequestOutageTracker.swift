@@ -8,16 +8,16 @@ import SwarmNode
 import SwarmStore
 import World
 
-/// The sender, target, network path and outcome of a simulated request. The dashboard counts together the requests for
-/// which all of these are equal. A field whose value is unknown is empty.
+/// The sender, target, network path and outcome of a simulated request. The dashboard groups requests by this value and
+/// counts each group. A field is empty if its value is unknown.
 struct RequestPathAndOutcome: Sendable, Comparable {
-  /// The sender of the request: a service, a container, a node, `outside`, or an address. `to` names the request's
-  /// target in the same way.
+  /// The sender of the request: the name of a service, container or node, an IP address, or `outside`. The `to`
+  /// property identifies the target in the same format.
   var from = "outside"
   var to = ""
   var network = ""
-  /// The node from which the request was sent. The next two properties name the node whose port was contacted and the
-  /// node that responded.
+  /// The node from which the request was sent. The next two properties are the node whose port was contacted and the
+  /// node that answered.
   var fromNode = ""
   var via = ""
   var toNode = ""
@@ -52,9 +52,10 @@ struct RequestOutageTracker: Sendable {
   /// The earliest time at which any of the current request outages can be considered over.
   private var nextRecovery: Instant = .distantFuture
 
-  /// Failures that are closer together than this belong to one outage.
+  /// The longest time between two failed requests that still count as part of the same outage.
   private static let outageGap = Duration.seconds(30)
-  /// An outage ends once a request has succeeded and no request has failed for this duration.
+  /// How long requests must go without a failure before an outage counts as over. At least one request must also have
+  /// succeeded.
   private static let recoveryDelay: Duration = .seconds(5)
 
   /// Returns the number of requests counted for each route since the last call, and resets the counts.

@@ -1,12 +1,12 @@
 import EngineTypes
 import SimBase
 
-/// An event on the dashboard's timeline: a sentence that says what happened, and references to the events that caused
-/// it.
+/// An event on the dashboard's timeline. It has a sentence that says what happened, and references to the events that
+/// caused it.
 ///
-/// Each reference is a key, which stands for the latest earlier event that has the same key. A recording that starts in
-/// the middle of a run can therefore refer to causes that it does not contain; they are found once the earlier events
-/// are prepended.
+/// A cause is referenced by a key, and is the most recent earlier event with that key. A recording that starts in the
+/// middle of a run may therefore refer to causes that it does not contain. Those references resolve once the earlier
+/// events are prepended.
 struct TimelineEvent: Sendable {
   /// The category of a timeline event. Events of the first four categories get a marker on the dashboard's timeline. An
   /// event of the category `detail` appears only in the history of the node, service or task that it concerns.
@@ -19,8 +19,8 @@ struct TimelineEvent: Sendable {
     enum Topic: String, Sendable {
       /// An injected fault.
       case fault
-      /// A node went off or left the swarm, stood in a Raft election, was marked Down, or had its
-      /// availability or labels changed.
+      /// Changes to a node. In order: it shut down or left the swarm, it became a Raft candidate, it was marked Down,
+      /// its availability changed, and its labels changed.
       case off, candidacy, down, availability, labels
       /// A swarm's leader election.
       case leader

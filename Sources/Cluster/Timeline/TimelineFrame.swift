@@ -3,7 +3,7 @@ import SimBase
 
 /// The row changes, timeline events and request counts of a short interval of the simulation.
 public struct TimelineFrame: Sendable {
-  /// The time at which the interval covered by this frame begins. The property `at` is the time at which it ends.
+  /// The start of the time interval that this frame covers. The interval ends at `at`.
   var since: Instant
   var at: Instant
   var rows: DashboardSnapshot.Rows

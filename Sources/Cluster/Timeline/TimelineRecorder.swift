@@ -102,8 +102,8 @@ public struct TimelineRecorder: Sendable {
     recordChanges(in: world)
   }
 
-  /// Returns how many simulation events remain until the next timeline event that gets a marker on the dashboard, or
-  /// nil if there is none within a minute. The answer is found by running a copy of the simulation.
+  /// Returns the number of simulation events until the next marker appears on the dashboard's timeline. Returns nil if
+  /// none appears within a minute. The method finds out by running a copy of the simulation.
   public func eventsUntilNextTimelineMarker(in world: World) -> Int? {
     var scout = self
     var future = world

@@ -30,7 +30,7 @@ public struct TimelineRecording: Sendable {
     dropOldestFrames(downToSize: room)
   }
 
-  /// Merges adjacent timeline frames in pairs, where neither frame contains a timeline event. Returns whether any
+  /// Shrinks the recording by merging pairs of adjacent frames that contain no timeline events. Returns whether any
   /// frames were merged.
   private mutating func tryMergeEventlessFrames() -> Bool {
     var joined: [TimelineFrame] = []

@@ -7,7 +7,7 @@ import SwarmNode
 /// The state of a lab that survives a restart: the machines' disks, the active faults, images pushed to external
 /// registries, and the virtual time.
 ///
-/// A lab is stored as an initial state followed by deltas (`encodeChanges`, `applyChanges`). A world restored from it
+/// A lab is stored as an initial state followed by deltas (see `encodeChanges`). A world restored from it
 /// behaves as after a reboot of the laptop: every machine starts again from its disk.
 ///
 /// The field numbers and their order must never change; add new fields at the end.
@@ -26,8 +26,8 @@ public struct PersistedWorld: Sendable {
   /// Returns a machine's persisted disk; nil if the machine is new.
   func persistedNode(at index: Int) -> PersistedNodeState? { nodes.indices.contains(index) ? nodes[index] : nil }
 
-  /// Captures the world's persistent state. Returns that state together with its complete binary encoding, in the same
-  /// format as a delta.
+  /// Captures the part of the world that survives a restart. Returns that state and its complete binary encoding. The
+  /// encoding has the same format as an incremental change record.
   public static func captureAndEncode(of world: inout World) -> (PersistedWorld, [[UInt8]]) {
     var stored = PersistedWorld(nodeCount: world.plan.nodes.count)
     world.markAllHostsModified()
@@ -35,7 +35,8 @@ public struct PersistedWorld: Sendable {
     return (stored, bytes)
   }
 
-  /// Updates this persisted state to match the world, and returns the encoded delta for `applyChanges`.
+  /// Updates this persisted state to match the world, and returns the encoded changes. `tryApplyEncodedDelta` reads
+  /// that encoding.
   public mutating func encodeChanges(in world: inout World) -> [[UInt8]] {
     while nodes.count < world.plan.nodes.count { nodes.append(PersistedNodeState()) }
     let touched = world.drainModifiedHosts().map { ($0, world[$0].persistedState) }
@@ -44,7 +45,7 @@ public struct PersistedWorld: Sendable {
       externalFiles: world.outsideFiles, disks: touched)
   }
 
-  /// The complete persisted state, encoded in the same format as a delta.
+  /// The binary encoding of the entire persisted state. It uses the same format as an incremental change record.
   public var fullEncoding: [[UInt8]] {
     var blank = PersistedWorld(nodeCount: nodes.count)
     return blank.updateAndEncodeDelta(
@@ -52,8 +53,8 @@ public struct PersistedWorld: Sendable {
       disks: nodes.enumerated().map { (HostID($0), $1) })
   }
 
-  /// Returns the names of the stored items whose content is these bytes, to identify the damaged data in a corruption
-  /// report.
+  /// Returns the names of the persisted items that contain exactly these bytes. An error message about corrupt data
+  /// uses the names to say what is damaged.
   public func namesOfStoredItems(withContent bytes: [UInt8], initialNodeNames planned: [String]) -> [String] {
     zip(nodes, planned + fleet.added.map(\.name)).flatMap { node, name in
       node.namesOfStoredObjects(containing: bytes).map { "\($0) on \(name)" }
@@ -118,6 +119,7 @@ public struct PersistedWorld: Sendable {
     return a.isValid && a.isAtEnd
   }
 
-  /// An upper bound on the machines that one delta can add; a larger number means corrupt data.
+  /// The maximum number of machines that one saved change record may add. A record that adds more is treated as
+  /// corrupt.
   private static let maxAddedNodes = 100_000
 }

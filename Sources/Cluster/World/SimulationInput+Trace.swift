@@ -6,13 +6,15 @@ import SimSockets
 import SwarmNode
 import Workloads
 
-/// Hashes inputs into the trace. `mixPayload` and `mixDetails` together cover the whole input.
+/// Adds simulation inputs to the trace hash. `mixPayload` hashes one part of an input, and `mixDetails` hashes the
+/// rest.
 extension SimulationInput {
-  /// The HTTP headers whose values depend on how a client sent the request. No simulated engine reads these headers.
+  /// The names of the HTTP headers whose values vary with the client program and its connection. The simulated engines
+  /// ignore these headers.
   private static let transportHeaders: [String] = ["host", "user-agent"]
 
-  /// Hashes the part of the input that `World.replayHash` covers. Journals on disk store that hash, so the algorithm
-  /// must never change.
+  /// Hashes the part of this input that contributes to `World.replayHash`. That hash is saved in lab journals on disk,
+  /// so this algorithm must never change.
   func mixPayload(into hasher: inout TraceHasher) {
     switch self {
     case .request(_, _, let request):

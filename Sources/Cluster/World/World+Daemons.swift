@@ -23,7 +23,7 @@ extension World {
   /// uses these addresses. Source: RFC 6598.
   private static let firstDaemonAddress = IPv4Address(100, 64, 0, 0)
 
-  /// Creates a world without nodes, which daemons can join. Its clock starts at `now`.
+  /// Creates an empty simulation to which `dockerd` processes can later be added as nodes. Its clock starts at `now`.
   public init(forDaemonsWith engine: EngineConfig, seed: UInt64, at now: Instant) {
     var plan = WorldConfiguration(seed: seed, nodes: [])
     plan.engine = engine

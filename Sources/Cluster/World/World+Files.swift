@@ -34,8 +34,10 @@ extension World {
     applyFileChanges(files.takeRecordedWrites(), to: host)
   }
 
-  /// Propagates file changes after a machine has been stepped. For the simulated client machine, sends each node the
-  /// writes that were made through the node's container. For a node, refreshes the files that its container shows.
+  /// Synchronizes files between nodes and the containers that represent them, after `host` has handled an event.
+  ///
+  /// If `host` is the simulated client machine, writes made inside those containers are applied to the nodes. If `host`
+  /// is a node, the files shown in its container are refreshed.
   mutating func propagateFileChanges(at host: HostID) {
     if host == laptop { return applyFileWritesFromNodeContainers() }
     guard let viewed = nodeSlots[host].filesInView, !viewed.isUnmodifiedCopy(of: self[host].engine.machineFiles),
@@ -44,8 +46,8 @@ extension World {
     refreshFileView(of: host, in: container)
   }
 
-  /// Refreshes the copy of a node's files that its container shows, and syncs writes between the node and the
-  /// container's mounts.
+  /// Updates the files shown in the container that represents a node. Also synchronizes writes between the node and
+  /// that container's mounts.
   mutating func refreshFileView(of host: HostID, in container: ContainerID) {
     rebuildContainerFileView(of: host, in: container)
     let now = now
@@ -61,8 +63,8 @@ extension World {
     nodeSlots[laptop].node.modifyFilesOnEngineDisk { $0.setNodeFileView(to: files, in: container) }
   }
 
-  /// Makes the contents of `/var/lib/docker` visible in the node container that a `docker cp` or `docker export`
-  /// request reads from.
+  /// Prepares for a `docker cp` or `docker export` request that reads from a container that represents a node. The
+  /// node's `/var/lib/docker` is made visible in that container.
   mutating func exposeDockerDataRoot(copiedBy call: EngineCall) {
     guard case .container(let call) = call else { return }
     switch call {
@@ -72,8 +74,10 @@ extension World {
     }
   }
 
-  /// Moves aside an outdated copy of the node's swarm state, which labs with folder format 5 may have in the node
-  /// container's volume. See `SwarmNode.setAsideStaleSwarmState`.
+  /// Moves an outdated copy of a node's swarm state out of the way, and records a notice for the user.
+  ///
+  /// Older versions of swarmlab (lab folder format 5) could leave such a copy in the volume of the container that
+  /// represents the node. See `SwarmNode.setAsideStaleSwarmState`.
   mutating func setAsideStaleSwarmState(of host: HostID, in container: ContainerID) {
     guard let copy = nodeSlots[laptop].node.modifyFilesOnEngineDisk({ $0.extractLegacyDataRootCopy(of: container) }),
       let path = nodeSlots[host].node.setAsideStaleSwarmDirectory(copy, at: now)

@@ -64,8 +64,8 @@ extension World {
     }
   }
 
-  /// Starts or stops the container that represents a machine on the simulated client machine, after the machine itself
-  /// has started or stopped, for example because of a fault.
+  /// Starts or stops a machine's container after the machine itself has started or stopped, for example because of a
+  /// fault. That container represents the machine on the simulated client machine.
   mutating func updateLaptopContainer(of host: HostID, isUp: Bool) {
     guard hasLaptop, let container = fleet.container(of: host) else { return }
     let now = now
@@ -80,8 +80,8 @@ extension World {
     }
   }
 
-  /// Pauses or unpauses the container that represents a machine on the simulated client machine, after the machine
-  /// itself was frozen or thawed.
+  /// Pauses or unpauses a machine's container after the machine was frozen or thawed. That container represents the
+  /// machine on the simulated client machine.
   mutating func updateLaptopContainer(of host: HostID, isFrozen: Bool) {
     guard hasLaptop, let container = fleet.container(of: host) else { return }
     let now = now
@@ -185,8 +185,8 @@ extension World {
     startMachine(host)
   }
 
-  /// Applies `docker network connect` or `disconnect` to a machine: it takes the new address, or is cut off if it has
-  /// no network left.
+  /// Handles `docker network connect` or `disconnect` on a container that represents a machine. The machine takes the
+  /// container's new IP address. If the container has no networks left, the machine is disconnected.
   private mutating func applyNetworkAttachment(_ container: ContainerID, isConnected: Bool) {
     guard let host = fleet.machines[container], let known = self[laptop].engine.container(container) else { return }
     nodeSlots[host].isRewired = true

@@ -43,8 +43,8 @@ extension World {
     closeOpenAPIRequests(at: host)
   }
 
-  /// Starts a node's graceful stop. The node's tasks are first removed from the load balancers, and the stop then waits
-  /// for other nodes to learn of the removal.
+  /// Begins a graceful shutdown of a node by removing its tasks from the load balancers. The shutdown continues after
+  /// the other nodes have had time to learn of the removal.
   mutating func beginGracefulStop(of host: HostID) {
     _ = faults.remove { $0.fault == .freeze(host) }
     thaw(host)
@@ -74,7 +74,7 @@ extension World {
   /// Returns whether a machine is powered on, even if its engine is not running.
   public func isPoweredOn(_ host: HostID) -> Bool { self[host].isUp || nodeSlots[host].runsWithoutEngine }
 
-  /// Powers a machine on, and marks the container that represents it on the simulated client machine as running.
+  /// Powers a machine on. Also marks its container on the simulated client machine as running.
   mutating func boot(_ host: HostID) {
     if nodeSlots[host].isStopping { finishGracefulStop(of: host) }
     if nodeSlots[host].node.isUp { return }

@@ -4,8 +4,10 @@ import SimBase
 import SimKernel
 import SwarmNode
 
-/// Connects the simulation to a real Docker engine. The nodes' requests to that engine are simulation outputs, and its
-/// reports are inputs (`SimulationInput.real`), so a run with real containers can be replayed without them.
+/// Connects the simulation to a real Docker engine.
+///
+/// A node's request to that engine is a simulation output. The engine's reply is a simulation input
+/// (`SimulationInput.real`). A run that used real containers can therefore be replayed without the real engine.
 extension World {
   /// Removes and returns the nodes' pending actions for the real engine, in order.
   public mutating func drainRealEngineActions() -> [(host: HostID, order: RealDockerEngineRequest)] {
@@ -29,7 +31,8 @@ extension World {
     }
   }
 
-  /// Asks the real engine to fetch an image that no lab registry has. Returns false if the image is simulated.
+  /// Asks the real Docker engine to fetch an image that is in none of the lab's registries. Returns false, without
+  /// asking, if the image is simulated.
   mutating func tryRequestImageFromRealEngine(_ call: RegistryRequest, from host: HostID) -> Bool {
     let config = self[host].engine.config
     let reference = call.reference

@@ -9,7 +9,8 @@ import SwarmNode
 // Image transfers to and from registries in the lab are instantaneous, but follow the route of a TCP connection.
 
 extension World {
-  /// Answers a node's pending registry calls until its engine makes no more.
+  /// Answers the requests that a node's engine has made to image registries. Repeats until the engine has no more
+  /// requests.
   mutating func answerRegistryCalls(from host: HostID, into out: inout Outbox<EngineResponsePart>) {
     while self[host].engine.hasRegistryCalls {
       for call in drainRegistryCalls(of: host) {
@@ -73,9 +74,10 @@ extension World {
     return nil
   }
 
-  /// Answers a call to a registry outside the lab. For such a registry, the simulation stores a pushed image only if
-  /// the image was built in the lab or came from a real engine. Other images are not stored in the registry, and are
-  /// looked up separately.
+  /// Answers a request to a registry outside the lab.
+  ///
+  /// The simulation stores a pushed image only if the image was built in the lab or came from a real engine. For any
+  /// other image, the reply is `.outsideLab`, and the image is looked up separately.
   private mutating func callExternalRegistry(_ call: RegistryRequest, from host: HostID) -> RegistryReply {
     if faults.contains(.cut(host)) {
       return .unavailable(

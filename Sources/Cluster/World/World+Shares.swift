@@ -33,7 +33,8 @@ extension World {
     nodeSlots[host].node.modifyFilesOnEngineDisk { $0[mountedShare: volume] = files }
   }
 
-  /// Sends a node's writes on NFS and SMB volumes to their servers. With `fetching`, also fetches other nodes' writes.
+  /// Uploads a node's writes on NFS and SMB volumes to the file servers. Can also download what other nodes have
+  /// written to those volumes.
   mutating func syncNetworkShareVolumes(of host: HostID, fetching: Bool) {
     for index in shareMounts.indices.reversed() where shareMounts[index].host == host {
       var mount = shareMounts[index]
@@ -63,7 +64,8 @@ extension World {
     }
   }
 
-  /// Returns whether the mount's server is reachable, switching to a replacement container if there is one.
+  /// Returns whether the file server of a mounted share is reachable. If the server's container has been replaced,
+  /// first points the mount at the new container.
   private mutating func tryReconnectShare(_ mount: inout NetworkShareMount) -> Bool {
     if canReachServer(of: mount) { return true }
     guard case .container = mount.server, let server = try? locateServer(mount.share.server, from: mount.host),

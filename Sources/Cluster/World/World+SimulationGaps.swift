@@ -6,7 +6,8 @@ import SwarmNode
 import SwarmStore
 
 extension World {
-  /// The features in use that are not modelled: one line per feature, naming the objects that use it.
+  /// Describes the Docker features that the lab uses but swarmlab does not simulate. Each line names one feature and
+  /// the objects that use it.
   public var unmodelled: [String] {
     var gaps = hosts.flatMap { self[$0].engine.gaps }
     for (server, instant) in missingServers where now - instant < .minutes(5) {

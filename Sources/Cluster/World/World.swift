@@ -27,8 +27,8 @@ public struct World: Sendable {
     case stopping(HostID, boot: UInt32)
     /// An application traffic event.
     case traffic(TrafficEvent)
-    /// The state of a container that represents a lab machine has changed on the simulated client machine's Docker
-    /// engine.
+    /// A container that represents a lab machine has changed state. Such containers run on the simulated client
+    /// machine.
     case machine
     /// A waiting node administration command resumes.
     case nodeCommand(Int)
@@ -42,11 +42,12 @@ public struct World: Sendable {
     case news(NetworkProgramID, NetworkProgramEvent)
   }
 
-  /// All nodes, indexed by host ID. Each is boxed, so that snapshots share the nodes that have not changed.
+  /// All nodes, indexed by host ID. Each node is stored by reference, so that copies of the simulation share the nodes
+  /// that have not changed.
   struct NodeSlots: Sendable {
     private var places: [CopyOnWriteBox<NodeSlot>] = []
-    /// The nodes modified since the last call of `drainModifiedHosts()`, in the order of their first modification.
-    /// `isTouched` holds the same information as one flag per node.
+    /// The nodes modified since `drainModifiedHosts()` was last called, ordered by first modification. The `isTouched`
+    /// array has a flag for each of these nodes.
     private var touched: [HostID] = []
     private var isTouched: [Bool] = []
 
@@ -86,7 +87,8 @@ public struct World: Sendable {
     /// The time of the node's earliest scheduled wake-up. Another wake-up is scheduled only if the node needs to wake
     /// before this time.
     var scheduledWakeTime: Instant?
-    /// The boot count, used to ignore disk syncs that began before a crash.
+    /// How many times the machine has been restarted. A disk sync carries this number, so that a sync that began before
+    /// a crash can be ignored.
     var boot: UInt32 = 0
     /// Whether the node's processes are suspended.
     var isFrozen = false
@@ -94,14 +96,14 @@ public struct World: Sendable {
     var isStopping: Bool = false
     /// The events that arrived while the node was frozen.
     var deferredEvents: [DeferredEvent] = []
-    /// Whether the machine keeps running without its Docker engine: either the engine is already down, or the machine
-    /// will stay on once the engine stops.
+    /// Whether the machine stays powered on while its Docker engine is stopped. This is also true while the engine is
+    /// still stopping.
     var runsWithoutEngine: Bool = false
     /// Whether the container that represents this node was connected to or disconnected from a network while the node
     /// was off.
     var isRewired: Bool = false
-    /// The node's files as they were when last copied into the container that represents the node on the simulated
-    /// client machine. Nil if there is no such container.
+    /// The node's files at the time when they were last copied into its container. That container represents the node
+    /// on the simulated client machine. Nil if the node has no such container.
     var filesInView: FileTree?
   }
 
@@ -124,10 +126,11 @@ public struct World: Sendable {
   /// valid once `hasLaptop` is true.
   public let laptop: HostID
   var fleet: LabMachineRoster
-  /// A revision number that changes whenever a lab machine is added, removed, or switched on or off through the
-  /// simulated client machine's Docker engine.
+  /// A counter that changes whenever Docker commands on the simulated client machine add, remove, start or stop a lab
+  /// machine.
   public internal(set) var fleetRevision = 0
-  /// The unhandled events of the containers that represent lab machines on the simulated client machine.
+  /// Events that have not been handled yet from the containers that represent lab machines. Those containers run on the
+  /// simulated client machine.
   var machineEvents: [MachineLifecycleEvent] = []
   var nodeCommands: SortedMap<Int, NodeAdminCommand> = [:]
   /// The cached file view of each node, with the disk that it was built from.
@@ -137,9 +140,10 @@ public struct World: Sendable {
   var isShuttingDown = false
   /// The active faults.
   public internal(set) var faults = ActiveFaultTable()
-  /// The number of messages that each active fault has affected. For a fault whose messages the network counts, the
-  /// value is instead the negative of the network's count when the fault began, so that adding the current count gives
-  /// the result.
+  /// The number of messages that each active fault has affected.
+  ///
+  /// For some faults, the network does the counting. The value is then an offset: the network's count when the fault
+  /// began, negated. Add the network's current count to get the number of affected messages.
   var faultHits: SortedMap<FaultID, Int> = [:]
   /// The number of faults that had an effect on the cluster before they were healed.
   public internal(set) var effectiveFaults: Int = 0
@@ -153,14 +157,14 @@ public struct World: Sendable {
   var outside = RegistryCatalog()
   /// The files written to external file servers, in one folder per server.
   var outsideFiles: FileTree = FileTree()
-  /// The last time that a container failed to start because a server was unreachable, by server address.
+  /// For each server address, the last time that a container failed to start because that server was unreachable.
   var missingServers: SortedMap<String, Instant> = [:]
   var shareMounts: [NetworkShareMount] = []
   private var hostsByRequest = SortedMap<RequestID, HostID>()
   private var outputs: [EngineResponsePart] = []
   var realActions: [(host: HostID, order: RealDockerEngineRequest)] = []
   private var hasher = TraceHasher()
-  /// A second trace hasher, which covers the parts of each input that `hasher` omits.
+  /// Hashes the parts of each simulation input that the main trace hasher, `hasher`, leaves out.
   private var inputHasher: TraceHasher = TraceHasher()
 
   /// Creates a world of freshly booted machines: new ones that are in no swarm, or those of a persisted world.
@@ -244,8 +248,8 @@ public struct World: Sendable {
   public var nextEventAt: Instant? { queue.nextInstant }
   /// The hash of the run so far: every input, event and output.
   public var traceHash: UInt64 { wholeHasher.digest }
-  /// A hash of part of the simulation's event trace. The journal records this hash with each input, so that a replay
-  /// can detect when it diverges.
+  /// A hash that lets a replay detect that it has diverged from the original run. It covers part of the simulation's
+  /// event trace, and the journal stores it with each input.
   public var replayHash: UInt64 { hasher.digest }
   /// The trace hash as sixteen hexadecimal digits.
   public var traceHex: String { wholeHasher.hex }
@@ -459,7 +463,8 @@ public struct World: Sendable {
     }
   }
 
-  /// Runs `body` on a node, then handles the consequences: waiting requests, wake-ups, disk syncs and packets.
+  /// Runs `body` on a node and then processes the results. It resumes waiting API requests, and schedules the node's
+  /// timers, disk syncs and outgoing packets.
   mutating func stepNode(
     _ host: HostID, cause: UInt64,
     _ body: (inout NodeSlot, Instant, inout Outbox<EngineResponsePart>) -> Void
@@ -492,8 +497,7 @@ public struct World: Sendable {
     scheduleWakeUp(of: host, cause: cause)
   }
 
-  /// Runs `body` on a node while the node is able to queue network operations, and then performs the operations that
-  /// the node queued.
+  /// Runs `body` on a node and lets the node queue network operations meanwhile. Then performs the queued operations.
   @discardableResult
   mutating func withNodeAttachedToNetwork<Result>(_ host: HostID, _ body: (inout NodeSlot) -> Result) -> Result {
     network.copyConnectionCounter(to: &nodeSlots[host].node.uplink)
@@ -554,7 +558,7 @@ public struct World: Sendable {
 }
 
 extension World.NodeSlot {
-  /// Resumes the node's open API requests, and repeats until neither the requests nor the node produce further events.
+  /// Resumes the node's open API requests. Repeats until the requests and the node stop producing events.
   mutating func resumeOpenRequests(at now: Instant, into out: inout Outbox<EngineResponsePart>) {
     while node.hasPendingEvents || service.canServeQueuedRequests(on: node) {
       service.deliverNodeEvents(on: &node, at: now, into: &out)

@@ -26,8 +26,8 @@ public struct WorldConfiguration: Sendable {
 
   /// The seed of all RNGs in the world.
   public var seed: UInt64
-  /// The source of the keys for the engines' TLS certificates, which stay the same when the lab is reset. If nil, the
-  /// keys are derived from the seed.
+  /// The seed from which the keys of the engines' TLS certificates are derived. It keeps the keys the same when the lab
+  /// is reset. If nil, the simulation's seed is used.
   public var authority: DockerCertificateAuthority.KeyDerivationSeed?
   /// The nodes, in order of host ID.
   public var nodes: [NodePlan]

@@ -7,14 +7,15 @@ import OSSupport
 /// does not fit in the socket and the channel's 1 MB buffer is buffered on disk. A client that leaves more than
 /// `LabServer.unreadLimit` there is disconnected.
 package final class ConnectionOutputQueue {
-  /// The number of buffered output bytes above which the server stops reading from the client. A container such as
-  /// `cat` echoes its input, so reading more input would only make the buffer grow.
+  /// The server stops reading from a client while more than this many bytes of output are buffered for it. Reading on
+  /// would make the buffer grow further if the container echoes its input, as `cat` does.
   private static let readPauseThresholdBytes = 16 << 20
   private static let chunkBytes = 256 << 10
 
   private let channel: any Channel
-  /// The position in the channel pipeline from which output is written, or nil to write from the pipeline's end.
-  /// Writing from an earlier position bypasses handlers that do not accept raw bytes, such as a WebSocket encoder.
+  /// The pipeline position from which output is written; nil for the end of the pipeline.
+  ///
+  /// An earlier position is used to bypass handlers that do not accept raw bytes, such as a WebSocket encoder.
   var origin: ChannelHandlerContext?
   private let folder: String
   private let limit: Int

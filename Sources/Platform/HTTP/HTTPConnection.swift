@@ -28,8 +28,8 @@ package final class HTTPConnection: ChannelInboundHandler {
   package let endpoint: ListenerAccessPolicy
   /// The ID that the `HTTPService` assigned to the request in progress.
   package var request: RequestID?
-  /// The callbacks that receive a hijacked connection's bytes and its closing, when BuildKit or a real Docker engine
-  /// serves the connection. Nil when a simulated engine serves the connection.
+  /// Callbacks for a hijacked connection that BuildKit or a real Docker engine serves. `receive` gets the client's
+  /// bytes, and `close` is called when the connection closes. Nil if a simulated engine serves the connection.
   package var receiver: (receive: ([UInt8]) -> Void, close: () -> Void)?
 
   private let service: any HTTPService
@@ -232,7 +232,8 @@ package final class HTTPConnection: ChannelInboundHandler {
     context.fireChannelWritabilityChanged()
   }
 
-  /// Pauses reading while too many requests or too much input or output is queued, and resumes it otherwise.
+  /// Pauses reading from the client while too many requests, input bytes or output bytes are queued. Resumes reading
+  /// once the queues are within their limits.
   private func pauseOrResumeReading() {
     let listens = queued.count < HTTPConnection.queueLimit && !output.isFull && !gate.isFull
     if listens == isListening { return }
@@ -359,7 +360,8 @@ package final class HTTPConnection: ChannelInboundHandler {
     return Array(text.utf8)
   }
 
-  /// Turns the connection into a byte pipe: removes the decoder and forwards its buffered input as raw bytes.
+  /// Switches the connection from HTTP to a raw byte stream. The HTTP decoder is removed, and any input that it has
+  /// buffered is forwarded as raw bytes.
   private func hijack(_ response: EngineResponse) {
     guard let context else { return }
     // The `Upgrade` header alone requests an upgrade; Go's own clients omit `Connection`.
@@ -383,8 +385,10 @@ package final class HTTPConnection: ChannelInboundHandler {
   }
 
   /// The delay between the headers of a hijack response and the first bytes of the raw stream. A real engine takes at
-  /// least this long. Python clients rely on the delay, because they read the headers through a buffer and then read
-  /// the raw socket, which would lose any bytes already buffered.
+  /// least this long.
+  ///
+  /// Python clients rely on the delay. They read the headers through a buffer and then read the socket directly, so
+  /// stream bytes that arrive early would be lost in that buffer.
   private static let pauseAfterHijack = TimeAmount.milliseconds(60)
 
   private func flushDelayedOutput() {

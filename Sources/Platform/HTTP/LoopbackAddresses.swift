@@ -22,12 +22,12 @@ package enum LoopbackAddresses {
   /// Returns the port to bind: the well-known port, or 0 (any free port) if all nodes share one address.
   package static func portToBind(wellKnownPort: Int) -> Int { isSingleAddress ? 0 : wellKnownPort }
 
-  /// Whether no other lab listens in 127.`block`.0.0/16.
+  /// Returns whether the loopback address range 127.N.0.0/16 is unused by other labs, where N is `block`.
   package static func isAddressBlockFree(secondOctet block: Int) -> Bool {
     isSingleAddress || errnoFromTrialBind(to: "127.\(block).0.1", port: 2_375) == nil
   }
 
-  /// Returns the address of the HTTP proxy of the lab that listens in 127.`block`.0.0/16.
+  /// Returns the address of a lab's HTTP proxy. The lab uses the loopback range 127.N.0.0/16, where N is `block`.
   package static func proxyAddress(inAddressBlock block: Int) -> String {
     isSingleAddress ? localhost : "127.\(block).255.1"
   }

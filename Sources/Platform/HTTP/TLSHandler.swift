@@ -24,7 +24,8 @@ package final class TLSHandler: ChannelDuplexHandler {
   private var isClient: Bool = false
   private var handshake: EventLoopPromise<Void>?
 
-  /// Creates a server-side handler. If `session` is a failure, the client gets the reason in plain text.
+  /// Creates a server-side handler. If the TLS session could not be created, the handler sends the error to the client
+  /// in plain text.
   package init(_ session: Result<TLSSession, TLSError>) { self.session = session }
 
   /// Creates a client-side handler. Nothing may be written before `handshake` succeeds.

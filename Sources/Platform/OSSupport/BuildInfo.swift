@@ -13,8 +13,8 @@ public enum BuildInfo {
   /// The version of the lab folder format that this build writes; `LabFolderFormat` lists the versions.
   public static let folderFormat: Int = 6
 
-  /// Identifies this build of swarmlab by its version and by the executable's size and date. A lab's journal of
-  /// recorded inputs stores this value.
+  /// A string that identifies this build of swarmlab. It consists of the version and the executable's size and date. It
+  /// is stored in each lab's input journal.
   public static let identity: String = {
     var facts = stat()
     if stat(CurrentProcess.executable, &facts) != 0 { return version }

@@ -1,5 +1,5 @@
-/// The allowed argument ranges of the commands that control a lab's virtual clock, whether the lab runs in a server
-/// or in the command's own process.
+/// The allowed argument ranges of the commands that control a lab's virtual clock. The same ranges apply to a lab that
+/// runs in a server and to one that runs in the command's own process.
 package enum ClockCommandLimits {
   /// The allowed clock speeds, in virtual seconds per real second.
   package static let speeds: ClosedRange<Double> = 0.001...1_000_000

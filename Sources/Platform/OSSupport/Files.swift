@@ -40,9 +40,11 @@ public enum Files {
     }
   }
 
-  /// Atomically replaces one of the user's files by a file of mode 0600, writing through symbolic links.
+  /// Atomically replaces a file that belongs to the user. The new file has mode 0600. If the path is a symbolic link,
+  /// the link's target is replaced.
   ///
-  /// The temporary file has a unique name, because `PATH.new` may be another of the user's files.
+  /// The temporary file gets a unique name, because a fixed name such as `PATH.new` could overwrite another of the
+  /// user's files.
   package static func replaceUserFile(_ path: String, with bytes: [UInt8]) throws(LabError) {
     let target = try followLinks(path)
     var template = Array((parentFolder(of: target) + "/.swarmlab-XXXXXX").utf8CString)
@@ -191,7 +193,8 @@ public enum Files {
     return lstat(path, &facts) == 0 && facts.st_mode & S_IFMT == S_IFSOCK
   }
 
-  /// Removes an empty folder, or a link to one. If it is not empty, returns its remaining entries.
+  /// Removes an empty folder, or a symbolic link to one, and returns nil. If the folder is not empty, keeps it and
+  /// returns a report of its entries.
   package static func removeFolderOrListLeftovers(_ folder: String) throws(LabError) -> UndeletedFolderReport? {
     if rmdir(folder) == 0 || errno == ENOENT { return nil }
     let failure = errno

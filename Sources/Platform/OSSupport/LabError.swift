@@ -26,7 +26,7 @@ public enum LabError: Error, Sendable, Equatable {
   case addressInUse(String)
   /// Binding the address failed for a reason other than it being in use.
   case cannotListen(String, reason: String)
-  /// A system call failed. The values are the operation that was attempted, what it was applied to, and `errno`.
+  /// A system call failed. The associated values are the attempted operation, its target (such as a path), and `errno`.
   case system(doing: String, String, Int32)
   /// One of the lab's files is corrupt.
   case damaged(String, why: String)
@@ -42,8 +42,8 @@ public enum LabError: Error, Sendable, Equatable {
   case refused(String)
   /// A command-line value is invalid.
   case malformed(String)
-  /// The run neither passed nor failed, for example because a lab file has no commands or because the fault to inject
-  /// was already active.
+  /// The run neither passed nor failed. For example, a lab file has no commands, or the fault to inject was already
+  /// active.
   case undecided(String)
 
   /// The process exit code: 64 for a usage error, 2 for an inconclusive run, 130 after ^C, and otherwise 1.
@@ -115,7 +115,8 @@ extension LabError: CustomStringConvertible {
     }
   }
 
-  /// Makes a path absolute for display, because the server uses paths relative to its lab's folder.
+  /// Converts a path to an absolute one for use in an error message. The lab server's own paths are relative to the
+  /// lab's folder.
   private func displayPath(_ path: String) -> String { path.hasPrefix("./") ? Files.absolutePath(path) : path }
 
   /// Returns advice for a file system error.

@@ -8,18 +8,20 @@ import Synchronization
 
 /// Limits this process's CPU and memory use, without needing privileges.
 ///
-/// The system sends a signal for each slice of processor time that the process has used, so an idle one costs nothing. The
-/// handler sleeps if the process is ahead of its share, and aborts it if it has grown too large.
+/// The system sends a signal each time the process has used a fixed amount of CPU time, so an idle process has no
+/// overhead. The signal handler sleeps if the process has exceeded its CPU limit, and aborts the process if it has
+/// exceeded its memory limit.
 package enum ProcessResourceLimiter {
   private static let slice: Int64 = 20_000_000
   private static let memoryLimit: Atomic<Int> = Atomic(.max)
-  /// The PID of the parent process, if this process must exit when that parent does; otherwise 0.
+  /// The PID of the parent process if this process must exit together with its parent; otherwise 0.
   private static let parent: Atomic<Int32> = Atomic(0)
-  /// The nanoseconds of wall-clock time that must pass for each slice of CPU time that the process uses, so that it
-  /// stays within its CPU limit.
+  /// The minimum wall-clock time, in nanoseconds, over which the process may use one slice of CPU time. This ratio
+  /// enforces the CPU limit.
   private static let slicePeriod: Atomic<Int64> = Atomic(0)
   private static let allowedLead: Atomic<Int64> = Atomic(0)
-  /// The earliest monotonic time at which the CPU time used so far is within the CPU limit.
+  /// The time on the monotonic clock until which the process must wait so that its CPU use so far stays within the
+  /// limit.
   private static let earnedAt: Atomic<Int64> = Atomic(0)
 
   /// Starts enforcing the memory and CPU limits. The first `burstSeconds` of CPU time may be used at full speed.

@@ -75,7 +75,7 @@ struct FaultTimelineEventBuilder {
 
 extension World {
   /// Returns references to the timeline events of the active faults that may make a machine unreachable on these ports.
-  /// Only the most severe of those faults are included.
+  /// If several faults apply, only the most severe ones are included.
   func faultKeysExplainingUnreachability(of host: HostID, on ports: [UInt16] = [SwarmNode.managerPort])
     -> [TimelineEvent.CauseKey]
   {

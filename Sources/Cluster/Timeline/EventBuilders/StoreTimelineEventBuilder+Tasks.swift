@@ -26,8 +26,8 @@ extension StoreTimelineEventBuilder {
 
   private func shortName(of task: SwarmTask) -> String { task.shortName(onNode: task.nodeID.map(nodeName)) }
 
-  /// Returns the task that previously occupied each slot of the services that `newTasks` belong to. The keys are short
-  /// task names such as `web.2`.
+  /// Returns the task that occupied each slot before the change, keyed by short task name such as `web.2`. Only the
+  /// services that have a task in `newTasks` are included.
   private func previousSlotOccupants(forNewTasks newTasks: [SwarmTask]) -> SortedMap<String, SwarmTask> {
     var holders = SortedMap<String, SwarmTask>()
     for service in Set(newTasks.compactMap(\.serviceID)).sorted() {

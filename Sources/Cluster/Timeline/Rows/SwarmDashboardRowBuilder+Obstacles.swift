@@ -53,8 +53,8 @@ extension SwarmDashboardRowBuilder {
     }
   }
 
-  /// Describes why a node fails a scheduler filter, in three parts: the verb to use for one node, the verb to use for
-  /// several nodes, and the rest of the sentence.
+  /// Describes why a node fails a scheduler filter. Returns three parts of a sentence: the singular verb, the plural
+  /// verb, and the text that follows the verb.
   private func filterFailureWording(of node: Node, filter: NodePlacementFilterKind, for task: SwarmTask) -> (
     String, String, String
   ) {

@@ -30,8 +30,8 @@ package struct SwarmDashboardRowBuilder {
     reportChangedRows(kind: .networks, table: \.networks, makeRow: makeRow)
   }
 
-  /// Adds a dashboard row for each object that differs between the local store of the manager `host` and the swarm's
-  /// committed state.
+  /// Compares the local store of the manager `host` with the swarm's committed state. Adds a dashboard row for each
+  /// object that differs.
   func addRowsDifferingFromCommittedState(of host: HostID, to divergentRows: inout SortedMap<String, JSON>) {
     guard let own = world[host].store else { return }
     let manager = world.name(of: host)

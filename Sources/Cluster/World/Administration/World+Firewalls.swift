@@ -34,7 +34,8 @@ extension World {
     activateFirewallRules(permanent, of: tool, on: host, newRules: permanent.filter { !before.contains($0) })
   }
 
-  /// Puts `rules` in force. New rules that allow a port also end `block-port` and `reject-port` faults on that port.
+  /// Makes `rules` the node's active firewall rules. If a newly added rule allows a port, any `block-port` or
+  /// `reject-port` fault on that port is healed.
   mutating func activateFirewallRules(
     _ rules: [FirewallRule], of tool: FirewallTool, on host: HostID, newRules: [FirewallRule]
   ) {

@@ -10,7 +10,7 @@ struct NodeAdminCommand: Sendable {
   let name: String
   let arguments: [String]
   let host: HostID
-  /// How far the command had progressed when it last paused to wait. Nil when the command runs for the first time.
+  /// The point from which the command resumes after it has paused to wait. Nil if the command has not paused yet.
   var progress: Int?
 
   init(_ tokens: [String], on host: HostID) {

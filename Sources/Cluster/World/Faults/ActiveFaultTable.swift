@@ -19,8 +19,8 @@ public struct ActiveFault: Sendable, Equatable {
   public let since: Instant
   /// When the fault ends automatically; nil if it lasts until it is healed.
   public let until: Instant?
-  /// The selectors, such as `leader`, that chose the fault's nodes. A healing command that uses the same selector
-  /// targets the same nodes. The selectors are not saved to disk.
+  /// The selectors, such as `leader`, that chose the fault's nodes. They let a later command heal the same nodes by
+  /// repeating the selector. They are not saved to disk.
   public let selectors: [String]
 
   public init(id: FaultID, fault: Fault, since: Instant, until: Instant?, selectors: [String] = []) {

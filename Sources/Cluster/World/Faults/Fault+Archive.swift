@@ -44,8 +44,8 @@ extension Fault: Archivable {
     }
   }
 
-  /// Encodes or decodes the kind, two lists of nodes, and one number (a port, percentage, duration or fault ID). Task
-  /// and registry faults also have a list of strings.
+  /// Encodes or decodes the fault. The encoding consists of the fault's kind, two lists of nodes and one number. The
+  /// number is a port, percentage, duration or fault ID. Task and registry faults also store a list of strings.
   public mutating func archive(_ a: inout Archive) {
     var kind = kind
     var some = hosts

@@ -29,7 +29,8 @@ public enum Fault: Sendable, Equatable {
   case unblock(HostID, HostID)
   /// All traffic between the two groups of nodes is dropped.
   case partition([HostID], [HostID])
-  /// Traffic to this port of the node, and from the node to this port of others, is dropped. A nil protocol means all.
+  /// Drops incoming traffic to this port on the node, and the node's outgoing traffic to the same port on other nodes.
+  /// If the protocol is nil, both TCP and UDP are dropped.
   case blockPort(HostID, UInt16, over: TransportProtocol? = nil)
   /// Like `blockPort`, but connection attempts fail immediately.
   case rejectPort(HostID, UInt16, over: TransportProtocol? = nil)

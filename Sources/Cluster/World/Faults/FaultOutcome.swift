@@ -7,7 +7,7 @@ public enum FaultOutcome: Sendable, Equatable {
   case effective
   /// A remedy found nothing to heal; the cluster is already in the requested state.
   case nothingToHeal(String)
-  /// The command changed nothing, and did not achieve what the user intended.
+  /// The command had no effect, although the user expected one.
   case ineffective(String)
 
   /// Predicts the outcome of faults before they are applied.
@@ -50,7 +50,7 @@ public enum FaultOutcome: Sendable, Equatable {
     }
   }
 
-  /// Returns whether a remedy would have no effect because another active fault causes the same failure.
+  /// Returns whether `activeFault` would keep the failure in place even if `remedy` were applied.
   private static func doesFault(_ activeFault: Fault, preventRemedy remedy: Fault) -> Bool {
     switch remedy {
     case .unblock(let a, let b):

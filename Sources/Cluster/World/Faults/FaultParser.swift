@@ -10,7 +10,8 @@ public enum FaultParser {
   public struct ParseError: Error, Sendable, Equatable {
     /// The error message, with a hint at the correct usage.
     public var reason: String
-    /// Whether the verb or the syntax is wrong, as opposed to a target that this cluster does not have.
+    /// Whether the command has an unknown verb or invalid syntax. False if the command is well formed but names a
+    /// target that does not exist.
     public var isUsage = false
 
     public init(reason: String, isUsage: Bool = false) {

@@ -18,8 +18,8 @@ struct FaultTargetResolver {
   private let cluster: any FaultTargetCluster
   private var rng: SeededRNG
 
-  /// Whether the selectors are arguments of a command that heals faults. If so, role and label selectors also match
-  /// nodes that are down.
+  /// Whether the command being parsed heals faults rather than injecting them. If so, role and label selectors also
+  /// match nodes that are down.
   private let areForRemedy: Bool
   /// For each selected node, the selectors (such as `leader`) that matched the node.
   private(set) var selectors: SortedMap<HostID, [String]> = [:]

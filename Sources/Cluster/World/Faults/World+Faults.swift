@@ -27,7 +27,8 @@ extension World {
     }
   }
 
-  /// Returns how many messages the network has blocked or lost at the fault's nodes since the world was created.
+  /// Returns the total number of messages that the network has blocked or lost at the nodes that this fault targets.
+  /// The count starts when the simulation is created, not when the fault begins.
   private func affectedMessageCount(of fault: Fault) -> Int {
     switch fault {
     case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort, .firewall:
@@ -128,7 +129,8 @@ extension World {
     }
   }
 
-  /// Recomputes the network or machine state that this fault affects, from all active faults combined.
+  /// Recomputes the part of the network or machine state that this fault affects. All active faults are taken into
+  /// account, because several may affect the same part.
   mutating func updateFaultEffects(for fault: Fault) {
     switch fault {
     case .cut(let host):

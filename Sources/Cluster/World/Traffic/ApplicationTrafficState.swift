@@ -23,8 +23,8 @@ struct ApplicationTrafficState: Sendable {
   var balancer = RoundRobinBalancer()
   /// The ports that services currently publish on the routing mesh.
   var meshPorts: [RoutingMeshPort] = []
-  /// The container that the load balancer chose for the previous connection attempt. The value is set only while a
-  /// retry is being routed.
+  /// While a connection attempt is being retried, the container that the load balancer chose for the previous attempt.
+  /// Nil at all other times.
   var previousBackend: ContainerID?
   /// The open and opening connections.
   var flows = SortedMap<SimulatedConnectionID, SimulatedConnection>()
@@ -76,8 +76,8 @@ enum TrafficEvent: BitwiseCopyable, Sendable {
   case resend(SimulatedConnectionID, fromCaller: Bool)
   /// A timer of a program running directly on a machine fires.
   case hostCommandDue(RequestID)
-  /// An Engine API request from a program inside the lab, or further data for that request, arrives at the machine's
-  /// Docker engine.
+  /// Part of an Engine API request arrives at a machine's Docker engine. The request comes from a program that runs
+  /// inside the lab.
   case guestInputArrives(RequestID)
 }
 
@@ -87,7 +87,8 @@ enum TrafficConnectionEnd: Hashable, Comparable, Sendable {
   case program(HostID, NetworkProgramID, SocketNumber)
   /// A program running directly on a machine.
   case hostCommand(RequestID, SocketNumber)
-  /// A client outside the simulation, whose bytes are the world's inputs and outputs.
+  /// A client outside the simulation. The bytes that it sends are simulation inputs, and the bytes that it receives are
+  /// simulation outputs.
   case caller(RequestID)
 
   private var order: (Int, UInt64, Int, SocketNumber) {
@@ -111,7 +112,8 @@ struct InFlightNetworkEvent: Sendable {
 
   var to: Recipient
   var event: NetworkProgramEvent
-  /// The event's connection, and whether the event goes to the caller's end; nil if it belongs to no connection.
+  /// The connection that this event belongs to, or nil if there is none. `toCaller` is true if the event travels to the
+  /// side that opened the connection.
   var flow: (id: SimulatedConnectionID, toCaller: Bool)?
 }
 
@@ -123,11 +125,10 @@ struct SimulatedConnection: Sendable {
   let transport: TransportProtocol
   /// The end that opened the connection.
   let caller: TrafficConnectionEnd
-  /// The end that accepted the connection. Nil before the connection is accepted. Also nil if the port belongs to the
-  /// machine itself, which discards all data.
+  /// The end that accepted the connection. It is nil until the connection is accepted. It stays nil for a connection to
+  /// one of the machine's own ports, where all data is discarded.
   var answerer: TrafficConnectionEnd?
-  /// The container or machine that the last connection attempt was routed to. `path` is the network path to that
-  /// destination.
+  /// The container or machine that the last connection attempt was routed to. `path` is the route to it.
   var listener: ConnectionDestination?
   var path = NetworkPath()
   var isOpen = false
@@ -184,8 +185,8 @@ struct NetworkPath: Sendable, Equatable {
   }
 
   var legs: [PathLink] = []
-  /// The link through which an external client's traffic enters the cluster. Both `from` and `to` of this link are the
-  /// node that the client connects to.
+  /// The link through which an external client's traffic enters the cluster. The client is not a node, so both ends of
+  /// this link are set to the node that the client connects to.
   var entrance: PathLink?
   /// Whether the path goes through a node's load balancer, which drops idle connections.
   var isBalanced: Bool = false

@@ -22,8 +22,8 @@ public struct LoadTestOptions: Sendable, Equatable {
   public var onlyConnects: Bool = false
   /// Whether to print the number and failure reason of each lost request instead of a report.
   public var listsLosses: Bool = false
-  /// Whether 3xx and 4xx responses are listed as lost requests. A proxy can send such responses even when the
-  /// application is down.
+  /// Whether requests with a 3xx or 4xx response are also listed as lost. This is useful behind a proxy, which can send
+  /// such a response while the application is down.
   public var needsSuccess: Bool = false
   public var thresholds: AvailabilityThresholds = AvailabilityThresholds()
 

@@ -29,8 +29,8 @@ public struct ObservedTrafficRequest: Sendable {
 }
 
 extension World {
-  /// Examines a network event that is being delivered to the end that opened a connection. If the event shows how the
-  /// pending request ended, records that outcome.
+  /// Records the outcome of a connection's pending request if this network event ends the request. The event is one
+  /// that is being delivered to the client side of the connection.
   mutating func recordOutcomeFromCallerEvent(
     _ event: NetworkProgramEvent, on id: SimulatedConnectionID, flow: SimulatedConnection
   ) {

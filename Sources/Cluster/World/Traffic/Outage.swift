@@ -11,8 +11,8 @@ public struct Outage: Sendable, Equatable, Archivable {
     self.end = end
   }
 
-  /// Groups the send times of lost requests into outages. An outage ends after one second without a loss, so it also
-  /// covers a period in which only some replicas fail.
+  /// Groups lost requests into outages by their send times. Losses less than one second apart belong to the same
+  /// outage. An outage can therefore include successful requests, as when only some replicas fail.
   public static func groupIntoOutages(lossTimes losses: [Duration], requestInterval interval: Duration) -> [Outage] {
     var episodes: [Outage] = []
     for time in losses.sorted() {

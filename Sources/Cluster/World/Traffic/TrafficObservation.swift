@@ -18,8 +18,8 @@ extension World {
   /// The traffic observations made while handling the last event or input.
   public var trafficObservations: [TrafficObservation] { traffic.observations }
 
-  /// Returns whether enough time has passed since a container was removed from its service's load balancer that gossip
-  /// must have told `node` about the removal.
+  /// Returns whether `node` should know by now that a container was removed from its service's load balancer. This is
+  /// the case once gossip has had enough time to deliver the removal.
   public func isRemovalGossipOverdue(node: HostID, container: ContainerID, containerHost owner: HostID) -> Bool {
     guard traffic.gossip.isGossipHealthy(observer: node, owner: owner),
       let gone = traffic.endpoints.departureTime(of: container)
@@ -29,8 +29,10 @@ extension World {
     return now - gone > GossipModel.longestDelay
   }
 
-  /// Returns whether this DNS name has ever belonged to the address. Names on the asking node's local networks are not
-  /// tracked, so the result is always true for addresses on those networks.
+  /// Returns whether this DNS name has ever pointed to the address.
+  ///
+  /// Name history is not kept for networks that are local to the asking node. For an address on such a network, the
+  /// result is always true.
   public func hasNameEverResolvedTo(_ address: IPv4Address, name: String, askedBy node: HostID) -> Bool {
     traffic.endpoints.hasRecentlyResolved(to: address, forName: name)
       || self[node].engine.networks.contains { !$0.isSwarm && $0.subnet?.contains(address) ?? false }

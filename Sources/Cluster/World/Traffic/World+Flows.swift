@@ -236,7 +236,8 @@ extension World {
     return true
   }
 
-  /// Handles data on an expired connection: the caller's data gets a reset, and the server's data is lost.
+  /// Handles data sent on a connection that the load balancer has dropped for being idle. If the client sent the data,
+  /// the client gets a reset. If the server sent it, it is retransmitted but never arrives.
   private mutating func handleIdleTimeout(_ id: SimulatedConnectionID, flow: SimulatedConnection, fromCaller: Bool) {
     guard fromCaller else { return scheduleRetransmission(id, fromCaller: false) }
     traffic.flows.update(id) { $0.outbound.waiting = [] }

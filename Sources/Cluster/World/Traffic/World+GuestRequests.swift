@@ -6,15 +6,16 @@ import SimKernel
 import SimSockets
 import SwarmNode
 
-/// An Engine API request from a program inside the lab to its own machine, such as `docker ps` on a node or in a
-/// container that mounts the Docker socket.
+/// An Engine API request that a simulated program sends to the engine of its own machine. An example is `docker ps`,
+/// run on a node or in a container that mounts the Docker socket.
 struct ProgramEngineAPIRequest: Sendable {
   let speaker: InFlightNetworkEvent.Recipient
   let socket: SocketNumber
   let streams: Bool
   /// The inputs in transit to the engine, oldest first.
   var inTransit: [SimulationInput]
-  /// The response head received so far. `body` buffers the body of a response that is not streamed.
+  /// The status and headers of the engine's response; nil until they arrive. If the response is not streamed, its body
+  /// is collected in `body`.
   var head: EngineResponse?
   var body: [UInt8] = []
 }

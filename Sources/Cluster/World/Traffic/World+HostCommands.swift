@@ -12,7 +12,7 @@ import Workloads
 struct MachineNetworkCommand: Sendable {
   let origin: TrafficOrigin
   var machine: any SimulatedNetworkProgram
-  /// Whether this is a `load` run whose report names the responding containers.
+  /// Whether this command is a `load` test that needs to know which container answered each request.
   var wantsAnswerers: Bool = false
   /// The time of the program's next scheduled wake-up.
   var armed: Instant?
@@ -88,7 +88,8 @@ extension World {
     traffic.schedule.append((.hostCommandDue(id), max(due, now)))
   }
 
-  /// Wakes a host command whose deadline has come, unless the deadline has moved since.
+  /// Wakes a network command that runs directly on a machine if its timer is due. Does nothing if the timer has been
+  /// rescheduled.
   mutating func wakeHostCommandIfDue(_ id: RequestID) {
     guard let armed = traffic.hostCommands.read(id, { $0.armed }), armed <= now else { return }
     traffic.hostCommands.update(id) { $0.armed = nil }
@@ -110,7 +111,8 @@ extension World {
 
   // MARK: Connections from outside
 
-  /// Routes a client's input to its raw connection or host command. Returns false if the request is neither.
+  /// Passes a client's input to the raw connection or network command that it belongs to. Returns false if it belongs
+  /// to neither.
   mutating func tryRouteClientInput(_ input: SimulationInput) -> Bool {
     switch input {
     case .bytes(let id, let bytes): return forwardClientData(of: id, asSegment: .bytes(bytes), orAsEvent: .input(bytes))

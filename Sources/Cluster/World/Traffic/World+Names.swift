@@ -35,8 +35,8 @@ extension World {
     return resolveExternally(question, from: origin, localLatency: quick, isRefused: !networks.isEmpty)
   }
 
-  /// Resolves a name as a machine would see it. The name may be another machine's, or that of a container on the
-  /// simulated client machine that shares a Docker network with this machine.
+  /// Resolves a name as the given machine would. The name may belong to another lab machine. It may also belong to a
+  /// container on the simulated client machine, if that container shares a Docker network with the given machine.
   func resolveMachineName(_ name: String, seenFrom host: HostID?) -> IPv4Address? {
     if let node = hosts.first(where: { self[$0].hostname == name }) ?? self.host(named: name) {
       return address(of: node)
@@ -68,10 +68,10 @@ extension World {
     return overlays + others
   }
 
-  /// Resolves a name that is unknown in the lab through simulated internet DNS servers.
+  /// Resolves a name that is unknown in the lab by asking simulated internet DNS servers. If the name does not resolve,
+  /// the result is "unknown name", or a server failure if the Boolean argument is true.
   ///
-  /// **Differs from Docker:** every name with a dot resolves, to an address derived from the name. With `isRefused`, a
-  /// name that does not resolve gives a server failure instead of "unknown name".
+  /// **Differs from Docker:** every name with a dot resolves, to an address derived from the name.
   private mutating func resolveExternally(
     _ question: DNSLookup, from origin: TrafficOrigin, localLatency: Duration, isRefused: Bool
   ) -> (DNSLookupResult, after: Duration) {
@@ -159,8 +159,8 @@ extension World {
 }
 
 extension World {
-  /// Returns whether the address is on a Docker network that this machine shares with containers on the simulated
-  /// client machine, and belongs to a container or to the gateway of that network.
+  /// Returns whether this machine shares a Docker network with the given address. The network is one of the simulated
+  /// client machine's, and the address must belong to its gateway or to a container on it.
   private func sharesNetwork(_ host: HostID, withAddress address: IPv4Address) -> Bool {
     attachedLaptopNetworks(of: host).contains { record in
       record.gateway == address || self[laptop].engine.container(at: address, on: record.id) != nil

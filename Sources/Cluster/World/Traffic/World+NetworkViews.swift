@@ -29,7 +29,8 @@ extension World {
     updateMeshPorts()
   }
 
-  /// Updates the routing mesh ports on every node. A service's first task opens its ports, and its last closes them.
+  /// Updates the open routing mesh ports on every node. A service's published ports open when it gets its first task,
+  /// and close when its last task is gone.
   private mutating func updateMeshPorts() {
     let ports = traffic.endpoints.meshPorts
     if ports == traffic.meshPorts { return }
@@ -83,8 +84,8 @@ extension World {
     }
   }
 
-  /// Returns whether every task that this node's load balancer lists for a routing mesh port is listening for
-  /// connections.
+  /// Returns whether every task behind a routing mesh port is listening for connections. Only the tasks that this
+  /// node's load balancer knows are considered.
   public mutating func areBackendsListening(port: UInt16, at host: HostID) -> Bool {
     for record in self[host].engine.networks where record.isIngress {
       guard let mesh = networkView(of: record.id, at: host).tasks(behind: port, over: .tcp) else { continue }

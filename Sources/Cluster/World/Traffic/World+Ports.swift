@@ -21,13 +21,13 @@ public struct OpenNodePort: Hashable, Comparable, Sendable {
   }
 }
 
-/// Answers queries from the code that exposes the lab's ports on the user's machine. These queries do not change the
-/// simulation's trace hash.
+/// Answers the queries that the lab server needs to expose the lab's ports on the user's machine. The queries are not
+/// recorded in the simulation's trace hash.
 extension World {
   /// A revision number that changes whenever a node may have opened or closed a port for a container.
   ///
-  /// The number also changes ten times a second while gossip about a port is still spreading, and while some nodes
-  /// cannot gossip with each other.
+  /// It also changes ten times a second in two cases: while gossip about a port is still spreading, and while some
+  /// nodes cannot gossip with each other.
   public var portsRevision: UInt64 {
     var mark = traffic.endpoints.revision &* 31 &+ traffic.gossip.revision
     for host in hosts {
@@ -68,12 +68,13 @@ extension World {
 }
 
 extension Container {
-  /// The name that the container's ports are published under: its service's name, or else its own.
+  /// The name to show for the container's published ports. It is the service name if the container belongs to a
+  /// service, and otherwise the container's name.
   fileprivate var publisher: String { task?.value.serviceName ?? name }
 }
 
-/// Lists the open ports of many nodes. If all nodes can gossip with each other, one view of the routing mesh is reused
-/// for all of them.
+/// Lists the open ports of many nodes efficiently. If all nodes can gossip with each other, they share the same view of
+/// the routing mesh, so that view is computed only once.
 public struct OpenPortLister: Sendable {
   private let isShared: Bool
   private var meshes = SortedMap<EngineNetworkID, [RoutingMeshPort]>()
@@ -84,8 +85,8 @@ public struct OpenPortLister: Sendable {
     isShared = world.traffic.gossip.hasConverged(EndpointTable(), by: world.now)
   }
 
-  /// Returns a node's ports that lead to containers, sorted and without duplicates: those published on the routing mesh
-  /// or the node, and those listened on in the host network.
+  /// Returns the ports of a node that lead to containers, sorted and without duplicates. They include routing mesh
+  /// ports, ports published on the node itself, and ports on which containers listen in the host network.
   public mutating func openPorts(of host: HostID, in world: inout World) -> [OpenNodePort] {
     if !world[host].isUp { return [] }
     var ports = SortedMap<OpenNodePort, Bool>()

@@ -60,8 +60,8 @@ extension World {
     }
   }
 
-  /// Returns the node itself as the origin if the given origin is the container that represents that node on the
-  /// simulated client machine. Returns any other origin unchanged.
+  /// If the traffic origin is a container that represents a node, returns that node as the origin. Returns any other
+  /// origin unchanged.
   func resolvingNodeContainerToNode(_ origin: TrafficOrigin) -> TrafficOrigin {
     if case .container(let host, let container) = origin, let machine = nodeRepresentedByContainer(container, on: host)
     {
@@ -92,8 +92,8 @@ extension World {
     )
   }
 
-  /// Routes a connection from a machine to an ordinary container on the simulated client machine, over a Docker network
-  /// that both are attached to.
+  /// Routes a connection from a lab machine to a container on the simulated client machine. The container is not a lab
+  /// machine itself. Both must be attached to the same Docker network.
   private mutating func routeToClientMachineContainer(
     from host: HostID, to target: SocketAddress, over transport: TransportProtocol
   ) -> ConnectionRoutingResult? {
