@@ -90,7 +90,9 @@ import Testing
   {
     var space = IPAMAddressSpace(DefaultAddressPool.swarm)
     let id = try space.requestPool(subnet: "10.0.9.0/29")
-    let next = { (space: inout IPAMAddressSpace) in try space.requestAddress(in: id, isSerial: true).description }
+    let next = { (space: inout IPAMAddressSpace) in
+      try space.requestAddress(in: id, afterLastAllocated: true).description
+    }
     for host in 1...4 { #expect(try next(&space) == "10.0.9.\(host)/29") }
     space.releaseAddress(try #require(IPv4Address("10.0.9.2")), in: id)
     #expect(try next(&space) == "10.0.9.5/29")
@@ -103,10 +105,10 @@ import Testing
     var space = IPAMAddressSpace(DefaultAddressPool.local)
     let id = try space.requestPool(subnet: "")
     for host in 1...3 {
-      #expect(try space.requestAddress(in: id, isSerial: false).description == "172.17.0.\(host)/16")
+      #expect(try space.requestAddress(in: id, afterLastAllocated: false).description == "172.17.0.\(host)/16")
     }
     space.releaseAddress(try #require(IPv4Address("172.17.0.2")), in: id)
-    #expect(try space.requestAddress(in: id, isSerial: false).description == "172.17.0.2/16")
+    #expect(try space.requestAddress(in: id, afterLastAllocated: false).description == "172.17.0.2/16")
   }
 
   @Test("the first address of an IP range is allocatable, and the gateway may lie outside the range") func range()
@@ -114,14 +116,14 @@ import Testing
   {
     var space = IPAMAddressSpace(DefaultAddressPool.swarm)
     let id = try space.requestPool(subnet: "10.50.0.0/24", range: "10.50.0.128/28")
-    _ = try space.requestAddress(in: id, preferring: IPv4Address("10.50.0.254"), isSerial: true)
-    #expect(try space.requestAddress(in: id, isSerial: true).description == "10.50.0.128/24")
-    #expect(try space.requestAddress(in: id, isSerial: true).description == "10.50.0.129/24")
+    _ = try space.requestAddress(in: id, specificAddress: IPv4Address("10.50.0.254"), afterLastAllocated: true)
+    #expect(try space.requestAddress(in: id, afterLastAllocated: true).description == "10.50.0.128/24")
+    #expect(try space.requestAddress(in: id, afterLastAllocated: true).description == "10.50.0.129/24")
     #expect(throws: IPAMError.addressInUse) {
-      try space.requestAddress(in: id, preferring: IPv4Address("10.50.0.254"), isSerial: true)
+      try space.requestAddress(in: id, specificAddress: IPv4Address("10.50.0.254"), afterLastAllocated: true)
     }
     #expect(throws: IPAMError.addressOutOfRange) {
-      try space.requestAddress(in: id, preferring: IPv4Address("10.51.0.1"), isSerial: true)
+      try space.requestAddress(in: id, specificAddress: IPv4Address("10.51.0.1"), afterLastAllocated: true)
     }
   }
 
@@ -130,8 +132,8 @@ import Testing
     let usable = [("10.1.0.0/30", 2), ("10.2.0.0/31", 2), ("10.3.0.0/32", 1), ("10.4.0.0/24", 254)]
     for (subnet, count) in usable {
       let id = try space.requestPool(subnet: subnet)
-      for _ in 0..<count { _ = try space.requestAddress(in: id, isSerial: true) }
-      #expect(throws: IPAMError.noAvailableAddresses) { try space.requestAddress(in: id, isSerial: true) }
+      for _ in 0..<count { _ = try space.requestAddress(in: id, afterLastAllocated: true) }
+      #expect(throws: IPAMError.noAvailableAddresses) { try space.requestAddress(in: id, afterLastAllocated: true) }
     }
   }
 

@@ -6,38 +6,38 @@ import Testing
 @Suite struct IDSpaceTests {
   @Test("non-serial allocation always takes the lowest free ID") func lowestFirst() throws {
     var space = IntegerAllocator(50...52)
-    #expect(try space.allocate(isSerial: false) == 50)
-    #expect(try space.allocate(isSerial: false) == 51)
+    #expect(try space.allocate(afterLastAllocated: false) == 50)
+    #expect(try space.allocate(afterLastAllocated: false) == 51)
     space.release(50)
-    #expect(try space.allocate(isSerial: false) == 50)
-    #expect(try space.allocate(isSerial: false) == 52)
-    #expect(throws: IntegerAllocator.ReservationError.exhausted) { try space.allocate(isSerial: false) }
+    #expect(try space.allocate(afterLastAllocated: false) == 50)
+    #expect(try space.allocate(afterLastAllocated: false) == 52)
+    #expect(throws: IntegerAllocator.ReservationError.exhausted) { try space.allocate(afterLastAllocated: false) }
   }
 
   @Test("serial allocation continues after the last ID and wraps around") func serial() throws {
     var space = IntegerAllocator(50...55)
-    for expected in UInt32(50)...54 { #expect(try space.allocate(isSerial: true) == expected) }
+    for expected in UInt32(50)...54 { #expect(try space.allocate(afterLastAllocated: true) == expected) }
     space.release(50)
     space.release(53)
-    #expect(try space.allocate(isSerial: true) == 55)
-    #expect(try space.allocate(isSerial: true) == 50)
-    #expect(try space.allocate(isSerial: true) == 53)
-    #expect(throws: IntegerAllocator.ReservationError.exhausted) { try space.allocate(isSerial: true) }
+    #expect(try space.allocate(afterLastAllocated: true) == 55)
+    #expect(try space.allocate(afterLastAllocated: true) == 50)
+    #expect(try space.allocate(afterLastAllocated: true) == 53)
+    #expect(throws: IntegerAllocator.ReservationError.exhausted) { try space.allocate(afterLastAllocated: true) }
   }
 
   @Test("requesting a specific ID does not move the cursor") func namedKeepsCursor() throws {
     var space = IntegerAllocator(0...9)
-    #expect(try space.allocate(isSerial: true) == 0)
+    #expect(try space.allocate(afterLastAllocated: true) == 0)
     try space.reserve(7)
-    #expect(try space.allocate(isSerial: true) == 1)
+    #expect(try space.allocate(afterLastAllocated: true) == 1)
   }
 
   @Test("allocating the lowest free ID also moves the cursor") func lowestMovesCursor() throws {
     var space = IntegerAllocator(0...9)
-    #expect(try space.allocate(isSerial: false) == 0)
-    #expect(try space.allocate(isSerial: false) == 1)
+    #expect(try space.allocate(afterLastAllocated: false) == 0)
+    #expect(try space.allocate(afterLastAllocated: false) == 1)
     space.release(0)
-    #expect(try space.allocate(isSerial: true) == 2)
+    #expect(try space.allocate(afterLastAllocated: true) == 2)
   }
 
   @Test("an ID that is in use or out of range is rejected with Docker's error message") func refusals() throws {
@@ -57,12 +57,14 @@ import Testing
 
   @Test("allocation within a subrange starts at its beginning unless the cursor is inside it") func parts() throws {
     var space = IntegerAllocator(0...255)
-    #expect(try space.allocate(in: 128...143, isSerial: true) == 128)
-    #expect(try space.allocate(in: 128...143, isSerial: true) == 129)
-    #expect(try space.allocate(in: 0...7, isSerial: true) == 0)
-    #expect(try space.allocate(in: 128...143, isSerial: true) == 130)
-    for _ in 131...143 { _ = try space.allocate(in: 128...143, isSerial: true) }
-    #expect(throws: IntegerAllocator.ReservationError.exhausted) { try space.allocate(in: 128...143, isSerial: true) }
+    #expect(try space.allocate(in: 128...143, afterLastAllocated: true) == 128)
+    #expect(try space.allocate(in: 128...143, afterLastAllocated: true) == 129)
+    #expect(try space.allocate(in: 0...7, afterLastAllocated: true) == 0)
+    #expect(try space.allocate(in: 128...143, afterLastAllocated: true) == 130)
+    for _ in 131...143 { _ = try space.allocate(in: 128...143, afterLastAllocated: true) }
+    #expect(throws: IntegerAllocator.ReservationError.exhausted) {
+      try space.allocate(in: 128...143, afterLastAllocated: true)
+    }
   }
 
   @Test("the ID allocator agrees with a simple set-based model", arguments: 0..<16 as Range<UInt64>)
@@ -76,12 +78,12 @@ import Testing
       let number = lower + UInt32(rng.nextBelow(210))
       switch rng.nextBelow(8) {
       case 0, 1, 2:
-        let isSerial = rng.isTrue(withOdds: 3, in: 4)
-        #expect((try? space.allocate(isSerial: isSerial)) == twin.takeAny(in: range, isSerial: isSerial))
+        let isSerial = rng.randomBool(numerator: 3, denominator: 4)
+        #expect((try? space.allocate(afterLastAllocated: isSerial)) == twin.takeAny(in: range, isSerial: isSerial))
       case 3:
         let part = range.clamped(to: number...number + 20)
         if part.isEmpty || !range.contains(number) { continue }
-        #expect((try? space.allocate(in: part, isSerial: true)) == twin.takeAny(in: part, isSerial: true))
+        #expect((try? space.allocate(in: part, afterLastAllocated: true)) == twin.takeAny(in: part, isSerial: true))
       case 4, 5: #expect(((try? space.reserve(number)) != nil) == twin.take(number))
       default:
         space.release(number)
@@ -89,7 +91,7 @@ import Testing
       }
       #expect(space.count == twin.used.count)
     }
-    for number in range { #expect(space.contains(number) == twin.used.contains(number)) }
+    for number in range { #expect(space.isAllocated(number) == twin.used.contains(number)) }
   }
 }
 
@@ -136,13 +138,15 @@ private struct NaiveIDSpace {
 
   @Test("VXLAN IDs count up from 4096, and IDs that the user lists are used first") func vxlan() throws {
     var ids = VXLANIDAllocator()
-    #expect(try ids.allocate(count: 1, preferring: nil) == [4096])
-    #expect(try ids.allocate(count: 2, preferring: nil) == [4097, 4098])
+    #expect(try ids.allocate(count: 1, requestedIDList: nil) == [4096])
+    #expect(try ids.allocate(count: 2, requestedIDList: nil) == [4097, 4098])
     ids.release([4096])
-    #expect(try ids.allocate(count: 1, preferring: nil) == [4099])
-    #expect(try ids.allocate(count: 2, preferring: "100") == [100, 4100])
-    #expect(throws: VXLANError.invalid("x")) { try ids.allocate(count: 1, preferring: "x") }
-    #expect(throws: VXLANError.refused(.taken(100), subnet: 1)) { try ids.allocate(count: 2, preferring: "101,100") }
-    #expect(try ids.allocate(count: 1, preferring: "101") == [101])
+    #expect(try ids.allocate(count: 1, requestedIDList: nil) == [4099])
+    #expect(try ids.allocate(count: 2, requestedIDList: "100") == [100, 4100])
+    #expect(throws: VXLANError.invalid("x")) { try ids.allocate(count: 1, requestedIDList: "x") }
+    #expect(throws: VXLANError.refused(.taken(100), subnet: 1)) {
+      try ids.allocate(count: 2, requestedIDList: "101,100")
+    }
+    #expect(try ids.allocate(count: 1, requestedIDList: "101") == [101])
   }
 }

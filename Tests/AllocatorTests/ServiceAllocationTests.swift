@@ -258,14 +258,16 @@ extension Rig<Allocator> {
       let n = 1 + rng.int(in: 0..<6)
       switch rng.nextBelow(9) {
       case 0 where rig.service(n) == nil:
-        rig.also([.put(service(n, on: [n % 3 + 1], ports: rng.isTrue(withOdds: 1, in: 2) ? [port(80)] : []))])
+        rig.also([
+          .put(service(n, on: [n % 3 + 1], ports: rng.randomBool(numerator: 1, denominator: 2) ? [port(80)] : []))
+        ])
       case 1:
         // A new leader does not restore tasks whose service is gone, neither here nor in the original.
         let tasks = rig.store.tasks(of: serviceID(n)).map(\.value.id)
         rig.also([.removeService(serviceID(n))] + tasks.map { .removeTask($0) })
       case 2 where n % 3 != 0:
-        let ports = rng.isTrue(withOdds: 1, in: 2) ? [port(81, 8000 + UInt32(n))] : [port(80)]
-        rig.update(n, on: rng.isTrue(withOdds: 1, in: 2) ? [2, 3] : [2], ports: ports)
+        let ports = rng.randomBool(numerator: 1, denominator: 2) ? [port(81, 8000 + UInt32(n))] : [port(80)]
+        rig.update(n, on: rng.randomBool(numerator: 1, denominator: 2) ? [2, 3] : [2], ports: ports)
       case 3, 4:
         guard let service = rig.service(n) else { continue }
         rig.also((0..<4).map { .put(task(100 * round + $0, of: service)) })
@@ -273,8 +275,8 @@ extension Rig<Allocator> {
       case 6: if rig.store.nodes.count < 4 { rig.also([.put(node(rig.store.nodes.count + 1))]) }
       case 7: if let id = rng.pick(rig.store.tasks.keys) { rig.also([.removeTask(id)]) }
       default:
-        for (id, box) in rig.store.tasks where rng.isTrue(withOdds: 1, in: 3) {
-          let ended = rng.isTrue(withOdds: 1, in: 3)
+        for (id, box) in rig.store.tasks where rng.randomBool(numerator: 1, denominator: 3) {
+          let ended = rng.randomBool(numerator: 1, denominator: 3)
           if box.value.status.state == .new || box.value.status.state > .running { continue }
           rig.move(Int(id.raw), to: ended ? .failed : .running, node: box.value.nodeID == nil ? 1 + n % 2 : nil)
         }

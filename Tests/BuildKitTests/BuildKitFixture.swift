@@ -128,7 +128,7 @@ final class BuildKitFixture: BuildEngine {
     let (id, limit) = (lab.openRequest(request, at: HostID(0)), lab.now + .seconds(60))
     var isWanted = true
     due.append { [self] in
-      while isWanted, let bytes = lab.readResponseBody(id, by: limit) { hear(bytes) }
+      while isWanted, let bytes = lab.readResponseBody(id, deadline: limit) { hear(bytes) }
       if isWanted, lab.hasResponseEnded(id) { end(nil) }
     }
     return { [self] in

@@ -7,7 +7,7 @@ import Testing
 @Suite struct FileCopyTests {
   private static func context() throws -> FileTree {
     var tree = FileTree()
-    try tree.makeDirectory("/sub/deep", parents: true, at: .zero)
+    try tree.makeDirectory("/sub/deep", createsParents: true, at: .zero)
     for path in ["/a.txt", "/b.txt", "/sub/c", "/sub/deep/d"] {
       try tree.write(path, contents: Array(path.utf8), mode: 0o640, at: .zero)
     }

@@ -49,8 +49,8 @@ struct GossipTests {
   }
 
   @Test("the suspicion timeout grows with the logarithm of the cluster size") func suspicion() {
-    #expect(GossipModel.log10Times1000(1) == 0 && GossipModel.log10Times1000(10) == 1_000)
-    #expect(GossipModel.log10Times1000(2) == 301 && GossipModel.log10Times1000(500) == 2_699)
+    #expect(GossipModel.log10InThousandths(1) == 0 && GossipModel.log10InThousandths(10) == 1_000)
+    #expect(GossipModel.log10InThousandths(2) == 301 && GossipModel.log10InThousandths(500) == 2_699)
     #expect(GossipModel.suspicionTimeout(memberCount: 100, confirmations: 90) == .seconds(8))
     #expect(GossipModel.suspicionTimeout(memberCount: 4, confirmations: 0) == .seconds(24))
     #expect(GossipModel.suspicionTimeout(memberCount: 3, confirmations: 0) == .seconds(4))

@@ -59,7 +59,7 @@ struct NetworkViewTests {
     let view = view(table)
     #expect(view.addresses(of: "tasks.web") == nil && view.addresses(of: "web") == [IPv4Address(10, 0, 1, 2)])
     var balancer = RoundRobinBalancer()
-    let rotation = view.tasks(behind: IPv4Address(10, 0, 1, 2))
+    let rotation = view.serviceBackends(forVirtualIP: IPv4Address(10, 0, 1, 2))
     #expect(rotation.map { balancer.nextBackend(of: $0, on: network, at: HostID(0)) } == .some(nil))
     for number in UInt8(1)...3 {
       table.apply(.left(container(number), nil), of: HostID(Int(number) - 1), at: .zero + .seconds(20))
@@ -71,13 +71,13 @@ struct NetworkViewTests {
     var balancer = RoundRobinBalancer()
     let view = view(table())
     func next(_ node: Int) throws -> IPv4Address? {
-      let mesh = try #require(view.tasks(behind: 8080, over: .tcp))
+      let mesh = try #require(view.routingMeshBackends(forPublishedPort: 8080, over: .tcp))
       #expect(mesh.port == 80)
       return balancer.nextBackend(of: mesh.rotation, on: network, at: HostID(node))?.record.address
     }
     let first = try (0..<6).map { _ in try next(0) }
     #expect(Set(first.prefix(3)).count == 3 && Array(first.prefix(3)) == Array(first.suffix(3)))
     #expect(try next(1) == first[0])
-    #expect(view.tasks(behind: 8080, over: .udp) == nil)
+    #expect(view.routingMeshBackends(forPublishedPort: 8080, over: .udp) == nil)
   }
 }

@@ -24,7 +24,7 @@ import Testing
   func answers(row: RecordedSwarm.Row) throws {
     let answer = answer(to: row)
     #expect(answer.status == row.status)
-    let bytes = answer.rendered(with: .fixed).body
+    let bytes = answer.responseWithCalendarDates(using: .fixed).body
     if row.request.target == "/_ping" {
       #expect(String(decoding: bytes, as: UTF8.self) == row.answer.string)
       return
@@ -42,7 +42,7 @@ import Testing
     let standing: NodeSwarmStatus = row.node == 2 ? .worker : .manager
     switch EngineRouter.route(row.request).call {
     case .answered(let answer): return answer
-    case .ping: return .pingResponse(swarmHeaderValue: "active/manager", isHead: false)
+    case .ping: return .pingResponse(swarmHeaderValue: "active/manager", isHEADRequest: false)
     case .control(let request, let shape):
       if let refusal = standing.notManagerError { return .errorResponse(refusal) }
       return SimulatedAPIResponse(ask(request), as: shape)
@@ -94,7 +94,7 @@ import Testing
   }
 
   @Test("version and info have the recorded fields in the recorded order") func systemFields() throws {
-    let version = try JSON.parse(SimulatedAPIResponse.versionResponse().rendered(with: .fixed).body)
+    let version = try JSON.parse(SimulatedAPIResponse.versionResponse().responseWithCalendarDates(using: .fixed).body)
     #expect(keys(version) == keys(RecordedSwarm.answer("/version")))
     #expect(version["Components"].array?.map(keys) == RecordedSwarm.answer("/version")["Components"].array?.map(keys))
     #expect(
@@ -107,12 +107,12 @@ import Testing
     info.swarm.remoteManagers = swarm.raft.members.map { .init(node: $0.node, address: $0.address) }
     info.swarm.summary = SwarmInfoSummary(
       cluster: try #require(swarm.store.cluster), nodes: 3, managers: swarm.raft.members.count)
-    let ours = try JSON.parse(SimulatedAPIResponse.infoResponse(info).rendered(with: .fixed).body)
+    let ours = try JSON.parse(SimulatedAPIResponse.infoResponse(info).responseWithCalendarDates(using: .fixed).body)
     let theirs = RecordedSwarm.answer("/info")
     #expect(keys(ours) == keys(theirs))
     // Versions before 1.50 get more, and all of it by name.
     let older = try JSON.parse(
-      SimulatedAPIResponse.infoResponse(info, for: APIVersion("1.44")).rendered(with: .fixed).body)
+      SimulatedAPIResponse.infoResponse(info, for: APIVersion("1.44")).responseWithCalendarDates(using: .fixed).body)
     #expect(keys(older) == keys(older).sorted() && keys(older).contains("BridgeNfIptables"))
     #expect(older["FirewallBackend"].isNull && older["Containerd"].isNull)
     #expect(keys(older["RegistryConfig"]).contains("AllowNondistributableArtifactsCIDRs"))
@@ -133,7 +133,8 @@ import Testing
       var service = Service()
       service.spec = Shared(decodedSpec(recorded["Spec"]))
       let answer = SimulatedAPIResponse(.success(.service(Shared(service))), as: .object)
-      #expect(try JSON.parse(answer.rendered(with: .fixed).body)["Spec"].text == recorded["Spec"].text)
+      #expect(
+        try JSON.parse(answer.responseWithCalendarDates(using: .fixed).body)["Spec"].text == recorded["Spec"].text)
     }
   }
 }

@@ -169,7 +169,7 @@ import Testing
     var service = Service()
     service.spec = Shared(spec(text))
     let answer = SimulatedAPIResponse(.success(.service(Shared(service))), as: .object)
-    #expect(try JSON.parse(answer.rendered(with: .fixed).body)["Spec"].text == text)
+    #expect(try JSON.parse(answer.responseWithCalendarDates(using: .fixed).body)["Spec"].text == text)
   }
 }
 

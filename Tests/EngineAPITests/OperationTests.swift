@@ -55,7 +55,9 @@ import Testing
 
 @Suite struct ReplyTests {
   private func body(_ reply: ControlAPIReply, _ shape: ControlReplyHTTPEncoding) -> String {
-    String(decoding: SimulatedAPIResponse(.success(reply), as: shape).rendered(with: .fixed).body, as: UTF8.self)
+    String(
+      decoding: SimulatedAPIResponse(.success(reply), as: shape).responseWithCalendarDates(using: .fixed).body,
+      as: UTF8.self)
   }
 
   @Test("a create response identifies the new object in the format of its type") func created() {

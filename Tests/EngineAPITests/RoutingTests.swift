@@ -16,7 +16,7 @@ func post(_ target: String, _ body: String = "", method: String = "POST") -> Eng
 func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
   switch EngineRouter.route(request).call {
   case .answered(let answer) where answer.status >= 400:
-    let message = try? JSON.parse(answer.rendered(with: .fixed).body)["message"].string
+    let message = try? JSON.parse(answer.responseWithCalendarDates(using: .fixed).body)["message"].string
     return (answer.status, message ?? "?")
   case .managerRefusal(let error): return (error.status, error.message)
   default: return nil
@@ -86,7 +86,8 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
       #expect(answer.status == 404)
       #expect(answer.headers == [HTTPHeader("Content-Type", "application/json")])
       #expect(
-        String(decoding: answer.rendered(with: .fixed).body, as: UTF8.self) == "{\"message\":\"page not found\"}\n")
+        String(decoding: answer.responseWithCalendarDates(using: .fixed).body, as: UTF8.self)
+          == "{\"message\":\"page not found\"}\n")
     }
   }
 
@@ -109,7 +110,7 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
     // Clients that old read plain text.
     #expect(old.status == 400 && old.headerValue(named: "Content-Type") == "text/plain; charset=utf-8")
     #expect(
-      String(decoding: old.rendered(with: .fixed).body, as: UTF8.self)
+      String(decoding: old.responseWithCalendarDates(using: .fixed).body, as: UTF8.self)
         == "client version 1.10 is too old. Minimum supported API version is 1.24, "
         + "please upgrade your client to a newer version\n")
     for version in ["1.24", "1.9999999999999999999999", "1.51", "1.51.0"] {
@@ -135,7 +136,7 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
     info.state = .active
     #expect(info.pingHeaderValue == "active/worker")
     info.isManager = true
-    let ping = SimulatedAPIResponse.pingResponse(swarmHeaderValue: info.pingHeaderValue, isHead: true)
+    let ping = SimulatedAPIResponse.pingResponse(swarmHeaderValue: info.pingHeaderValue, isHEADRequest: true)
     #expect(ping.headerValue(named: "Swarm") == "active/manager" && ping.body.isEmpty)
     #expect(ping.headerValue(named: "Cache-Control") == "no-cache, no-store, must-revalidate")
     #expect(ping.headers.map(\.name) == ping.headers.map(\.name).sorted())

@@ -145,7 +145,7 @@ private func boxes() throws -> EngineAPIFixture {
     try bench.pull("busybox")
     try bench.post("/containers/create?name=w1", ["Image": "busybox", "Cmd": ["sh", "-c", "exit 3"]], expecting: 201)
     let wait = bench.open("POST", "/containers/w1/wait?condition=next-exit")
-    #expect(bench.lab.waitForResponseHead(of: wait, by: bench.lab.now)?.status == 200)
+    #expect(bench.lab.waitForResponseHead(of: wait, deadline: bench.lab.now)?.status == 200)
     #expect(bench.read(wait, for: .milliseconds(100)).isEmpty)
     try bench.post("/containers/w1/start", expecting: 204)
     #expect(String(decoding: bench.read(wait, for: .seconds(2)), as: UTF8.self) == "{\"StatusCode\":3}\n")

@@ -92,7 +92,7 @@ struct EngineAPIFixture {
   mutating func read(_ id: RequestID, for duration: Duration) -> [UInt8] {
     let end = lab.now + duration
     var bytes: [UInt8] = []
-    while let more = lab.readResponseBody(id, by: end) { bytes += more }
+    while let more = lab.readResponseBody(id, deadline: end) { bytes += more }
     return bytes
   }
 

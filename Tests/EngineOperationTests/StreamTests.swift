@@ -23,7 +23,7 @@ import Testing
       &bench, ["AttachStdout": true, "AttachStderr": true, "Cmd": ["sh", "-c", "echo a; echo b >&2; exit 4"]])
     let stream = bench.open("POST", "/exec/\(id)/start", ["Detach": false, "Tty": false], upgrades: true)
     let now = bench.lab.now
-    let begun = bench.lab.waitForResponseHead(of: stream, by: now)
+    let begun = bench.lab.waitForResponseHead(of: stream, deadline: now)
     let head = try #require(begun)
     #expect(head.status == 101)
     #expect(head.headers.prefix(3).map(\.name) == ["Content-Type", "Connection", "Upgrade"])
@@ -43,7 +43,7 @@ import Testing
     bench.lab.write(Array("hello\n".utf8), to: stream)
     #expect(frames(bench.read(stream, for: .milliseconds(200))).joined() == "1 hello\n")
     #expect(!bench.lab.hasResponseEnded(stream))
-    bench.lab.closeWriting(stream)
+    bench.lab.closeWriteSide(stream)
     _ = bench.read(stream, for: .milliseconds(200))
     #expect(bench.lab.hasResponseEnded(stream))
     #expect(try bench.get("/exec/\(id)/json")["ExitCode"] == 0)
@@ -85,7 +85,7 @@ import Testing
     try bench.post(
       "/containers/create?name=c1", ["Image": "busybox", "Cmd": ["echo", "hi"], "AttachStdout": true], expecting: 201)
     let stream = bench.open("POST", "/containers/c1/attach?stream=1&stdout=1&stderr=1", upgrades: true)
-    #expect(bench.lab.waitForResponseHead(of: stream, by: bench.lab.now)?.status == 101)
+    #expect(bench.lab.waitForResponseHead(of: stream, deadline: bench.lab.now)?.status == 101)
     try bench.post("/containers/c1/start", expecting: 204)
     #expect(frames(bench.read(stream, for: .seconds(2))) == ["1 hi\n"])
     #expect(bench.lab.hasResponseEnded(stream))
@@ -95,7 +95,8 @@ import Testing
     var bench = try box(["Image": "busybox", "Cmd": ["sh"], "Tty": true, "OpenStdin": true])
     let stream = bench.open("POST", "/containers/c1/attach?stream=1&stdin=1&stdout=1", upgrades: true)
     #expect(
-      bench.lab.waitForResponseHead(of: stream, by: bench.lab.now)?.header("Content-Type")?.hasSuffix("raw-stream")
+      bench.lab.waitForResponseHead(of: stream, deadline: bench.lab.now)?.header("Content-Type")?.hasSuffix(
+        "raw-stream")
         == true)
     bench.lab.write(Array("echo $((6*7))\n".utf8), to: stream)
     #expect(String(decoding: bench.read(stream, for: .seconds(1)), as: UTF8.self).contains("42\r\n"))
@@ -127,7 +128,7 @@ import Testing
   func webSocket() throws {
     var bench = try box(["Image": "busybox", "Cmd": ["sh", "-c", "read x; echo got $x"], "OpenStdin": true])
     let socket = bench.openWebSocket("/containers/c1/attach/ws?stream=1&stdin=1&stdout=1")
-    let head = bench.lab.waitForResponseHead(of: socket, by: bench.lab.now)
+    let head = bench.lab.waitForResponseHead(of: socket, deadline: bench.lab.now)
     #expect(head?.status == 101 && head?.header("Sec-WebSocket-Accept") == "s3pPLMBiTxaQ9kYGzzhZRbK+xOo=")
     // A ping, then `hi` and a line's end in two frames, the second cut in two; all masked with 01 02 03 04.
     bench.lab.write([0x89, 0x81, 1, 2, 3, 4, UInt8(ascii: "p") ^ 1, 0x02, 0x82, 1, 2, 3, 4], to: socket)

@@ -93,7 +93,7 @@ import Workloads
     let id = try rig.create(spec("python", ["python", "/app.py"], ports: [5_000]))
     try rig.start(id)
     #expect(rig.state(id)?.exitCode == 2)
-    try rig.engine.changeFiles(of: .id(id), at: rig.now) { files throws(FileError) in
+    try rig.engine.modifyContainerFiles(of: .id(id), at: rig.now) { files throws(FileError) in
       try files.write("/app.py", contents: [10], at: .zero)
     }
     try rig.start(id)
@@ -213,7 +213,7 @@ import Workloads
     let id = try rig.start("busybox", ["touch", "/mine"])
     let name = try ImageReference("app:1")
     let base = try rig.engine.findImage("busybox")
-    let layer = try rig.engine.makeLayer(of: .id(id), at: rig.now)
+    let layer = try rig.engine.makeLayerFromChanges(of: .id(id), at: rig.now)
     var image = base.makeChildImage(
       layer: layer, config: base.config, step: [], author: "", dockerVersion: "", at: rig.now)
     image.setConfigDocument(with: [1])
@@ -226,7 +226,7 @@ import Workloads
   @Test("an executable file is identified by its path, and never run as a script") func binaries() throws {
     var rig = Rig()
     let id = try rig.create("busybox", ["sh", "-c", "/bin/sh -c 'echo a'; /app/tool; echo $?"])
-    try rig.engine.changeFiles(of: .id(id), at: rig.now) { files throws(FileError) in
+    try rig.engine.modifyContainerFiles(of: .id(id), at: rig.now) { files throws(FileError) in
       try files.makeDirectory("/app", at: .zero)
       for path in ["/bin/sh", "/app/tool"] {
         try files.write(path, contents: [0x7F, 0x45, 0x4C, 0x46, 2, 0, 40], mode: 0o755, at: .zero)

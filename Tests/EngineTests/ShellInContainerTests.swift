@@ -85,7 +85,7 @@ import Workloads
       config.domainname = "dd.com"
       host.extraHosts = ["db:10.1.2.3"]
     }
-    rig.engine.injectFiles([SecretOrConfigFile("/run/secrets/db_password", Array("s3cret".utf8))], to: id)
+    rig.engine.injectFiles([SecretOrConfigFile("/run/secrets/db_password", Array("s3cret".utf8))], into: id)
     try rig.start(id)
     #expect(
       try exec(&rig, in: "web", "echo $GREETING; cat /etc/hostname; cat /run/secrets/db_password").output

@@ -14,7 +14,7 @@ import World
     for seed in Self.seeds {
       var rng = SeededRNG(seed: seed, label: "test/fork")
       var storm = try Storm(FaultStormParameters(seed: seed))
-      for _ in 0..<rng.int(in: 1..<12) { _ = storm.runNextStepIfAny() }
+      for _ in 0..<rng.int(in: 1..<12) { _ = storm.tryRunNextStep() }
       var copies = [storm.lab.world, storm.lab.world]
       let durations = (0..<20).map { _ in rng.duration(in: .zero ..< .seconds(4)) }
       for place in copies.indices {

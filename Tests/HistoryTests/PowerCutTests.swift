@@ -19,7 +19,7 @@ import World
         lab.applyFault(.powerCut(host))
         lab.advance(by: .seconds(away))
         lab.applyFault(.restart(host))
-        let isBack = lab.advance(upTo: .seconds(30)) { world in
+        let isBack = lab.advance(forAtMost: .seconds(30)) { world in
           guard world[host].localState == .active, let node = world[host].nodeID else { return false }
           let leader = world.hosts.first { world[$0].isLeading }
           return leader.flatMap { world[$0].store?.nodes[node]?.value.status.state } == .ready

@@ -31,7 +31,7 @@ import Testing
     lab.applyFault(.kill(victim))
     lab.world.nodeSlots[victim].node.disk.remove(SwarmNode.walFile)
     lab.applyFault(.restart(victim))
-    #expect(lab.advance(upTo: .seconds(60)) { isWhole($0, managers: 3) })
+    #expect(lab.advance(forAtMost: .seconds(60)) { isWhole($0, managers: 3) })
     let new = try #require(lab.world[victim].raftID)
     #expect(new != old && lab.world[victim].nodeID == node)
     let members = lab.world[leader].raftMembers.map(\.id)
@@ -71,11 +71,11 @@ import Testing
     let spec: JSON = ["Role": "worker", "Availability": "active"]
     _ = try lab.sendJSONRequest(
       "POST", "/nodes/\(found["ID"].string ?? "")/update?version=\(version)", spec, at: other)
-    #expect(lab.advance(upTo: .seconds(30)) { !$0[leader].isManager })
+    #expect(lab.advance(forAtMost: .seconds(30)) { !$0[leader].isManager })
     lab.applyFault(.kill(other))
     lab.advance(by: .seconds(45))
     lab.applyFault(.restart(other))
-    #expect(lab.advance(upTo: .seconds(180)) { $0[leader].certificateRole == .worker })
+    #expect(lab.advance(forAtMost: .seconds(180)) { $0[leader].certificateRole == .worker })
     lab.advance(by: .seconds(30))
     #expect(lab.world[other].raftMembers.count == 2 && lab.leader == nil)
   }

@@ -20,9 +20,9 @@ import World
       var rng = SeededRNG(seed: seed, label: "restarts")
       var restarts = 0
       let report = storm.run { storm in
-        if restarts > 6 || !rng.isTrue(withOdds: 1, in: 4) { return }
+        if restarts > 6 || !rng.randomBool(numerator: 1, denominator: 4) { return }
         restarts += 1
-        storm.lab.restart(from: &kept, gracefully: rng.isTrue(withOdds: 1, in: 2))
+        storm.lab.restart(from: &kept, gracefully: rng.randomBool(numerator: 1, denominator: 2))
       }
       #expect(report.isClean, "\(report)\n\(Seeds.replay(seed, "RestartTests"))")
       #expect(restarts > 0)

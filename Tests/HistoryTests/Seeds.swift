@@ -53,7 +53,7 @@ extension Simulation {
   /// How long it takes until a condition holds; nil if it does not within `limit`.
   mutating func time(atMost limit: Duration, until condition: (World) -> Bool) -> Duration? {
     let start = now
-    return advance(upTo: limit, until: condition) ? now - start : nil
+    return advance(forAtMost: limit, until: condition) ? now - start : nil
   }
 }
 

@@ -14,7 +14,7 @@ import World
     var plan = FaultStormParameters(seed: 1_000)
     (plan.managers, plan.workers) = (1, 0)
     var (storm, steps) = (try Storm(plan), 0)
-    while storm.runNextStepIfAny() { steps += 1 }
+    while storm.tryRunNextStep() { steps += 1 }
     #expect(steps == plan.steps)
   }
 
@@ -81,7 +81,7 @@ import World
   @Test("the same seed gives the same storm, and a copy made midway evolves identically")
   func sameSeed() throws {
     var storm = try Storm(FaultStormParameters(seed: 4))
-    for _ in 0..<10 { _ = storm.runNextStepIfAny() }
+    for _ in 0..<10 { _ = storm.tryRunNextStep() }
     var copy = storm
     var again = try Storm(FaultStormParameters(seed: 4))
     let reports = [storm.run(), copy.run(), again.run()]

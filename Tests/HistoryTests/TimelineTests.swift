@@ -55,7 +55,7 @@ import World
     let spec = Self.service("web", replicas: replicas, sleep: sleep, isPublished: isPublished)
     let said = try lab.sendJSONRequest("POST", "/services/create", spec, at: HostID(0))
     #expect(said.status == 201, "\(said.json.text)")
-    #expect(lab.advance(upTo: .seconds(20)) { $0.running == Int(replicas) })
+    #expect(lab.advance(forAtMost: .seconds(20)) { $0.running == Int(replicas) })
     lab.advance(by: .seconds(5))
     return lab
   }
@@ -77,7 +77,7 @@ import World
       var lab = try Simulation.idle(managers: 1, workers: 3, seed: seed)
       let start = lab.now
       _ = try lab.sendJSONRequest("POST", "/services/create", Self.service("web", replicas: 3), at: HostID(0))
-      let runs = lab.advance(upTo: .seconds(5)) { $0.running == 3 }
+      let runs = lab.advance(forAtMost: .seconds(5)) { $0.running == 3 }
       return (runs ? lab.now - start : nil, lab)
     }
   }
@@ -87,7 +87,7 @@ import World
       var lab = try serving(1, 2, replicas: 1, seed: seed, sleep: "15")
       let task = try #require(lab.world.tasks.first)
       let host = try #require(lab.world.hosts.first { lab.world[$0].nodeID == task.nodeID })
-      let dies = lab.advance(upTo: .seconds(20)) { !$0[host].engine.containers.contains { $0.state.isRunning } }
+      let dies = lab.advance(forAtMost: .seconds(20)) { !$0[host].engine.containers.contains { $0.state.isRunning } }
       #expect(dies)
       let duration = lab.time(atMost: .seconds(20)) { world in
         world.tasks.contains { $0.id != task.id && $0.status.state == .running }
@@ -122,11 +122,11 @@ import World
       elections.append(lab.time(atMost: .seconds(120)) { $0.hasLeader } ?? .zero)
       let start = lab.now
       // The others are heard of again within an agent's longest pause and a batch.
-      let others = lab.advance(upTo: .seconds(20)) { $0.nodes.count { $0.status.state == .ready } == 4 }
+      let others = lab.advance(forAtMost: .seconds(20)) { $0.nodes.count { $0.status.state == .ready } == 4 }
       #expect(others, "\(Seeds.replay(seed, "TimelineTests"))")
-      let down = lab.advance(upTo: .seconds(60)) { $0.nodes.contains { $0.status.state == .down } }
+      let down = lab.advance(forAtMost: .seconds(60)) { $0.nodes.contains { $0.status.state == .down } }
       let duration = down ? lab.now - start : nil
-      let replaced = lab.advance(upTo: .milliseconds(5_400)) { $0.running(except: dead) == 3 }
+      let replaced = lab.advance(forAtMost: .milliseconds(5_400)) { $0.running(except: dead) == 3 }
       #expect(replaced, "\(Seeds.replay(seed, "TimelineTests"))")
       return (duration, lab)
     }

@@ -30,7 +30,7 @@ import World
       ConvergenceChecker.unmetConvergenceConditions(in: lab.world).contains {
         $0.hasPrefix("service web runs 0 of 4 replicas")
       })
-    #expect(lab.advance(upTo: .seconds(30)) { ConvergenceChecker.unmetConvergenceConditions(in: $0).isEmpty })
+    #expect(lab.advance(forAtMost: .seconds(30)) { ConvergenceChecker.unmetConvergenceConditions(in: $0).isEmpty })
     lab.advance(by: .seconds(5))
     let checker = try #require(lab.checker)
     #expect(checker.violations.isEmpty)

@@ -165,32 +165,39 @@ import Testing
     #expect(
       !rig.record.hasEverNeededSecret(node: there.id, secret: secret)
         && rig.record.needsSecret(node: node, secret: secret))
-    #expect(rig.record.secretsOverdueForDeletion(of: node, holding: [secret], hasLeader: true, at: .zero) == [])
+    #expect(
+      rig.record.secretsOverdueForDeletion(on: node, heldSecrets: [secret], swarmHasLeader: true, at: .zero) == [])
     task.status.state = .failed
     _ = rig.commit([.putTask(Shared(task))])
     #expect(
       rig.record.hasEverNeededSecret(node: node, secret: secret) && !rig.record.needsSecret(node: node, secret: secret))
     #expect(
-      rig.record.secretsOverdueForDeletion(of: node, holding: [secret], hasLeader: true, at: .zero + .seconds(10)) == []
+      rig.record.secretsOverdueForDeletion(
+        on: node, heldSecrets: [secret], swarmHasLeader: true, at: .zero + .seconds(10)) == []
     )
     #expect(
-      rig.record.secretsOverdueForDeletion(of: node, holding: [secret], hasLeader: true, at: .zero + .seconds(60)) == []
+      rig.record.secretsOverdueForDeletion(
+        on: node, heldSecrets: [secret], swarmHasLeader: true, at: .zero + .seconds(60)) == []
     )
     #expect(
-      rig.record.secretsOverdueForDeletion(of: node, holding: [secret], hasLeader: true, at: .zero + .seconds(71)) == [
-        secret
-      ])
+      rig.record.secretsOverdueForDeletion(
+        on: node, heldSecrets: [secret], swarmHasLeader: true, at: .zero + .seconds(71)) == [
+          secret
+        ])
     // Given up in between, it is counted afresh.
     #expect(
-      rig.record.secretsOverdueForDeletion(of: node, holding: [], hasLeader: true, at: .zero + .seconds(72)) == [])
+      rig.record.secretsOverdueForDeletion(on: node, heldSecrets: [], swarmHasLeader: true, at: .zero + .seconds(72))
+        == [])
     #expect(
-      rig.record.secretsOverdueForDeletion(of: node, holding: [secret], hasLeader: true, at: .zero + .seconds(80)) == []
+      rig.record.secretsOverdueForDeletion(
+        on: node, heldSecrets: [secret], swarmHasLeader: true, at: .zero + .seconds(80)) == []
     )
     // While nobody leads the minute does not run.
     for second in [100, 200] {
       let now = Instant.zero + .seconds(Int64(second))
       #expect(
-        rig.record.secretsOverdueForDeletion(of: node, holding: [secret], hasLeader: second == 200, at: now) == [])
+        rig.record.secretsOverdueForDeletion(on: node, heldSecrets: [secret], swarmHasLeader: second == 200, at: now)
+          == [])
     }
   }
 
@@ -260,17 +267,17 @@ import Testing
       RaftEntry(term: term, index: 1, kind: .normal, size: 1, payload: Shared(ManagerLogEntry(changes: changes)))
     }
     let known = CommittedRaftEntry(entry(1, changes))
-    #expect(known.isSame(as: entry(1, changes)))
-    #expect(!known.isSame(as: entry(2, changes)))
-    #expect(!known.isSame(as: entry(1, [.putNode(Shared(there))])))
+    #expect(known.hasSameContents(as: entry(1, changes)))
+    #expect(!known.hasSameContents(as: entry(2, changes)))
+    #expect(!known.hasSameContents(as: entry(1, [.putNode(Shared(there))])))
   }
 
   @Test("comparing two stores finds an object that is missing or different") func stores() {
     let full = Store(contents: basis)
-    #expect(full.difference(from: Store(contents: basis)) == nil)
-    #expect(full.difference(from: Store(contents: Array(basis.dropLast()))) != nil)
+    #expect(full.describeFirstDifference(from: Store(contents: basis)) == nil)
+    #expect(full.describeFirstDifference(from: Store(contents: Array(basis.dropLast()))) != nil)
     let renamed = Self.service(1) { $0.annotations.labels["a"] = "b" }
-    #expect(full.difference(from: Store(contents: basis + [.putService(Shared(renamed))])) != nil)
+    #expect(full.describeFirstDifference(from: Store(contents: basis + [.putService(Shared(renamed))])) != nil)
   }
 
   @Test("task history that stays over its limit under one leader violates an invariant after a grace period")

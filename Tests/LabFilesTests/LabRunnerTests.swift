@@ -59,7 +59,7 @@ import Testing
   func noAnswer() throws {
     let host = ScriptedBackend(nodes: ["node1"]) { _, call in
       if call.words == ["docker", "hang"] {
-        _ = call.program.wait { false }
+        _ = call.program.waitUnlessInterrupted { false }
         return 130
       }
       return call.print("ran\n")
@@ -166,7 +166,7 @@ import Testing
     let runner = LabRunner(document, file: "x", on: ScriptedBackend(nodes: []) { _, call in call.print("new\n") })
     let report = runner.runToEnd()
     #expect(
-      try document.replacingExpectedOutput(with: report.steps).text
+      try document.sourceReplacingExpectedOutput(with: report.steps).text
         == "# T\n```console\n$ docker ps\nnew\n$ echo kept...\nkept...\n```\nend\n")
   }
 }

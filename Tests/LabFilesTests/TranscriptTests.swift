@@ -23,7 +23,7 @@ import Testing
   /// Changes generated names as another swarm would, by rotating letters and digits five places and keeping fixed
   /// parts.
   static func renamed(_ text: String) -> String {
-    GeneratedIDScanner.splitIntoPieces(of: text).map { piece in
+    GeneratedIDScanner.splitIntoSegments(of: text).map { piece in
       switch piece {
       case .text(let text): text
       case .variable(let name):
@@ -94,9 +94,9 @@ import Testing
     }
     #expect(runner.runNextCommand() == nil)
     // The commands that ran spoke the other swarm's names.
-    let original = document.commands.flatMap { GeneratedIDScanner.splitIntoPieces(of: $0.script) }
+    let original = document.commands.flatMap { GeneratedIDScanner.splitIntoSegments(of: $0.script) }
     for call in host.calls {
-      for piece in call.words.flatMap(GeneratedIDScanner.splitIntoPieces) {
+      for piece in call.words.flatMap(GeneratedIDScanner.splitIntoSegments) {
         if case .variable = piece { #expect(!original.contains(piece), "\(call.words)") }
       }
     }

@@ -41,7 +41,7 @@ private final class Unification {
 
   @Test("randomly generated names are recognised, and nothing else is", arguments: variables)
   func finds(line: String, found: [String]) {
-    let names = GeneratedIDScanner.splitIntoPieces(of: line).compactMap {
+    let names = GeneratedIDScanner.splitIntoSegments(of: line).compactMap {
       if case .variable(let name) = $0 { name } else { nil }
     }
     #expect(names == found)

@@ -82,22 +82,22 @@ struct ConstraintTests {
       ("node.ip==10.8.4.0/33", false), ("node.ip!=010.8.4.17", false),
     ])
   func matching(text: String, expected: Bool) throws {
-    #expect(try Constraint(text).allows(node()) == expected)
+    #expect(try Constraint(text).isSatisfiedByNode(node()) == expected)
   }
 
   @Test("a node ID constraint matches like any other constraint")
   func id() throws {
-    #expect(try Constraint("node.id==\(node().id)").allows(node()))
-    #expect(try !Constraint("node.id!=\(node().id)").allows(node()))
+    #expect(try Constraint("node.id==\(node().id)").isSatisfiedByNode(node()))
+    #expect(try !Constraint("node.id!=\(node().id)").isSatisfiedByNode(node()))
   }
 
   @Test("a node without a description matches as having empty names and no address")
   func blank() throws {
     let blank = Node()
     for text in ["node.hostname!=x", "node.platform.os!=x", "engine.labels.a!=x", "node.ip!=10.0.0.0/8"] {
-      #expect(try Constraint(text).allows(blank), "\(text)")
+      #expect(try Constraint(text).isSatisfiedByNode(blank), "\(text)")
     }
-    #expect(try !Constraint("node.ip==0.0.0.0/0").allows(blank))
+    #expect(try !Constraint("node.ip==0.0.0.0/0").isSatisfiedByNode(blank))
   }
 
   @Test(
@@ -112,7 +112,7 @@ struct ConstraintTests {
   func six(address: String, value: String, expected: Bool) throws {
     var node = Node()
     node.status.addr = address
-    #expect(try Constraint("node.ip==\(value)").allows(node) == expected)
+    #expect(try Constraint("node.ip==\(value)").isSatisfiedByNode(node) == expected)
   }
 
   @Test("all constraints in a list must match, and a list that cannot be parsed is ignored")

@@ -45,10 +45,10 @@ struct ScaleDownTests {
     var rng = SeededRNG(seed: seed, label: "slots")
     var slots: [[SwarmTask]] = []
     for number in 1...UInt64(rng.int(in: 1..<30)) {
-      let node: UInt128? = rng.isTrue(withOdds: 1, in: 6) ? nil : UInt128(rng.nextBelow(5) + 1)
+      let node: UInt128? = rng.randomBool(numerator: 1, denominator: 6) ? nil : UInt128(rng.nextBelow(5) + 1)
       let state: TaskState = rng.pick([.running, .running, .pending, .failed]) ?? .running
       var tasks = [slot(number, on: node, state)]
-      if rng.isTrue(withOdds: 1, in: 8) { tasks.append(slot(number, on: UInt128(rng.nextBelow(5) + 1))) }
+      if rng.randomBool(numerator: 1, denominator: 8) { tasks.append(slot(number, on: UInt128(rng.nextBelow(5) + 1))) }
       slots.append(tasks)
     }
     #expect(order(slots) == twin(slots))

@@ -66,7 +66,7 @@ struct StormTests {
     case (0...1, _, _) where services.count < 5: services.append(addService(&rig, &rng))
     case (2...4, let service?, _): change(service, &rig, &rng)
     case (5, let service?, _): rig.rollBack(service)
-    case (6, let service?, _) where rng.isTrue(withOdds: 1, in: 3):
+    case (6, let service?, _) where rng.randomBool(numerator: 1, denominator: 3):
       rig.remove(service)
       services.removeAll { $0 == service }
     case (7...8, _, let node?):
@@ -79,7 +79,7 @@ struct StormTests {
     case (11, _, let node?):
       let value = rng.pick(["ssd", "hdd"]) ?? ""
       rig.update(node) { $0.spec.annotations.labels["disk"] = value }
-    case (12, _, _) where nodes.count > 2 && rng.isTrue(withOdds: 1, in: 3):
+    case (12, _, _) where nodes.count > 2 && rng.randomBool(numerator: 1, denominator: 3):
       let gone = nodes.removeLast()
       rig.write { tx in
         for task in tx.store.tasks(on: gone) where task.value.status.state < .complete {
@@ -91,7 +91,9 @@ struct StormTests {
     case (13, _, _): rig.lead()
     case (14...15, let service?, _):
       let alive = rig.tasks(service).filter { $0.status.state >= .assigned && $0.status.state <= .running }
-      if let task = rng.pick(alive) { rig.report(task.id, rng.isTrue(withOdds: 1, in: 2) ? .failed : .complete) }
+      if let task = rng.pick(alive) {
+        rig.report(task.id, rng.randomBool(numerator: 1, denominator: 2) ? .failed : .complete)
+      }
     default: break
     }
   }
@@ -122,7 +124,11 @@ struct StormTests {
       switch rng.nextBelow(4) {
       case 0: if case .replicated = spec.mode { spec.mode = .replicated(replicas: rng.nextBelow(8)) }
       case 1:
-        if rng.isTrue(withOdds: 1, in: 2) { spec.constrain("node.labels.disk!=hdd") } else { spec.task.placement = nil }
+        if rng.randomBool(numerator: 1, denominator: 2) {
+          spec.constrain("node.labels.disk!=hdd")
+        } else {
+          spec.task.placement = nil
+        }
       default: spec.setImage(image)
       }
       if spec.mode.isJob { return }

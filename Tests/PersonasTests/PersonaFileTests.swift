@@ -71,7 +71,7 @@ struct PersonaFileTests {
   }
 
   private func page(_ text: PlaceholderTemplate) -> SimulatedServerDefinition {
-    .page(text, type: "text/plain; charset=utf-8")
+    .singlePageServer(text, contentType: "text/plain; charset=utf-8")
   }
 
   @Test("a persona that extends another inherits its settings and adds its own")

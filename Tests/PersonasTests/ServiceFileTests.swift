@@ -40,8 +40,9 @@ struct ServiceFileTests {
         8: opaque
       """
     let servers: [SimulatedServerDefinition] = [
-      .page("{hostnam} on {hostname}", type: "text/plain; charset=utf-8"), .page("<p>hi", type: "text/html"),
-      .visitCounter(in: "store"), .httpEcho, .whoami, .redis, .registry, .opaque,
+      .singlePageServer("{hostnam} on {hostname}", contentType: "text/plain; charset=utf-8"),
+      .singlePageServer("<p>hi", contentType: "text/html"),
+      .visitCounter(redisHost: "store"), .httpEcho, .whoami, .redis, .registry, .opaque,
     ]
     #expect(try services(text) == servers.enumerated().map { PersonaServerOrWorker(UInt16($0.offset + 1), $0.element) })
   }
@@ -161,7 +162,8 @@ struct ServiceFileTests {
     }
     let mine = try persona("from: nginx\nserves: {80: {page: hi}}")
     #expect(mine.config.command == ["nginx", "-g", "daemon off;"])
-    #expect(mine.services == [PersonaServerOrWorker(80, .page("hi", type: "text/plain; charset=utf-8"))])
+    #expect(
+      mine.services == [PersonaServerOrWorker(80, .singlePageServer("hi", contentType: "text/plain; charset=utf-8"))])
     #expect(try persona("command: [x]\nserves: {80: rows}").files.map(\.path) == ["/var/lib/postgresql/data/rows"])
   }
 

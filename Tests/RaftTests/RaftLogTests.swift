@@ -52,9 +52,9 @@ import Testing
         let isAdopted = log.compactIfSnapshotIsNewer(to: snapshot, keepingEntries: kept)
         #expect(isAdopted == isNew)
         if isNew && at > kept { twin.first = max(twin.first, at - kept + 1) }
-      case 4 where rng.isTrue(withOdds: 1, in: 4):
+      case 4 where rng.randomBool(numerator: 1, denominator: 4):
         let index = twin.last + UInt64(rng.nextBelow(50)) + 1
-        log.restore(Snapshot(index: index, term: term, voters: [1], membership: RaftMembership()))
+        log.replaceWithSnapshot(Snapshot(index: index, term: term, voters: [1], membership: RaftMembership()))
         log.markSnapshotApplied(at: index)
         twin.terms += Array(repeating: term, count: Int(index - twin.last))
         (twin.first, twin.committed) = (index + 1, Int(index))
@@ -100,7 +100,7 @@ import Testing
     for index in 0...UInt64(terms.count) {
       for term in 0...(terms.last ?? 0) + 1 {
         let place = (1...max(index, 1)).last { $0 <= index && terms[Int($0) - 1] <= term }
-        let found = log.lastPossiblyMatchingEntry(upTo: index, termAtMost: term)
+        let found = log.findLastPossibleMatch(upTo: index, termAtMost: term)
         #expect(found.index == place ?? 0 && found.term == (place.map { terms[Int($0) - 1] } ?? 0))
       }
     }

@@ -38,11 +38,11 @@ import Testing
       "Spec": ["Role": "manager", "Constraints": ["node.hostname == manager", "node.role==manager"]],
       "Description": ["Hostname": "manager", "Engine": [:]], "Peers": "10.0.0.1:2377 10.0.0.2 10.0.0.11",
     ]
-    let real = map.translate(node)
+    let real = map.translateNamesAndAddresses(node)
     #expect(real["Spec"] == ["Role": "manager", "Constraints": ["node.hostname == ip-7", "node.role==manager"]])
     #expect(real["Description"]["Hostname"] == "ip-7")
     #expect(real["Peers"] == "10.0.0.2:2377 10.0.0.1 10.0.0.11")
-    #expect(map.inverse.translate(real) == node)
-    #expect(map.translate(EngineRequest("GET", "/v1.51/nodes/manager")).target == "/v1.51/nodes/ip-7")
+    #expect(map.inverse.translateNamesAndAddresses(real) == node)
+    #expect(map.translateNamesAndAddresses(EngineRequest("GET", "/v1.51/nodes/manager")).target == "/v1.51/nodes/ip-7")
   }
 }

@@ -132,7 +132,7 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
     nodes.addOrUpdateNode(Shared(node(3)))
     var pipeline = NodeFilterPipeline(for: task(1, of: service(1)))
     let explanations = [0, 1, 2, 0].map { position in
-      _ = pipeline.passesFiltersRecordingFailure(in: nodes, at: position, serviceTaskCount: 0)
+      _ = pipeline.tryPassFilters(nodeSet: nodes, nodeIndex: position, serviceTaskCount: 0)
       return pipeline.explanation
     }
     let (one, two) = ("1 node not available for new tasks", "2 nodes not available for new tasks")

@@ -49,7 +49,7 @@ private struct RandomWorld {
     var changes: [StoreChange] = []
     for (id, box) in rig.store.tasks {
       let state = box.value.status.state
-      guard state >= .assigned, state <= .running, rng.isTrue(withOdds: 1, in: 4) else { continue }
+      guard state >= .assigned, state <= .running, rng.randomBool(numerator: 1, denominator: 4) else { continue }
       var task = box.value
       switch rng.nextBelow(6) {
       case 0: task.desiredState = .shutdown
@@ -66,14 +66,14 @@ private struct RandomWorld {
       }
       changes.append(.put(task))
     }
-    for (_, box) in rig.store.nodes where rng.isTrue(withOdds: 1, in: 6) {
+    for (_, box) in rig.store.nodes where rng.randomBool(numerator: 1, denominator: 6) {
       changes.append(.put(randomNode(Int(box.value.id.raw))))
     }
-    for service in services where rng.isTrue(withOdds: 2, in: 3) {
+    for service in services where rng.randomBool(numerator: 2, denominator: 3) {
       for _ in 0..<(1 + rng.nextBelow(9)) { changes.append(.put(randomTask(of: service))) }
     }
     rig.commit(changes)
-    let end = rig.now + (rng.isTrue(withOdds: 1, in: 5) ? .minutes(4) : .seconds(20))
+    let end = rig.now + (rng.randomBool(numerator: 1, denominator: 5) ? .minutes(4) : .seconds(20))
     var twin = NaiveScheduler(rig.store, failures: failures, at: rig.now + Scheduler.debounceGap)
     let expected = twin.settle()
     rig.run(for: end - rig.now)
@@ -84,48 +84,53 @@ private struct RandomWorld {
 
   private mutating func randomNode(_ n: Int) -> Node {
     node(n) { node in
-      if rng.isTrue(withOdds: 1, in: 6) { node.spec.availability = .drain }
-      if rng.isTrue(withOdds: 1, in: 9) { node.status.state = .down }
-      for (label, values) in [("zone", ["a", "b", "c"]), ("rack", ["1", "2"])] where !rng.isTrue(withOdds: 1, in: 5) {
+      if rng.randomBool(numerator: 1, denominator: 6) { node.spec.availability = .drain }
+      if rng.randomBool(numerator: 1, denominator: 9) { node.status.state = .down }
+      for (label, values) in [("zone", ["a", "b", "c"]), ("rack", ["1", "2"])]
+      where !rng.randomBool(numerator: 1, denominator: 5) {
         node.spec.annotations.labels[label] = rng.pick(values)
       }
-      if rng.isTrue(withOdds: 1, in: 2) { node.description?.engineLabels["disk"] = "ssd" }
+      if rng.randomBool(numerator: 1, denominator: 2) { node.description?.engineLabels["disk"] = "ssd" }
       node.description?.resources.nanoCPUs = Int64(rng.nextBelow(6))
       node.description?.resources.memoryBytes = Int64(rng.nextBelow(40))
       // An amount that shrinks below what is in use is forgotten by the original; the twin only counts.
       node.description?.resources.generic = [.discrete(kind: "gpu", value: Int64(n % 5))]
-      node.description?.os = rng.isTrue(withOdds: 1, in: 5) ? "windows" : "linux"
-      if rng.isTrue(withOdds: 1, in: 3) { node.description?.plugins = [EnginePlugin(type: "Log", name: "json-file")] }
+      node.description?.os = rng.randomBool(numerator: 1, denominator: 5) ? "windows" : "linux"
+      if rng.randomBool(numerator: 1, denominator: 3) {
+        node.description?.plugins = [EnginePlugin(type: "Log", name: "json-file")]
+      }
     }
   }
 
   private mutating func randomService(_ n: Int) -> Service {
     service(n) { spec in
       var placement = Placement()
-      if rng.isTrue(withOdds: 1, in: 3) { placement.constraints = ["node.labels.rack != 2"] }
-      if rng.isTrue(withOdds: 1, in: 2) { placement.preferences.append("node.labels.zone") }
-      if rng.isTrue(withOdds: 1, in: 3) { placement.preferences.append("engine.labels.disk") }
-      if rng.isTrue(withOdds: 1, in: 4) { placement.preferences.append("node.labels.rack") }
-      if rng.isTrue(withOdds: 1, in: 4) { placement.maxReplicas = 1 + rng.nextBelow(3) }
-      if rng.isTrue(withOdds: 1, in: 4) { placement.platforms = [Platform(architecture: "", os: "linux")] }
+      if rng.randomBool(numerator: 1, denominator: 3) { placement.constraints = ["node.labels.rack != 2"] }
+      if rng.randomBool(numerator: 1, denominator: 2) { placement.preferences.append("node.labels.zone") }
+      if rng.randomBool(numerator: 1, denominator: 3) { placement.preferences.append("engine.labels.disk") }
+      if rng.randomBool(numerator: 1, denominator: 4) { placement.preferences.append("node.labels.rack") }
+      if rng.randomBool(numerator: 1, denominator: 4) { placement.maxReplicas = 1 + rng.nextBelow(3) }
+      if rng.randomBool(numerator: 1, denominator: 4) {
+        placement.platforms = [Platform(architecture: "", os: "linux")]
+      }
       spec.task.placement = placement
-      if rng.isTrue(withOdds: 1, in: 2) {
+      if rng.randomBool(numerator: 1, denominator: 2) {
         var wanted = Resources()
         wanted.nanoCPUs = Int64(rng.nextBelow(2))
         wanted.memoryBytes = Int64(rng.nextBelow(9))
-        if rng.isTrue(withOdds: 1, in: 3) { wanted.generic = [.discrete(kind: "gpu", value: 1)] }
+        if rng.randomBool(numerator: 1, denominator: 3) { wanted.generic = [.discrete(kind: "gpu", value: 1)] }
         spec.task.resources = ResourceRequirements()
         spec.task.resources?.reservations = wanted
       }
-      if rng.isTrue(withOdds: 1, in: 5) { spec.task.logDriver = DriverSpec(name: "syslog") }
-      if rng.isTrue(withOdds: 1, in: 6) {
+      if rng.randomBool(numerator: 1, denominator: 5) { spec.task.logDriver = DriverSpec(name: "syslog") }
+      if rng.randomBool(numerator: 1, denominator: 6) {
         var port = PortConfig()
         port.mode = .host
         port.publishedPort = 8080
         spec.endpoint = EndpointSpec()
         spec.endpoint?.ports = [port]
       }
-      if rng.isTrue(withOdds: 1, in: 5) { spec.mode = .global }
+      if rng.randomBool(numerator: 1, denominator: 5) { spec.mode = .global }
     }
   }
 

@@ -95,12 +95,12 @@ import Testing
     ])
   func invalidRequest(path: String, body: String) throws {
     let lab = try TestLab()
-    let before = try lab.onLoop { $0.world.traceHash() }
+    let before = try lab.onLoop { $0.world.eventTraceHash() }
     let request = EngineRequest("POST", path, headers: [HTTPHeader("Host", "swarmlab")], body: Array(body.utf8))
     let answer = try lab.control().send(request)
     #expect(answer.status == 400)
     #expect(try JSON.parse(answer.body)["message"].string?.isEmpty == false)
-    #expect(try lab.onLoop { $0.world.traceHash() } == before)
+    #expect(try lab.onLoop { $0.world.eventTraceHash() } == before)
   }
 
   @Test(

@@ -178,14 +178,14 @@ final class ServedEchoWorld: LabServerSimulation {
   override func run(until limit: Instant, atMost count: Int) -> Int { echo.run(until: limit, atMost: count) }
   override func drainOutputs() -> [EngineResponsePart] { echo.drainOutputs() }
   override func shutDown() {}
-  override func traceHash() -> UInt64 { echo.traceHash }
+  override func eventTraceHash() -> UInt64 { echo.traceHash }
   override func replayHash() -> UInt64 { echo.traceHash }
   override func invariantViolations() -> [String] { echo.refusedMoves }
 
   override func machines() -> [LabMachine] { [] }
-  override func isUp(_ node: Int) -> Bool { !echo.dead.contains(node) }
-  override func isPoweredOn(_ node: Int) -> Bool { false }
-  override func nodeFiles(_ node: Int) -> FileTree { FileTree() }
+  override func isEngineRunning(onNode node: Int) -> Bool { !echo.dead.contains(node) }
+  override func isPoweredOn(node: Int) -> Bool { false }
+  override func files(ofNode node: Int) -> FileTree { FileTree() }
 
   override func validateFault(arguments: [String]) -> FaultValidationResult {
     arguments.isEmpty ? .invalidArguments("which fault?") : .possible(.effective)

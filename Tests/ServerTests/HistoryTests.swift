@@ -24,7 +24,7 @@ import Testing
     }
     stream.closeWriting()
     while stream.read() != nil {}
-    let (hash, count) = try lab.onLoop { ($0.world.traceHash(), $0.plan.nodes.count) }
+    let (hash, count) = try lab.onLoop { ($0.world.eventTraceHash(), $0.plan.nodes.count) }
     #expect(count == 2)
     #expect(try lab.replayedHash() == hash)
   }
@@ -64,7 +64,7 @@ import Testing
     let outcome = try JournalReplayer(world: world, build: "older", report: { _ in }).replay(
       past.records, to: .zero, onDivergence: .accepted)
     #expect(outcome.divergedAt == 1 && outcome.lastRequest == 3)
-    #expect(try lab.replayedHash() == world.traceHash())
+    #expect(try lab.replayedHash() == world.eventTraceHash())
   }
 
   @Test("a replay reports the requests that were left open, and runs to the last recorded instant")

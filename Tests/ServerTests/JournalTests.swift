@@ -91,7 +91,7 @@ import Testing
     for byte in first..<whole.count {
       var bytes = whole
       bytes[byte] ^= 1 << UInt8(byte % 8)
-      try Files.write(bytes, to: path, synced: false)
+      try Files.write(bytes, to: path, flushesToDisk: false)
       let past = try Journal.read(path, bodies: bodies)
       #expect(past.records == records && past.header.seed == 7, "byte \(byte)")
     }

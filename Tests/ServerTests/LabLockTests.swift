@@ -27,7 +27,7 @@ import Testing
     #expect(folder.holder == nil && folder.status == .stopped)
     var hold = try folder.acquireLock(under: folder.folders.acquireGlobalLock())
     #expect(folder.holder == LabLockOwner(pid: CurrentProcess.pid, status: .starting))
-    #expect(folder.isHeld(by: CurrentProcess.pid) && !folder.isHeld(by: 1))
+    #expect(folder.isLockHeld(byProcess: CurrentProcess.pid) && !folder.isLockHeld(byProcess: 1))
     #expect(try folder.acquireLock(under: folder.folders.acquireGlobalLock()) == nil)
     hold?.tryWriteStatus(.running)
     #expect(folder.isRunning)
@@ -44,7 +44,7 @@ import Testing
     let lock = try FileLock(waitingFor: folder.pidPath)
     #expect(lock.tryReplaceContents(with: "4711"))
     #expect(folder.holder == LabLockOwner(pid: 4_711, status: .running))
-    #expect(!folder.isHeld(by: 4_711))
+    #expect(!folder.isLockHeld(byProcess: 4_711))
     withExtendedLifetime(lock) {}
   }
 
@@ -52,7 +52,7 @@ import Testing
   func names() throws {
     defer { try? Files.remove(root) }
     #expect(LabPlanTests.plan(1).name == "a")
-    #expect(try lab("b").readPlan().name == "b")
+    #expect(try lab("b").readConfiguration().name == "b")
   }
 
   @Test("a plan that cannot be written leaves the old one")
@@ -61,7 +61,7 @@ import Testing
     let folder = try lab()
     try Files.makeFolder(folder.planPath + ".new")
     #expect(throws: LabError.self) { try Files.write([1], to: folder.planPath) }
-    #expect(try folder.readPlan().nodes.count == 1)
+    #expect(try folder.readConfiguration().nodes.count == 1)
   }
 }
 
@@ -76,7 +76,7 @@ import Testing
 
   /// Claims the lab's socket folder and leaves stale sockets in it, as a killed server does.
   func leaveStaleSockets(_ folder: LabFolder) throws -> LabSocketFolder {
-    let (sockets, _) = try folder.createSocketFolder(for: folder.readPlan()) { _ in }
+    let (sockets, _) = try folder.createSocketFolder(for: folder.readConfiguration()) { _ in }
     for path in [sockets.control, sockets.nodeSocketPath(forNode: "n0"), sockets.nodeSocketPath(forNode: "n1")] {
       _ = try TestSocket(listeningAt: path)
     }
@@ -116,12 +116,12 @@ import Testing
   func folderInUse() throws {
     defer { try? Files.remove(root) }
     let folder = try lab()
-    let (first, listener) = try folder.createSocketFolder(for: folder.readPlan()) { sockets throws(LabError) in
+    let (first, listener) = try folder.createSocketFolder(for: folder.readConfiguration()) { sockets throws(LabError) in
       try TestSocket(listeningAt: sockets.control)
     }
     defer { withExtendedLifetime(listener) {} }
     let twin = try lab(home: "s2")
-    let (second, _) = try twin.createSocketFolder(for: twin.readPlan()) { _ in }
+    let (second, _) = try twin.createSocketFolder(for: twin.readConfiguration()) { _ in }
     #expect(first.folder == root + "/r/lab" && second.folder == root + "/r/lab-2")
     #expect(Files.exists(first.control))
   }
@@ -132,10 +132,10 @@ import Testing
     let folder = try lab()
     let sockets = try leaveStaleSockets(folder)
     let twin = try lab(home: "s2")
-    #expect(try twin.createSocketFolder(for: twin.readPlan()) { _ in }.0.folder == root + "/r/lab-2")
+    #expect(try twin.createSocketFolder(for: twin.readConfiguration()) { _ in }.0.folder == root + "/r/lab-2")
     #expect(Files.exists(sockets.control))
     try Files.remove(folder.path)
-    #expect(try twin.createSocketFolder(for: twin.readPlan()) { _ in }.0.folder == sockets.folder)
+    #expect(try twin.createSocketFolder(for: twin.readConfiguration()) { _ in }.0.folder == sockets.folder)
     #expect(!Files.exists(sockets.control) && !Files.exists(root + "/r/lab-2"))
   }
 
@@ -145,7 +145,7 @@ import Testing
     let folder = try lab()
     try Files.makeFolder(root + "/r/lab")
     try Files.write([1], to: root + "/r/lab/n0.sock")
-    let (sockets, _) = try folder.createSocketFolder(for: folder.readPlan()) { _ in }
+    let (sockets, _) = try folder.createSocketFolder(for: folder.readConfiguration()) { _ in }
     #expect(sockets.folder == root + "/r/lab-2")
     #expect(try Files.read(root + "/r/lab/n0.sock") == [1])
   }

@@ -58,12 +58,12 @@ import Testing
     ])
   func ports(request: String) throws {
     let lab = try TestLab()
-    let before = try lab.onLoop { $0.world.traceHash() }
+    let before = try lab.onLoop { $0.world.eventTraceHash() }
     let connection = try SocketConnection(to: EngineAddress("tcp://\(lab.plan.loopbackAddress(of: 0)):2375"))
     try connection.write(Array(request.utf8))
     let text = connection.readAllText()
     #expect(text.hasPrefix("HTTP/1.1 403 Forbidden\r\n") && text.includes(#"{"message":""#))
-    #expect(try lab.onLoop { $0.world.traceHash() } == before)
+    #expect(try lab.onLoop { $0.world.eventTraceHash() } == before)
   }
 
   @Test("a node's unix socket accepts any Host header, because Docker's clients send a placeholder")

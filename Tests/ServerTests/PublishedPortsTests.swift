@@ -124,7 +124,7 @@ import Testing
     _ = try lab.control("POST", "/run", ["words": ["curl", "web"], "node": "node2"])
     client.closeWriting()
     _ = client.readAll()
-    let hash = try lab.onLoop { $0.world.traceHash() }
+    let hash = try lab.onLoop { $0.world.eventTraceHash() }
     #expect(try lab.past().records.contains { if case .connect = $0.input { true } else { false } })
     #expect(try lab.replayedHash() == hash)
   }

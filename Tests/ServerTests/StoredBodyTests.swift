@@ -34,12 +34,12 @@ import Testing
     try whileStorageIsBlocked {
       try upload.write(request)
       for _ in 0..<20 { try lab.onLoop { _ in } }  // Give the event loop time to read.
-      let before = try lab.onLoop { $0.world.traceHash() }
+      let before = try lab.onLoop { $0.world.eventTraceHash() }
       #expect(try lab.client().send(EngineRequest("POST", "/echo", body: [1, 2, 3])).body == [1, 2, 3])
-      #expect(try lab.onLoop { $0.world.traceHash() } != before)
+      #expect(try lab.onLoop { $0.world.eventTraceHash() } != before)
     }
     #expect(upload.readAll().suffix(body.count) == body[...])
-    #expect(try lab.replayedHash() == lab.onLoop { $0.world.traceHash() })
+    #expect(try lab.replayedHash() == lab.onLoop { $0.world.eventTraceHash() })
   }
 
   @Test(
@@ -65,7 +65,7 @@ import Testing
   @Test("a request is dropped if its client disconnects while the body is stored")
   func disconnectWhileStoring() throws {
     let lab = try TestLab()
-    let before = try lab.onLoop { $0.world.traceHash() }
+    let before = try lab.onLoop { $0.world.eventTraceHash() }
     try whileStorageIsBlocked {
       let upload = try lab.connect()
       try upload.write(request)
@@ -75,7 +75,7 @@ import Testing
     }
     // The next body is queued behind that one.
     #expect(try lab.client().send(EngineRequest("GET", "/_ping", body: body)).status == 200)
-    let ping = try lab.onLoop { $0.world.traceHash() }
+    let ping = try lab.onLoop { $0.world.eventTraceHash() }
     #expect(ping != before)
     #expect(try lab.replayedHash() == ping)
   }

@@ -135,7 +135,7 @@ final class TestLab {
     let past = try past()
     let world = ServedEchoWorld()
     _ = try JournalReplayer(world: world, build: BuildInfo.identity, report: { _ in }).replay(past.records, to: .zero)
-    return world.traceHash()
+    return world.eventTraceHash()
   }
 }
 

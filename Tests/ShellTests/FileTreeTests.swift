@@ -6,7 +6,7 @@ import Testing
 @Suite struct FileTreeTests {
   private func tree() throws -> FileTree {
     var files = FileTree()
-    try files.makeDirectory("/a/b", parents: true, at: .zero)
+    try files.makeDirectory("/a/b", createsParents: true, at: .zero)
     try files.write("/a/b/f", contents: Array("text".utf8), at: .zero + .seconds(1))
     try files.write("/a/b-1", contents: [], at: .zero)
     try files.write("/a.txt", contents: [], at: .zero)

@@ -17,7 +17,7 @@ struct TextNetwork {
   private var now = Instant.zero
   private var lines: [String] = []
 
-  init() { for number in 1...4 { network.attach(HostID(number), ip: "h\(number)") } }
+  init() { for number in 1...4 { network.assignAddress(to: HostID(number), ip: "h\(number)") } }
 
   /// Runs one command and returns its output.
   mutating func run(_ command: String) -> [String] {
@@ -54,10 +54,10 @@ struct TextNetwork {
     case ("unblock-port", _, let address?, let owner?): network.unblockPort(address.port, of: owner, at: now)
     case ("slow", _, _, _): network.degradeLink(of: hosts[0], addedLatency: duration, lossPercent: 0)
     case ("lossy", _, _, _): network.degradeLink(of: hosts[0], addedLatency: .zero, lossPercent: Int(words[1]) ?? 0)
-    case ("crash", _, _, _): network.crash(hosts[0], silently: false, at: now)
-    case ("power-cut", _, _, _): network.crash(hosts[0], silently: true, at: now)
+    case ("crash", _, _, _): network.crash(hosts[0], isPowerLoss: false, at: now)
+    case ("power-cut", _, _, _): network.crash(hosts[0], isPowerLoss: true, at: now)
     case ("power-on", _, _, _): network.powerOn(hosts[0])
-    case ("reach", _, _, _): lines.append(network.canReach(hosts[0], hosts[1]) ? "yes" : "no")
+    case ("reach", _, _, _): lines.append(network.canExchangePackets(between: hosts[0], and: hosts[1]) ? "yes" : "no")
     case ("stopped", _, _, _): lines.append("\(network.blockedMessageCount(at: [hosts[0]])) stopped")
     case ("lost", _, _, _): lines.append("\(network.lostMessageCount(at: [hosts[0]])) lost")
     case ("alarm", _, _, _):

@@ -26,7 +26,7 @@ import World
     let update = try lab.send(
       EngineRequest("POST", "/swarm/update?version=\(version)", headers: json, body: Array(spec.text.utf8)), to: leader)
     #expect(update.status == 200, "\(String(decoding: update.body, as: UTF8.self))")
-    let isRotated = lab.advance(upTo: .seconds(30)) { world in
+    let isRotated = lab.advance(forAtMost: .seconds(30)) { world in
       world.node(leader).manager?.store.cluster.map { $0.value.nextRootCA == nil && $0.value.lastForcedRotation == 1 }
         ?? false
     }

@@ -212,7 +212,7 @@ import World
     var lab = try swarm(managers: 3)
     try chaos("cut manager1 --for 60s", &lab, then: 60)
     let (healed, id) = (lab.now, try #require(lab.world[manager].nodeID))
-    #expect(lab.advance(upTo: .seconds(64)) { $0[HostID(1)].store?.nodes[id]?.value.status.state == .ready })
+    #expect(lab.advance(forAtMost: .seconds(64)) { $0[HostID(1)].store?.nodes[id]?.value.status.state == .ready })
     #expect(lab.now - healed > .seconds(30))
   }
 

@@ -34,7 +34,7 @@ import World
   @Test("the leader's death is survived, and the cluster serves again within half a minute") func failover() throws {
     var lab = try Simulation.makeSwarm(managers: 3, workers: 2, seed: 11)
     lab.applyFault(.kill(HostID(0)))
-    let led = lab.advance(upTo: .seconds(40)) { world in
+    let led = lab.advance(forAtMost: .seconds(40)) { world in
       (1...2).contains { world.node(HostID($0)).manager?.isLeading == true }
     }
     #expect(led)

@@ -20,7 +20,7 @@ struct MadeImageTests {
     config.workingDirectory = directory
     config.exposedPorts = ports.map { ContainerPort($0) }
     var tree = persona.initialFileTree()
-    try tree.makeDirectory(directory, parents: true, at: .zero)
+    try tree.makeDirectory(directory, createsParents: true, at: .zero)
     for (path, text) in files { try tree.write(path, contents: Array(text.utf8), mode: 0o755, at: .zero) }
     let image = LocallyBuiltImage(config: config, names: try names.map { try ImageReference($0) }, files: tree)
     let behaviour = persona.inferBehaviour(ofBuiltImage: image, with: library)
@@ -71,7 +71,7 @@ struct MadeImageTests {
     let files = [("/code/app.py", Self.counter)]
     let made = try made(on: "python:3.4-alpine", ["python", "app.py"], named: ["me/web"], files, directory: "/code")
     #expect(made.behaviour == .program("app.py", like: "stackdemo"))
-    #expect(made.persona.services == [PersonaServerOrWorker(5_000, .visitCounter(in: "store"))])
+    #expect(made.persona.services == [PersonaServerOrWorker(5_000, .visitCounter(redisHost: "store"))])
     let hello = [
       ("/app/app.py", "import redis\nvisits = '<i>cannot connect to Redis, counter disabled</i>'\napp.run(port=80)")
     ]

@@ -244,7 +244,7 @@ import Workloads
       _ = main.step(.wake)
       _ = main.step(.wake, at: .seconds(1))
       #expect(main.process.isServing, "\(words)")
-      var other = try process(try persona(image).resolveCommand(words, isMain: false), isInit: false, in: image)
+      var other = try process(try persona(image).resolveCommand(words, isMainProcess: false), isInit: false, in: image)
       #expect(other.step(.wake).last == .exit(0), "\(words)")
     }
     var asked = try process(.command(["sh", "-c", "v=$(tool version-of x); echo $v."]), in: image)

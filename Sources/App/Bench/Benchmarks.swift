@@ -20,7 +20,9 @@ import World
 /// The benchmarks: one for each row of the result tables.
 enum Benchmarks {
   static var simulation: [BenchmarkRunner.Benchmark] {
-    func makeTimedBenchmark(key: String, summary: String, per: Double = 1, measure: @escaping () throws -> Double)
+    func makeTimedBenchmark(
+      key: String, summary: String, operationCount per: Double = 1, measure: @escaping () throws -> Double
+    )
       -> BenchmarkRunner.Benchmark
     {
       BenchmarkRunner.Benchmark(key: key, summary: summary, unit: .seconds, counting: .timedSections(per: per)) {
@@ -32,7 +34,7 @@ enum Benchmarks {
         _ = try Simulation.makeSwarm(managers: managers, workers: workers, seed: 1, checker: nil)
       }.wall
     }
-    func makeCommandBenchmark(key: String, summary: String, arguments: String, per: Double = 1)
+    func makeCommandBenchmark(key: String, summary: String, arguments: String, operationCount per: Double = 1)
       -> BenchmarkRunner.Benchmark
     {
       BenchmarkRunner.Benchmark(key: key, summary: summary, unit: .seconds, counting: .command(arguments, per: per)) {
@@ -45,9 +47,9 @@ enum Benchmarks {
     return [
       makeCommandBenchmark(
         key: "experiment", summary: "`experiment`: a seed of a failover on 3 + 3 nodes, watched for two minutes",
-        arguments: failing + " --for 2m", per: 10),
+        arguments: failing + " --for 2m", operationCount: 10),
       makeCommandBenchmark(
-        key: "settling", summary: "the same, watched until it has settled", arguments: failing, per: 10),
+        key: "settling", summary: "the same, watched until it has settled", arguments: failing, operationCount: 10),
       makeCommandBenchmark(
         key: "transcript", summary: "`lab run` of the transcript of a manager's failover",
         arguments: "lab run Tests/Transcripts/06-manager-failover.md"),
@@ -73,13 +75,17 @@ enum Benchmarks {
       makeTimedBenchmark(key: "failover", summary: "leader failover, 3 managers") { try failover },
       makeTimedBenchmark(key: "tasks200", summary: "GET /tasks, 200 tasks") { try measureTaskListing(200) },
       makeTimedBenchmark(key: "create", summary: "POST /services/create, 1 + 3 nodes") { try creation },
-      makeTimedBenchmark(key: "mesh4", summary: "a request to nginx through the routing mesh, 4 nodes", per: 2_000) {
+      makeTimedBenchmark(
+        key: "mesh4", summary: "a request to nginx through the routing mesh, 4 nodes", operationCount: 2_000
+      ) {
         try measureMeshRequests(workers: 3)
       },
-      makeTimedBenchmark(key: "mesh100", summary: "the same, 100 nodes with a task each", per: 2_000) {
+      makeTimedBenchmark(key: "mesh100", summary: "the same, 100 nodes with a task each", operationCount: 2_000) {
         try measureMeshRequests(workers: 99)
       },
-      makeTimedBenchmark(key: "storm6", summary: "a storm over 3 + 3 nodes, all invariants on", per: 3) { try storms },
+      makeTimedBenchmark(key: "storm6", summary: "a storm over 3 + 3 nodes, all invariants on", operationCount: 3) {
+        try storms
+      },
       makeTimedBenchmark(key: "checkpoint", summary: "writing down a change, 1 + 3 nodes with 100 tasks") {
         try checkpoint
       },
@@ -106,7 +112,7 @@ enum Benchmarks {
         separator: "/") + "/swarmlab'"
   }
 
-  private static func fastestWallTime(of runs: Int, _ body: () throws -> Void) throws -> Double {
+  private static func fastestWallTime(runCount runs: Int, _ body: () throws -> Void) throws -> Double {
     var least = Double.infinity
     for _ in 0..<runs { least = min(least, try BenchmarkClock.time(body).wall) }
     return least
@@ -162,7 +168,7 @@ enum Benchmarks {
   private static var replicas: Double {
     get throws {
       let idle = try Simulation.makeSwarm(managers: 1, workers: 3, seed: 1, checker: nil)
-      return try fastestWallTime(of: 3) {
+      return try fastestWallTime(runCount: 3) {
         var lab = idle
         _ = try lab.sendJSONRequest("POST", "/services/create", makeServiceSpec("web", replicas: 200), at: HostID(0))
         var count = 0
@@ -194,10 +200,10 @@ enum Benchmarks {
   private static var failover: Double {
     get throws {
       let healthy = try Simulation.makeSwarm(managers: 3, workers: 0, seed: 3, checker: nil)
-      return try fastestWallTime(of: 5) {
+      return try fastestWallTime(runCount: 5) {
         var lab = healthy
         lab.applyFault(.kill(HostID(0)))
-        guard lab.advance(upTo: .seconds(60), until: { world in (1...2).contains { world[HostID($0)].isLeading } })
+        guard lab.advance(forAtMost: .seconds(60), until: { world in (1...2).contains { world[HostID($0)].isLeading } })
         else {
           throw BenchmarkError(description: "no leader was elected")
         }

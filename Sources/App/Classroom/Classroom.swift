@@ -35,7 +35,7 @@ final class Classroom {
   {
     var changed = record
     let result = change(&changed)
-    try runWriteMappingStorageErrors { try changed.write(to: folder) }
+    try performStorageWrite { try changed.write(to: folder) }
     record = changed
     return result
   }
@@ -53,7 +53,7 @@ final class Classroom {
     } catch { CurrentProcess.log("\(error)") }
   }
 
-  private func runWriteMappingStorageErrors(_ write: () throws -> Void) throws(ClassroomRequestError) {
+  private func performStorageWrite(_ write: () throws -> Void) throws(ClassroomRequestError) {
     do { try write() } catch {
       CurrentProcess.log("\(error)")
       throw ClassroomRequestError(500, "the class cannot be stored; its log says why")
@@ -78,7 +78,7 @@ final class Classroom {
       throw ClassroomRequestError(409, "All \(record.seats) seats are taken. Ask your teacher to make room.")
     }
     let number = record.nextStudentNumber(in: folder)
-    try runWriteMappingStorageErrors { try StudentResults.create(for: folder.labFolder(ofStudent: number)) }
+    try performStorageWrite { try StudentResults.createEmptyResultsFile(for: folder.labFolder(ofStudent: number)) }
     let student = try updateRecord { $0.addStudent(named: name, number: number) }
     registerStudentLab(student).start()
     return student

@@ -82,7 +82,7 @@ package struct ClassroomFolder: Sendable {
 extension LabFolder {
   /// Sends a signal to the lab's server process, if one is running.
   func signalServer(_ signal: Int32) {
-    if let pid = holder?.pid, pid != CurrentProcess.pid, isHeld(by: pid) { kill(pid, signal) }
+    if let pid = holder?.pid, pid != CurrentProcess.pid, isLockHeld(byProcess: pid) { kill(pid, signal) }
   }
 
   fileprivate func stopIfRunning() throws(LabError) {

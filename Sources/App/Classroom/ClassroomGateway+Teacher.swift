@@ -84,7 +84,7 @@ extension ClassroomGateway {
   {
     if arguments.isEmpty { throw ClassroomRequestError(400, "name a fault, as after `swarmlab chaos`: kill leader") }
     let request = EngineRequest("POST", "/chaos", body: Array((["words": .stringArray(arguments)] as JSON).text.utf8))
-    runOnAllStudentLabs(respondingTo: client, failsIfNone: true) { lab in
+    runOnAllStudentLabs(respondingTo: client, failsIfNoneSucceeds: true) { lab in
       lab.openConnection(to: \.page).flatMap { $0.fetchCompleteResponse(request) }.flatMapThrowing { answer in
         let body = try JSON.parse(answer.body)
         if answer.status >= 400 { throw ClassroomRequestError(answer.status, body["message"].string ?? "refused") }
@@ -98,7 +98,8 @@ extension ClassroomGateway {
   /// Runs `work` on every student's lab, and responds with JSON. The field `done` counts the labs where the work
   /// succeeded, and `skipped` lists the other students, each with a reason.
   private func runOnAllStudentLabs(
-    respondingTo client: HTTPConnection, failsIfNone: Bool = false, _ work: (StudentLab) -> EventLoopFuture<Void>
+    respondingTo client: HTTPConnection, failsIfNoneSucceeds failsIfNone: Bool = false,
+    _ work: (StudentLab) -> EventLoopFuture<Void>
   ) {
     let labs = classroom.record.students.compactMap { classroom.labs[$0.number] }
     EventLoopFuture.whenAllComplete(labs.map(work), on: classroom.loop).assumeIsolated().whenSuccess { results in

@@ -37,7 +37,7 @@ final class ClassroomGateway: HTTPService {
     let key = parts.popFirst() ?? ""
     let rest = parts.popFirst()
     let isDocument = request.method == "GET" && rest?.isEmpty != false
-    try rejectCrossSiteRequest(of: request, isDocument: isDocument, isSite: area == "site")
+    try rejectCrossSiteRequest(request, isPageRoute: isDocument, isPublishedPortRoute: area == "site")
     let lab = area == "site" ? classroom.lab(withPublishedPortsKey: key) : classroom.lab(withAccessKey: key)
     func serveHTMLPage(_ page: [UInt8]) {
       // A page switches its URL to `dashboard` after storing its key. The HTML contains no class data.
@@ -77,7 +77,7 @@ final class ClassroomGateway: HTTPService {
   /// Throws if a request comes from another website, unless the user is following a link.
   ///
   /// Pages served by a student's containers are sandboxed, so their requests have the origin `null`.
-  private func rejectCrossSiteRequest(of request: EngineRequest, isDocument: Bool, isSite: Bool)
+  private func rejectCrossSiteRequest(_ request: EngineRequest, isPageRoute: Bool, isPublishedPortRoute: Bool)
     throws(ClassroomRequestError)
   {
     let site = request.header("Sec-Fetch-Site")
@@ -86,10 +86,11 @@ final class ClassroomGateway: HTTPService {
       let hosts = [request.header("Host"), request.header("X-Forwarded-Host"), classroom.record.url?.urlParts.host]
       isAllowed =
         origin == "null"
-        ? isSite : site == "same-origin" || hosts.contains { $0?.lowercased() == origin.urlParts.host.lowercased() }
+        ? isPublishedPortRoute
+        : site == "same-origin" || hosts.contains { $0?.lowercased() == origin.urlParts.host.lowercased() }
     } else {
-      let isLink = isDocument && request.header("Sec-Fetch-Dest") == "document"
-      isAllowed = isSite || isLink || ["same-origin", "none"].contains(site ?? "none")
+      let isLink = isPageRoute && request.header("Sec-Fetch-Dest") == "document"
+      isAllowed = isPublishedPortRoute || isLink || ["same-origin", "none"].contains(site ?? "none")
     }
     if isAllowed { return }
     throw ClassroomRequestError(
@@ -116,7 +117,7 @@ final class ClassroomGateway: HTTPService {
 
   func handleHijackedBytes(_ bytes: [UInt8], from client: HTTPConnection) {
     guard let (call, lab) = activeProxyRequest(of: client) else { return }
-    if !lab.byteLimit.tryConsume(bytes.count + 64) || !call.sendAndCheckWritable(bytes) { call.cancel() }
+    if !lab.byteLimit.tryConsume(bytes.count + 64) || !call.sendReturningIsWritable(bytes) { call.cancel() }
   }
 
   func clientDidCloseWriteSide(of client: HTTPConnection) { clientDidDisconnect(from: client) }

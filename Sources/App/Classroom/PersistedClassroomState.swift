@@ -33,13 +33,13 @@ package struct PersistedClassroomState: Sendable {
   package var students: [Student] = []
   private var lastNumber: Int = 0
   /// The key in the join link. It is short because students type it from a projector.
-  private(set) var joinKey: String = PersistedClassroomState.newKey(length: 10)
-  private(set) var teacherKey: String = PersistedClassroomState.newKey(length: 28)
+  private(set) var joinKey: String = PersistedClassroomState.generateAccessKey(length: 10)
+  private(set) var teacherKey: String = PersistedClassroomState.generateAccessKey(length: 28)
 
   package init() {}
 
   /// Generates a random key, avoiding characters that look alike.
-  private static func newKey(length: Int) -> String {
+  private static func generateAccessKey(length: Int) -> String {
     let alphabet = Array("abcdefghjkmnpqrstuvwxyz23456789")
     return String((0..<length).map { _ in alphabet[Int.random(in: alphabet.indices)] })
   }
@@ -53,7 +53,7 @@ package struct PersistedClassroomState: Sendable {
 
   mutating func addStudent(named name: String, number: Int) -> Student {
     lastNumber = number
-    let student = Student(number: number, name: name, key: Self.newKey(length: 28))
+    let student = Student(number: number, name: name, key: Self.generateAccessKey(length: 28))
     students.append(student)
     return student
   }

@@ -60,7 +60,7 @@ final class StudentLab {
     func connect() -> EventLoopFuture<any Channel> {
       let sockets = folder.sockets
       // The lab's recorded socket folder may now belong to another class's lab, or the record may be corrupt.
-      if !sockets.areOwned(by: folder) { return loop.makeFailedFuture(LabError.notRunning(folder.name)) }
+      if !sockets.isOwned(by: folder) { return loop.makeFailedFuture(LabError.notRunning(folder.name)) }
       // The high water mark is large because the editor sends a whole file as one message.
       return ClientBootstrap(group: loop).channelOption(
         .writeBufferWaterMark, value: .init(low: 1 << 20, high: 8 << 20)
@@ -107,7 +107,7 @@ final class StudentLab {
     defer { isRemoved = true }
     return enqueueBlockingOperation { folder in
       _ = try folder.stopAndRemove()
-      try StudentResults.remove(of: folder)
+      try StudentResults.removeStoredResults(in: folder)
     }
   }
 
@@ -126,7 +126,7 @@ final class StudentLab {
     if isOverDiskLimit(folder) { throw diskRefusal }
     folder.waitUntilStopped()
     // Restarting the lab records its socket folder again.
-    if folder.isRunning, !folder.sockets.areOwned(by: folder) { try folder.stop() }
+    if folder.isRunning, !folder.sockets.isOwned(by: folder) { try folder.stop() }
     guard let hold = try folder.acquireLock(under: folder.folders.acquireGlobalLock()) else { return }
     let repair = StudentLabRepairer(folder: folder, lesson: lesson)
     try repair.validateAndRepairLab()

@@ -80,7 +80,7 @@ final class StudentLabHTTPExchange: ChannelInboundHandler {
   }
 
   /// Sends WebSocket bytes. Returns false if the lab has stopped reading.
-  func sendAndCheckWritable(_ bytes: [UInt8]) -> Bool {
+  func sendReturningIsWritable(_ bytes: [UInt8]) -> Bool {
     channel.writeAndFlush(ByteBuffer(bytes: bytes), promise: nil)
     return channel.isWritable
   }

@@ -73,10 +73,10 @@ struct StudentLabRepairer {
     // If neither file is readable, the lab's server reports the error.
     if readable.isEmpty { return }
     let usable = readable.filter { $0.plan.isConfined && $0.plan.name == folder.name }
-    guard let chosen = usable.first(where: { matchesLessonPlan($0.plan) }) ?? usable.first else {
+    guard let chosen = usable.first(where: { matchesLessonConfiguration($0.plan) }) ?? usable.first else {
       throw ClassroomRequestError(500, "its folder holds a lab that was not made for this student")
     }
-    if !matchesLessonPlan(chosen.plan), usable.contains(where: { $0.plan != chosen.plan }) {
+    if !matchesLessonConfiguration(chosen.plan), usable.contains(where: { $0.plan != chosen.plan }) {
       logAndStoreRepairNotice("The lab's file `lab.json` and its copy differed, so its nodes may not be as they were.")
     }
     let bytes = try Files.read(chosen.path)
@@ -86,7 +86,7 @@ struct StudentLabRepairer {
     }
   }
 
-  private func matchesLessonPlan(_ plan: LabConfiguration) -> Bool {
+  private func matchesLessonConfiguration(_ plan: LabConfiguration) -> Bool {
     let wanted = lesson.plan
     return plan.seed == wanted.seed && plan.nodes == wanted.nodes && plan.managers == wanted.managers
       && plan.speed == wanted.speed && plan.catalog == wanted.catalog

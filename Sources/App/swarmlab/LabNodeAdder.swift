@@ -41,7 +41,7 @@ struct LabNodeAdder {
   /// Machines that an interrupted earlier call created but did not join are joined too. A newly created machine that
   /// cannot join is removed again.
   func addMissingNodes(managers: Int, workers: Int) throws -> [String] {
-    let planned = Set(try folder.readPlan().nodes.map(\.name))
+    let planned = Set(try folder.readConfiguration().nodes.map(\.name))
     let existing = Set(nodes.compactMap { $0["name"].string })
     let responsive = Set(responsive)
     let missing = try LabConfiguration.defaultNodeNames(managers: managers, workers: workers).filter { name in

@@ -39,7 +39,7 @@ enum RawKeyboardInput {
   ///
   /// While this call waits, Ctrl+C is returned as a byte, so that the caller can discard the line being typed. At all
   /// other times Ctrl+C ends the process.
-  static func readByte(waits: Bool) -> UInt8? {
+  static func readByte(blocking waits: Bool) -> UInt8? {
     var listening = rawSettings
     withUnsafeMutableBytes(of: &listening.c_cc) {
       $0[Int(VINTR)] = UInt8(truncatingIfNeeded: fpathconf(0, Int32(_PC_VDISABLE)))

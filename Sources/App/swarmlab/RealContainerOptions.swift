@@ -55,7 +55,7 @@ struct RealContainerOptions: ParsableArguments {
   /// Returns the settings for the lab in this folder; nil without real containers. An existing lab keeps its engine.
   func makeRealEngineSettings(for folder: LabFolder) throws -> RealContainerSettings? {
     guard areWanted else { return nil }
-    let stored = (try? folder.readPlan())?.real
+    let stored = (try? folder.readConfiguration())?.real
     let host = try resolveEngineHost(engine ?? stored?.host ?? defaultEngine)
     if folder.folders.isLabHost(host) {
       throw LabError.refused(

@@ -50,17 +50,17 @@ final class RealSwarmLabFileRunner {
 
   /// Connects to the engines, and brings them into the state in which the lab file begins.
   func prepareBackend(for document: LabDocument, seed: UInt64) throws -> RealSwarmBackend {
-    try prepareAfterUserConfirmation(connect(for: document, seed: seed), managers: document.nodes.managers)
+    try confirmAndPrepareSwarm(connect(for: document, seed: seed), managers: document.nodes.managers)
   }
 
   /// Connects to the engines, and forms a swarm of these nodes.
   func prepareBackend(_ nodes: InitialLabNodes, seed: UInt64) throws -> RealSwarmBackend {
     try cleanUpLastRun()
-    return try prepareAfterUserConfirmation(
+    return try confirmAndPrepareSwarm(
       RealSwarmBackend(file, for: nodes, hasDaemonFlags: false, seed: seed), managers: nodes.managers)
   }
 
-  private func prepareAfterUserConfirmation(_ backend: RealSwarmBackend, managers: Int) throws -> RealSwarmBackend {
+  private func confirmAndPrepareSwarm(_ backend: RealSwarmBackend, managers: Int) throws -> RealSwarmBackend {
     if !isConfirmed, let concern = backend.confirmationReason?.printable {
       guard CommandLineIO.isInteractive else {
         throw LabError.refused("\(concern). Add --yes to run the lab there anyway.")

@@ -14,7 +14,7 @@ struct UserEditedFile {
 
   /// Reads the text, whatever its encoding and line endings.
   func read() throws -> DecodedTextFile {
-    DecodedTextFile(try BuiltInLabs.fallbackFileName(for: path).map(BuiltInLabs.contents) ?? Files.read(path))
+    DecodedTextFile(try BuiltInLabs.builtInFileName(forMissingPath: path).map(BuiltInLabs.contents) ?? Files.read(path))
   }
 
   /// Reads the text of a YAML file, which must be in a Unicode encoding, as docker also requires.

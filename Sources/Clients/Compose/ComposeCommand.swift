@@ -93,7 +93,8 @@ struct ComposeInvocation {
   }
 
   /// Returns the project and its name. With `-p` and no `-f`, no file is read and only the name is returned.
-  func loadProjectOrName(services: [String] = []) throws(CLIError) -> (project: ComposeProject?, name: String) {
+  func loadProjectUnlessOnlyNamed(services: [String] = []) throws(CLIError) -> (project: ComposeProject?, name: String)
+  {
     if options.files.isEmpty, let name = options.name, !name.isEmpty { return (nil, name) }
     do throws(CLIError) {
       let project = try loadProject(services: services)

@@ -138,7 +138,7 @@ public enum DockerCommandLine {
       }
       return write(session.helpText(for: command, path: path), to: .error, host: session.host)
     }
-    if let (message, hint) = command.arity.argumentCountError(arguments.count) {
+    if let (message, hint) = command.arity.errorMessage(forArgumentCount: arguments.count) {
       throw CLIError("docker: '\(path)' \(message)\n\n\(usage)\n\n\(hint) '\(path) --help' for more information")
     }
     try body(CommandInvocation(session: session, flags: flags, arguments: arguments, path: path, command: command))

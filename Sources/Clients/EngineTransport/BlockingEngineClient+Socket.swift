@@ -27,7 +27,7 @@ private final class WallClockWaiter: BlockingWaiter {
   var date: Timestamp { SystemTimeSource.system.date() }
 
   /// Waits until `condition` holds. ^C ends only the current wait, so that the program can still clean up afterwards.
-  func wait(until condition: @escaping () -> Bool) -> Bool {
+  func waitUnlessInterrupted(until condition: @escaping () -> Bool) -> Bool {
     let wasInterrupted = InterruptHandler.isRaised
     let step = Duration.milliseconds(50)
     var waited = Duration.zero

@@ -42,7 +42,7 @@ private final class BlockingEngineStream: EngineStream {
 
   /// Waits for the response's status and headers.
   init(exchange: any EngineHTTPExchange, waiter: any BlockingWaiter) throws(EngineUnreachableError) {
-    _ = waiter.wait { exchange.head != nil || exchange.end != nil }
+    _ = waiter.waitUnlessInterrupted { exchange.head != nil || exchange.end != nil }
     guard let head = exchange.head else {
       defer { exchange.close() }
       try exchange.end?.get()
@@ -63,7 +63,7 @@ private final class BlockingEngineStream: EngineStream {
   }
 
   func read() -> [UInt8]? {
-    if !waiter.wait(until: { [exchange] in exchange.hasBytes || exchange.end != nil }) { close() }
+    if !waiter.waitUnlessInterrupted(until: { [exchange] in exchange.hasBytes || exchange.end != nil }) { close() }
     return exchange.hasBytes ? exchange.takeBytes() : nil
   }
 
@@ -71,7 +71,9 @@ private final class BlockingEngineStream: EngineStream {
 
   func write(_ bytes: [UInt8]) {
     exchange.write(bytes)
-    if exchange.isCongested { _ = waiter.wait { [exchange] in !exchange.isCongested || exchange.end != nil } }
+    if exchange.isCongested {
+      _ = waiter.waitUnlessInterrupted { [exchange] in !exchange.isCongested || exchange.end != nil }
+    }
   }
 
   func closeWriting() { exchange.closeWriting() }

@@ -24,6 +24,6 @@ package protocol BlockingWaiter: AnyObject {
   /// The current date and time, from which the CLI computes ages such as "5 minutes ago".
   var date: Timestamp { get }
   /// Waits until a condition holds. Returns false if the program is interrupted first.
-  func wait(until condition: @escaping () -> Bool) -> Bool
+  func waitUnlessInterrupted(until condition: @escaping () -> Bool) -> Bool
   func sleep(_ duration: Duration)
 }

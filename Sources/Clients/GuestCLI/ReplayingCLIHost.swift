@@ -65,7 +65,7 @@ final class ReplayingCLIHost: CLIHost {
 
   /// Returns the result of a non-blocking lookup, such as polling a socket. On the command's first run, it calls
   /// `lookUp` and records the result. On a replay, it returns the recorded result.
-  fileprivate func recordOrReplayLookup(_ lookUp: () -> RecordedCLIHostReply) -> RecordedCLIHostReply? {
+  fileprivate func replayOrPerformLookup(_ lookUp: () -> RecordedCLIHostReply) -> RecordedCLIHostReply? {
     if isAbandoned { return nil }
     if replayPosition == replies.count { replies.append(lookUp()) }
     replayPosition += 1
@@ -73,8 +73,8 @@ final class ReplayingCLIHost: CLIHost {
   }
 
   /// Returns the bytes received on a socket so far, without blocking.
-  fileprivate func availableBytes(on socket: Int) -> [UInt8]? {
-    let found = recordOrReplayLookup { .bytes(streams[socket, default: UnreadByteBuffer()].takeAll()) }
+  fileprivate func readBytesWithoutBlocking(fromSocket socket: Int) -> [UInt8]? {
+    let found = replayOrPerformLookup { .bytes(streams[socket, default: UnreadByteBuffer()].takeAll()) }
     if case .bytes(let bytes)? = found { return bytes }
     return nil
   }
@@ -102,7 +102,7 @@ final class ReplayingCLIHost: CLIHost {
 
   func readFile(_ path: String) throws(HostFileError) -> [UInt8] {
     guard
-      case .bytes(let bytes?)? = recordOrReplayLookup({
+      case .bytes(let bytes?)? = replayOrPerformLookup({
         .bytes(programEnvironment.read(pathFromWorkingDirectory(path)))
       })
     else {
@@ -123,7 +123,7 @@ final class ReplayingCLIHost: CLIHost {
 
   func fileExists(_ path: String) -> Bool {
     if isFolder(path) { return true }
-    if case .bytes(_?)? = recordOrReplayLookup({ .bytes(programEnvironment.read(pathFromWorkingDirectory(path))) }) {
+    if case .bytes(_?)? = replayOrPerformLookup({ .bytes(programEnvironment.read(pathFromWorkingDirectory(path))) }) {
       return true
     }
     return false
@@ -133,7 +133,7 @@ final class ReplayingCLIHost: CLIHost {
   func listDirectory(_ folder: String) -> [String] { directoryEntries(in: folder) ?? [] }
 
   private func directoryEntries(in folder: String) -> [String]? {
-    if case .names(let names)? = recordOrReplayLookup({
+    if case .names(let names)? = replayOrPerformLookup({
       .names(programEnvironment.list(pathFromWorkingDirectory(folder)))
     }) {
       names
@@ -154,7 +154,7 @@ final class ReplayingCLIHost: CLIHost {
   }
 
   fileprivate var now: Timestamp {
-    if case .date(let date)? = recordOrReplayLookup({ .date(date) }) { date } else { date }
+    if case .date(let date)? = replayOrPerformLookup({ .date(date) }) { date } else { date }
   }
 }
 
@@ -197,7 +197,7 @@ private final class ReplayingEngineStream: EngineStream {
   }
 
   func read() -> [UInt8]? { if case .bytes(let bytes)? = host.awaitReply(to: .bytes(socket)) { bytes } else { nil } }
-  func readWithoutBlocking() -> [UInt8]? { host.availableBytes(on: socket) }
+  func readWithoutBlocking() -> [UInt8]? { host.readBytesWithoutBlocking(fromSocket: socket) }
   func write(_ bytes: [UInt8]) { host.recordAction(.send(.outgoing(socket), bytes)) }
   func closeWriting() { host.recordAction(.finish(.outgoing(socket))) }
   func close() { host.recordAction(.close(.outgoing(socket))) }

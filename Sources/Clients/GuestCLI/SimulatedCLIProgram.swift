@@ -50,7 +50,7 @@ struct SimulatedCLIProgram: SimulatedNetworkProgram {
     into out: inout Outbox<NetworkProgramAction>
   ) {
     switch event {
-    case .started: return runCommandAndPostNetActions(in: context, at: now, into: &out)
+    case .started: return runCommandAndEmitNetworkActions(in: context, at: now, into: &out)
     case .due:
       guard case .time? = blockedRequest, let due = nextDeadline, due <= now else { return }
       replies.append(.nothing)
@@ -74,13 +74,13 @@ struct SimulatedCLIProgram: SimulatedNetworkProgram {
     case .resolved, .connected, .failed, .accepted, .echoed: return
     }
     if case .bytes(let stream)? = blockedRequest, replies.count == replyCountWhenBlocked {
-      guard let more = streams[stream]?.takeReplyIfReadable() else { return }
+      guard let more = streams[stream]?.takeReadReplyIfAvailable() else { return }
       replies.append(more)
     } else if case .input? = blockedRequest, replies.count == replyCountWhenBlocked {
-      guard let more = input.takeReplyIfReadable() else { return }
+      guard let more = input.takeReadReplyIfAvailable() else { return }
       replies.append(more)
     }
-    if replies.count > replyCountWhenBlocked { runCommandAndPostNetActions(in: context, at: now, into: &out) }
+    if replies.count > replyCountWhenBlocked { runCommandAndEmitNetworkActions(in: context, at: now, into: &out) }
   }
 
   /// How many replies the simulated command had received when it last blocked on a request.
@@ -111,7 +111,7 @@ struct SimulatedCLIProgram: SimulatedNetworkProgram {
     return host
   }
 
-  private mutating func runCommandAndPostNetActions(
+  private mutating func runCommandAndEmitNetworkActions(
     in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     while true {
@@ -133,12 +133,12 @@ struct SimulatedCLIProgram: SimulatedNetworkProgram {
         nextDeadline = now + duration
         return
       case .bytes(let stream):
-        guard let more = streams[stream]?.takeReplyIfReadable() else { return }
+        guard let more = streams[stream]?.takeReadReplyIfAvailable() else { return }
         replies.append(more)
       case .input:
         if !isReadingInput { out.post(.readInput) }
         isReadingInput = true
-        guard let more = input.takeReplyIfReadable() else { return }
+        guard let more = input.takeReadReplyIfAvailable() else { return }
         replies.append(more)
       }
     }
@@ -169,7 +169,7 @@ struct UnreadByteBuffer: Sendable {
 
   /// Removes the buffered bytes and returns them as the reply to a blocking read. Returns nil if the reader must wait
   /// for more bytes.
-  mutating func takeReplyIfReadable() -> RecordedCLIHostReply? {
+  mutating func takeReadReplyIfAvailable() -> RecordedCLIHostReply? {
     if bytes.isEmpty { return hasEnded ? .bytes(nil) : nil }
     defer { bytes = [] }
     return .bytes(bytes)

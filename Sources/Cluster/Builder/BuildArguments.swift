@@ -20,7 +20,7 @@ public struct BuildArguments: Sendable {
     ["HTTP_PROXY", "HTTPS_PROXY", "FTP_PROXY", "NO_PROXY", "ALL_PROXY"].flatMap { [$0, $0.lowercased()] })
 
   /// Starts a new stage, discarding the previous stage's declarations.
-  public mutating func beginStage() { local = [:] }
+  public mutating func resetForNewStage() { local = [:] }
 
   /// Declares an `ARG` variable, globally or in the current stage, with its default value if it has one.
   public mutating func declareArgument(_ name: String, defaultValue value: String?, isGlobal: Bool) {

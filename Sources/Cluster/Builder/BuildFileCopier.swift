@@ -99,7 +99,7 @@ public struct BuildFileCopier: Sendable {
   /// Returns the paths that a pattern matches. A path without wildcards is returned even if it does not exist.
   public func matchingPaths(of pattern: String) -> [String] {
     let path = FileTree.normalizedPath("/" + pattern)
-    return PathPattern.isPattern(pattern) ? source.allPaths.filter(PathPattern(path).matches) : [path]
+    return PathPattern.containsGlobCharacters(pattern) ? source.allPaths.filter(PathPattern(path).matches) : [path]
   }
 
   private func resolveSourcePaths(matching patterns: [String]) throws(CopyError) -> [String] {
@@ -109,7 +109,7 @@ public struct BuildFileCopier: Sendable {
         throw CopyError("\(name) failed: forbidden path outside the build context: \(pattern) ()")
       }
       let path = FileTree.normalizedPath("/" + pattern)
-      if PathPattern.isPattern(pattern) {
+      if PathPattern.containsGlobCharacters(pattern) {
         paths += matchingPaths(of: pattern)
       } else if source.exists(path) {
         paths.append(path)
@@ -173,7 +173,7 @@ public struct BuildFileCopier: Sendable {
   /// nil.
   private func archiveToUnpack(at path: String) throws(TarArchive.ReadError) -> TarArchive? {
     guard isAddition, let bytes = try? source.read(path), try TarArchive.isArchive(bytes) else { return nil }
-    return try TarArchive.unpack(bytes).archive
+    return try TarArchive.decompressAndParse(bytes).archive
   }
 
   /// Creates a directory and any missing parents. The new directories get the same owner as the copied files.

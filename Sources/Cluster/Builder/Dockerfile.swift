@@ -92,7 +92,7 @@ public struct Dockerfile: Sendable {
       var tokens = try TokenizedInstruction(whole, escape: directives.escape)
       for var document in tokens.announcedDocuments {
         var isOpen = true
-        while isOpen, let line = readNextLine() { isOpen = document.appendLineUnlessDelimiter(line) }
+        while isOpen, let line = readNextLine() { isOpen = document.tryAppendBodyLine(line) }
         if isOpen { throw DockerfileError("unterminated heredoc") }
         tokens.documents.append(document)
       }

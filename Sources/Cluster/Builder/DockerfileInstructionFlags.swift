@@ -76,7 +76,7 @@ struct DockerfileInstructionFlags {
 
   private func parseDuration(_ text: String, flagName name: String) throws(DockerfileError) -> Duration {
     if text.isEmpty { return .zero }
-    guard let duration = Duration(go: text) else { throw DockerfileError(Duration.goParseErrorMessage(of: text)) }
+    guard let duration = Duration(go: text) else { throw DockerfileError(Duration.goParseErrorMessage(for: text)) }
     if duration != .zero, duration < .milliseconds(1) {
       throw DockerfileError("Interval \(name.goQuoted) cannot be less than 1ms")
     }

@@ -179,8 +179,8 @@ struct DockerfileWordExpander {
     case ":":
       let second = rest.popFirst() ?? "\u{FFFD}"
       if second == "#" || second == "%" { throw ExpansionError(modifier: ":\(second)") }
-      return try expandConditional(variable: name, modifier: second, emptyIsUnset: true)
-    case "-", "+", "?": return try expandConditional(variable: name, modifier: modifier, emptyIsUnset: false)
+      return try expandConditional(variable: name, modifier: second, treatsEmptyAsUnset: true)
+    case "-", "+", "?": return try expandConditional(variable: name, modifier: modifier, treatsEmptyAsUnset: false)
     case "#", "%": return try expandTrimModifier(variable: name, modifier: modifier)
     case "/": return try expandReplacement(variable: name)
     default: throw ExpansionError(modifier: "\(modifier)")
@@ -198,7 +198,7 @@ struct DockerfileWordExpander {
 
   /// Expands the `-`, `+` and `?` modifiers, whose result depends on whether the variable is set.
   private mutating func expandConditional(
-    variable name: String, modifier: Unicode.Scalar, emptyIsUnset: Bool
+    variable name: String, modifier: Unicode.Scalar, treatsEmptyAsUnset emptyIsUnset: Bool
   ) throws(ExpansionError) -> String {
     let other = try readUntilDelimiter("}", keepsEscapes: false)
     let value = variables[name]
@@ -226,8 +226,8 @@ struct DockerfileWordExpander {
     let matcher = try self.compilePattern(pattern)
     let value = variables[name] ?? ""
     return modifier == "#"
-      ? matcher.removingMatchingPrefix(of: value, isLongest: isLongest)
-      : matcher.removingMatchingSuffix(of: value, isLongest: isLongest)
+      ? matcher.removingMatchingPrefix(of: value, prefersLongestMatch: isLongest)
+      : matcher.removingMatchingSuffix(of: value, prefersLongestMatch: isLongest)
   }
 
   /// Expands the `/` modifier, which replaces the first match of a pattern; `//` replaces all matches.
@@ -238,7 +238,7 @@ struct DockerfileWordExpander {
     let other = try readUntilDelimiter("}", keepsEscapes: true)
     if variables[name] == nil, behavior.keepsUnset { return "${\(name)/\(pattern)/\(other)}" }
     return try self.compilePattern(pattern).replacingMatches(
-      in: variables[name] ?? "", with: other, everywhere: everywhere)
+      in: variables[name] ?? "", with: other, replacesAll: everywhere)
   }
 
   private func compilePattern(_ text: String) throws(ExpansionError) -> VariableSubstitutionGlob {

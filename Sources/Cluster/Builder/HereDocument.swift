@@ -33,7 +33,7 @@ public struct HereDocument: Sendable, Hashable {
   }
 
   /// Appends the next line. Returns false if the line is the delimiter, which ends the document.
-  mutating func appendLineUnlessDelimiter(_ line: String) -> Bool {
+  mutating func tryAppendBodyLine(_ line: String) -> Bool {
     let line = line.drop { isIndented && $0 == "\t" }
     if line != name { content += line + "\n" }
     return line != name

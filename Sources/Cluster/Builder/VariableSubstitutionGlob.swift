@@ -42,7 +42,7 @@ struct VariableSubstitutionGlob {
 
   /// Tries the pattern at every index of `value`. Each element of the result is the end index of the match that starts
   /// there, or nil if no match starts there.
-  private func matchEndIndices(in value: [Unicode.Scalar], isLongest: Bool) -> [Int?] {
+  private func matchEndIndices(in value: [Unicode.Scalar], prefersLongestMatch isLongest: Bool) -> [Int?] {
     var ends: [Int?] = Array(0...value.count)
     for piece in pieces.reversed() {
       var before: [Int?] = Array(repeating: nil, count: ends.count)
@@ -64,26 +64,26 @@ struct VariableSubstitutionGlob {
   }
 
   /// Removes the matching prefix, for `${value#pattern}`.
-  func removingMatchingPrefix(of value: String, isLongest: Bool) -> String {
+  func removingMatchingPrefix(of value: String, prefersLongestMatch isLongest: Bool) -> String {
     let scalars = Array(value.unicodeScalars)
-    guard let end = matchEndIndices(in: scalars, isLongest: isLongest)[0] else { return value }
+    guard let end = matchEndIndices(in: scalars, prefersLongestMatch: isLongest)[0] else { return value }
     return String(String.UnicodeScalarView(scalars[end...]))
   }
 
   /// Removes the matching suffix, for `${value%pattern}`.
-  func removingMatchingSuffix(of value: String, isLongest: Bool) -> String {
+  func removingMatchingSuffix(of value: String, prefersLongestMatch isLongest: Bool) -> String {
     // Matching a suffix is the same as matching a prefix with the pattern and the value reversed.
     var mirror = self
     mirror.pieces.reverse()
     let scalars = Array(value.unicodeScalars.reversed())
-    guard let end = mirror.matchEndIndices(in: scalars, isLongest: isLongest)[0] else { return value }
+    guard let end = mirror.matchEndIndices(in: scalars, prefersLongestMatch: isLongest)[0] else { return value }
     return String(String.UnicodeScalarView(scalars[end...].reversed()))
   }
 
   /// Replaces the first match or all matches, for `${value/pattern/other}`.
-  func replacingMatches(in value: String, with other: String, everywhere: Bool) -> String {
+  func replacingMatches(in value: String, with other: String, replacesAll everywhere: Bool) -> String {
     let scalars = Array(value.unicodeScalars)
-    let ends = matchEndIndices(in: scalars, isLongest: true)
+    let ends = matchEndIndices(in: scalars, prefersLongestMatch: true)
     var result = String.UnicodeScalarView()
     var index = 0
     var lastEnd = 0

@@ -54,7 +54,7 @@ struct ClusterCapacityForTasks {
   ///
   /// A service that once fitted can stop fitting after a node is promoted, after a rollback, or because of concurrent
   /// requests.
-  func capacityProblem(of spec: ServiceSpec) -> String? {
+  func reasonForExceedingCapacity(of spec: ServiceSpec) -> String? {
     if !hasWorker, spec.task.placement?.constraints.contains(Self.workerConstraint) == true {
       return "it needs a worker, and all nodes are managers"
     }

@@ -32,20 +32,20 @@ public struct FaultStormParameters: Sendable, Equatable, CustomStringConvertible
     longestPause = .milliseconds(Int64(rng.nextBelow(8) + 1) * 1_500)
     requestShare = 20 + rng.nextBelow(50)
     healShare = 35 + rng.nextBelow(30)
-    startsFirst = rng.isTrue(withOdds: 1, in: 2)
+    startsFirst = rng.randomBool(numerator: 1, denominator: 2)
     isWide = FaultStormParameters.usesAllFaultTypesByDefault(seed: seed)
   }
 
   private static func usesAllFaultTypesByDefault(seed: UInt64) -> Bool {
     var rng = SeededRNG(seed: seed, label: "storm/breadth")
-    return rng.isTrue(withOdds: 1, in: 2)
+    return rng.randomBool(numerator: 1, denominator: 2)
   }
 
   /// The number of the last step to take.
   var lastStep: Int { only.map { $0.last ?? 0 } ?? steps }
 
   /// Returns whether the step with this number is taken.
-  func includesStep(_ step: Int) -> Bool { only?.contains(step) ?? true }
+  func shouldRunStep(_ step: Int) -> Bool { only?.contains(step) ?? true }
 
   /// The command that reproduces this storm.
   public var command: String {

@@ -43,13 +43,13 @@ extension FaultStormUserSimulator {
     let what: String
     switch rng.nextBelow(4) {
     case 0:
-      service.secret = rng.isTrue(withOdds: 1, in: 4) ? nil : rng.pick(secrets)
+      service.secret = rng.randomBool(numerator: 1, denominator: 4) ? nil : rng.pick(secrets)
       what = "secret \(service.secret?.name ?? "none")"
     case 1:
-      service.config = rng.isTrue(withOdds: 1, in: 4) ? nil : rng.pick(configs)
+      service.config = rng.randomBool(numerator: 1, denominator: 4) ? nil : rng.pick(configs)
       what = "config \(service.config?.name ?? "none")"
     case 2:
-      service.network = rng.isTrue(withOdds: 1, in: 4) ? "" : rng.pick(networks)?.id ?? ""
+      service.network = rng.randomBool(numerator: 1, denominator: 4) ? "" : rng.pick(networks)?.id ?? ""
       what = "network \(networks.first { $0.id == service.network }?.name ?? "none")"
     default:
       // Skip services with capacity limits, which a constraint could make unschedulable.
@@ -64,7 +64,7 @@ extension FaultStormUserSimulator {
   private mutating func createGlobalJob(at host: HostID, in lab: inout Simulation, rng: inout SeededRNG) -> String? {
     lastNumber += 1
     var job = FaultStormServiceSpec("everywhere\(lastNumber)", .globalJob)
-    if rng.isTrue(withOdds: 1, in: 2) { job.constraint = ClusterCapacityForTasks.workerConstraint }
+    if rng.randomBool(numerator: 1, denominator: 2) { job.constraint = ClusterCapacityForTasks.workerConstraint }
     let requested = requestServiceCreation(job, at: host, in: &lab)
     return "create \(requested.name), a global job \(requested.constraint)"
   }
@@ -123,7 +123,7 @@ extension FaultStormUserSimulator {
   /// Unlocks locked managers, and rejoins the nodes that are no longer in the swarm.
   private mutating func unlockManagersAndRejoinNodes(store: Store, at host: HostID, in lab: inout Simulation) -> String?
   {
-    let isLocked = sendUnlockRequestsIfAnyLocked(in: &lab)
+    let isLocked = tryUnlockKeysOnLockedManagers(in: &lab)
     rejoinUnlistedNodes(store: store, leader: host, in: &lab)
     return isLocked ? "unlock locked managers, rejoin nodes that left" : "rejoin nodes that left"
   }

@@ -41,7 +41,7 @@ extension FaultStormUserSimulator {
       missing.append("service \(name) was acknowledged and is gone")
     }
     for box in store.services.values {
-      guard let problem = convergenceProblem(of: box.value, in: lab) else { continue }
+      guard let problem = reasonServiceCannotConverge(of: box.value, in: lab) else { continue }
       missing.append("service \(box.value.name) is not repaired: \(problem)")
     }
     if !missing.isEmpty && !lastRefusal.isEmpty { missing.append("the users' last refusal: \(lastRefusal)") }
@@ -93,7 +93,7 @@ extension FaultStormUserSimulator {
   ///
   /// As in Docker, an update waits forever for a task that was deleted together with its node. Only another change to
   /// the spec ends that wait.
-  private func convergenceProblem(of service: Service, in lab: Simulation) -> String? {
+  private func reasonServiceCannotConverge(of service: Service, in lab: Simulation) -> String? {
     let spec = service.spec.value
     if spec.mode.isJob { return nil }
     switch service.updateStatus?.state {
@@ -105,7 +105,7 @@ extension FaultStormUserSimulator {
       }
     case .unknown?, .completed?, .rollbackCompleted?, nil: break
     }
-    if let obstacle = clusterCapacity(in: lab).capacityProblem(of: spec) { return obstacle }
+    if let obstacle = clusterCapacity(in: lab).reasonForExceedingCapacity(of: spec) { return obstacle }
     let image = spec.task.container?.image ?? ""
     if !image.hasPrefix("nginx") { return "its image is \(image)" }
     let condition = spec.task.restart?.condition ?? .any
@@ -114,29 +114,30 @@ extension FaultStormUserSimulator {
 
   private mutating func repairService(_ service: Service, store: Store, at leader: HostID, in lab: inout Simulation) {
     let isShort = !ConvergenceChecker.unmetConvergenceConditions(of: service, in: store).isEmpty
-    let duration = recordConditionAndGetDuration(
+    let duration = updateConditionTimer(
       named: "service \(service.name) is short", isTrue: isShort, at: lab.now)
     let timeout = FaultStormTimeouts.updateTimeout(of: service.spec.value, nodeCount: lab.world.hosts.count)
     let isStuck = duration.map { $0 > timeout } ?? false
-    if isStuck && hasFilledSlotWithoutRunnableTask(service, in: store), let wanted = services[service.name] {
-      return removeServiceAndQueueRecreation(makeRunnableServiceSpec(of: wanted, store: store), at: leader, in: &lab)
+    if isStuck && hasOccupiedSlotWithNoRunnableTask(service, in: store), let wanted = services[service.name] {
+      return removeServiceAndQueueRecreation(
+        specWithoutDeletedDependencies(of: wanted, store: store), at: leader, in: &lab)
     }
     let isDoubled = isStuck && hasSlotWithTwoRunningTasks(service, in: store)
     if isDoubled {
       rescues.append("update \(service.name), of which two tasks run in one slot")
       since["service \(service.name) is short"] = nil
     }
-    if !isDoubled && convergenceProblem(of: service, in: lab) == nil { return }
+    if !isDoubled && reasonServiceCannotConverge(of: service, in: lab) == nil { return }
     guard var wanted = services[service.name] else {
       return requestServiceRemoval(named: service.name, at: leader, in: &lab)
     }
-    wanted = makeRunnableServiceSpec(of: wanted, store: store)
+    wanted = specWithoutDeletedDependencies(of: wanted, store: store)
     if case .replicated(let replicas) = service.spec.value.mode { wanted.mode = .replicated(Int64(replicas)) }
     requestServiceUpdate(wanted, at: leader, in: &lab)
   }
 
   /// Returns a version of the service that can run, without references to deleted secrets, configs or networks.
-  private mutating func makeRunnableServiceSpec(of service: FaultStormServiceSpec, store: Store)
+  private mutating func specWithoutDeletedDependencies(of service: FaultStormServiceSpec, store: Store)
     -> FaultStormServiceSpec
   {
     lastNumber += 1

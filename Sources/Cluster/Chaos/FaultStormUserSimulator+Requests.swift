@@ -15,7 +15,7 @@ extension FaultStormUserSimulator {
   mutating func sendRandomRequest(in lab: inout Simulation, rng: inout SeededRNG) -> String? {
     let managers = lab.world.hosts.filter { lab.world[$0].isUp && lab.world[$0].raftStatus != nil }
     guard let host = rng.pick(managers), let store = committedStore(in: lab) else { return nil }
-    if isWide && rng.isTrue(withOdds: 1, in: 3) {
+    if isWide && rng.randomBool(numerator: 1, denominator: 3) {
       return sendRandomRequestFromExtendedSet(store: store, at: host, in: &lab, rng: &rng).map {
         "\($0) at \(lab.world[host].hostname)"
       }
@@ -74,13 +74,17 @@ extension FaultStormUserSimulator {
     guard var service = rng.pick(updatable) else { return nil }
     lastNumber += 1
     service.edit = lastNumber
-    service.startsFirst = service.hostPort == 0 && startsFirst != rng.isTrue(withOdds: 1, in: 4)
+    service.startsFirst = service.hostPort == 0 && startsFirst != rng.randomBool(numerator: 1, denominator: 4)
     service.parallelism = Int64(rng.nextBelow(4))
     service.delaySeconds = Int64(rng.nextBelow(3))
     service.failureAction = rng.pick(["continue", "pause", "rollback", "rollback"]) ?? "pause"
     service.behaviour = .runs
-    if rng.isTrue(withOdds: 1, in: 3) { service.behaviour = rng.isTrue(withOdds: 1, in: 3) ? .isMissing : .crashes }
-    if rng.isTrue(withOdds: 1, in: 6) { service.restarts = rng.pick(["any", "on-failure", "none"]) ?? "any" }
+    if rng.randomBool(numerator: 1, denominator: 3) {
+      service.behaviour = rng.randomBool(numerator: 1, denominator: 3) ? .isMissing : .crashes
+    }
+    if rng.randomBool(numerator: 1, denominator: 6) {
+      service.restarts = rng.pick(["any", "on-failure", "none"]) ?? "any"
+    }
     guard let requested = requestServiceUpdate(service, at: host, in: &lab) else { return nil }
     return "update \(service.name), \(service.behaviour), \(requested.startsFirst ? "start" : "stop")-first, "
       + "\(service.parallelism) at a time, on failure \(service.failureAction)"
@@ -115,9 +119,9 @@ extension FaultStormUserSimulator {
       service.mode = .replicated(Int64(rng.nextBelow(4)))
     default: service.meshPort = 30_100 + lastNumber
     }
-    if rng.isTrue(withOdds: 1, in: 2) { service.secret = rng.pick(secrets) }
-    if rng.isTrue(withOdds: 1, in: 3) { service.config = rng.pick(configs) }
-    if rng.isTrue(withOdds: 1, in: 3) { service.network = rng.pick(networks)?.id ?? "" }
+    if rng.randomBool(numerator: 1, denominator: 2) { service.secret = rng.pick(secrets) }
+    if rng.randomBool(numerator: 1, denominator: 3) { service.config = rng.pick(configs) }
+    if rng.randomBool(numerator: 1, denominator: 3) { service.network = rng.pick(networks)?.id ?? "" }
     let requested = requestServiceCreation(service, at: host, in: &lab)
     return "create \(requested.name), \(requested.mode) \(requested.constraint)"
   }

@@ -35,7 +35,7 @@ extension FaultStormUserSimulator {
   /// Performs the manual interventions that are due.
   mutating func performManualRecovery(in lab: inout Simulation) {
     guard isIdle else { return }
-    if sendUnlockRequestsIfAnyLocked(in: &lab) { return }
+    if tryUnlockKeysOnLockedManagers(in: &lab) { return }
     if let leader = lab.leader {
       evictUnrecoverableNodes(leader: leader, in: &lab)
     } else {
@@ -46,7 +46,7 @@ extension FaultStormUserSimulator {
   // MARK: Managers
 
   /// Tries all known unlock keys on the locked managers. Returns whether any manager was locked.
-  mutating func sendUnlockRequestsIfAnyLocked(in lab: inout Simulation) -> Bool {
+  mutating func tryUnlockKeysOnLockedManagers(in lab: inout Simulation) -> Bool {
     let locked = lab.world.hosts.filter { lab.world[$0].isUp && lab.world[$0].localState == .locked }
     for host in locked {
       for key in unlockKeys {
@@ -64,7 +64,7 @@ extension FaultStormUserSimulator {
     guard let best else { return }
     guard
       hasLastedLongEnoughToIntervene(
-        recordConditionAndGetDuration(
+        updateConditionTimer(
           named: "the quorum is lost", isTrue: isQuorumLost(at: best, in: lab.world), at: lab.now))
     else { return }
     // The other managers must leave first, or they would rejoin and might be demoted a moment later.
@@ -116,11 +116,11 @@ extension FaultStormUserSimulator {
       let isLeftOver = node.role == .worker && !lab.world[host].isManager && members.contains { $0.node == node.id }
       let name = lab.world[host].hostname
       if hasLastedLongEnoughToIntervene(
-        recordConditionAndGetDuration(named: "\(name) is lost", isTrue: isLost, at: lab.now))
+        updateConditionTimer(named: "\(name) is lost", isTrue: isLost, at: lab.now))
       {
         rescues.append("\(name), which no longer knows a manager, leaves and joins again")
       } else if hasLastedLongEnoughToIntervene(
-        recordConditionAndGetDuration(named: "\(name) is left over", isTrue: isLeftOver, at: lab.now))
+        updateConditionTimer(named: "\(name) is left over", isTrue: isLeftOver, at: lab.now))
       {
         rescues.append("\(name), a worker that is a member of Raft, leaves and joins again")
       } else {
@@ -140,7 +140,7 @@ extension FaultStormUserSimulator {
   /// each update leaves fewer running.
   ///
   /// Source: moby/swarmkit `manager/orchestrator/restart/restart.go` (`UpdatableTasksInSlot`).
-  func hasFilledSlotWithoutRunnableTask(_ service: Service, in store: Store) -> Bool {
+  func hasOccupiedSlotWithNoRunnableTask(_ service: Service, in store: Store) -> Bool {
     var slots = SortedMap<UInt64, [SwarmTask]>()
     for task in store.tasks(of: service.id) { slots[task.value.slot, default: []].append(task.value) }
     return slots.values.contains { slot in
@@ -185,7 +185,7 @@ extension FaultStormUserSimulator {
   // MARK: Timing
 
   /// Records whether the named condition is true now, and returns how long it has been true; nil if it is false.
-  mutating func recordConditionAndGetDuration(named conditionName: String, isTrue: Bool, at now: Instant) -> Duration? {
+  mutating func updateConditionTimer(named conditionName: String, isTrue: Bool, at now: Instant) -> Duration? {
     if !isTrue {
       since[conditionName] = nil
       return nil

@@ -104,8 +104,8 @@ struct FaultStormUserSimulator: Sendable {
         waiting.append(one)
         continue
       }
-      let head = lab.waitForResponseHead(of: one.request, by: lab.now)
-      let body = lab.readResponseBody(one.request, by: lab.now) ?? []
+      let head = lab.waitForResponseHead(of: one.request, deadline: lab.now)
+      let body = lab.readResponseBody(one.request, deadline: lab.now) ?? []
       lab.closeRequest(one.request)
       let json = (try? JSON.parse(body)) ?? .null
       if let status = head?.status, status < 300 {

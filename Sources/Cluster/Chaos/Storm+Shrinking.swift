@@ -12,7 +12,7 @@ extension Storm {
   public static func shrinkToMinimalFailingPlan(_ plan: FaultStormParameters) throws(SwarmSetupError)
     -> FaultStormParameters?
   {
-    guard let wanted = try runAndReturnFailureName(plan) else { return nil }
+    guard let wanted = try runAndNameViolatedInvariant(plan) else { return nil }
     var best = plan
     var kept = plan.only ?? Array(1...plan.steps)
     var size = (kept.count + 1) / 2
@@ -22,7 +22,7 @@ extension Storm {
         let fewer = Array(kept[..<start] + kept[min(start + size, kept.count)...])
         var candidate = plan
         candidate.only = fewer
-        if try runAndReturnFailureName(candidate) == wanted {
+        if try runAndNameViolatedInvariant(candidate) == wanted {
           kept = fewer
           best = candidate
         } else {
@@ -36,7 +36,7 @@ extension Storm {
 
   /// Runs a randomized fault test and returns the name of the first violated invariant. Returns nil if the test passed.
   /// Returns an empty string if the only failure was that the swarm did not recover.
-  private static func runAndReturnFailureName(_ plan: FaultStormParameters) throws(SwarmSetupError) -> String? {
+  private static func runAndNameViolatedInvariant(_ plan: FaultStormParameters) throws(SwarmSetupError) -> String? {
     var storm = try Storm(plan)
     let report = storm.run()
     return report.isClean ? nil : report.violations.first?.invariant.rawValue ?? ""

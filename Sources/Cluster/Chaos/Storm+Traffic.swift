@@ -15,7 +15,7 @@ extension Storm {
     clientRequests.removeAll(where: lab.hasResponseEnded)
     let up = lab.world.hosts.filter { lab.world[$0].isUp }
     guard let host = rng.pick(up) else { return }
-    if rng.isTrue(withOdds: 1, in: 2) {
+    if rng.randomBool(numerator: 1, denominator: 2) {
       clientRequests.append(lab.startCommand(Storm.makeCurlCommand(ip: lab.world[host].ip, port: 8080), at: .outside))
       return
     }
@@ -27,9 +27,10 @@ extension Storm {
 
   /// Sends a test request to published port 8080 on each running node, and returns a message for each failure. A node
   /// is skipped unless the tasks behind that port are listening.
-  mutating func publishedPortProbeFailures() -> [String] {
+  mutating func probePublishedPortAndListFailures() -> [String] {
     var lost: [String] = []
-    for host in lab.world.hosts where lab.world[host].isUp && lab.isPortServed(8080, at: host) {
+    for host in lab.world.hosts where lab.world[host].isUp && lab.areAllBackendsListening(publishedPort: 8080, at: host)
+    {
       let report = lab.runCommand(Storm.makeCurlCommand(ip: lab.world[host].ip, port: 8080), at: .outside)
       if report.status != 0 {
         lost.append("\(lab.world[host].hostname):8080 is not answered: curl ends with \(report.status ?? -1)")

@@ -56,7 +56,7 @@ public struct Storm: Sendable {
   /// Runs all steps, heals all faults and waits for the swarm to recover. `afterEachStep` lets a test inspect or damage
   /// the cluster while the storm runs.
   public mutating func run(afterEachStep between: (inout Storm) -> Void = { _ in }) -> FaultStormReport {
-    while runNextStepIfAny() { between(&self) }
+    while tryRunNextStep() { between(&self) }
     healAllFaults()
     awaitRecovery(afterEachStep: between)
     return report
@@ -64,12 +64,12 @@ public struct Storm: Sendable {
 
   /// Advances virtual time and then takes one random step: a user request, a fault or a repair. Returns false if no
   /// steps remain or an invariant has been violated.
-  public mutating func runNextStepIfAny() -> Bool {
+  public mutating func tryRunNextStep() -> Bool {
     if stepsDone >= plan.lastStep || lab.checker?.violations.isEmpty == false { return false }
     stepsDone += 1
     var rng = SeededRNG(seed: plan.seed, label: "storm/step/\(stepsDone)")
     lab.advance(by: rng.duration(in: .milliseconds(10)..<plan.longestPause))
-    if plan.includesStep(stepsDone) { performRandomRequestOrFaultStep(using: &rng) }
+    if plan.shouldRunStep(stepsDone) { performRandomRequestOrFaultStep(using: &rng) }
     sendRandomRequestToService(using: &rng)
     users.collectResponses(in: &lab)
     return true
@@ -78,10 +78,10 @@ public struct Storm: Sendable {
   private mutating func performRandomRequestOrFaultStep(using rng: inout SeededRNG) {
     let entryCount = log.count
     let reasonIfSkipped: String
-    if rng.isTrue(withOdds: plan.requestShare, in: 100) {
+    if rng.randomBool(numerator: plan.requestShare, denominator: 100) {
       if let note = users.sendRandomRequest(in: &lab, rng: &rng) { appendToLog(note) }
       reasonIfSkipped = "the drawn request has no target, or no manager is up"
-    } else if rng.isTrue(withOdds: plan.healShare, in: 100) {
+    } else if rng.randomBool(numerator: plan.healShare, denominator: 100) {
       healRandomFault(using: &rng)
       reasonIfSkipped = "there is no fault to heal"
     } else {
@@ -113,10 +113,10 @@ public struct Storm: Sendable {
       users.collectResponses(in: &lab)
       users.performManualRecovery(in: &lab)
       users.sendRepairRequests(in: &lab)
-      moveManualInterventionsToReport()
+      addManualInterventionsToReport()
       unmet = users.describeLostServicesAndOpenRepairs(in: lab)
       if unmet.isEmpty { unmet = ConvergenceChecker.unmetConvergenceConditions(in: lab.world) }
-      if unmet.isEmpty { unmet = publishedPortProbeFailures() }
+      if unmet.isEmpty { unmet = probePublishedPortAndListFailures() }
     }
     // The swarm's state often explains why the users' repairs failed.
     if !unmet.isEmpty {
@@ -130,7 +130,7 @@ public struct Storm: Sendable {
       stepLog: log)
   }
 
-  private mutating func moveManualInterventionsToReport() {
+  private mutating func addManualInterventionsToReport() {
     for action in users.rescues { appendToLog("by hand: \(action)") }
     report.rescues += users.rescues
     users.rescues = []
@@ -141,16 +141,19 @@ public struct Storm: Sendable {
   private mutating func injectRandomFault(using rng: inout SeededRNG) {
     let hosts = lab.world.hosts
     let up = hosts.filter { lab.world[$0].isUp }
-    if plan.isWide && rng.isTrue(withOdds: 2, in: 5) { return injectExtendedFault(among: hosts, rng: &rng) }
+    if plan.isWide && rng.randomBool(numerator: 2, denominator: 5) {
+      return injectExtendedFault(among: hosts, rng: &rng)
+    }
     switch rng.nextBelow(8) {
     case 0, 1:
       guard let host = rng.pick(up) else { return }
-      let losesPower = rng.isTrue(withOdds: 1, in: 2)
+      let losesPower = rng.randomBool(numerator: 1, denominator: 2)
       killNode(
-        host, with: losesPower ? .powerCut(host) : .kill(host), logVerb: (losesPower ? FaultVerb.powerCut : .kill).word)
+        host, with: losesPower ? .powerCut(host) : .kill(host),
+        verbForLog: (losesPower ? FaultVerb.powerCut : .kill).word)
     case 2:
       guard let leader = lab.leader else { return }
-      killNode(leader, with: .kill(leader), logVerb: "kill leader")
+      killNode(leader, with: .kill(leader), verbForLog: "kill leader")
     case 3:
       guard let host = rng.pick(hosts.filter { !broken.contains(.cut($0)) }) else { return }
       lab.applyFault(.cut(host))
@@ -198,12 +201,12 @@ public struct Storm: Sendable {
       let duration = rng.duration(in: .seconds(20)..<Duration.seconds(200))
       appendToLog("let \(duration) pass")
       lab.advance(by: duration)
-    default: if canWipe(host) { killNode(host, with: .wipe(host), logVerb: FaultVerb.wipe.word) }
+    default: if canSwarmSurviveDiskWipe(host) { killNode(host, with: .wipe(host), verbForLog: FaultVerb.wipe.word) }
     }
   }
 
   /// Returns whether the swarm can recover if this node's disk is wiped, which requires that it keeps its quorum.
-  private func canWipe(_ host: HostID) -> Bool {
+  private func canSwarmSurviveDiskWipe(_ host: HostID) -> Bool {
     guard lab.world[host].isUp else { return false }
     guard let id = lab.world[host].raftID else { return lab.world[host].certificateRole != .manager }
     guard let leader = lab.leader else { return false }
@@ -222,7 +225,7 @@ public struct Storm: Sendable {
     appendToLog(FaultParser.commandText(for: fault, in: lab.world))
   }
 
-  private mutating func killNode(_ host: HostID, with fault: Fault, logVerb: String) {
+  private mutating func killNode(_ host: HostID, with fault: Fault, verbForLog logVerb: String) {
     lab.applyFault(fault)
     broken.append(.down(host))
     report.kills += 1

@@ -33,7 +33,7 @@ extension Diagnosis {
         }
       case .constraint:
         for text in placement?.constraints ?? [] {
-          guard let constraint = try? Constraint(text), !constraint.allows(nodes[0]) else { continue }
+          guard let constraint = try? Constraint(text), !constraint.isSatisfiedByNode(nodes[0]) else { continue }
           let prefix = "node.labels."
           if constraint.key.hasPrefix(prefix), constraint.op == .equal {
             let label = "\(constraint.key.dropFirst(prefix.count))=\(constraint.value)"
@@ -67,7 +67,9 @@ extension Diagnosis {
           && Constraint.parseIgnoringErrors(task.placement).areAllSatisfied(by: $0)
       }
       .map { swarm.unreservedResources(on: $0, excludingService: service.id) }
-    func largestReservationThatFitsAllTasks(of field: KeyPath<Resources, Int64>, minimum least: Int64) -> Int64? {
+    func largestReservationThatFitsAllTasks(forResource field: KeyPath<Resources, Int64>, minimum least: Int64)
+      -> Int64?
+    {
       var amount = reserved[keyPath: field]
       while amount >= least, free.reduce(0, { $0 + min(1 << 30, max(0, $1[keyPath: field]) / amount) }) < tally.desired
       {
@@ -77,13 +79,13 @@ extension Diagnosis {
       return amount < least ? 0 : amount
     }
     var flags: [String] = []
-    if let memory = largestReservationThatFitsAllTasks(of: \.memoryBytes, minimum: 8 << 20) {
+    if let memory = largestReservationThatFitsAllTasks(forResource: \.memoryBytes, minimum: 8 << 20) {
       let most = (free.map(\.memoryBytes).max() ?? 0) >> 20
       addCause(
         "Its tasks reserve \(reserved.memoryBytes >> 20) MiB each; other services leave \(most) MiB on a node at most.")
       flags += ["--reserve-memory", "\(memory >> 20)M"]
     }
-    if let cpus = largestReservationThatFitsAllTasks(of: \.nanoCPUs, minimum: 10_000_000) {
+    if let cpus = largestReservationThatFitsAllTasks(forResource: \.nanoCPUs, minimum: 10_000_000) {
       let each = Double(reserved.nanoCPUs) / 1e9
       let most = Double(free.map(\.nanoCPUs).max() ?? 0) / 1e9
       addCause("Its tasks reserve \(each) CPUs each; other services leave \(most) on a node at most.")

@@ -20,7 +20,7 @@ extension Diagnosis {
     if let task {
       let node = task.nodeID.map(swarm.nodeName)
       kind = "task"
-      name = task.shortName(onNode: node)
+      name = task.shortName(nodeHostname: node)
       let error = task.status.error.isEmpty ? "" : ": \(task.status.error)"
       state =
         "Task \(name) is \(task.status.state.apiName)\(node.map { " on \($0)" } ?? ""), and its desired state is "

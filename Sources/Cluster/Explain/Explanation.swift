@@ -19,7 +19,7 @@ public struct Explanation {
     if simulation.world.plan.engine.real != nil { return }
     var trials = RemedyTester(of: subject, from: simulation.scratchCopy)
     let goal = diagnosis.kind == "node" ? "the node is Ready and active" : "the service has all its tasks"
-    if let wait = trials.tryRemedy([]).recovery {
+    if let wait = trials.simulateRemedy([]).recovery {
       isHealthy = wait == .zero
       outlook = isHealthy ? "Nothing needs doing." : "It needs no help: left alone, \(goal) after \(wait.seconds) s."
     } else if let (found, wait) = trials.findWorkingRemedy(among: diagnosis.remedies) {

@@ -26,7 +26,7 @@ enum ExplanationSubject {
     // Within a slot, prefer the task that is desired to run, and then the newest.
     let tasks = swarms.flatMap { swarm in
       swarm.store.tasks.values.map {
-        (task: $0.value, label: $0.value.shortName(onNode: $0.value.nodeID.map(swarm.nodeName)))
+        (task: $0.value, label: $0.value.shortName(nodeHostname: $0.value.nodeID.map(swarm.nodeName)))
       }
     }.sorted { ($0.task.isWanted ? 1 : 0, $0.task.meta.createdAt) > ($1.task.isWanted ? 1 : 0, $1.task.meta.createdAt) }
     func makeSubject(for task: SwarmTask) -> ExplanationSubject? { task.serviceID.map { .service($0, task: task.id) } }

@@ -54,7 +54,7 @@ struct RemedyTester {
     while !queue.isEmpty, trialsLeft > 0, !isExhausted {
       let steps = queue.removeFirst()
       trialsLeft -= 1
-      let (recovery, world) = tryRemedy(steps)
+      let (recovery, world) = simulateRemedy(steps)
       if let recovery { return (steps, recovery) }
       guard let world else { continue }
       let uncovered = Diagnosis(of: subject, in: world).remedies.filter { !seen.contains($0) }
@@ -70,15 +70,15 @@ struct RemedyTester {
   ///
   /// In the result, `recovery` is how long the service or node took to become healthy, or nil if it did not. `world` is
   /// the final state of the copy, or nil if a step failed.
-  mutating func tryRemedy(_ steps: [RemedyCommandStep]) -> (recovery: Duration?, world: World?) {
+  mutating func simulateRemedy(_ steps: [RemedyCommandStep]) -> (recovery: Duration?, world: World?) {
     var copy = start
-    func handledEventCount() -> Int { Int(copy.world.handledEvents - start.world.handledEvents) }
-    defer { eventsLeft -= handledEventCount() }
+    func simulationEventsHandled() -> Int { Int(copy.world.handledEvents - start.world.handledEvents) }
+    defer { eventsLeft -= simulationEventsHandled() }
     for step in steps where !copy.tryPerformRemedyStep(step) { return (nil, nil) }
     let began = copy.now
     var health = subject.runningTaskIDsIfHealthy(in: copy.world)
     var since = began
-    while handledEventCount() < eventsLeft, (health == nil ? copy.now : since) - began < Self.timeout {
+    while simulationEventsHandled() < eventsLeft, (health == nil ? copy.now : since) - began < Self.timeout {
       if health != nil, copy.now - since >= Self.steadyTime { return (since - began, copy.world) }
       copy.advance(by: .seconds(1))
       let present = subject.runningTaskIDsIfHealthy(in: copy.world)

@@ -108,11 +108,11 @@ extension SwarmInvariantCheckerState {
     guard let id = task.nodeID else { return findings.broken.append((.placement, "\(name): it has no node")) }
     let node = store.nodes[id]?.value
     let load = NodeResourceUsage(on: id, relevantTo: task, in: store)
-    let objections = node.map { load.placementProblems(of: task, on: $0) } ?? ["its node does not exist"]
+    let objections = node.map { load.reasonsPlacementIsInvalid(of: task, on: $0) } ?? ["its node does not exist"]
     if objections.isEmpty { return }
-    let halfPass = SwarmInvariantCheckerState.maxPreassignedSchedulingDuration(commitTime: now - task.status.timestamp)
+    let halfPass = SwarmInvariantCheckerState.maxTimeForPreassignedTasks(commitTime: now - task.status.timestamp)
     let earlier = nodeVersions[id]?.filter { $0.until + halfPass >= task.status.timestamp } ?? []
-    if earlier.contains(where: { load.placementProblems(of: task, on: $0.node.value).isEmpty }) { return }
+    if earlier.contains(where: { load.reasonsPlacementIsInvalid(of: task, on: $0.node.value).isEmpty }) { return }
     let location = node.map { " on \($0.hostname)" } ?? ""
     findings.broken.append((.placement, "\(name)\(location): \(objections.joined(separator: ", "))"))
   }
@@ -147,7 +147,7 @@ private struct NodeResourceUsage {
 
   /// Returns the reasons why the task may not run on this node. The resource totals in this value must already include
   /// the task.
-  func placementProblems(of task: SwarmTask, on node: Node) -> [String] {
+  func reasonsPlacementIsInvalid(of task: SwarmTask, on node: Node) -> [String] {
     var found: [String] = []
     if node.status.state != .ready { found.append("the node is \(node.status.state.apiName)") }
     if node.spec.availability != .active { found.append("the node is on \(node.spec.availability.apiName)") }
@@ -168,14 +168,15 @@ private struct NodeResourceUsage {
     if wanted.memoryBytes > 0 && memoryBytes > resources.memoryBytes {
       found.append("\(memoryBytes) of \(resources.memoryBytes) bytes of memory are reserved")
     }
-    for given in task.assignedGenericResources where !hasEnoughGenericResource(offered: resources.generic, for: given) {
+    for given in task.assignedGenericResources
+    where !hasEnoughGenericResource(offered: resources.generic, matching: given) {
       found.append("generic resource \(given.kind) is given twice or not there")
     }
     return found
   }
 
   /// Returns whether the node offers enough of a generic resource for all tasks that hold it.
-  private func hasEnoughGenericResource(offered: [GenericResource], for given: GenericResource) -> Bool {
+  private func hasEnoughGenericResource(offered: [GenericResource], matching given: GenericResource) -> Bool {
     switch given {
     case .named: return offered.contains(given) && generic.count { $0 == given } == 1
     case .discrete(let kind, _):

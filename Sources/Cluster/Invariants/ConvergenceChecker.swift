@@ -164,7 +164,7 @@ public enum ConvergenceChecker {
       guard let id = container.task.flatMap({ TaskID($0.value.taskID) }) else { continue }
       let task = store.tasks[id]?.value
       if task?.nodeID != world[host].nodeID || task?.desiredState != .running {
-        let known = world[host].agentTaskSummary(of: id) ?? "unknown"
+        let known = world[host].describeAgentTaskState(of: id) ?? "unknown"
         missing.append(
           "\(name) runs task \(id), which is desired \(task?.desiredState.apiName ?? "gone"); its agent: \(known)")
       }

@@ -161,7 +161,7 @@ public struct InvariantChecker: Sendable {
     // Only a leader can tell a node to drop a secret, so the grace period does not run without a working leader.
     let isLed = world.hosts.contains { world[$0].isLeading && !world.isFrozen($0) }
     for secret in swarms[existing: cluster].secretsOverdueForDeletion(
-      of: node, holding: held, hasLeader: isLed, at: world.now)
+      on: node, heldSecrets: held, swarmHasLeader: isLed, at: world.now)
     {
       reportViolation(
         of: .secrets, at: host, in: world, details: "no task of the node has used secret \(secret) for a minute")
@@ -214,7 +214,7 @@ public struct InvariantChecker: Sendable {
     guard status.applied == record.committed, let store = world[host].store else { return }
     for index in (known + 1)...status.applied {
       guard case .changes(let changes)? = record.log[index]?.payload?.value.body else { continue }
-      for change in changes where !store.hasSameObjectVersion(as: record.store, writtenBy: change) {
+      for change in changes where !store.hasSameObjectVersion(as: record.store, forObjectChangedBy: change) {
         reportViolation(
           of: .storesAgree, at: host, in: world,
           details: "entry \(index) was applied differently than on other managers")
@@ -253,7 +253,7 @@ public struct InvariantChecker: Sendable {
     for index in first...status.committed {
       guard let entry = world[host].logEntry(at: index) else { continue }
       if let other = swarms[existing: cluster].log[index] {
-        if !other.isSame(as: entry) {
+        if !other.hasSameContents(as: entry) {
           if splits.contains(cluster) { return splits[cluster] = true }
           reportViolation(
             of: .committedForGood, at: host, in: world,
@@ -282,7 +282,7 @@ public struct InvariantChecker: Sendable {
     else { return }
     counts.comparisons += 1
     compared[host] = status.applied
-    if let difference = store.difference(from: record.store) {
+    if let difference = store.describeFirstDifference(from: record.store) {
       reportViolation(of: .storesAgree, at: host, in: world, details: "at index \(status.applied): \(difference)")
     }
   }

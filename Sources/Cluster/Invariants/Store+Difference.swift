@@ -5,19 +5,19 @@ import SwarmStore
 extension Store {
   /// Describes the first difference from another store, or returns nil if the stores are equal. Objects that both
   /// stores share by reference are not compared.
-  func difference(from other: Store) -> String? {
+  func describeFirstDifference(from other: Store) -> String? {
     if cluster != other.cluster { return "the cluster object differs" }
-    return firstDifference(between: nodes, and: other.nodes, objectType: "node") ?? firstDifference(
+    return describeFirstMismatch(between: nodes, and: other.nodes, objectType: "node") ?? describeFirstMismatch(
       between: services, and: other.services, objectType: "service")
-      ?? firstDifference(between: tasks, and: other.tasks, objectType: "task") ?? firstDifference(
+      ?? describeFirstMismatch(between: tasks, and: other.tasks, objectType: "task") ?? describeFirstMismatch(
         between: networks, and: other.networks, objectType: "network")
-      ?? firstDifference(between: secrets, and: other.secrets, objectType: "secret") ?? firstDifference(
+      ?? describeFirstMismatch(between: secrets, and: other.secrets, objectType: "secret") ?? describeFirstMismatch(
         between: configs, and: other.configs, objectType: "config")
-      ?? firstDifference(between: volumes, and: other.volumes, objectType: "volume")
+      ?? describeFirstMismatch(between: volumes, and: other.volumes, objectType: "volume")
   }
 
   /// Returns whether this store and `other` hold the same version of one object: the object that `change` modified.
-  func hasSameObjectVersion(as other: Store, writtenBy change: StoreChange) -> Bool {
+  func hasSameObjectVersion(as other: Store, forObjectChangedBy change: StoreChange) -> Bool {
     switch change {
     case .putCluster: cluster == other.cluster
     case .putNode(let box): nodes[box.value.id] == other.nodes[box.value.id]
@@ -37,7 +37,7 @@ extension Store {
     }
   }
 
-  private func firstDifference<Tag, Object: Equatable>(
+  private func describeFirstMismatch<Tag, Object: Equatable>(
     between a: SortedMap<ID<Tag>, Shared<Object>>, and b: SortedMap<ID<Tag>, Shared<Object>>, objectType kind: String
   ) -> String? {
     var left = a.makeIterator()

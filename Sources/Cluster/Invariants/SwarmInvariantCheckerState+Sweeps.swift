@@ -65,7 +65,7 @@ extension SwarmInvariantCheckerState {
   /// An unreachable node keeps its secrets, and a new leader needs time to find its nodes. So a secret is overdue only
   /// after a full minute in which the node was Ready under one leader.
   mutating func secretsOverdueForDeletion(
-    of node: NodeID, holding held: [SecretID], hasLeader isLed: Bool, at now: Instant
+    on node: NodeID, heldSecrets held: [SecretID], swarmHasLeader isLed: Bool, at now: Instant
   ) -> [SecretID] {
     let isReady = isLed && store.nodes[node]?.value.status.state == .ready
     var overdue: [SecretID] = []

@@ -18,7 +18,7 @@ struct CommittedRaftEntry: Sendable {
   }
 
   /// Returns whether another manager's log entry has the same term, kind and payload.
-  func isSame(as other: RaftEntry<ManagerLogEntry>) -> Bool {
+  func hasSameContents(as other: RaftEntry<ManagerLogEntry>) -> Bool {
     if term != other.term || kind != other.kind { return false }
     guard let mine = payload, let theirs = other.payload else { return (payload == nil) == (other.payload == nil) }
     return mine === theirs || mine.value.archived() == theirs.value.archived()
@@ -70,7 +70,7 @@ struct SwarmInvariantCheckerState: Sendable {
   ///
   /// The scheduler first waits for each other component of the leader to commit a write. It then waits for its own
   /// commit.
-  static func maxPreassignedSchedulingDuration(commitTime: Duration) -> Duration { .milliseconds(500) + commitTime * 8 }
+  static func maxTimeForPreassignedTasks(commitTime: Duration) -> Duration { .milliseconds(500) + commitTime * 8 }
   /// How long the checker keeps a replaced version of a node object. A scheduling decision based on that version is
   /// always committed within this time.
   static let nodeVersionRetention = Duration.seconds(60)

@@ -27,29 +27,29 @@ public struct NetworkCommandResult: Sendable {
 extension Simulation {
   /// Runs a network command such as `curl` or `ping` until it exits. It is stopped if it still runs at `limit`.
   public mutating func runCommand(
-    _ commandLine: [String], at origin: TrafficOrigin, input: [UInt8] = [], by limit: Instant? = nil
+    _ commandLine: [String], at origin: TrafficOrigin, input: [UInt8] = [], deadline limit: Instant? = nil
   ) -> NetworkCommandResult {
     let id = beginRequest(.run(nextRequestID(), at: origin, commandLine))
     if !input.isEmpty { write(input, to: id) }
-    closeWriting(id)
-    return waitForCommand(id, by: limit ?? now + Simulation.timeout)
+    closeWriteSide(id)
+    return waitForCommand(id, deadline: limit ?? now + Simulation.timeout)
   }
 
   /// Starts a network command in the background. Use `hasEnded` to poll it, and `closeRequest` to release it.
   public mutating func startCommand(_ commandLine: [String], at origin: TrafficOrigin) -> RequestID {
     let id = beginRequest(.run(nextRequestID(), at: origin, commandLine))
-    closeWriting(id)
+    closeWriteSide(id)
     return id
   }
 
   /// Returns whether every task behind a published port is listening on its target port. Only the tasks that this
   /// node's load balancer knows are considered.
-  public mutating func isPortServed(_ port: UInt16, at host: HostID) -> Bool {
-    world.areBackendsListening(port: port, at: host)
+  public mutating func areAllBackendsListening(publishedPort port: UInt16, at host: HostID) -> Bool {
+    world.areAllBackendsListening(port: port, at: host)
   }
 
-  private mutating func waitForCommand(_ id: RequestID, by limit: Instant) -> NetworkCommandResult {
-    waitForResponseEnd(of: id, by: limit)
+  private mutating func waitForCommand(_ id: RequestID, deadline limit: Instant) -> NetworkCommandResult {
+    waitForResponseEnd(of: id, deadline: limit)
     let report = commandResultSoFar(of: id)
     closeRequest(id)
     return report

@@ -48,7 +48,7 @@ extension Simulation: SwarmSetupClient {
     let open = requests.map { self.openRequest($0.request, at: HostID($0.node)) }
     return open.map { request in
       defer { closeRequest(request) }
-      return waitForResponseHead(of: request, by: now + Simulation.timeout)
+      return waitForResponseHead(of: request, deadline: now + Simulation.timeout)
     }
   }
 

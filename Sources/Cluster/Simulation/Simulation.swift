@@ -69,11 +69,11 @@ public struct Simulation: Sendable {
   /// Runs the simulation until an instant.
   public mutating func advance(to instant: Instant) {
     run(until: instant)
-    bufferResponsePartsIfAny()
+    tryBufferPendingResponseParts()
   }
 
   /// Runs the simulation event by event until `condition` holds. Returns false if it does not hold within `limit`.
-  public mutating func advance(upTo limit: Duration, until condition: (World) -> Bool) -> Bool {
+  public mutating func advance(forAtMost limit: Duration, until condition: (World) -> Bool) -> Bool {
     let end = world.now + limit
     while !condition(world) {
       guard let next = world.nextEventAt, next <= end else {
@@ -81,7 +81,7 @@ public struct Simulation: Sendable {
         return condition(world)
       }
       run(until: next, atMost: 1)
-      bufferResponsePartsIfAny()
+      tryBufferPendingResponseParts()
     }
     return true
   }
@@ -102,12 +102,12 @@ public struct Simulation: Sendable {
   /// Handles the given number of upcoming events, advancing the clock as far as they require.
   public mutating func handleNextEvents(count events: Int) {
     for _ in 0..<events where world.nextEventAt != nil { run(until: .distantFuture, atMost: 1) }
-    bufferResponsePartsIfAny()
+    tryBufferPendingResponseParts()
   }
 
   /// Runs the simulation until it produces output for a client, or until the clock reaches `limit`.
   public mutating func advanceUntilOutput(deadline limit: Instant) {
-    while run(until: limit, atMost: 1) > 0, !bufferResponsePartsIfAny() {}
+    while run(until: limit, atMost: 1) > 0, !tryBufferPendingResponseParts() {}
   }
 
   /// Checks all of the simulation's invariants against its current state.
@@ -167,12 +167,12 @@ public struct Simulation: Sendable {
     guard let id = input.openedRequest else { preconditionFailure("\(input) opens nothing") }
     streams[id] = EngineResponseBuffer()
     acceptInput(input)
-    bufferResponsePartsIfAny()
+    tryBufferPendingResponseParts()
     return id
   }
 
   /// Runs the simulation until the response to a request has ended, or until the clock reaches `limit`.
-  mutating func waitForResponseEnd(of id: RequestID, by limit: Instant) {
+  mutating func waitForResponseEnd(of id: RequestID, deadline limit: Instant) {
     while streams[id]?.isEnded == false, tryHandleNextEvent(dueBy: limit) {}
   }
 
@@ -181,7 +181,7 @@ public struct Simulation: Sendable {
 
   /// Runs the simulation until the status and headers of a streaming response arrive, and returns them; nil if they do
   /// not arrive by `limit`.
-  public mutating func waitForResponseHead(of id: RequestID, by limit: Instant) -> EngineResponse? {
+  public mutating func waitForResponseHead(of id: RequestID, deadline limit: Instant) -> EngineResponse? {
     while let stream = streams[id], stream.head == nil, !stream.isEnded {
       if !tryHandleNextEvent(dueBy: limit) { break }
     }
@@ -190,7 +190,7 @@ public struct Simulation: Sendable {
 
   /// Runs the simulation until more of a streaming response's body arrives, and returns those bytes. Returns nil if the
   /// response has ended or the clock reaches `limit`.
-  public mutating func readResponseBody(_ id: RequestID, by limit: Instant) -> [UInt8]? {
+  public mutating func readResponseBody(_ id: RequestID, deadline limit: Instant) -> [UInt8]? {
     while let stream = streams[id] {
       if !stream.body.isEmpty { return streams[existing: id].takeBody() }
       if stream.isEnded { return nil }
@@ -211,20 +211,20 @@ public struct Simulation: Sendable {
   /// Sends bytes on a hijacked connection.
   public mutating func write(_ bytes: [UInt8], to id: RequestID) {
     acceptInput(.bytes(id, bytes))
-    bufferResponsePartsIfAny()
+    tryBufferPendingResponseParts()
   }
 
   /// Closes the writing side of a hijacked connection.
-  public mutating func closeWriting(_ id: RequestID) {
+  public mutating func closeWriteSide(_ id: RequestID) {
     acceptInput(.closeWriting(id))
-    bufferResponsePartsIfAny()
+    tryBufferPendingResponseParts()
   }
 
   /// Closes a request's connection and discards its response.
   public mutating func closeRequest(_ id: RequestID) {
     guard let stream = streams.removeValue(id) else { return }
     if !stream.isEnded { acceptInput(.hangUp(id)) }
-    bufferResponsePartsIfAny()
+    tryBufferPendingResponseParts()
   }
 
   // MARK: Faults
@@ -232,7 +232,7 @@ public struct Simulation: Sendable {
   /// Injects or heals a fault.
   public mutating func applyFault(_ fault: Fault, for duration: Duration? = nil) {
     acceptInput(.fault(fault, for: duration))
-    bufferResponsePartsIfAny()
+    tryBufferPendingResponseParts()
   }
 
   /// Parses and applies a fault that is given as command-line arguments.
@@ -247,7 +247,7 @@ public struct Simulation: Sendable {
 
   /// Closes the connections of all unfinished responses.
   mutating func dropAllConnections() {
-    bufferResponsePartsIfAny()
+    tryBufferPendingResponseParts()
     for id in streams.keys { streams.update(id) { $0.append(.closed(id)) } }
     pendingWrites = SortedMap()
   }
@@ -260,7 +260,7 @@ public struct Simulation: Sendable {
       return false
     }
     run(until: next, atMost: 1)
-    bufferResponsePartsIfAny()
+    tryBufferPendingResponseParts()
     return true
   }
 
@@ -275,7 +275,7 @@ public struct Simulation: Sendable {
   private mutating func verifyWriteWasCommitted(_ output: EngineResponsePart) {
     guard output.isLast, let pending = pendingWrites.removeValue(output.request) else { return }
     guard case .answer(_, let response, let bytes) = output, response.status < 300 else { return }
-    guard let promise = pending.acknowledgedWrite(answeredBy: bytes.bytesWithFormattedDates(using: .fixed)) else {
+    guard let promise = pending.acknowledgedWrite(responseBody: bytes.bytesWithFormattedDates(using: .fixed)) else {
       return
     }
     checker?.checkAcknowledgedWrite(promise, in: pending.cluster, at: world.now)
@@ -290,7 +290,7 @@ public struct Simulation: Sendable {
 
   /// Moves the pending response parts into their requests' buffers. Returns whether there were any.
   @discardableResult
-  public mutating func bufferResponsePartsIfAny() -> Bool {
+  public mutating func tryBufferPendingResponseParts() -> Bool {
     let outputs = drainResponseParts()
     for output in outputs { streams.update(output.request) { $0.append(output) } }
     return !outputs.isEmpty

@@ -48,7 +48,7 @@ struct UnverifiedWriteRequest: Sendable {
   }
 
   /// Returns the store change that a successful response to this request confirms. `body` is the body of that response.
-  func acknowledgedWrite(answeredBy body: [UInt8]) -> AcknowledgedWrite? {
+  func acknowledgedWrite(responseBody body: [UInt8]) -> AcknowledgedWrite? {
     switch kind {
     case .given(let promise): return promise
     case .make(let collection):

@@ -83,7 +83,7 @@ struct CertificateRequester: Sendable {
       phase = .root
       out.post(.call(.root))
     } else {
-      requestIssuance(at: now, into: &out)
+      requestCertificateIssuance(at: now, into: &out)
     }
   }
 
@@ -104,7 +104,7 @@ struct CertificateRequester: Sendable {
     switch (reply, phase) {
     case (.refused(let error), .root), (.refused(let error), .issuing):
       retryOrFail(APIError(error), at: now, into: &out)
-    case (.refused, .status): backOffStatusPoll(at: now, rng: &rng)
+    case (.refused, .status): delayNextStatusPoll(at: now, rng: &rng)
     case (.root(let root), .root):
       if case .join(let token?, _, _) = purpose, JoinToken.digest(of: root.certificate) != token.digest {
         let expected = token.hexDigest ?? token.digest
@@ -113,10 +113,10 @@ struct CertificateRequester: Sendable {
         return
       }
       hasRoot = true
-      requestIssuance(at: now, into: &out)
+      requestCertificateIssuance(at: now, into: &out)
     case (.issued(let id), .issuing):
       node = id
-      requestStatus(at: now, into: &out)
+      requestIssuanceStatus(at: now, into: &out)
     case (.status(let certificate, let trust), .status):
       // Only the certificate for this signing request counts; an older one is ignored.
       if certificate.state == .issued && certificate.csr == csr {
@@ -124,7 +124,7 @@ struct CertificateRequester: Sendable {
         nextDeadline = nil
         out.post(.obtained(certificate.issued, key: key, trust))
       } else {
-        backOffStatusPoll(at: now, rng: &rng)
+        delayNextStatusPoll(at: now, rng: &rng)
       }
     default: break
     }
@@ -136,16 +136,16 @@ struct CertificateRequester: Sendable {
     switch phase {
     case .done: break
     case .pausing: startRequest(at: now, into: &out)
-    case .betweenStatus: requestStatus(at: now, into: &out)
-    case .status: backOffStatusPoll(at: now, rng: &rng)
+    case .betweenStatus: requestIssuanceStatus(at: now, into: &out)
+    case .status: delayNextStatusPoll(at: now, rng: &rng)
     case .connecting, .root, .issuing:
       retryOrFail(APIError(ControlError(.deadlineExceeded, "context deadline exceeded")), at: now, into: &out)
     }
   }
 
-  private mutating func requestIssuance(at now: Instant, into out: inout Outbox<Action>) {
+  private mutating func requestCertificateIssuance(at now: Instant, into out: inout Outbox<Action>) {
     if node != nil {
-      requestStatus(at: now, into: &out)
+      requestIssuanceStatus(at: now, into: &out)
       return
     }
     phase = .issuing
@@ -157,7 +157,7 @@ struct CertificateRequester: Sendable {
     }
   }
 
-  private mutating func requestStatus(at now: Instant, into out: inout Outbox<Action>) {
+  private mutating func requestIssuanceStatus(at now: Instant, into out: inout Outbox<Action>) {
     guard let node else { return }
     phase = .status
     nextDeadline = now + CertificateRequester.callTimeout
@@ -166,7 +166,7 @@ struct CertificateRequester: Sendable {
 
   /// Delays the next poll of the certificate's issuance status by a random time. The upper bound of the delay grows
   /// with each poll: 2 s, 3 s, 5 s … 30 s.
-  private mutating func backOffStatusPoll(at now: Instant, rng: inout SeededRNG) {
+  private mutating func delayNextStatusPoll(at now: Instant, rng: inout SeededRNG) {
     statusFailures += 1
     let bound = min(
       CertificateRequester.maxStatusPause, .seconds(1) + .seconds(1) * (Int64(1) << min(statusFailures - 1, 6)))

@@ -10,7 +10,7 @@ public enum EngineVersion {
   public static let networkDrivers = ["bridge", "host", "ipvlan", "macvlan", "null", "overlay"]
 
   /// Returns the plugins of an engine with these volume drivers, in the order that Docker reports them.
-  public static func plugins(withVolumeDrivers drivers: [String]) -> [EnginePlugin] {
+  public static func allPlugins(includingVolumeDrivers drivers: [String]) -> [EnginePlugin] {
     drivers.count == 1 ? plugins : plugins.dropLast() + drivers.map { EnginePlugin(type: "Volume", name: $0) }
   }
 

@@ -50,7 +50,7 @@ public enum ManagerRPCRequest: Sendable {
   case logs(LogSelector)
 }
 
-/// A manager's reply to a `ManagerCall`.
+/// A manager's reply to a `ManagerRPCRequest`.
 public enum ManagerRPCReply: Sendable {
   /// The dispatcher's reply to an agent.
   case dispatcher(DispatcherReply)

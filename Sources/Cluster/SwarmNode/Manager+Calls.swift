@@ -72,7 +72,7 @@ extension Manager {
         cancelCall(ref, into: &out)
       }
     }
-    runReadyLoop(at: now, rng: &rng, into: &out)
+    processRaftReadyBatches(at: now, rng: &rng, into: &out)
   }
 
   /// Cancels the calls of an inbound connection that has closed.
@@ -106,7 +106,7 @@ extension Manager {
     calls[ref] = PendingManagerCall(origin: origin, call: call, caller: caller, deadline: now + timeout)
     if case .remote(let remote) = origin { remoteCalls[remote] = ref }
     dispatchCall(ref, at: now, rng: &rng, into: &out)
-    runReadyLoop(at: now, rng: &rng, into: &out)
+    processRaftReadyBatches(at: now, rng: &rng, into: &out)
   }
 
   /// Serves a call, forwards it to the leader, queues it until there is a leader, or rejects it.
@@ -114,7 +114,7 @@ extension Manager {
   /// Only a new call is rejected because quorum is lost. A call that is already queued keeps waiting until its
   /// deadline.
   private mutating func dispatchCall(
-    _ callID: ManagerCallID, isWaiting: Bool = false, at now: Instant, rng: inout SeededRNG,
+    _ callID: ManagerCallID, isRetry isWaiting: Bool = false, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
     guard let pending = calls[callID] else { return }
@@ -137,7 +137,7 @@ extension Manager {
       out.post(.send(connection, .call(lastNumber, pending.call, caller)))
       return
     }
-    if let leader = raft.status.leader { dialPeerIfNeeded(leader, at: now, into: &out) }
+    if let leader = raft.status.leader { connectToPeerIfNeeded(leader, at: now, into: &out) }
     if raft.hasLostQuorum && !isWaiting {
       sendReply(to: callID, reply: .refused(.noLeader), into: &out)
       return
@@ -209,7 +209,7 @@ extension Manager {
       if call.deadline <= now {
         sendReply(to: ref, reply: .refused(ControlError(.deadlineExceeded, "context deadline exceeded")), into: &out)
       } else {
-        dispatchCall(ref, isWaiting: true, at: now, rng: &rng, into: &out)
+        dispatchCall(ref, isRetry: true, at: now, rng: &rng, into: &out)
       }
     }
   }

@@ -41,7 +41,7 @@ extension Manager {
 
   /// Processes Raft's `Ready` batches, and lets the leader components propose writes. The loop ends when no work
   /// remains, or when it must wait for log records to reach the disk.
-  mutating func runReadyLoop(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
+  mutating func processRaftReadyBatches(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
     flushLeaderComponentOutput(at: now, rng: &rng, into: &out)
     while unpersisted == nil, !isRemoved {
       if let ready = raft.takeReady() {
@@ -56,7 +56,7 @@ extension Manager {
           }
           out.post(.appendWithoutSync(bytes))
         }
-        processPersistedRaftReady(ready, at: now, rng: &rng, into: &out)
+        processPersistedRaftBatch(ready, at: now, rng: &rng, into: &out)
         continue
       }
       proposeNextComponentWrite(at: now, rng: &rng, into: &out)
@@ -65,15 +65,16 @@ extension Manager {
   }
 
   /// Continues processing Raft's output once the log records of a `persist` action are durable on disk.
-  public mutating func resumeAfterPersist(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>)
-  {
+  public mutating func resumeRaftAfterLogPersisted(
+    at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
+  ) {
     guard let ready = unpersisted else { return }
     unpersisted = nil
-    processPersistedRaftReady(ready, at: now, rng: &rng, into: &out)
-    runReadyLoop(at: now, rng: &rng, into: &out)
+    processPersistedRaftBatch(ready, at: now, rng: &rng, into: &out)
+    processRaftReadyBatches(at: now, rng: &rng, into: &out)
   }
 
-  private mutating func processPersistedRaftReady(
+  private mutating func processPersistedRaftBatch(
     _ ready: RaftReady<ManagerLogEntry>, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
   ) {
     for message in ready.messages { sendRaftMessage(message, at: now, rng: &rng, into: &out) }
@@ -181,11 +182,11 @@ extension Manager {
     }
     if message.isSnapshot { _ = raft.step(.snapshotSent(to: message.to, succeeded: false), at: now, rng: &rng) }
     if peer.held.count < Manager.heldLimit { peers[existing: message.to].held.append(.raft(message)) }
-    dialPeerIfNeeded(message.to, at: now, into: &out)
+    connectToPeerIfNeeded(message.to, at: now, into: &out)
   }
 
   /// Connects to a peer, at most once a second.
-  mutating func dialPeerIfNeeded(_ id: RaftID, at now: Instant, into out: inout Outbox<ManagerAction>) {
+  mutating func connectToPeerIfNeeded(_ id: RaftID, at now: Instant, into out: inout Outbox<ManagerAction>) {
     guard let peer = peers[id], peer.connection == nil, !peer.isDialling else { return }
     if let last = peer.lastDial, now - last < .seconds(1) { return }
     peers[existing: id].lastDial = now
@@ -215,7 +216,7 @@ extension Manager {
     for wire in peer.held { out.post(.send(connection, wire)) }
     for vote in peer.heldVotes { _ = raft.step(.message(vote), at: now, rng: &rng) }
     retryCallsAwaitingLeader(at: now, rng: &rng, into: &out)
-    runReadyLoop(at: now, rng: &rng, into: &out)
+    processRaftReadyBatches(at: now, rng: &rng, into: &out)
   }
 
   /// Marks a Raft peer unreachable after its connection failed or closed, and fails the calls forwarded to it.
@@ -234,7 +235,7 @@ extension Manager {
       }
       _ = raft.step(.unreachable(id), at: now, rng: &rng)
     }
-    runReadyLoop(at: now, rng: &rng, into: &out)
+    processRaftReadyBatches(at: now, rng: &rng, into: &out)
   }
 
   mutating func receiveRaftMessage(
@@ -264,7 +265,7 @@ extension Manager {
         _ = raft.step(.message(message), at: now, rng: &rng)
       } else if peers.contains(message.from) {
         peers[existing: message.from].heldVotes = [message]
-        dialPeerIfNeeded(message.from, at: now, into: &out)
+        connectToPeerIfNeeded(message.from, at: now, into: &out)
       }
     }
   }
@@ -291,7 +292,7 @@ extension Manager {
       if peers[member.id]?.addr == info.addr { continue }
       if let connection = peers[member.id]?.connection { out.post(.close(connection)) }
       peers[member.id] = RaftPeer(node: info.node, addr: info.addr)
-      dialPeerIfNeeded(member.id, at: now, into: &out)
+      connectToPeerIfNeeded(member.id, at: now, into: &out)
     }
     for (id, peer) in peers where !present.contains(id) {
       if let node = peer.node { removedNodes[id] = node }
@@ -325,7 +326,7 @@ extension Manager {
         sendReply(
           to: callID, reply: .refused(.unknownCodeError("raft: the member that this node was has yet to be removed")),
           into: &out)
-        runReadyLoop(at: now, rng: &rng, into: &out)
+        processRaftReadyBatches(at: now, rng: &rng, into: &out)
         return
       }
       if raft.members[known]?.payload?.value.member?.addr == addr {
@@ -357,7 +358,7 @@ extension Manager {
     while raft.members[id] != nil || raft.members.isRemoved(id) { id = RaftID(drawnFrom: &rng) }
     proposeMembershipChange(
       for: callID, change: RaftMembershipChange(.add, id), node: node, address: addr, at: now, rng: &rng, into: &out)
-    runReadyLoop(at: now, rng: &rng, into: &out)
+    processRaftReadyBatches(at: now, rng: &rng, into: &out)
   }
 
   private mutating func proposeMembershipChange(

@@ -187,7 +187,7 @@ public struct Manager: Sendable {
   /// Starts the manager. A founding member campaigns immediately; others connect to their peers.
   public mutating func start(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
     updatePeersFromRaftMembership(at: now, into: &out)
-    runReadyLoop(at: now, rng: &rng, into: &out)
+    processRaftReadyBatches(at: now, rng: &rng, into: &out)
   }
 
   /// Runs the timers that are due: Raft ticks, call timeouts and the leader components' deadlines.
@@ -209,7 +209,7 @@ public struct Manager: Sendable {
       components?.value.visitAllComponents(with: &visitor)
       rng = visitor.rng
     }
-    runReadyLoop(at: now, rng: &rng, into: &out)
+    processRaftReadyBatches(at: now, rng: &rng, into: &out)
   }
 
   // MARK: Writing
@@ -344,7 +344,7 @@ public enum ManagerAction: Sendable {
   case probe(ManagerCallID, addr: String)
   /// Close a connection.
   case close(ConnectionID)
-  /// Append these records to the log on disk, in order, and call `resumeAfterPersist` once they are durable.
+  /// Append these records to the log on disk, in order, and call `resumeRaftAfterLogPersisted` once they are durable.
   case persist([[UInt8]])
   /// Append these records to the log on disk without waiting for a sync.
   case appendWithoutSync([[UInt8]])

@@ -24,7 +24,7 @@ public struct PersistedNodeState: Sendable {
 
   /// Returns whether nothing has been written since the copy `old` was made.
   public func isUnchanged(since old: PersistedNodeState) -> Bool {
-    engine.isKnownUnchanged(since: old.engine) && files.isUnmodified(since: old.files)
+    engine.isDefinitelyUnchanged(since: old.engine) && files.isUnmodified(since: old.files)
   }
 
   /// Saves or loads the changes since the earlier copy `old`. If the archive is writing, the changes are encoded into
@@ -52,11 +52,11 @@ extension PersistedNodeState {
   }
 
   /// Whether the disk holds a swarm identity.
-  public var isInSwarm: Bool { files.recordCount(inFile: SwarmNode.identityFile) > 0 }
+  public var isInSwarm: Bool { files.recordCount(inFileNamed: SwarmNode.identityFile) > 0 }
 
   /// Returns whether nothing has been written to this section of the disk since the copy `old` was made.
   public func isUnchanged(_ section: DiskSection, since old: PersistedNodeState) -> Bool {
-    section == .engine ? engine.isKnownUnchanged(since: old.engine) : files.isUnmodified(since: old.files)
+    section == .engine ? engine.isDefinitelyUnchanged(since: old.engine) : files.isUnmodified(since: old.files)
   }
 
   /// Encodes the changes made to one section of the disk since the earlier copy `old`, which may be an empty disk.

@@ -15,7 +15,7 @@ extension SwarmNode {
   private var listenAddresses: [NetAddress] {
     guard let identity = swarm?.identity, let first = NetAddress(identity.listenAddr, defaultPort: Self.managerPort)
     else { return [] }
-    let own = disk.recordCount(inFile: Self.addressFile) > 0 ? NetAddress(ip: ip, port: first.port) : first
+    let own = disk.recordCount(inFileNamed: Self.addressFile) > 0 ? NetAddress(ip: ip, port: first.port) : first
     // An advertised address that was never the machine's own is assumed to be translated by a router (NAT).
     guard hosted == nil, let advertised = NetAddress(identity.advertiseAddr, defaultPort: Self.managerPort),
       advertised.ip != ip, advertised.ip != first.ip
@@ -50,7 +50,7 @@ extension PersistedNodeState {
   }
 
   /// Returns whether a shell on the machine would see the same files on this disk as on the earlier copy `old`.
-  public func hasSameShellVisibleFiles(as old: PersistedNodeState) -> Bool {
+  public func hasSameVisibleFiles(as old: PersistedNodeState) -> Bool {
     files.isUnmodified(since: old.files) && engine.hasSameVisibleFiles(as: old.engine)
   }
 }

@@ -23,7 +23,7 @@ extension SwarmNode {
   }
 
   /// Sends the node's changed description to the agent, which reports it to the dispatcher.
-  mutating func updateDescription(at now: Instant) {
+  mutating func reportNodeDescriptionToAgent(at now: Instant) {
     let description = makeNodeDescription()
     var actions = Outbox<AgentAction>()
     swarm?.agent?.updateDescription(description, at: now, rng: &rng, into: &actions)
@@ -47,7 +47,7 @@ extension SwarmNode {
       logAgentSessionFailure(at: now)
       disconnectAgent(at: now)
     case .log(let error): journal.appendEntry(error, at: now)
-    case .registered: becomeActiveIfReady(at: now)
+    case .registered: markNodeActiveIfReady(at: now)
     case .message(let message): handleSessionMessage(message, at: now)
     case .record(let bytes):
       disk.append(bytes, to: SwarmNode.tasksFile)
@@ -136,7 +136,7 @@ extension SwarmNode {
     }
     swarm?.agentChannel = nil
     swarm?.agentCalls.removeAll()
-    failRequestsSentViaAgent()
+    failRequestsOnAgentConnection()
   }
 
   mutating func deliverAgentReply(_ reply: ManagerRPCReply, callNumber number: UInt64, at now: Instant) {
@@ -170,7 +170,7 @@ extension SwarmNode {
     if !message.trustRoot.isEmpty, swarm?.identity?.trust.trustRoot != message.trustRoot {
       swarm?.identity?.trust.trustRoot = message.trustRoot
       saveIdentity()
-      updateDescription(at: now)
+      reportNodeDescriptionToAgent(at: now)
     }
     if swarm?.identity?.remotes != swarm?.remotes {
       let remotes = swarm?.remotes ?? ManagerPicker()
@@ -184,7 +184,7 @@ extension SwarmNode {
   }
 
   /// Marks the node active, completing `init` or `join`, once its agent is registered and, on a manager, Raft is up.
-  mutating func becomeActiveIfReady(at now: Instant) {
+  mutating func markNodeActiveIfReady(at now: Instant) {
     guard let member = swarm, member.agent?.session.isActive == true, member.state != .active,
       let node = member.identity?.node
     else { return }

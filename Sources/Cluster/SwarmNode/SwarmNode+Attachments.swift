@@ -57,7 +57,7 @@ extension SwarmNode {
       standaloneAttachments.filter { $0.container == container && (network == nil || $0.network == network) }, at: now)
   }
 
-  mutating func releaseNetworkAttachments(after notice: EngineClientNotification, at now: Instant) {
+  mutating func releaseAttachmentsIfContainerEnded(after notice: EngineClientNotification, at now: Instant) {
     switch notice {
     case .died(let id, _):
       if engine.container(id)?.state.status != .restarting { releaseNetworkAttachments(of: id, at: now) }

@@ -142,7 +142,7 @@ extension SwarmNode {
     savePrivateKeysToDisk()
     // A worker stores nothing that needs autolock.
     if certificate.role == .worker { setUnlockKey(nil) }
-    updateDescription(at: now)
+    reportNodeDescriptionToAgent(at: now)
     scheduleCertificateRenewal(at: now)
     let hasManager = swarm?.manager != nil || swarm?.raftJoin != nil
     if certificate.role == .worker { swarm?.demotionDeadline = nil }
@@ -151,10 +151,12 @@ extension SwarmNode {
       startRaftJoin(at: now)
     }
     if certificate.role == .worker && hasManager { stopManager(at: now) }
-    if let desired = swarm?.desiredRole, desired != certificate.role { backOffRenewal(failureCount: failures, at: now) }
+    if let desired = swarm?.desiredRole, desired != certificate.role {
+      scheduleRenewalRetry(failureCount: failures, at: now)
+    }
     if isFirst { startAgent(at: now) }
     // A node that started as a manager and is now a worker was waiting only for this certificate.
-    if !engine.config.behavesAsInFormat1 { becomeActiveIfReady(at: now) }
+    if !engine.config.behavesAsInFormat1 { markNodeActiveIfReady(at: now) }
   }
 
   /// Handles a timeout while a demoted manager, already removed from Raft, waits for its worker certificate. At the
@@ -172,7 +174,7 @@ extension SwarmNode {
 
   /// Schedules another certificate renewal, with random exponential backoff. Called when a renewal has failed or has
   /// returned a certificate for the wrong role.
-  private mutating func backOffRenewal(failureCount failures: Int64, at now: Instant) {
+  private mutating func scheduleRenewalRetry(failureCount failures: Int64, at now: Instant) {
     swarm?.renewalFailures = failures + 1
     let bound = min(
       SwarmMembership.renewalBackoff + SwarmMembership.renewalBackoff * (Int64(1) << min(failures, 10)),
@@ -183,7 +185,7 @@ extension SwarmNode {
   private mutating func handleCertificateFailure(_ refusal: APIError, at now: Instant) {
     swarm?.certificate = nil
     if swarm?.identity != nil {
-      backOffRenewal(failureCount: swarm?.renewalFailures ?? 0, at: now)
+      scheduleRenewalRetry(failureCount: swarm?.renewalFailures ?? 0, at: now)
       return
     }
     // A first join that failed leaves nothing behind, unless its request has been answered already.

@@ -24,7 +24,7 @@ extension SwarmNode {
       description.engineLabels[String(parts[0])] = parts.count > 1 ? String(parts[1]) : ""
     }
     description.engineVersion = EngineVersion.current
-    description.plugins = EngineVersion.plugins(withVolumeDrivers: engine.volumeDrivers)
+    description.plugins = EngineVersion.allPlugins(includingVolumeDrivers: engine.volumeDrivers)
     description.trust = swarm?.identity?.trust ?? NodeTLSInfo()
     return description
   }

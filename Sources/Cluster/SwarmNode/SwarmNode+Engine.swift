@@ -25,7 +25,7 @@ extension SwarmNode {
   }
 
   /// Removes and returns the actions that this simulated engine has queued for the real Docker engine to perform.
-  public mutating func drainRealEngineActions() -> [RealDockerEngineRequest] { engine.drainRealDockerRequests() }
+  public mutating func drainRealDockerEngineRequests() -> [RealDockerEngineRequest] { engine.drainRealDockerRequests() }
 
   /// The node's own network attachments, as last reported to its agent.
   public var ownAttachments: [NetworkAttachment] { swarm?.agent?.attachments ?? [] }
@@ -62,7 +62,7 @@ extension SwarmNode {
   }
 
   /// Fails the requests that were sent over the agent's connection, which has closed.
-  mutating func failRequestsSentViaAgent() {
+  mutating func failRequestsOnAgentConnection() {
     for id in swarm?.requestCalls.values ?? [] {
       completions.append((id, .refused(ControlError(.unavailable, "error reading from server: EOF"))))
     }

@@ -62,7 +62,7 @@ extension SwarmNode {
       let event = EngineEvent(
         .daemon, "reload", actor: hosted?.id ?? "", attributes: [("labels", labels), ("name", hostname)], at: now)
       mutateEngineAndDeliverEvents(at: now) { engine, out in engine.recordEvent(event, into: &out) }
-      updateDescription(at: now)
+      reportNodeDescriptionToAgent(at: now)
     case .cannotListen(let reason): handleListenFailure(reason, at: now)
     case .spareProcess(let pid): engine.sparePID = pid
     case .signal(let name, let pid):
@@ -72,7 +72,7 @@ extension SwarmNode {
     case .found(let plugin):
       if engine.plugins.contains(plugin) { return }
       engine.plugins.append(plugin)
-      updateDescription(at: now)
+      reportNodeDescriptionToAgent(at: now)
     }
   }
 

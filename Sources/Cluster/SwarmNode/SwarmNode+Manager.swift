@@ -248,6 +248,6 @@ extension SwarmNode {
       guard case .inbound = connectionPurposes[source] else { continue }
       handleNodeMessage(wire, on: source, at: now)
     }
-    becomeActiveIfReady(at: now)
+    markNodeActiveIfReady(at: now)
   }
 }

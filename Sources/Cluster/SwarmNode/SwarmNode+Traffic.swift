@@ -17,13 +17,13 @@ extension SwarmNode {
   }
 
   /// Removes and returns the pending network calls of the programs in this node's containers.
-  public mutating func drainNetworkCalls() -> [ProgramNetworkRequest] { engine.drainProgramNetworkRequests() }
+  public mutating func drainProgramNetworkRequests() -> [ProgramNetworkRequest] { engine.drainProgramNetworkRequests() }
 
   /// Removes and returns the pending changes to this node's container endpoints on swarm networks.
   public mutating func drainEndpointEvents() -> [EndpointRecordChange] { engine.drainEndpointEvents() }
 
   /// Reserves the routing mesh's published ports on this node.
-  public mutating func reserveMeshPorts(_ ports: [RoutingMeshPort]) { engine.reserveMeshPorts(ports) }
+  public mutating func reserveRoutingMeshPorts(_ ports: [RoutingMeshPort]) { engine.reserveMeshPorts(ports) }
 
   /// The TCP ports on which the machine itself listens: the swarm ports if it is a member, and those of its NFS server.
   public var ownPorts: [UInt16] {

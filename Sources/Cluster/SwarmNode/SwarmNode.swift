@@ -183,7 +183,7 @@ public struct SwarmNode: Sendable {
   /// The secrets that the node's agent holds.
   public var heldSecrets: [SecretID] { swarm?.agent?.heldSecrets ?? [] }
   /// Returns a description of the agent's state for a task; nil if the agent does not know the task.
-  public func agentTaskSummary(of task: TaskID) -> String? { swarm?.agent?.taskStateDescription(of: task) }
+  public func describeAgentTaskState(of task: TaskID) -> String? { swarm?.agent?.taskStateDescription(of: task) }
   /// Returns the container of a task that the agent knows; nil if there is none.
   public func containerID(of task: TaskID) -> ContainerID? { swarm?.agent?.container(of: task) }
 
@@ -227,19 +227,19 @@ public struct SwarmNode: Sendable {
   /// Marks this many Raft log records as durable after a disk sync, and resumes the manager's Raft processing.
   public mutating func handleDiskSynced(recordCount records: Int, at now: Instant) {
     if !isUp { return }
-    disk.sync(SwarmNode.walFile, upTo: records)
+    disk.sync(SwarmNode.walFile, upToRecordCount: records)
     var out = Outbox<ManagerAction>()
-    swarm?.manager?.value.resumeAfterPersist(at: now, rng: &rng, into: &out)
+    swarm?.manager?.value.resumeRaftAfterLogPersisted(at: now, rng: &rng, into: &out)
     performManagerActions(&out, at: now)
     advanceEngineClock(to: now)
   }
 
   /// Takes the pending request to sync the Raft log to disk, and returns the number of records to sync. Returns nil if
   /// no sync is pending.
-  public mutating func takeRaftRecordCountToSync() -> Int? {
+  public mutating func takePendingSyncRecordCount() -> Int? {
     guard swarm?.wantsSync == true else { return nil }
     swarm?.wantsSync = false
-    return disk.recordCount(inFile: SwarmNode.walFile)
+    return disk.recordCount(inFileNamed: SwarmNode.walFile)
   }
 
   // MARK: Events
@@ -274,7 +274,7 @@ public struct SwarmNode: Sendable {
 
   /// Crashes the machine: its processes end and its disk survives. With `losingPower`, unsynced writes are lost too,
   /// and peers are not notified that their connections have closed.
-  public mutating func crash(losingPower: Bool, at now: Instant) {
+  public mutating func crash(isPowerLoss losingPower: Bool, at now: Instant) {
     if !isUp { return }
     isUp = false
     journal.appendEntry(engine.isShuttingDown ? .stopped : .killed, at: now)
@@ -284,7 +284,7 @@ public struct SwarmNode: Sendable {
     connectionPurposes.removeAll()
     completions = []
     engine.crash()
-    uplink.crash(silently: losingPower)
+    uplink.crash(isPowerLoss: losingPower)
   }
 
   /// Shuts the machine down gracefully: stops its swarm component, then asks its containers to stop. Data that the
@@ -296,7 +296,7 @@ public struct SwarmNode: Sendable {
     swarm = nil
     pendingLeave = nil
     connectionPurposes.removeAll()
-    uplink.crash(silently: false)
+    uplink.crash(isPowerLoss: false)
     var out = Outbox<EngineClientNotification>()
     engine.shutDown(at: now, into: &out)
     deliverEngineNotices(&out, at: now)
@@ -356,7 +356,7 @@ public struct SwarmNode: Sendable {
     }
     performAgentActions(&actions, at: now)
     if swarm?.standaloneAttachments.isEmpty == false {
-      for notice in fresh { releaseNetworkAttachments(after: notice, at: now) }
+      for notice in fresh { releaseAttachmentsIfContainerEnded(after: notice, at: now) }
     }
     finishLeaveIfTasksRemoved()
     if !out.isEmpty { deliverEngineNotices(&out, at: now) }

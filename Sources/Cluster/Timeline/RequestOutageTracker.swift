@@ -82,7 +82,7 @@ struct RequestOutageTracker: Sendable {
     let service = stores.compactMap { $0.service(named: route.to)?.value.id.description }
     outages[route.to] = Outage(lastFailure: world.now, about: service)
     let causes = world.host(named: node).map {
-      world.faultKeysExplainingUnreachability(of: $0, on: [4789, exchange.target.port])
+      world.unreachabilityFaultKeys(of: $0, on: [4789, exchange.target.port])
     }
     let text = "Requests to \(route.to)\(node.isEmpty ? "" : " on \(node)") begin to fail: \(message)."
     return [TimelineEvent(.failure, text, about: service + (node.isEmpty ? [] : [node]), because: causes ?? [])]

@@ -35,7 +35,7 @@ extension LabMachineRoster: Archivable {
       if !a.isReading { return }
       do { node.daemon = try DaemonFlags(arguments: arguments, isLenient: true) } catch { a.markCorrupt() }
     }
-    a.table(
+    a.archiveMap(
       &machines, blankKey: ContainerID(), blankValue: HostID(0), key: { $0.field(&$1) }, value: { $0.field(&$1.number) }
     )
     a.archiveArray(&off, blank: HostID(0)) { $0.field(&$1.number) }

@@ -89,7 +89,7 @@ public struct PersistedWorld: Sendable {
     let oldFiles = outsideFiles
     outsideFiles = newFiles
     if !newFiles.isUnmodifiedCopy(of: oldFiles), newFiles != oldFiles {
-      outsideFiles.archiveChanges(&a, since: oldFiles)
+      outsideFiles.encodeOrDecodeChanges(&a, since: oldFiles)
     }
     return a.exactPieces
   }
@@ -115,7 +115,7 @@ public struct PersistedWorld: Sendable {
     var hasOtherFleet = false
     a.field(&hasOtherFleet)
     if hasOtherFleet { fleet.archive(&a) }
-    if !a.isAtEnd { outsideFiles.archiveChanges(&a, since: FileTree()) }
+    if !a.isAtEnd { outsideFiles.encodeOrDecodeChanges(&a, since: FileTree()) }
     return a.isValid && a.isAtEnd
   }
 

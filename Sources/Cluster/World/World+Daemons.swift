@@ -30,7 +30,7 @@ extension World {
     self.init(plan)
     self.now = now
     createClientMachine()
-    network.attach(laptop, ip: NetAddress.anyIP)
+    network.assignAddress(to: laptop, ip: NetAddress.anyIP)
   }
 
   mutating func handleDaemonEvent(_ event: DaemonEvent, on host: HostID) {

@@ -16,7 +16,7 @@ extension World {
   /// Returns a view of a node's files, even while the node is down. The view is cached until the files change.
   public mutating func files(of host: HostID) -> FileTree {
     let disk = self[host].persistedState
-    if let known = shownFiles[host], disk.hasSameShellVisibleFiles(as: known.disk) { return known.files }
+    if let known = shownFiles[host], disk.hasSameVisibleFiles(as: known.disk) { return known.files }
     let files = self[host].filesForShell
     shownFiles[host] = (files, disk)
     return files
@@ -59,13 +59,13 @@ extension World {
   mutating func exposeDockerDataRoot(in container: ContainerID) {
     guard let host = fleet.machines[container] else { return }
     let files = files(of: host)
-    if self[laptop].engine.isNodeFileViewCurrent(withNodeFiles: files, in: container) { return }
+    if self[laptop].engine.isNodeFileViewCopied(from: files, in: container) { return }
     nodeSlots[laptop].node.modifyFilesOnEngineDisk { $0.setNodeFileView(to: files, in: container) }
   }
 
   /// Prepares for a `docker cp` or `docker export` request that reads from a container that represents a node. The
   /// node's `/var/lib/docker` is made visible in that container.
-  mutating func exposeDockerDataRoot(copiedBy call: EngineCall) {
+  mutating func exposeDockerDataRoot(forCopyRequest call: EngineCall) {
     guard case .container(let call) = call else { return }
     switch call {
     case .statPath(let name, _), .getArchive(let name, _), .putArchive(let name, _, _), .export(let name):
@@ -80,7 +80,7 @@ extension World {
   /// represents the node. See `SwarmNode.setAsideStaleSwarmState`.
   mutating func setAsideStaleSwarmState(of host: HostID, in container: ContainerID) {
     guard let copy = nodeSlots[laptop].node.modifyFilesOnEngineDisk({ $0.extractLegacyDataRootCopy(of: container) }),
-      let path = nodeSlots[host].node.setAsideStaleSwarmDirectory(copy, at: now)
+      let path = nodeSlots[host].node.setAsideStaleCopyReturningPath(copy, at: now)
     else { return }
     migrationNotices.append(
       "\(plan.nodes[host.index].name) keeps its newer swarm state: an earlier swarmlab had put an outdated copy of "

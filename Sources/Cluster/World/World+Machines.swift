@@ -52,7 +52,8 @@ extension World {
             Engine.NodeContainerSpec(
               name: $0.plan.name, address: IPv4Address($0.plan.ip), flags: $0.plan.daemon.arguments, isUp: $0.isUp)
           },
-          networkName: LabMachinesDockerNetwork.name, subnet: network.subnet, gateway: network.gateway, until: now,
+          networkName: LabMachinesDockerNetwork.name, subnet: network.subnet, gateway: network.gateway,
+          advancingClockTo: now,
           into: &out)
       }
     }
@@ -100,7 +101,7 @@ extension World {
 
   /// Queues the pending events of the containers that represent machines. Each becomes a separate simulation event, so
   /// that one event affects only one machine.
-  mutating func queueNodeContainerEvents() {
+  mutating func queueMachineLifecycleEvents() {
     let news = withNodeAttachedToNetwork(laptop) { slot in
       slot.node.mutateEngineAndDeliverEvents(at: .zero) { engine, _ in engine.drainMachineEvents() }
     }
@@ -111,12 +112,12 @@ extension World {
   }
 
   /// Applies the oldest queued node container event to its machine.
-  mutating func applyNextNodeContainerEvent() {
+  mutating func applyNextMachineLifecycleEvent() {
     if machineEvents.isEmpty { return }
     let news = machineEvents.removeFirst()
     if isShuttingDown { return }
     guard case .command(let container, let id, let arguments) = news else {
-      return updateRunningMachinesAndGossip { $0.applyNodeContainerEvent(news) }
+      return updateRunningMachinesAndGossip { $0.applyMachineLifecycleEvent(news) }
     }
     nodeCommands[id] = fleet.machines[container].map { NodeAdminCommand(arguments, on: $0) }
     resumeNodeCommand(id: id)
@@ -132,7 +133,7 @@ extension World {
     scheduleNetworkEvents(cause: 0)
   }
 
-  private mutating func applyNodeContainerEvent(_ event: MachineLifecycleEvent) {
+  private mutating func applyMachineLifecycleEvent(_ event: MachineLifecycleEvent) {
     switch event {
     case .on(let container): switchOnMachine(representedBy: container)
     case .off(let container, let inGoodOrder):
@@ -143,7 +144,8 @@ extension World {
     case .halted(let container): if let host = fleet.machines[container] { freeze(host) }
     case .resumed(let container): if let host = fleet.machines[container] { thaw(host) }
     case .reload(let container): if let host = fleet.machines[container] { reloadDaemon(of: host) }
-    case .rewired(let container, let isConnected): applyNetworkAttachment(container, isConnected: isConnected)
+    case .rewired(let container, let isConnected):
+      applyDockerNetworkChange(toNodeContainer: container, isConnected: isConnected)
     case .command: break
     case .gone(let container):
       nodeSlots[laptop].node.modifyFilesOnEngineDisk { $0.removeNodeView(of: container) }
@@ -155,7 +157,7 @@ extension World {
   mutating func removeMachine(_ host: HostID) {
     switchOff(host, gracefully: false)
     nodeSlots[host].node.wipeDisk()
-    network.detach(host, ip: plan.nodes[host.index].ip)
+    network.releaseAddress(of: host, ip: plan.nodes[host.index].ip)
     hosts.removeAll { $0 == host }
     fleet.gone.append(host)
   }
@@ -165,7 +167,7 @@ extension World {
     if let host = fleet.machines[container] {
       fleet.off.removeAll { $0 == host }
       if nodeSlots[host].isRewired || known.endpoints.first?.settings?.value.address != nil {
-        takeAddressFromNodeContainer(of: host, from: known)
+        adoptIPAddress(for: host, fromNodeContainer: known)
       }
       if !isPoweredOn(host) { startMachine(host) }
       return
@@ -187,22 +189,22 @@ extension World {
 
   /// Handles `docker network connect` or `disconnect` on a container that represents a machine. The machine takes the
   /// container's new IP address. If the container has no networks left, the machine is disconnected.
-  private mutating func applyNetworkAttachment(_ container: ContainerID, isConnected: Bool) {
+  private mutating func applyDockerNetworkChange(toNodeContainer container: ContainerID, isConnected: Bool) {
     guard let host = fleet.machines[container], let known = self[laptop].engine.container(container) else { return }
     nodeSlots[host].isRewired = true
-    if known.state.isRunning { takeAddressFromNodeContainer(of: host, from: known) }
+    if known.state.isRunning { adoptIPAddress(for: host, fromNodeContainer: known) }
     if known.endpoints.isEmpty { applyFault(.cut(host)) }
     if isConnected, known.endpoints.count == 1 { applyFault(.heal(host)) }
   }
 
-  private mutating func takeAddressFromNodeContainer(of host: HostID, from container: Container) {
+  private mutating func adoptIPAddress(for host: HostID, fromNodeContainer container: Container) {
     nodeSlots[host].isRewired = false
     let all = container.endpoints.compactMap(\.address)
     guard let new = all.first, !all.contains(address(of: host)) else { return }
-    network.detach(host, ip: plan.nodes[host.index].ip)
+    network.releaseAddress(of: host, ip: plan.nodes[host.index].ip)
     plan.nodes[host.index].ip = new.description
     addresses[host.index] = new
-    network.attach(host, ip: new.description)
+    network.assignAddress(to: host, ip: new.description)
     stepNode(host, cause: 0) { slot, now, _ in slot.node.changeAddress(to: new, at: now) }
   }
 }

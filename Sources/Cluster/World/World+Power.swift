@@ -15,7 +15,7 @@ extension World {
       updateFaultEffects(for: active.fault)
       if let until = active.until { queue.schedule(.faultEnds(active.id), at: max(until, now), causedBy: 0) }
     }
-    for host in hosts where !faults.hasFaultKeepingDown(host) && !fleet.off.contains(host) {
+    for host in hosts where !faults.isKeptDownByFault(host) && !fleet.off.contains(host) {
       startMachine(host)
       nodeSlots[host].isFrozen = faults.contains(.freeze(host))
     }
@@ -40,7 +40,7 @@ extension World {
   mutating func closeAPIAndStopContainers(of host: HostID) {
     nodeSlots[host].service = EngineAPIRequestServer()
     stepNode(host, cause: 0) { slot, now, _ in slot.node.shutDown(at: now) }
-    closeOpenAPIRequests(at: host)
+    closeOpenAPIConnections(at: host)
   }
 
   /// Begins a graceful shutdown of a node by removing its tasks from the load balancers. The shutdown continues after
@@ -105,7 +105,7 @@ extension World {
     }
   }
 
-  mutating func crashMachineIfPoweredOn(_ host: HostID, losingPower: Bool) -> Bool {
+  mutating func tryCrashMachine(_ host: HostID, losingPower: Bool) -> Bool {
     if !isPoweredOn(host) { return false }
     nodeSlots[host].runsWithoutEngine = false
     terminateProcesses(host, losingPower: losingPower)
@@ -135,10 +135,10 @@ extension World {
     nodeSlots[host].boot += 1
     nodeSlots[host].service = EngineAPIRequestServer()
     stepNode(host, cause: 0) { slot, now, _ in
-      slot.node.crash(losingPower: losingPower, at: now)
+      slot.node.crash(isPowerLoss: losingPower, at: now)
     }
-    dropConnectionsOfDeadNode(of: host, silently: losingPower)
-    closeOpenAPIRequests(at: host)
+    dropConnectionsOfDeadNode(of: host, withoutSendingResets: losingPower)
+    closeOpenAPIConnections(at: host)
   }
 
   /// Resumes a frozen node. It first handles the queued events in order, then the timers that have become due.
@@ -150,7 +150,7 @@ extension World {
     for waiting in stash {
       switch waiting {
       case .notice(let notice): deliverNetworkNotice(to: host, notice: notice, cause: 0)
-      case .synced(let records, let boot): completeDiskSync(host, records: records, boot: boot, cause: 0)
+      case .synced(let records, let boot): completeDiskSync(on: host, recordCount: records, bootCount: boot, cause: 0)
       case .input(let input): applyInputOrDeferIfFrozen(input)
       case .news(let program, let event): deliverNetworkEvent(to: .program(host, program), event: event, cause: 0)
       }

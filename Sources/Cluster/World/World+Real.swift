@@ -19,7 +19,7 @@ extension World {
   public func isDisconnectedByFault(_ host: HostID) -> Bool { faults.contains(.cut(host)) }
 
   mutating func collectRealEngineActions(of host: HostID) {
-    realActions += nodeSlots[host].node.drainRealEngineActions().map { (host, $0) }
+    realActions += nodeSlots[host].node.drainRealDockerEngineRequests().map { (host, $0) }
   }
 
   mutating func handleRealEngineReport(_ report: RealDockerEngineEvent, at host: HostID) {

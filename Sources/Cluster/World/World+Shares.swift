@@ -27,7 +27,7 @@ extension World {
     let server = try locateServer(share.server, from: host)
     if shareMounts.contains(where: { $0.host == host && $0.volume == volume }) { return }
     let path = try resolveExportedSharePath(of: share, at: server)
-    let files = serverFiles(at: server).subtree(at: path)
+    let files = serverFiles(storedAt: server).subtree(at: path)
     shareMounts.append(
       NetworkShareMount(host: host, volume: volume, share: share, server: server, path: path, synced: files))
     nodeSlots[host].node.modifyFilesOnEngineDisk { $0[mountedShare: volume] = files }
@@ -35,12 +35,12 @@ extension World {
 
   /// Uploads a node's writes on NFS and SMB volumes to the file servers. Can also download what other nodes have
   /// written to those volumes.
-  mutating func syncNetworkShareVolumes(of host: HostID, fetching: Bool) {
+  mutating func uploadShareVolumeWrites(of host: HostID, alsoDownloading fetching: Bool) {
     for index in shareMounts.indices.reversed() where shareMounts[index].host == host {
       var mount = shareMounts[index]
       let own = self[host].engine[mountedShare: mount.volume]
-      if let own, fetching || !own.isUnmodifiedCopy(of: mount.synced), tryReconnectShare(&mount) {
-        var files = serverFiles(at: mount.server).subtree(at: mount.path)
+      if let own, fetching || !own.isUnmodifiedCopy(of: mount.synced), reconnectShareIfPossible(&mount) {
+        var files = serverFiles(storedAt: mount.server).subtree(at: mount.path)
         if !own.isUnmodifiedCopy(of: mount.synced) {
           files.apply(FileTreeChanges(from: mount.synced, to: own))
           writeShareToServer(files, in: mount)
@@ -66,7 +66,7 @@ extension World {
 
   /// Returns whether the file server of a mounted share is reachable. If the server's container has been replaced,
   /// first points the mount at the new container.
-  private mutating func tryReconnectShare(_ mount: inout NetworkShareMount) -> Bool {
+  private mutating func reconnectShareIfPossible(_ mount: inout NetworkShareMount) -> Bool {
     if canReachServer(of: mount) { return true }
     guard case .container = mount.server, let server = try? locateServer(mount.share.server, from: mount.host),
       let path = try? resolveExportedSharePath(of: mount.share, at: server)
@@ -96,14 +96,14 @@ extension World {
       let targets = self[host].engine.container(id)?.mounts.map(\.target).filter { $0 != "/lib/modules" } ?? []
       paths = targets.map { $0 + requested } + [requested]
     }
-    let files = serverFiles(at: server)
+    let files = serverFiles(storedAt: server)
     guard let path = paths.map(FileTree.normalizedPath).first(where: { $0 != "/" && files.isDirectory($0) }) else {
       throw ServerConnectionError(reason: "no such file or directory")
     }
     return path
   }
 
-  private mutating func serverFiles(at server: ServerLocation) -> FileTree {
+  private mutating func serverFiles(storedAt server: ServerLocation) -> FileTree {
     let now = now
     switch server {
     case .outside: return outsideFiles
@@ -124,7 +124,9 @@ extension World {
       propagateFileChanges(at: host)
     case .container(let host, let id):
       nodeSlots[host].node.modifyFilesOnEngineDisk {
-        try? $0.changeFiles(of: .id(id), at: now) { $0.replaceSubtree(with: tree, atPath: mount.path, at: now) }
+        try? $0.modifyContainerFiles(of: .id(id), at: now) {
+          $0.replaceSubtree(with: tree, atPath: mount.path, at: now)
+        }
       }
       propagateFileChanges(at: host)
     }

@@ -211,7 +211,7 @@ public struct World: Sendable {
 
   /// Attaches a machine to the network.
   mutating func attachToNetwork(_ host: HostID) {
-    network.attach(host, ip: plan.nodes[host.index].ip)
+    network.assignAddress(to: host, ip: plan.nodes[host.index].ip)
     hosts.append(host)
     fleetRevision += 1
   }
@@ -279,7 +279,7 @@ public struct World: Sendable {
   /// Returns the node with this name; nil if there is none.
   public func host(named name: String) -> HostID? { hosts.first { plan.nodes[$0.index].name == name } }
   /// Returns whether packets pass between two nodes.
-  public func canReach(from a: HostID, to b: HostID) -> Bool { network.canReach(a, b) }
+  public func canReach(from a: HostID, to b: HostID) -> Bool { network.canExchangePackets(between: a, and: b) }
   /// Returns whether a node's processes are suspended.
   public func isFrozen(_ host: HostID) -> Bool { nodeSlots[host].isFrozen }
 
@@ -312,7 +312,7 @@ public struct World: Sendable {
     case .request(let id, let host, let request):
       hostsByRequest[id] = host
       if !nodeSlots[host].node.isUp || nodeSlots[host].isStopping {
-        refuseConnection(id)
+        closeRequestWithoutResponse(id)
         return
       }
       if request.target.hasSuffix("/swarm/init"), (try? JSON.parse(request.body))?["ForceNewCluster"].bool == true {
@@ -320,7 +320,7 @@ public struct World: Sendable {
       }
       let request = resolvingManagerNames(in: request, at: host)
       let routed = EngineRouter.route(request)
-      if host == laptop { exposeDockerDataRoot(copiedBy: routed.call) }
+      if host == laptop { exposeDockerDataRoot(forCopyRequest: routed.call) }
       stepNode(host, cause: 0) { slot, now, out in
         slot.service.beginRequest(id, request, routed: routed, on: &slot.node, at: now, into: &out)
       }
@@ -393,7 +393,7 @@ public struct World: Sendable {
       }
     case .synced(let host, let records, let boot):
       hasher.mix(3 << 32 | UInt64(host.number))
-      completeDiskSync(host, records: records, boot: boot, cause: entry.sequence)
+      completeDiskSync(on: host, recordCount: records, bootCount: boot, cause: entry.sequence)
     case .faultEnds(let id):
       hasher.mix(4 << 32 | UInt64(id.number))
       expireFault(id)
@@ -405,7 +405,7 @@ public struct World: Sendable {
       handleTrafficEvent(event, cause: entry.sequence)
     case .machine:
       hasher.mix(6 << 32)
-      applyNextNodeContainerEvent()
+      applyNextMachineLifecycleEvent()
     case .nodeCommand(let id):
       hasher.mix(8 << 32)
       resumeNodeCommand(id: id)
@@ -417,8 +417,8 @@ public struct World: Sendable {
     switch event {
     case .synDue(let id): sendSYN(id)
     case .arrive(let id): receiveSYN(id)
-    case .deliver(let index): deliverEventOrResetPeer(traffic.deliveries.remove(at: index), cause: cause)
-    case .resend(let id, let fromCaller): retransmit(id, fromCaller: fromCaller)
+    case .deliver(let index): deliverOrResetIfRecipientClosed(traffic.deliveries.remove(at: index), cause: cause)
+    case .resend(let id, let fromCaller): retransmit(id, isFromCaller: fromCaller)
     case .hostCommandDue(let id): wakeHostCommandIfDue(id)
     case .guestInputArrives(let id): deliverProgramInputToEngine(id)
     }
@@ -430,7 +430,7 @@ public struct World: Sendable {
     traffic.schedule.removeAll(keepingCapacity: true)
   }
 
-  mutating func completeDiskSync(_ host: HostID, records: UInt32, boot: UInt32, cause: UInt64) {
+  mutating func completeDiskSync(on host: HostID, recordCount records: UInt32, bootCount boot: UInt32, cause: UInt64) {
     if nodeSlots[host].boot != boot { return }
     if nodeSlots[host].isFrozen {
       return nodeSlots[host].deferredEvents.append(.synced(records: records, boot: boot))
@@ -470,7 +470,7 @@ public struct World: Sendable {
     _ body: (inout NodeSlot, Instant, inout Outbox<EngineResponsePart>) -> Void
   ) {
     if host == laptop { for container in self[host].engine.containersWithExecs { exposeDockerDataRoot(in: container) } }
-    if !shareMounts.isEmpty { syncNetworkShareVolumes(of: host, fetching: true) }
+    if !shareMounts.isEmpty { uploadShareVolumeWrites(of: host, alsoDownloading: true) }
     touchedHost = host
     var out = Outbox<EngineResponsePart>()
     let now = now
@@ -484,13 +484,13 @@ public struct World: Sendable {
     if !faults.active.isEmpty { endFaultsOfDeadTasks(on: host) }
     if self[host].engine.hasNetworkCalls { performProgramNetworkCalls(from: host) }
     if self[host].engine.hasStartDependencies { connectToContainerDependencies(of: host) }
-    if !shareMounts.isEmpty { syncNetworkShareVolumes(of: host, fetching: false) }
+    if !shareMounts.isEmpty { uploadShareVolumeWrites(of: host, alsoDownloading: false) }
     if self[host].engine.hasRealActions { collectRealEngineActions(of: host) }
-    if host == laptop, self[host].engine.hasMachineEvents { queueNodeContainerEvents() }
+    if host == laptop, self[host].engine.hasMachineEvents { queueMachineLifecycleEvents() }
     propagateFileChanges(at: host)
-    publishOutputs(&out)
+    routeOutboxContents(&out)
     scheduleNetworkEvents(cause: cause)
-    if let records = nodeSlots[host].node.takeRaftRecordCountToSync() {
+    if let records = nodeSlots[host].node.takePendingSyncRecordCount() {
       let event = SimulationEvent.synced(host, records: UInt32(records), boot: nodeSlots[host].boot)
       queue.schedule(event, at: now + nodeSlots[host].node.disk.syncTime, causedBy: cause)
     }
@@ -502,7 +502,7 @@ public struct World: Sendable {
   mutating func withNodeAttachedToNetwork<Result>(_ host: HostID, _ body: (inout NodeSlot) -> Result) -> Result {
     network.copyConnectionCounter(to: &nodeSlots[host].node.uplink)
     let result = body(&nodeSlots[host])
-    network.performActions(&nodeSlots[host].node.uplink, of: host, at: now)
+    network.performQueuedSocketOperations(&nodeSlots[host].node.uplink, of: host, at: now)
     return result
   }
 
@@ -523,7 +523,7 @@ public struct World: Sendable {
     network.clearScheduledEvents()
   }
 
-  private mutating func publishOutputs(_ out: inout Outbox<EngineResponsePart>) {
+  private mutating func routeOutboxContents(_ out: inout Outbox<EngineResponsePart>) {
     for output in out.drain() {
       output.mix(into: &hasher)
       if output.isLast { hostsByRequest[output.request] = nil }
@@ -544,14 +544,14 @@ public struct World: Sendable {
   }
 
   /// Closes the connections of all open API requests at a node that has just gone down.
-  mutating func closeOpenAPIRequests(at host: HostID) {
+  mutating func closeOpenAPIConnections(at host: HostID) {
     for (id, owner) in hostsByRequest where owner == host {
       hostsByRequest[id] = nil
       routeOutput(.closed(id))
     }
   }
 
-  private mutating func refuseConnection(_ id: RequestID) {
+  private mutating func closeRequestWithoutResponse(_ id: RequestID) {
     hostsByRequest[id] = nil
     routeOutput(.closed(id))
   }

@@ -2,7 +2,7 @@ import SimBase
 
 extension TarArchive {
   /// Parses a tar archive that may be compressed. Also returns the archive's decompressed bytes, as `plain`.
-  public static func unpack(
+  public static func decompressAndParse(
     _ bytes: [UInt8], limit: Int = InputLimits.archiveBytes
   ) throws(ReadError) -> (archive: TarArchive, plain: [UInt8]) {
     let plain: [UInt8]

@@ -28,36 +28,37 @@ public enum DER {
   /// Encodes an object identifier.
   public static func oid(_ bytes: UInt8...) -> [UInt8] { [0x06, UInt8(bytes.count)] + bytes }
   /// Encodes a SEQUENCE.
-  public static func sequence(_ parts: [UInt8]...) -> [UInt8] { tagged(0x30, parts.flatMap { $0 }) }
+  public static func sequence(_ parts: [UInt8]...) -> [UInt8] { encodeValue(tag: 0x30, content: parts.flatMap { $0 }) }
   /// Encodes a SET. The caller must sort the values.
-  public static func set(_ parts: [UInt8]...) -> [UInt8] { tagged(0x31, parts.flatMap { $0 }) }
+  public static func encodeSet(_ parts: [UInt8]...) -> [UInt8] { encodeValue(tag: 0x31, content: parts.flatMap { $0 }) }
   /// Encodes a PrintableString.
-  public static func printableString(_ text: String) -> [UInt8] { tagged(0x13, Array(text.utf8)) }
+  public static func printableString(_ text: String) -> [UInt8] { encodeValue(tag: 0x13, content: Array(text.utf8)) }
   /// Encodes an OCTET STRING.
-  public static func octetString(_ bytes: [UInt8]) -> [UInt8] { tagged(0x04, bytes) }
+  public static func octetString(_ bytes: [UInt8]) -> [UInt8] { encodeValue(tag: 0x04, content: bytes) }
   /// The encoding of the BOOLEAN true.
   public static let booleanTrue: [UInt8] = [0x01, 1, 0xFF]
   /// Encodes a BIT STRING whose last `unusedBits` bits are padding.
   public static func bitString(_ bytes: [UInt8], unusedBits: UInt8 = 0) -> [UInt8] {
-    tagged(0x03, [unusedBits] + bytes)
+    encodeValue(tag: 0x03, content: [unusedBits] + bytes)
   }
 
   /// Encodes a non-negative INTEGER from its big-endian bytes.
   public static func integer(_ bytes: [UInt8]) -> [UInt8] {
     let digits = Array(bytes.drop { $0 == 0 })
     let needsSign = digits.first.map { $0 > 0x7F } ?? true
-    return tagged(0x02, (needsSign ? [0] : []) + digits)
+    return encodeValue(tag: 0x02, content: (needsSign ? [0] : []) + digits)
   }
 
   /// Encodes a date as UTCTime before 2050 and as GeneralizedTime from then on.
-  public static func time(_ date: Timestamp) -> [UInt8] {
+  public static func encodeTime(_ date: Timestamp) -> [UInt8] {
     let text = date.dateAndTime(separator: "").filter { $0 != "-" && $0 != ":" } + "Z"
     return date.calendar.year < 2050
-      ? tagged(0x17, Array(text.utf8.dropFirst(2))) : tagged(0x18, Array(text.utf8))
+      ? encodeValue(tag: 0x17, content: Array(text.utf8.dropFirst(2)))
+      : encodeValue(tag: 0x18, content: Array(text.utf8))
   }
 
   /// Encodes a tag, a length and the content.
-  public static func tagged(_ tag: UInt8, _ content: [UInt8]) -> [UInt8] {
+  public static func encodeValue(tag: UInt8, content: [UInt8]) -> [UInt8] {
     let length: [UInt8]
     switch content.count {
     case ..<128: length = [UInt8(content.count)]

@@ -21,8 +21,8 @@ public struct SHA256: Sendable {
 
   /// Adds bytes to the hash.
   public mutating func update(_ bytes: some Sequence<UInt8>) {
-    if bytes.withContiguousStorageIfAvailable({ compressAndBuffer($0) }) == nil {
-      Array(bytes).withUnsafeBufferPointer { compressAndBuffer($0) }
+    if bytes.withContiguousStorageIfAvailable({ compressBlocksAndBufferRest($0) }) == nil {
+      Array(bytes).withUnsafeBufferPointer { compressBlocksAndBufferRest($0) }
     }
   }
 
@@ -56,7 +56,7 @@ public struct SHA256: Sendable {
   public static func hexDigest(_ text: String) -> String { hexText(digest(text.utf8)) }
 
   /// Compresses all whole blocks and buffers the remainder.
-  private mutating func compressAndBuffer(_ bytes: UnsafeBufferPointer<UInt8>) {
+  private mutating func compressBlocksAndBufferRest(_ bytes: UnsafeBufferPointer<UInt8>) {
     length += UInt64(bytes.count)
     var bytes = bytes[...]
     if !rest.isEmpty {

@@ -35,10 +35,11 @@ public struct UnsignedCertificate {
   /// Signs the certificate and returns it as PEM.
   public func signed(by key: P256.PrivateKey) -> String {
     let body = DER.sequence(
-      DER.tagged(0xA0, DER.integer([2])), DER.integer(serial), DER.sequence(DER.ecdsaWithSHA256), issuer,
-      DER.sequence(DER.time(notBefore), DER.time(notAfter)), subject,
+      DER.encodeValue(tag: 0xA0, content: DER.integer([2])), DER.integer(serial), DER.sequence(DER.ecdsaWithSHA256),
+      issuer,
+      DER.sequence(DER.encodeTime(notBefore), DER.encodeTime(notAfter)), subject,
       UnsignedCertificate.encodePublicKeyInfo(publicKey),
-      DER.tagged(0xA3, DER.sequence(extensions.flatMap { $0 })))
+      DER.encodeValue(tag: 0xA3, content: DER.sequence(extensions.flatMap { $0 })))
     return UnsignedCertificate.signedPEM(label: "CERTIFICATE", body: body, by: key)
   }
 
@@ -52,7 +53,7 @@ public struct UnsignedCertificate {
 
   /// Encodes a distinguished name that has only a common name.
   public static func encodeDistinguishedName(_ commonName: String) -> [UInt8] {
-    DER.sequence(DER.set(DER.sequence(DER.commonName, DER.printableString(commonName))))
+    DER.sequence(DER.encodeSet(DER.sequence(DER.commonName, DER.printableString(commonName))))
   }
 
   /// Encodes a public key as a DER `SubjectPublicKeyInfo`.
@@ -75,7 +76,7 @@ public struct UnsignedCertificate {
   public static func keyIdentifier(_ publicKey: [UInt8]) -> [UInt8] { Array(SHA256.digest(publicKey).prefix(20)) }
 
   /// Returns a deterministic certificate serial number, derived from the SHA-256 of the bytes.
-  public static func serialNumber(of bytes: [UInt8]) -> [UInt8] {
+  public static func serialNumber(derivedFrom bytes: [UInt8]) -> [UInt8] {
     var serial = Array(SHA256.digest(bytes).prefix(20))
     serial[0] &= 0x7F
     return serial

@@ -43,7 +43,7 @@ extension DockerCertificateAuthority {
     let body = DER.sequence(
       DER.integer([]), UnsignedCertificate.encodeDistinguishedName("docker:dind \(role)"),
       UnsignedCertificate.encodePublicKeyInfo(key.publicKey),
-      DER.tagged(0xA0, []))
+      DER.encodeValue(tag: 0xA0, content: []))
     return UnsignedCertificate.signedPEM(label: "CERTIFICATE REQUEST", body: body, by: key)
   }
 }

@@ -29,7 +29,7 @@ public struct DockerCertificateAuthority: Sendable, Equatable {
     key = DockerCertificateAuthority.derivePrivateKey(forRole: "ca", from: source)
     let name = UnsignedCertificate.encodeDistinguishedName("docker:dind CA")
     certificate = UnsignedCertificate(
-      serial: UnsignedCertificate.serialNumber(of: key.publicKey), issuer: name, subject: name,
+      serial: UnsignedCertificate.serialNumber(derivedFrom: key.publicKey), issuer: name, subject: name,
       notBefore: DockerCertificateAuthority.start, notAfter: DockerCertificateAuthority.end, publicKey: key.publicKey,
       extensions: UnsignedCertificate.caCertificateExtensions(publicKey: key.publicKey)
     ).signed(by: key)
@@ -56,7 +56,7 @@ public struct DockerCertificateAuthority: Sendable, Equatable {
   private func issueCredentials(role: String, extensionDER purpose: [UInt8]) -> DockerTLSCredentials {
     let own = derivedKey(forRole: role)
     let draft = UnsignedCertificate(
-      serial: UnsignedCertificate.serialNumber(of: own.publicKey + purpose),
+      serial: UnsignedCertificate.serialNumber(derivedFrom: own.publicKey + purpose),
       issuer: UnsignedCertificate.encodeDistinguishedName("docker:dind CA"),
       subject: UnsignedCertificate.encodeDistinguishedName("docker:dind \(role)"),
       notBefore: DockerCertificateAuthority.start,
@@ -67,7 +67,8 @@ public struct DockerCertificateAuthority: Sendable, Equatable {
           DER.subjectKeyIdentifier, DER.octetString(DER.octetString(UnsignedCertificate.keyIdentifier(own.publicKey)))),
         DER.sequence(
           DER.authorityKeyIdentifier,
-          DER.octetString(DER.sequence(DER.tagged(0x80, UnsignedCertificate.keyIdentifier(key.publicKey))))),
+          DER.octetString(
+            DER.sequence(DER.encodeValue(tag: 0x80, content: UnsignedCertificate.keyIdentifier(key.publicKey))))),
       ])
     return DockerTLSCredentials(
       authority: certificate, certificate: draft.signed(by: key),
@@ -83,7 +84,9 @@ public struct DockerCertificateAuthority: Sendable, Equatable {
 
   private static func encodeServerExtension(names: [String], addresses: [IPv4Address]) -> [UInt8] {
     let (names, addresses) = subjectAlternativeNames(names: names, addresses: addresses)
-    let all = names.map { DER.tagged(0x82, Array($0.utf8)) } + addresses.map { DER.tagged(0x87, $0.octets) }
+    let all =
+      names.map { DER.encodeValue(tag: 0x82, content: Array($0.utf8)) }
+      + addresses.map { DER.encodeValue(tag: 0x87, content: $0.octets) }
     return DER.sequence(DER.subjectAlternativeName, DER.octetString(DER.sequence(all.flatMap { $0 })))
   }
 
@@ -110,7 +113,7 @@ public struct DockerCertificateAuthority: Sendable, Equatable {
   /// Encodes a private key as PKCS #8 PEM, which openssl writes and Go reads. Source: RFC 5208; RFC 5915.
   public static func encodePrivateKey(_ key: P256.PrivateKey) -> String {
     let inner = DER.sequence(
-      DER.integer([1]), DER.octetString(key.bytes), DER.tagged(0xA1, DER.bitString(key.publicKey)))
+      DER.integer([1]), DER.octetString(key.bytes), DER.encodeValue(tag: 0xA1, content: DER.bitString(key.publicKey)))
     return PEM.encode(
       label: "PRIVATE KEY",
       bytes: DER.sequence(DER.integer([]), DER.sequence(DER.ecPublicKey, DER.prime256v1), DER.octetString(inner)))

@@ -53,14 +53,14 @@ public enum RequestDateRewriter {
       case .array(let values):
         fields[index].value = .array(
           values.map { value in
-            guard let text = value.string, let moved = virtualSeconds(of: text, epoch: epoch) else { return value }
+            guard let text = value.string, let moved = virtualSecondsText(of: text, epoch: epoch) else { return value }
             changed = true
             return .string(moved)
           })
       case .object(let values):
         fields[index].value = .object(
           values.map { field in
-            guard let moved = virtualSeconds(of: field.key, epoch: epoch) else { return field }
+            guard let moved = virtualSecondsText(of: field.key, epoch: epoch) else { return field }
             changed = true
             return JSON.Field(moved, field.value)
           })
@@ -71,7 +71,7 @@ public enum RequestDateRewriter {
   }
 
   /// Converts a filter's absolute date to seconds of virtual time; nil for a duration or an invalid date.
-  private static func virtualSeconds(of value: String, epoch: VirtualTimeEpoch) -> String? {
+  private static func virtualSecondsText(of value: String, epoch: VirtualTimeEpoch) -> String? {
     (Timestamp(rfc3339: value) ?? parseUnixSeconds(value)).map { formatSeconds(epoch.instant(at: $0)) }
   }
 

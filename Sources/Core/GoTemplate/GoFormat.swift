@@ -133,7 +133,7 @@ public func formatFixedPoint(_ value: Double, decimals: Int) -> String {
   var scale = 1.0
   for _ in 0..<decimals { scale *= 10 }
   let scaled = (value.magnitude * scale).rounded(.toNearestOrEven)
-  guard scaled < 9e18 else { return formatGoFloat(value, exponentFrom: .max) }
+  guard scaled < 9e18 else { return formatGoFloat(value, exponentThreshold: .max) }
   var digits = String(UInt64(scaled))
   while digits.count <= decimals { digits = "0" + digits }
   let sign = value < 0 ? "-" : ""

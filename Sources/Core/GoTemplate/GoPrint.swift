@@ -72,7 +72,7 @@ func formatGoFileMode(_ bits: UInt32) -> String {
 }
 
 /// Formats a float like Go's `%v`: the shortest round-trip form, with an exponent from 1e6 up and below 1e-4.
-public func formatGoFloat(_ value: Double, exponentFrom limit: Int = 6) -> String {
+public func formatGoFloat(_ value: Double, exponentThreshold limit: Int = 6) -> String {
   if value.isNaN { return "NaN" }
   if value.isInfinite { return value < 0 ? "-Inf" : "+Inf" }
   if value == 0 { return "0" }

@@ -2,7 +2,7 @@ extension String {
   /// Resolves the escapes in the contents of a Go string or character literal; nil if one is invalid.
   ///
   /// Source: Go `strconv` (`UnquoteChar`).
-  static func goUnquoted(_ content: Substring, quote: Unicode.Scalar) -> String? {
+  static func resolvingGoEscapes(_ content: Substring, quote: Unicode.Scalar) -> String? {
     var bytes: [UInt8] = []
     var rest = Substring(content).unicodeScalars
     func append(_ scalar: Unicode.Scalar) { bytes += Array(String(Character(scalar)).utf8) }

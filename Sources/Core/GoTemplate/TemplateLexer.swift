@@ -91,7 +91,7 @@ struct TemplateLexer: Sendable {
       guard let trims = upcomingRightDelimiterTrimsSpace() else {
         return errorToken("comment ends before closing delimiter")
       }
-      consumeRightDelimiter(trimming: trims)
+      consumeRightDelimiter(trimsWhitespace: trims)
       return nil
     }
     offset += 2
@@ -113,7 +113,7 @@ struct TemplateLexer: Sendable {
     return nextBytesMatch("}}") ? false : nil
   }
 
-  private mutating func consumeRightDelimiter(trimming: Bool) {
+  private mutating func consumeRightDelimiter(trimsWhitespace trimming: Bool) {
     offset += trimming ? 4 : 2
     if trimming { while offset < bytes.count, isSpace(bytes[offset]) { offset += 1 } }
     isInAction = false
@@ -125,7 +125,7 @@ struct TemplateLexer: Sendable {
     if let trims = upcomingRightDelimiterTrimsSpace() {
       guard parenDepth == 0 else { return errorToken("unclosed left paren") }
       let token = TemplateToken(kind: .rightDelimiter, text: "}}", offset: trims ? offset + 2 : offset)
-      consumeRightDelimiter(trimming: trims)
+      consumeRightDelimiter(trimsWhitespace: trims)
       return token
     }
     guard offset < bytes.count else { return errorToken("unclosed action") }
@@ -206,24 +206,24 @@ struct TemplateLexer: Sendable {
   }
 
   private mutating func scanNumber() -> TemplateToken {
-    consumeCharacter(oneOf: "+-")
+    tryConsumeCharacter(oneOf: "+-")
     var digits = "0123456789_"
-    if consumeCharacter(oneOf: "0") {
-      if consumeCharacter(oneOf: "xX") {
+    if tryConsumeCharacter(oneOf: "0") {
+      if tryConsumeCharacter(oneOf: "xX") {
         digits = "0123456789abcdefABCDEF_"
-      } else if consumeCharacter(oneOf: "oO") {
+      } else if tryConsumeCharacter(oneOf: "oO") {
         digits = "01234567_"
-      } else if consumeCharacter(oneOf: "bB") {
+      } else if tryConsumeCharacter(oneOf: "bB") {
         digits = "01_"
       }
     }
-    while consumeCharacter(oneOf: digits) {}
-    if consumeCharacter(oneOf: ".") { while consumeCharacter(oneOf: digits) {} }
-    if digits.utf8.count == 11, consumeCharacter(oneOf: "eE") {
-      consumeCharacter(oneOf: "+-")
-      while consumeCharacter(oneOf: "0123456789_") {}
+    while tryConsumeCharacter(oneOf: digits) {}
+    if tryConsumeCharacter(oneOf: ".") { while tryConsumeCharacter(oneOf: digits) {} }
+    if digits.utf8.count == 11, tryConsumeCharacter(oneOf: "eE") {
+      tryConsumeCharacter(oneOf: "+-")
+      while tryConsumeCharacter(oneOf: "0123456789_") {}
     }
-    consumeCharacter(oneOf: "i")
+    tryConsumeCharacter(oneOf: "i")
     if offset < bytes.count, isLetter(bytes[offset]) {
       offset += 1
       return errorToken("bad number syntax: \(text(in: start..<offset).goQuoted)")
@@ -261,7 +261,7 @@ struct TemplateLexer: Sendable {
   private func nextBytesMatch(_ text: String) -> Bool { bytes[min(offset, bytes.count)...].starts(with: text.utf8) }
 
   @discardableResult
-  private mutating func consumeCharacter(oneOf characters: String) -> Bool {
+  private mutating func tryConsumeCharacter(oneOf characters: String) -> Bool {
     guard offset < bytes.count, characters.utf8.contains(bytes[offset]) else { return false }
     offset += 1
     return true

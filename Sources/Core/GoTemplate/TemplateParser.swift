@@ -390,7 +390,7 @@ struct TemplateParser {
 
   private func parseCharacterConstant(_ token: TemplateToken) throws(TemplateError) -> GoValue {
     let content = token.text.dropFirst().dropLast()
-    guard let plain = String.goUnquoted(content, quote: "'") else { throw parseError("invalid syntax") }
+    guard let plain = String.resolvingGoEscapes(content, quote: "'") else { throw parseError("invalid syntax") }
     let scalars = plain.unicodeScalars
     guard scalars.count == 1, let scalar = scalars.first else {
       throw parseError("malformed character constant: \(token.text)")
@@ -401,7 +401,7 @@ struct TemplateParser {
   private func unquoted(_ token: TemplateToken) throws(TemplateError) -> String {
     let content = token.text.dropFirst().dropLast()
     if token.kind == .rawString { return String(content).replacing("\r", with: "") }
-    guard let plain = String.goUnquoted(content, quote: "\"") else { throw parseError("invalid syntax") }
+    guard let plain = String.resolvingGoEscapes(content, quote: "\"") else { throw parseError("invalid syntax") }
     return plain
   }
 }

@@ -5,7 +5,7 @@ extension Archive {
   /// This lets data be stored as a snapshot followed by deltas; a whole map is stored as its delta from an empty map.
   /// When writing, the `value` closure encodes how an entry differs from its old value, or from `blankValue` if it is
   /// new. When reading, it applies that difference to the existing entry, or to `blankValue`.
-  public mutating func mapChanges<K, V>(
+  public mutating func archiveMapChanges<K, V>(
     of table: inout SortedMap<K, V>, since old: SortedMap<K, V>, blankKey: K, blankValue blank: V,
     isSame: (V, V) -> Bool, key: (inout Archive, inout K) -> Void, value: (inout Archive, inout V, V) -> Void
   ) {
@@ -33,11 +33,11 @@ extension Archive {
   }
 
   /// Archives a map's changes, writing each changed value in full.
-  public mutating func mapChanges<K, V: Equatable>(
+  public mutating func archiveMapChanges<K, V: Equatable>(
     of table: inout SortedMap<K, V>, since old: SortedMap<K, V>, blankKey: K, blankValue blank: V,
     key: (inout Archive, inout K) -> Void, value: (inout Archive, inout V) -> Void
   ) {
-    mapChanges(of: &table, since: old, blankKey: blankKey, blankValue: blank, isSame: ==, key: key) {
+    archiveMapChanges(of: &table, since: old, blankKey: blankKey, blankValue: blank, isSame: ==, key: key) {
       archive, entry, _ in
       value(&archive, &entry)
     }

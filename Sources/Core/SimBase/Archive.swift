@@ -276,11 +276,11 @@ public struct Archive: Sendable {
 
   /// Archives a string map, such as labels or options.
   public mutating func field(_ table: inout SortedMap<String, String>) {
-    self.table(&table, blankKey: "", blankValue: "", key: { $0.field(&$1) }, value: { $0.field(&$1) })
+    self.archiveMap(&table, blankKey: "", blankValue: "", key: { $0.field(&$1) }, value: { $0.field(&$1) })
   }
 
   /// Archives a map, using `key` and `value` for each entry.
-  public mutating func table<K, V>(
+  public mutating func archiveMap<K, V>(
     _ table: inout SortedMap<K, V>, blankKey: K, blankValue: V,
     key: (inout Archive, inout K) -> Void, value: (inout Archive, inout V) -> Void
   ) {

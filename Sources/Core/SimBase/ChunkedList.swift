@@ -42,7 +42,7 @@ public struct ChunkedList<Element: Sendable>: Sendable {
   }
 
   /// Returns the elements whose sequence number is `number` or higher, except those that were dropped.
-  public func elements(from number: Int) -> [Element] {
+  public func elements(fromSequenceNumber number: Int) -> [Element] {
     var found: [Element] = []
     for n in max(number, dropped)..<max(endNumber, number, dropped) {
       if let element = self[number: n] { found.append(element) }

@@ -25,11 +25,11 @@ public struct DecodedTextFile: Sendable, Equatable {
 
   /// Detects the encoding of a file's bytes and decodes them into lines.
   public init(_ bytes: [UInt8]) {
-    let (form, mark) = TextEncoding.detectEncoding(by: bytes)
+    let (form, mark) = TextEncoding.detectEncoding(of: bytes)
     self.mark = mark
     for (saved, end) in DecodedTextFile.splitLines(bytes[mark.count...], encoding: form) {
       var text = form.decodeText(of: saved)
-      if form.encodeText(of: text) != saved {
+      if form.encodeText(text) != saved {
         firstGuessedLine = firstGuessedLine ?? lines.count + 1
         if form == .utf8 { text = TextEncoding.latin1.decodeText(of: saved) }
       }
@@ -45,13 +45,13 @@ public struct DecodedTextFile: Sendable, Equatable {
   public var text: String { lines.map { $0.end.isEmpty ? $0.text : $0.text + "\n" }.joined() }
 
   /// The file's bytes.
-  public var bytes: [UInt8] { mark + lines.flatMap { $0.bytes + (encoding.encodeText(of: $0.end) ?? []) } }
+  public var bytes: [UInt8] { mark + lines.flatMap { $0.bytes + (encoding.encodeText($0.end) ?? []) } }
 
   /// Replaces a 0-based range of lines, using the file's encoding and the preceding line's ending. Returns false and
   /// changes nothing if the encoding cannot represent the new text.
   public mutating func tryReplaceLines(_ range: Range<Int>, with texts: [String]) -> Bool {
     let end = lines.prefix(max(range.lowerBound, 1)).last { !$0.end.isEmpty }?.end ?? "\n"
-    let others = texts.compactMap { text in encoding.encodeText(of: text).map { Line(text: text, bytes: $0, end: end) }
+    let others = texts.compactMap { text in encoding.encodeText(text).map { Line(text: text, bytes: $0, end: end) }
     }
     if others.count < texts.count { return false }
     if range.lowerBound > 0, !others.isEmpty { lines[range.lowerBound - 1].end = end }
@@ -64,18 +64,19 @@ public struct DecodedTextFile: Sendable, Equatable {
   private static func splitLines(_ bytes: ArraySlice<UInt8>, encoding form: TextEncoding) -> [(
     bytes: [UInt8], end: String
   )] {
-    let feed = form.encodeText(of: "\n") ?? []
-    let back = form.encodeText(of: "\r") ?? []
+    let feed = form.encodeText("\n") ?? []
+    let back = form.encodeText("\r") ?? []
     let width = feed.count
-    func offsets(of unit: [UInt8]) -> [Int] {
+    func byteOffsets(ofCodeUnit unit: [UInt8]) -> [Int] {
       stride(from: bytes.startIndex, through: bytes.endIndex - width, by: width).filter {
         bytes[$0] == unit[0] && bytes[$0 + width - 1] == unit[width - 1]
       }
     }
-    let feeds = offsets(of: feed)
+    let feeds = byteOffsets(ofCodeUnit: feed)
     var lines: [(bytes: [UInt8], end: String)] = []
     var start = bytes.startIndex
-    for index in (feeds.isEmpty ? offsets(of: back) : feeds) + [bytes.endIndex] where start < bytes.endIndex {
+    for index in (feeds.isEmpty ? byteOffsets(ofCodeUnit: back) : feeds) + [bytes.endIndex] where start < bytes.endIndex
+    {
       var line = bytes[start..<index]
       var end = if index == bytes.endIndex { "" } else if feeds.isEmpty { "\r" } else { "\n" }
       while line.suffix(width).elementsEqual(back) {
@@ -107,9 +108,9 @@ public enum TextEncoding: Sendable, Equatable {
   }()
 
   /// Detects the encoding from the byte-order mark, or from the zero bytes of ASCII characters in UTF-16.
-  fileprivate static func detectEncoding(by bytes: [UInt8]) -> (TextEncoding, mark: [UInt8]) {
+  fileprivate static func detectEncoding(of bytes: [UInt8]) -> (TextEncoding, mark: [UInt8]) {
     for form in [TextEncoding.utf8, .utf16(isBigEndian: false), .utf16(isBigEndian: true)] {
-      if let mark = form.encodeText(of: "\u{FEFF}"), bytes.starts(with: mark) { return (form, mark) }
+      if let mark = form.encodeText("\u{FEFF}"), bytes.starts(with: mark) { return (form, mark) }
     }
     let zeros = bytes.prefix(4).map { $0 == 0 }
     let alternate = zeros == [true, false, true, false] || zeros == [false, true, false, true]
@@ -130,7 +131,7 @@ public enum TextEncoding: Sendable, Equatable {
   }
 
   /// Encodes a text; nil if this encoding cannot represent one of its characters.
-  public func encodeText(of text: String) -> [UInt8]? {
+  public func encodeText(_ text: String) -> [UInt8]? {
     switch self {
     case .utf8: return Array(text.utf8)
     case .latin1:

@@ -53,7 +53,7 @@ public struct DualStackIPAddress: Equatable, Sendable {
     var address: UInt32 = 0
     for part in parts {
       // Leading zeros once meant octal, so Go refuses them.
-      guard let byte = parseUnsigned(part, radix: 10, digits: 3), byte < 256, part.count == 1 || part.first != "0"
+      guard let byte = parseUnsigned(part, radix: 10, maxDigits: 3), byte < 256, part.count == 1 || part.first != "0"
       else {
         return nil
       }
@@ -96,13 +96,13 @@ public struct DualStackIPAddress: Equatable, Sendable {
     }
     var groups: [UInt32] = []
     for part in parts {
-      guard let group = parseUnsigned(part, radix: 16, digits: 4) else { return nil }
+      guard let group = parseUnsigned(part, radix: 16, maxDigits: 4) else { return nil }
       groups.append(group)
     }
     return groups + tail
   }
 
-  private static func parseUnsigned(_ text: Substring, radix: Int, digits: Int) -> UInt32? {
+  private static func parseUnsigned(_ text: Substring, radix: Int, maxDigits digits: Int) -> UInt32? {
     guard (1...digits).contains(text.utf8.count), text.first != "+" else { return nil }
     return UInt32(text, radix: radix)
   }

@@ -45,16 +45,16 @@ extension Duration: CustomStringConvertible {
     let sign = nanoseconds < 0 ? "-" : ""
     let duration = nanoseconds.magnitude
     if duration < 1_000 { return "\(sign)\(duration)ns" }
-    if duration < 1_000_000 { return sign + formatDecimal(duration, per: 1_000) + "µs" }
-    if duration < 1_000_000_000 { return sign + formatDecimal(duration, per: 1_000_000) + "ms" }
+    if duration < 1_000_000 { return sign + formatDecimal(duration, dividedBy: 1_000) + "µs" }
+    if duration < 1_000_000_000 { return sign + formatDecimal(duration, dividedBy: 1_000_000) + "ms" }
     let minutes = duration / 60_000_000_000
-    let seconds = formatDecimal(duration % 60_000_000_000, per: 1_000_000_000) + "s"
+    let seconds = formatDecimal(duration % 60_000_000_000, dividedBy: 1_000_000_000) + "s"
     if minutes == 0 { return sign + seconds }
     if minutes < 60 { return "\(sign)\(minutes)m\(seconds)" }
     return "\(sign)\(minutes / 60)h\(minutes % 60)m\(seconds)"
   }
 
-  private func formatDecimal(_ value: UInt64, per unit: UInt64) -> String {
+  private func formatDecimal(_ value: UInt64, dividedBy unit: UInt64) -> String {
     var fraction = value % unit
     if fraction == 0 { return String(value / unit) }
     var width = String(unit).count - 1
@@ -67,7 +67,7 @@ extension Duration: CustomStringConvertible {
   }
 
   /// Returns Go's error message for an invalid duration.
-  public static func goParseErrorMessage(of text: String) -> String {
+  public static func goParseErrorMessage(for text: String) -> String {
     if Duration(go: text + "s") != nil { return "time: missing unit in duration \(text.goQuoted)" }
     let unit = text.drop { $0.isNumber || $0 == "." || $0 == "-" || $0 == "+" }.prefix { !$0.isNumber && $0 != "." }
     if text.first?.isNumber == true, !unit.isEmpty {

@@ -9,13 +9,13 @@ public enum FNV {
   public static let start: UInt64 = 0xCBF2_9CE4_8422_2325
 
   /// Hashes the bytes, continuing from an earlier hash value.
-  public static func hash(_ bytes: some Sequence<UInt8>, after start: UInt64 = start) -> UInt64 {
+  public static func hash(_ bytes: some Sequence<UInt8>, continuingFrom start: UInt64 = start) -> UInt64 {
     // The loop is not generic, so that it is fast for unoptimised callers too.
-    bytes.withContiguousStorageIfAvailable { hash(buffer: $0, after: start) }
-      ?? Array(bytes).withUnsafeBufferPointer { hash(buffer: $0, after: start) }
+    bytes.withContiguousStorageIfAvailable { hash(buffer: $0, continuingFrom: start) }
+      ?? Array(bytes).withUnsafeBufferPointer { hash(buffer: $0, continuingFrom: start) }
   }
 
-  private static func hash(buffer bytes: UnsafeBufferPointer<UInt8>, after start: UInt64) -> UInt64 {
+  private static func hash(buffer bytes: UnsafeBufferPointer<UInt8>, continuingFrom start: UInt64) -> UInt64 {
     var hash = start
     for byte in bytes { hash = (hash ^ UInt64(byte)) &* 0x0000_0100_0000_01B3 }
     return hash

@@ -54,7 +54,7 @@ public struct PathPattern: Sendable {
   }
 
   /// Returns whether the text contains a glob metacharacter.
-  public static func isPattern(_ text: String) -> Bool { text.contains { "*?[".contains($0) } }
+  public static func containsGlobCharacters(_ text: String) -> Bool { text.contains { "*?[".contains($0) } }
 
   /// Returns whether the pattern matches the whole path.
   public func matches(_ path: String) -> Bool {

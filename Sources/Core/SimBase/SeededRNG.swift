@@ -53,7 +53,7 @@ public struct SeededRNG: Hashable, Sendable {
   }
 
   /// Returns true with probability `numerator / denominator`.
-  public mutating func isTrue(withOdds numerator: UInt64, in denominator: UInt64) -> Bool {
+  public mutating func randomBool(numerator: UInt64, denominator: UInt64) -> Bool {
     numerator > 0 && nextBelow(denominator) < numerator
   }
 

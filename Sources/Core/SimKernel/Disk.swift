@@ -26,7 +26,7 @@ public struct Disk: Sendable {
   public init(syncTime: Duration) { self.syncTime = syncTime }
 
   /// Returns all records of a file, including unsynced ones; empty if the file does not exist.
-  public func records(inFile name: String) -> [[UInt8]] { files[name]?.records.elements(from: 0) ?? [] }
+  public func records(inFile name: String) -> [[UInt8]] { files[name]?.records.elements(fromSequenceNumber: 0) ?? [] }
 
   /// Adds a record at the end of a file.
   public mutating func append(_ record: [UInt8], to name: String) {
@@ -39,7 +39,8 @@ public struct Disk: Sendable {
     let old = files[name]
     files[name] = File(
       records: ChunkedList(records), edition: allocateFileVersion(), synced: 0,
-      before: old?.before ?? old.map { ChunkedList($0.records.elements(from: 0).prefix($0.synced)) } ?? ChunkedList())
+      before: old?.before ?? old.map { ChunkedList($0.records.elements(fromSequenceNumber: 0).prefix($0.synced)) }
+        ?? ChunkedList())
   }
 
   /// Removes a file immediately and durably.
@@ -47,11 +48,11 @@ public struct Disk: Sendable {
 
   /// Makes all of a file's records durable immediately. Writers of small files also call this to skip the simulated
   /// sync delay.
-  public mutating func sync(_ name: String) { sync(name, upTo: .max) }
+  public mutating func sync(_ name: String) { sync(name, upToRecordCount: .max) }
 
   /// Makes the first `count` records of a file durable. `count` is the number of records that the file had when the
   /// sync began.
-  public mutating func sync(_ name: String, upTo count: Int) {
+  public mutating func sync(_ name: String, upToRecordCount count: Int) {
     files.update(name) { file in
       file.synced = Swift.max(file.synced, Swift.min(count, file.records.count))
       file.before = nil
@@ -59,12 +60,12 @@ public struct Disk: Sendable {
   }
 
   /// How many records a file has.
-  public func recordCount(inFile name: String) -> Int { files[name]?.records.count ?? 0 }
+  public func recordCount(inFileNamed name: String) -> Int { files[name]?.records.count ?? 0 }
 
   /// Simulates a power loss, discarding all unsynced writes.
   public mutating func losePower() {
     for (name, file) in files where file.before != nil || file.synced < file.records.count {
-      let left = file.before ?? ChunkedList(file.records.elements(from: 0).prefix(file.synced))
+      let left = file.before ?? ChunkedList(file.records.elements(fromSequenceNumber: 0).prefix(file.synced))
       files[name] = File(records: left, edition: allocateFileVersion(), synced: left.count)
     }
   }
@@ -85,7 +86,7 @@ extension Disk {
 
   /// Archives the writes since an earlier copy. When reading, applies them as already synced.
   public mutating func archiveChanges(_ a: inout Archive, since old: Disk) {
-    a.mapChanges(
+    a.archiveMapChanges(
       of: &files, since: old.files, blankKey: "", blankValue: File(edition: 0),
       isSame: { $0.edition == $1.edition && $0.records.count == $1.records.count }, key: { $0.field(&$1) }
     ) { a, file, former in
@@ -93,7 +94,7 @@ extension Disk {
       var isNew = file.edition != former.edition
       a.field(&isNew)
       if a.isReading && isNew { file.records = ChunkedList() }
-      var added = a.isReading ? [] : file.records.elements(from: isNew ? 0 : former.records.count)
+      var added = a.isReading ? [] : file.records.elements(fromSequenceNumber: isNew ? 0 : former.records.count)
       // Not shared: a lab stores fields twice, and one lost record would cost a manager its whole swarm.
       a.archiveArray(&added, blank: []) { $0.field(&$1) }
       if a.isReading {

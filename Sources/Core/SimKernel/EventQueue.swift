@@ -36,7 +36,7 @@ public struct EventQueue<Event: BitwiseCopyable & Sendable>: Sendable {
     var child = heap.count - 1
     while child > 0 {
       let parent = (child - 1) / 4
-      if !precedes(child, parent) { break }
+      if !isEntry(at: child, dueBeforeEntryAt: parent) { break }
       heap.swapAt(child, parent)
       child = parent
     }
@@ -54,7 +54,7 @@ public struct EventQueue<Event: BitwiseCopyable & Sendable>: Sendable {
     return top
   }
 
-  private func precedes(_ a: Int, _ b: Int) -> Bool {
+  private func isEntry(at a: Int, dueBeforeEntryAt b: Int) -> Bool {
     heap[a].instant != heap[b].instant ? heap[a].instant < heap[b].instant : heap[a].sequence < heap[b].sequence
   }
 
@@ -64,10 +64,11 @@ public struct EventQueue<Event: BitwiseCopyable & Sendable>: Sendable {
       let first = 4 * parent + 1
       if first >= heap.count { return }
       var least = first
-      for child in first + 1..<Swift.max(first + 1, Swift.min(first + 4, heap.count)) where precedes(child, least) {
+      for child in first + 1..<Swift.max(first + 1, Swift.min(first + 4, heap.count))
+      where isEntry(at: child, dueBeforeEntryAt: least) {
         least = child
       }
-      if !precedes(least, parent) { return }
+      if !isEntry(at: least, dueBeforeEntryAt: parent) { return }
       heap.swapAt(least, parent)
       parent = least
     }

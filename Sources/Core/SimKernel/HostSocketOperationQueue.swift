@@ -41,7 +41,7 @@ public struct HostSocketOperationQueue<Message: Sendable>: Sendable {
   public mutating func close(_ id: ConnectionID) { actions.append(.close(id)) }
 
   /// Kills all of the host's processes. After a power loss, the host's peers receive no TCP reset.
-  public mutating func crash(silently: Bool) { actions.append(.crash(silently: silently)) }
+  public mutating func crash(isPowerLoss silently: Bool) { actions.append(.crash(silently: silently)) }
 
   /// Marks the host as powered on again after a power loss.
   public mutating func powerOn() { actions.append(.powerOn) }
@@ -55,7 +55,7 @@ extension SimNetwork {
   }
 
   /// Performs the network actions that a host has queued.
-  public mutating func performActions(
+  public mutating func performQueuedSocketOperations(
     _ uplink: inout HostSocketOperationQueue<Message>, of host: HostID, at now: Instant
   ) {
     if uplink.actions.isEmpty { return }
@@ -66,7 +66,7 @@ extension SimNetwork {
       case .dial(let address): dial(from: host, to: address, at: now)
       case .send(let message, let id): send(message, on: id, from: host, at: now)
       case .close(let id): close(id, from: host, at: now)
-      case .crash(let silently): crash(host, silently: silently, at: now)
+      case .crash(let silently): crash(host, isPowerLoss: silently, at: now)
       case .powerOn: powerOn(host)
       }
     }

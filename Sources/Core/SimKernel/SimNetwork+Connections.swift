@@ -62,7 +62,9 @@ extension SimNetwork {
       guard let cable = impairments[host] else { return .zero }
       var extra = cable.addedLatency
       var wait = SimNetwork.resendDelay
-      while cable.lossPercent > 0, wait < SimNetwork.resendLimit, rng.isTrue(withOdds: cable.lossPercent, in: 100) {
+      while cable.lossPercent > 0, wait < SimNetwork.resendLimit,
+        rng.randomBool(numerator: cable.lossPercent, denominator: 100)
+      {
         lost[host, default: 0] += 1
         extra += wait
         wait = wait * 2

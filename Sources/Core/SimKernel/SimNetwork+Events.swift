@@ -106,7 +106,7 @@ extension SimNetwork {
       return nil
     }
     removeConnection(id)
-    recordStalledConnection(of: connection, at: now)
+    recordStalledConnection(connection, at: now)
     if connection.dialler.isClosed && connection.acceptor.isClosed { return nil }
     // Both sides find out at the same moment; the acceptor is told by a reset of its own.
     if !connection.isEstablished {

@@ -20,7 +20,7 @@ extension SimNetwork {
     /// The number of messages and connection attempts that were blocked, for each pair of hosts.
     var stopped = SortedMap<UInt64, UInt64>()
 
-    func isConnected(_ a: HostID, _ b: HostID) -> Bool {
+    func canExchangePackets(between a: HostID, and b: HostID) -> Bool {
       // Fast path: usually no link is cut.
       if cutHosts.isEmpty && blocked.isEmpty { return true }
       return a == b || !(cutHosts.contains(a) || cutHosts.contains(b) || blocked.contains(pairKey(a, b)))
@@ -28,7 +28,8 @@ extension SimNetwork {
 
     /// Returns whether host `a` can open a connection to host `b`.
     func canInitiateConnection(from a: HostID, to b: HostID) -> Bool {
-      isConnected(a, b) && (blockedOneWay.isEmpty || !blockedOneWay.contains(directedPairKey(from: a, to: b)))
+      canExchangePackets(between: a, and: b)
+        && (blockedOneWay.isEmpty || !blockedOneWay.contains(directedPairKey(from: a, to: b)))
     }
 
     func directedPairKey(from a: HostID, to b: HostID) -> UInt64 { UInt64(a.number) << 32 | UInt64(b.number) }
@@ -67,7 +68,7 @@ extension SimNetwork {
 
   /// Kills a host's processes and closes its ports. Reachable peers receive a TCP reset. After a power loss they
   /// receive none, and time out instead.
-  public mutating func crash(_ host: HostID, silently: Bool, at now: Instant) {
+  public mutating func crash(_ host: HostID, isPowerLoss silently: Bool, at now: Instant) {
     for (address, listener) in listeners where listener == host { listeners[address] = nil }
     if silently { poweredOffHosts[host] = true }
     for (key, stall) in stalls where stall.dialler == host || stall.acceptor == host { stalls[key] = nil }
@@ -118,10 +119,12 @@ extension SimNetwork {
   }
 
   /// Returns whether traffic between two hosts is blocked.
-  public func isBlocked(_ a: HostID, _ b: HostID) -> Bool { connectivity.blocked.contains(connectivity.pairKey(a, b)) }
+  public func isTrafficBlocked(between a: HostID, and b: HostID) -> Bool {
+    connectivity.blocked.contains(connectivity.pairKey(a, b))
+  }
 
   /// Blocks a host's TCP port, so that connections to that port carry no traffic in either direction.
-  public mutating func blockPort(_ port: UInt16, of host: HostID, rejecting: Bool = false) {
+  public mutating func blockPort(_ port: UInt16, of host: HostID, rejectsConnections rejecting: Bool = false) {
     connectivity.rejectingPorts[connectivity.portKey(host: host, port: port)] = rejecting ? true : nil
     connectivity.blockedPorts[connectivity.portKey(host: host, port: port)] = true
   }
@@ -156,5 +159,7 @@ extension SimNetwork {
   }
 
   /// Whether packets pass between two hosts.
-  public func canReach(_ a: HostID, _ b: HostID) -> Bool { connectivity.isConnected(a, b) }
+  public func canExchangePackets(between a: HostID, and b: HostID) -> Bool {
+    connectivity.canExchangePackets(between: a, and: b)
+  }
 }

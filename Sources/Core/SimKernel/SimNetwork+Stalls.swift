@@ -22,11 +22,11 @@ extension SimNetwork {
   private static var longestRetransmissionWait: Duration { .seconds(30) }
 
   /// Records that a connection timed out during a partition while the host that initiated it still had data to send.
-  mutating func recordStalledConnection(of connection: Connection, at now: Instant) {
+  mutating func recordStalledConnection(_ connection: Connection, at now: Instant) {
     let a = connection.dialler
     let b = connection.acceptor
     guard connection.isEstablished, !a.isClosed, !b.isClosed, !a.waiting.isEmpty,
-      !connectivity.isConnected(a.host, b.host)
+      !connectivity.canExchangePackets(between: a.host, and: b.host)
     else {
       return
     }
@@ -36,7 +36,8 @@ extension SimNetwork {
 
   /// Schedules the next TCP retransmission for each stalled connection whose network partition has healed.
   mutating func scheduleRetransmissions(at now: Instant) {
-    for (key, stall) in stalls where stall.end == nil && connectivity.isConnected(stall.dialler, stall.acceptor) {
+    for (key, stall) in stalls
+    where stall.end == nil && connectivity.canExchangePackets(between: stall.dialler, and: stall.acceptor) {
       var next = stall.since
       var wait = Self.resendDelay
       var tries = 0

@@ -43,10 +43,10 @@ extension SimNetwork {
   public func addedLatency(at host: HostID) -> Duration { transport.impairments[host]?.addedLatency ?? .zero }
 
   /// Whether a single packet between two hosts is lost.
-  public mutating func losesPacket(from a: HostID, to b: HostID, rng: inout SeededRNG) -> Bool {
+  public mutating func samplePacketLoss(from a: HostID, to b: HostID, rng: inout SeededRNG) -> Bool {
     for host in a == b ? [] : [a, b] {
       guard let cable = transport.impairments[host], cable.lossPercent > 0 else { continue }
-      if rng.isTrue(withOdds: cable.lossPercent, in: 100) {
+      if rng.randomBool(numerator: cable.lossPercent, denominator: 100) {
         transport.lost[host, default: 0] += 1
         return true
       }

@@ -67,7 +67,7 @@ public struct SimNetwork<Message: Sendable>: Sendable {
 
   /// Assigns an IP address to a host. Several hosts may share an address. In that case, the first of them refuses
   /// connections to ports that have no listener.
-  public mutating func attach(_ host: HostID, ip: String) {
+  public mutating func assignAddress(to host: HostID, ip: String) {
     connectivity.addresses[host] = IPv4Address(ip)
     if hosts.contains(ip) { return }
     hosts[ip] = host
@@ -75,7 +75,7 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   }
 
   /// Releases the address of a host that was permanently removed.
-  public mutating func detach(_ host: HostID, ip: String) { if hosts[ip] == host { hosts[ip] = nil } }
+  public mutating func releaseAddress(of host: HostID, ip: String) { if hosts[ip] == host { hosts[ip] = nil } }
 
   /// Makes a host listen on an address. Does nothing if the IP address belongs to another host. When all hosts share
   /// one machine, it also does nothing if the address is already in use.

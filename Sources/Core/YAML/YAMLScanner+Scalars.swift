@@ -11,10 +11,10 @@ private struct YAMLFoldedWhitespace {
   mutating func consume(from source: inout YAMLSourceReader) {
     if source.isLineBreak() {
       if hasBreak {
-        moreBreaks += source.skipBreak()
+        moreBreaks += source.consumeLineBreak()
       } else {
         blanks = []
-        firstBreak = source.skipBreak()
+        firstBreak = source.consumeLineBreak()
         hasBreak = true
       }
     } else if hasBreak {
@@ -41,7 +41,9 @@ extension YAMLScanner {
     var end = start
     var text: [UInt8] = []
     var gap = YAMLFoldedWhitespace()
-    while !source.isAtDocumentMark("-"), !source.isAtDocumentMark("."), source[0] != UInt8(ascii: "#") {
+    while !source.isAtDocumentMarker(madeOf: "-"), !source.isAtDocumentMarker(madeOf: "."),
+      source[0] != UInt8(ascii: "#")
+    {
       while !source.isBlankOrLineEnd(), !endsPlainScalar {
         text += gap.folded
         gap = YAMLFoldedWhitespace()
@@ -79,7 +81,7 @@ extension YAMLScanner {
     source.skipCharacter()
     var text: [UInt8] = []
     while true {
-      if source.isAtDocumentMark("-") || source.isAtDocumentMark(".") {
+      if source.isAtDocumentMarker(madeOf: "-") || source.isAtDocumentMarker(madeOf: ".") {
         throw scanError("found unexpected document indicator", since: start)
       }
       if source.isAtEnd { throw scanError("found unexpected end of stream", since: start) }
@@ -93,7 +95,7 @@ extension YAMLScanner {
           if source.isLineBreak(ahead: 1) {
             // An escaped line break joins the lines without a space.
             source.skipCharacter()
-            source.skipBreak()
+            source.consumeLineBreak()
             gap.hasBreak = true
             break
           }
@@ -148,14 +150,14 @@ extension YAMLScanner {
 
   /// Scans a block scalar: `|` keeps line breaks and `>` folds them. The header may have `-` or `+` to strip or keep
   /// trailing breaks, and a digit for the indentation.
-  mutating func scanBlockScalar(folds: Bool) throws(YAMLError) -> YAMLToken {
+  mutating func scanBlockScalar(foldsLineBreaks folds: Bool) throws(YAMLError) -> YAMLToken {
     let start = source.mark
     source.skipCharacter()
     let (chomping, depth) = try scanBlockHeader(since: start)
     var column = depth.map { max(indent, 0) + $0 }
     var text: [UInt8] = []
     var firstBreak: [UInt8] = []
-    var (moreBreaks, end) = try scanBlockBreaks(column: &column, since: start)
+    var (moreBreaks, end) = try scanBlockScalarLineBreaks(column: &column, since: start)
     var wasIndented = false
     while source.mark.column == column, !source.isAtEnd {
       let isIndented = source.isBlank()
@@ -167,8 +169,8 @@ extension YAMLScanner {
       text += moreBreaks
       wasIndented = isIndented
       while !source.isLineEnd() { source.copyCharacter(to: &text) }
-      firstBreak = source.skipBreak()
-      (moreBreaks, end) = try scanBlockBreaks(column: &column, since: start)
+      firstBreak = source.consumeLineBreak()
+      (moreBreaks, end) = try scanBlockScalarLineBreaks(column: &column, since: start)
     }
     if chomping != UInt8(ascii: "-") { text += firstBreak }
     if chomping == UInt8(ascii: "+") { text += moreBreaks }
@@ -193,13 +195,13 @@ extension YAMLScanner {
     source.skipBlanks()
     source.skipComment()
     if !source.isLineEnd() { throw scanError("did not find expected comment or line break", since: start) }
-    source.skipBreak()
+    source.consumeLineBreak()
     return (chomping, depth)
   }
 
   /// Skips the indentation and empty lines in a block scalar. If the indentation `column` is nil, it is set from the
   /// first non-empty line.
-  private mutating func scanBlockBreaks(
+  private mutating func scanBlockScalarLineBreaks(
     column: inout Int?, since start: YAMLPosition
   ) throws(YAMLError) -> (breaks: [UInt8], end: YAMLPosition) {
     var breaks: [UInt8] = []
@@ -212,7 +214,7 @@ extension YAMLScanner {
         throw scanError("found a tab character where an indentation space is expected", since: start)
       }
       guard source.isLineBreak() else { break }
-      breaks += source.skipBreak()
+      breaks += source.consumeLineBreak()
       end = source.mark
     }
     if column == nil { column = max(deepest, indent + 1, 1) }

@@ -37,7 +37,7 @@ extension YAMLScanner {
       if handle.count > 1, handle.hasSuffix("!") {
         suffix = try scanTagURI(since: start)
       } else {
-        suffix = try scanTagURI(after: String(handle.dropFirst()), isOptional: true, since: start)
+        suffix = try scanTagURI(prefix: String(handle.dropFirst()), isOptional: true, since: start)
         (handle, suffix) = suffix.isEmpty ? ("", "!") : ("!", suffix)
       }
     }
@@ -56,7 +56,7 @@ extension YAMLScanner {
 
   /// Scans a tag URI, decoding percent escapes.
   private mutating func scanTagURI(
-    after head: String = "", isOptional: Bool = false, since start: YAMLPosition
+    prefix head: String = "", isOptional: Bool = false, since start: YAMLPosition
   ) throws(YAMLError) -> String {
     var text = Array(head.utf8)
     while source.isWordCharacter || ";/?:@&=+$,.!~*'()[]%".utf8.contains(source[0]), source[0] != 0 {
@@ -106,7 +106,7 @@ extension YAMLScanner {
     source.skipBlanks()
     source.skipComment()
     if !source.isLineEnd() { throw scanError("did not find expected comment or line break", since: start) }
-    source.skipBreak()
+    source.consumeLineBreak()
     return YAMLToken(kind: kind, start: start, end: end)
   }
 

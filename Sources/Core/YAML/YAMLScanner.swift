@@ -62,7 +62,7 @@ struct YAMLScanner {
   private mutating func scanNextToken() throws(YAMLError) {
     let before = source.mark
     skipToToken()
-    closeBlocks(downTo: source.mark.column, at: before)
+    closeBlocks(indentedBeyond: source.mark.column, at: before)
     let next = source[0]
     if next == 0 {
       source.advancePastFinalLine()
@@ -73,7 +73,7 @@ struct YAMLScanner {
       try closeAllBlocks()
       return tokens.append(try scanDirective())
     }
-    if source.isAtDocumentMark("-") || source.isAtDocumentMark(".") {
+    if source.isAtDocumentMarker(madeOf: "-") || source.isAtDocumentMarker(madeOf: ".") {
       try closeAllBlocks()
       return consumeToken(next == UInt8(ascii: "-") ? .documentStart : .documentEnd, length: 3)
     }
@@ -83,22 +83,22 @@ struct YAMLScanner {
     case "]": return try closeFlowCollection(.flowSequenceEnd)
     case "}": return try closeFlowCollection(.flowMappingEnd)
     case ",":
-      try dropPossibleKey()
+      try dropCandidateMappingKey()
       mayBeginKey = true
       return consumeToken(.flowEntry)
     case "-" where source.isBlankOrLineEnd(ahead: 1): return try scanBlockEntry()
     case "?" where isInFlow || source.isBlankOrLineEnd(ahead: 1): return try scanExplicitKey()
     case ":" where isInFlow || source.isBlankOrLineEnd(ahead: 1): return try scanValueIndicator()
     case "*", "&", "!":
-      try savePossibleKey()
+      try recordCandidateMappingKey()
       mayBeginKey = false
       return tokens.append(next == UInt8(ascii: "!") ? try scanTag() : try scanAnchorOrAlias())
     case "|" where !isInFlow, ">" where !isInFlow:
-      try dropPossibleKey()
+      try dropCandidateMappingKey()
       mayBeginKey = true
-      return tokens.append(try scanBlockScalar(folds: next == UInt8(ascii: ">")))
+      return tokens.append(try scanBlockScalar(foldsLineBreaks: next == UInt8(ascii: ">")))
     case "'", "\"":
-      try savePossibleKey()
+      try recordCandidateMappingKey()
       mayBeginKey = false
       return tokens.append(try scanQuotedScalar())
     default: break
@@ -106,7 +106,7 @@ struct YAMLScanner {
     guard beginsPlainScalar else {
       throw scanError("found character that cannot start any token", since: source.mark)
     }
-    try savePossibleKey()
+    try recordCandidateMappingKey()
     mayBeginKey = false
     let (token, endsLine) = try scanPlainScalar()
     if endsLine { mayBeginKey = true }
@@ -129,7 +129,7 @@ struct YAMLScanner {
       while source[0] == UInt8(ascii: " ") || source.isBlank() && (isInFlow || !mayBeginKey) { source.skipCharacter() }
       source.skipComment()
       guard source.isLineBreak() else { return }
-      source.skipBreak()
+      source.consumeLineBreak()
       if !isInFlow { mayBeginKey = true }
     }
   }
@@ -149,7 +149,7 @@ struct YAMLScanner {
 
   /// Opens a YAML block collection if the column is deeper than the current indentation. If a token index is given, the
   /// block's start token is inserted before that token.
-  private mutating func openBlock(_ kind: YAMLToken.Kind, at mark: YAMLPosition, before token: Int? = nil) {
+  private mutating func openBlock(_ kind: YAMLToken.Kind, at mark: YAMLPosition, beforeTokenIndex token: Int? = nil) {
     guard !isInFlow, indent < mark.column else { return }
     outerIndents.append(indent)
     indent = mark.column
@@ -157,7 +157,7 @@ struct YAMLScanner {
     tokens.insert(YAMLToken(kind: kind, start: mark, end: mark), at: index)
   }
 
-  private mutating func closeBlocks(downTo column: Int, at mark: YAMLPosition) {
+  private mutating func closeBlocks(indentedBeyond column: Int, at mark: YAMLPosition) {
     while !isInFlow, indent > column {
       tokens.append(YAMLToken(kind: .blockEnd, start: mark, end: mark))
       indent = outerIndents.removeLast()
@@ -165,14 +165,14 @@ struct YAMLScanner {
   }
 
   private mutating func openFlowCollection(_ kind: YAMLToken.Kind) throws(YAMLError) {
-    try savePossibleKey()
+    try recordCandidateMappingKey()
     possibleKeys.append(CandidateMappingKey())
     mayBeginKey = true
     consumeToken(kind)
   }
 
   private mutating func closeFlowCollection(_ kind: YAMLToken.Kind) throws(YAMLError) {
-    try dropPossibleKey()
+    try dropCandidateMappingKey()
     if isInFlow { possibleKeys.removeLast() }
     mayBeginKey = false
     consumeToken(kind)
@@ -180,8 +180,8 @@ struct YAMLScanner {
 
   /// Closes all open blocks and discards any candidate key.
   private mutating func closeAllBlocks() throws(YAMLError) {
-    closeBlocks(downTo: -1, at: source.mark)
-    try dropPossibleKey()
+    closeBlocks(indentedBeyond: -1, at: source.mark)
+    try dropCandidateMappingKey()
     mayBeginKey = false
   }
 
@@ -197,15 +197,15 @@ struct YAMLScanner {
     return false
   }
 
-  private mutating func savePossibleKey() throws(YAMLError) {
+  private mutating func recordCandidateMappingKey() throws(YAMLError) {
     guard mayBeginKey else { return }
-    try dropPossibleKey()
+    try dropCandidateMappingKey()
     possibleKeys[possibleKeys.count - 1] = CandidateMappingKey(
       isPossible: true, isRequired: !isInFlow && indent == source.mark.column,
       token: taken + tokens.count - head, mark: source.mark)
   }
 
-  private mutating func dropPossibleKey() throws(YAMLError) {
+  private mutating func dropCandidateMappingKey() throws(YAMLError) {
     let key = possibleKeys[possibleKeys.count - 1]
     if key.isPossible, key.isRequired { throw scanError("could not find expected ':'", since: key.mark) }
     possibleKeys[possibleKeys.count - 1].isPossible = false
@@ -218,7 +218,7 @@ struct YAMLScanner {
       }
       openBlock(.blockSequenceStart, at: source.mark)
     }
-    try dropPossibleKey()
+    try dropCandidateMappingKey()
     mayBeginKey = true
     consumeToken(.blockEntry)
   }
@@ -228,7 +228,7 @@ struct YAMLScanner {
       if !mayBeginKey { throw scanError("mapping keys are not allowed in this context", since: source.mark) }
       openBlock(.blockMappingStart, at: source.mark)
     }
-    try dropPossibleKey()
+    try dropCandidateMappingKey()
     mayBeginKey = !isInFlow
     consumeToken(.key)
   }
@@ -239,7 +239,7 @@ struct YAMLScanner {
     if try isKeyStillPossible(atFlowLevel: index) {
       let key = possibleKeys[index]
       tokens.insert(YAMLToken(kind: .key, start: key.mark, end: key.mark), at: head + key.token - taken)
-      openBlock(.blockMappingStart, at: key.mark, before: key.token)
+      openBlock(.blockMappingStart, at: key.mark, beforeTokenIndex: key.token)
       possibleKeys[index].isPossible = false
       mayBeginKey = false
     } else {

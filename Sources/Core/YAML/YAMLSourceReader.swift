@@ -73,7 +73,7 @@ struct YAMLSourceReader {
   }
 
   /// Returns whether the current line starts with a document marker: `---` or `...`, depending on `character`.
-  func isAtDocumentMark(_ character: Unicode.Scalar) -> Bool {
+  func isAtDocumentMarker(madeOf character: Unicode.Scalar) -> Bool {
     let byte = UInt8(ascii: character)
     return mark.column == 0 && self[0] == byte && self[1] == byte && self[2] == byte && isBlankOrLineEnd(ahead: 3)
   }
@@ -96,7 +96,7 @@ struct YAMLSourceReader {
 
   /// Skips a line break and returns its normalized bytes.
   @discardableResult
-  mutating func skipBreak() -> [UInt8] {
+  mutating func consumeLineBreak() -> [UInt8] {
     guard isLineBreak() else { return [] }
     let width = YAMLSourceReader.utf8SequenceLength(leadByte: self[0])
     let meaning = width == 3 ? Array(bytes[offset..<offset + 3]) : [0x0A]

@@ -151,7 +151,7 @@ public struct IPAMAddressSpace: Sendable {
 
   /// Allocates the requested address in a pool, or any free address if none is requested.
   public mutating func requestAddress(
-    in id: AddressPoolID, preferring wanted: IPv4Address? = nil, isSerial: Bool
+    in id: AddressPoolID, specificAddress wanted: IPv4Address? = nil, afterLastAllocated isSerial: Bool
   ) throws(IPAMError) -> IPv4AddressWithPrefix {
     guard pools.contains(id.subnet) else { throw .unknownPool }
     if let wanted, !id.subnet.contains(wanted) { throw .addressOutOfRange }
@@ -160,7 +160,7 @@ public struct IPAMAddressSpace: Sendable {
         try pools[existing: id.subnet].addresses.reserve(wanted.raw)
         return IPv4AddressWithPrefix(wanted, prefixLength: id.subnet.prefixLength)
       }
-      let raw = try pools[existing: id.subnet].addresses.allocate(in: id.range?.range, isSerial: isSerial)
+      let raw = try pools[existing: id.subnet].addresses.allocate(in: id.range?.range, afterLastAllocated: isSerial)
       return IPv4AddressWithPrefix(IPv4Address(raw: raw), prefixLength: id.subnet.prefixLength)
     } catch {
       switch error {

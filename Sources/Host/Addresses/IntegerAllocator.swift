@@ -41,7 +41,7 @@ public struct IntegerAllocator: Sendable {
   }
 
   /// Whether a number is in use.
-  public func contains(_ number: UInt32) -> Bool {
+  public func isAllocated(_ number: UInt32) -> Bool {
     guard range.contains(number) else { return false }
     return (words[number >> 6] ?? 0) & (1 << UInt64(number & 63)) != 0
   }
@@ -49,13 +49,14 @@ public struct IntegerAllocator: Sendable {
   /// Reserves a specific number. The position from which serial allocation continues does not change.
   public mutating func reserve(_ number: UInt32) throws(ReservationError) {
     if !range.contains(number) { throw .outside(number) }
-    if contains(number) { throw .taken(number) }
+    if isAllocated(number) { throw .taken(number) }
     markAllocated(number)
   }
 
   /// Allocates a free number in `part`, which defaults to the whole range. Normally this is the lowest free number. In
   /// serial mode, it is the first free number after the one allocated last.
-  public mutating func allocate(in part: ClosedRange<UInt32>? = nil, isSerial: Bool) throws(ReservationError) -> UInt32
+  public mutating func allocate(in part: ClosedRange<UInt32>? = nil, afterLastAllocated isSerial: Bool)
+    throws(ReservationError) -> UInt32
   {
     let part = (part ?? range).clamped(to: range)
     var free: UInt32?
@@ -68,7 +69,7 @@ public struct IntegerAllocator: Sendable {
 
   /// Releases a number. Does nothing if it is already free.
   public mutating func release(_ number: UInt32) {
-    if !contains(number) { return }
+    if !isAllocated(number) { return }
     let word = words[existing: number >> 6] & ~(1 << UInt64(number & 63))
     words[number >> 6] = word == 0 ? nil : word
     count -= 1

@@ -18,7 +18,7 @@ public struct PublishedPortAllocator: Sendable {
   public init() {}
 
   /// Whether a port is in use.
-  public func contains(_ port: UInt32) -> Bool { inUse.contains(port) }
+  public func isAllocated(_ port: UInt32) -> Bool { inUse.isAllocated(port) }
 
   /// Reserves a specific port.
   public mutating func reserve(_ port: UInt32) throws(IntegerAllocator.ReservationError) {
@@ -29,7 +29,7 @@ public struct PublishedPortAllocator: Sendable {
 
   /// Allocates the next free dynamic port.
   public mutating func allocate() throws(IntegerAllocator.ReservationError) -> UInt32 {
-    let port = try chosen.allocate(isSerial: true)
+    let port = try chosen.allocate(afterLastAllocated: true)
     try inUse.reserve(port)
     return port
   }

@@ -20,7 +20,7 @@ public struct VXLANIDAllocator: Sendable {
   /// requested IDs, which are used first. The remaining subnets get free IDs.
   ///
   /// If any allocation fails, none takes effect.
-  public mutating func allocate(count: Int, preferring text: String?) throws(VXLANError) -> [UInt32] {
+  public mutating func allocate(count: Int, requestedIDList text: String?) throws(VXLANError) -> [UInt32] {
     var wanted: [UInt32] = []
     for part in text?.split(separator: ",", omittingEmptySubsequences: false) ?? [] {
       guard let id = UInt32(part) else { throw .invalid(String(part)) }
@@ -33,7 +33,7 @@ public struct VXLANIDAllocator: Sendable {
           try ids.reserve(wanted[index])
           taken.append(wanted[index])
         } else {
-          taken.append(try ids.allocate(in: VXLANIDAllocator.dynamic, isSerial: true))
+          taken.append(try ids.allocate(in: VXLANIDAllocator.dynamic, afterLastAllocated: true))
         }
       }
     } catch {

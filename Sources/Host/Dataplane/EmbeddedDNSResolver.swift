@@ -29,13 +29,13 @@ public enum EmbeddedDNSResolver {
   ) -> DNSLookupResult? {
     switch question.kind {
     case .host, .a:
-      guard var addresses = resolveName(of: question.name, on: networks) else { return nil }
+      guard var addresses = resolveName(question.name, on: networks) else { return nil }
       rng.shuffle(&addresses)
       return .addresses(addresses)
     // A known name has no AAAA record, and the query is not forwarded.
-    case .aaaa: return resolveName(of: question.name, on: networks) == nil ? nil : .noRecords
+    case .aaaa: return resolveName(question.name, on: networks) == nil ? nil : .noRecords
     case .other(let type):
-      return type.uppercased() == "MX" && resolveName(of: question.name, on: networks) != nil ? .noRecords : nil
+      return type.uppercased() == "MX" && resolveName(question.name, on: networks) != nil ? .noRecords : nil
     case .pointer:
       guard let address = IPv4Address(question.name) else { return nil }
       for network in networks {
@@ -47,7 +47,7 @@ public enum EmbeddedDNSResolver {
 
   /// Resolves a name by first looking it up unchanged on every network. If that fails and the name has the form
   /// `NAME.NETWORK`, looks up `NAME` on the network `NETWORK`.
-  private static func resolveName(of name: String, on networks: [DNSSearchNetwork]) -> [IPv4Address]? {
+  private static func resolveName(_ name: String, on networks: [DNSSearchNetwork]) -> [IPv4Address]? {
     let name = name.hasSuffix(".") ? String(name.dropLast()) : name
     for network in networks {
       if let found = network.view.addresses(of: name) { return found }

@@ -45,7 +45,7 @@ public struct EndpointTable: Sendable {
   }
 
   /// Returns when a container was removed from load balancing; nil if it has not been.
-  public func departureTime(of container: ContainerID) -> Instant? {
+  public func loadBalancerRemovalTime(of container: ContainerID) -> Instant? {
     for list in entries.values {
       for entry in list where entry.record.container == container { return earliest(entry.disabled, entry.left) }
     }
@@ -53,7 +53,7 @@ public struct EndpointTable: Sendable {
   }
 
   /// Returns whether a container or service name resolves, or recently resolved, to this address.
-  public func hasRecentlyResolved(to address: IPv4Address, forName name: String) -> Bool {
+  public func resolvesOrRecentlyResolved(to address: IPv4Address, forName name: String) -> Bool {
     let name = name.lowercased().hasPrefix("tasks.") ? String(name.lowercased().dropFirst(6)) : name.lowercased()
     return entries.values.joined().contains { entry in
       let service = entry.record.service

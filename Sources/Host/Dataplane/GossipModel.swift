@@ -73,8 +73,8 @@ public struct GossipModel: Sendable {
   public mutating func updateConnectivity(
     _ hosts: [HostID], at now: Instant, reach: (HostID, HostID) -> GossipReachability
   ) {
-    let whole = GossipModel.connectedComponents(of: hosts) { reach($0, $1) == .udpAndTCP }
-    let any = GossipModel.connectedComponents(of: hosts) { reach($0, $1) != .none }
+    let whole = GossipModel.connectedComponentNumbers(of: hosts) { reach($0, $1) == .udpAndTCP }
+    let any = GossipModel.connectedComponentNumbers(of: hosts) { reach($0, $1) != .none }
     // The first node to declare a member dead broadcasts that, and its peers drop the member at once.
     var verdicts = SortedMap<NodePair, Instant>()
     for observer in hosts {
@@ -106,7 +106,7 @@ public struct GossipModel: Sendable {
 
   /// Sets whether a node can perform a bulk sync, in which it downloads all of a network's endpoint records over TCP on
   /// joining the network. Returns true if the setting changed.
-  public mutating func setBulkSyncIfChanged(of host: HostID, isEnabled getsBulk: Bool, at now: Instant) -> Bool {
+  public mutating func tryChangeBulkSyncAvailability(of host: HostID, to getsBulk: Bool, at now: Instant) -> Bool {
     if getsBulk != withoutBulk.contains(host) { return false }
     withoutBulk[host] = getsBulk ? nil : now
     revision += 1
@@ -136,7 +136,7 @@ public struct GossipModel: Sendable {
 
   /// Returns whether `observer` still considers `owner` a live member.
   public func considersAlive(observer: HostID, owner: HostID, at now: Instant) -> Bool {
-    lastSyncedInstant(of: observer, withRecordsOf: owner, salt: 0, at: now) != nil
+    lastSyncedInstant(of: observer, withRecordsOf: owner, delaySeed: 0, at: now) != nil
   }
 
   /// Returns whether gossip from `owner` to `observer` is neither disrupted nor lossy.
@@ -159,7 +159,9 @@ public struct GossipModel: Sendable {
 
   /// Returns how up to date node `observer`'s copy of node `owner`'s endpoint records is: it includes every change up
   /// to the returned time. Returns nil if `observer` has no copy. `salt` seeds the random propagation delay.
-  func lastSyncedInstant(of observer: HostID, withRecordsOf owner: HostID, salt: UInt64, at now: Instant) -> Instant? {
+  func lastSyncedInstant(of observer: HostID, withRecordsOf owner: HostID, delaySeed salt: UInt64, at now: Instant)
+    -> Instant?
+  {
     if observer == owner { return now }
     if !peerStates.isEmpty, let hearing = peerStates[NodePair(observer: observer, owner: owner)] {
       switch hearing {
@@ -171,12 +173,13 @@ public struct GossipModel: Sendable {
       }
     }
     let loss = losses.isEmpty ? 0 : min(max(losses[observer] ?? 0, losses[owner] ?? 0), GossipModel.fatalLoss)
-    return now - propagationDelay(to: observer, salt: salt) - GossipModel.longestDelay * Int64(loss) / Int64(100 - loss)
+    return now - propagationDelay(to: observer, randomSeed: salt) - GossipModel.longestDelay * Int64(loss)
+      / Int64(100 - loss)
   }
 
   /// Returns how long one gossip update takes to reach a node. The delay models the wait for the sender's next gossip
   /// round.
-  private func propagationDelay(to observer: HostID, salt: UInt64) -> Duration {
+  private func propagationDelay(to observer: HostID, randomSeed salt: UInt64) -> Duration {
     var word = (salt &+ UInt64(observer.number) &* 0x9E37_79B9_7F4A_7C15) ^ (salt >> 29)
     word = (word ^ (word >> 30)) &* 0xBF58_476D_1CE4_E5B9
     return .milliseconds(Int64(word >> 32) % 190 + 10)
@@ -208,7 +211,7 @@ public struct GossipModel: Sendable {
   ///   - memberCount: the number of members, including unresponsive ones.
   ///   - confirmations: the number of other members that can confirm the suspicion.
   static func suspicionTimeout(memberCount: Int, confirmations: Int) -> Duration {
-    let shortest = Duration.milliseconds(4 * max(1_000, log10Times1000(memberCount)))
+    let shortest = Duration.milliseconds(4 * max(1_000, log10InThousandths(memberCount)))
     if memberCount < 4 { return shortest }
     // Two confirmations are expected. The timeout shrinks towards the minimum with the logarithm of the number
     // received.
@@ -217,7 +220,7 @@ public struct GossipModel: Sendable {
   }
 
   /// Returns 1000 times the base-10 logarithm, computed in integers so that it is identical on every platform.
-  static func log10Times1000(_ number: Int) -> Int64 {
+  static func log10InThousandths(_ number: Int) -> Int64 {
     var rest = UInt64(max(1, number)) * 1_000_000
     var whole = Int64(0)
     while rest >= 10_000_000 {
@@ -257,7 +260,7 @@ public struct GossipModel: Sendable {
 
   /// Groups the nodes into connected components. Returns an array, indexed by host, in which nodes of the same
   /// component have the same number.
-  private static func connectedComponents(of hosts: [HostID], canReach reach: (HostID, HostID) -> Bool) -> [Int] {
+  private static func connectedComponentNumbers(of hosts: [HostID], canReach reach: (HostID, HostID) -> Bool) -> [Int] {
     var groups = Array(repeating: -1, count: (hosts.last?.index ?? -1) + 1)
     for (number, first) in hosts.enumerated() where groups[first.index] < 0 {
       var found = [first]

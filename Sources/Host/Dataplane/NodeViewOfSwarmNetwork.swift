@@ -36,20 +36,23 @@ public struct NodeViewOfSwarmNetwork: Sendable {
     for entry in entries where entry.joined >= arrival ?? .zero || entry.record.service?.ports.isEmpty == false {
       // Each change propagates independently, with its own delay.
       let salt = entry.record.container.leadingNumber
-      func hasReceivedChange(madeAt change: Instant?, saltOffset number: UInt64) -> Bool {
+      func hasReceivedChange(madeAt change: Instant?, delaySeedOffset number: UInt64) -> Bool {
         guard let change else { return false }
-        return gossip.lastSyncedInstant(of: observer, withRecordsOf: entry.owner, salt: salt &+ number, at: now).map {
-          change <= $0
-        }
+        return gossip.lastSyncedInstant(of: observer, withRecordsOf: entry.owner, delaySeed: salt &+ number, at: now)
+          .map {
+            change <= $0
+          }
           ?? false
       }
-      if !hasReceivedChange(madeAt: entry.joined, saltOffset: 0) || hasReceivedChange(madeAt: entry.left, saltOffset: 1)
+      if !hasReceivedChange(madeAt: entry.joined, delaySeedOffset: 0)
+        || hasReceivedChange(madeAt: entry.left, delaySeedOffset: 1)
       {
         continue
       }
       endpoints.append(
         KnownEndpoint(
-          owner: entry.owner, record: entry.record, isDisabled: hasReceivedChange(madeAt: entry.disabled, saltOffset: 2)
+          owner: entry.owner, record: entry.record,
+          isDisabled: hasReceivedChange(madeAt: entry.disabled, delaySeedOffset: 2)
         ))
     }
     // A real node orders endpoints as it learns of them, its own first, and sends the first connection to the last.
@@ -95,13 +98,13 @@ public struct NodeViewOfSwarmNetwork: Sendable {
   public func endpoint(at address: IPv4Address) -> KnownEndpoint? { endpoints.first { $0.record.address == address } }
 
   /// Returns the tasks to which a service's virtual IP load-balances; nil if the virtual IP is unknown.
-  public func tasks(behind address: IPv4Address) -> ServiceBackends? {
+  public func serviceBackends(forVirtualIP address: IPv4Address) -> ServiceBackends? {
     let tasks = endpoints.filter { $0.record.service?.virtualAddress == address }
     return tasks.first?.record.service.map { ServiceBackends(service: $0.id, endpoints: tasks) }
   }
 
   /// Returns the tasks and target port behind a routing mesh port; nil if no service publishes the port.
-  public func tasks(behind port: UInt16, over transport: TransportProtocol) -> (
+  public func routingMeshBackends(forPublishedPort port: UInt16, over transport: TransportProtocol) -> (
     rotation: ServiceBackends, port: UInt16
   )? {
     func matchingMeshPort(of endpoint: KnownEndpoint) -> RoutingMeshPort? {

@@ -35,7 +35,7 @@ public struct BuildCache: Sendable {
   private static let limitBytes: UInt64 = 512 << 20
 
   /// Returns the cache entry for `key` and marks it as used.
-  public mutating func recordMarkingAsUsed(forKey key: String, at now: Instant) -> Record? {
+  public mutating func lookUpAndMarkUsed(key: String, at now: Instant) -> Record? {
     records.update(key) { record in
       record.lastUsed = now
       record.useCount += 1

@@ -48,7 +48,7 @@ public struct ContainerConfig: Equatable, Sendable {
   /// Returns this config with its unset fields taken from the image's config.
   ///
   /// Source: moby/moby `daemon/commit.go` (`merge`).
-  public func merged(from image: ImageConfig) -> ContainerConfig {
+  public func withDefaults(from image: ImageConfig) -> ContainerConfig {
     var filled = self
     if filled.user.isEmpty { filled.user = image.user }
     var exposed = Set(filled.exposedPorts)
@@ -64,7 +64,7 @@ public struct ContainerConfig: Equatable, Sendable {
       if filled.entrypoint == nil { filled.entrypoint = image.entrypoint }
     }
     if let check = filled.healthCheck {
-      filled.healthCheck = check.merged(from: image.healthCheck)
+      filled.healthCheck = check.fillingUnsetFields(from: image.healthCheck)
     } else {
       filled.healthCheck = image.healthCheck
     }

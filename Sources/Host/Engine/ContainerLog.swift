@@ -168,14 +168,14 @@ struct LogRotation: Sendable, Equatable {
     let isFile = host.logDriver == "json-file"
     if isFile && host.logOptions.isEmpty { return nil }
     // Other drivers send nothing here. Their logs are read from a cache with the local driver's defaults.
-    let size = host.logOptions["max-size"].flatMap { LogRotation.parseSize(of: $0, unit: isFile ? 1_000 : 1_024) }
+    let size = host.logOptions["max-size"].flatMap { LogRotation.parseByteCount($0, unit: isFile ? 1_000 : 1_024) }
     guard let size = size ?? (isFile ? nil : 20 << 20) else { return nil }
     fileSize = size
     fileCount = max(1, host.logOptions["max-file"].flatMap { Int($0) } ?? (isFile ? 1 : 5))
   }
 
   /// Parses a size such as `10m`. Returns nil for invalid text and for `-1`, which means unlimited.
-  static func parseSize(of text: String, unit: Int) -> Int? {
+  static func parseByteCount(_ text: String, unit: Int) -> Int? {
     let digits = text.prefix { $0.isNumber || $0 == "." }
     let letter = text.dropFirst(digits.count).first ?? "b"
     let powers: [Character: Int] = ["b": 0, "k": 1, "m": 2, "g": 3, "t": 4]

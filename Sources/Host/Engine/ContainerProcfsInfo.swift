@@ -30,7 +30,7 @@ struct ContainerProcfsInfo: Sendable {
       ]
       for (folder, files) in folders {
         for (name, text) in files {
-          try? tree.makeDirectory(FileTree.parentDirectory(of: folder + name), parents: true, at: now)
+          try? tree.makeDirectory(FileTree.parentDirectory(of: folder + name), createsParents: true, at: now)
           try? tree.write(folder + name, contents: Array(text.utf8) + (text.hasSuffix("\0") ? [] : [10]), at: now)
         }
       }
@@ -55,7 +55,9 @@ struct ContainerProcfsInfo: Sendable {
     let bound = host.value.capabilities
     let held = ["", "0", "root"].contains(config.value.user.prefix { $0 != ":" }) ? bound : []
     let sets: [(String, LinuxCapabilities)] = [("Inh", []), ("Prm", held), ("Eff", held), ("Bnd", bound), ("Amb", [])]
-    let powers = sets.map { "\nCap\($0):\t" + String($1.rawValue, radix: 16).rightAligned(toWidth: 16, with: "0") }
+    let powers = sets.map {
+      "\nCap\($0):\t" + String($1.rawValue, radix: 16).rightAligned(toWidth: 16, paddingWith: "0")
+    }
     return [
       "cgroup": "3:pids:/docker/\(id)\n2:memory:/docker/\(id)\n1:cpu:/docker/\(id)",
       "cmdline": commandLine.map { $0 + "\0" }.joined(), "comm": name,
@@ -80,13 +82,13 @@ struct ContainerProcfsInfo: Sendable {
 
   private var controlGroups: SortedMap<String, String> {
     let host = host.value
-    func formatLimit(_ limit: Int64, else defaultLimit: Int64 = 9_223_372_036_854_771_712) -> String {
+    func formatLimit(_ limit: Int64, default defaultLimit: Int64 = 9_223_372_036_854_771_712) -> String {
       String(limit > 0 ? limit : defaultLimit)
     }
     return [
-      "cpu/cpu.cfs_period_us": formatLimit(host.cpuPeriod, else: 100_000),
-      "cpu/cpu.cfs_quota_us": formatLimit(max(host.cpuQuota, host.nanoCPUs / 10_000), else: -1),
-      "cpu/cpu.shares": formatLimit(host.cpuShares, else: 1_024),
+      "cpu/cpu.cfs_period_us": formatLimit(host.cpuPeriod, default: 100_000),
+      "cpu/cpu.cfs_quota_us": formatLimit(max(host.cpuQuota, host.nanoCPUs / 10_000), default: -1),
+      "cpu/cpu.shares": formatLimit(host.cpuShares, default: 1_024),
       "cpuset/cpuset.cpus": host.cpusetCpus.isEmpty ? "0-\(cpus - 1)" : host.cpusetCpus,
       "memory/memory.limit_in_bytes": formatLimit(host.memory),
       "memory/memory.memsw.limit_in_bytes": formatLimit(host.memorySwap),
@@ -98,7 +100,7 @@ struct ContainerProcfsInfo: Sendable {
 
 extension Engine {
   /// Returns the data from which a container's `/proc`, `/sys` and mount table are generated.
-  func kernelInfo(of containerNumber: ContainerNumber, at now: Instant) -> ContainerProcfsInfo {
+  func procfsInfo(of containerNumber: ContainerNumber, at now: Instant) -> ContainerProcfsInfo {
     let container = disk.containers[existing: containerNumber]
     return ContainerProcfsInfo(
       id: container.id, hostname: container.hostname, config: container.config, host: container.host,
@@ -111,7 +113,7 @@ extension Engine {
 
 extension String {
   /// Returns the string right-aligned in a column of `width` characters.
-  package func rightAligned(toWidth width: Int, with filler: Character = " ") -> String {
+  package func rightAligned(toWidth width: Int, paddingWith filler: Character = " ") -> String {
     String(repeating: filler, count: Swift.max(0, width - count)) + self
   }
 }

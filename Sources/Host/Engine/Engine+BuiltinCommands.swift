@@ -110,13 +110,13 @@ extension Engine {
       let minutes = now.nanoseconds / 60_000_000_000
       return BuiltinCommandResult(output: " up \(minutes) min,  load average: 0.00, 0.00, 0.00\n")
     case "df":
-      return BuiltinCommandResult(output: MountTable(kernelInfo(of: containerNumber, at: now)).formatDfOutput(command))
+      return BuiltinCommandResult(output: MountTable(procfsInfo(of: containerNumber, at: now)).formatDfOutput(command))
     case "free": return BuiltinCommandResult(output: formatFreeCommandOutput())
     case "mount" where arguments.contains(where: { $0.contains("/") && $0 != arguments[0] }):
       let reason =
         container.host.value.isPrivileged ? "not modelled; use a Docker volume" : "permission denied (are you root?)"
       return BuiltinCommandResult(code: 1, error: "mount: \(reason)\n")
-    case "mount": return BuiltinCommandResult(output: MountTable(kernelInfo(of: containerNumber, at: now)).text)
+    case "mount": return BuiltinCommandResult(output: MountTable(procfsInfo(of: containerNumber, at: now)).text)
     case "ping":
       // Busybox's ping needs a raw socket.
       guard personaWithoutCaching(of: containerNumber).name == "busybox",
@@ -137,7 +137,7 @@ extension Engine {
         return BuiltinCommandResult(code: 1, error: "\(name): \(SimulatedPackageManager.listPath): \(error.message)\n")
       }
     case "ip", "ifconfig", "route", "arp", "netstat", "ss":
-      if let refusal = networkCommandErrorOutput(arguments, of: containerNumber)
+      if let refusal = unsupportedNetworkCommandError(arguments, of: containerNumber)
         ?? unknownInterfaceErrorOutput(arguments, of: containerNumber)
       {
         return BuiltinCommandResult(code: 1, error: refusal)

@@ -11,20 +11,20 @@ extension Engine {
   func runHealthCheckCommand(_ commandLine: [String], of containerNumber: ContainerNumber) -> BuiltinCommandResult? {
     let isUp = isServingRequests(containerNumber)
     let name = commandLine.first?.split(separator: "/").last.map(String.init) ?? ""
-    func resultIfServing(output text: String, otherwiseError refusal: String, failureCode code: Int32 = 1)
+    func resultIfServing(output text: String, otherwiseError refusal: String, failureExitCode code: Int32 = 1)
       -> BuiltinCommandResult
     {
       isUp ? BuiltinCommandResult(output: text + "\n") : BuiltinCommandResult(code: code, error: refusal + "\n")
     }
     switch name {
     case "pg_isready":
-      if !Engine.targetsLocalhost(commandLine) { return nil }
+      if !Engine.commandTargetsLocalhost(commandLine) { return nil }
       if commandLine.contains("-q") { return BuiltinCommandResult(code: isUp ? 0 : 2) }
       let prefix = "/var/run/postgresql:5432 - "
       return BuiltinCommandResult(
         code: isUp ? 0 : 2, output: prefix + (isUp ? "accepting connections\n" : "no response\n"))
     case "mysqladmin", "mariadb-admin":
-      if !Engine.targetsLocalhost(commandLine) { return nil }
+      if !Engine.commandTargetsLocalhost(commandLine) { return nil }
       return resultIfServing(
         output: "mysqld is alive",
         otherwiseError: "\(name): connect to server at 'localhost' failed\nerror: 'Can't connect to local server'")
@@ -32,7 +32,7 @@ extension Engine {
     case "rabbitmq-diagnostics", "rabbitmqctl":
       return resultIfServing(
         output: commandLine.contains("ping") ? "Ping succeeded" : "Node rabbit@localhost is up and running",
-        otherwiseError: "Error: unable to perform an operation on node 'rabbit@localhost'.", failureCode: 69)
+        otherwiseError: "Error: unable to perform an operation on node 'rabbit@localhost'.", failureExitCode: 69)
     case "mongo", "mongosh":
       guard commandLine.contains(where: { $0.includes("ping") || $0.includes("hello") }) else { return nil }
       return resultIfServing(
@@ -43,7 +43,7 @@ extension Engine {
       return resultIfServing(
         output: " ?column? \n----------\n        1\n(1 row)\n",
         otherwiseError: "psql: error: connection to server on socket \"/var/run/postgresql/.s.PGSQL.5432\" failed",
-        failureCode: 2)
+        failureExitCode: 2)
     case "mariadb", "mysql":
       guard let query = commandLine.last?.lowercased(), query.includes("select 1") else { return nil }
       return resultIfServing(
@@ -58,7 +58,7 @@ extension Engine {
   }
 
   /// Returns whether a health check command targets the local host.
-  private static func targetsLocalhost(_ commandLine: [String]) -> Bool {
+  private static func commandTargetsLocalhost(_ commandLine: [String]) -> Bool {
     var host: String?
     for (index, word) in commandLine.enumerated() {
       if word == "-h" || word == "--host" { host = index + 1 < commandLine.count ? commandLine[index + 1] : nil }

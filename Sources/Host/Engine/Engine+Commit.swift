@@ -11,7 +11,9 @@ extension Engine {
   /// Returns a container's file system changes as a layer on top of its image.
   ///
   /// Source: moby/moby `daemon/commit.go` (`exportContainerRw`).
-  public mutating func makeLayer(of key: ContainerReference, at now: Instant) throws(EngineError) -> Image.Layer {
+  public mutating func makeLayerFromChanges(of key: ContainerReference, at now: Instant) throws(EngineError)
+    -> Image.Layer
+  {
     let changes = try fileChanges(of: key, at: now)
     let files = writableLayerFiles(of: try findContainerNumber(key)) ?? FileTree()
     return Image.Layer(TarArchive(changes, of: files))
@@ -21,14 +23,15 @@ extension Engine {
   public func imageWithLayerContentsLoaded(_ image: Image) -> Image {
     if image.layers.allSatisfy({ $0.content != nil }) { return image }
     var base = image
-    base.layers = config.library.value.persona(named: image.persona, tag: image.personaTag).layersFilledWithImageFiles(
-      image.layers)
+    base.layers = config.library.value.persona(named: image.persona, tag: image.personaTag)
+      .layersWithImageFilesInTopLayer(
+        image.layers)
     return base
   }
 
   /// Returns the image that a public registry would serve for the named built-in image definition (persona). The image
   /// gets the given digest. Returns nil if there is no such definition.
-  public func registryImage(ofPersona name: String, tag: String?, digest: String) -> Image? {
+  public func publicRegistryImage(forPersona name: String, tag: String?, digest: String) -> Image? {
     let text = tag.map { "\(name):\($0)" } ?? name
     guard let reference = try? ImageReference(text), let persona = try? config.library.value.persona(for: reference)
     else { return nil }
@@ -39,7 +42,7 @@ extension Engine {
 
   /// Chooses which built-in image definition (persona) simulates an imported image. The image's names are tried first,
   /// and then its files.
-  public func inferPersona(ofNames names: [ImageReference], files: FileTree) -> (name: String, tag: String?) {
+  public func inferPersona(fromImageNames names: [ImageReference], files: FileTree) -> (name: String, tag: String?) {
     for name in names {
       if let known = config.library.value.matchingPersona(of: name) {
         return (known.name, name.tag ?? known.tags.first)

@@ -62,7 +62,7 @@ extension Engine {
     let name = try reserveName(spec.name, for: id)
     let endpoints = try requestedEndpoints(spec)
     let mounts = try resolveMounts(
-      config: filled.value, hostConfig: spec.host.value, isReal: skipsImageDefaults || image.isReal, at: now)
+      config: filled.value, hostConfig: spec.host.value, forRealDocker: skipsImageDefaults || image.isReal, at: now)
     var container = Container(
       id: id, name: name, created: now, config: filled, host: deduplicatedHostConfig(spec.host),
       task: spec.task.map { Shared($0) },
@@ -94,7 +94,7 @@ extension Engine {
       guard let id = endpoint.id(in: known.id) else { continue }
       throw .network(.endpointAnnounced(newName: reserved, network: endpoint.network.description, id))
     }
-    disk.moveLinks(from: old, to: reserved)
+    disk.renameLinks(from: old, to: reserved)
     disk.names[old] = nil
     disk.names[reserved] = number
     disk.containers[existing: number].name = reserved
@@ -122,7 +122,7 @@ extension Engine {
       }
       if check.retries < 0 { throw .invalidConfig(.negativeRetries) }
     }
-    if let error = host.validationError(cpus: self.config.cpus) { throw .invalidConfig(error) }
+    if let error = host.validationError(hostCPUCount: self.config.cpus) { throw .invalidConfig(error) }
     for text in host.volumesFrom ?? [] {
       let name = String(text.prefix { $0 != ":" })
       if (try? findContainerNumber(.typed(name))) == nil { throw .invalidConfig(.volumesFrom(name)) }
@@ -158,7 +158,7 @@ extension Engine {
 
   private mutating func mergedConfig(_ given: Shared<ContainerConfig>, from image: Image) -> Shared<ContainerConfig> {
     if let last = memory.lastFill, last.given == given, last.image == image.id { return last.filled }
-    let filled = Shared(given.value.merged(from: image.config))
+    let filled = Shared(given.value.withDefaults(from: image.config))
     memory.lastFill = (given, image.id, filled)
     return filled
   }
@@ -205,7 +205,7 @@ extension Engine {
         endpoints.append(endpoint)
         continue
       }
-      try validateEndpoint(request.settings, on: record, atCreate: true)
+      try validateEndpoint(request.settings, on: record, isCreatingContainer: true)
       if spec.task == nil, requests.count > 1 && ["host", "null"].contains(record.driver) {
         throw .network(record.driver == "null" ? .severalWithNone : .connectToHost)
       }

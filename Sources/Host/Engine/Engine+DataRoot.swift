@@ -21,10 +21,10 @@ extension Engine {
   /// Applies file changes to the machine's file system. A change below a volume's mount point is applied to that
   /// volume.
   public mutating func applyFileChanges(_ changes: FileTreeChanges) {
-    func isVolumeAffectedByChanges(_ volume: Volume) -> Bool {
-      changes.overlaps(FileTree.parentDirectory(of: volume.mountpoint))
+    func isVolumeDirectoryChanged(_ volume: Volume) -> Bool {
+      changes.touchesPath(overlapping: FileTree.parentDirectory(of: volume.mountpoint))
     }
-    let volumes = changes.overlaps(Engine.dataRoot) ? shownVolumes.filter(isVolumeAffectedByChanges) : []
+    let volumes = changes.touchesPath(overlapping: Engine.dataRoot) ? shownVolumes.filter(isVolumeDirectoryChanged) : []
     var files = disk.machineFiles
     for volume in volumes { files.replaceSubtree(with: volume.files, atPath: volume.mountpoint, at: volume.created) }
     files.apply(changes)

@@ -8,7 +8,7 @@ extension Engine {
   ///
   /// Source: measured, a real 28.5.2 engine.
   public func validateEndpoint(
-    _ settings: EndpointSettings?, on record: EngineNetworkState, atCreate: Bool
+    _ settings: EndpointSettings?, on record: EngineNetworkState, isCreatingContainer atCreate: Bool
   ) throws(EngineError) {
     guard let settings else { return }
     var problems: [String] = []
@@ -79,7 +79,7 @@ extension Engine {
   }
 
   /// Throws if the container's `container:NAME` network mode names a missing container, a stopped one, or itself.
-  func checkSharedNamespace(of containerNumber: ContainerNumber) throws(EngineError) {
+  func checkSharedNetworkNamespace(of containerNumber: ContainerNumber) throws(EngineError) {
     let mode = disk.containers[existing: containerNumber].host.value.effectiveNetworkMode
     guard mode.hasPrefix("container:") else { return }
     let name = String(mode.dropFirst("container:".count))
@@ -96,7 +96,7 @@ extension Engine {
     else {
       throw isInSwarm ? .network(.couldNotAttach(name)) : .noSuchNetwork(name)
     }
-    let place6 = try lowestFreeIPv6Offset(on: record, requested: endpoint.settings?.value.address6 ?? "")
+    let place6 = try allocatableIPv6Offset(on: record, requestedAddress: endpoint.settings?.value.address6 ?? "")
     let address = try allocateEndpointAddress(on: record, requested: endpoint.settings?.value.address)
     disk.containers.update(containerNumber) { container in
       container.endpoints[index].network = record.id
@@ -128,7 +128,7 @@ extension Engine {
 
   /// Returns the offset, within a network's IPv6 subnet, of the lowest free address. Returns 0 when no offset is
   /// needed: the network has no IPv6 subnet, or the caller requested a specific address that is free.
-  private func lowestFreeIPv6Offset(on record: EngineNetworkState, requested requestedAddress: String)
+  private func allocatableIPv6Offset(on record: EngineNetworkState, requestedAddress: String)
     throws(EngineError)
     -> UInt16
   {
@@ -211,11 +211,11 @@ extension Engine {
       return
     }
     let mode = container.host.value.effectiveNetworkMode
-    if record.isPredefined { try validateEndpoint(settings, on: record, atCreate: false) }
+    if record.isPredefined { try validateEndpoint(settings, on: record, isCreatingContainer: false) }
     if record.driver == "host" { throw .network(.connectToHost) }
     if mode == "host" || mode.hasPrefix("container:") { throw .network(.sharedNamespace) }
     if record.driver == "null" || mode == "none" { throw .network(.severalWithNone) }
-    try validateEndpoint(settings, on: record, atCreate: false)
+    try validateEndpoint(settings, on: record, isCreatingContainer: false)
     if let index = container.endpoints.firstIndex(where: { $0.network == record.id }) {
       if memory.running.contains(number) {
         throw .network(.endpointExists(container: container.name, network: record.name))
@@ -283,7 +283,7 @@ extension Engine {
   }
 
   /// Records the address that the swarm allocated to a starting container. The network must exist on this engine.
-  public mutating func assignAddress(
+  public mutating func recordSwarmAssignedAddress(
     _ address: IPv4Address, to key: ContainerReference, on id: EngineNetworkID
   ) throws(EngineError) {
     let number = try findContainerNumber(key)

@@ -127,7 +127,8 @@ extension Engine {
       memory.execs[existing: number].startedAt = now
       do {
         let setting = processStartOptions(for: exec, execNumber: number, at: now)
-        let launch = try resolveCommandLine(exec.spec.command, in: exec.host, directory: setting.directory, at: now)
+        let launch = try resolveCommandLine(
+          exec.spec.command, in: exec.host, workingDirectory: setting.directory, at: now)
         memory.execs[existing: number].process = SimulatedProcess(launch, setting, at: now)
         requestExecOnRealDocker(exec.id, spec: exec.spec, for: .exec(number), in: exec.host)
         out.post(.execStarted(exec.id))

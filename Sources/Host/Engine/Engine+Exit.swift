@@ -110,7 +110,7 @@ extension Engine {
     if withVolumes {
       for mount in container.mounts where mount.kind == .volume && disk.volumes[mount.source]?.isAnonymous ?? false {
         // A volume mounted by name is kept. Source: moby/moby `daemon/mounts.go` (`removeMountPoints`).
-        if container.host.value.explicitlyMounts(volume: mount.source) { continue }
+        if container.host.value.mountsNamedVolume(mount.source) { continue }
         try? removeVolume(mount.source, at: now, into: &out)
       }
     }

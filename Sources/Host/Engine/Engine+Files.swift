@@ -61,7 +61,7 @@ extension Engine {
   }
 
   /// Mounts secret and config files into a container. Call this before the container starts.
-  public mutating func injectFiles(_ files: [SecretOrConfigFile], to id: ContainerID) {
+  public mutating func injectFiles(_ files: [SecretOrConfigFile], into id: ContainerID) {
     if let number = disk.numbers[id], !files.isEmpty { memory.injectedFiles[number] = files }
   }
 
@@ -74,7 +74,7 @@ extension Engine {
   }
 
   /// Modifies a container's file system from outside, as `docker cp` does.
-  public mutating func changeFiles<Result>(
+  public mutating func modifyContainerFiles<Result>(
     of key: ContainerReference, at now: Instant, _ body: (inout FileTree) throws(FileError) -> Result
   ) throws -> Result {
     let number = try findContainerNumber(key)
@@ -90,14 +90,14 @@ extension Engine {
     let container = disk.containers[existing: number]
     let own = writableLayerFiles(of: number).map { $0.changes(since: image, where: container.isInWritableLayer) } ?? []
     var changes = SortedMap(
-      (mountPoints(of: container, in: image).map { ($0, .added) }) + own.map { ($0.path, $0.kind) })
+      (createdMountPointPaths(of: container, missingFrom: image).map { ($0, .added) }) + own.map { ($0.path, $0.kind) })
     FileTree.markParentDirectoriesChanged(in: &changes)
     return changes.map { FileChange(path: $0.key, kind: $0.value) }
   }
 
   /// Returns the directories that the engine had to create as mount points because the image lacks them. The result is
   /// empty if the container has never started.
-  private func mountPoints(of container: Container, in image: FileTree) -> [String] {
+  private func createdMountPointPaths(of container: Container, missingFrom image: FileTree) -> [String] {
     if container.state.startedAt == nil { return [] }
     var made: [String] = []
     for target in container.mounts.map(\.target) {
@@ -186,7 +186,7 @@ extension Engine {
     let mounts = activeMounts(of: containerNumber)
     var seen = memory.seenMounts[containerNumber] ?? []
     for (index, mount) in mounts.enumerated() {
-      fillNewVolume(mount, from: files, at: now)
+      populateVolumeIfEmpty(mount, fromImageFiles: files, at: now)
       let source = mountSourceFiles(of: mount)
       // A tmpfs mount has no other writers, so it never needs refreshing.
       if index < seen.count && (mount.kind == .tmpfs || seen[index] == source) { continue }
@@ -204,7 +204,7 @@ extension Engine {
     }
     for file in memory.injectedFiles[containerNumber] ?? [] {
       let parent = FileTree.parentDirectory(of: file.path)
-      try? files.makeDirectory(parent, parents: true, at: now)
+      try? files.makeDirectory(parent, createsParents: true, at: now)
       try? files.write(file.path, contents: file.bytes, mode: file.mode, at: now)
       try? files.setOwner(of: file.path, user: file.user, group: file.group)
       files.readOnly.append(FileTree.normalizedPath(file.path))
@@ -237,7 +237,7 @@ extension Engine {
       switch mount.kind {
       case .volume where mount.normalizedSubpath == "/": setFiles(tree, ofVolume: mount.source, at: now)
       case .volume:
-        var whole = filesIgnoringSubpath(of: mount)
+        var whole = wholeVolumeOrImageFiles(for: mount)
         whole.replaceSubtree(with: tree, atPath: mount.normalizedSubpath, at: now)
         setFiles(whole, ofVolume: mount.source, at: now)
       case .bind: disk.machineFiles.replaceSubtree(with: tree, atPath: mount.source, at: now)
@@ -273,22 +273,22 @@ extension Engine {
     switch mount.kind {
     case .bind: return disk.bindMountSourceFiles(at: mount.source, hostname: hostname)
     case .volume, .image:
-      let whole = filesIgnoringSubpath(of: mount)
+      let whole = wholeVolumeOrImageFiles(for: mount)
       return mount.details.subpath.isEmpty ? whole : whole.subtree(at: mount.normalizedSubpath)
     case .tmpfs, .npipe: return mount.emptyTmpfs
     }
   }
 
   /// Returns all files of the volume or image behind a mount, ignoring its subpath.
-  func filesIgnoringSubpath(of mount: Mount) -> FileTree {
+  func wholeVolumeOrImageFiles(for mount: Mount) -> FileTree {
     mount.kind == .image
       ? (try? findImage(mount.source)).map { initialFileSystem(of: $0) } ?? FileTree() : files(ofVolume: mount.source)
   }
 
   /// Populates an empty volume with the image's files at its mount point.
-  private mutating func fillNewVolume(_ mount: Mount, from files: FileTree, at now: Instant) {
+  private mutating func populateVolumeIfEmpty(_ mount: Mount, fromImageFiles files: FileTree, at now: Instant) {
     guard mount.kind == .volume, !mount.isNoCopy, mount.details.subpath.isEmpty,
-      filesIgnoringSubpath(of: mount) == FileTree()
+      wholeVolumeOrImageFiles(for: mount) == FileTree()
     else { return }
     let tree = files.subtree(at: mount.target)
     if tree != FileTree() { setFiles(tree, ofVolume: mount.source, at: now) }
@@ -303,16 +303,18 @@ extension FileTree {
   }
 
   /// Returns the differences from an older tree, sorted by path. Only paths that satisfy the predicate are compared.
-  func changes(since before: FileTree, where isOwn: (String) -> Bool = { _ in true }) -> [FileChange] {
+  func changes(since before: FileTree, where isIncluded: (String) -> Bool = { _ in true }) -> [FileChange] {
     var changes = SortedMap<String, FileChange.Kind>()
-    for path in paths where isOwn(path) {
+    for path in paths where isIncluded(path) {
       if let old = before.entryWithoutFollowingLink(path) {
         if let new = entryWithoutFollowingLink(path), new.differs(from: old) { changes[path] = .changed }
       } else {
         changes[path] = .added
       }
     }
-    for path in before.paths where entryWithoutFollowingLink(path) == nil && isOwn(path) { changes[path] = .deleted }
+    for path in before.paths where entryWithoutFollowingLink(path) == nil && isIncluded(path) {
+      changes[path] = .deleted
+    }
     FileTree.markParentDirectoriesChanged(in: &changes)
     return changes.map { FileChange(path: $0.key, kind: $0.value) }
   }
@@ -349,7 +351,7 @@ extension Container {
   /// Returns whether a path belongs to the container's writable layer rather than to a mount or a generated file.
   func isInWritableLayer(_ path: String) -> Bool {
     let others = mounts.map(\.target) + ["/etc/hostname", "/etc/hosts", "/etc/resolv.conf"]
-    if ProcAndSysFiles.isKernelPath(path) || path.hasPrefix("/dev/shm/") { return false }
+    if ProcAndSysFiles.isUnderProcOrSys(path) || path.hasPrefix("/dev/shm/") { return false }
     return !others.contains { path == $0 || path.hasPrefix($0 + "/") }
   }
 }

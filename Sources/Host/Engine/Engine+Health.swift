@@ -87,7 +87,8 @@ extension Engine {
     do {
       var setting = processStartOptions(
         for: disk.containers[existing: containerNumber], containerNumber: containerNumber, tty: false, at: now)
-      var launch = try resolveCommandLine(probe.command, in: containerNumber, directory: setting.directory, at: now)
+      var launch = try resolveCommandLine(
+        probe.command, in: containerNumber, workingDirectory: setting.directory, at: now)
       if !config.behavesAsInFormat1, !runsOnRealDocker(containerNumber) {
         // A server binary used as a health check, such as `traefik healthcheck`, must report and exit rather than
         // serve.

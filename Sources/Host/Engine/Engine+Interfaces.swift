@@ -40,10 +40,10 @@ extension Engine {
       let hasAddresses = !"link".hasPrefix(object)
       let isBusybox = containerHasBusybox(container)
       let text = formatIPAddressOutput(
-        shown, hasLoopback: hasLoopback, hasAddresses: hasAddresses, isBusybox: isBusybox)
+        shown, includeLoopback: hasLoopback, includeAddresses: hasAddresses, isBusybox: isBusybox)
       return commandLine.contains("-o") || commandLine.contains("-oneline")
-        ? formatIPOutputAsOneLine(text, ofAddresses: hasAddresses) : text
-    case "ifconfig": return formatIfconfigOutput(shown, hasLoopback: hasLoopback)
+        ? formatIPOutputAsOneLine(text, isAddressListing: hasAddresses) : text
+    case "ifconfig": return formatIfconfigOutput(shown, includeLoopback: hasLoopback)
     case "route": return formatRoutingTable(interfaces)
     case "arp": return ""
     case "netstat", "ss":
@@ -56,7 +56,7 @@ extension Engine {
 
   /// Returns the error text for a network command, such as `ip`, that tries to change settings or is not simulated.
   /// Returns nil if the command only lists information.
-  func networkCommandErrorOutput(_ commandLine: [String], of containerNumber: ContainerNumber) -> String? {
+  func unsupportedNetworkCommandError(_ commandLine: [String], of containerNumber: ContainerNumber) -> String? {
     let name = commandLine[0].split(separator: "/").last ?? ""
     let plain = commandLine.dropFirst().filter { !$0.hasPrefix("-") }
     let verbs = ["add", "a", "append", "change", "del", "delete", "flush", "replace", "set", "exec"]
@@ -113,7 +113,7 @@ extension Engine {
   }
 
   /// Reformats a listing as `ip -o` does: one line per link or address, with backslashes replacing line breaks.
-  private func formatIPOutputAsOneLine(_ listing: String, ofAddresses: Bool) -> String {
+  private func formatIPOutputAsOneLine(_ listing: String, isAddressListing ofAddresses: Bool) -> String {
     if !ofAddresses { return listing.replacing("\n ", with: "\\ ") }
     var text = ""
     var device = ""
@@ -147,7 +147,7 @@ extension Engine {
   }
 
   private func formatIPAddressOutput(
-    _ interfaces: [Interface], hasLoopback: Bool, hasAddresses: Bool, isBusybox: Bool
+    _ interfaces: [Interface], includeLoopback hasLoopback: Bool, includeAddresses hasAddresses: Bool, isBusybox: Bool
   ) -> String {
     let forever = "       valid_lft forever preferred_lft forever\n"
     var text = ""
@@ -209,7 +209,7 @@ extension Engine {
     return text
   }
 
-  private func formatIfconfigOutput(_ interfaces: [Interface], hasLoopback: Bool) -> String {
+  private func formatIfconfigOutput(_ interfaces: [Interface], includeLoopback hasLoopback: Bool) -> String {
     var text = ""
     for one in interfaces {
       text += """

@@ -68,7 +68,7 @@ extension Engine {
   }
 
   /// Returns the environment variables that a container's links define.
-  func linkVariables(of container: Container) -> [String] {
+  func linkEnvironmentVariables(of container: Container) -> [String] {
     links(of: container).flatMap { link -> [String] in
       guard let address = bridgeAddress(of: link.target) else { return [] }
       let prefix = link.alias.uppercased().replacing("-", with: "_")
@@ -104,7 +104,7 @@ extension Engine {
 
 extension EnginePersistentState {
   /// Renames a container's links after the container is renamed.
-  mutating func moveLinks(from old: String, to new: String) {
+  mutating func renameLinks(from old: String, to new: String) {
     for (key, target) in links where key.hasPrefix(old + "/") {
       links[key] = nil
       links[new + key.dropFirst(old.count)] = target

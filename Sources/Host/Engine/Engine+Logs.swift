@@ -36,7 +36,7 @@ extension Engine {
       lines: [LogLine], next: Int
     )
   {
-    let range = try logRange(of: key, selection: selection)
+    let range = try logLineNumberRange(of: key, selection: selection)
     let log = try container(key).log
     return (log.retainedLines(in: range).filter { selection.includes($0) }, log.endNumber)
   }
@@ -45,7 +45,9 @@ extension Engine {
   /// line.
   ///
   /// Source: moby/moby `daemon/logger/loggerutils/logfile.go`: `tail` is applied before the other filters.
-  public func logRange(of key: ContainerReference, selection: ContainerLogFilter) throws(EngineError) -> Range<Int> {
+  public func logLineNumberRange(of key: ContainerReference, selection: ContainerLogFilter) throws(EngineError)
+    -> Range<Int>
+  {
     let container = try container(key)
     if container.host.value.logDriver == "none" { throw .logsNotReadable }
     let log = container.log
@@ -141,7 +143,7 @@ extension Engine {
     }
     if rest.isEmpty { rest = bytes } else { rest += bytes }
     var lines: [LogLine] = []
-    let end = Engine.splitLines(rest, stream: stream, at: now, into: &lines)
+    let end = Engine.splitLinesReturningBytesConsumed(rest, stream: stream, at: now, into: &lines)
     rest = end == 0 ? rest : Array(rest[end...])
     memory.running.update(containerNumber) { run in
       if stream == .output { run.unfinishedOutput = rest } else { run.unfinishedError = rest }
@@ -153,24 +155,24 @@ extension Engine {
   /// bytes consumed; the remaining bytes are an incomplete line.
   ///
   /// Source: moby/moby `daemon/logger/copier.go` (`defaultBufSize`).
-  private static func splitLines(
+  private static func splitLinesReturningBytesConsumed(
     _ bytes: [UInt8], stream: OutputStream, at now: Instant, into lines: inout [LogLine]
   ) -> Int {
     var start = 0
-    func appendLine(upTo end: Int, isWhole: Bool) {
+    func appendLine(upTo end: Int, endsWithNewline isWhole: Bool) {
       lines.append(LogLine(String(decoding: bytes[start..<end], as: UTF8.self), stream, at: now, isWhole: isWhole))
       start = end
     }
     while start < bytes.count {
       let limit = min(start + 16_384, bytes.count)
       if let end = bytes.firstLineFeed(in: start..<limit) {
-        appendLine(upTo: end, isWhole: true)
+        appendLine(upTo: end, endsWithNewline: true)
         start += 1
       } else if limit - start == 16_384 {
         // Do not split a UTF-8 sequence.
         var end = limit
         while end > limit - 4, end < bytes.count, bytes[end] & 0xC0 == 0x80 { end -= 1 }
-        appendLine(upTo: end, isWhole: false)
+        appendLine(upTo: end, endsWithNewline: false)
       } else {
         break
       }

@@ -92,7 +92,7 @@ extension Engine {
     guard let source = config.machineAuthority else { return }
     for file in DockerCertificateAuthority(source).certificateFiles(names: [], addresses: []) {
       let path = "/certs/" + file.path
-      try? files.makeDirectory(FileTree.absolutePath("..", from: path), parents: true, at: .zero)
+      try? files.makeDirectory(FileTree.absolutePath("..", from: path), createsParents: true, at: .zero)
       try? files.write(path, contents: Array(file.text.utf8), mode: file.mode, at: .zero)
     }
   }
@@ -123,7 +123,8 @@ extension Engine {
 
   /// Returns the program to run for a command. If an unprivileged container tries to run `dockerd`, this is a program
   /// that fails as `dockerd` would. Any other command is returned unchanged.
-  func commandFailingIfUnprivileged(_ launch: ResolvedCommand, in containerNumber: ContainerNumber) -> ResolvedCommand {
+  func replacingDockerdIfUnprivileged(_ launch: ResolvedCommand, in containerNumber: ContainerNumber) -> ResolvedCommand
+  {
     let container = disk.containers[existing: containerNumber]
     guard case .program = launch, !container.host.value.isPrivileged,
       personaWithoutCaching(of: containerNumber).dockerdFlags(of: container.config.value.commandLine) != nil
@@ -158,7 +159,7 @@ extension Engine {
   /// Call this only on a newly created engine, because it advances the engine's clock from zero.
   public mutating func createNodeContainers(
     for machines: [NodeContainerSpec], networkName name: String, subnet: IPv4Subnet, gateway: IPv4Address,
-    until now: Instant,
+    advancingClockTo now: Instant,
     into out: inout Outbox<EngineClientNotification>
   ) -> [ContainerID] {
     var network = NetworkSpec(name)

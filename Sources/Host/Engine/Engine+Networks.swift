@@ -188,7 +188,7 @@ extension Engine {
 
   /// Removes a swarm network from this engine after a task has stopped using it. The network is kept if another
   /// container still uses it or is about to.
-  public mutating func releaseSwarmNetwork(
+  public mutating func removeSwarmNetworkIfUnused(
     _ id: EngineNetworkID, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
     guard let record = disk.networks[id], !record.isIngress else { return }

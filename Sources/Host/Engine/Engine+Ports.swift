@@ -44,7 +44,8 @@ extension Engine {
     if !isHostAddress(address) { throw bindError("cannot assign requested address") }
     if let range = binding.range {
       for candidate in range where isHostPortFree(HostPort(transport: transport, number: candidate), on: address) {
-        return reservePort(BoundHostPort(binding.port, address: address, hostPort: candidate), for: containerNumber)
+        return recordHostPortOwner(
+          BoundHostPort(binding.port, address: address, hostPort: candidate), for: containerNumber)
       }
       if memory.meshPorts.contains(HostPort(transport: transport, number: range.lowerBound)) {
         throw bindError("address already in use")
@@ -58,7 +59,8 @@ extension Engine {
       let candidate = disk.nextHostPort
       disk.nextHostPort = candidate == 60_999 ? 32_768 : candidate + 1
       if isHostPortFree(HostPort(transport: transport, number: candidate), on: address) {
-        return reservePort(BoundHostPort(binding.port, address: address, hostPort: candidate), for: containerNumber)
+        return recordHostPortOwner(
+          BoundHostPort(binding.port, address: address, hostPort: candidate), for: containerNumber)
       }
     }
     throw bindError("all ports are allocated")
@@ -74,7 +76,9 @@ extension Engine {
       && !(memory.hostPorts[port] ?? []).contains { $0.address == .any || address == .any || $0.address == address }
   }
 
-  private mutating func reservePort(_ bound: BoundHostPort, for containerNumber: ContainerNumber) -> BoundHostPort {
+  private mutating func recordHostPortOwner(_ bound: BoundHostPort, for containerNumber: ContainerNumber)
+    -> BoundHostPort
+  {
     let key = HostPort(transport: bound.port.transport, number: bound.hostPort)
     memory.hostPorts[key, default: []].append(HostPortOwner(container: containerNumber, address: bound.address))
     return bound

@@ -23,17 +23,17 @@ extension Engine {
       var actions = Outbox<ProcessAction>()
       stepProcessOnce(owner, input: inputs.removeFirst(), at: now, into: &actions)
       for action in actions.actions {
-        if case .checkProxy = action, let (number, _) = containerAndUsesFilesFlag(of: owner),
+        if case .checkProxy = action, let (number, _) = containerAndFileSystemUse(of: owner),
           let error = parseProxyConfig(of: number)?.error
         {
           writeProcessOutput(
             Array("nginx: \(error.replacing(" 1#1:", with: ""))\n".utf8), to: .error, of: owner, at: now, into: &out)
           // A failed `nginx -s reload` in a script next to a running nginx must not stop the container.
           if case .main = owner, action == .checkProxy(reloads: true) { continue }
-          _ = performProcessAction(.exit(1), of: owner, at: now, into: &out)
+          _ = performActionReturningInputs(.exit(1), of: owner, at: now, into: &out)
           return
         }
-        inputs += performProcessAction(action, of: owner, at: now, into: &out)
+        inputs += performActionReturningInputs(action, of: owner, at: now, into: &out)
       }
     }
     enforceMemoryLimit(owner, at: now, into: &out)
@@ -46,7 +46,7 @@ extension Engine {
   ) {
     // Skip the check for processes that use at most 1 MiB, which is most of them.
     guard simulatedProcess(owner)?.lastMeasuredMemory ?? 0 > 1 << 20,
-      let (number, _) = containerAndUsesFilesFlag(of: owner)
+      let (number, _) = containerAndFileSystemUse(of: owner)
     else {
       return
     }
@@ -79,11 +79,11 @@ extension Engine {
   private mutating func stepProcessOnce(
     _ owner: ContainerProcessKey, input: ProcessInput, at now: Instant, into actions: inout Outbox<ProcessAction>
   ) {
-    guard let (number, usesFiles) = containerAndUsesFilesFlag(of: owner), let container = disk.containers[number] else {
+    guard let (number, usesFiles) = containerAndFileSystemUse(of: owner), let container = disk.containers[number] else {
       return
     }
     var files = usesFiles ? takeFilesForEditing(of: number, at: now) : Engine.noFiles
-    if usesFiles { files.kernel = kernelInfo(of: number, at: now).files }
+    if usesFiles { files.kernel = procfsInfo(of: number, at: now).files }
     switch owner {
     case .main:
       memory.running[existing: number].process?.step(
@@ -102,7 +102,7 @@ extension Engine {
 
   /// Returns the container that a process runs in, and whether the process accesses the container's file system.
   /// Returns nil if the process does not exist.
-  private func containerAndUsesFilesFlag(of owner: ContainerProcessKey) -> (ContainerNumber, Bool)? {
+  private func containerAndFileSystemUse(of owner: ContainerProcessKey) -> (ContainerNumber, Bool)? {
     switch owner {
     case .main(let number):
       guard let run = memory.running[number], case .running = run.phase, let process = run.process else { return nil }
@@ -123,18 +123,18 @@ extension Engine {
 
   /// Performs an action that a simulated process requested, such as writing output or exiting. Returns any inputs that
   /// the process must receive straight away as a result.
-  mutating func performProcessAction(
+  mutating func performActionReturningInputs(
     _ action: ProcessAction, of owner: ContainerProcessKey, at now: Instant,
     into out: inout Outbox<EngineClientNotification>
   ) -> [ProcessInput] {
     switch action {
     case .write(let stream, let bytes): writeProcessOutput(bytes, to: stream, of: owner, at: now, into: &out)
     case .checkProxy(let reloads):
-      if reloads, let (number, _) = containerAndUsesFilesFlag(of: owner) {
+      if reloads, let (number, _) = containerAndFileSystemUse(of: owner) {
         reloadProxy(of: number, at: now, into: &out)
       }
     case .ranOutOfMemory:
-      if let (number, _) = containerAndUsesFilesFlag(of: owner) { recordOutOfMemory(number, at: now, into: &out) }
+      if let (number, _) = containerAndFileSystemUse(of: owner) { recordOutOfMemory(number, at: now, into: &out) }
     case .exit(let code):
       switch owner {
       case .main(let number): recordMainProcessExit(of: number, exitCode: code, at: now)
@@ -158,11 +158,11 @@ extension Engine {
     _ command: ExternalCommand, processID external: ExternalProcessID, for owner: ContainerProcessKey, at now: Instant,
     into out: inout Outbox<EngineClientNotification>
   ) -> [ProcessInput] {
-    guard let (number, _) = containerAndUsesFilesFlag(of: owner) else { return [] }
+    guard let (number, _) = containerAndFileSystemUse(of: owner) else { return [] }
     let name = command.arguments.first?.split(separator: "/").last.map(String.init) ?? ""
     let persona = persona(of: number).value
     if tryStartNodeAdminCommand(command, processID: external, for: owner, in: number) { return [] }
-    if !persona.canStartCommand(command.arguments) { return [.notFound(external)] }
+    if !persona.canEngineRunCommand(command.arguments) { return [.notFound(external)] }
     if let done = runBuiltinCommand(command, of: number, at: now) {
       var inputs: [ProcessInput] = []
       if !done.output.isEmpty { inputs.append(.wrote(external, .output, Array(done.output.utf8))) }
@@ -183,7 +183,9 @@ extension Engine {
     _ external: ExternalProcessID, of owner: ContainerProcessKey, event: NetworkProgramEvent, at now: Instant,
     into out: inout Outbox<EngineClientNotification>
   ) -> [ProcessInput] {
-    networkCommandID(external, of: owner).map { stepNetworkProgram($0, event: event, at: now, into: &out) } ?? []
+    networkCommandID(external, of: owner).map {
+      stepNetworkProgramReturningInputs($0, event: event, at: now, into: &out)
+    } ?? []
   }
 
   private mutating func writeProcessOutput(
@@ -263,6 +265,6 @@ extension Engine {
       "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HOSTNAME=\(container.hostname)",
     ]
     if tty { variables.append("TERM=xterm") }
-    return variables + ["HOME=\(home)"] + linkVariables(of: container) + container.config.value.env + extra
+    return variables + ["HOME=\(home)"] + linkEnvironmentVariables(of: container) + container.config.value.env + extra
   }
 }

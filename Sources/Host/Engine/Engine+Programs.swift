@@ -66,7 +66,7 @@ extension Engine {
   ) {
     // Read only the role: a copy of the program would force a copy-on-write for every chunk of a large body.
     guard let role = memory.programs.read(id, { $0.role }) else { return }
-    let inputs = stepNetworkProgram(id, event: event, at: now, into: &out)
+    let inputs = stepNetworkProgramReturningInputs(id, event: event, at: now, into: &out)
     guard case .command(let owner, _) = role else { return }
     for input in inputs { stepProcess(owner, input: input, at: now, into: &out) }
     updateDeadline(of: owner)
@@ -75,7 +75,7 @@ extension Engine {
   /// Returns whether a program is listening on a container's port.
   public func isListening(_ id: ContainerID, on port: ContainerPort) -> Bool {
     disk.numbers[id].map {
-      indexOfService(listeningOn: port, of: $0) != nil || commandProgramListening(on: port, of: $0) != nil
+      indexOfService(listeningOn: port, of: $0) != nil || idOfCommandListening(on: port, of: $0) != nil
     }
       ?? false
   }
@@ -86,7 +86,7 @@ extension Engine {
   ) -> NetworkProgramID? {
     guard let number = disk.numbers[id] else { return nil }
     guard let index = indexOfService(listeningOn: port, of: number) else {
-      return commandProgramListening(on: port, of: number)
+      return idOfCommandListening(on: port, of: number)
     }
     // A single program serves all ports of a reverse proxy.
     return ensureServerProgram(
@@ -96,7 +96,7 @@ extension Engine {
   /// Returns the index, among the container's services, of the service that listens on a port.
   func indexOfService(listeningOn port: ContainerPort, of containerNumber: ContainerNumber) -> Int? {
     guard memory.running.read(containerNumber, { $0.process?.isServing }) ?? false else { return nil }
-    let services = services(of: containerNumber)
+    let services = serversAndWorkers(of: containerNumber)
     if let exact = services.firstIndex(where: { $0.port == port }) { return exact }
     guard port.transport == .tcp, let any = services.firstIndex(where: { $0.port == Self.anyPort }) else { return nil }
     // In a shared network namespace, a catch-all service would capture other containers' ports.
@@ -104,7 +104,7 @@ extension Engine {
     let isShared =
       container.host.value.effectiveNetworkMode == "host" || container.sharedNamespace != nil
       || containers.contains { $0.sharedNamespace != nil && networkNamespaceOwner(of: $0.id)?.id == container.id }
-    return isShared || commandProgramListening(on: port, of: containerNumber) != nil ? nil : any
+    return isShared || idOfCommandListening(on: port, of: containerNumber) != nil ? nil : any
   }
 
   /// Returns the ID of the simulated server at the given index in the container's list of services. The server is
@@ -114,13 +114,13 @@ extension Engine {
     into out: inout Outbox<EngineClientNotification>
   ) -> NetworkProgramID {
     if let known = memory.running.read(containerNumber, { $0.servers[index] }) { return known }
-    let description = services(of: containerNumber)[index].server
+    let description = serversAndWorkers(of: containerNumber)[index].server
     // Cache the image's files now, because the server reads them through non-mutating code.
     _ = initialFileSystem(of: containerNumber)
     let id = registerNetworkProgram(
       RunningNetworkProgram(container: containerNumber, role: .server(index), machine: SimulatedServer(description)))
     memory.running.update(containerNumber) { $0.servers[index] = id }
-    _ = stepNetworkProgram(id, event: .started, at: now, into: &out)
+    _ = stepNetworkProgramReturningInputs(id, event: .started, at: now, into: &out)
     return id
   }
 
@@ -140,7 +140,7 @@ extension Engine {
     {
       configureServices(of: containerNumber, at: now)
     }
-    for (index, service) in services(of: containerNumber).enumerated() where service.port == nil {
+    for (index, service) in serversAndWorkers(of: containerNumber).enumerated() where service.port == nil {
       _ = ensureServerProgram(serviceIndex: index, of: containerNumber, at: now, into: &out)
     }
   }
@@ -181,7 +181,7 @@ extension Engine {
       return [.wrote(external, .error, Array(text.utf8)), .ended(external, 1)]
     }
     if server?.isDaemon ?? false {
-      _ = stepNetworkProgram(
+      _ = stepNetworkProgramReturningInputs(
         registerNetworkProgram(RunningNetworkProgram(container: containerNumber, role: .daemon, machine: machine)),
         event: .started, at: now,
         into: &out)
@@ -191,7 +191,7 @@ extension Engine {
       RunningNetworkProgram(
         container: containerNumber, role: .command(owner, external), machine: machine, directory: command.directory)
     )
-    let inputs = stepNetworkProgram(id, event: .started, at: now, into: &out)
+    let inputs = stepNetworkProgramReturningInputs(id, event: .started, at: now, into: &out)
     return Engine.stdinCommands.contains(name) ? inputs + [.wantsInput(external)] : inputs
   }
 
@@ -234,7 +234,7 @@ extension Engine {
   // MARK: Steps
 
   /// Runs a simulated network client or server whose timer has expired.
-  mutating func wakeNetworkProgram(
+  mutating func handleNetworkProgramTimer(
     _ id: NetworkProgramID, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
     handleNetworkEvent(.due, for: id, at: now, into: &out)
@@ -249,7 +249,7 @@ extension Engine {
 
   /// Delivers an event to a simulated network client or server, such as `curl`, and performs the actions that it
   /// requests. Returns any resulting input for the process that launched it.
-  mutating func stepNetworkProgram(
+  mutating func stepNetworkProgramReturningInputs(
     _ id: NetworkProgramID, event: NetworkProgramEvent, at now: Instant,
     into out: inout Outbox<EngineClientNotification>
   ) -> [ProcessInput] {

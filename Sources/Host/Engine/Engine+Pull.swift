@@ -54,17 +54,19 @@ public struct ActiveImagePull: Sendable {
       if now >= stage.done { return (stage.layer, .complete) }
       if now < stage.begins { return (stage.layer, .waiting) }
       if now < stage.extractionBegins {
-        let share = ActiveImagePull.bytesProcessed(
-          of: stage.layer.downloadSize, from: stage.begins, to: stage.downloaded, at: now)
+        let share = ActiveImagePull.interpolatedByteCount(
+          total: stage.layer.downloadSize, from: stage.begins, to: stage.downloaded, at: now)
         return (stage.layer, .downloading(share))
       }
-      let share = ActiveImagePull.bytesProcessed(
-        of: stage.layer.size, from: stage.extractionBegins, to: stage.done, at: now)
+      let share = ActiveImagePull.interpolatedByteCount(
+        total: stage.layer.size, from: stage.extractionBegins, to: stage.done, at: now)
       return (stage.layer, .extracting(share))
     }
   }
 
-  private static func bytesProcessed(of size: UInt64, from start: Instant, to end: Instant, at now: Instant) -> UInt64 {
+  private static func interpolatedByteCount(total size: UInt64, from start: Instant, to end: Instant, at now: Instant)
+    -> UInt64
+  {
     let whole = UInt64(max(1, (end - start).nanoseconds))
     let passed = min(whole, UInt64(max(0, (now - start).nanoseconds)))
     let (high, low) = size.multipliedFullWidth(by: passed)
@@ -141,10 +143,12 @@ extension Engine {
       if !stage.isHere {
         let lane = lanes.indices.min { lanes[$0] < lanes[$1] } ?? 0
         stage.begins = lanes[lane]
-        stage.downloaded = stage.begins + Engine.transferDuration(of: layer.downloadSize, at: config.costs.downloadRate)
+        stage.downloaded =
+          stage.begins + Engine.transferDuration(of: layer.downloadSize, bytesPerSecond: config.costs.downloadRate)
         lanes[lane] = stage.downloaded
         stage.extractionBegins = max(stage.downloaded, unpacked)
-        stage.done = stage.extractionBegins + Engine.transferDuration(of: layer.size, at: config.costs.unpackRate)
+        stage.done =
+          stage.extractionBegins + Engine.transferDuration(of: layer.size, bytesPerSecond: config.costs.unpackRate)
         unpacked = stage.done
       }
       pull.plan.append(stage)
@@ -154,7 +158,7 @@ extension Engine {
     pull.endsAt = unpacked
   }
 
-  static func transferDuration(of bytes: UInt64, at rate: Int64) -> Duration {
+  static func transferDuration(of bytes: UInt64, bytesPerSecond rate: Int64) -> Duration {
     if rate == .max { return .zero }
     return .microseconds(Int64(bytes) / max(1, rate / 1_000_000))
   }

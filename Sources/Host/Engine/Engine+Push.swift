@@ -41,7 +41,7 @@ extension Engine {
     memory.nextPull += 1
     let id = ImagePushID(number: memory.nextPull)
     let bytes = image.layers.reduce(0) { $0 + $1.downloadSize }
-    let duration = Engine.transferDuration(of: bytes, at: config.costs.downloadRate)
+    let duration = Engine.transferDuration(of: bytes, bytesPerSecond: config.costs.downloadRate)
     let endsAt = now + randomDelay(config.costs.manifest) + duration
     memory.pushes[id] = ActiveImagePush(reference: reference, image: image, login: login, endsAt: endsAt)
     memory.deadlines.set(.push(id), to: endsAt)
@@ -60,7 +60,7 @@ extension Engine {
   ) {
     guard let push = memory.pushes[id] else { return }
     if replyWithoutCall != nil { return finishPush(id, reply: .stored(known: []), at: now, into: &out) }
-    let call = queueRegistryRequest(push.reference, storing: push.image, login: push.login)
+    let call = queueRegistryRequest(push.reference, imageToPush: push.image, login: push.login)
     memory.pushes.update(id) { $0.call = call }
   }
 

@@ -100,11 +100,11 @@ extension Engine {
   }
 
   /// Looks up a name in a container's `/etc/hosts`.
-  public func address(inHostsFileOf id: ContainerID, named name: String) -> IPv4Address? {
+  public func resolveUsingHostsFile(of id: ContainerID, hostname name: String) -> IPv4Address? {
     guard let number = disk.numbers[id] else { return nil }
     let container = disk.containers[existing: number]
     let isWritten =
-      memory.nodeViews[id]?.overridesSystemFile("/etc/hosts")
+      memory.nodeViews[id]?.nodeHasModifiedFile(at: "/etc/hosts")
       ?? (container.files != nil && memory.running[number]?.hasStaleFiles == false)
     let text = isWritten ? readFile(at: "/etc/hosts", in: number).map { String(decoding: $0, as: UTF8.self) } : nil
     for line in (text ?? generateHostsFile(of: container)).split(separator: "\n") {

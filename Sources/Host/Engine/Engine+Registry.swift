@@ -94,7 +94,7 @@ public struct RegistryCatalog: Equatable, Sendable {
 extension RegistryCatalog {
   /// Archives the images added, changed or removed since `old`. When reading, applies those changes.
   public mutating func archiveChanges(_ a: inout Archive, since old: RegistryCatalog) {
-    a.mapChanges(
+    a.archiveMapChanges(
       of: &images, since: old.images, blankKey: "", blankValue: Image(), key: { $0.field(&$1) },
       value: { $0.field(&$1) })
   }
@@ -116,7 +116,7 @@ extension Engine {
 
   /// Queues a request to fetch an image from a registry or to store one. `handleRegistryReply` receives the reply.
   public mutating func queueRegistryRequest(
-    _ reference: ImageReference, storing image: Image? = nil, login: String = ""
+    _ reference: ImageReference, imageToPush image: Image? = nil, login: String = ""
   ) -> RegistryRequestID {
     memory.nextRegistryCall += 1
     let id = RegistryRequestID(number: memory.nextRegistryCall)
@@ -175,7 +175,7 @@ extension Engine {
   /// Returns whether a container runs a registry on a port.
   public func runsRegistry(_ id: ContainerID, port: ContainerPort) -> Bool {
     guard let number = disk.numbers[id], let index = indexOfService(listeningOn: port, of: number) else { return false }
-    return services(of: number)[index].server == .registry
+    return serversAndWorkers(of: number)[index].server == .registry
   }
 
   /// Handles a call to the registry in a container. Returns nil if no registry listens on the port.

@@ -20,7 +20,7 @@ extension Engine {
       }
     }
     for mount in container.mounts
-    where !mount.details.subpath.isEmpty && !filesIgnoringSubpath(of: mount).exists(mount.normalizedSubpath) {
+    where !mount.details.subpath.isEmpty && !wholeVolumeOrImageFiles(for: mount).exists(mount.normalizedSubpath) {
       throw .noSuchSubpath((disk.volumes[mount.source]?.mountpoint ?? "") + mount.normalizedSubpath)
     }
   }
@@ -82,7 +82,8 @@ extension Engine {
     let config = disk.containers[existing: containerNumber].config.value
     do throws(CommandLaunchError) {
       return try resolveCommandLine(
-        config.commandLine, in: containerNumber, directory: config.workingDirectory, isMain: true, at: now)
+        config.commandLine, in: containerNumber, workingDirectory: config.workingDirectory, isMainProcess: true, at: now
+      )
     } catch {
       throw .launch(error)
     }
@@ -91,7 +92,8 @@ extension Engine {
   /// Resolves a command line to the program to run, looking first at the image's built-in simulated commands and then
   /// at the container's files.
   mutating func resolveCommandLine(
-    _ commandLine: [String], in containerNumber: ContainerNumber, directory: String, isMain: Bool = false,
+    _ commandLine: [String], in containerNumber: ContainerNumber, workingDirectory directory: String,
+    isMainProcess isMain: Bool = false,
     at now: Instant
   ) throws(CommandLaunchError) -> ResolvedCommand {
     if runsOnRealDocker(containerNumber) { return Engine.standIn }
@@ -106,7 +108,7 @@ extension Engine {
     let script = isMain ? persona.scriptArgument(in: commandLine) : nil
     var refusal = CommandLaunchError.notOnPath("")
     if script == nil {
-      do throws(CommandLaunchError) { return try persona.resolveCommand(commandLine, isMain: isMain) } catch {
+      do throws(CommandLaunchError) { return try persona.resolveCommand(commandLine, isMainProcess: isMain) } catch {
         refusal = error
       }
     }
@@ -129,7 +131,7 @@ extension Engine {
       let interpreter = FileTree.parseShebang(of: bytes)
       if interpreter.isEmpty { return .program(persona.fallbackProgram) }
       commandLine = interpreter + [path] + commandLine.dropFirst()
-      if let launch = try? persona.resolveCommand(commandLine, isMain: isMain) { return launch }
+      if let launch = try? persona.resolveCommand(commandLine, isMainProcess: isMain) { return launch }
     }
     if !isMain, nodeDaemonFlags(of: containerNumber) != nil, NodeAdminCommands.parseAdminCommand(commandLine) != nil {
       return .command(commandLine)

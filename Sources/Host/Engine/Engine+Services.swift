@@ -19,7 +19,7 @@ extension Engine {
   static let anyPort: ContainerPort = ContainerPort(0)
 
   /// Returns the simulated servers, such as an HTTP server, that a container runs while its main process is up.
-  func services(of containerNumber: ContainerNumber) -> [PersonaServerOrWorker] {
+  func serversAndWorkers(of containerNumber: ContainerNumber) -> [PersonaServerOrWorker] {
     memory.running.read(containerNumber) { $0.services } ?? []
   }
 
@@ -30,7 +30,7 @@ extension Engine {
     if persona.services.isEmpty, !persona.usesGenericServer { return }
     if let config = parseProxyConfig(of: containerNumber) {
       return memory.running[existing: containerNumber].services = persona.reverseProxyServices(
-        for: config, isReloaded: isReloading)
+        for: config, isFromConfigReload: isReloading)
     }
     let container = disk.containers[existing: containerNumber]
     if container.config.value.commandLine.contains(where: { $0.hasSuffix(".conf") }) {
@@ -89,7 +89,7 @@ extension Engine {
 
   /// Returns the configuration that a container's reverse proxy has currently loaded.
   func runningProxyConfig(of containerNumber: ContainerNumber) -> ProxyConfig? {
-    if case .site(let site)? = services(of: containerNumber).first?.server { site.proxy } else { nil }
+    if case .site(let site)? = serversAndWorkers(of: containerNumber).first?.server { site.proxy } else { nil }
   }
 
   /// Reloads a container's reverse proxy: rereads its configuration, resolves names again and closes its connections.
@@ -122,14 +122,14 @@ extension Engine {
   /// uses Redis's default; any other uses the kernel's setting.
   public func keepaliveTime(of id: ContainerID) -> Duration {
     guard let number = disk.numbers[id] else { return .seconds(7_200) }
-    if services(of: number).contains(where: { $0.server == .redis }) { return .seconds(300) }
+    if serversAndWorkers(of: number).contains(where: { $0.server == .redis }) { return .seconds(300) }
     let setting = disk.containers[existing: number].host.value.sysctls["net.ipv4.tcp_keepalive_time"]
     return .seconds(setting.flatMap { Int32($0) }.map(Int64.init) ?? 7_200)
   }
 
   /// Returns the command that listens on a container's port, if any.
-  func commandProgramListening(on port: ContainerPort, of containerNumber: ContainerNumber) -> NetworkProgramID? {
-    if let real = placeholderProgramForRealContainer(of: containerNumber) { return real }
+  func idOfCommandListening(on port: ContainerPort, of containerNumber: ContainerNumber) -> NetworkProgramID? {
+    if let real = realContainerPlaceholderProgramID(of: containerNumber) { return real }
     let wanted = ListeningPort(port.number, port.transport)
     return memory.programs.first { $0.value.container == containerNumber && $0.value.machine.openPort == wanted }?.key
   }
@@ -137,7 +137,7 @@ extension Engine {
   /// Returns the sorted ports on which a container's programs listen.
   func listeningPorts(of containerNumber: ContainerNumber) -> [ContainerPort] {
     let isServing = memory.running[containerNumber]?.process?.isServing ?? false
-    let own = isServing ? services(of: containerNumber).compactMap(\.port).filter { $0 != Self.anyPort } : []
+    let own = isServing ? serversAndWorkers(of: containerNumber).compactMap(\.port).filter { $0 != Self.anyPort } : []
     let others = memory.programs.compactMap { _, program in
       program.container == containerNumber
         ? program.machine.openPort.map { ContainerPort($0.number, $0.transport) } : nil

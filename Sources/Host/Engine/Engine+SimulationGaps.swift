@@ -71,7 +71,7 @@ extension Engine {
   }
 
   private func unsimulatedProgramFeatures(of containerNumber: ContainerNumber) -> [String] {
-    let services = services(of: containerNumber)
+    let services = serversAndWorkers(of: containerNumber)
     if personaWithoutCaching(of: containerNumber).usesGenericServer, !services.isEmpty {
       return [UnsimulatedFeature.standIn]
     }

@@ -58,7 +58,7 @@ extension Engine {
     disk.containers[existing: containerNumber].state.error = ""
     memory.seenMounts[containerNumber] = nil
     if config.hostsMachines { syncNodeMounts(of: disk.containers[existing: containerNumber].id, at: now) }
-    do { try checkSharedNamespace(of: containerNumber) } catch {
+    do { try checkSharedNetworkNamespace(of: containerNumber) } catch {
       throw recordStartFailure(of: containerNumber, error: error, exitCode: 128, at: now, into: &out)
     }
     do { try joinNetworks(of: containerNumber, at: now, into: &out) } catch {
@@ -77,7 +77,7 @@ extension Engine {
       launch =
         try runsOnRealDocker(containerNumber)
         ? Engine.standIn
-        : commandFailingIfUnprivileged(resolveCommand(of: containerNumber, at: now), in: containerNumber)
+        : replacingDockerdIfUnprivileged(resolveCommand(of: containerNumber, at: now), in: containerNumber)
     } catch {
       leaveNetworks(of: containerNumber, at: now, into: &out)
       var code: Int32 = 128
@@ -277,7 +277,7 @@ extension Engine {
 
   /// Returns what determines the simulated behaviour of containers created from a locally built image. Returns nil if
   /// the image has no command. `names` are the image's tags.
-  public func simulatedBehaviourOrigin(of image: Image, named names: [ImageReference]) -> LocallyBuiltImage
+  public func behaviourSourceOfBuiltImage(_ image: Image, tags names: [ImageReference]) -> LocallyBuiltImage
     .BehaviourInferenceSource?
   {
     var persona = config.library.value.persona(named: image.persona, tag: image.personaTag)

@@ -188,7 +188,7 @@ extension Engine {
       if signal.number == 1 { queueMachineEvent(for: containerNumber) { .reload($0) } }
       if signal.number == 1 || signal.number == 12 { reloadProxy(of: containerNumber, at: now, into: &out) }
       for server in memory.running[existing: containerNumber].servers.values {
-        _ = stepNetworkProgram(server, event: .signal(Int(signal.number)), at: now, into: &out)
+        _ = stepNetworkProgramReturningInputs(server, event: .signal(Int(signal.number)), at: now, into: &out)
       }
       stepProcess(.main(containerNumber), input: .signal(signal), at: now, into: &out)
     }

@@ -112,9 +112,11 @@ extension SubnetConfig {
     var problems: [String] = []
     if address != block.base { problems.append("invalid subnet \(subnet): it should be \(block)") }
     if !range.isEmpty { problems += rangeErrors(in: block) }
-    if !gateway.isEmpty { problems += addressErrors(of: gateway, fieldName: "gateway \(gateway)", in: block) }
+    if !gateway.isEmpty {
+      problems += validationErrors(forAddress: gateway, fieldName: "gateway \(gateway)", in: block)
+    }
     for (name, address) in auxiliary {
-      problems += addressErrors(of: address, fieldName: "auxiliary address \(name)", in: block)
+      problems += validationErrors(forAddress: address, fieldName: "auxiliary address \(name)", in: block)
     }
     return problems
   }
@@ -135,7 +137,7 @@ extension SubnetConfig {
     return problems
   }
 
-  private func addressErrors(of text: String, fieldName: String, in block: IPv4Subnet) -> [String] {
+  private func validationErrors(forAddress text: String, fieldName: String, in block: IPv4Subnet) -> [String] {
     if text.contains(":") { return ["invalid \(fieldName): parent subnet is an IPv4 block"] }
     guard let address = IPv4Address(text) else { return ["invalid \(fieldName): invalid address"] }
     return block.contains(address) ? [] : ["invalid \(fieldName): parent subnet \(subnet) doesn't contain this address"]

@@ -94,7 +94,7 @@ extension Engine {
   /// Determines a container's mounts and creates the volumes that they need. Mounts from `-v`, `--mount` and `--tmpfs`
   /// take precedence. `--volumes-from` and the image's volumes are used only for the remaining paths.
   mutating func resolveMounts(
-    config: ContainerConfig, hostConfig host: HostConfig, isReal: Bool, at now: Instant
+    config: ContainerConfig, hostConfig host: HostConfig, forRealDocker isReal: Bool, at now: Instant
   ) throws(EngineError) -> [Mount] {
     var requested: [Mount] = []
     for bind in host.binds ?? [] {
@@ -113,7 +113,9 @@ extension Engine {
       requested.append(mount)
     }
     for mount in requested where !mount.target.hasPrefix("/") { throw .invalidConfig(.relativeTarget(mount.target)) }
-    let inherited = try inheritedMounts(host).filter { mount in !requested.contains { $0.target == mount.target } }
+    let inherited = try mountsFromVolumesFromOption(host).filter { mount in
+      !requested.contains { $0.target == mount.target }
+    }
     for path in config.volumes where !(requested + inherited).contains(where: { $0.target == path }) {
       requested.append(Mount(.volume, target: path))
     }
@@ -125,7 +127,7 @@ extension Engine {
       guard mount.details.switches.contains("CreateMountpoint"), mount.source.hasPrefix("/") else {
         throw .invalidConfig(.missingBindSource(mount.source))
       }
-      try? disk.machineFiles.makeDirectory(mount.source, parents: true, at: now)
+      try? disk.machineFiles.makeDirectory(mount.source, createsParents: true, at: now)
     }
     for index in requested.indices where requested[index].kind == .image {
       let image = try findImage(requested[index].source)
@@ -153,7 +155,7 @@ extension Engine {
   ///
   /// Source: moby/moby `daemon/volumes.go` (`registerMountPoints`), `volume/mounts/linux_parser.go`
   /// (`ParseVolumesFrom`).
-  private func inheritedMounts(_ host: HostConfig) throws(EngineError) -> [Mount] {
+  private func mountsFromVolumesFromOption(_ host: HostConfig) throws(EngineError) -> [Mount] {
     var found: [Mount] = []
     for text in host.volumesFrom ?? [] {
       let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
@@ -175,7 +177,7 @@ extension Engine {
 
 extension HostConfig {
   /// Returns whether this config mounts a volume by name, as opposed to an anonymous volume.
-  func explicitlyMounts(volume name: String) -> Bool {
+  func mountsNamedVolume(_ name: String) -> Bool {
     (binds ?? []).contains { $0.hasPrefix(name + ":") }
       || (mounts ?? []).contains { $0.kind == .volume && $0.source == name }
   }

@@ -7,7 +7,7 @@ import Workloads
 ///
 /// A call either changes the state immediately or throws an `EngineError`. Operations that take time (a pull, start,
 /// stop or health probe) complete in a later call to `advance`, which is due at `nextDeadline` and posts
-/// `EngineClientNotification`s. Persistent state is in `EngineDisk` and survives a crash; processes, execs, pulls and events are
+/// `EngineClientNotification`s. Persistent state is in `EnginePersistentState` and survives a crash; processes, execs, pulls and events are
 /// in `EngineVolatileState` and do not.
 ///
 /// A container's lifecycle:
@@ -71,7 +71,7 @@ public struct Engine: Sendable {
       switch due.key {
       case .container(let number): handleContainerDeadline(number, at: due.instant, into: &out)
       case .exec(let number): handleExecDeadline(execNumber: number, at: due.instant, into: &out)
-      case .program(let id): wakeNetworkProgram(id, at: due.instant, into: &out)
+      case .program(let id): handleNetworkProgramTimer(id, at: due.instant, into: &out)
       case .push(let id): submitPushToRegistry(id, at: due.instant, into: &out)
       case .pull(let id): continuePull(id, at: due.instant, into: &out)
       }

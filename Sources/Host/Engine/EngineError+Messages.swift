@@ -111,7 +111,7 @@ extension EngineError {
     case .registryUnreachable(let host):
       "Get \"https://\(host)/v2/\": dial tcp: lookup \(host.prefix { $0 != ":" }): no such host"
     case .noCredentials(let question): question + "no basic auth credentials"
-    case .registryRefused(let address): EngineError.connectionRefusedMessage(of: address)
+    case .registryRefused(let address): EngineError.connectionRefusedMessage(forRegistry: address)
     case .registrySpeaksNoTLS(let address):
       "Get \"https://\(address)/v2/\": http: server gave HTTP response to HTTPS client"
     case .imageNameInUse(let name, let holder, let image):
@@ -222,7 +222,7 @@ extension EngineError {
   /// Returns Docker's "connection refused" message for a registry.
   ///
   /// Source: measured on a real 28.5.2 engine, which tries plain HTTP last when the registry is on localhost.
-  fileprivate static func connectionRefusedMessage(of address: String) -> String {
+  fileprivate static func connectionRefusedMessage(forRegistry address: String) -> String {
     let host = address.prefix { $0 != ":" }
     let port = address.dropFirst(host.count + 1)
     let isSelf = host == "localhost" || host.hasPrefix("127.")

@@ -120,7 +120,7 @@ public struct EngineNetworkState: Equatable, Sendable {
     let edge: UInt32 = subnet.prefixLength < 31 ? 1 : 0
     let first = max(range.base.raw, subnet.base.raw + edge)
     let last = min(range.last.raw, subnet.last.raw - edge)
-    guard first <= last, let free = try? used.allocate(in: first...last, isSerial: false) else { return nil }
+    guard first <= last, let free = try? used.allocate(in: first...last, afterLastAllocated: false) else { return nil }
     return IPv4Address(raw: free)
   }
 

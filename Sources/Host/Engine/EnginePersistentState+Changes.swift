@@ -17,7 +17,7 @@ extension EnginePersistentState: Archivable {
 
   /// Returns true if a quick check shows that the disk is unchanged since the earlier copy `old`. A false result means
   /// only that the disk may have changed.
-  public func isKnownUnchanged(since old: EnginePersistentState) -> Bool {
+  public func isDefinitelyUnchanged(since old: EnginePersistentState) -> Bool {
     images.sharesStorage(with: old.images) && imageNames.sharesStorage(with: old.imageNames)
       && tagged.sharesStorage(with: old.tagged)
       && containers.sharesStorage(with: old.containers) && volumes.sharesStorage(with: old.volumes)
@@ -35,36 +35,36 @@ extension EnginePersistentState: Archivable {
 
   /// Archives the changes since `old`. When reading, applies them to this disk.
   public mutating func archiveChanges(_ a: inout Archive, since old: EnginePersistentState) {
-    a.mapChanges(
+    a.archiveMapChanges(
       of: &images, since: old.images, blankKey: ImageID(), blankValue: Image(), key: { $0.field(&$1) },
       value: { $0.field(&$1) })
-    a.mapChanges(
+    a.archiveMapChanges(
       of: &imageNames, since: old.imageNames, blankKey: "", blankValue: ImageID(), key: { $0.field(&$1) },
       value: { $0.field(&$1) })
-    a.mapChanges(
+    a.archiveMapChanges(
       of: &tagged, since: old.tagged, blankKey: ImageID(), blankValue: .zero, key: { $0.field(&$1) },
       value: { $0.field(&$1) })
     a.field(&nextContainer)
     let containersBefore = containers
-    a.mapChanges(
+    a.archiveMapChanges(
       of: &containers, since: old.containers, blankKey: ContainerNumber(raw: 0), blankValue: Container.blank,
       isSame: { $0.isUnchanged(since: $1) }, key: { $0.field(&$1.raw) },
       value: { $1.archiveChanges(&$0, since: $2) })
-    a.mapChanges(
+    a.archiveMapChanges(
       of: &volumes, since: old.volumes, blankKey: "", blankValue: Volume("", created: .zero), isSame: ==,
       key: { $0.field(&$1) },
       value: { $1.archiveChanges(&$0, since: $2) })
-    a.mapChanges(
+    a.archiveMapChanges(
       of: &networks, since: old.networks, blankKey: EngineNetworkID(), blankValue: EngineNetworkState(),
       key: { $0.field(&$1) },
       value: { $0.field(&$1) })
-    machineFiles.archiveChanges(&a, since: old.machineFiles)
+    machineFiles.encodeOrDecodeChanges(&a, since: old.machineFiles)
     a.field(&boots)
     a.field(&nextHostPort)
-    a.mapChanges(
+    a.archiveMapChanges(
       of: &links, since: old.links, blankKey: "", blankValue: ContainerID(), key: { $0.field(&$1) },
       value: { $0.field(&$1) })
-    a.mapChanges(
+    a.archiveMapChanges(
       of: &registries, since: old.registries, blankKey: ContainerID(), blankValue: RegistryCatalog(), isSame: ==,
       key: { $0.field(&$1) },
       value: { $1.archiveChanges(&$0, since: $2) })
@@ -144,7 +144,7 @@ extension Container {
     a.field(&continues)
     guard hasOwn else { return files = nil }
     var tree = files ?? FileTree()
-    if continues { tree.archiveChanges(&a, since: old.files ?? FileTree()) } else { tree.archive(&a) }
+    if continues { tree.encodeOrDecodeChanges(&a, since: old.files ?? FileTree()) } else { tree.archive(&a) }
     if a.isReading { files = tree }
   }
 }

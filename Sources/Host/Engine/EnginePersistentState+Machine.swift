@@ -6,10 +6,12 @@ import Workloads
 extension EnginePersistentState {
   /// Returns whether a bind mount's source exists. Every path under a system-managed directory is assumed to exist.
   func hostPathExists(_ path: String) -> Bool {
-    machineFiles.exists(path) || EnginePersistentState.isSystemManaged(path)
+    machineFiles.exists(path) || EnginePersistentState.isUnderSystemDirectory(path)
   }
 
-  package static func isSystemManaged(_ path: String) -> Bool { systemDirectories.contains { path.hasPrefix($0) } }
+  package static func isUnderSystemDirectory(_ path: String) -> Bool {
+    systemDirectories.contains { path.hasPrefix($0) }
+  }
 
   private static let systemDirectories = [
     "/etc/ssl/", "/lib/modules/", "/proc/", "/sys/", "/usr/share/zoneinfo/", "/var/lib/docker/",
@@ -34,7 +36,7 @@ extension EnginePersistentState {
       if case .file(let bytes)? = fresh.entry(path)?.content {
         try? machineFiles.write(path, contents: bytes, at: .zero)
       } else {
-        try? machineFiles.makeDirectory(path, parents: true, at: .zero)
+        try? machineFiles.makeDirectory(path, createsParents: true, at: .zero)
       }
     }
   }
@@ -50,7 +52,7 @@ extension EnginePersistentState {
       """
     // These calls cannot fail in an empty tree.
     for path in directories.split(whereSeparator: \.isWhitespace) {
-      try? tree.makeDirectory(String(path), parents: true, at: .zero)
+      try? tree.makeDirectory(String(path), createsParents: true, at: .zero)
     }
     for path in ["/dev/shm", "/tmp", "/var/tmp"] { try? tree.setMode(of: path, to: 0o1777) }
     let name = "NAME=\"Debian GNU/Linux\"\nVERSION_ID=\"13\"\nID=debian\n"

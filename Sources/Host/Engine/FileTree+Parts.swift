@@ -27,7 +27,7 @@ extension FileTree {
       return copyPermissions(from: entry, to: path)
     }
     if path != "/" { try? remove(path, recursive: true) }
-    try? makeDirectory(path, parents: true, at: now)
+    try? makeDirectory(path, createsParents: true, at: now)
     tree.copyDirectoryContents(from: "/", into: &self, at: path)
     if let root = tree.entry("/") { copyPermissions(from: root, to: path) }
   }
@@ -52,7 +52,7 @@ extension FileTree {
   }
 
   private mutating func makeParentDirectory(of path: String, at now: Instant) {
-    try? makeDirectory(FileTree.parentDirectory(of: path), parents: true, at: now)
+    try? makeDirectory(FileTree.parentDirectory(of: path), createsParents: true, at: now)
   }
 
   private func copyDirectoryContents(from source: String, into tree: inout FileTree, at target: String) {

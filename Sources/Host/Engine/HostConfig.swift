@@ -210,7 +210,7 @@ extension HostConfig {
   }
 
   /// Returns the first validation error of this config on a machine with `cpus` CPUs, or nil if it is valid.
-  func validationError(cpus: Int) -> EngineError.ConfigError? {
+  func validationError(hostCPUCount cpus: Int) -> EngineError.ConfigError? {
     if autoRemove && restartPolicy.name != .no { return .autoRemoveWithPolicy }
     if restartPolicy.maximumRetryCount != 0 && restartPolicy.name != .onFailure { return .retryCountWithoutFailure }
     if restartPolicy.maximumRetryCount < 0 { return .negativeRetryCount }

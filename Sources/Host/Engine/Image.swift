@@ -94,7 +94,7 @@ public struct Image: Sendable, Equatable {
   public var history: [HistoryEntry] {
     if isLocallyCreated || persona == ImagePersonaLibrary.scratch.name || !ownHistory.isEmpty { return ownHistory }
     var entries: [HistoryEntry] = []
-    func appendHistoryEntry(_ command: String, isEmpty: Bool = true) {
+    func appendHistoryEntry(_ command: String, isEmptyLayer isEmpty: Bool = true) {
       let comment = command.hasPrefix("/bin/sh") ? "" : self.comment
       entries.append(HistoryEntry(created: created, createdBy: command, comment: comment, isEmpty: isEmpty))
     }
@@ -105,7 +105,7 @@ public struct Image: Sendable, Equatable {
       let isFirst = index == 0
       appendHistoryEntry(
         isFirst ? "/bin/sh -c #(nop) ADD file:\(layer.digest) in / " : "RUN /bin/sh -c set -x # buildkit",
-        isEmpty: false)
+        isEmptyLayer: false)
     }
     if let entrypoint = config.entrypoint { appendHistoryEntry("ENTRYPOINT \(formatQuotedList(entrypoint))") }
     for port in config.exposedPorts.reversed() { appendHistoryEntry("EXPOSE map[\(port):{}]") }

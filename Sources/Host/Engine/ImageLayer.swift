@@ -105,12 +105,12 @@ extension FileTree {
   public init(_ layers: [Image.Layer]) {
     self.init()
     for layer in layers {
-      if let archive = layer.content.flatMap({ TarArchive($0.bytes) }) { apply(archive) }
+      if let archive = layer.content.flatMap({ TarArchive($0.bytes) }) { applyLayer(archive) }
     }
   }
 
   /// Applies a layer, including its whiteouts, to this tree.
-  mutating func apply(_ layer: TarArchive) {
+  mutating func applyLayer(_ layer: TarArchive) {
     for item in layer.items {
       let parts = item.path.split(separator: "/")
       let name = parts.last.map(String.init) ?? ""
@@ -155,7 +155,7 @@ extension TarArchive {
 extension Persona {
   /// Returns `layers` with a tar archive added to each. The top layer's archive holds all of the image's files. The
   /// archives of the lower layers are empty.
-  func layersFilledWithImageFiles(_ layers: [Image.Layer]) -> [Image.Layer] {
+  func layersWithImageFilesInTopLayer(_ layers: [Image.Layer]) -> [Image.Layer] {
     var archive = TarArchive()
     let tree = initialFileTree()
     for path in tree.paths {

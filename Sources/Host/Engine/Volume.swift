@@ -49,6 +49,6 @@ extension Volume {
     a.field(&driver)
     a.archiveOptional(&labels, blank: [:]) { $0.field(&$1) }
     a.archiveOptional(&options, blank: [:]) { $0.field(&$1) }
-    files.archiveChanges(&a, since: old.files)
+    files.encodeOrDecodeChanges(&a, since: old.files)
   }
 }

@@ -86,7 +86,7 @@ struct ApacheBench: SimulatedNetworkProgram {
       if signal == 2, address != nil {
         printReportAndExit(at: now, code: 1, into: &out)
       } else {
-        out.exitFromSignal(signal)
+        out.postExit(killedBySignal: signal)
       }
     case .input, .inputEnded, .accepted, .connected, .received, .finished, .reset, .echoed, .answered: break
     }

@@ -24,7 +24,7 @@ struct ApacheBenchOptions {
     } catch {
       throw ApacheBenchOptions.usageError(error.text)
     }
-    if options.has("h") { throw ToolUsageError(ApacheBenchOptions.usage, code: 0) }
+    if options.hasOption("h") { throw ToolUsageError(ApacheBenchOptions.usage, code: 0) }
     guard options.operands.count == 1 else { throw ApacheBenchOptions.usageError("wrong number of arguments") }
     url = WebURL(options.operands[0])
     let typed = options.operands[0].firstRange(of: "://").map { options.operands[0][$0.upperBound...] }
@@ -49,18 +49,18 @@ struct ApacheBenchOptions {
       throw ApacheBenchOptions.usageError("Cannot use concurrency level greater than total number of requests")
     }
     timeout = .seconds(Int64(try parseIntegerOption("s", defaultValue: 30, errorText: "Invalid timeout")))
-    keepsAlive = options.has("k")
-    allowsVariableLength = options.has("l")
-    ignoresResets = options.has("r")
-    isQuiet = options.has("q")
-    showsPercentages = !options.has("d")
+    keepsAlive = options.hasOption("k")
+    allowsVariableLength = options.hasOption("l")
+    ignoresResets = options.hasOption("r")
+    isQuiet = options.hasOption("q")
+    showsPercentages = !options.hasOption("d")
     postFile = options["p"]
     self.options = options
   }
 
   /// Returns the bytes of the HTTP request.
   func requestBytes(body: [UInt8]?) -> [UInt8] {
-    let defaultMethod = if options.has("i") { "HEAD" } else if body == nil { "GET" } else { "POST" }
+    let defaultMethod = if options.hasOption("i") { "HEAD" } else if body == nil { "GET" } else { "POST" }
     let method = options["m"] ?? defaultMethod
     var lines = ["\(method) \(url.target) HTTP/1.0"]
     if keepsAlive { lines.append("Connection: Keep-Alive") }
@@ -78,7 +78,7 @@ struct ApacheBenchOptions {
     return Array(((lines + given).joined(separator: "\r\n") + "\r\n\r\n").utf8) + (body ?? [])
   }
 
-  var isHead: Bool { options.has("i") }
+  var isHead: Bool { options.hasOption("i") }
 
   private static func usageError(_ reason: String) -> ToolUsageError {
     ToolUsageError("ab: \(reason)\n\(usage)", code: 22)

@@ -37,7 +37,7 @@ struct BusyboxWget: SimulatedNetworkProgram {
     case .due: if let deadline, deadline <= now { exitWithError("download timed out", into: &out) }
     case .resolved(_, let answer):
       if case .addresses(let all) = answer, let first = all.first {
-        connect(to: first, isNew: true, at: now, into: &out)
+        connect(to: first, printsConnectingMessage: true, at: now, into: &out)
       } else {
         exitWithError("bad address '\(url.host)'", into: &out)
       }
@@ -58,7 +58,7 @@ struct BusyboxWget: SimulatedNetworkProgram {
       exitWithError(
         meter.isRunning ? "read error: Connection reset by peer" : "error getting response: Connection reset by peer",
         into: &out)
-    case .signal(let signal): out.exitFromSignal(signal)
+    case .signal(let signal): out.postExit(killedBySignal: signal)
     case .input, .inputEnded, .accepted, .echoed, .answered, .connected, .failed, .received, .finished, .reset: break
     }
   }
@@ -92,7 +92,7 @@ struct BusyboxWget: SimulatedNetworkProgram {
     }
     if url.port == nil { return exitWithError("bad port '\(url.portText ?? "")'", into: &out) }
     if let address = IPv4Address(typed: url.host) {
-      connect(to: address, isNew: true, at: now, into: &out)
+      connect(to: address, printsConnectingMessage: true, at: now, into: &out)
     } else if url.host.isEmpty {
       exitWithError("bad address ''", into: &out)
     } else {
@@ -101,7 +101,8 @@ struct BusyboxWget: SimulatedNetworkProgram {
   }
 
   private mutating func connect(
-    to address: IPv4Address, isNew: Bool, at now: Instant, into out: inout Outbox<NetworkProgramAction>
+    to address: IPv4Address, printsConnectingMessage isNew: Bool, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     self.address = address
     let end = SocketAddress(address, url.portText == nil && url.scheme == "https" ? 443 : url.port ?? 80)
@@ -155,7 +156,7 @@ struct BusyboxWget: SimulatedNetworkProgram {
       out.post(.close(.outgoing(connection)))
       if location.hasPrefix("/") {
         url.target = location
-        connect(to: address, isNew: false, at: now, into: &out)
+        connect(to: address, printsConnectingMessage: false, at: now, into: &out)
       } else {
         startFetching(url.resolvingRedirect(location), at: now, into: &out)
       }

@@ -28,7 +28,7 @@ extension Curl {
     let form = isPlain ? nil : options.multipartForm(for: url)
     let body = isPlain ? nil : form.map { $0.encodeBody(read) } ?? options.buildRequestData(read)
     if form != nil, body == nil { return failTransfer(with: .noFile, at: now, into: &out) }
-    let head = options.requestHead(for: url, body: body, form: form, isRedirected: isRedirected)
+    let head = options.requestHead(for: url, body: body, form: form, wasRedirectedToGET: isRedirected)
     facts.method = String(head.prefix { $0 != " " })
     facts.requestSize += head.utf8.count + (body?.count ?? 0)
     facts.uploaded = body?.count ?? 0
@@ -181,8 +181,8 @@ extension Curl {
     sink.removeAll()
     code = error?.code ?? 0
     if let format = options.writeOut {
-      for part in facts.expandWriteOut(format, exitCode: code, errorMessage: error?.text ?? "") where !part.text.isEmpty
-      {
+      for part in facts.expandWriteOutFormat(format, exitCode: code, errorMessage: error?.text ?? "")
+      where !part.text.isEmpty {
         out.post(.write(part.output, Array(part.text.utf8)))
       }
     }

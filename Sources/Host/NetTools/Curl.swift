@@ -111,7 +111,7 @@ struct Curl: SimulatedNetworkProgram {
     case .finished(.outgoing(let number)), .reset(.outgoing(let number)): idle.removeAll { $0.number == number }
     case .signal(let signal):
       stage = .over
-      out.exitFromSignal(signal)
+      out.postExit(killedBySignal: signal)
     case .accepted, .connected, .failed, .received, .finished, .reset, .echoed, .answered: break
     }
     // Thousands of URLs may fail without any waiting, so handle at most a hundred per simulated millisecond.

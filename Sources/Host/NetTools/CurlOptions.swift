@@ -97,29 +97,29 @@ struct CurlOptions {
   /// Returns the destination for the URL at this index.
   func outputDestination(forURLAt index: Int) -> OutputDestination {
     if index < outputs.count { return outputs[index] }
-    return options.has("remote-name-all") ? .named : .standard
+    return options.hasOption("remote-name-all") ? .named : .standard
   }
 
-  var isSilent: Bool { options.has("s") }
-  var showsErrors: Bool { !isSilent || options.has("S") }
-  var showsMeter: Bool { !isSilent && !options.has("no-progress-meter") }
-  var isVerbose: Bool { options.has("v") }
-  var isHead: Bool { options.has("I") }
-  var includesHead: Bool { options.has("i") || isHead }
-  var failsOnHTTPError: Bool { options.has("f") }
-  var failsWithBody: Bool { options.has("fail-with-body") }
-  var endsEarly: Bool { options.has("fail-early") }
-  var follows: Bool { options.has("L") }
+  var isSilent: Bool { options.hasOption("s") }
+  var showsErrors: Bool { !isSilent || options.hasOption("S") }
+  var showsMeter: Bool { !isSilent && !options.hasOption("no-progress-meter") }
+  var isVerbose: Bool { options.hasOption("v") }
+  var isHead: Bool { options.hasOption("I") }
+  var includesHead: Bool { options.hasOption("i") || isHead }
+  var failsOnHTTPError: Bool { options.hasOption("f") }
+  var failsWithBody: Bool { options.hasOption("fail-with-body") }
+  var endsEarly: Bool { options.hasOption("fail-early") }
+  var follows: Bool { options.hasOption("L") }
   var followLimit: Int { Int(options["max-redirs"] ?? "50") ?? 50 }
-  var globs: Bool { !options.has("g") }
+  var globs: Bool { !options.hasOption("g") }
   var headFile: String? { options["D"] }
   var writeOut: String? { options["w"] }
   var duration: Duration? { parseDurationOption("m") }
   var connectDuration: Duration { parseDurationOption("connect-timeout") ?? .seconds(300) }
   var retries: Int { Int(options["retry"] ?? "0") ?? 0 }
   var retryDelay: Duration? { parseDurationOption("retry-delay") }
-  var retriesRefused: Bool { options.has("retry-connrefused") || options.has("retry-all-errors") }
-  var retriesAll: Bool { options.has("retry-all-errors") }
+  var retriesRefused: Bool { options.hasOption("retry-connrefused") || options.hasOption("retry-all-errors") }
+  var retriesAll: Bool { options.hasOption("retry-all-errors") }
 
   /// Parses a duration option. As in curl, zero means no limit.
   private func parseDurationOption(_ name: String) -> Duration? {
@@ -190,14 +190,14 @@ struct CurlOptions {
   func multipartForm(for url: WebURL) -> CurlForm? { CurlForm(options, seed: url.text) }
 
   /// Whether the data is sent as the URL's query (`-G`).
-  var putsDataInURL: Bool { options.has("G") }
+  var putsDataInURL: Bool { options.hasOption("G") }
 
   /// Builds the request line and headers. `isRedirected` is true once a redirect has changed a POST into a GET.
-  func requestHead(for url: WebURL, body: [UInt8]?, form: CurlForm?, isRedirected: Bool) -> String {
+  func requestHead(for url: WebURL, body: [UInt8]?, form: CurlForm?, wasRedirectedToGET isRedirected: Bool) -> String {
     let defaultMethod = if isHead { "HEAD" } else if body == nil { "GET" } else { "POST" }
     let method = options["X"] ?? defaultMethod
     var given = options.allValues(of: "H")
-    if options.has("json") {
+    if options.hasOption("json") {
       for line in ["Content-Type: application/json", "Accept: application/json"] {
         let name = line.prefix { $0 != ":" }.lowercased()
         if !given.contains(where: { $0.lowercased().hasPrefix(name + ":") }) { given.append(line) }
@@ -209,7 +209,7 @@ struct CurlOptions {
     let proxy = proxy(for: url)
     let target = proxy == nil ? url.target : "http://\(url.authority)\(url.target)"
     var lines = [
-      "\(isRedirected && options["X"] == nil ? "GET" : method) \(target) HTTP/\(options.has("0") ? "1.0" : "1.1")"
+      "\(isRedirected && options["X"] == nil ? "GET" : method) \(target) HTTP/\(options.hasOption("0") ? "1.0" : "1.1")"
     ]
     if let index = given.firstIndex(where: { $0.lowercased().hasPrefix("host:") }) {
       lines.append(given.remove(at: index))
@@ -229,7 +229,7 @@ struct CurlOptions {
     addDefaultHeader("User-Agent", value: agent.isEmpty ? nil : agent)
     addDefaultHeader("Accept", value: "*/*")
     addDefaultHeader("Proxy-Connection", value: proxy == nil ? nil : "Keep-Alive")
-    addDefaultHeader("Accept-Encoding", value: options.has("compressed") ? "deflate, gzip, br, zstd" : nil)
+    addDefaultHeader("Accept-Encoding", value: options.hasOption("compressed") ? "deflate, gzip, br, zstd" : nil)
     addDefaultHeader("Referer", value: options["e"])
     addDefaultHeader("Cookie", value: options["b"].flatMap { $0.includes("=") ? $0 : nil })
     for line in given {

@@ -42,7 +42,7 @@ struct CurlTransferInfo {
   }
 
   /// Expands a `-w` format. Returns the text in parts, each with its output stream.
-  func expandWriteOut(_ format: String, exitCode: Int32, errorMessage: String) -> [(
+  func expandWriteOutFormat(_ format: String, exitCode: Int32, errorMessage: String) -> [(
     output: NetworkProgramAction.StandardOutputStream, text: String
   )] {
     var parts: [(output: NetworkProgramAction.StandardOutputStream, text: String)] = [(.output, "")]
@@ -73,7 +73,7 @@ struct CurlTransferInfo {
           case "stderr": parts.append((.error, ""))
           case "stdout": parts.append((.output, ""))
           case "onerror": if exitCode == 0 { return parts }
-          case "json": appendText("{" + jsonFields(exitCode: exitCode, errorMessage: errorMessage) + "}")
+          case "json": appendText("{" + formatJSONWriteOutFields(exitCode: exitCode, errorMessage: errorMessage) + "}")
           default:
             if let value = writeOutValue(ofVariable: name, exitCode: exitCode, errorMessage: errorMessage) {
               appendText(value)
@@ -94,7 +94,7 @@ struct CurlTransferInfo {
   private func writeOutValue(ofVariable name: String, exitCode: Int32, errorMessage: String) -> String? {
     func formatElapsedTime(until moment: Instant?) -> String { (moment.map { $0 - start } ?? .zero).secondsText }
     return switch name {
-    case "http_code", "response_code": String(status).padded(zerosTo: 3)
+    case "http_code", "response_code": String(status).leftPaddedWithZeros(to: 3)
     case "http_connect": "000"
     case "http_version": version
     case "content_type": type
@@ -135,7 +135,7 @@ struct CurlTransferInfo {
   }
 
   /// Returns the fields of `%{json}` in alphabetical order.
-  private func jsonFields(exitCode code: Int32, errorMessage message: String) -> String {
+  private func formatJSONWriteOutFields(exitCode code: Int32, errorMessage message: String) -> String {
     let texts = [
       "content_type", "errormsg", "filename_effective", "http_version", "local_ip", "method", "redirect_url",
       "remote_ip",
@@ -159,5 +159,7 @@ struct CurlTransferInfo {
 
 extension String {
   /// The text with zeros on its left up to `width` characters.
-  func padded(zerosTo width: Int) -> String { String(repeating: "0", count: Swift.max(0, width - count)) + self }
+  func leftPaddedWithZeros(to width: Int) -> String {
+    String(repeating: "0", count: Swift.max(0, width - count)) + self
+  }
 }

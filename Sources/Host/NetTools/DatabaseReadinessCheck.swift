@@ -56,7 +56,7 @@ struct DatabaseReadinessCheck: SimulatedNetworkProgram {
       }
     case .connected: reportAndExit(isUp: true, into: &out)
     case .failed, .due: reportAndExit(isUp: false, into: &out)
-    case .signal(let signal): out.exitFromSignal(signal)
+    case .signal(let signal): out.postExit(killedBySignal: signal)
     case .input, .inputEnded, .accepted, .received, .finished, .reset, .echoed, .answered: break
     }
   }

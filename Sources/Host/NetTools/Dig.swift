@@ -80,7 +80,7 @@ struct Dig: SimulatedNetworkProgram {
       start = now
       out.post(.resolve(question))
     case .resolved(_, let answer): printResponse(answer, server: server ?? "\(context.nameserver)", at: now, into: &out)
-    case .signal(let signal): out.exitFromSignal(signal)
+    case .signal(let signal): out.postExit(killedBySignal: signal)
     case .due, .input, .inputEnded, .connected, .failed, .accepted, .received, .finished, .reset, .echoed, .answered:
       break
     }

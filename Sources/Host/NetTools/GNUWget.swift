@@ -81,7 +81,7 @@ struct GNUWget: SimulatedNetworkProgram {
     case .reset(.outgoing(connection)):
       handleConnectionClosed(
         reason: "Read error (Connection reset by peer) in headers.", in: context, at: now, into: &out)
-    case .signal(let signal): out.exitFromSignal(signal)
+    case .signal(let signal): out.postExit(killedBySignal: signal)
     case .input, .inputEnded, .accepted, .connected, .failed, .received, .finished, .reset, .echoed, .answered: break
     }
   }

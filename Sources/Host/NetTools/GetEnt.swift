@@ -46,7 +46,7 @@ struct GetEnt: SimulatedNetworkProgram {
     case .started:
       if isWhole { printAllEntries(in: context, into: &out) } else { lookUpNextKey(in: context, into: &out) }
     case .resolved(let question, let answer): handleDNSAnswer(question, answer: answer, in: context, into: &out)
-    case .signal(let signal): out.exitFromSignal(signal)
+    case .signal(let signal): out.postExit(killedBySignal: signal)
     case .due, .input, .inputEnded, .connected, .failed, .accepted, .received, .finished, .reset, .echoed, .answered:
       break
     }

@@ -55,7 +55,7 @@ struct NSLookup: SimulatedNetworkProgram {
       answers[index] = answer
       let all = answers.compactMap { $0 }
       if all.count == questions.count { printAnswers(all, in: context, into: &out) }
-    case .signal(let signal): out.exitFromSignal(signal)
+    case .signal(let signal): out.postExit(killedBySignal: signal)
     case .due, .input, .inputEnded, .connected, .failed, .accepted, .received, .finished, .reset, .echoed, .answered:
       break
     }

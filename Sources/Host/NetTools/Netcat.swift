@@ -45,7 +45,7 @@ struct Netcat: SimulatedNetworkProgram {
         ? BusyboxUsageMessages.usageError(for: "nc", optionError: error)
         : ToolUsageError("nc: \(error.text)\n\(Netcat.usage)")
     }
-    return options.has("l")
+    return options.hasOption("l")
       ? try NetcatListener(options, flavor: flavor) : try Netcat(options, flavor: flavor)
   }
 
@@ -64,16 +64,16 @@ struct Netcat: SimulatedNetworkProgram {
     self.flavor = flavor
     self.host = host
     ports = Array(first...last)
-    transport = options.has("u") ? .udp : .tcp
+    transport = options.hasOption("u") ? .udp : .tcp
     if let text = options["w"] {
       guard let duration = Duration(seconds: text) else { throw ToolUsageError("nc: invalid number '\(text)'") }
       timeout = duration
     } else {
       timeout = nil
     }
-    isScan = options.has("z")
+    isScan = options.hasOption("z")
     verbosity = options.allValues(of: "v").count
-    halfClosesAtEOF = flavor == .busybox || options.has("N")
+    halfClosesAtEOF = flavor == .busybox || options.hasOption("N")
   }
 
   private static let usage = """
@@ -130,7 +130,7 @@ struct Netcat: SimulatedNetworkProgram {
     case .inputEnded:
       isInputOver = true
       if isUp, !isScan { handleEndOfInput(into: &out) }
-    case .signal(let signal): out.exitFromSignal(signal)
+    case .signal(let signal): out.postExit(killedBySignal: signal)
     case .accepted, .connected, .failed, .received, .finished, .reset, .echoed, .answered: break
     }
   }

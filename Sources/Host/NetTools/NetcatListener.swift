@@ -39,10 +39,10 @@ struct NetcatListener: SimulatedNetworkProgram {
       throw ToolUsageError(
         flavor == .busybox ? "nc: invalid number '\(text ?? "")'" : "nc: port number invalid: \(text ?? "")")
     }
-    openPort = ListeningPort(port, options.has("u") ? .udp : .tcp)
-    isLasting = options.has("k")
-    isVerbose = options.has("v")
-    halfClosesAtEOF = flavor == .busybox || options.has("N")
+    openPort = ListeningPort(port, options.hasOption("u") ? .udp : .tcp)
+    isLasting = options.hasOption("k")
+    isVerbose = options.hasOption("v")
+    halfClosesAtEOF = flavor == .busybox || options.hasOption("N")
   }
 
   var nextDeadline: Instant? { nil }
@@ -70,7 +70,7 @@ struct NetcatListener: SimulatedNetworkProgram {
       isInputOver = true
       if let peer = peers.first, halfClosesAtEOF { out.post(.finish(peer.socket)) }
       closeClientIfFinished(into: &out)
-    case .signal(let signal): out.exitFromSignal(signal)
+    case .signal(let signal): out.postExit(killedBySignal: signal)
     case .due, .resolved, .connected, .failed, .echoed, .answered: break
     }
   }

@@ -51,7 +51,7 @@ struct ParsedToolArguments {
   /// The value of the last occurrence of an option; nil if the option is absent.
   subscript(name: String) -> String? { parsedOptions.last { $0.name == name }?.value }
   /// Returns whether the command line contains the option.
-  func has(_ name: String) -> Bool { parsedOptions.contains { $0.name == name } }
+  func hasOption(_ name: String) -> Bool { parsedOptions.contains { $0.name == name } }
   /// Returns the values of all occurrences of an option, in command-line order.
   func allValues(of name: String) -> [String] { parsedOptions.filter { $0.name == name }.map(\.value) }
 

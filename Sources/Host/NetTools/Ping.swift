@@ -56,10 +56,10 @@ struct Ping: SimulatedNetworkProgram {
     interval = pause == .zero ? .milliseconds(10) : max(pause, .milliseconds(1))
     timeout = try Ping.parseDuration(options["W"], flavor: flavor) ?? .seconds(10)
     duration = try Ping.parseDuration(options["w"], flavor: flavor)
-    isQuiet = options.has("q")
+    isQuiet = options.hasOption("q")
     source = options["I"]
     // iputils does no reverse lookup if the host was given as an address.
-    if flavor == .busybox || options.has("n") || IPv4Address(typed: host) != nil { peer = "" }
+    if flavor == .busybox || options.hasOption("n") || IPv4Address(typed: host) != nil { peer = "" }
   }
 
   var nextDeadline: Instant? { earliest(earliest(nextPing, replyDeadline), flavor == .debian ? deadline : nil) }
@@ -88,7 +88,11 @@ struct Ping: SimulatedNetworkProgram {
     case .echoed(let number, let from, let trip, let isExpired):
       handleReply(sequenceNumber: number, from: from, roundTripTime: trip, isTTLExpired: isExpired, at: now, into: &out)
     case .signal(let signal):
-      if signal == 2, address != nil { printStatisticsAndExit(into: &out) } else { out.exitFromSignal(signal) }
+      if signal == 2, address != nil {
+        printStatisticsAndExit(into: &out)
+      } else {
+        out.postExit(killedBySignal: signal)
+      }
     case .input, .inputEnded, .connected, .failed, .accepted, .received, .finished, .reset, .answered: break
     }
   }

@@ -52,13 +52,13 @@ struct RedisCLI: SimulatedNetworkProgram {
         }
       throw ToolUsageError("Unrecognized option or bad number of args for: '\(name)'")
     }
-    if options.has("version") { throw ToolUsageError("redis-cli 7.4.2", code: 0) }
+    if options.hasOption("version") { throw ToolUsageError("redis-cli 7.4.2", code: 0) }
     host = options["h"] ?? "127.0.0.1"
     guard let port = UInt16(options["p"] ?? "6379") else { throw ToolUsageError("Invalid server port.") }
     self.port = port
     self.isTerminal = isTerminal
     isInteractive = options.operands.isEmpty
-    isShown = options.has("no-raw") || (isTerminal && !options.has("raw"))
+    isShown = options.hasOption("no-raw") || (isTerminal && !options.hasOption("raw"))
     if !isInteractive {
       // The repeat count is capped, because every reply is a simulation event.
       let times = min(max(1, Int(options["r"] ?? "1") ?? 1), 1_000_000)
@@ -74,12 +74,12 @@ struct RedisCLI: SimulatedNetworkProgram {
   ) {
     switch event {
     case .started:
-      if options.has("a"), !options.has("no-auth-warning") {
+      if options.hasOption("a"), !options.hasOption("no-auth-warning") {
         out.writeError(
           "Warning: Using a password with '-a' or '-u' option on the command line interface may not be safe.")
       }
       queueAuthAndSelectCommands(in: context)
-      if !options.has("x") || isInteractive { connect(into: &out) }
+      if !options.hasOption("x") || isInteractive { connect(into: &out) }
     case .resolved(_, let answer):
       if case .addresses(let all) = answer, let first = all.first {
         address = first
@@ -97,7 +97,7 @@ struct RedisCLI: SimulatedNetworkProgram {
     case .finished(.outgoing(connection)), .reset(.outgoing(connection)): handleDisconnect(into: &out)
     case .input(let bytes): handleInput(bytes, into: &out)
     case .inputEnded: handleEndOfInput(into: &out)
-    case .signal(let signal): out.exitFromSignal(signal)
+    case .signal(let signal): out.postExit(killedBySignal: signal)
     case .due:
       wakeTime = nil
       sendNextCommand(into: &out)
@@ -234,7 +234,7 @@ struct RedisCLI: SimulatedNetworkProgram {
     if isInputOver { return }
     if !isInteractive {
       // With -x, the last argument is read from standard input.
-      guard options.has("x") else { return }
+      guard options.hasOption("x") else { return }
       for index in queue.indices.dropFirst(greetings) { queue[index].append(line) }
       return connect(into: &out)
     }

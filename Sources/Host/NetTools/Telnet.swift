@@ -87,7 +87,7 @@ struct Telnet: SimulatedNetworkProgram {
     case .inputEnded:
       isInputOver = true
       if isUp { flushAndExit(code: 0, into: &out) }
-    case .signal(let signal): out.exitFromSignal(signal)
+    case .signal(let signal): out.postExit(killedBySignal: signal)
     case .due, .accepted, .echoed, .answered: break
     }
   }

@@ -12,7 +12,7 @@ extension Outbox<NetworkProgramAction> {
   mutating func writeError(_ line: String) { post(.write(.error, Array((line + "\n").utf8))) }
   /// Posts an action that exits the program with code 128 plus the signal number, which is how a shell reports that a
   /// signal killed a process.
-  mutating func exitFromSignal(_ signal: Int) { post(.exit(Int32(truncatingIfNeeded: 128 + signal))) }
+  mutating func postExit(killedBySignal signal: Int) { post(.exit(Int32(truncatingIfNeeded: 128 + signal))) }
 }
 
 extension IPv4Address {

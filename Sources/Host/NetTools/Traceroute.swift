@@ -56,7 +56,7 @@ struct Traceroute: SimulatedNetworkProgram {
     }
     self.flavor = flavor
     self.host = host
-    isNumeric = options.has("n")
+    isNumeric = options.hasOption("n")
     hops = try parseIntegerOption("m", defaultValue: 30, range: 1...255)
     probesPerHop = try parseIntegerOption("q", defaultValue: 3, range: 1...10)
     timeout = .seconds(Int64(try parseIntegerOption("w", defaultValue: flavor == .busybox ? 3 : 5, range: 1...86_400)))
@@ -97,7 +97,7 @@ struct Traceroute: SimulatedNetworkProgram {
       }
     case .echoed(let number, let from, let after, let isExpired):
       if probes.indices.contains(number), !probes[number].isOver { probes[number].answer = (from, after, isExpired) }
-    case .signal(let signal): return out.exitFromSignal(signal)
+    case .signal(let signal): return out.postExit(killedBySignal: signal)
     case .input, .inputEnded, .connected, .failed, .accepted, .received, .finished, .reset, .answered: return
     }
     printHopsAndSendProbes(at: now, into: &out)

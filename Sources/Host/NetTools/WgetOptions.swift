@@ -28,12 +28,12 @@ struct WgetOptions {
     urls = options.operands
     output = options["O"]
     folder = options["P"]
-    hasExplicitTimeout = options.has("T")
-    isQuiet = options.has("q")
+    hasExplicitTimeout = options.hasOption("T")
+    isQuiet = options.hasOption("q")
     // `-nv` and similar options are parsed as `-n` with a value.
-    isBrief = !isQuiet && (options.has("no-verbose") || options.allValues(of: "n").contains { $0.hasPrefix("v") })
-    isSpider = options.has("spider")
-    showsAnswer = options.has("S")
+    isBrief = !isQuiet && (options.hasOption("no-verbose") || options.allValues(of: "n").contains { $0.hasPrefix("v") })
+    isSpider = options.hasOption("spider")
+    showsAnswer = options.hasOption("S")
     agent = options["U"] ?? (flavor == .busybox ? "Wget" : "Wget/1.21.3")
     headers = options.allValues(of: "header")
     post = options["post-data"]

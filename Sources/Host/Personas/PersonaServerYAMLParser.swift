@@ -44,10 +44,11 @@ struct PersonaServerYAMLParser {
   /// Parses the short form of a server in a persona file. The key `visits-in` gives a web app that counts visits, and
   /// `page` gives a server with one page. If neither key is present, returns a site with no content.
   private func parseShorthandServer(_ values: [String: YAMLField]) throws(YAMLFileError) -> SimulatedServerDefinition {
-    if let host = values["visits-in"] { return .visitCounter(in: try host.stringValue()) }
+    if let host = values["visits-in"] { return .visitCounter(redisHost: try host.stringValue()) }
     if let page = values["page"] {
-      return .page(
-        PlaceholderTemplate(try page.stringValue()), type: try values["type"]?.stringValue() ?? WebRouteParser.plainText
+      return .singlePageServer(
+        PlaceholderTemplate(try page.stringValue()),
+        contentType: try values["type"]?.stringValue() ?? WebRouteParser.plainText
       )
     }
     if let type = values["type"] {

@@ -138,9 +138,9 @@ public struct ShellProcess: Sendable {
       directory: configuration.directory)
     main.options.expandsBraces = configuration.isBash
     main.limits = configuration.limits
-    main.descriptors[0] = openFiles.addOpenFile(.input)
-    main.descriptors[1] = openFiles.addOpenFile(.output(.output))
-    main.descriptors[2] = openFiles.addOpenFile(.output(.error))
+    main.descriptors[0] = openFiles.addOpenFileReturningID(.input)
+    main.descriptors[1] = openFiles.addOpenFileReturningID(.output(.output))
+    main.descriptors[2] = openFiles.addOpenFileReturningID(.output(.error))
     tasks[configuration.processID] = main
   }
 

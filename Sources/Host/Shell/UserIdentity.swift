@@ -93,7 +93,7 @@ struct AccountFile {
   func displayName(forID id: some BinaryInteger) -> String { entryForID(Int(id))?.name ?? String(id) }
 
   /// Resolves a name or numeric string to an ID. Returns nil for an unknown name.
-  func numericID(of text: String) -> UInt32? {
+  func resolveAccountID(nameOrNumber text: String) -> UInt32? {
     UInt32(text) ?? findEntry(nameOrID: text).map { UInt32(clamping: $0.integerField(at: 2)) }
       ?? (text == "root" ? 0 : nil)
   }

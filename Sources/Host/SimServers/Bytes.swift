@@ -23,7 +23,7 @@ extension [UInt8] {
   }
 
   /// Appends the bytes if they are not nil. Returns whether they were appended.
-  mutating func appendIfPresent(_ bytes: (some Sequence<UInt8>)?) -> Bool {
+  mutating func tryAppend(_ bytes: (some Sequence<UInt8>)?) -> Bool {
     guard let bytes else { return false }
     append(contentsOf: bytes)
     return true

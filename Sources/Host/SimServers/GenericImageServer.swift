@@ -3,7 +3,8 @@ import SimBase
 /// The fallback server for images that are not simulated in detail, and the ports that such images expose.
 public enum GenericImageServer {
   /// A server that responds on every path with one line that contains the container's host name.
-  public static let page = SimulatedServerDefinition.page("hello from {hostname}\n", type: "text/plain; charset=utf-8")
+  public static let page = SimulatedServerDefinition.singlePageServer(
+    "hello from {hostname}\n", contentType: "text/plain; charset=utf-8")
 
   /// Returns the ports that an image exposes, given its name without a tag; empty for an unknown image.
   ///

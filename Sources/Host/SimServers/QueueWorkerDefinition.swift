@@ -99,7 +99,7 @@ struct RunningQueueWorker: Sendable {
     case .job: next = worker.job
     case .work(let index): next = worker.jobCalls[index]
     }
-    call = caller.startCall(next, templateContext: makeTemplateContext(in: context, at: now), into: &out)
+    call = caller.startCallReturningID(next, templateContext: makeTemplateContext(in: context, at: now), into: &out)
     // An invalid call may become valid later, when a name or a variable has a value.
     if call == nil { pausesUntil = now + worker.pause }
   }

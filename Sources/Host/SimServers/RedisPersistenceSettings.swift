@@ -30,7 +30,7 @@ struct RedisPersistenceSettings: Sendable {
 
   /// Returns how long after the last snapshot the next one is due, given the number of changes since then; nil if no
   /// `save` rule applies.
-  func dumpDelay(afterChanges changes: Int) -> Duration? {
+  func delayUntilNextSnapshot(changeCount changes: Int) -> Duration? {
     if changes == 0 { return nil }
     return stride(from: 0, to: saveRules.count, by: 2).filter { saveRules[$0 + 1] <= changes }
       .map { Duration.seconds(saveRules[$0]) }.min()

@@ -115,7 +115,7 @@ extension RedisServer {
 
   /// Runs `BLPOP` or `BRPOP`. Returns the reply, or nil if the client now blocks.
   mutating func popOrBlockClient(
-    _ request: RedisRequest, on socket: SocketNumber, mayWait: Bool
+    _ request: RedisRequest, on socket: SocketNumber, allowsBlocking mayWait: Bool
   ) throws(RedisError) -> RedisReply? {
     guard let last = request.arguments.last, let seconds = try? RedisRequest.parseFloat(last), seconds.isFinite,
       seconds < 1e9

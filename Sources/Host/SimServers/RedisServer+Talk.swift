@@ -28,7 +28,7 @@ extension RedisServer {
     case "reset":
       clients[socket] = Client(remote: client.remote)
       return [.status("RESET")]
-    case "blpop", "brpop": return try popOrBlockClient(request, on: socket, mayWait: true).map { [$0] } ?? []
+    case "blpop", "brpop": return try popOrBlockClient(request, on: socket, allowsBlocking: true).map { [$0] } ?? []
     case "subscribe", "psubscribe": return subscribe(arguments, on: socket, isPattern: name == "psubscribe")
     case "unsubscribe", "punsubscribe": return unsubscribe(arguments, on: socket, isPattern: name == "punsubscribe")
     case "publish":
@@ -107,7 +107,7 @@ extension RedisServer {
           if name == "blpop" || name == "brpop" {
             let request = RedisRequest(
               name: name, arguments: arguments, database: clients[existing: socket].database, now: now)
-            return try popOrBlockClient(request, on: socket, mayWait: false) ?? .nullArray
+            return try popOrBlockClient(request, on: socket, allowsBlocking: false) ?? .nullArray
           }
           if let replies = try runServerCommand(
             name, arguments: arguments, on: socket, in: context, at: now, into: &out)

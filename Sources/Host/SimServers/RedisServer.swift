@@ -55,7 +55,9 @@ struct RedisServer: Sendable {
     waiters.reduce(earliest(nextSave, isLogBehind ? nextLog : nil)) { earliest($0, $1.deadline) }
   }
 
-  private var nextSave: Instant? { persistence?.dumpDelay(afterChanges: store.changes).map { lastSave + $0 } }
+  private var nextSave: Instant? {
+    persistence?.delayUntilNextSnapshot(changeCount: store.changes).map { lastSave + $0 }
+  }
   private var isLogBehind: Bool { loggedChanges != store.changes && persistence?.appendsOnly == true }
 
   mutating func step(
@@ -67,8 +69,8 @@ struct RedisServer: Sendable {
     case .accepted(let socket, _, let remote): clients[socket] = Client(remote: remote)
     case .received(let socket, let bytes): handleReceivedBytes(bytes, from: socket, in: context, at: now, into: &out)
     case .finished(let socket):
-      if removeClientIfPresent(socket) { out.post(.close(socket)) }
-    case .reset(let socket): _ = removeClientIfPresent(socket)
+      if tryRemoveClient(socket) { out.post(.close(socket)) }
+    case .reset(let socket): _ = tryRemoveClient(socket)
     case .due:
       for waiter in waiters where waiter.deadline.map({ $0 <= now }) ?? false {
         waiters.removeAll { $0.socket == waiter.socket }
@@ -82,7 +84,7 @@ struct RedisServer: Sendable {
     if nextLog <= now { writeAppendOnlyFile(at: now, into: &out) }
   }
 
-  private mutating func removeClientIfPresent(_ socket: SocketNumber) -> Bool {
+  private mutating func tryRemoveClient(_ socket: SocketNumber) -> Bool {
     waiters.removeAll { $0.socket == socket }
     return clients.removeValue(socket) != nil
   }
@@ -159,7 +161,7 @@ extension RedisStore {
     if let reply = try runListCommand(request) { return reply }
     if let reply = try runKeyCommand(request) { return reply }
     if let reply = try runHashCommand(request) { return reply }
-    if let reply = try runSetCommand(request) { return reply }
+    if let reply = try runSetTypeCommand(request) { return reply }
     return try runSortedSetCommand(request)
   }
 
@@ -175,7 +177,7 @@ extension RedisStore {
         database = key.database
         appendCommand("select", arguments: [Array(String(database).utf8)])
       }
-      let (name, arguments) = RedisStore.commandThatRecreates(entry.value)
+      let (name, arguments) = RedisStore.commandAndArgumentsToRecreate(entry.value)
       // The number of arguments is limited, so a large collection is split over several commands.
       for start in stride(from: 0, to: arguments.count, by: 1_000) {
         appendCommand(name, arguments: [key.bytes] + arguments[start..<min(start + 1_000, arguments.count)])
@@ -191,7 +193,7 @@ extension RedisStore {
     return bytes
   }
 
-  private static func commandThatRecreates(_ value: RedisValue) -> (String, [[UInt8]]) {
+  private static func commandAndArgumentsToRecreate(_ value: RedisValue) -> (String, [[UInt8]]) {
     switch value {
     case .text(let text): ("set", [text])
     case .list(let list): ("rpush", list.slice(0..<list.count))

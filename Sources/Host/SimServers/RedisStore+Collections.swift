@@ -13,7 +13,7 @@ extension RedisStore {
       }
       return .integer(
         try updateCollection(ofType: .list, forKey: request.keyArgument(), at: now) { list throws(RedisError) in
-          for word in arguments.dropFirst(2) { list.push(word, atLeft: request.name.hasPrefix("l")) }
+          for word in arguments.dropFirst(2) { list.push(word, atLeftEnd: request.name.hasPrefix("l")) }
           return list.count
         })
     case "lpop", "rpop":
@@ -26,12 +26,12 @@ extension RedisStore {
       if unexpiredEntry(forKey: request.keyArgument(), at: now) == nil { return .nullArray }
       return .bulkArray(
         try updateCollection(ofType: .list, forKey: request.keyArgument(), at: now) { list throws(RedisError) in
-          (0..<min(wanted, list.count)).compactMap { _ in list.pop(fromLeft: isLeft) }
+          (0..<min(wanted, list.count)).compactMap { _ in list.pop(fromLeftEnd: isLeft) }
         })
     case "rpoplpush":
       guard let moved = try popListEntry(at: request.keyArgument(), fromLeft: false, at: now) else { return .null }
       try updateCollection(ofType: .list, forKey: request.keyArgument(at: 2), at: now) { list throws(RedisError) in
-        list.push(moved, atLeft: true)
+        list.push(moved, atLeftEnd: true)
       }
       return .bulk(moved)
     case "llen": return .integer(try readCollection(ofType: .list, forKey: request.keyArgument(), at: now).count)
@@ -62,7 +62,7 @@ extension RedisStore {
       try updateCollection(ofType: .list, forKey: request.keyArgument(), at: now) { list throws(RedisError) in
         let kept = list.slice(RedisRequest.resolveIndexRange(start: first, stop: last, elementCount: list.count))
         list = RedisList()
-        for value in kept { list.push(value, atLeft: false) }
+        for value in kept { list.push(value, atLeftEnd: false) }
       }
       return .ok
     case "lrem":
@@ -89,7 +89,7 @@ extension RedisStore {
   mutating func popListEntry(at key: RedisKey, fromLeft: Bool, at now: Instant) throws(RedisError) -> [UInt8]? {
     if unexpiredEntry(forKey: key, at: now) == nil { return nil }
     return try updateCollection(ofType: .list, forKey: key, at: now) { list throws(RedisError) in
-      list.pop(fromLeft: fromLeft)
+      list.pop(fromLeftEnd: fromLeft)
     }
   }
 
@@ -163,7 +163,7 @@ extension RedisStore {
   }
 
   /// Runs a set command, or returns nil for any other command.
-  mutating func runSetCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
+  mutating func runSetTypeCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
     let arguments = request.arguments
     let now = request.now
     switch request.name {

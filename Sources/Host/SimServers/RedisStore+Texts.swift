@@ -8,7 +8,7 @@ extension RedisStore {
     let now = request.now
     switch request.name {
     case "get": return .bulkOrNull(try stringValue(forKey: request.keyArgument(), at: now))
-    case "set": return try setString(request)
+    case "set": return try runStringSetCommand(request)
     case "setnx":
       if unexpiredEntry(forKey: request.keyArgument(), at: now) != nil { return .integer(0) }
       set(request.keyArgument(), to: .text(arguments[2]))
@@ -25,7 +25,7 @@ extension RedisStore {
       if request.name == "getset" {
         set(request.keyArgument(), to: .text(arguments[2]))
       } else {
-        _ = removeIfPresent(request.keyArgument(), at: now)
+        _ = tryRemoveKey(request.keyArgument(), at: now)
       }
       return .bulkOrNull(old)
     case "incr": return try incrementInteger(by: 1, request: request)
@@ -71,7 +71,7 @@ extension RedisStore {
     return .integer(sum)
   }
 
-  private mutating func setString(_ request: RedisRequest) throws(RedisError) -> RedisReply {
+  private mutating func runStringSetCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply {
     var index = 3
     var expiry: Instant?
     var mustBe = false
@@ -112,7 +112,7 @@ extension RedisStore {
     let now = request.now
     switch request.name {
     case "del", "unlink":
-      return .integer(arguments.indices.dropFirst().count { removeIfPresent(request.keyArgument(at: $0), at: now) })
+      return .integer(arguments.indices.dropFirst().count { tryRemoveKey(request.keyArgument(at: $0), at: now) })
     case "exists", "touch":
       return .integer(
         arguments.indices.dropFirst().count { unexpiredEntry(forKey: request.keyArgument(at: $0), at: now) != nil })
@@ -122,7 +122,7 @@ extension RedisStore {
       let instant = try request.parseExpiry(at: 2, unit: unit, isAbsolute: request.name.hasSuffix("at"))
       if unexpiredEntry(forKey: request.keyArgument(), at: now) == nil { return .integer(0) }
       if instant <= now {
-        _ = removeIfPresent(request.keyArgument(), at: now)
+        _ = tryRemoveKey(request.keyArgument(), at: now)
       } else {
         setExpiry(of: request.keyArgument(), to: instant)
       }
@@ -143,7 +143,7 @@ extension RedisStore {
       if request.name == "renamenx", unexpiredEntry(forKey: request.keyArgument(at: 2), at: now) != nil {
         return .integer(0)
       }
-      _ = removeIfPresent(request.keyArgument(), at: now)
+      _ = tryRemoveKey(request.keyArgument(), at: now)
       set(request.keyArgument(at: 2), to: old.value, expiry: old.expiry)
       return request.name == "rename" ? .ok : .integer(1)
     case "keys":

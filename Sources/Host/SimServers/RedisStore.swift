@@ -57,7 +57,7 @@ struct RedisStore: Sendable {
   }
 
   /// Removes a key. Returns false if it did not exist.
-  mutating func removeIfPresent(_ key: RedisKey, at now: Instant) -> Bool {
+  mutating func tryRemoveKey(_ key: RedisKey, at now: Instant) -> Bool {
     guard unexpiredEntry(forKey: key, at: now) != nil else { return false }
     entries[key] = nil
     isFullSince = nil

@@ -34,9 +34,11 @@ struct RedisList: Sendable {
     }
   }
 
-  mutating func push(_ value: [UInt8], atLeft: Bool) { if atLeft { front.append(value) } else { back.append(value) } }
+  mutating func push(_ value: [UInt8], atLeftEnd atLeft: Bool) {
+    if atLeft { front.append(value) } else { back.append(value) }
+  }
 
-  mutating func pop(fromLeft: Bool) -> [UInt8]? {
+  mutating func pop(fromLeftEnd fromLeft: Bool) -> [UInt8]? {
     if fromLeft {
       if front.isEmpty {
         let half = (back.count + 1) / 2

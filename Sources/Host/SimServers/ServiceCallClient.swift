@@ -37,7 +37,7 @@ struct ServiceCallClient: Sendable {
   var nextDeadline: Instant? { calls.isEmpty ? nil : calls.reduce(.distantFuture) { min($0, $1.value.deadline) } }
 
   /// Starts a call and returns its ID, or nil if its URL or address is invalid.
-  mutating func startCall(
+  mutating func startCallReturningID(
     _ call: OutgoingServiceRequest, templateContext context: TemplateRenderingContext,
     into out: inout Outbox<NetworkProgramAction>
   ) -> Int? {
@@ -113,7 +113,7 @@ struct ServiceCallClient: Sendable {
       }
     case .received(.outgoing(let number), let bytes):
       guard calls.contains(number) else { break }
-      if let answer = ServiceCallClient.parseResponse(bytes, with: &calls[existing: number].reader) {
+      if let answer = ServiceCallClient.parseCallResultIfComplete(bytes, with: &calls[existing: number].reader) {
         out.post(.close(.outgoing(number)))
         return [finishCall(callID: number, result: answer.result)]
       }
@@ -148,7 +148,9 @@ struct ServiceCallClient: Sendable {
   }
 
   /// Parses more response bytes. Returns nil while the response is incomplete.
-  private static func parseResponse(_ bytes: [UInt8], with parser: inout ResponseParser) -> (result: [UInt8]?, Void)? {
+  private static func parseCallResultIfComplete(_ bytes: [UInt8], with parser: inout ResponseParser) -> (
+    result: [UInt8]?, Void
+  )? {
     switch parser {
     case .web(var web):
       guard let answers = try? web.parse(bytes) else { return (nil, ()) }

@@ -16,7 +16,9 @@ public enum SimulatedServerDefinition: Hashable, Sendable {
 
   /// Returns a web server that serves a single page. An HTML page is served at `/` and `/index.html`. Any other content
   /// type is served on every path.
-  public static func page(_ text: PlaceholderTemplate, type: String = "text/html; charset=utf-8")
+  public static func singlePageServer(
+    _ text: PlaceholderTemplate, contentType type: String = "text/html; charset=utf-8"
+  )
     -> SimulatedServerDefinition
   {
     let reply = HTTPResponseTemplate(type: type, text)
@@ -26,8 +28,9 @@ public enum SimulatedServerDefinition: Hashable, Sendable {
 
   /// Returns a web app that counts its visits in the Redis server at `host`.
   public static func visitCounter(
-    in host: String, counting key: String = "hits", page: String = "Hello World! I have been seen {visits} times.\n",
-    otherwise excuse: String? = nil
+    redisHost host: String, counterKey key: String = "hits",
+    page: String = "Hello World! I have been seen {visits} times.\n",
+    fallbackText excuse: String? = nil
   ) -> SimulatedServerDefinition {
     let call = OutgoingServiceRequest.redisCall(
       named: "visits", command: "INCR \(key)", at: PlaceholderTemplate(host),

@@ -33,19 +33,19 @@ struct TemplateRenderingContext {
       switch piece {
       case .text(let text): bytes.append(contentsOf: text)
       case .value(let values, let otherwise, .plain):
-        if !values.contains(where: { appendPlaceholderValueIfPresent($0, to: &bytes) }) {
+        if !values.contains(where: { tryAppendPlaceholderValue($0, to: &bytes) }) {
           bytes.append(contentsOf: otherwise)
         }
       case .value(let values, let otherwise, let escaping):
         var value: [UInt8] = []
-        if !values.contains(where: { appendPlaceholderValueIfPresent($0, to: &value) }) { value = otherwise }
+        if !values.contains(where: { tryAppendPlaceholderValue($0, to: &value) }) { value = otherwise }
         bytes.append(contentsOf: escaping == .json ? JSONFieldScanner.quoted(value) : URLEncodedForm.htmlEscaped(value))
       }
     }
   }
 
   /// Appends the value of a placeholder. Returns false if it has no value.
-  private func appendPlaceholderValueIfPresent(_ value: PlaceholderTemplate.PlaceholderValue, to bytes: inout [UInt8])
+  private func tryAppendPlaceholderValue(_ value: PlaceholderTemplate.PlaceholderValue, to bytes: inout [UInt8])
     -> Bool
   {
     // Path parameters and call results override built-in names such as `{id}` and `{body}`.
@@ -77,18 +77,18 @@ struct TemplateRenderingContext {
     case .requestBack: writeWhoamiResponseBody(to: &bytes)
     case .requestBackJSON: writeWhoamiJSON(to: &bytes)
     case .filler: writeWhoamiFillerBody(to: &bytes)
-    case .header(let name): return bytes.appendIfPresent(request?.header(name)?.utf8)
+    case .header(let name): return bytes.tryAppend(request?.header(name)?.utf8)
     case .query(let name):
-      return bytes.appendIfPresent(
+      return bytes.tryAppend(
         request.flatMap { URLEncodedForm.value(of: name, in: URLEncodedForm.query(of: $0.target)) })
     case .form(let name):
-      return bytes.appendIfPresent(request.flatMap { URLEncodedForm.value(of: name, in: $0.body[...]) })
-    case .cookie(let name): return bytes.appendIfPresent(request.flatMap { URLEncodedForm.cookie(name, in: $0) })
-    case .environment(let name): return bytes.appendIfPresent(programEnvironment.environmentVariable(name)?.utf8)
-    case .argument(let name): return bytes.appendIfPresent(programEnvironment.commandLineOption(name)?.utf8)
-    case .named(let name): return bytes.appendIfPresent(pathParameterOrCallResult(name))
+      return bytes.tryAppend(request.flatMap { URLEncodedForm.value(of: name, in: $0.body[...]) })
+    case .cookie(let name): return bytes.tryAppend(request.flatMap { URLEncodedForm.cookie(name, in: $0) })
+    case .environment(let name): return bytes.tryAppend(programEnvironment.environmentVariable(name)?.utf8)
+    case .argument(let name): return bytes.tryAppend(programEnvironment.commandLineOption(name)?.utf8)
+    case .named(let name): return bytes.tryAppend(pathParameterOrCallResult(name))
     case .field(let name, let field):
-      return bytes.appendIfPresent(
+      return bytes.tryAppend(
         pathParameterOrCallResult(name).flatMap { JSONFieldScanner.extractField(field, of: $0) })
     }
     return true

@@ -29,7 +29,7 @@ extension WebServer {
     }
 
     /// Parses received bytes. Returns whether the client is waiting for `100 Continue`.
-    mutating func receiveAndCheckExpectsContinue(_ bytes: [UInt8], at now: Instant) -> Bool {
+    mutating func receiveAndCheckAwaits100Continue(_ bytes: [UInt8], at now: Instant) -> Bool {
       isIdleSince = now
       parseRequests(bytes)
       return reader.takeExpectsContinueFlag()
@@ -47,7 +47,7 @@ extension WebServer {
 
     /// Returns the next queued request or, once none is left, any parse error. A request that is incomplete at the end
     /// of input counts as a parse error.
-    mutating func nextPendingWork() -> NextRequestOrError {
+    mutating func takeNextRequestOrError() -> NextRequestOrError {
       if waiting.isEmpty { parseRequests([]) }
       if !waiting.isEmpty { return .request(waiting.removeFirst()) }
       if let failure { return .failure(failure) }

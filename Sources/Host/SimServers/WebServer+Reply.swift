@@ -88,7 +88,7 @@ extension WebServer {
       line.size = hasBody ? body.count : 0
       out.post(.write(log.output, line.render(log.line) + [10]))
     }
-    if !keepsAlive, removeConnectionIfPresent(socket, into: &out) { out.post(.close(socket)) }
+    if !keepsAlive, tryRemoveConnection(socket, into: &out) { out.post(.close(socket)) }
     if isCrash, let crash = site.crash { out.post(.exit(crash.code)) }
   }
 

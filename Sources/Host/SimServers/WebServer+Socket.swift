@@ -30,14 +30,14 @@ extension WebServer {
     guard let frames = sockets[existing: socket].parse(bytes) else {
       // 1002: a protocol error.
       out.post(.send(socket, WebSocketReader.encodeFrame(firstByte: 0x88, payload: [3, 234])))
-      if removeConnectionIfPresent(socket, into: &out) { out.post(.close(socket)) }
+      if tryRemoveConnection(socket, into: &out) { out.post(.close(socket)) }
       return
     }
     for frame in frames {
       switch frame.kind {
       case 8:
         out.post(.send(socket, WebSocketReader.encodeFrame(firstByte: 0x88, payload: Array(frame.payload.prefix(2)))))
-        if removeConnectionIfPresent(socket, into: &out) { out.post(.close(socket)) }
+        if tryRemoveConnection(socket, into: &out) { out.post(.close(socket)) }
         return
       case 9: out.post(.send(socket, WebSocketReader.encodeFrame(firstByte: 0x8A, payload: frame.payload)))
       case 10: break

@@ -60,16 +60,16 @@ struct WebServer: Sendable {
       if sockets.contains(socket) {
         echoWebSocketFrames(bytes, on: socket, into: &out)
       } else if connections.contains(socket) {
-        let waits = connections.update(socket) { $0.receiveAndCheckExpectsContinue(bytes, at: now) }
+        let waits = connections.update(socket) { $0.receiveAndCheckAwaits100Continue(bytes, at: now) }
         if waits == true { out.post(.send(socket, Array("HTTP/1.1 100 Continue\r\n\r\n".utf8))) }
         serveQueuedRequests(on: socket, in: context, at: now, into: &out)
       }
     case .finished(.accepted(let number)):
       let socket = SocketNumber.accepted(number)
       connections.update(socket) { $0.isEnding = true }
-      if sockets.contains(socket), removeConnectionIfPresent(socket, into: &out) { out.post(.close(socket)) }
+      if sockets.contains(socket), tryRemoveConnection(socket, into: &out) { out.post(.close(socket)) }
       serveQueuedRequests(on: socket, in: context, at: now, into: &out)
-    case .reset(.accepted(let number)): _ = removeConnectionIfPresent(.accepted(number), into: &out)
+    case .reset(.accepted(let number)): _ = tryRemoveConnection(.accepted(number), into: &out)
     case .due:
       handleTimers(in: context, at: now, into: &out)
       handleServiceCallEvent(event, in: context, at: now, into: &out)
@@ -80,8 +80,7 @@ struct WebServer: Sendable {
   }
 
   /// Removes all state of a connection. Returns false if the connection is unknown.
-  mutating func removeConnectionIfPresent(_ socket: SocketNumber, into out: inout Outbox<NetworkProgramAction>) -> Bool
-  {
+  mutating func tryRemoveConnection(_ socket: SocketNumber, into out: inout Outbox<NetworkProgramAction>) -> Bool {
     if let call = exchanges.removeValue(socket)?.call {
       caller.cancelCall(call, into: &out)
       callers[call] = nil
@@ -114,7 +113,7 @@ struct WebServer: Sendable {
       guard let connection = connections[socket], let limit = site.style.idleLimit else { continue }
       if exchanges.contains(socket) || connection.isIdleSince + limit > now {
         scheduleTimer(for: socket, at: max(connection.isIdleSince, exchanges.contains(socket) ? now : .zero) + limit)
-      } else if removeConnectionIfPresent(socket, into: &out) {
+      } else if tryRemoveConnection(socket, into: &out) {
         out.post(.close(socket))
       }
     }
@@ -127,7 +126,7 @@ struct WebServer: Sendable {
     on socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetworkProgramAction>
   ) {
-    while !exchanges.contains(socket), let next = connections.update(socket, { $0.nextPendingWork() }) {
+    while !exchanges.contains(socket), let next = connections.update(socket, { $0.takeNextRequestOrError() }) {
       switch next {
       case .request(let request):
         requestCount += 1
@@ -136,7 +135,7 @@ struct WebServer: Sendable {
         rejectMalformedRequest(failure, on: socket, in: context, at: now, into: &out)
         return
       case .end:
-        if removeConnectionIfPresent(socket, into: &out) { out.post(.close(socket)) }
+        if tryRemoveConnection(socket, into: &out) { out.post(.close(socket)) }
         return
       case .nothing: return
       }
@@ -144,7 +143,7 @@ struct WebServer: Sendable {
     // Reset a client that keeps pipelining behind a slow request, so that it cannot exhaust memory.
     let limit = site.bodyLimit
     if connections.update(socket, { $0.hasTooManyQueuedRequests(bodyByteLimit: limit) }) == true,
-      removeConnectionIfPresent(socket, into: &out)
+      tryRemoveConnection(socket, into: &out)
     {
       out.post(.reset(socket))
     }
@@ -232,7 +231,7 @@ struct WebServer: Sendable {
         sendReply(exchange.route.reply, templateContext: templateContext, on: socket, into: &out)
         break
       }
-      if let call = caller.startCall(
+      if let call = caller.startCallReturningID(
         exchange.route.calls[exchange.nextCall], templateContext: templateContext, into: &out)
       {
         exchanges[existing: socket].call = call

@@ -5,7 +5,7 @@ import SimSockets
 
 extension WellKnownImageServers {
   static let tutorials: [([String], [ServerWithDefaultPort])] = [
-    (["stackdemo"], [ServerWithDefaultPort(8_000, .visitCounter(in: "redis"))]),
+    (["stackdemo"], [ServerWithDefaultPort(8_000, .visitCounter(redisHost: "redis"))]),
     (["get-started", "friendlyhello"], [ServerWithDefaultPort(80, .site(friendlyHello))]),
     (["accountservice"], [ServerWithDefaultPort(6_767, .site(accounts))]),
     (["quotes-service"], [ServerWithDefaultPort(8_080, .site(quotes))]),

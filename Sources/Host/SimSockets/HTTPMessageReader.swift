@@ -278,7 +278,7 @@ extension HTTPMessageReader {
   private mutating func takeHead() throws(HTTPParseError) -> HTTPWireMessage? {
     // Skip empty lines before a request: RFC 9112, 2.2.
     while readOffset < buffer.count, buffer[readOffset] == 13 || buffer[readOffset] == 10 { readOffset += 1 }
-    guard let end = findEndOfHead() else {
+    guard let end = findOffsetAfterHeaders() else {
       if buffer.count - readOffset > headLimit { throw .headTooLarge }
       // Fail early if the response cannot begin with `HTTP/`.
       if isResponse, !zip(buffer[readOffset...], "HTTP/".utf8).allSatisfy({ $0 == $1 }) { throw .notHTTP }
@@ -295,7 +295,7 @@ extension HTTPMessageReader {
   }
 
   /// Returns the offset after the empty line that ends the head; nil if that line has not arrived.
-  private mutating func findEndOfHead() -> Int? {
+  private mutating func findOffsetAfterHeaders() -> Int? {
     let start = readOffset
     let found: Int? = buffer.withUnsafeBufferPointer { bytes in
       var index = max(start, searched)

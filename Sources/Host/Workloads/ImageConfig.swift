@@ -84,7 +84,7 @@ public struct HealthCheck: Hashable, Sendable {
   /// Returns this health check with its unset fields taken from the image's.
   ///
   /// Source: moby/moby `daemon/commit.go` (`merge`).
-  public func merged(from image: HealthCheck?) -> HealthCheck {
+  public func fillingUnsetFields(from image: HealthCheck?) -> HealthCheck {
     guard let image else { return self }
     var filled = self
     if filled.test.isEmpty { filled.test = image.test }

@@ -35,76 +35,76 @@ struct LineEditor: Sendable {
   }
 
   /// Applies a key press to the line at a shell prompt and returns the bytes to echo.
-  mutating func handlePromptKey(_ byte: UInt8) -> [UInt8] {
-    if byte == 27 || !escape.isEmpty { return handleEscapeSequenceByte(byte) }
+  mutating func handlePromptKeyReturningEcho(_ byte: UInt8) -> [UInt8] {
+    if byte == 27 || !escape.isEmpty { return handleEscapeByteReturningEcho(byte) }
     switch byte {
-    case 1: return moveCursor(to: 0)
-    case 2: return moveCursor(to: cursor - 1)
-    case 4: return replaceCharacters(cursor..<min(cursor + 1, line.count), by: [])
-    case 5: return moveCursor(to: line.count)
-    case 6: return moveCursor(to: cursor + 1)
-    case 11: return replaceCharacters(cursor..<line.count, by: [])
-    case 14: return recallHistoryEntry(entriesBack: recalled - 1)
-    case 16: return recallHistoryEntry(entriesBack: recalled + 1)
+    case 1: return moveCursorReturningEcho(to: 0)
+    case 2: return moveCursorReturningEcho(to: cursor - 1)
+    case 4: return replaceCharactersReturningEcho(cursor..<min(cursor + 1, line.count), by: [])
+    case 5: return moveCursorReturningEcho(to: line.count)
+    case 6: return moveCursorReturningEcho(to: cursor + 1)
+    case 11: return replaceCharactersReturningEcho(cursor..<line.count, by: [])
+    case 14: return recallHistoryReturningEcho(entriesBack: recalled - 1)
+    case 16: return recallHistoryReturningEcho(entriesBack: recalled + 1)
     case 23:
       let rest = line[..<cursor].reversed().drop { $0 == [32] }.drop { $0 != [32] }
-      return replaceCharacters(rest.count..<cursor, by: [])
+      return replaceCharactersReturningEcho(rest.count..<cursor, by: [])
     case 0..<32 where ![8, 9, 21].contains(byte): return []
-    default: return handleCanonicalModeKey(byte)
+    default: return handleCanonicalKeyReturningEcho(byte)
     }
   }
 
   /// Handles a key as the kernel's line discipline does, with only Backspace and ^U for editing. Returns the bytes to
   /// echo.
-  mutating func handleCanonicalModeKey(_ byte: UInt8) -> [UInt8] {
+  mutating func handleCanonicalKeyReturningEcho(_ byte: UInt8) -> [UInt8] {
     switch byte {
-    case 8, 127: return replaceCharacters(max(0, cursor - 1)..<cursor, by: [])
-    case 21: return replaceCharacters(0..<cursor, by: [])
+    case 8, 127: return replaceCharactersReturningEcho(max(0, cursor - 1)..<cursor, by: [])
+    case 21: return replaceCharactersReturningEcho(0..<cursor, by: [])
     case 0..<32 where byte != 9:
-      _ = replaceCharacters(cursor..<cursor, by: [[byte]])
+      _ = replaceCharactersReturningEcho(cursor..<cursor, by: [[byte]])
       return [94, byte + 64]
     case 0x80..<0xC0 where cursor > 0:
       line[cursor - 1].append(byte)
-      return cursor == line.count ? [byte] : redrawLine(at: cursor - 1)
+      return cursor == line.count ? [byte] : bytesToRedrawLine(from: cursor - 1)
     case 0xC0... where cursor < line.count:
       // A multi-byte character is echoed once it is complete.
-      _ = replaceCharacters(cursor..<cursor, by: [[byte]])
+      _ = replaceCharactersReturningEcho(cursor..<cursor, by: [[byte]])
       return []
-    default: return replaceCharacters(cursor..<cursor, by: [[byte]])
+    default: return replaceCharactersReturningEcho(cursor..<cursor, by: [[byte]])
     }
   }
 
-  private func redrawLine(at index: Int) -> [UInt8] {
+  private func bytesToRedrawLine(from index: Int) -> [UInt8] {
     let character = line[index]
     if character.count < (~character[0]).leadingZeroBitCount { return [] }
     return line[index...].joined() + backspaces(count: line.count - cursor)
   }
 
-  private mutating func handleEscapeSequenceByte(_ byte: UInt8) -> [UInt8] {
+  private mutating func handleEscapeByteReturningEcho(_ byte: UInt8) -> [UInt8] {
     escape.append(byte)
     let isOpen = escape.count == 2 ? byte == 91 || byte == 79 : byte < 64 && escape.count < 16
     if isOpen { return [] }
     let key = Self.sequences[String(decoding: escape.dropFirst(2), as: UTF8.self)]
     escape = []
-    return key.map { handlePromptKey($0) } ?? []
+    return key.map { handlePromptKeyReturningEcho($0) } ?? []
   }
 
-  private mutating func recallHistoryEntry(entriesBack depth: Int) -> [UInt8] {
+  private mutating func recallHistoryReturningEcho(entriesBack depth: Int) -> [UInt8] {
     guard (0...history.count).contains(depth) else { return [] }
     if recalled == 0 { draft = line }
     recalled = depth
-    return replaceCharacters(0..<line.count, by: depth == 0 ? draft : history[history.count - depth])
+    return replaceCharactersReturningEcho(0..<line.count, by: depth == 0 ? draft : history[history.count - depth])
   }
 
-  private mutating func moveCursor(to index: Int) -> [UInt8] {
+  private mutating func moveCursorReturningEcho(to index: Int) -> [UInt8] {
     guard (0...line.count).contains(index) else { return [] }
     defer { cursor = index }
     return index < cursor ? backspaces(count: cursor - index) : Array(line[cursor..<index].joined())
   }
 
   /// Replaces characters, moves the cursor after the new ones, and returns the bytes that redraw the rest of the line.
-  private mutating func replaceCharacters(_ range: Range<Int>, by new: [[UInt8]]) -> [UInt8] {
-    let movement = moveCursor(to: range.lowerBound)
+  private mutating func replaceCharactersReturningEcho(_ range: Range<Int>, by new: [[UInt8]]) -> [UInt8] {
+    let movement = moveCursorReturningEcho(to: range.lowerBound)
     line.replaceSubrange(range, with: new)
     cursor += new.count
     let blanks = [UInt8](repeating: 32, count: max(0, range.count - new.count))

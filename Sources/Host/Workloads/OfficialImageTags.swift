@@ -16,12 +16,13 @@ enum OfficialImageTags {
     let hasMark = imagesWithVPrefix.contains(name) && tag.hasPrefix("v")
     let parts = (hasMark ? tag.dropFirst() : tag[...]).split(separator: "-", omittingEmptySubsequences: false)
     return zip(parts, 0...).allSatisfy { part, index in
-      index == 0 && (part.first?.isNumber ?? false) ? isVersion(part, upTo: newest) : isVariant(part)
+      index == 0 && (part.first?.isNumber ?? false)
+        ? isPlausibleVersion(part, notNewerThan: newest) : isTagVariantName(part)
     }
   }
 
   /// Returns whether the text is a build date, or a version no newer than `newest`.
-  private static func isVersion(_ text: Substring, upTo newest: [Int]) -> Bool {
+  private static func isPlausibleVersion(_ text: Substring, notNewerThan newest: [Int]) -> Bool {
     let fields = text.split(separator: ".", omittingEmptySubsequences: false)
     if fields.count == 1, text.count == 8, text.hasPrefix("20") { return Int(text) != nil }
     for (word, limit) in zip(fields, newest) {
@@ -32,7 +33,7 @@ enum OfficialImageTags {
     return fields.allSatisfy { $0.first?.isNumber ?? false }
   }
 
-  private static func isVariant(_ text: Substring) -> Bool {
+  private static func isTagVariantName(_ text: Substring) -> Bool {
     let word = text.prefix { !$0.isNumber }
     return variants.contains(String(word)) || (word.isEmpty && !text.isEmpty)
   }

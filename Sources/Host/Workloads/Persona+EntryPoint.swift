@@ -34,14 +34,14 @@ extension Persona {
       rest.removeFirst()
     }
     guard let entryPoint, rest.count < commandLine.count, let first = rest.first,
-      triggersEntryPointProgram(first, for: entryPoint)
+      entryPointPrependsProgram(toArgument: first, entryPoint: entryPoint)
     else {
       return Array(rest)
     }
     return [entryPoint.program] + rest
   }
 
-  private func triggersEntryPointProgram(_ argument: String, for entryPoint: EntryPoint) -> Bool {
+  private func entryPointPrependsProgram(toArgument argument: String, entryPoint: EntryPoint) -> Bool {
     if argument.hasPrefix("-")
       || entryPoint.triggerArguments.contains(where: { $0 == argument || ($0.hasPrefix(".") && argument.hasSuffix($0)) }
       )

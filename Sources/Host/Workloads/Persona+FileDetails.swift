@@ -12,7 +12,7 @@ extension Persona {
   /// Adds realistic owners, modes, groups and server configuration files to an image's initial file system.
   func addRealisticOwnersAndConfigFiles(_ tree: inout FileTree) {
     for path in ["/dev/shm", "/mnt", "/opt", "/srv", "/var/cache", "/var/run"] {
-      try? tree.makeDirectory(path, parents: true, at: .zero)
+      try? tree.makeDirectory(path, createsParents: true, at: .zero)
     }
     for path in ["/dev/shm", "/tmp", "/var/tmp"] { try? tree.setMode(of: path, to: 0o1777) }
     try? tree.setMode(of: "/root", to: 0o700)
@@ -22,12 +22,14 @@ extension Persona {
     if let own = try? UserIdentity(config.user.isEmpty ? LocallyBuiltImage.baseName(name) : config.user, in: tree) {
       for path in config.volumes + [own.home] + (config.user.isEmpty ? [] : [config.workingDirectory])
       where path.count > 1 {
-        try? tree.makeDirectory(path, parents: true, at: .zero)
+        try? tree.makeDirectory(path, createsParents: true, at: .zero)
         try? tree.setOwner(of: path, user: UInt32(clamping: own.userID), group: UInt32(clamping: own.groupID))
       }
     }
     if name != "nginx" { return }
-    for path in ["/etc/nginx/conf.d", "/var/log/nginx"] { try? tree.makeDirectory(path, parents: true, at: .zero) }
+    for path in ["/etc/nginx/conf.d", "/var/log/nginx"] {
+      try? tree.makeDirectory(path, createsParents: true, at: .zero)
+    }
     for file in Persona.nginxFiles where !tree.exists(file.path) {
       try? tree.write(file.path, contents: Array(file.text.utf8), at: .zero)
     }

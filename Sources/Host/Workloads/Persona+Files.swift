@@ -11,15 +11,17 @@ extension Persona {
       "/usr/sbin", "/usr/share", "/var/lib", "/var/log", "/var/tmp",
     ]
     // These calls cannot fail in a new tree.
-    for directory in directories { try? tree.makeDirectory(directory, parents: true, at: .zero) }
+    for directory in directories { try? tree.makeDirectory(directory, createsParents: true, at: .zero) }
     for (path, text) in systemFiles + files.map({ ($0.path, $0.text) }) {
       let parent = path.split(separator: "/").dropLast().joined(separator: "/")
-      try? tree.makeDirectory("/" + parent, parents: true, at: .zero)
+      try? tree.makeDirectory("/" + parent, createsParents: true, at: .zero)
       try? tree.write(path, contents: Array(text.utf8), at: .zero)
     }
     // One file represents all busybox applets. It also identifies the persona of an exported file system.
     if toolbox == .busybox { try? tree.write("/bin/busybox", contents: [], mode: 0o755, at: .zero) }
-    if !config.workingDirectory.isEmpty { try? tree.makeDirectory(config.workingDirectory, parents: true, at: .zero) }
+    if !config.workingDirectory.isEmpty {
+      try? tree.makeDirectory(config.workingDirectory, createsParents: true, at: .zero)
+    }
     if hasDetailedFiles { addRealisticOwnersAndConfigFiles(&tree) }
     return tree
   }

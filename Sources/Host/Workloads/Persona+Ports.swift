@@ -35,7 +35,9 @@ extension Persona {
   /// Returns the services to run for a reverse proxy with this configuration. There is one service for each listening
   /// port. An extra service has no port; it makes the proxy start without waiting for its first request. All of them
   /// run the same server.
-  public func reverseProxyServices(for config: ProxyConfig, isReloaded: Bool) -> [PersonaServerOrWorker] {
+  public func reverseProxyServices(for config: ProxyConfig, isFromConfigReload isReloaded: Bool)
+    -> [PersonaServerOrWorker]
+  {
     guard var site = proxySite else { return [] }
     site.proxy = config
     site.isReloaded = isReloaded

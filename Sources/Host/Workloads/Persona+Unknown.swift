@@ -6,12 +6,12 @@ import SimBase
 extension Persona {
   /// Returns whether the container engine can run this command for a shell. It can if the image has the tool. For an
   /// unknown image, it also can if the command starts a recognized server.
-  public func canStartCommand(_ commandLine: [String]) -> Bool {
-    has(tool: commandLine.first.map(LocallyBuiltImage.baseName) ?? "") || startsServer(commandLine)
+  public func canEngineRunCommand(_ commandLine: [String]) -> Bool {
+    has(tool: commandLine.first.map(LocallyBuiltImage.baseName) ?? "") || startsRecognizedServer(commandLine)
   }
 
   /// Returns whether a command in an unknown image starts a recognized server, such as `caddy file-server`.
-  func startsServer(_ commandLine: [String]) -> Bool {
+  func startsRecognizedServer(_ commandLine: [String]) -> Bool {
     runsAnything && RecognizedServerCommand.recognizeServer(commandLine, in: "/") != nil
   }
 
@@ -39,8 +39,9 @@ extension Persona {
 
   /// Returns the simulated program for a command that runs a script with an interpreter, such as `python app.py`. The
   /// program acts as a server if it is the container's main command, and otherwise exits.
-  func simulatedProgram(ofScriptIn command: ExternalCommand, files: FileTree, isMain: Bool) -> Shared<SimulatedProgram>?
-  {
+  func simulatedProgram(ofScriptIn command: ExternalCommand, files: FileTree, isMainProcess isMain: Bool) -> Shared<
+    SimulatedProgram
+  >? {
     guard let script = scriptArgument(in: command.arguments) else { return nil }
     let path = FileTree.absolutePath(script, from: command.directory)
     if !isMain, files.exists(path) { return Shared(SimulatedProgram(ending: .exit(0), onStop: .none)) }
@@ -73,7 +74,7 @@ extension Persona {
 
   /// Returns a simulated program for any command in an image that the simulator does not know; nil for a known image.
   /// The program acts as a server if it is the container's main command, and otherwise exits successfully.
-  func programForUnknownImage(_ commandLine: [String], isMain: Bool) -> Shared<SimulatedProgram>? {
+  func programForUnknownImage(_ commandLine: [String], isMainProcess isMain: Bool) -> Shared<SimulatedProgram>? {
     guard runsAnything, let main = binaries.first, let first = commandLine.first else { return nil }
     let questions = ["--help", "--version", "-h", "help", "version"]
     if commandLine.count < 3, let last = commandLine.last, questions.contains(last) {

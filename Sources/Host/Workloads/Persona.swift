@@ -172,7 +172,8 @@ extension Persona {
   /// Resolves a command line to one of this image's simulated programs or to a shell command.
   ///
   /// An unknown program acts as a server if it is the container's main process. Otherwise it exits successfully.
-  public func resolveCommand(_ commandLine: [String], isMain: Bool = true) throws(CommandLaunchError) -> ResolvedCommand
+  public func resolveCommand(_ commandLine: [String], isMainProcess isMain: Bool = true) throws(CommandLaunchError)
+    -> ResolvedCommand
   {
     let commandLine = commandLineAfterEntrypoint(commandLine)
     guard let first = commandLine.first else { throw .notOnPath("") }
@@ -185,8 +186,8 @@ extension Persona {
         return .command(commandLine)
       }
     }
-    if startsServer(commandLine) { return .command(commandLine) }
-    if let program = programForUnknownImage(commandLine, isMain: isMain) { return .program(program) }
+    if startsRecognizedServer(commandLine) { return .command(commandLine) }
+    if let program = programForUnknownImage(commandLine, isMainProcess: isMain) { return .program(program) }
     throw isBare ? .notOnPath(first) : .noSuchFile(first)
   }
 

@@ -14,7 +14,7 @@ public enum SimulatedPackageManager {
   }
 
   public static func hasInstalled(_ tool: String, in files: FileTree) -> Bool {
-    installedPackages(in: files).contains { tools(of: $0).contains(LocallyBuiltImage.baseName(tool)) }
+    installedPackages(in: files).contains { toolsProvided(byPackage: $0).contains(LocallyBuiltImage.baseName(tool)) }
   }
 
   /// Returns the packages that an install command names.
@@ -31,10 +31,10 @@ public enum SimulatedPackageManager {
     let new = parsePackageNames(in: commandLine).filter { !before.contains($0) }
     var text = isAlpines ? "" : "Reading package lists...\n"
     for (index, name) in new.enumerated() {
-      for folder in ["/usr/bin", "/var/lib"] { try files.makeDirectory(folder, parents: true, at: now) }
+      for folder in ["/usr/bin", "/var/lib"] { try files.makeDirectory(folder, createsParents: true, at: now) }
       try files.append(listPath, contents: Array((name + "\n").utf8), at: now)
       // Create an empty file for each tool, so that shells that are already running find it.
-      for tool in tools(of: name) where Persona.StandardToolSet.hosted.contains(tool) {
+      for tool in toolsProvided(byPackage: name) where Persona.StandardToolSet.hosted.contains(tool) {
         try files.write("/usr/bin/" + tool, contents: [], mode: 0o755, at: now)
       }
       text += isAlpines ? "(\(index + 1)/\(new.count)) Installing \(name)\n" : "Setting up \(name) ...\n"
@@ -44,7 +44,7 @@ public enum SimulatedPackageManager {
   }
 
   /// Returns the tools that a package provides.
-  static func tools(of package: String) -> [String] { [package] + (toolsOfPackages[package] ?? []) }
+  static func toolsProvided(byPackage package: String) -> [String] { [package] + (toolsOfPackages[package] ?? []) }
 
   private static let toolsOfPackages = SortedMap<String, [String]>([
     ("bind-tools", ["dig", "nslookup"]), ("dnsutils", ["dig", "nslookup"]), ("iproute2", ["ip", "ss"]),
@@ -61,7 +61,7 @@ extension Persona {
   /// Returns this persona with the tools of these packages added.
   public func withPackagesInstalled(_ packages: [String]) -> Persona {
     var persona = self
-    persona.extraTools += packages.flatMap(SimulatedPackageManager.tools)
+    persona.extraTools += packages.flatMap(SimulatedPackageManager.toolsProvided)
     return persona
   }
 }

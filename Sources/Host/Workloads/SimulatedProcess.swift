@@ -217,7 +217,7 @@ public struct SimulatedProcess: Sendable {
       case .wake: program?.runDueSteps(upTo: now, hostname: hostname, into: &out)
       case .signal(let signal):
         let asksToStop = isStopSignal(signal)
-        program?.handleSignal(signal, isInit: isInit, isStopSignal: asksToStop, at: now, into: &out)
+        program?.handleSignal(signal, isPID1: isInit, isStopSignal: asksToStop, at: now, into: &out)
       case .bytes, .endOfInput, .wrote, .wantsInput, .ended, .notFound, .outOfMemory: break
       }
     } else if !commands.isEmpty {
@@ -243,7 +243,7 @@ public struct SimulatedProcess: Sendable {
     if case .signal(let signal) = input, signalsSuccessor,
       let id = commands[0].shell.externalProgramToSignal(for: Int(signal.number))
     {
-      inputs = self.signalProgram(signal, to: id, isInit: isInit, at: now) ?? inputs
+      inputs = self.signalProgram(signal, to: id, isPID1: isInit, at: now) ?? inputs
     }
     if startAt != nil { inputs.insert(.start, at: 0) }
     startAt = nil
@@ -263,7 +263,7 @@ public struct SimulatedProcess: Sendable {
         case .endFeed(let id): out.post(.endFeed(id))
         case .signal(let id, let number):
           let signal = Signal(number: UInt8(clamping: number))
-          inputs += self.signalProgram(signal, to: id, isInit: false, at: now) ?? []
+          inputs += self.signalProgram(signal, to: id, isPID1: false, at: now) ?? []
           if commands.first?.programs[id] == nil { out.post(.signal(id, signal)) }
         case .exit(let status):
           // Background programs exit with the shell: either the container stops, or nothing waits for them.
@@ -283,23 +283,23 @@ public struct SimulatedProcess: Sendable {
     let isMain = isMain && command.isLast
     guard
       let program = persona.simulatedProgram(for: arguments)
-        ?? (persona.canStartCommand(arguments)
-          ? persona.simulatedProgram(ofScriptIn: command, files: files, isMain: isMain)
+        ?? (persona.canEngineRunCommand(arguments)
+          ? persona.simulatedProgram(ofScriptIn: command, files: files, isMainProcess: isMain)
           : persona.simulatedProgram(forBinaryInvokedBy: command, files: files)
-            ?? persona.programForUnknownImage(arguments, isMain: isMain))
+            ?? persona.programForUnknownImage(arguments, isMainProcess: isMain))
     else { return false }
     commands[0].programs[id] = RunningSimulatedProgram(program, at: now)
     return true
   }
 
-  private mutating func signalProgram(_ signal: Signal, to id: ExternalProcessID, isInit: Bool, at now: Instant)
+  private mutating func signalProgram(_ signal: Signal, to id: ExternalProcessID, isPID1 isInit: Bool, at now: Instant)
     -> [ShellInput]?
   {
     if commands[0].programs[id] == nil { return nil }
     var out = Outbox<ProcessAction>()
     commands[0].programs[existing: id].handleSignal(
-      signal, isInit: isInit, isStopSignal: isStopSignal(signal), at: now, into: &out)
-    return convertActionsToShellInputs(from: out, of: id)
+      signal, isPID1: isInit, isStopSignal: isStopSignal(signal), at: now, into: &out)
+    return queueShellInputs(forActions: out, ofProgram: id)
   }
 
   private mutating func advanceRunningPrograms(
@@ -312,13 +312,13 @@ public struct SimulatedProcess: Sendable {
       var out = Outbox<ProcessAction>()
       commands[0].programs[existing: id].runDueSteps(upTo: now, hostname: hostname, into: &out)
       for case .checkProxy(let reloads) in out.actions { outbox.post(.checkProxy(reloads: reloads)) }
-      let shellInputs = convertActionsToShellInputs(from: out, of: id)
+      let shellInputs = queueShellInputs(forActions: out, ofProgram: id)
       if !shellInputs.isEmpty { return shellInputs }
     }
     return []
   }
 
-  private mutating func convertActionsToShellInputs(from out: Outbox<ProcessAction>, of id: ExternalProcessID)
+  private mutating func queueShellInputs(forActions out: Outbox<ProcessAction>, ofProgram id: ExternalProcessID)
     -> [ShellInput]
   {
     out.actions.compactMap { order in

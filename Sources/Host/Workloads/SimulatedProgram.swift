@@ -152,7 +152,7 @@ public struct RunningSimulatedProgram: Sendable {
 
   /// Stops the program, or ignores the signal. PID 1 ignores signals that it has no handler for, except SIGKILL.
   mutating func handleSignal(
-    _ signal: Signal, isInit: Bool, isStopSignal: Bool, at now: Instant, into out: inout Outbox<ProcessAction>
+    _ signal: Signal, isPID1 isInit: Bool, isStopSignal: Bool, at now: Instant, into out: inout Outbox<ProcessAction>
   ) {
     if hasExited { return }
     if signal == .kill {

@@ -44,7 +44,8 @@ public struct SimulatedTerminal: Sendable {
       case 4 where !atPrompt || editor.isEmpty:
         flushEcho()
         effects.append(editor.isEmpty ? .endOfInput : .input(editor.takeLine()))
-      default: shown += atPrompt ? editor.handlePromptKey(byte) : editor.handleCanonicalModeKey(byte)
+      default:
+        shown += atPrompt ? editor.handlePromptKeyReturningEcho(byte) : editor.handleCanonicalKeyReturningEcho(byte)
       }
     }
     flushEcho()

@@ -95,9 +95,9 @@ enum TutorialProgramMatcher {
     if let counter = ParsedHitCounterApp(text) {
       let excuse = persona.name == "get-started" ? "<i>cannot connect to Redis, counter disabled</i>" : nil
       persona.services[0].server = .visitCounter(
-        in: counter.host, counting: counter.key, page: counter.page, otherwise: excuse)
+        redisHost: counter.host, counterKey: counter.key, page: counter.page, fallbackText: excuse)
     } else if persona.name == "stackdemo", let host = pythonKeywordArgument("host=", after: "Redis(", in: text) {
-      persona.services[0].server = .visitCounter(in: host)
+      persona.services[0].server = .visitCounter(redisHost: host)
     }
     let exposed = image.config.exposedPorts
     let said = pythonKeywordArgument("port=", after: ".run(", in: text).flatMap { UInt16($0) }

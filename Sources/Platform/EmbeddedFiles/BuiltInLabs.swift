@@ -26,7 +26,7 @@ package enum BuiltInLabs {
   }
 
   /// Returns the name of the built-in file to use when `path` does not exist on disk, or nil if there is none.
-  package static func fallbackFileName(for path: String) -> String? {
+  package static func builtInFileName(forMissingPath path: String) -> String? {
     !Files.exists(path) || Files.isFolder(path) ? resolveFileName(of: path) : nil
   }
 

@@ -17,14 +17,14 @@ package enum LoopbackAddresses {
   /// Whether only 127.0.0.1 is usable. Detected at run time; `SWARMLAB_LOOPBACK=single` forces it.
   package static let isSingleAddress: Bool =
     CurrentProcess.environmentVariable(named: "SWARMLAB_LOOPBACK") == "single"
-    || errnoFromTrialBind(to: "127.99.0.1", port: 0) == EADDRNOTAVAIL
+    || errnoFromTestBind(to: "127.99.0.1", port: 0) == EADDRNOTAVAIL
 
   /// Returns the port to bind: the well-known port, or 0 (any free port) if all nodes share one address.
   package static func portToBind(wellKnownPort: Int) -> Int { isSingleAddress ? 0 : wellKnownPort }
 
   /// Returns whether the loopback address range 127.N.0.0/16 is unused by other labs, where N is `block`.
   package static func isAddressBlockFree(secondOctet block: Int) -> Bool {
-    isSingleAddress || errnoFromTrialBind(to: "127.\(block).0.1", port: 2_375) == nil
+    isSingleAddress || errnoFromTestBind(to: "127.\(block).0.1", port: 2_375) == nil
   }
 
   /// Returns the address of a lab's HTTP proxy. The lab uses the loopback range 127.N.0.0/16, where N is `block`.
@@ -32,7 +32,7 @@ package enum LoopbackAddresses {
     isSingleAddress ? localhost : "127.\(block).255.1"
   }
 
-  private static func errnoFromTrialBind(to address: String, port: UInt16) -> Int32? {
+  private static func errnoFromTestBind(to address: String, port: UInt16) -> Int32? {
     do {
       close(try ListeningSocket(on: address, port: port, isUDP: false).file)
       return nil

@@ -29,7 +29,7 @@ public enum Files {
   }
 
   /// Replaces a file atomically: even after a crash or on a full disk, readers see the old or the new contents.
-  public static func write(_ bytes: [UInt8], to path: String, synced: Bool = true, mode: mode_t = 0o600)
+  public static func write(_ bytes: [UInt8], to path: String, flushesToDisk synced: Bool = true, mode: mode_t = 0o600)
     throws(LabError)
   {
     let draft = path + ".new"

@@ -95,7 +95,7 @@ extension LabError: CustomStringConvertible {
     case .cannotListen(let address, let reason):
       return "cannot listen on \(address): \(reason)."
     case .system(let doing, let what, let code):
-      return "cannot \(doing) \(displayPath(what)): \(errnoMessage(code)).\(adviceMessage(forErrno: code))"
+      return "cannot \(doing) \(displayPath(what)): \(errnoMessage(code)).\(suggestedFix(forErrno: code))"
     case .damaged(let path, let why):
       return
         "\(displayPath(path)) is not a valid lab file: \(why). Put it back from a copy, if there is one; `swarmlab down` would "
@@ -120,7 +120,7 @@ extension LabError: CustomStringConvertible {
   private func displayPath(_ path: String) -> String { path.hasPrefix("./") ? Files.absolutePath(path) : path }
 
   /// Returns advice for a file system error.
-  private func adviceMessage(forErrno code: Int32) -> String {
+  private func suggestedFix(forErrno code: Int32) -> String {
     switch code {
     case ENOSPC, EDQUOT, EFBIG: " Free some space and try again: the existing data is unchanged."
     case EACCES, EPERM: " `ls -ld` shows who may use it: change its permissions, or name another path."

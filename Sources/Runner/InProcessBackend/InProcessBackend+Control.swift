@@ -15,7 +15,7 @@ extension InProcessBackend {
   {
     switch command {
     case .fault(let arguments):
-      defer { simulation.bufferResponsePartsIfAny() }
+      defer { simulation.tryBufferPendingResponseParts() }
       do { return .fault(try simulation.injectFault(arguments)) } catch { throw error.labError }
     case .listFaults:
       return .faultTable([FaultParser.listingHeader] + FaultParser.activeFaultRows(of: simulation.world))
@@ -69,7 +69,7 @@ extension InProcessBackend {
     let host = location == .laptop ? nil : simulation.world.host(named: location.name)
     let id = simulation.startCommand(arguments, at: host.map(TrafficOrigin.node) ?? .outside)
     defer { simulation.closeRequest(id) }
-    while program.wait(until: { [self] in
+    while program.waitUnlessInterrupted(until: { [self] in
       simulation.hasResponseEnded(id) || !simulation[response: id].report.output.isEmpty
     }) {
       let hasEnded = simulation.hasResponseEnded(id)

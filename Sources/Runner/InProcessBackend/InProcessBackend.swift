@@ -133,7 +133,7 @@ private final class SimulatedHTTPExchange: EngineHTTPExchange {
 
   func takeBytes() -> [UInt8] { backend.simulation[response: id].takeBody() }
   func write(_ bytes: [UInt8]) { if finalResponse == nil { backend.simulation.write(bytes, to: id) } }
-  func closeWriting() { if finalResponse == nil { backend.simulation.closeWriting(id) } }
+  func closeWriting() { if finalResponse == nil { backend.simulation.closeWriteSide(id) } }
 
   func close() {
     finalResponse = response

@@ -11,7 +11,7 @@ extension OutputMatcher {
       expected: command.expected.map(substitutingBoundIDs), actual: Self.splitOutputLines(output, exitStatus: status),
       status: status, verdict: .failed)
     let actual =
-      command.expected.contains(where: Self.isLineComparedOnlyIfExpected)
+      command.expected.contains(where: Self.isOptionalClockOrOutageLine)
       ? step.actual : step.actualWithoutOptionalLines
     // The output of a `swarmlab` command is compared only if the lab file shows some.
     let counts = !command.isSwarmlabCommand || !OutputMatcher.normalize(command.expected).isEmpty
@@ -35,19 +35,19 @@ extension OutputMatcher {
 
   /// Returns whether a line is status output of `swarmlab clock`, or an outage reported by `load`. Such lines are
   /// ignored unless the expected output also contains one.
-  fileprivate static func isLineComparedOnlyIfExpected(_ line: String) -> Bool {
+  fileprivate static func isOptionalClockOrOutageLine(_ line: String) -> Bool {
     ClockCommand.lineLabels.contains { line.hasPrefix($0.trimmed() + "  ") }
       || line.hasPrefix("outage ") && line.hasSuffix(" s")
   }
 
   /// Returns the IDs, tokens and randomly generated names in a text.
   package static func generatedIDs(in text: String) -> [String] {
-    GeneratedIDScanner.splitIntoPieces(of: text).compactMap { if case .variable(let name) = $0 { name } else { nil } }
+    GeneratedIDScanner.splitIntoSegments(of: text).compactMap { if case .variable(let name) = $0 { name } else { nil } }
   }
 }
 
 extension LabCommandResult {
-  var actualWithoutOptionalLines: [String] { actual.filter { !OutputMatcher.isLineComparedOnlyIfExpected($0) } }
+  var actualWithoutOptionalLines: [String] { actual.filter { !OutputMatcher.isOptionalClockOrOutageLine($0) } }
 }
 
 extension LabCommand {

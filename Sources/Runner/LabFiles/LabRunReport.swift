@@ -119,7 +119,8 @@ enum LineDiff {
   }
 
   private static func maskingIDs(_ line: String) -> String {
-    GeneratedIDScanner.splitIntoPieces(of: line).map { if case .text(let text) = $0 { text } else { "\u{0}" } }.joined()
+    GeneratedIDScanner.splitIntoSegments(of: line).map { if case .text(let text) = $0 { text } else { "\u{0}" } }
+      .joined()
   }
 }
 
@@ -127,7 +128,7 @@ extension LabDocument {
   /// Returns the lab file with its expected output replaced by the steps' actual output, for `lab bless`.
   ///
   /// A step that passed keeps its lines, which preserves `...` wildcards, ages and the author's IDs.
-  public func replacingExpectedOutput(with steps: [LabCommandResult]) throws(LabFileError) -> DecodedTextFile {
+  public func sourceReplacingExpectedOutput(with steps: [LabCommandResult]) throws(LabFileError) -> DecodedTextFile {
     var text = source
     for command in commands.reversed() {
       guard let step = steps.first(where: { $0.line == command.line }), step.needsBlessing else { continue }

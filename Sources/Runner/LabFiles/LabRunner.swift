@@ -85,12 +85,14 @@ package final class LabRunner {
   /// Writes any files before the next command, and runs that command. Returns nil at the end of the lab.
   package func runNextCommand() -> LabCommandResult? {
     let count = steps.count
-    while steps.count == count, next < document.items.count, backend.failure == nil { runItems(before: next + 1) }
+    while steps.count == count, next < document.items.count, backend.failure == nil {
+      runRemainingItems(beforeIndex: next + 1)
+    }
     return steps.count > count ? steps.last : nil
   }
 
   /// Runs the lab's remaining commands and file writes, stopping before the item at `index`.
-  func runItems(before index: Int) {
+  func runRemainingItems(beforeIndex index: Int) {
     while next < min(index, document.items.count), backend.failure == nil {
       switch document.items[next] {
       case .file(let file): writeFileReturningError(file)

@@ -17,7 +17,7 @@ extension LabTestResult {
     for case (let index, .check(let check)) in document.items.enumerated() where check != document.checks.first {
       guard let solution = document.solution(of: check) else { continue }
       let alone = try makeRunner()
-      alone.runItems(before: index)
+      alone.runRemainingItems(beforeIndex: index)
       alone.runSolution(solution)
       problems += unmetGoalMessages(for: check, on: alone, phaseDescription: "without the earlier exercises")
       alone.close()

@@ -92,7 +92,7 @@ public struct LabTestResult: Sendable, Equatable {
       }
       let asksIndependence = document.hasIndependentExercises && transcript == nil
       let runner = try makeFreshRunner()
-      problems += verifyChecks(on: runner, file: "\(file):", seedDescription: "seed \(seed)")
+      problems += findCheckDefects(on: runner, file: "\(file):", seedDescription: "seed \(seed)")
       let report = runner.report
       if asksIndependence {
         for check in document.checks {
@@ -136,10 +136,10 @@ public struct LabTestResult: Sendable, Equatable {
   }
 
   /// Runs the whole lab, solving each exercise in turn. Returns a message for each defect of a check.
-  private static func verifyChecks(on runner: LabRunner, file: String, seedDescription seed: String) -> [String] {
+  private static func findCheckDefects(on runner: LabRunner, file: String, seedDescription seed: String) -> [String] {
     var problems: [String] = []
     for case (let index, .check(let check)) in runner.document.items.enumerated() {
-      runner.runItems(before: index)
+      runner.runRemainingItems(beforeIndex: index)
       let head = "\(file)\(check.line): check \(check.name)"
       if runner.evaluateCheck(check).isPassed { problems.append("\(head) passes before its solution (\(seed))") }
       guard let solution = runner.document.solution(of: check) else {
@@ -149,7 +149,7 @@ public struct LabTestResult: Sendable, Equatable {
       runner.runSolution(solution)
       problems += unmetGoalMessages(for: check, on: runner, phaseDescription: "after its solution")
     }
-    runner.runItems(before: runner.document.items.count)
+    runner.runRemainingItems(beforeIndex: runner.document.items.count)
     return problems
   }
 
@@ -166,10 +166,10 @@ public struct LabTestResult: Sendable, Equatable {
   private static func runWithSolutions(_ document: LabDocument, before index: Int, on runner: LabRunner) {
     for (position, item) in document.items[..<index].enumerated() {
       guard case .check(let check) = item, let solution = document.solution(of: check) else { continue }
-      runner.runItems(before: position)
+      runner.runRemainingItems(beforeIndex: position)
       runner.runSolution(solution)
     }
-    runner.runItems(before: index)
+    runner.runRemainingItems(beforeIndex: index)
   }
 
   /// The result as text: the problems, the match rate of commands that differ on some seeds, and the totals.

@@ -9,7 +9,7 @@ enum OutputLineSegment: Equatable, Sendable {
 /// Finds the randomly generated values in Docker output: join tokens, unlock keys, digests, and long and short IDs.
 enum GeneratedIDScanner {
   /// Splits a line into plain text and generated values, from left to right.
-  static func splitIntoPieces(of line: String) -> [OutputLineSegment] {
+  static func splitIntoSegments(of line: String) -> [OutputLineSegment] {
     let scalars = Array(line.unicodeScalars)
     var pieces: [OutputLineSegment] = []
     var plain = 0
@@ -36,7 +36,7 @@ enum GeneratedIDScanner {
 
   /// Returns the length of the generated value that begins at the given index, or nil if none begins there.
   private static func generatedIDLength(in scalars: [UnicodeScalar], at: Int) -> Int? {
-    if scalars[at] == "S" { return tokenLength(in: scalars, at: at) }
+    if scalars[at] == "S" { return swarmTokenLength(in: scalars, at: at) }
     guard isLowerOrDigit(scalars[at]) else { return nil }
     // A digest may begin anywhere, even within a longer word.
     if hasCharacterRun(in: scalars, at: at, count: 64, matching: isHexadecimal) { return 64 }
@@ -64,7 +64,7 @@ enum GeneratedIDScanner {
     return 12
   }
 
-  private static func tokenLength(in scalars: [UnicodeScalar], at: Int) -> Int? {
+  private static func swarmTokenLength(in scalars: [UnicodeScalar], at: Int) -> Int? {
     if matchesText(in: scalars, at: at, text: "SWMTKN-1-"),
       hasCharacterRun(in: scalars, at: at + 9, count: 50, matching: isLowerOrDigit),
       at + 59 < scalars.count,

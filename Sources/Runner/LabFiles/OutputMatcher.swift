@@ -18,10 +18,10 @@ public struct OutputMatcher: Sendable {
   /// Returns the text with each expected ID replaced by the actual ID that it has matched. Used for later commands.
   public func substitutingBoundIDs(_ text: String) -> String {
     var result = ""
-    for piece in GeneratedIDScanner.splitIntoPieces(of: text) {
+    for piece in GeneratedIDScanner.splitIntoSegments(of: text) {
       switch piece {
       case .text(let text): result += text
-      case .variable(let name): result += self.boundValue(of: name) ?? name
+      case .variable(let name): result += self.actualID(boundTo: name) ?? name
       }
     }
     return result
@@ -33,29 +33,29 @@ public struct OutputMatcher: Sendable {
     let wanted = OutputMatcher.normalize(expected)
     let found = OutputMatcher.normalize(actual)
     return isUnordered
-      ? matchLinesInAnyOrder(expected: wanted, actual: found)
-      : matchLinesInOrder(expected: wanted[...], actual: found[...])
+      ? tryMatchLinesInAnyOrder(expected: wanted, actual: found)
+      : tryMatchLinesInOrder(expected: wanted[...], actual: found[...])
   }
 
-  private mutating func matchLinesInOrder(expected: ArraySlice<String>, actual: ArraySlice<String>) -> Bool {
+  private mutating func tryMatchLinesInOrder(expected: ArraySlice<String>, actual: ArraySlice<String>) -> Bool {
     let head = expected.prefix { $0 != "..." }
     // Cheap test first: without a `...` line, the line counts must be equal.
     if head.count > actual.count || head.count == expected.count && head.count != actual.count { return false }
-    for (line, other) in zip(head, actual) where !matchLine(expected: line, actual: other) { return false }
+    for (line, other) in zip(head, actual) where !tryMatchLine(expected: line, actual: other) { return false }
     if head.count == expected.count { return true }
     let rest = expected.dropFirst(head.count).drop { $0 == "..." }
     for count in head.count...actual.count {
       let saved = self
-      if matchLinesInOrder(expected: rest, actual: actual.dropFirst(count)) { return true }
+      if tryMatchLinesInOrder(expected: rest, actual: actual.dropFirst(count)) { return true }
       self = saved
     }
     return false
   }
 
-  private mutating func matchLinesInAnyOrder(expected: [String], actual: [String]) -> Bool {
+  private mutating func tryMatchLinesInAnyOrder(expected: [String], actual: [String]) -> Bool {
     var rest = actual
     for line in expected where line != "..." {
-      guard let hit = rest.firstIndex(where: { matchLine(expected: line, actual: $0) }) else { return false }
+      guard let hit = rest.firstIndex(where: { tryMatchLine(expected: line, actual: $0) }) else { return false }
       rest.remove(at: hit)
     }
     return rest.isEmpty || expected.contains("...")
@@ -64,11 +64,11 @@ public struct OutputMatcher: Sendable {
   // MARK: Lines
 
   /// Returns whether two normalised lines match. If they do, binds each expected ID in the line to its actual ID.
-  private mutating func matchLine(expected: String, actual: String) -> Bool {
+  private mutating func tryMatchLine(expected: String, actual: String) -> Bool {
     let saved = self
-    if matchSegments(
-      expected: GeneratedIDScanner.splitIntoPieces(of: expected)[...],
-      actual: GeneratedIDScanner.splitIntoPieces(of: actual)[...])
+    if tryMatchSegments(
+      expected: GeneratedIDScanner.splitIntoSegments(of: expected)[...],
+      actual: GeneratedIDScanner.splitIntoSegments(of: actual)[...])
     {
       return true
     }
@@ -76,7 +76,7 @@ public struct OutputMatcher: Sendable {
     return false
   }
 
-  private mutating func matchSegments(
+  private mutating func tryMatchSegments(
     expected wanted: ArraySlice<OutputLineSegment>, actual found: ArraySlice<OutputLineSegment>
   ) -> Bool {
     guard let first = wanted.first else { return found.isEmpty }
@@ -85,13 +85,13 @@ public struct OutputMatcher: Sendable {
       guard case .variable(let other)? = found.first, tryBindGeneratedID(expected: name, actual: other) else {
         return false
       }
-      return matchSegments(expected: wanted.dropFirst(), actual: found.dropFirst())
+      return tryMatchSegments(expected: wanted.dropFirst(), actual: found.dropFirst())
     case .text(let text):
       guard let dots = text.firstRange(of: "...") else {
         guard case .text(let other)? = found.first, other.hasPrefix(text) else { return false }
         let rest = other.dropFirst(text.count)
         // The rest of the actual text must match the rest of the expected line.
-        return matchSegments(
+        return tryMatchSegments(
           expected: wanted.dropFirst(),
           actual: rest.isEmpty ? found.dropFirst() : [.text(String(rest))] + found.dropFirst())
       }
@@ -103,19 +103,19 @@ public struct OutputMatcher: Sendable {
         let left = String(other.dropFirst(before.count))
         rest = (left.isEmpty ? [] : [.text(left)]) + found.dropFirst()
       }
-      return matchAfterWildcard(expected: (after.isEmpty ? [] : [.text(after)]) + wanted.dropFirst(), actual: rest)
+      return tryMatchAfterWildcard(expected: (after.isEmpty ? [] : [.text(after)]) + wanted.dropFirst(), actual: rest)
     }
   }
 
   /// Returns whether the expected segments that follow a `...` wildcard match the actual line. The wildcard may skip
   /// any amount of text.
-  private mutating func matchAfterWildcard(
+  private mutating func tryMatchAfterWildcard(
     expected wanted: ArraySlice<OutputLineSegment>, actual found: ArraySlice<OutputLineSegment>
   ) -> Bool {
     var rest = found
     while true {
       let saved = self
-      if matchSegments(expected: wanted, actual: rest) { return true }
+      if tryMatchSegments(expected: wanted, actual: rest) { return true }
       self = saved
       guard let first = rest.popFirst() else { return false }
       if case .text(let text) = first, text.count > 1 { rest = [.text(String(text.dropFirst()))] + rest }
@@ -124,7 +124,7 @@ public struct OutputMatcher: Sendable {
 
   // MARK: Bindings
 
-  private func boundValue(of expected: String) -> String? {
+  private func actualID(boundTo expected: String) -> String? {
     if let name = names[expected] { return name }
     guard expected.utf8.count == 12 else { return nil }
     for (long, name) in names.entries(from: expected) {
@@ -136,7 +136,7 @@ public struct OutputMatcher: Sendable {
 
   private mutating func tryBindGeneratedID(expected: String, actual: String) -> Bool {
     if expected.utf8.count != actual.utf8.count { return false }
-    if let known = boundValue(of: expected) { return known == actual }
+    if let known = actualID(boundTo: expected) { return known == actual }
     if let other = expectedNames[actual], other != expected { return false }
     if expected.utf8.count > 12, let short = names[String(expected.prefix(12))], !actual.hasPrefix(short) {
       return false

@@ -36,7 +36,7 @@ package final class RunningLabBackend: ClusterBackend {
   package init(_ folder: LabFolder) throws(LabError) {
     self.folder = try folder.folders.existingLab(named: folder.name)
     control = try ControlClient(folder)
-    plan = try folder.readPlan()
+    plan = try folder.readConfiguration()
     firstNodeNames = plan.nodes.map(\.name)
     CurrentProcess.raiseDescriptorLimit()
   }
@@ -62,13 +62,14 @@ package final class RunningLabBackend: ClusterBackend {
       throw EngineUnreachableError(reason: lack)
     }
     let name = location == .laptop ? LabSocketFolder.clientMachineName(avoiding: plan.nodes.map(\.name)) : location.name
-    return try startEngineRequest(request.markedAsUntrusted(), socket: folder.sockets.nodeSocketPath(forNode: name))
+    return try startEngineRequest(
+      request.markedAsFromUntrustedTerminal(), socket: folder.sockets.nodeSocketPath(forNode: name))
   }
 
   private func startEngineRequest(_ request: EngineRequest, socket: String) throws(EngineUnreachableError)
     -> any EngineHTTPExchange
   {
-    if plan.isConfined, !folder.sockets.areOwned(by: folder) {
+    if plan.isConfined, !folder.sockets.isOwned(by: folder) {
       throw EngineUnreachableError(reason: "the lab does not run")
     }
     let exchange = try EngineSocketConnector(.unix(socket)).startExchange(request, signalling: scheduler.wakeup)
@@ -161,7 +162,7 @@ package final class RunningLabBackend: ClusterBackend {
     if let hurry = fastForward, wall >= hurry.from || isPaused {
       if !scheduler.wakeup.waitUntilSignaled(atMost: min(pause, .milliseconds(4))) {
         advanceClockOneStep(atMost: min(pause, alarm.map { $0 - now } ?? pause))
-        if plan.real != nil { notifyWaitObserver(isSleeping: alarm != nil) }
+        if plan.real != nil { notifyWaitObserver(isWaitingForTimer: alarm != nil) }
       }
       return
     }
@@ -172,10 +173,10 @@ package final class RunningLabBackend: ClusterBackend {
     }
     if waitObserver != nil { pause = min(pause, ClientWaitReason.reportInterval) }
     if scheduler.wakeup.waitUntilSignaled(atMost: min(pause, fastForward.map { $0.from - wall } ?? pause)) { return }
-    if fastForward == nil { notifyWaitObserver(isSleeping: alarm != nil) }
+    if fastForward == nil { notifyWaitObserver(isWaitingForTimer: alarm != nil) }
   }
 
-  private func notifyWaitObserver(isSleeping: Bool) {
+  private func notifyWaitObserver(isWaitingForTimer isSleeping: Bool) {
     guard let waitObserver, isPaused else { return }
     waitObserver(isSleeping ? .sleep : .response { [self] in exchanges.contains { $0.end == nil } })
   }

@@ -132,7 +132,7 @@ final class EngineObjectTracker {
   private typealias CleanupStep = (what: String, run: () throws(EngineUnreachableError) -> Void)
 
   /// Removes what the run has added, and returns a message for everything that could not be removed.
-  func cleanUp(on scheduler: CooperativeScheduler) -> [String] {
+  func cleanUpReturningFailures(on scheduler: CooperativeScheduler) -> [String] {
     scheduler.wait(atMost: .seconds(25)) { [self] in
       (creations.compactMap(\.exchange) + joins).allSatisfy { $0.end != nil }
     }
@@ -148,7 +148,7 @@ final class EngineObjectTracker {
         ("\(engine.name) in a swarm", { () throws(EngineUnreachableError) in try self.removeFromSwarm(engine) }))
       creations.append(CreatedObject(engine: engine, kind: .networks, name: "docker_gwbridge"))
     }
-    var left = Self.runStepsWithRetry(steps, on: scheduler)
+    var left = Self.retryStepsReturningFailures(steps, on: scheduler)
     // Until its agent learns that a service is gone, a task may still create a container and its volumes.
     let services = creations.filter { $0.kind == .services }.compactMap { $0.exchange?.answer["ID"].string }
     if !services.isEmpty { scheduler.wait(atMost: .seconds(1)) }
@@ -158,14 +158,17 @@ final class EngineObjectTracker {
         { () throws(EngineUnreachableError) in try Self.requireNoTasks(of: services, on: engine) }
       )
     }
-    left += Self.runStepsWithRetry(steps, on: scheduler)
+    left += Self.retryStepsReturningFailures(steps, on: scheduler)
     return left
-      + Self.runStepsWithRetry(removalSteps(of: [.secrets, .configs, .networks, .volumes, .images]), on: scheduler)
+      + Self.retryStepsReturningFailures(
+        removalSteps(of: [.secrets, .configs, .networks, .volumes, .images]), on: scheduler)
   }
 
   /// Runs the cleanup steps, retrying failed ones for up to 30 seconds. Returns a message for each step that still
   /// fails.
-  private static func runStepsWithRetry(_ steps: [CleanupStep], on scheduler: CooperativeScheduler) -> [String] {
+  private static func retryStepsReturningFailures(_ steps: [CleanupStep], on scheduler: CooperativeScheduler)
+    -> [String]
+  {
     var steps = steps
     var left = [String]()
     let deadline = ContinuousClock.now + .seconds(30)

@@ -15,9 +15,9 @@ struct HostNameTranslator {
     return HostNameTranslator(hostnames: inverted(hostnames), addresses: inverted(addresses))
   }
 
-  func translate(_ request: EngineRequest) -> EngineRequest {
+  func translateNamesAndAddresses(_ request: EngineRequest) -> EngineRequest {
     var (request, call) = (request, ParsedEngineRequest(request))
-    if let body = call.body, !body.isNull { request.body = Array(translate(body).text.utf8) }
+    if let body = call.body, !body.isNull { request.body = Array(translateNamesAndAddresses(body).text.utf8) }
     if call.kind == .nodes, call.path.count > 1, let real = hostnames[call.path[1]] {
       request.target.replace("/nodes/" + call.path[1], with: "/nodes/" + real, maxReplacements: 1)
     }
@@ -26,11 +26,11 @@ struct HostNameTranslator {
 
   /// Translates the host names and addresses in a JSON value. Host names are translated only in fields that identify
   /// nodes, because a name such as `manager` can also be a role.
-  func translate(_ json: JSON, key: String = "", parent: JSON = .null) -> JSON {
+  func translateNamesAndAddresses(_ json: JSON, key: String = "", parent: JSON = .null) -> JSON {
     switch json {
-    case .array(let elements): return .array(elements.map { translate($0, key: key) })
+    case .array(let elements): return .array(elements.map { translateNamesAndAddresses($0, key: key) })
     case .object(let fields):
-      return .object(fields.map { JSON.Field($0.key, translate($0.value, key: $0.key, parent: json)) })
+      return .object(fields.map { JSON.Field($0.key, translateNamesAndAddresses($0.value, key: $0.key, parent: json)) })
     case .string(let text):
       if key == "Hostname" && !parent["Engine"].isNull || key == "Name" && !parent["Swarm"].isNull {
         return .string(hostnames[text] ?? text)
@@ -90,7 +90,7 @@ final class NameTranslatingExchange: EngineHTTPExchange {
     let whole = end == nil ? (partial.lastIndex(of: 0x0A) ?? 0) + 1 : partial.count
     ready += partial[..<whole].split(separator: 0x0A, omittingEmptySubsequences: false).map { line -> [UInt8] in
       guard let json = try? JSON.parse(Array(line)) else { return Array(line) }
-      answer = map.translate(json)
+      answer = map.translateNamesAndAddresses(json)
       return answer == json ? Array(line) : Array(answer.text.utf8)
     }.joined(separator: [0x0A])
     partial.removeFirst(whole)

@@ -50,8 +50,8 @@ package final class RealSwarmBackend: ClusterBackend {
   }
 
   package func close() {
-    leftovers += faults.undoAllFaults()
-    leftovers += ledger.take()?.cleanUp(on: scheduler) ?? []
+    leftovers += faults.undoAllFaultsReturningFailures()
+    leftovers += ledger.take()?.cleanUpReturningFailures(on: scheduler) ?? []
   }
 
   /// Records that the current command is unsupported on real engines, and returns the error to throw.
@@ -83,7 +83,7 @@ package final class RealSwarmBackend: ClusterBackend {
         reason: "a backend has only its nodes' Docker API: no Docker on the laptop, no machines to make or to log in to"
       )
     }
-    var request = names.translate(request)
+    var request = names.translateNamesAndAddresses(request)
     let call = ParsedEngineRequest(request)
     if let objection = ledger.rejectionReason(for: call, at: engine) { throw makeRefusalError(reason: objection) }
     if call.path == ["swarm", "join"], let fields = call.body?.fields {

@@ -75,7 +75,7 @@ final class RealSwarmFaultInjector {
   }
 
   /// Undoes all faults, and returns a message for each that could not be undone.
-  func undoAllFaults() -> [String] {
+  func undoAllFaultsReturningFailures() -> [String] {
     isClosed = true
     backend.scheduler.wait { self.running == 0 }
     return active.reversed().compactMap { fault in

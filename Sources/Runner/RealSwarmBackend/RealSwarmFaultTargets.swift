@@ -36,7 +36,7 @@ final class RealSwarmFaultTargets: FaultTargetCluster {
   func host(named name: String) -> HostID? { members.firstIndex { $0.name == name }.map { HostID($0) } }
   func hostname(of host: HostID) -> String { members[host.index].name }
 
-  func isUp(_ host: HostID) -> Bool { !activeFaults.contains { $0.fault.downedHost == host } }
+  func isNodeUp(_ host: HostID) -> Bool { !activeFaults.contains { $0.fault.downedHost == host } }
 
   func labels(of host: HostID) -> [String] {
     let labels = swarmNodeJSON(of: host).map { [$0["Spec"]["Labels"], $0["Description"]["Engine"]["Labels"]] } ?? []

@@ -84,13 +84,13 @@ final class BuildJob {
     guard let control else { return }
     do throws(GRPCError) {
       fetchContext(
-        for: try BuildRequest(control.request, frontend: frontend, options: options), includesAllFiles: false)
+        for: try BuildRequest(control.request, frontend: frontend, options: options), includingUnreferencedFiles: false)
     } catch {
       reportResult(.failure(error))
     }
   }
 
-  private func fetchContext(for request: BuildRequest, includesAllFiles all: Bool) {
+  private func fetchContext(for request: BuildRequest, includingUnreferencedFiles all: Bool) {
     server.waitForSession(request.session) { [self] link in
       if outcome != nil { return }
       guard let link else { return reportResult(.failure(GRPCError("no active session for \(request.session)"))) }
@@ -129,7 +129,7 @@ final class BuildJob {
       reportResult(.failure(GRPCError(failure, in: request.filename, dockerfileText: fetcher?.order.dockerfile ?? "")))
     case .needsWholeContext:
       cancelPendingWork()
-      fetchContext(for: request, includesAllFiles: true)
+      fetchContext(for: request, includingUnreferencedFiles: true)
     case .step, .output, .progress, .done: break
     }
   }

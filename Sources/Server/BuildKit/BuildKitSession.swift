@@ -53,7 +53,7 @@ final class BuildKitSession {
     call.onMessage(PBPacket.self) { [self] packet in
       for answer in transfer.receivePacket(packet) { call.send(answer) }
       receivedBytes = before + transfer.contentBytes
-      checkSizeOrFailBuild(byteCount: before + transfer.expectedBytes)
+      enforceContextSizeLimit(byteCount: before + transfer.expectedBytes)
     }
   }
 
@@ -66,16 +66,16 @@ final class BuildKitSession {
     ) { [self] in
       let (archive, plain): (TarArchive, [UInt8])
       do throws(TarArchive.ReadError) {
-        (archive, plain) = try TarArchive.unpack(bytes, limit: InputLimits.buildContextBytes)
+        (archive, plain) = try TarArchive.decompressAndParse(bytes, limit: InputLimits.buildContextBytes)
       } catch {
         return fail(BuildKitError("the context is not an archive that a lab can read: \(error.message)"))
       }
       receivedBytes += plain.count
-      if checkSizeOrFailBuild(byteCount: receivedBytes) { resume(archive) }
+      if enforceContextSizeLimit(byteCount: receivedBytes) { resume(archive) }
     }
     call.onMessage(PBChunk.self) { [self] piece in
       bytes += piece.data
-      checkSizeOrFailBuild(byteCount: bytes.count)
+      enforceContextSizeLimit(byteCount: bytes.count)
     }
   }
 
@@ -110,7 +110,7 @@ final class BuildKitSession {
 
   /// Returns whether the size is within the limit, and fails the build if it is not.
   @discardableResult
-  private func checkSizeOrFailBuild(byteCount bytes: Int) -> Bool {
+  private func enforceContextSizeLimit(byteCount bytes: Int) -> Bool {
     if bytes <= limitBytes { return true }
     fail(
       BuildKitError(

@@ -31,7 +31,7 @@ package struct DashboardAddress {
     }
     key = hexText((0..<12).map { _ in UInt8.random(in: 0...255) })
     // If the disk is full, the address is valid only until the lab stops.
-    try? Files.write(Array("\(socket.number) \(key)\n".utf8), to: folder.dashboardPath, synced: false)
+    try? Files.write(Array("\(socket.number) \(key)\n".utf8), to: folder.dashboardPath, flushesToDisk: false)
   }
 
   package var url: String { "http://127.0.0.1:\(socket.number)/\(key)/" }

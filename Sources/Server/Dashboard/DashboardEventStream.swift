@@ -37,7 +37,7 @@ final class DashboardEventStream {
         + encodeServerSentEvent(named: "scene", data: server.world.fullTimelineFrame().json)
         + encodeServerSentEvent(named: "clock", data: clock)
     )
-    if timer == nil { sendAndReschedule() }
+    if timer == nil { sendUpdatesAndScheduleNext() }
   }
 
   /// Sends all viewers a snapshot of the lab's current state, replacing the history that they have received.
@@ -57,13 +57,13 @@ final class DashboardEventStream {
     server.world.stopRecordingTimeline()
   }
 
-  private func sendAndReschedule() {
+  private func sendUpdatesAndScheduleNext() {
     let began = NIODeadline.now()
     sendUpdates()
     if viewers.isEmpty { return }
     // The feed uses at most a tenth of the server's time, so a large lab sends fewer frames.
     let pause = max(DashboardEventStream.updateInterval, (NIODeadline.now() - began) * 9)
-    timer = server.loop.assumeIsolated().scheduleTask(in: pause) { [unowned self] in sendAndReschedule() }
+    timer = server.loop.assumeIsolated().scheduleTask(in: pause) { [unowned self] in sendUpdatesAndScheduleNext() }
   }
 
   private func sendUpdates() {

@@ -116,7 +116,7 @@ package final class DashboardServer: HTTPService {
 
   /// Ends all child processes. Call it when the lab stops.
   package func stop() {
-    renewal.answerPendingRequest()
+    renewal.respondToPendingRestartRequest()
     past.stop()
     for desk in relays { desk.close() }
   }

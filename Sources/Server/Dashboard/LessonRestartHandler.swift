@@ -40,7 +40,7 @@ final class LessonRestartHandler {
   }
 
   /// Answers the pending restart request with success. Call it when `swarmlab renew` has asked this server to stop.
-  func answerPendingRequest() { asker.take()?.respond(json: [:]) }
+  func respondToPendingRestartRequest() { asker.take()?.respond(json: [:]) }
 
   private static func runAndCaptureStderr(arguments: [String]) throws -> String {
     let (reading, writing) = try ChildProcess.makePipe()

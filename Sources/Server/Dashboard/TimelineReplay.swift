@@ -16,7 +16,7 @@ public struct TimelineReplay {
   public init(_ path: String, reaching instant: Instant?, report: @escaping (String) -> Void) throws(LabError) {
     let folder = try LabHistorySinceBoot.findLabFolder(of: path)
     let plan = try LabConfiguration.read(folder + "/lab.json")
-    StudentLimits.limitProcess(for: plan)
+    StudentLimits.limitProcessResources(for: plan)
     // Read the instant before the journal, so that a running lab's journal has all inputs up to that instant.
     let reached = instant ?? TimelineReplay.persistedVirtualTime(in: folder, plan: plan)
     let past = try LabHistorySinceBoot(folder, plan)

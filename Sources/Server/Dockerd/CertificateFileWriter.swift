@@ -38,7 +38,7 @@ struct CertificateFileWriter {
   }
 
   private func writeText(_ text: String, toFileNamed name: String) throws(LabError) {
-    try Files.write(Array(text.utf8), to: folder + "/" + name, synced: false)
+    try Files.write(Array(text.utf8), to: folder + "/" + name, flushesToDisk: false)
   }
 
   /// Returns the CA that issued a certificate. During a CA rotation, `chain` is the cross-signed certificate chain that
@@ -58,10 +58,12 @@ struct CertificateFileWriter {
     let role = isManager ? "swarm-manager" : "swarm-worker"
     let node = certificate.node.description
     let subject = [(Self.organization, certificate.cluster.description), (Self.unit, role), (DER.commonName, node)]
-    let names = ([role, node] + (isManager ? ["swarm-ca"] : [])).flatMap { DER.tagged(0x82, Array($0.utf8)) }
+    let names = ([role, node] + (isManager ? ["swarm-ca"] : [])).flatMap {
+      DER.encodeValue(tag: 0x82, content: Array($0.utf8))
+    }
     return UnsignedCertificate(
-      serial: UnsignedCertificate.serialNumber(of: key.publicKey), issuer: authority.subject,
-      subject: DER.sequence(subject.flatMap { DER.set(DER.sequence($0, DER.printableString($1))) }),
+      serial: UnsignedCertificate.serialNumber(derivedFrom: key.publicKey), issuer: authority.subject,
+      subject: DER.sequence(subject.flatMap { DER.encodeSet(DER.sequence($0, DER.printableString($1))) }),
       notBefore: VirtualTimeEpoch.fixed.date(at: certificate.notBefore),
       notAfter: VirtualTimeEpoch.fixed.date(at: certificate.notAfter),
       publicKey: key.publicKey,

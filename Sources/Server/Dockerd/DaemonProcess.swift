@@ -96,7 +96,7 @@ public enum DaemonProcess {
       throw .refused("failed to start daemon: the pidfile \(path) is not a regular file. Name another, or none.")
     }
     try Files.makeFolder(Files.parentFolder(of: path))
-    try Files.write(Array("\(getpid())".utf8), to: path, synced: false)
+    try Files.write(Array("\(getpid())".utf8), to: path, flushesToDisk: false)
     chmod(path, 0o644)
   }
 

@@ -98,7 +98,7 @@ public final class DaemonSimulationServer {
       for node in nodes.values { node.forwardSignal(signal, process: pid) }
     }
     for node in nodes.values {
-      if node.isOver { removeNode(node) } else { node.syncDiskProcessesAndPlugins() }
+      if node.isOver { removeNode(node) } else { node.persistAndSyncHostResources() }
     }
     server.processPendingWork()
     if nodes.isEmpty && staysUntil < .now() {
@@ -181,16 +181,16 @@ extension DaemonSimulationServer: ServedSimulationDelegate {
     guard case .request(let id, let number, let request) = input, let node = nodes[HostID(number)] else {
       return accept()
     }
-    node.plugins.callPluginForCreateRequest(before: request) { [self] refusal in
+    node.plugins.callDriverPluginIfNeeded(for: request) { [self] refusal in
       if let refusal { return server.rejectRequest(id, status: 500, message: refusal) }
       accept()
-      nodes[node.host]?.acquireManagerPortAndSpareProcess()
+      nodes[node.host]?.reserveHostResourcesForNextEvent()
       server.processPendingWork()
     }
   }
 
   package func didHandleEvent() {
-    if let host = served.world.touchedHost { nodes[host]?.acquireManagerPortAndSpareProcess() }
+    if let host = served.world.touchedHost { nodes[host]?.reserveHostResourcesForNextEvent() }
   }
 
   package func willDeliver(_ outputs: [EngineResponsePart]) {

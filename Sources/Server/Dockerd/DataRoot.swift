@@ -81,7 +81,7 @@ final class DataRoot {
   private static func readOrCreateEngineID(at path: String) throws(LabError) -> String {
     if !Files.exists(path) {
       let groups = [4, 2, 2, 2, 6].map { hexText((0..<$0).map { _ in UInt8.random(in: 0 ... .max) }) }
-      try Files.write(Array(groups.joined(separator: "-").utf8), to: path, synced: false)
+      try Files.write(Array(groups.joined(separator: "-").utf8), to: path, flushesToDisk: false)
     }
     return String(decoding: try Files.read(path), as: UTF8.self).trimmed()
   }

@@ -37,7 +37,7 @@ final class DockerdProcessNode {
   private var processes: Set<Int> = []
   /// The instant at which a stopping node gives up waiting for its containers.
   private var stopDeadline: Instant?
-  /// The engine's event count at the last `syncDiskProcessesAndPlugins`.
+  /// The engine's event count at the last `persistAndSyncHostResources`.
   private var syncedEventCount = 0
   /// The write error that was last logged, or nil if the data root is up to date.
   private var failure: LabError?
@@ -63,7 +63,7 @@ final class DockerdProcessNode {
     plugins.found = { [weak self] in self?.applyDaemonEvent(.hostEvent(.found($0))) }
     plugins.writeError = { [weak self] in self?.log(.error, $0) }
     plugins.activateVolumePlugins(node.engine.volumes)
-    acquireManagerPortAndSpareProcess()
+    reserveHostResourcesForNextEvent()
   }
 
   private func applyDaemonEvent(_ event: DaemonEvent) { served.simulation.acceptInput(.daemon(host, event)) }
@@ -132,21 +132,21 @@ final class DockerdProcessNode {
     root.close { log(.error, "the data root is not up to date: \($0)") }
     plugins.notifyPluginsOfVolumeChanges(node.engine)
     applyDaemonEvent(.ended)
-    reserveRealManagerPort()
+    bindManagerPortOnHost()
     for pid in processes { standIns.killProcess(pid) }
   }
 
   // MARK: Real resources
 
   /// Acquires the manager port and the spare process that the node may need for its next event.
-  func acquireManagerPortAndSpareProcess() {
-    reserveRealManagerPort()
+  func reserveHostResourcesForNextEvent() {
+    bindManagerPortOnHost()
     if node.engine.sparePID == nil { spawnSparePlaceholderProcess() }
   }
 
   /// Binds the manager's port on the real machine. No traffic uses the port, but binding reserves it and lets a port
   /// conflict be reported as Docker would report it.
-  private func reserveRealManagerPort() {
+  private func bindManagerPortOnHost() {
     guard let address = node.managerAddress else {
       if let port = managerPort.take() { close(port.file) }
       return
@@ -188,7 +188,7 @@ final class DockerdProcessNode {
   }
 
   /// Persists the node, kills the stand-in processes that are no longer needed, and notifies plugins of changes.
-  func syncDiskProcessesAndPlugins() {
+  func persistAndSyncHostResources() {
     persistToDataRoot()
     let engine = node.engine
     if engine.eventEnd == syncedEventCount { return }

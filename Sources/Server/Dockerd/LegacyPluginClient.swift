@@ -50,7 +50,7 @@ final class LegacyPluginClient {
 
   /// Calls the driver plugin of a volume-create or network-create request, if it uses one. The completion handler
   /// receives the plugin's error message, or nil on success.
-  func callPluginForCreateRequest(before request: EngineRequest, then resume: @escaping (String?) -> Void) {
+  func callDriverPluginIfNeeded(for request: EngineRequest, then resume: @escaping (String?) -> Void) {
     let isVolume = request.target.hasSuffix("/volumes/create")
     guard isVolume || request.target.hasSuffix("/networks/create"), let body = try? JSON.parse(request.body),
       let driver = body["Driver"].string, !(EngineVersion.networkDrivers + ["", "local"]).contains(driver),

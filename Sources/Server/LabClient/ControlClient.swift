@@ -104,7 +104,7 @@ extension LabFolders {
         return nodes.contains { [$0["tcp"].string, $0["tls"].string].contains(String(host.dropFirst(6))) }
       }
       return host.hasPrefix("unix://" + lab.sockets.folder + "/")
-        || (try? lab.readPlan().block).map { host.hasPrefix("tcp://127.\($0).") } ?? false
+        || (try? lab.readConfiguration().block).map { host.hasPrefix("tcp://127.\($0).") } ?? false
     }
   }
 }

@@ -46,7 +46,7 @@ extension LabFolder {
     while let holder {
       // `up` briefly holds a starting lab's lock before the server does, and the server is the process to signal.
       let isSettled = holder.status != .starting || polls >= 30
-      if let pid = holder.pid, pid != signalled, isSettled, isHeld(by: pid) {
+      if let pid = holder.pid, pid != signalled, isSettled, isLockHeld(byProcess: pid) {
         kill(pid, SIGTERM)
         signalled = pid
         polls = 0

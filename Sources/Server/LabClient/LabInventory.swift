@@ -33,13 +33,14 @@ package struct LabInventory {
 
   /// Builds the inventory from a dashboard snapshot (docs/reference/feed.md) and the swarm objects' specs.
   package init(scene: JSON, objects: [JSON]) {
-    func sortedRows(_ kind: String) -> [(id: String, row: JSON)] {
+    func rowsSortedByCreationTime(ofKind kind: String) -> [(id: String, row: JSON)] {
       let all = (scene["rows"][kind].fields ?? []).map { (id: $0.key, row: $0.value) }
       return all.sorted { ($0.row["created"].double ?? 0, $0.id) < ($1.row["created"].double ?? 0, $1.id) }
     }
     // If several members have the same name, the newest wins.
-    let members = Dictionary(sortedRows("members").map { ($0.row["node"].string ?? "", $0.row) }) { $1 }
-    for (name, row) in sortedRows("nodes") {
+    let members = Dictionary(rowsSortedByCreationTime(ofKind: "members").map { ($0.row["node"].string ?? "", $0.row) })
+    { $1 }
+    for (name, row) in rowsSortedByCreationTime(ofKind: "nodes") {
       let member = members[name] ?? .null
       let runningState = row["frozen"].bool == true ? "frozen" : "up"
       let power = row["up"].bool == true ? runningState : "down"
@@ -48,13 +49,13 @@ package struct LabInventory {
         + [("swarm", power == "down" ? nil : row["swarm"].string)]
         + Self.summaryFields(["role", "status", "availability", "labels"], of: member)
     }
-    let tasks = sortedRows("tasks")
+    let tasks = rowsSortedByCreationTime(ofKind: "tasks")
     let running = Dictionary(
       grouping: tasks.filter { $0.row["state"].string == "running" && Self.isDesiredRunning($0.row) }
     ) {
       $0.row["service"].string ?? ""
     }
-    for (id, row) in sortedRows("services") {
+    for (id, row) in rowsSortedByCreationTime(ofKind: "services") {
       let ports = (row["ports"].array ?? []).map { "\($0["published"].text):\($0["target"].text)" }
       summaries["service", default: [:]][row["name"].string ?? id] =
         Self.summaryFields(["image", "mode", "replicas", "template", "labels"], of: row) + [
@@ -67,10 +68,12 @@ package struct LabInventory {
       summaries["task", default: [:]][row["name"].string ?? id] =
         Self.summaryFields(["state", "node", "image", "error"], of: row) + [("id", String(id.prefix(12)))]
     }
-    for (_, row) in sortedRows("faults") {
+    for (_, row) in rowsSortedByCreationTime(ofKind: "faults") {
       summaries["fault", default: [:]][row["words"].string ?? ""] = [("state", "lasts")]
     }
-    let newestMembers = Dictionary(sortedRows("members").map { ($0.row["node"].string ?? "", $0.id) }) { $1 }
+    let newestMembers = Dictionary(
+      rowsSortedByCreationTime(ofKind: "members").map { ($0.row["node"].string ?? "", $0.id) }
+    ) { $1 }
     addSpecs(objects, machines: Dictionary(newestMembers.map { ($0.value, $0.key) }) { $1 })
   }
 
@@ -131,7 +134,7 @@ package struct LabInventory {
         found += rows
         guard let a = specs[kind]?[name], let b = other.specs[kind]?[name] else { continue }
         let listed = rows.compactMap { Self.summarisedPaths[$0.field] }
-        for difference in Self.specDifferences(a, b, isSecret: kind == "secret")
+        for difference in Self.specDifferences(a, b, hidesDataDigests: kind == "secret")
         where !listed.contains(where: difference.path.hasPrefix) {
           found.append(Difference(kind: kind, name: name, field: difference.path, values: difference.values))
         }
@@ -140,7 +143,7 @@ package struct LabInventory {
     return found
   }
 
-  private static func specDifferences(_ a: Spec, _ b: Spec, isSecret: Bool) -> [SpecDifference] {
+  private static func specDifferences(_ a: Spec, _ b: Spec, hidesDataDigests isSecret: Bool) -> [SpecDifference] {
     let found = SpecDifference.differences(between: a.fields, and: b.fields)
     if a.digest == b.digest { return found }
     // The digest of a short secret would give it away.

@@ -39,20 +39,23 @@ final class BindMountUploader {
   init(log: @escaping (String) -> Void) { self.log = log }
 
   /// Returns the upload requests to submit before `request`. `binds` returns the existing containers' mount sources.
-  func fileUploadRequests(before request: EngineRequest, binds: () -> [String]) -> [EngineRequest] {
-    guard BindMountUploader.mayReadFiles(request), request.header(EngineRequest.promptHeader) == nil else { return [] }
+  func fileUploadRequests(before request: EngineRequest, existingMountSources binds: () -> [String]) -> [EngineRequest]
+  {
+    guard BindMountUploader.mayReadContainerFiles(request), request.header(EngineRequest.promptHeader) == nil else {
+      return []
+    }
     let old = hasPrompts ? binds().filter(named.contains) : binds()
     let sources = Set(old + BindMountUploader.bindMountSources(in: request)).filter(
       BindMountUploader.isNonSystemAbsolutePath)
-    persistUserMountSources(sources)
+    persistTrustedBindMountPaths(sources)
     return sources.sorted().compactMap(makeUploadRequest)
   }
 
   /// Sets the lab that this uploader serves. The paths of the existing bind mounts are recorded as trusted, unless a
   /// lesson terminal has ever used the lab and could have created them.
-  func attachToLab(_ folder: LabFolder, binds: [String]) {
+  func attachToLab(_ folder: LabFolder, existingMountSources binds: [String]) {
     self.folder = folder
-    if !hasPrompts { persistUserMountSources(Set(binds.filter(BindMountUploader.isNonSystemAbsolutePath))) }
+    if !hasPrompts { persistTrustedBindMountPaths(Set(binds.filter(BindMountUploader.isNonSystemAbsolutePath))) }
   }
 
   /// Forgets what was uploaded. Call it after a rewind, since the restored simulation may have other files.
@@ -62,16 +65,16 @@ final class BindMountUploader {
   /// bind mounts of existing containers cannot then be trusted.
   private var hasPrompts: Bool { folder.map { Files.exists($0.progressPath) } ?? false }
 
-  private func persistUserMountSources(_ sources: Set<String>) {
+  private func persistTrustedBindMountPaths(_ sources: Set<String>) {
     guard let folder, !named.isSuperset(of: sources) else { return }
     named.formUnion(sources)
     do {
-      try Files.write(Array(JSON.array(named.map(JSON.string)).text.utf8), to: folder.mountsPath, synced: false)
+      try Files.write(Array(JSON.array(named.map(JSON.string)).text.utf8), to: folder.mountsPath, flushesToDisk: false)
     } catch { log("the list of mounted folders is not stored, so they may stop updating after a restart: \(error)") }
   }
 
   /// Returns whether a request may cause a container's files to be read.
-  private static func mayReadFiles(_ request: EngineRequest) -> Bool {
+  private static func mayReadContainerFiles(_ request: EngineRequest) -> Bool {
     let path = request.target.prefix { $0 != "?" }
     if request.method == "GET" { return path.hasSuffix("/archive") }
     if request.method != "POST" { return false }

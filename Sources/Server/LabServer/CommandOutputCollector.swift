@@ -22,7 +22,7 @@ final class CommandOutputCollector {
 
   init(then done: @escaping (CommandOutputCollector) -> Void) { self.done = done }
 
-  func write(_ bytes: [UInt8], isError: Bool) {
+  func write(_ bytes: [UInt8], isStandardError isError: Bool) {
     if let onOutput { return onOutput(bytes, isError) }
     if output.count + errors.count + bytes.count > CommandOutputCollector.limit { return }
     if isError { errors += bytes } else { output += bytes }

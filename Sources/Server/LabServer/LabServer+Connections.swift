@@ -15,7 +15,7 @@ extension LabServer: HTTPService {
       handleControlRequest(request, from: connection)
       return
     }
-    routeRequestThroughRealEngine(about: request, from: connection, on: node) { [self] in
+    routeRequestThroughRealEngine(request, from: connection, on: node) { [self] in
       submitEngineRequest(request, from: connection, to: node)
     }
   }
@@ -49,7 +49,7 @@ extension LabServer: HTTPService {
     let isForNode = node != laptop
     if isForNode, !(request.target.prefix { $0 != "?" }).hasSuffix("/create") { return }
     let looking = isForNode ? EngineRequest("POST", "/start", headers: request.headers) : request
-    for showing in laptopFiles.fileUploadRequests(before: looking, binds: world.bindMountedHostPaths) {
+    for showing in laptopFiles.fileUploadRequests(before: looking, existingMountSources: world.bindMountedHostPaths) {
       submitInput(
         .request(
           registerRequest(replyingTo: .local(LocalResponseCollector()), engineRequest: showing), node: laptop, showing))

@@ -33,13 +33,14 @@ extension LabServer: DashboardHost {
 
   package func handleControlRequest(_ request: EngineRequest, from connection: HTTPConnection) {
     processPendingWork()  // Catch up, so that the response is current.
-    rewinder?.recordProgressFile()
+    rewinder?.recordLessonProgressIfChanged()
     let body = (try? JSON.parse(request.body)) ?? .null
     let path = request.target.split(separator: "?").first.map(String.init) ?? "/"
     switch (request.method, path) {
     case ("GET", "/status"): sendJSONResponse(to: connection, body: statusJSON)
     case ("GET", "/unmodelled"):
-      sendJSONResponse(to: connection, body: encodeJSONObject { $0.field("notModelled", world.unmodelledSettings()) })
+      sendJSONResponse(
+        to: connection, body: encodeJSONObject { $0.field("notModelled", world.unmodelledSettingDescriptions()) })
     case ("GET", "/clock"): sendJSONResponse(to: connection, body: clockAndWaitsJSON)
     case ("GET", "/ports"): sendJSONResponse(to: connection, body: portsJSON)
     case ("GET", "/links"): sendJSONResponse(to: connection, body: linksJSON)
@@ -102,7 +103,7 @@ extension LabServer: DashboardHost {
       if let address = dashboard?.address { $0.field("dashboard", address.url) }
       $0.field("heldUp", hasSlowReaders)
       $0.field("bugs") { $0.array(bugs) { $0.writeString($1) } }
-      $0.field("trace", TraceHashFormatter.hexString(world.traceHash()))
+      $0.field("trace", TraceHashFormatter.hexString(world.eventTraceHash()))
       writeNodeFields(&$0)
     }
   }
@@ -111,7 +112,7 @@ extension LabServer: DashboardHost {
     ports?.rescanChangedPorts()
     return encodeJSONObject {
       if let proxy = ports?.proxy { $0.field("proxy", proxy) }
-      writeNodeFields(&$0, withPorts: true)
+      writeNodeFields(&$0, includingPublishedPorts: true)
     }
   }
 
@@ -141,7 +142,7 @@ extension LabServer: DashboardHost {
 
   private var traceJSON: [UInt8] {
     encodeJSONObject {
-      $0.field("hash", TraceHashFormatter.hexString(world.traceHash()))
+      $0.field("hash", TraceHashFormatter.hexString(world.eventTraceHash()))
       $0.field("seed", String(plan.seed))
       $0.field("now", world.now().description)
     }
@@ -157,7 +158,7 @@ extension LabServer: DashboardHost {
     if let next = world.nextEventTime() { writer.field("nextEvent", next.description) }
   }
 
-  private func writeNodeFields(_ writer: inout JSONWriter, withPorts: Bool = false) {
+  private func writeNodeFields(_ writer: inout JSONWriter, includingPublishedPorts withPorts: Bool = false) {
     writer.field("nodes") {
       $0.array(machines.indices.filter { machines[$0].exists && !machines[$0].isLaptop }) { writer, index in
         writer.object {
@@ -168,8 +169,8 @@ extension LabServer: DashboardHost {
             $0.field("tcp", endpoint.tcp)
             if !endpoint.tls.isEmpty { $0.field("tls", endpoint.tls) }
           }
-          $0.field("up", world.isUp(index))
-          if !world.isUp(index), world.isPoweredOn(index) { $0.field("engineStopped", true) }
+          $0.field("up", world.isEngineRunning(onNode: index))
+          if !world.isEngineRunning(onNode: index), world.isPoweredOn(node: index) { $0.field("engineStopped", true) }
           if withPorts { writePortFields(of: index, to: &$0) }
         }
       }
@@ -213,8 +214,8 @@ extension LabServer: DashboardHost {
   // MARK: Time
 
   /// Persists the lab, then responds with the clock's state, so that the response survives a crash.
-  func persistAndRespond(to connection: HTTPConnection) {
-    if let failure = persistState(synced: true) {
+  func persistAndSendClockStatus(to connection: HTTPConnection) {
+    if let failure = persistStateReturningError(synced: true) {
       return sendErrorResponse(to: connection, status: 500, message: "the clock is set, but \(failure)")
     }
     ports?.rescanChangedPorts()
@@ -225,13 +226,13 @@ extension LabServer: DashboardHost {
     endClockAdvance()
     pace.pause(at: world.now(), clock: clock)
     forwardActionsToRealEngine()
-    persistAndRespond(to: connection)
+    persistAndSendClockStatus(to: connection)
   }
 
   private func resumeClock(replyingTo connection: HTTPConnection) {
     pace.resume(at: world.now(), clock: clock)
     processPendingWork()
-    persistAndRespond(to: connection)
+    persistAndSendClockStatus(to: connection)
   }
 
   private func setClockSpeed(_ speed: Double?, replyingTo connection: HTTPConnection) {
@@ -241,7 +242,7 @@ extension LabServer: DashboardHost {
     if speed != 1, rejectIfLabHasRealContainers(actionName: "run at another speed", replyingTo: connection) { return }
     pace.setSpeed(speed, at: world.now(), clock: clock)
     processPendingWork()
-    persistAndRespond(to: connection)
+    persistAndSendClockStatus(to: connection)
   }
 
   private func advanceClock(by duration: String?, replyingTo connection: HTTPConnection) {
@@ -272,7 +273,7 @@ extension LabServer: DashboardHost {
     }
     pace.pause(at: world.now(), clock: clock)
     processPendingWork()
-    persistAndRespond(to: connection)
+    persistAndSendClockStatus(to: connection)
   }
 
   private func handleWaitRequest(duration: String?, from connection: HTTPConnection) {
@@ -295,7 +296,7 @@ extension LabServer: DashboardHost {
     case .impossible(let reason): return sendErrorResponse(to: connection, status: 409, message: reason)
     case .possible(let judged): outcome = judged
     }
-    if let failure = persistState(synced: true) {
+    if let failure = persistStateReturningError(synced: true) {
       return sendErrorResponse(to: connection, status: 500, message: "it is done, but cannot be kept: \(failure)")
     }
     ports?.rescanChangedPorts()

@@ -16,7 +16,7 @@ extension LabServer {
     if request.method == "POST" {
       return applyFileChanges(toNode: node, encodedChanges: request.body, replyingTo: connection)
     }
-    let shown = world.nodeFiles(node)
+    let shown = world.files(ofNode: node)
     let known = sentFiles[node].flatMap { $0.files.isUnmodifiedCopy(of: shown) ? $0.mark : nil }
     if known != nil, known == request.header("If-None-Match") {
       return connection.sendResponse(EngineResponse(status: 304), body: [])
@@ -32,7 +32,7 @@ extension LabServer {
     }
     rewinder?.recordUndoableChange(summary: "a change of files on \(machines[node].name)")
     applyInputImmediately(.files(node: node, changes))
-    if let error = persistState(synced: true) {
+    if let error = persistStateReturningError(synced: true) {
       return sendErrorResponse(to: connection, status: 500, message: "the files are changed, but \(error)")
     }
     sendJSONResponse(to: connection, body: encodeJSONObject { _ in })

@@ -10,7 +10,7 @@ extension LabServer {
 
   /// Opens listeners for added machines and closes those of removed machines.
   func syncListenersWithMachines() {
-    let mark = world.machinesRevision()
+    let mark = world.machineListRevision()
     if mark == machinesMark { return }
     machinesMark = mark
     let known = world.machines()

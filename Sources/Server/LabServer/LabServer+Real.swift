@@ -19,7 +19,7 @@ extension LabServer {
       [loop] node, report in
       loop.execute { server.value.enqueueInput(.real(node: node, report)) }
     }
-    real?.reportNewImagesToNodes(dated: epoch) {}
+    real?.reportNewImagesToNodes(timeMapping: epoch) {}
   }
 
   /// Sends the nodes' pending actions to the runtime, preceded by a snapshot of the nodes if they have changed.
@@ -29,7 +29,7 @@ extension LabServer {
     let mark = world.realNodesVersion &* 2 &+ (pace.isPaused ? 1 : 0)
     if mark != realMark || actions.contains(where: { if case .start = $0.order { true } else { false } }) {
       realMark = mark
-      real.updateNodes(world.realNodeSnapshots(isPaused: pace.isPaused))
+      real.updateNodes(world.realNodeSnapshots(isClockPaused: pace.isPaused))
     }
     for (node, order) in actions { real.submit(order, of: node) }
   }
@@ -37,7 +37,7 @@ extension LabServer {
   /// Forwards a request to the real engine if that engine must handle it. Otherwise calls `resume` to send the request
   /// to the simulated node, after any preparation on the real engine.
   func routeRequestThroughRealEngine(
-    about request: EngineRequest, from connection: HTTPConnection, on node: Int,
+    _ request: EngineRequest, from connection: HTTPConnection, on node: Int,
     forwardToSimulation resume: @escaping () -> Void
   ) {
     guard let real, world.realEngineRouting(for: request, toNode: node) != nil else { return resume() }
@@ -48,7 +48,7 @@ extension LabServer {
           world.realEngineRouting(for: request, toNode: node) ?? .simulate, using: real, for: connection, on: node,
           forwardToSimulation: resume)
       }, eventLoop: loop)
-    real.reportNewImagesToNodes(dated: epoch) { [loop] in loop.execute { decide.value() } }
+    real.reportNewImagesToNodes(timeMapping: epoch) { [loop] in loop.execute { decide.value() } }
   }
 
   private func applyRequestRouting(

@@ -75,7 +75,7 @@ extension LabServer {
       case .connection, .local: endStreamWithError(reason)
       case .caller: dropConnection()
       case .command(let run):
-        run.write(Array("swarmlab: \(reason)\n".utf8), isError: true)
+        run.write(Array("swarmlab: \(reason)\n".utf8), isStandardError: true)
         run.finish(exitCode: 1)
       }
     }
@@ -93,8 +93,8 @@ extension LabServer {
     }
 
     /// Delivers a command's output.
-    func deliverCommandOutput(_ bytes: [UInt8], isError: Bool) {
-      if case .command(let run) = self { run.write(bytes, isError: isError) }
+    func deliverCommandOutput(_ bytes: [UInt8], isStandardError isError: Bool) {
+      if case .command(let run) = self { run.write(bytes, isStandardError: isError) }
     }
 
     /// Delivers a file that a command saves.

@@ -130,7 +130,7 @@ package final class LabServer {
     pace.anchorVirtualTimeToWallClock(at: world.now(), clock: clock)
     if store?.serverState.isPaused ?? false { pace.pause(at: world.now(), clock: clock) }
     hasBegun = true
-    persistState(synced: true)
+    persistStateReturningError(synced: true)
     syncListenersWithMachines()
     ports?.rescanChangedPorts()
     processPendingWork()
@@ -139,7 +139,8 @@ package final class LabServer {
   /// Closes the listeners of nodes that are down, and reopens those of nodes that are up again.
   func syncListenersWithNodeStates() {
     for (node, machine) in machines.enumerated() {
-      opening += endpoints?.setListeners(ofNode: node, isOpen: machine.exists && world.isUp(node)) ?? []
+      opening +=
+        endpoints?.setListeners(ofNode: node, isOpen: machine.exists && world.isEngineRunning(onNode: node)) ?? []
     }
   }
 
@@ -264,7 +265,7 @@ package final class LabServer {
     }
     finishProcessingRound()
     isPumping = false
-    scheduleNextProcessingRound(isCaughtUp: isCaughtUp && inbox.isEmpty)
+    scheduleNextProcessingRound(hasNoPendingWork: isCaughtUp && inbox.isEmpty)
   }
 
   private var horizon: Instant {
@@ -298,7 +299,7 @@ package final class LabServer {
       }
     }
     if kept.isEmpty { return }
-    refreshPublishedPorts(of: kept)
+    refreshPublishedPorts(beforeSending: kept)
     persistInBackground { [self] failure in
       let epoch = self.epoch
       for output in kept {
@@ -311,7 +312,7 @@ package final class LabServer {
 
   /// Opens newly published ports before these responses are sent, because a client may connect as soon as it learns
   /// that a container has started.
-  private func refreshPublishedPorts(of outputs: [EngineResponsePart]) {
+  private func refreshPublishedPorts(beforeSending outputs: [EngineResponsePart]) {
     guard let ports else { return }
     for output in outputs {
       if case .connection(let connection)? = replies[output.request], let node = connection.endpoint.node {
@@ -349,7 +350,7 @@ package final class LabServer {
       unregisterRequest(id)
       reply.dropConnection()
     case .wrote(_, let stream, let bytes):
-      reply.deliverCommandOutput(bytes, isError: LabServer.fileDescriptor(of: stream) == 2)
+      reply.deliverCommandOutput(bytes, isStandardError: LabServer.fileDescriptor(of: stream) == 2)
     case .saved(_, let path, let bytes): reply.deliverSavedFile(path: path, bytes: bytes)
     case .exited(let id, let code):
       unregisterRequest(id)
@@ -390,7 +391,7 @@ package final class LabServer {
     if inbox.isEmpty { rewinder?.takeSnapshotIfDue() }
     let wall = clock.monotonic()
     if wall - lastPersistTime >= 1_000_000_000 {
-      persistInBackground(synced: false) { _ in }
+      persistInBackground(syncToDisk: false) { _ in }
       logInvariantViolations()
     }
   }
@@ -410,10 +411,10 @@ package final class LabServer {
     guard let jump else { return }
     self.jump = nil
     pace.anchorVirtualTimeToWallClock(at: world.now(), clock: clock)
-    persistAndRespond(to: jump.connection)
+    persistAndSendClockStatus(to: jump.connection)
   }
 
-  private func scheduleNextProcessingRound(isCaughtUp: Bool) {
+  private func scheduleNextProcessingRound(hasNoPendingWork isCaughtUp: Bool) {
     wake?.cancel()
     wake = nil
     // The loop polls its sockets only when no task is immediately due, so always wait a little.
@@ -439,7 +440,7 @@ package final class LabServer {
     defer {
       do { try real?.stopAllContainers() } catch { log("real containers could not be stopped: \(error)") }
     }
-    if let failure = persistState(synced: true) { throw failure }
+    if let failure = persistStateReturningError(synced: true) { throw failure }
   }
 }
 
@@ -448,11 +449,11 @@ package final class LabServer {
 extension LabServer {
   /// Writes the lab's state to disk. Returns the error if that fails.
   @discardableResult
-  package func persistState(synced: Bool) -> LabError? {
+  package func persistStateReturningError(synced: Bool) -> LabError? {
     guard let store else { return nil }
     copyClockSettingsToStore()
     do throws(LabError) {
-      try store.persist(synced: synced)
+      try store.persist(syncToDisk: synced)
       storeError = nil
       return nil
     } catch {
@@ -462,12 +463,12 @@ extension LabServer {
   }
 
   /// Persists the lab without blocking the event loop on large blobs, then calls the completion handler.
-  private func persistInBackground(synced: Bool = true, then completion: @escaping (LabError?) -> Void) {
+  private func persistInBackground(syncToDisk synced: Bool = true, then completion: @escaping (LabError?) -> Void) {
     // A lab whose swarm was never formed is recreated, so nothing needs to be persisted until then.
     if isForming { return completion(nil) }
-    guard let store, hasBegun else { return completion(persistState(synced: synced)) }
+    guard let store, hasBegun else { return completion(persistStateReturningError(synced: synced)) }
     copyClockSettingsToStore()
-    store.persist(synced: synced, on: loop) { [self] failure in
+    store.persist(syncToDisk: synced, on: loop) { [self] failure in
       if let failure { logStoreError(failure) } else { storeError = nil }
       completion(failure)
       loop.assumeIsolated().execute { store.releaseUnreferencedBlobs() }

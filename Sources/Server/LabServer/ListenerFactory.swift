@@ -208,10 +208,12 @@ package final class NodeListeners {
     let binding = bootstrap.bind(host: host, port: Int(parts[1]) ?? 0).assumeIsolated()
       .flatMapError { _ in bootstrap.bind(host: host, port: 0) }
     binding.whenSuccess { [self] in nodeEndpoints[node][keyPath: field] = "\(host):\($0.localAddress?.port ?? 0)" }
-    return trackChannel(binding.nonisolated(), of: node)
+    return trackListenerOnceBound(binding.nonisolated(), of: node)
   }
 
-  private func trackChannel(_ binding: EventLoopFuture<any Channel>, of node: Int) -> EventLoopFuture<any Channel> {
+  private func trackListenerOnceBound(_ binding: EventLoopFuture<any Channel>, of node: Int) -> EventLoopFuture<
+    any Channel
+  > {
     binding.assumeIsolated().whenSuccess { [self] channel in
       // The node may have gone down again meanwhile.
       if isOpen[node] { channels[node].append(channel) } else { channel.close(promise: nil) }
@@ -234,6 +236,6 @@ package final class NodeListeners {
       : bindPort(
         using: listeners.makeServerBootstrap(policy: policies.tcpPortPolicy(forNode: node)), addressField: \.tcp,
         ofNode: node)
-    return [trackChannel(socket, of: node), port, bindTLS(ofNode: node)].compactMap { $0 }
+    return [trackListenerOnceBound(socket, of: node), port, bindTLS(ofNode: node)].compactMap { $0 }
   }
 }

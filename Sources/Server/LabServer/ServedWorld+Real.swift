@@ -18,7 +18,7 @@ extension LabServerSimulation {
   }
 
   /// Returns a snapshot of each node, by index. While the clock is paused, all nodes count as halted.
-  func realNodeSnapshots(isPaused: Bool) -> [RealNodeSnapshot] {
+  func realNodeSnapshots(isClockPaused isPaused: Bool) -> [RealNodeSnapshot] {
     world.plan.nodes.enumerated().map { number, plan in
       let host = HostID(number)
       let node = world.node(host)
@@ -33,7 +33,8 @@ extension LabServerSimulation {
     let isPlanned = node < world.plan.nodes.count
     if isPlanned, !world[HostID(node)].isUp { return nil }
     // Logins are checked on the laptop too: its containers are simulated, but its client uses the same config.json.
-    if let login = RealEngineRequest.decideRouting(onLogin: request, machines: { self.world.machineNamesAndAddresses })
+    if let login = RealEngineRequest.decideLoginRouting(
+      for: request, machineNamesAndAddresses: { self.world.machineNamesAndAddresses })
     {
       return login
     }

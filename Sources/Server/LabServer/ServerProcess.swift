@@ -34,8 +34,8 @@ public struct ServerProcess: Sendable {
   /// Blocks the calling thread, which must be the process's first and only one so far.
   public func run(holding labLock: LabLock, allowingOtherUsers: Bool, isForeground: Bool, ready: () -> Void) throws {
     labLock.tryWriteStatus(.starting)
-    let plan = try folder.readPlan()
-    StudentLimits.limitProcess(for: plan, isServer: true)
+    let plan = try folder.readConfiguration()
+    StudentLimits.limitProcessResources(for: plan, isLabServer: true)
     CurrentProcess.raiseDescriptorLimit()
     var signals = sigset_t()
     sigemptyset(&signals)
@@ -93,7 +93,7 @@ public struct ServerProcess: Sendable {
     while true {
       do {
         let bound = try factory.bindAll(in: folder, plan: plan)
-        if !taken.isEmpty { try folder.savePlan(plan) }
+        if !taken.isEmpty { try folder.saveConfiguration(plan) }
         return bound
       } catch LabError.addressInUse {
         taken.insert(plan.block)
@@ -106,7 +106,7 @@ public struct ServerProcess: Sendable {
   private func makeServer(of lab: LabOpener.OpenedLab, plan: LabConfiguration, on loop: any EventLoop) -> LabServer {
     let server = LabServer(
       plan: plan, world: lab.world, loop: loop, store: lab.store, lastRequest: lab.lastRequest)
-    server.laptopFiles.attachToLab(folder, binds: lab.world.bindMountedHostPaths())
+    server.laptopFiles.attachToLab(folder, existingMountSources: lab.world.bindMountedHostPaths())
     if plan.isConfined { server.unreadLimit = StudentLimits.unreadBytes }
     server.end = { kill(getpid(), SIGTERM) }
     return server
@@ -117,14 +117,14 @@ public struct ServerProcess: Sendable {
   )
     throws
   {
-    server.plan.block = try folder.readPlan().block  // Binding may have moved the lab.
+    server.plan.block = try folder.readConfiguration().block  // Binding may have moved the lab.
     server.endpoints = endpoints
     server.ports = PublishedPorts(server, beside: endpoints.nodeEndpoints.map(\.tcp), folder: folder.path)
     if plan.isConfined { server.ports?.openHTTPProxy(at: folder.sockets.proxy) } else { server.ports?.openHTTPProxy() }
     if isWaking { SwarmBootWaiter(server: server, plan: plan, remark: remark).run() }
     if !Files.exists(folder.formedPath) {
       try server.formSwarm(plan)
-      if let failure = server.persistState(synced: true) { throw failure }
+      if let failure = server.persistStateReturningError(synced: true) { throw failure }
       try Files.removeFile(folder.unfinishedPath)
       try Files.write([], to: folder.formedPath)
     }
@@ -133,6 +133,6 @@ public struct ServerProcess: Sendable {
     server.enableRewind(in: folder)
     server.startClock()
     // The state file now exists, so upgrade `lab.json` to this build's format.
-    if Files.exists(folder.disksPath) { try folder.savePlan(folder.readPlan()) }
+    if Files.exists(folder.disksPath) { try folder.saveConfiguration(folder.readConfiguration()) }
   }
 }

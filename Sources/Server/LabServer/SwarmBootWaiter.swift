@@ -27,7 +27,7 @@ struct SwarmBootWaiter {
     if server.world.machines().count > plan.nodes.count {
       advanceVirtualTime(SwarmBootWaiter.pollInterval)
     }
-    let up = plan.nodes.indices.filter(server.world.isUp)
+    let up = plan.nodes.indices.filter(server.world.isEngineRunning)
     let answers = server.sendRequests(
       up.map { ($0, EngineRequest("GET", "/v1.51/info")) }, timeout: SwarmBootWaiter.timeout)
     var active: [Int] = []

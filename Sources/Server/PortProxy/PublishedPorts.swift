@@ -149,7 +149,7 @@ package final class PublishedPorts {
     // Ports of the laptop's own Docker come first, because real Docker would publish them on 127.0.0.1.
     let laptop = lab.plan.nodes.count
     for node in listenerKey.node.map({ [$0] }) ?? [laptop] + ports.indices.filter({ $0 != laptop })
-    where lab.world.isUp(node) {
+    where lab.world.isEngineRunning(onNode: node) {
       if let port = portsByKey[ListenerKey(node: node, number: listenerKey.number, isUDP: listenerKey.isUDP)] {
         return port
       }
@@ -168,7 +168,7 @@ package final class PublishedPorts {
         message: "is not open on \(address): this process may have \(lab.limiter.fileLimit) files open")
     }
     do throws(IOError) {
-      let (socket, failure) = try bindWithFallback(for: listenerKey, on: address)
+      let (socket, failure) = try bindPreferredOrFallbackPort(for: listenerKey, on: address)
       let listener = Listener("\(address):\(socket.number)")
       listeners[listenerKey] = listener
       if let failure {
@@ -184,7 +184,7 @@ package final class PublishedPorts {
 
   /// Binds a real socket to the same port number as the published port. If that number is in use or privileged, tries
   /// the number plus 20000, and then any free port.
-  private func bindWithFallback(for listenerKey: ListenerKey, on address: String) throws(IOError) -> (
+  private func bindPreferredOrFallbackPort(for listenerKey: ListenerKey, on address: String) throws(IOError) -> (
     ListeningSocket, failure: String?
   ) {
     var numbers: [UInt16] = [listenerKey.number, 0]

@@ -39,10 +39,10 @@ import SimBase
   func update(_ plan: RealContainerDesiredState) {
     self.plan = plan
     plug?.updateNetworkConfig(plan)
-    if plan.run != nil { line.add { await self.syncPauseStateAndLimits() } }
+    if plan.run != nil { line.add { await self.applyPauseStateAndResourceLimits() } }
   }
 
-  private func syncPauseStateAndLimits() async {
+  private func applyPauseStateAndResourceLimits() async {
     guard isRunning, let realID else { return }
     do {
       if isPaused != (node.isHalted || plan.container.state.status == .paused) {
@@ -76,7 +76,7 @@ import SimBase
     isRunning = true
     sendReportToSimulation(.started(processID))
     plug?.startForwarding()
-    await syncPauseStateAndLimits()
+    await applyPauseStateAndResourceLimits()
     return connection
   }
 
@@ -103,7 +103,9 @@ import SimBase
   }
 
   /// Kills a container or sidecar that is still running on the engine although it is stopped in the lab.
-  func killIfStoppedInLab(_ id: String) { line.add { if !self.isRunning { await self.killContainer(id) } } }
+  func killRealContainerIfStoppedInLab(_ id: String) {
+    line.add { if !self.isRunning { await self.killContainer(id) } }
+  }
 
   private func killContainer(_ id: String) async {
     do { try await engine.requestJSON(method: "POST", target: "/containers/\(id)/kill") } catch {
@@ -134,7 +136,7 @@ import SimBase
         _ = try await runtime.images.fetchImage(ImageReference(plan.image), registryAuth: "")
       }
       limits = plan.limits
-      return plan.containerCreateBody(to: engine, on: node, network: network)
+      return plan.containerCreateBody(for: engine, on: node, sidecarID: network)
     }
     realID = made
     return made

@@ -189,7 +189,7 @@ public struct RealNodeSnapshot: Sendable {
         continue
       }
       if found["State"] == "running" || found["State"] == "paused", let id = found["Id"].string {
-        container.killIfStoppedInLab(id)
+        container.killRealContainerIfStoppedInLab(id)
       }
     }
     try await engine.remove(containers: strays)

@@ -116,7 +116,9 @@ public struct RealEngineRequest: Sendable {
   ///
   /// A client stores the password once it is accepted, and only the real engine can ask a real registry. `machines`
   /// gives the names and addresses of the lab's machines.
-  public static func decideRouting(onLogin request: EngineRequest, machines: () -> [String]) -> RequestRouting? {
+  public static func decideLoginRouting(for request: EngineRequest, machineNamesAndAddresses machines: () -> [String])
+    -> RequestRouting?
+  {
     guard request.method == "POST", request.pathParts == ["auth"] else { return nil }
     let fields = (try? JSON.parse(request.body))?.fields ?? []
     let server = fields.last { $0.key.lowercased() == "serveraddress" }?.value.string ?? ""
@@ -142,7 +144,7 @@ extension RealContainerRuntime {
 
   /// Reports new images to the nodes, then calls the completion handler, even if the real engine is unreachable.
   public nonisolated func reportNewImagesToNodes(
-    dated epoch: VirtualTimeEpoch, then resume: @escaping @Sendable () -> Void
+    timeMapping epoch: VirtualTimeEpoch, then resume: @escaping @Sendable () -> Void
   ) {
     enqueueWork { [self] in
       images.epoch = epoch

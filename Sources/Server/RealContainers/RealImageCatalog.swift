@@ -48,7 +48,8 @@ import Workloads
   ) async throws {
     aliasUsers += 1
     var failure: (any Error)?
-    do { try await body(aliasLine.perform { [engine] in try await engine.addAliases(idsByName) }) } catch {
+    do { try await body(aliasLine.perform { [engine] in try await engine.addTagsReturningConflicts(idsByName) }) } catch
+    {
       failure = error
     }
     aliasUsers -= 1

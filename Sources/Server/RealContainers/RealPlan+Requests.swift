@@ -41,14 +41,14 @@ extension RealContainerDesiredState {
 
   /// Returns the body of the request that creates this container on the real engine. It omits logging, health checks
   /// and restart policies, which the simulated node handles.
-  func containerCreateBody(to engine: RealEngineClient, on node: RealNodeSnapshot, network: String) -> JSON {
+  func containerCreateBody(for engine: RealEngineClient, on node: RealNodeSnapshot, sidecarID network: String) -> JSON {
     let config = container.config.value
     let host = container.host.value
     let ulimits: [JSON] = (host.limits ?? []).map {
       ["Name": .string($0.name), "Soft": .int($0.soft), "Hard": .int($0.hard)]
     }
     let memory = container.mounts.filter { $0.kind == .tmpfs }.map { JSON.Field($0.target, .string($0.tmpfsOptions)) }
-    let mounts = container.mounts.filter { $0.kind != .tmpfs }.map { $0.mountJSON(to: engine, on: node) }
+    let mounts = container.mounts.filter { $0.kind != .tmpfs }.map { $0.mountJSON(for: engine, on: node) }
     let machine: JSON = [
       "NetworkMode": .string("container:" + network), "LogConfig": ["Type": "none"], "Mounts": .array(mounts),
       "Tmpfs": .object(memory), "ReadonlyRootfs": .bool(host.isReadOnly), "Init": .bool(host.usesInit ?? false),
@@ -109,7 +109,7 @@ extension RealContainerDesiredState {
 }
 
 extension Mount {
-  fileprivate func mountJSON(to engine: RealEngineClient, on node: RealNodeSnapshot) -> JSON {
+  fileprivate func mountJSON(for engine: RealEngineClient, on node: RealNodeSnapshot) -> JSON {
     let mount: JSON = ["Type": .string(kind.text), "Target": .string(target), "ReadOnly": .bool(isReadOnly)]
     if kind == .bind { return mount.addingFields(of: ["Source": .string(source)]) }
     let name = node.volumes.first { $0.name == source }.map { engine.realVolumeName(of: $0, on: node.name) }

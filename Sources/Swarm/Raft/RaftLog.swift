@@ -95,7 +95,7 @@ struct RaftLog<Payload: Sendable>: Sendable {
   /// Finds the last entry that could match another member's log, given that the other log has term `term` at `index`.
   /// That is the last entry up to `index` whose term is at most `term`. Returns its index and term. The term is 0 if
   /// the entry was compacted.
-  func lastPossiblyMatchingEntry(upTo index: UInt64, termAtMost term: UInt64) -> (index: UInt64, term: UInt64) {
+  func findLastPossibleMatch(upTo index: UInt64, termAtMost term: UInt64) -> (index: UInt64, term: UInt64) {
     var index = index
     while index > 0 {
       guard let ours = self.term(at: index) else { return (index, 0) }
@@ -174,10 +174,10 @@ struct RaftLog<Payload: Sendable>: Sendable {
   }
 
   /// Records that all entries have been returned in a `RaftReady` to be persisted.
-  mutating func markAllEntriesHandedToStorage() { firstUnsaved = lastIndex + 1 }
+  mutating func markEntriesSentToStorage() { firstUnsaved = lastIndex + 1 }
 
   /// Replaces the whole log by the leader's snapshot, which is then to be persisted and applied.
-  mutating func restore(_ snapshot: RaftSnapshot<Payload>) {
+  mutating func replaceWithSnapshot(_ snapshot: RaftSnapshot<Payload>) {
     self = RaftLog(snapshot: snapshot, entries: [], applied: applied)
   }
 

@@ -48,7 +48,7 @@ extension RaftNode {
     }
     outstanding = UnacknowledgedReadyBatch(
       ownPromises: selfAcknowledgements, lastIndex: log.lastIndex, snapshot: snapshot, committed: committed)
-    log.markAllEntriesHandedToStorage()
+    log.markEntriesSentToStorage()
     messages = []
     messagesAfterPersist = []
     selfAcknowledgements = []

@@ -147,7 +147,7 @@ extension RaftNode {
     guard role == .leader, let position = peerIndex(of: follower) else { return }
     peers[position].progress.isRecentlyActive = true
     // Where this log's term is above the hint's, the logs cannot agree: one probe per term, not one per entry.
-    let hint = hintTerm > 0 ? log.lastPossiblyMatchingEntry(upTo: hintIndex, termAtMost: hintTerm).index : hintIndex
+    let hint = hintTerm > 0 ? log.findLastPossibleMatch(upTo: hintIndex, termAtMost: hintTerm).index : hintIndex
     if !peers[position].progress.recordRejectionUnlessStale(at: index, hint: hint) { return }
     if peers[position].progress.state == .replicate { peers[position].progress.switchToProbeMode() }
     trySendAppend(toPeerAt: position)
@@ -214,7 +214,7 @@ extension RaftNode {
       enqueueMessage(.appendReply(index: agreed), to: leader)
     } else {
       // All of the leader's log before its append is of that term or earlier: later terms here cannot match.
-      let hint = log.lastPossiblyMatchingEntry(upTo: min(previousIndex, log.lastIndex), termAtMost: previousTerm)
+      let hint = log.findLastPossibleMatch(upTo: min(previousIndex, log.lastIndex), termAtMost: previousTerm)
       enqueueMessage(.appendRejection(index: previousIndex, hintIndex: hint.index, hintTerm: hint.term), to: leader)
     }
   }
@@ -226,7 +226,7 @@ extension RaftNode {
       log.raiseCommitIndex(to: snapshot.index)
       return false
     }
-    log.restore(snapshot)
+    log.replaceWithSnapshot(snapshot)
     peers = []
     for voter in snapshot.voters { addVoter(voter) }
     return true

@@ -98,7 +98,7 @@ public enum RaftWAL {
   }
 
   private static func checksum(ofChunks body: [[UInt8]]) -> UInt32 {
-    let hash = body.reduce(FNV.start) { FNV.hash($1, after: $0) }
+    let hash = body.reduce(FNV.start) { FNV.hash($1, continuingFrom: $0) }
     return UInt32(truncatingIfNeeded: hash ^ hash >> 32)
   }
 }

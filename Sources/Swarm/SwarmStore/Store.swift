@@ -39,12 +39,12 @@ public struct Store: Sendable {
 
   /// Tasks of a service, ascending by ID.
   public func tasks(of service: ServiceID) -> [Shared<SwarmTask>] {
-    scanIndex(tasksByService, from: SecondaryIndexKey(service, TaskID(raw: 0))) { $0.major == service }
+    indexedValues(tasksByService, from: SecondaryIndexKey(service, TaskID(raw: 0))) { $0.major == service }
   }
 
   /// Tasks on a node, ascending by ID.
   public func tasks(on node: NodeID) -> [Shared<SwarmTask>] {
-    scanIndex(tasksByNode, from: SecondaryIndexKey(node, TaskID(raw: 0))) { $0.major == node }
+    indexedValues(tasksByNode, from: SecondaryIndexKey(node, TaskID(raw: 0))) { $0.major == node }
   }
 
   /// Returns the service with this name, ignoring case.
@@ -165,7 +165,7 @@ public struct Store: Sendable {
     if let node = task.nodeID { tasksByNode[SecondaryIndexKey(node, task.id)] = nil }
   }
 
-  private func scanIndex<Key: Comparable, Value>(
+  private func indexedValues<Key: Comparable, Value>(
     _ index: SortedMap<Key, Value>, from start: Key, while isInRange: (Key) -> Bool
   ) -> [Value] {
     var found: [Value] = []

@@ -97,7 +97,7 @@ extension Agent {
     }
     if let task = tasks[id]?.task.value {
       do throws(TemplateError) {
-        engine.injectFiles(try secretAndConfigFiles(for: task), to: container)
+        engine.injectFiles(try secretAndConfigFiles(for: task), into: container)
       } catch {
         return failTask(id, error: "starting container failed: \(error.message)", at: now, engine: engine, into: &out)
       }
@@ -264,7 +264,7 @@ extension Agent {
   ) {
     var notices = Outbox<EngineClientNotification>()
     for attachment in task.networks {
-      engine.releaseSwarmNetwork(EngineNetworkID(attachment.network.value.id), at: now, into: &notices)
+      engine.removeSwarmNetworkIfUnused(EngineNetworkID(attachment.network.value.id), at: now, into: &notices)
     }
     dispatchEngineNotices(&notices, at: now, engine: &engine, into: &out)
   }

@@ -89,27 +89,27 @@ public struct Agent: Sendable {
   ) {
     compactTaskRecords(into: &out)
     for (id, runner) in tasks {
-      updateSessionAndForwardActions(into: &out) { $0.enqueueStatus(of: id, status: runner.status, at: now, into: &$1) }
+      withSessionForwardingActions(into: &out) { $0.enqueueStatus(of: id, status: runner.status, at: now, into: &$1) }
     }
     for id in tasks.keys { runTaskLifecycleSteps(id, at: now, engine: &engine, into: &out) }
-    updateSessionAndForwardActions(into: &out) { $0.start(at: now, into: &$1) }
+    withSessionForwardingActions(into: &out) { $0.start(at: now, into: &$1) }
   }
 
   /// Updates the node's description, which restarts the session if it has changed.
   public mutating func updateDescription(
     _ description: NodeDescription, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentAction>
   ) {
-    updateSessionAndForwardActions(into: &out) { $0.updateDescription(description, at: now, rng: &rng, into: &$1) }
+    withSessionForwardingActions(into: &out) { $0.updateDescription(description, at: now, rng: &rng, into: &$1) }
   }
 
   /// Registers with the dispatcher once the connection to a manager is established.
   public mutating func handleConnected(at now: Instant, into out: inout Outbox<AgentAction>) {
-    updateSessionAndForwardActions(into: &out) { $0.handleConnected(at: now, into: &$1) }
+    withSessionForwardingActions(into: &out) { $0.handleConnected(at: now, into: &$1) }
   }
 
   /// Backs off and reconnects after the connection to a manager failed or broke.
   public mutating func handleDisconnected(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentAction>) {
-    updateSessionAndForwardActions(into: &out) { $0.handleDisconnected(at: now, rng: &rng, into: &$1) }
+    withSessionForwardingActions(into: &out) { $0.handleDisconnected(at: now, rng: &rng, into: &$1) }
   }
 
   /// Passes a dispatcher's reply to the agent's session. The caller must then pass any resulting actions to
@@ -158,7 +158,7 @@ public struct Agent: Sendable {
   private mutating func publishLogLines(
     _ lines: [TaskLogLine], isDone: Bool, for subscription: UInt64, into out: inout Outbox<AgentAction>
   ) {
-    updateSessionAndForwardActions(into: &out) {
+    withSessionForwardingActions(into: &out) {
       $0.publishLogLines(lines, isDone: isDone, for: subscription, into: &$1)
     }
   }
@@ -201,11 +201,11 @@ public struct Agent: Sendable {
   public mutating func handleSessionDeadline(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentAction>)
   {
     if let due = session.nextDeadline, due <= now {
-      updateSessionAndForwardActions(into: &out) { $0.handleDeadline(at: now, rng: &rng, into: &$1) }
+      withSessionForwardingActions(into: &out) { $0.handleDeadline(at: now, rng: &rng, into: &$1) }
     }
   }
 
-  private mutating func updateSessionAndForwardActions(
+  private mutating func withSessionForwardingActions(
     into out: inout Outbox<AgentAction>, _ body: (inout AgentSession, inout Outbox<AgentSession.Action>) -> Void
   ) {
     var actions = Outbox<AgentSession.Action>()
@@ -257,7 +257,7 @@ public struct Agent: Sendable {
     guard let known = tasks[id] else {
       tasks[id] = TaskRunner(task, status: task.value.status)
       persistTask(id, into: &out)
-      updateSessionAndForwardActions(into: &out) {
+      withSessionForwardingActions(into: &out) {
         $0.enqueueStatus(of: id, status: task.value.status, at: now, into: &$1)
       }
       runTaskLifecycleSteps(id, at: now, engine: &engine, into: &out)
@@ -305,7 +305,7 @@ public struct Agent: Sendable {
       if engine.config.behavesAsInFormat1 { return tasks.update(id) { $0.work = .idle } ?? () }
       tasks.update(id) { $0.work = .retrying }
       deadlines.set(id, to: now + Agent.retryDelay)
-      if !runner.isRemoved { reportInterruptedContainerWait(id, at: now, into: &out) }
+      if !runner.isRemoved { reportStatusAfterInterruptedWait(id, at: now, into: &out) }
     case .awaitingNetworks, .starting: if runner.desired >= .shutdown { tasks.update(id) { $0.work = .idle } }
     case .retrying, .idle, .leavingNetworks, .stopping: break
     }
@@ -315,7 +315,7 @@ public struct Agent: Sendable {
   /// swarmkit, the task is reported as still running, with exit code -1 and no ports.
   ///
   /// Source: moby/swarmkit `agent/exec/controller.go` (`Do`).
-  private mutating func reportInterruptedContainerWait(
+  private mutating func reportStatusAfterInterruptedWait(
     _ id: TaskID, at now: Instant, into out: inout Outbox<AgentAction>
   ) {
     tasks.update(id) { runner in
@@ -368,6 +368,6 @@ public struct Agent: Sendable {
   mutating func reportTaskStatus(_ id: TaskID, at now: Instant, into out: inout Outbox<AgentAction>) {
     guard let runner = tasks[id], !runner.isRemoved else { return }
     persistTaskStatus(id, into: &out)
-    updateSessionAndForwardActions(into: &out) { $0.enqueueStatus(of: id, status: runner.status, at: now, into: &$1) }
+    withSessionForwardingActions(into: &out) { $0.enqueueStatus(of: id, status: runner.status, at: now, into: &$1) }
   }
 }

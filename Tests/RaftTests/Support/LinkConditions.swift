@@ -43,11 +43,11 @@ struct LinkConditions {
   /// Returns a message's delivery delays: none if it is lost, and two if it is duplicated.
   func delays(from: RaftID, to: RaftID, _ rng: inout SeededRNG) -> [Duration] {
     var delays: [Duration] = []
-    if lossPercent > 0 && rng.isTrue(withOdds: lossPercent, in: 100) { return delays }
+    if lossPercent > 0 && rng.randomBool(numerator: lossPercent, denominator: 100) { return delays }
     // A cut found at the far end is a failed delivery, which the sender notices; loss is silent.
     repeat {
       delays.append(.microseconds(50) + rng.duration(in: .zero..<jitter))
-    } while repeatPercent > 0 && delays.count < 3 && rng.isTrue(withOdds: repeatPercent, in: 100)
+    } while repeatPercent > 0 && delays.count < 3 && rng.randomBool(numerator: repeatPercent, denominator: 100)
     return delays
   }
 
@@ -73,7 +73,8 @@ extension Storm {
     case 0...4:
       crash(place)
       // A quick restart comes back into the term that it died in.
-      let pause = rng.isTrue(withOdds: 1, in: 2) ? rng.duration(in: .milliseconds(1)..<Duration.seconds(2)) : length
+      let pause =
+        rng.randomBool(numerator: 1, denominator: 2) ? rng.duration(in: .milliseconds(1)..<Duration.seconds(2)) : length
       queue.plan(.restart(place), at: now + pause)
     case 5:
       for place in seats.indices {
@@ -103,7 +104,7 @@ extension Storm {
     guard let leader = anyLeader(), let target = rng.pick(seats[leader].node?.voters ?? []) else { return }
     counts.transfers += 1
     // Half of the wishes reach a member that has to pass them on.
-    let asked = rng.isTrue(withOdds: 1, in: 2) ? leader : rng.int(in: 0..<seats.count)
+    let asked = rng.randomBool(numerator: 1, denominator: 2) ? leader : rng.int(in: 0..<seats.count)
     if seats[asked].node != nil { step(asked, .transferLeadership(to: target)) }
   }
 

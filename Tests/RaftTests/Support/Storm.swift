@@ -175,8 +175,8 @@ struct Storm {
     if seats[place].node == nil { return }
     counts.crashes += 1
     let pending = seats[place].unsynced
-    let kept = rng.isTrue(withOdds: 1, in: 3) ? pending.count : rng.int(in: 0..<pending.count + 1)
-    if !rng.isTrue(withOdds: 1, in: 3) { seats[place].file += pending[..<kept] }
+    let kept = rng.randomBool(numerator: 1, denominator: 3) ? pending.count : rng.int(in: 0..<pending.count + 1)
+    if !rng.randomBool(numerator: 1, denominator: 3) { seats[place].file += pending[..<kept] }
     stop(place)
   }
 
@@ -315,7 +315,7 @@ struct Storm {
       join(change.member, sponsor: place)
     }
     if ready.removesSelf { return retire(place) }
-    if ready.removesLeader && rng.isTrue(withOdds: 1, in: 2) {
+    if ready.removesLeader && rng.randomBool(numerator: 1, denominator: 2) {
       seats[place].node?.step(.campaign, at: now, rng: &rngs[place])
       watch(place)
     }
@@ -360,7 +360,7 @@ struct Storm {
     seats[place].snapshot = nil
     if seats[place].node?.compactLogIfSnapshotIsNewer(to: snapshot) == true { counts.compactions += 1 }
     // Half of the disks are tidied up: a new file that says the same.
-    if rng.isTrue(withOdds: 1, in: 2),
+    if rng.randomBool(numerator: 1, denominator: 2),
       let durable = try? RaftWAL.replay(seats[place].file, payloadType: Op.self).durable
     {
       seats[place].file = RaftWAL.encodeFile(durable.records)
@@ -427,7 +427,7 @@ struct Storm {
     if case .snapshot = message.kind {
       step(sender, .snapshotSent(to: message.to, succeeded: succeeded))
     }
-    if !succeeded && rng.isTrue(withOdds: 1, in: 2) { step(sender, .unreachable(message.to)) }
+    if !succeeded && rng.randomBool(numerator: 1, denominator: 2) { step(sender, .unreachable(message.to)) }
   }
 
   // MARK: Work
@@ -440,7 +440,7 @@ struct Storm {
     guard let place = anyLeader() else { return }
     for _ in 0..<rng.int(in: 1..<4) {
       nextOp += 1
-      let size = rng.isTrue(withOdds: 1, in: 50) ? 70_000 : rng.int(in: 1..<200)
+      let size = rng.randomBool(numerator: 1, denominator: 50) ? 70_000 : rng.int(in: 1..<200)
       step(place, .propose(Shared(Op(nextOp)), size: size))
     }
   }

@@ -43,7 +43,7 @@ struct Fuzzer {
   func runCases(_ numbers: Range<Int>, recordingInputAt path: String) throws {
     for number in numbers {
       let input = cases[number]
-      try Files.write(Array("\(number)\n\(input)\n".utf8), to: path, synced: false)
+      try Files.write(Array("\(number)\n\(input)\n".utf8), to: path, flushesToDisk: false)
       alarm(UInt32(getenv("FUZZ_SECONDS").map { atoi($0) } ?? 60))
       _ = runAndReturnRejectionMessage(input)
     }
@@ -60,7 +60,7 @@ struct Fuzzer {
       case "GET", "POST":
         refusal = try sendRequestReturningRejection(
           method: fields[0], target: fields.dropFirst().first ?? "", body: fields.dropFirst(2).joined())
-      case "image:": refusal = try rejectionMessageFromImageBehavior(yaml: input)
+      case "image:": refusal = try runPersonaReturningRejection(yaml: input)
       default: refusal = try runScriptReturningRejection(input, on: cluster)
       }
     } catch { return "\(error)" }
@@ -98,7 +98,7 @@ struct Fuzzer {
     return lines.last?.hasPrefix("[exit") == true ? lines.suffix(4).joined(separator: "\n") : nil
   }
 
-  private func rejectionMessageFromImageBehavior(yaml text: String) throws -> String? {
+  private func runPersonaReturningRejection(yaml text: String) throws -> String? {
     let catalog = try ImagePersonaCatalog([ImagePersonaFile(name: "fuzz.yml", text: text)], isStrict: false)
     let host = try InProcessBackend(LabDocument("---\nnodes: [manager1]\n---\n"), seed: 1, catalog: catalog)
     return try runScriptReturningRejection(

@@ -48,7 +48,7 @@ extension ClassroomServerProcess {
     self.init(
       folder,
       lessons: try lessons.map {
-        try ClassroomLesson($0, plan: LabUpCommand.makeLabPlan(for: $0, in: folder.server, addressBlock: 0))
+        try ClassroomLesson($0, plan: LabUpCommand.makeLabConfiguration(for: $0, in: folder.server, addressBlock: 0))
       },
       credentials: credentials)
   }

@@ -60,7 +60,7 @@ struct StartClassroomCommand: ParsableCommand {
     try folder.server.folders.createDirectories()
     folder.server.waitUntilStopped()
     let before = folder.exists ? try PersistedClassroomState(reading: folder) : nil
-    let record = try recordWithOptionsApplied(to: before ?? PersistedClassroomState())
+    let record = try applyingCommandLineOptions(to: before ?? PersistedClassroomState())
     let process = try ClassroomServerProcess(folder, record)
     guard let hold = try folder.server.acquireLock(under: folder.server.folders.acquireGlobalLock()) else {
       throw LabError.refused(
@@ -86,7 +86,7 @@ struct StartClassroomCommand: ParsableCommand {
     }
   }
 
-  private func recordWithOptionsApplied(to stored: PersistedClassroomState) throws -> PersistedClassroomState {
+  private func applyingCommandLineOptions(to stored: PersistedClassroomState) throws -> PersistedClassroomState {
     var record = stored
     record.seats = students ?? record.seats
     if var address = listen.flatMap(ListenAddress.init) {

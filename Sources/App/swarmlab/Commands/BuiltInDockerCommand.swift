@@ -68,7 +68,9 @@ struct BuiltInDockerCommand: ParsableCommand {
     try LabNameRules.validate(lab, objectKind: "lab")
     let folder = try folders.existingLab(named: lab)
     try folder.checkRunning()
-    guard own == nil, let first = try folder.readPlan().nodes.first else { return try folder.clientMachineDockerHost() }
+    guard own == nil, let first = try folder.readConfiguration().nodes.first else {
+      return try folder.clientMachineDockerHost()
+    }
     return folder.sockets.dockerHost(forNode: first.name)
   }
 }

@@ -18,12 +18,12 @@ struct CreateNodeContextCommand: ParsableCommand {
     let folder = try lab.existingLabFolder()
     if let node { try folder.checkMachineExists(node) }
     try folder.checkRunning()
-    let node = try node ?? folder.readPlan().nodes.first?.name
+    let node = try node ?? folder.readConfiguration().nodes.first?.name
     let host = try node.map(folder.sockets.dockerHost) ?? folder.clientMachineDockerHost()
     let name = "swarmlab-\(folder.name)-\(node ?? "laptop")"
     do throws(CLIError) {
       try folder.contexts.saveContext(
-        name, host: host, description: "\(node ?? "laptop") in lab \(folder.name)", isCurrent: use)
+        name, host: host, description: "\(node ?? "laptop") in lab \(folder.name)", makesCurrent: use)
     } catch {
       throw LabError.refused("cannot create a Docker context: \(error.message). See `docker context ls`.")
     }

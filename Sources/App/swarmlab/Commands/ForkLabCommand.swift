@@ -26,7 +26,7 @@ struct ForkLabCommand: ParsableCommand {
     let (file, instant) = try ControlClient(original).exportSavedLab(at: at)
     var saved = try SavedLab(file, from: "lab \(lab.name)")
     // Nodes hold certificates that are derived from this secret, so with another one the history would not replay.
-    saved.plan.tlsSecret = try original.readPlan().tlsSecret
+    saved.plan.tlsSecret = try original.readConfiguration().tlsSecret
     let up = try LabUpCommand.parse(["--name", new])
     try up.startLabServer(saved: saved, original: original) { _, _, _ in
       let program = CommandLineIO.program

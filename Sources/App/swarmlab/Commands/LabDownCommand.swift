@@ -16,7 +16,7 @@ struct LabDownCommand: ParsableCommand {
 
   func run() throws {
     let folder = try lab.labFolder().isAbandonedCopy ? lab.labFolder() : lab.existingLabFolder()
-    let engine = (try? folder.readPlan())?.realEngine
+    let engine = (try? folder.readConfiguration())?.realEngine
     let remainders = try folder.stopAndRemove()
     do { try folder.contexts.removeAll() } catch {
       CommandLineIO.writeError(

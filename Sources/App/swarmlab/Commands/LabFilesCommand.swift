@@ -108,7 +108,7 @@ struct LabFilesCommand: ParsableCommand {
       let real = try backend.makeRealSwarmRunner()
       var skipped = false
       for file in options.files {
-        if BuiltInLabs.fallbackFileName(for: file) != nil {
+        if BuiltInLabs.builtInFileName(forMissingPath: file) != nil {
           throw LabError.refused(
             "\(file) is built in. `\(CommandLineIO.program) lab copy \(file)` writes a copy that can be updated.")
         }
@@ -116,7 +116,9 @@ struct LabFilesCommand: ParsableCommand {
         let report = runner.runToEnd()
         try real?.cleanUpLastRun()
         let blessed: DecodedTextFile
-        do throws(LabFileError) { blessed = try runner.document.replacingExpectedOutput(with: report.steps) } catch {
+        do throws(LabFileError) {
+          blessed = try runner.document.sourceReplacingExpectedOutput(with: report.steps)
+        } catch {
           throw error.labError(inFile: file)
         }
         let count = report.steps.count(where: \.needsBlessing)
@@ -207,7 +209,9 @@ enum LabFileLoader {
 
   /// Reads a lab file as a lesson. The result includes the file's path, which a running lab stores to find it again.
   static func readLesson(_ file: String) throws -> Lesson {
-    Lesson(try readDocument(file), at: BuiltInLabs.fallbackFileName(for: file) ?? CommandLineIO.resolvingSymlinks(file))
+    Lesson(
+      try readDocument(file),
+      at: BuiltInLabs.builtInFileName(forMissingPath: file) ?? CommandLineIO.resolvingSymlinks(file))
   }
 
   /// Returns the random seed that was used when the lab file's expected outputs were recorded.

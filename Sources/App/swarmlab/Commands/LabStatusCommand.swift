@@ -18,7 +18,7 @@ struct LabStatusCommand: ParsableCommand {
     let folder = try lab.existingLabFolder()
     let holder = folder.holder
     if holder?.status != .running && !json {
-      let plan = try folder.readPlan()
+      let plan = try folder.readConfiguration()
       let process = holder?.pid.map { " (process \($0))" } ?? ""
       let standing = (holder?.status ?? .stopped).rawValue
       CommandLineIO.printLine("Lab \(folder.name) is \(standing)\(process): \(plan.summary), seed \(plan.seed).")
@@ -31,7 +31,7 @@ struct LabStatusCommand: ParsableCommand {
       return
     }
     CommandLineIO.printLine(
-      "Lab \(folder.name) is running: \(try folder.readPlan().summary), seed \(status["seed"].string ?? "?").")
+      "Lab \(folder.name) is running: \(try folder.readConfiguration().summary), seed \(status["seed"].string ?? "?").")
     CommandLineIO.printLine("process       \(status["pid"].int ?? 0), up for \(status["upFor"].string ?? "?")")
     if let page = status["dashboard"].string { CommandLineIO.printLine("dashboard     \(page)") }
     CommandLineIO.printWithReadableVirtualTimes(ClockCommand.statusText(of: ClockStatus(status)))

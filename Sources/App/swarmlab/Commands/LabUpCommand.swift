@@ -125,7 +125,7 @@ struct LabUpCommand: ParsableCommand {
     let folder = try lab.labFolder()
     try folder.folders.createDirectories()
     folder.waitUntilStopped()
-    if folder.isRunning, managers != nil || workers != nil, try addNodesIfMoreRequested(folder) { return }
+    if folder.isRunning, managers != nil || workers != nil, try addNodesReturningWhetherAnyAdded(folder) { return }
     let lessonFile = try lesson.map(LabFileLoader.readLesson)
     func migrateFilesAndReportReady(_ plan: LabConfiguration, isNew: Bool) {
       // A session moves the files that an earlier build kept at the nodes' prompts.
@@ -160,11 +160,11 @@ struct LabUpCommand: ParsableCommand {
             forLab: folder)
         }
         migrateFilesAndReportReady(plan, isNew: isNew)
-        if !isNew { _ = try addNodesIfMoreRequested(folder) }
+        if !isNew { _ = try addNodesReturningWhetherAnyAdded(folder) }
       }
     } catch {
       CommandLineIO.showProgress("")
-      if isNew && !isInterruption(error) { removeFailedLab(folder, isCopy: saved != nil) }
+      if isNew && !isInterruption(error) { removeFailedLab(folder, isCopyOfAnotherLab: saved != nil) }
       throw error
     }
   }
@@ -174,8 +174,8 @@ struct LabUpCommand: ParsableCommand {
   }
 
   /// Adds nodes until the lab has the requested `--managers` and `--workers`. Returns whether any node was added.
-  private func addNodesIfMoreRequested(_ folder: LabFolder) throws -> Bool {
-    let plan = try folder.readPlan()
+  private func addNodesReturningWhetherAnyAdded(_ folder: LabFolder) throws -> Bool {
+    let plan = try folder.readConfiguration()
     if plan.isBare || managers == nil && workers == nil { return false }
     let added = try LabNodeAdder(folder).addMissingNodes(
       managers: managers ?? plan.managers, workers: workers ?? plan.workers)
@@ -201,11 +201,11 @@ struct LabUpCommand: ParsableCommand {
       return (hold, plan, true)
     }
     if let holder = folder.holder { throw LabError.alreadyRunning(folder.name, pid: holder.pid) }
-    let existing = folder.hasContent ? try folder.readPlan() : nil
+    let existing = folder.hasContent ? try folder.readConfiguration() : nil
     if let existing { try requireLabMatchesOptions(folder, existing, for: lessonFile) }
     let plan =
       try existing
-      ?? makeLabPlan(
+      ?? makeLabConfiguration(
         folder, for: lessonFile, addressBlock: folder.folders.findFreeLoopbackBlock(),
         seed: seed ?? lessonFile.map { LabFileLoader.seedOfExpectedOutputs(of: $0.document) }
           ?? UInt64.random(in: 1...999_999_999))
@@ -226,8 +226,9 @@ struct LabUpCommand: ParsableCommand {
   /// Throws if the options describe a different lab from the existing one.
   private func requireLabMatchesOptions(_ folder: LabFolder, _ plan: LabConfiguration, for lessonFile: Lesson?) throws {
     let isSame =
-      try !describesLab || requestsOnlyAdditionalNodes(than: plan)
-      || plansAreEquivalent(plan, try makeLabPlan(folder, for: lessonFile, addressBlock: plan.block, seed: plan.seed))
+      try !describesLab || optionsOnlyAddNodes(to: plan)
+      || configurationsAreEquivalent(
+        plan, try makeLabConfiguration(folder, for: lessonFile, addressBlock: plan.block, seed: plan.seed))
     if !isSame || (seed ?? plan.seed) != plan.seed {
       throw LabError.madeDifferently(folder.name, what: "\(plan.summary) and seed \(plan.seed)")
     }
@@ -235,7 +236,7 @@ struct LabUpCommand: ParsableCommand {
 
   /// Returns whether the command-line options only ask for at least as many managers and workers as the lab has. If so,
   /// `up` adds the missing nodes to the existing lab.
-  private func requestsOnlyAdditionalNodes(than plan: LabConfiguration) -> Bool {
+  private func optionsOnlyAddNodes(to plan: LabConfiguration) -> Bool {
     let asksForMore = (managers ?? plan.managers) >= plan.managers && (workers ?? plan.workers) >= plan.workers
     return !plan.isBare && !bare && !empty && file == nil && subnet == nil && dockerd.isEmpty && !images.areGiven
       && !real.areGiven && lesson == nil && asksForMore
@@ -251,39 +252,39 @@ struct LabUpCommand: ParsableCommand {
   }
 
   /// Removes a new lab whose first start has failed, so that nothing is left behind.
-  private func removeFailedLab(_ folder: LabFolder, isCopy: Bool) {
+  private func removeFailedLab(_ folder: LabFolder, isCopyOfAnotherLab isCopy: Bool) {
     do {
       let lock = try folder.folders.acquireGlobalLock()
       if isCopy || !Files.exists(folder.formedPath) { _ = try folder.remove(under: lock) }
     } catch { CommandLineIO.writeError("swarmlab: the unfinished lab \(folder.name) could not be removed: \(error)") }
   }
 
-  private func plansAreEquivalent(_ existing: LabConfiguration, _ requested: LabConfiguration) -> Bool {
+  private func configurationsAreEquivalent(_ existing: LabConfiguration, _ requested: LabConfiguration) -> Bool {
     existing.nodes == requested.nodes && existing.managers == requested.managers
       && existing.catalog == requested.catalog
       && existing.real == requested.real
   }
 
   /// Builds a new lab's configuration from the command-line options, a Compose file or a lesson.
-  func makeLabPlan(_ folder: LabFolder, for lessonFile: Lesson?, addressBlock block: Int, seed: UInt64) throws
+  func makeLabConfiguration(_ folder: LabFolder, for lessonFile: Lesson?, addressBlock block: Int, seed: UInt64) throws
     -> LabConfiguration
   {
     let nodes: [LabConfiguration.Node]
     var managerCount = 0
     if let lessonFile {
       managerCount = lessonFile.managers
-      nodes = try makeNodePlans(
+      nodes = try makeNodeConfigurations(
         lessonFile.initialNodes().map { ($0.name, $0.address) },
         daemonFlags: lessonFile.initialNodes().map { lessonFile.document.daemons[$0.name] ?? DaemonFlags() })
     } else if let file {
       let compose = try ComposeDockerInDockerNodes(at: file)
-      nodes = try makeNodePlans(compose.nodes.map { ($0.name, nil) }, daemonFlags: compose.nodes.map(\.daemon))
+      nodes = try makeNodeConfigurations(compose.nodes.map { ($0.name, nil) }, daemonFlags: compose.nodes.map(\.daemon))
     } else if bare || empty {
-      nodes = try makeNodePlans(node.map(parseNodeArgument))
+      nodes = try makeNodeConfigurations(node.map(parseNodeArgument))
     } else {
       managerCount = managers ?? 1
       let names = LabConfiguration.defaultNodeNames(managers: managerCount, workers: workers ?? 3)
-      nodes = try makeNodePlans(names.map { ($0, nil) })
+      nodes = try makeNodeConfigurations(names.map { ($0, nil) })
     }
     return LabConfiguration(
       name: folder.name, seed: seed, nodes: nodes, managers: managerCount, speed: speed ?? 1, block: block,
@@ -302,7 +303,7 @@ struct LabUpCommand: ParsableCommand {
   }
 
   /// Assigns addresses to the nodes that have none, and checks that the names are valid and unique.
-  private func makeNodePlans(
+  private func makeNodeConfigurations(
     _ named: [(name: String, address: String?)], daemonFlags daemons: [DaemonFlags] = []
   ) throws -> [LabConfiguration.Node] {
     let addresses = try NodeAddressAllocator(
@@ -329,7 +330,7 @@ struct LabUpCommand: ParsableCommand {
   private func printLabSummary(_ folder: LabFolder, _ plan: LabConfiguration, isNew: Bool) {
     CommandLineIO.printLine("Lab \(plan.name) is up: \(plan.summary), seed \(plan.seed).")
     if let real = plan.real { CommandLineIO.printLine("Its real containers run on \(real.host).") }
-    if !isNew, let now = try? folder.readPlan(), now.block != plan.block {
+    if !isNew, let now = try? folder.readConfiguration(), now.block != plan.block {
       CommandLineIO.writeError(
         "its loopback addresses have changed, since another program has the old ones: tcp://\(plan.loopbackAddress(of: 0)):2375 "
           + "is now tcp://\(now.loopbackAddress(of: 0)):2375. `\(CommandLineIO.program) ports\(lab.nameArgument)` shows all."

@@ -22,7 +22,7 @@ struct ListLabsCommand: ParsableCommand {
           let standing = lab.status
           $0.field("running", standing == .running)
           $0.field("state", standing.rawValue)
-          if let plan = try? lab.readPlan() {
+          if let plan = try? lab.readConfiguration() {
             $0.field("nodes", plan.nodes.count)
             $0.field("seed", String(plan.seed))
           }
@@ -33,7 +33,7 @@ struct ListLabsCommand: ParsableCommand {
     }
     var rows = [["LAB", "STATE", "NODES", "SEED"]]
     for lab in labs {
-      let plan = try? lab.readPlan()
+      let plan = try? lab.readConfiguration()
       rows.append([
         lab.name, lab.status.rawValue, plan?.summary ?? "?", plan.map { String($0.seed) } ?? "?",
       ])

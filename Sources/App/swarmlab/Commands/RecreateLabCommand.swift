@@ -31,9 +31,9 @@ struct RecreateLabCommand: ParsableCommand {
   /// Replaces the lab with a new lab that has the nodes that the lesson requires. The dashboard's URL stays the same.
   static func recreateLab(_ folder: LabFolder, for lesson: Lesson) throws {
     try folder.folders.createDirectories()
-    let old = try? folder.readPlan()
+    let old = try? folder.readConfiguration()
     // The plan is built before the lab is removed, because the lesson's machines or images may be rejected.
-    var plan = try LabUpCommand.makeLabPlan(
+    var plan = try LabUpCommand.makeLabConfiguration(
       for: lesson, in: folder, addressBlock: old?.block ?? folder.folders.findFreeLoopbackBlock())
     plan.real = old?.real
     plan.tlsSecret = old?.tlsSecret ?? plan.tlsSecret
@@ -49,9 +49,10 @@ struct RecreateLabCommand: ParsableCommand {
 
 extension LabUpCommand {
   /// Returns the plan that `up --lab` would create for a lesson.
-  static func makeLabPlan(for lesson: Lesson, in folder: LabFolder, addressBlock block: Int) throws -> LabConfiguration
+  static func makeLabConfiguration(for lesson: Lesson, in folder: LabFolder, addressBlock block: Int) throws
+    -> LabConfiguration
   {
-    try parse([]).makeLabPlan(
+    try parse([]).makeLabConfiguration(
       folder, for: lesson, addressBlock: block, seed: LabFileLoader.seedOfExpectedOutputs(of: lesson.document))
   }
 }

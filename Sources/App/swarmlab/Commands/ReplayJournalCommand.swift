@@ -17,7 +17,7 @@ struct ReplayJournalCommand: ParsableCommand {
 
   func run() throws {
     let path = try file ?? lab.existingLabFolder().path
-    let history = try JournalReplayResult.replay(path) { CommandLineIO.showProgress($0) }
+    let history = try JournalReplayResult.replayJournal(at: path) { CommandLineIO.showProgress($0) }
     CommandLineIO.showProgress("")
     if let shortfall = history.shortfall { CommandLineIO.writeError(shortfall) }
     CommandLineIO.printWithReadableVirtualTimes(

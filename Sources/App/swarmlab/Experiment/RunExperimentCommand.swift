@@ -84,12 +84,12 @@ struct RunExperimentCommand: ParsableCommand {
       return try RunExperimentShardCommand.runSeedsAsSwarmJobs(
         order, on: ExperimentShardJob(context: on), image: image, shards: command.jobs
       ) {
-        bar.addCompletedRuns(by: runsPerSeed)
+        bar.addCompletedRuns(runsPerSeed)
       }
     }
     guard let real = try backend.makeRealSwarmRunner() else {
       DebugBuildWarning.printOptimisedBuildHint()
-      return ParallelSeedRunner.runPlans(plans, seeds: seeds, jobs: command.jobs) { bar.addCompletedRuns(by: 1) }
+      return ParallelSeedRunner.runPlans(plans, seeds: seeds, jobs: command.jobs) { bar.addCompletedRuns(1) }
     }
     return try seeds.map { seed in
       var result = SeedResult()
@@ -97,7 +97,7 @@ struct RunExperimentCommand: ParsableCommand {
         let nodes = InitialLabNodes.formed(managers: plan.spec.managers, workers: plan.spec.workers)
         result.runs += try plan.runAllScenarios(seed: seed, makeBackend: { try real.prepareBackend(nodes, seed: seed) })
         {
-          bar.addCompletedRuns(by: 1)
+          bar.addCompletedRuns(1)
         }
         try real.cleanUpLastRun()
       }
@@ -116,7 +116,7 @@ private struct ProgressBar: Sendable {
   let total: Int
   let finished: NIOLockedValueBox<Int> = NIOLockedValueBox(0)
 
-  func addCompletedRuns(by runs: Int) {
+  func addCompletedRuns(_ runs: Int) {
     finished.withLockedValue { done in
       done += runs
       CommandLineIO.showProgress(

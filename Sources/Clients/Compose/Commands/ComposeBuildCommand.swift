@@ -41,9 +41,9 @@ enum ComposeBuildCommand {
     }
     let project = try call.loadProject().enablingServices(call.arguments)
     let reach: ComposeProject.SelectionScope = call.flags.isOn("with-dependencies") ? .dependencies : .none
-    let names = try project.serviceNames(from: call.arguments, including: reach)
+    let names = try project.serviceNames(startingFrom: call.arguments, includingRelated: reach)
     try call.withProgress("Building") { (progress) throws(CLIError) in
-      _ = try makeImageBuilder(call, project: project).buildImages(ofServices: names, progress: progress)
+      _ = try makeImageBuilder(call, project: project).buildImagesReturningIDs(ofServices: names, progress: progress)
     }
     if call.flags.isOn("push") {
       try ComposePushCommand.pushServiceImages(

@@ -53,7 +53,7 @@ enum ComposeCommandsDelegatedToDocker {
       Option("quiet", "q", .bool, "Only display volume names"),
     ],
     run: { (call: ComposeInvocation) throws(CLIError) in
-      let (project, name) = try call.loadProjectOrName(services: call.arguments)
+      let (project, name) = try call.loadProjectUnlessOnlyNamed(services: call.arguments)
       if let project { for service in call.arguments { _ = try project.service(service) } }
       var arguments = ["--filter", "label=\(ComposeLabel.project)=\(name)"]
       if call.flags.isSet("format") { arguments += ["--format", call.flags.stringValue("format")] }

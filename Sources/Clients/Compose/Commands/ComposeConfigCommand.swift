@@ -49,7 +49,7 @@ enum ComposeConfigCommand {
           .withSortedKeys, for: call)
     }
     let project = try call.loadProject(services: hasListingFlag(flags) ? [] : call.arguments, options: options)
-    if let lines = try linesForListingFlag(of: project, for: call) {
+    if let lines = try linesRequestedByListFlag(of: project, for: call) {
       for line in lines { call.session.print(line) }
       return
     }
@@ -65,12 +65,12 @@ enum ComposeConfigCommand {
 
   /// Returns the list that a flag such as `--services` asks for, one item per line. Returns nil if no such flag was
   /// given.
-  private static func linesForListingFlag(of project: ComposeProject, for invocation: ComposeInvocation)
+  private static func linesRequestedByListFlag(of project: ComposeProject, for invocation: ComposeInvocation)
     throws(CLIError)
     -> [String]?
   {
     let flags = invocation.flags
-    if flags.isOn("services") { return try project.serviceNames(from: []) }
+    if flags.isOn("services") { return try project.serviceNames(startingFrom: []) }
     if flags.isOn("volumes") { return project.volumes.keys }
     if flags.isOn("networks") { return project.networks.keys }
     if flags.isOn("models") { return [] }

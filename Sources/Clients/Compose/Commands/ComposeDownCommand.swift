@@ -23,7 +23,7 @@ enum ComposeDownCommand {
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
     let images = call.flags.stringValue("rmi")
     if !["", "all", "local"].contains(images) { throw CLIError("invalid value for --rmi: \(images.goQuoted)") }
-    let (project, name) = try call.loadProjectOrName(services: call.arguments)
+    let (project, name) = try call.loadProjectUnlessOnlyNamed(services: call.arguments)
     try call.withProgress { (progress) throws(CLIError) in
       try ComposeProjectRemover(call: call, progress: progress, file: project, name: name.lowercased())
         .removeProjectResources()
@@ -49,7 +49,7 @@ private struct ComposeProjectRemover {
     if let file { project = file } else { project = try ComposeProject(name: name, from: replicas, with: engine) }
     let known = call.arguments.filter { project.services.contains($0) }
     if known.isEmpty, !call.arguments.isEmpty { return }
-    let wanted = try project.serviceNames(from: known, including: .dependents)
+    let wanted = try project.serviceNames(startingFrom: known, includingRelated: .dependents)
     let containers = ContainerStopper(engine: engine, progress: progress, timeout: call.timeout)
     let hasVolumes = call.flags.isOn("volumes")
     for wave in project.dependencyLevels.reversed() {

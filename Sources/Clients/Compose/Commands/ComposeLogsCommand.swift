@@ -28,7 +28,7 @@ enum ComposeLogsCommand {
     let flags = call.flags
     let number = Int(flags.intValue("index"))
     if number > 0, call.arguments.count != 1 { throw CLIError("--index requires one service to be selected") }
-    let (project, name) = try call.loadProjectOrName(services: call.arguments)
+    let (project, name) = try call.loadProjectUnlessOnlyNamed(services: call.arguments)
     var services = call.arguments
     if let project, services.isEmpty {
       services = project.services.filter { $0.value["attach"].bool != false }.map { $0.key }

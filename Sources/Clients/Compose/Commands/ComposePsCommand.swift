@@ -41,7 +41,7 @@ enum ComposePsCommand {
       if key != "status" { throw CLIError("unknown filter \(key)") }
       statuses.append(value)
     }
-    let (project, name) = try call.loadProjectOrName(services: call.arguments)
+    let (project, name) = try call.loadProjectUnlessOnlyNamed(services: call.arguments)
     var services = call.arguments
     if let project {
       for service in services { _ = try project.service(service) }

@@ -108,7 +108,7 @@ enum ComposePullCommand {
           reportSkipped(reason: "Image is already being pulled by \(other)")
         } else {
           pulled[image] = name
-          do throws(CLIError) { try supply.pullImage(of: service, progress: progress) } catch {
+          do throws(CLIError) { try supply.pullImageReturningID(of: service, progress: progress) } catch {
             if service.hasBuild { toBuild.append(name) } else if !flags.isOn("ignore-pull-failures") { throw error }
           }
         }

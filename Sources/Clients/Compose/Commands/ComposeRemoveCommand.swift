@@ -15,7 +15,7 @@ enum ComposeRemoveCommand {
     ], run: run)
 
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
-    let project = try call.loadOrDiscoverProject(services: call.arguments)
+    let project = try call.loadOrReconstructProject(services: call.arguments)
     if call.flags.isOn("stop") {
       try call.withProgress("Stopping") { (progress) throws(CLIError) in
         try ComposeStopCommand.stopServices(of: project, named: call.arguments, invocation: call, progress: progress)

@@ -48,7 +48,7 @@ enum ComposeRunCommand {
     _ = try project.service(name)
     let others = project.disablingServices([name])
     if !others.services.isEmpty { try startDependencies(in: others.withoutUnusedResources, invocation: call) }
-    let id = try createContainer(
+    let id = try createContainerReturningID(
       for: try applyingOverrides(to: try project.service(name), from: call), in: project, invocation: call)
     let engine = call.engine
     if flags.isOn("detach") {
@@ -59,7 +59,8 @@ enum ComposeRunCommand {
       id: id, hasInput: flags.isOn("interactive"), hasOutput: true, hasErrors: true, isTerminal: shouldAllocateTTY(call)
     )
     let condition = flags.isOn("rm") ? "removed" : "next-exit"
-    let status = try attachment.attachStartAndWait(waitingFor: condition, in: call.session) { () throws(CLIError) in
+    let status = try attachment.runAttachedReturningExitStatus(waitingFor: condition, in: call.session) {
+      () throws(CLIError) in
       try engine.post("/containers/\(id)/start")
     }
     if status != 0 {
@@ -149,7 +150,7 @@ enum ComposeRunCommand {
   }
 
   /// Creates the one-off container and returns its ID.
-  private static func createContainer(
+  private static func createContainerReturningID(
     for service: ComposeProjectService, in project: ComposeProject, invocation: ComposeInvocation
   )
     throws(CLIError) -> String
@@ -164,9 +165,9 @@ enum ComposeRunCommand {
     let images = try invocation.withProgress { (progress) throws(CLIError) in
       var supply = ComposeImageProvisioner(call: invocation, project: alone)
       supply.isQuiet = flags.isOn("quiet-pull")
-      let images = try supply.pullOrBuildMissingImages(progress: progress)
+      let images = try supply.ensureImagesReturningIDs(progress: progress)
       let resources = ProjectResourceProvisioner(call: invocation, project: alone, progress: progress)
-      _ = (try resources.ensureNetworks(), try resources.ensureVolumes())
+      _ = (try resources.ensureNetworksReturningIDs(), try resources.ensureVolumesReturningNames())
       return images
     }
     if !flags.isOn("no-deps") {
@@ -174,7 +175,7 @@ enum ComposeRunCommand {
       let replicas = try invocation.engine.listComposeContainers(
         ComposeContainerQuery(project: project.name, oneOffs: .with))
       try ServiceDependencyWaiter(call: invocation, project: project, progress: quiet)
-        .wait(for: service.dependencies, by: service.name, among: replicas)
+        .waitForDependencies(service.dependencies, ofService: service.name, amongContainers: replicas)
     }
     // The slug must be unique. A hash of the time and the arguments replaces Compose's random value.
     let slug = SHA256.hexDigest(

@@ -9,7 +9,7 @@ enum ComposeStopCommand {
   static let command = ComposeCommand(
     use: "stop [OPTIONS] [SERVICE...]", short: "Stop services", options: [timeout],
     run: { (call: ComposeInvocation) throws(CLIError) in
-      let project = try call.loadOrDiscoverProject(services: call.arguments)
+      let project = try call.loadOrReconstructProject(services: call.arguments)
       try call.withProgress("Stopping") { (progress) throws(CLIError) in
         try stopServices(of: project, named: call.arguments, invocation: call, progress: progress)
       }
@@ -35,7 +35,7 @@ enum ComposeStartCommand {
   static let command = ComposeCommand(
     use: "start [SERVICE...]", short: "Start services",
     run: { (call: ComposeInvocation) throws(CLIError) in
-      let (file, name) = try call.loadProjectOrName(services: call.arguments)
+      let (file, name) = try call.loadProjectUnlessOnlyNamed(services: call.arguments)
       var project = file
       if project == nil {
         let replicas = try call.engine.listComposeContainers(ComposeContainerQuery(project: name))
@@ -60,7 +60,7 @@ enum ComposeRestartCommand {
     options: [Option("no-deps", nil, .bool, "Don't restart dependent services"), ComposeStopCommand.timeout], run: run)
 
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
-    var project = try call.loadOrDiscoverProject(services: []).enablingServices(call.arguments)
+    var project = try call.loadOrReconstructProject(services: []).enablingServices(call.arguments)
     // Only dependencies with `restart: true` are followed.
     for name in project.services.keys {
       let bound = (project.services[name]?.dependencies ?? SortedMap()).filter { $0.value.restarts }
@@ -74,7 +74,8 @@ enum ComposeRestartCommand {
       for wave in project.dependencyLevels {
         for name in wave {
           try ServiceDependencyWaiter(call: call, project: project, progress: progress)
-            .wait(for: project.services[name]?.dependencies ?? SortedMap(), by: name, among: replicas)
+            .waitForDependencies(
+              project.services[name]?.dependencies ?? SortedMap(), ofService: name, amongContainers: replicas)
         }
         let own = replicas.filter { wave.contains($0.service) }
         progress.reportInitialStatus(ofContainers: own.map(\.name), status: "Restarting")
@@ -96,7 +97,7 @@ enum ComposeKillCommand {
       Option("signal", "s", default: "SIGKILL", "SIGNAL to send to the container"),
     ],
     run: { (call: ComposeInvocation) throws(CLIError) in
-      let project = try call.loadOrDiscoverProject(services: call.arguments)
+      let project = try call.loadOrReconstructProject(services: call.arguments)
       let query = ComposeContainerQuery(
         project: project.name, oneOffs: .with, includesStopped: false, services: call.arguments)
       var replicas = try call.engine.listComposeContainers(query)
@@ -123,7 +124,7 @@ enum ComposePauseCommand {
     name: String, summary short: String, progressTitle title: String, doneStatus done: String
   ) -> ComposeCommand {
     ComposeCommand(use: "\(name) [SERVICE...]", short: short) { (call: ComposeInvocation) throws(CLIError) in
-      let (project, projectName) = try call.loadProjectOrName(services: call.arguments)
+      let (project, projectName) = try call.loadProjectUnlessOnlyNamed(services: call.arguments)
       var replicas = try call.engine.listComposeContainers(
         ComposeContainerQuery(project: projectName, includesStopped: false, services: call.arguments))
       if let project { replicas = replicas.filter { project.services.contains($0.service) } }
@@ -139,8 +140,8 @@ enum ComposePauseCommand {
 
 extension ComposeInvocation {
   /// Loads the project from its files or, given only `-p`, reconstructs it from labels on the engine.
-  func loadOrDiscoverProject(services: [String]) throws(CLIError) -> ComposeProject {
-    let (project, name) = try loadProjectOrName(services: services)
+  func loadOrReconstructProject(services: [String]) throws(CLIError) -> ComposeProject {
+    let (project, name) = try loadProjectUnlessOnlyNamed(services: services)
     if let project { return project }
     let replicas = try engine.listComposeContainers(ComposeContainerQuery(project: name.lowercased()))
     return try ComposeProject(name: name.lowercased(), from: replicas, with: engine)

@@ -125,11 +125,11 @@ enum ComposeUpCommand {
     try follower.subscribeToEvents()
     let quiet = ComposeProgressDisplay(session: invocation.session, mode: .quiet, title: "")
     var starting = ComposeServiceStarter(call: invocation, project: project, progress: quiet)
-    starting.onPoll = { () throws(CLIError) in while try follower.printAvailableOutputIfAny() {} }
+    starting.onPoll = { () throws(CLIError) in while try follower.tryPrintAvailableOutput() {} }
     do throws(CLIError) { try starting.startAllServices() } catch { if error.status != 130 { throw error } }
     var isStopping = false
     while !follower.isFinished {
-      if try follower.printAvailableOutputIfAny() { continue }
+      if try follower.tryPrintAvailableOutput() { continue }
       let isInterrupted = invocation.session.host.isInterrupted
       if !isStopping, isInterrupted || aborts && firstExit != nil {
         isStopping = true
@@ -161,7 +161,7 @@ enum ComposeUpCommand {
     }
     if names.isEmpty {
       let reach: ComposeProject.SelectionScope = flags.isOn("attach-dependencies") ? .dependencies : .none
-      names = try project.serviceNames(from: invocation.arguments, including: reach)
+      names = try project.serviceNames(startingFrom: invocation.arguments, includingRelated: reach)
         .filter { project.services[$0]?["attach"].bool != false }
     }
     return names.filter { !flags.allValues("no-attach").contains($0) }

@@ -20,7 +20,7 @@ struct ComposeImageProvisioner {
   }
 
   /// Pulls and builds images as needed and returns the IDs of all images by name. `progress` shows the builds.
-  mutating func pullOrBuildMissingImages(progress: ComposeProgressDisplay) throws(CLIError) -> SortedMap<String, String>
+  mutating func ensureImagesReturningIDs(progress: ComposeProgressDisplay) throws(CLIError) -> SortedMap<String, String>
   {
     try recordLocalImageIDs()
     let missing = project.services.map { $0.value }.filter(mustPull)
@@ -31,7 +31,7 @@ struct ComposeImageProvisioner {
           && (localImageIDs[project.imageName(of: service)] == nil || service["pull_policy"].string == "build")
       }
       if !wanted.isEmpty {
-        let built = try ServiceImageBuilder(call: call, project: project).buildImages(
+        let built = try ServiceImageBuilder(call: call, project: project).buildImagesReturningIDs(
           ofServices: wanted.map(\.name), progress: progress)
         for (name, id) in built { localImageIDs[name] = id }
       }
@@ -69,7 +69,7 @@ struct ComposeImageProvisioner {
       var images = images
       for service in services {
         do throws(CLIError) {
-          if let id = try pullImage(of: service, progress: progress) { images[service.image ?? ""] = id }
+          if let id = try pullImageReturningID(of: service, progress: progress) { images[service.image ?? ""] = id }
         } catch {
           // A failed pull is not an error if the image can be built.
           let isBuilt = project.services.contains { $0.value.hasBuild && $0.value.image == service.image }
@@ -82,8 +82,10 @@ struct ComposeImageProvisioner {
 
   /// Pulls a service's image and returns its ID.
   @discardableResult
-  func pullImage(of service: ComposeProjectService, progress: ComposeProgressDisplay) throws(CLIError) -> String? {
-    if call.form == .standalone { return try pullWithLegacyOutput(service) }
+  func pullImageReturningID(of service: ComposeProjectService, progress: ComposeProgressDisplay) throws(CLIError)
+    -> String?
+  {
+    if call.form == .standalone { return try pullLegacyStyleReturningID(service) }
     let name = service.image ?? ""
     progress.reportProgress(of: service.name, status: "", text: "Pulling")
     do throws(CLIError) {

@@ -88,7 +88,7 @@ final class ComposeLogFollower {
 
   /// Prints the available output and events without blocking. Returns whether anything was read.
   @discardableResult
-  func printAvailableOutputIfAny() throws(CLIError) -> Bool {
+  func tryPrintAvailableOutput() throws(CLIError) -> Bool {
     var hasRead = false
     var left: [ContainerOutputStream] = []
     for var source in sources {
@@ -119,7 +119,7 @@ final class ComposeLogFollower {
   /// Follows until all containers have exited or the user interrupts.
   func followUntilExit() throws(CLIError) {
     while !isFinished, !call.session.host.isInterrupted {
-      if try !printAvailableOutputIfAny() { engine.sleep(.milliseconds(50)) }
+      if try !tryPrintAvailableOutput() { engine.sleep(.milliseconds(50)) }
     }
   }
 

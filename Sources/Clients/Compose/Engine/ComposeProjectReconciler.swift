@@ -60,7 +60,7 @@ final class ComposeProjectReconciler {
     var supply = ComposeImageProvisioner(call: call, project: project)
     supply.builds = options.builds
     supply.isQuiet = options.isQuiet
-    images = try supply.pullOrBuildMissingImages(progress: progress)
+    images = try supply.ensureImagesReturningIDs(progress: progress)
     if call.form == .plugin { try ensureResources() }
     let found = try engine.listComposeContainers(ComposeContainerQuery(project: project.name, oneOffs: .with))
     try removeOrWarnAboutOrphans(found)
@@ -71,8 +71,8 @@ final class ComposeProjectReconciler {
   private func ensureResources() throws(CLIError) {
     var resources = ProjectResourceProvisioner(call: call, project: project, progress: progress)
     resources.assumesYes = options.assumesYes
-    networks = try resources.ensureNetworks()
-    volumes = try resources.ensureVolumes()
+    networks = try resources.ensureNetworksReturningIDs()
+    volumes = try resources.ensureVolumesReturningNames()
   }
 
   private func removeOrWarnAboutOrphans(_ found: [ComposeContainer]) throws(CLIError) {

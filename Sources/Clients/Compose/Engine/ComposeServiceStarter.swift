@@ -48,13 +48,13 @@ struct ComposeServiceStarter {
     var waiting = ServiceDependencyWaiter(call: call, project: project, progress: progress, meanwhile: onPoll)
     waiting.timeout = timeout
     waiting.isForAll = true
-    try waiting.wait(for: all, by: project.name, among: replicas)
+    try waiting.waitForDependencies(all, ofService: project.name, amongContainers: replicas)
   }
 
   private func start(_ service: ComposeProjectService, among replicas: [ComposeContainer]) throws(CLIError) {
     if service["deploy"]["replicas"].int == 0 { return }
     try ServiceDependencyWaiter(call: call, project: project, progress: progress, meanwhile: onPoll)
-      .wait(for: service.dependencies, by: service.name, among: replicas)
+      .waitForDependencies(service.dependencies, ofService: service.name, amongContainers: replicas)
     let own = replicas.filter { $0.service == service.name }
     if replicas.isEmpty, service.scale > 0 {
       throw CLIError("service \(service.name.goQuoted) has no container to start")

@@ -29,18 +29,18 @@ struct ProjectResourceProvisioner {
 
   /// Creates the project's missing networks, and returns all network IDs by their key in the Compose file. A swarm
   /// network is not visible on a node until a container there uses it; such a network gets the placeholder ID `swarm`.
-  func ensureNetworks() throws(CLIError) -> SortedMap<String, String> {
+  func ensureNetworksReturningIDs() throws(CLIError) -> SortedMap<String, String> {
     var result = SortedMap<String, String>()
     for (key, network) in project.networks {
       let name = network["name"].string ?? key
       result[key] =
         try network["external"].bool == true
-        ? findExternalNetwork(name) : ensureProjectNetwork(key: key, name: name, definition: network)
+        ? findExternalNetworkID(name) : ensureNetworkReturningID(key: key, name: name, definition: network)
     }
     return result
   }
 
-  private func findExternalNetwork(_ name: String) throws(CLIError) -> String {
+  private func findExternalNetworkID(_ name: String) throws(CLIError) -> String {
     let listed = try engine.get("/networks", query: APIListFilters(("name", name)).query).array ?? []
     if let found = listed.first(where: { $0["Name"].string == name }) { return found["Id"].string ?? "" }
     if let found = try? engine.get("/networks/\(pathEscaped(name))"), found["Id"].string == name { return name }
@@ -49,7 +49,8 @@ struct ProjectResourceProvisioner {
     throw CLIError("network \(name) declared as external, but could not be found")
   }
 
-  private func ensureProjectNetwork(key: String, name: String, definition network: JSON) throws(CLIError) -> String {
+  private func ensureNetworkReturningID(key: String, name: String, definition network: JSON) throws(CLIError) -> String
+  {
     let hash = Self.networkHash(network)
     var disconnected: [ComposeContainer] = []
     if let found = try? engine.get("/networks/\(pathEscaped(name))"), found["Name"].string == name {
@@ -71,7 +72,7 @@ struct ProjectResourceProvisioner {
       }
       let known = labels[ComposeLabel.hash].string ?? ""
       if known.isEmpty || known == hash { return found["Id"].string ?? "" }
-      disconnected = try removeOutdatedNetwork(key: key, name: name)
+      disconnected = try removeNetworkReturningContainers(key: key, name: name)
     }
     let listed = try engine.get("/networks", query: APIListFilters(("name", name)).query).array ?? []
     if let found = listed.first(where: { $0["Name"].string == name }) { return found["Id"].string ?? "" }
@@ -96,7 +97,7 @@ struct ProjectResourceProvisioner {
 
   /// Removes a network whose configuration has changed, after stopping and disconnecting its containers. Returns those
   /// containers.
-  private func removeOutdatedNetwork(key: String, name: String) throws(CLIError) -> [ComposeContainer] {
+  private func removeNetworkReturningContainers(key: String, name: String) throws(CLIError) -> [ComposeContainer] {
     let users = project.services.filter { $0.value.networks.contains(key) }.map { $0.key }
     let replicas = try engine.listComposeContainers(ComposeContainerQuery(project: project.name)).filter {
       users.contains($0.service)
@@ -140,7 +141,7 @@ struct ProjectResourceProvisioner {
   // MARK: Volumes
 
   /// Ensures that the volumes exist and returns their names by key.
-  func ensureVolumes() throws(CLIError) -> SortedMap<String, String> {
+  func ensureVolumesReturningNames() throws(CLIError) -> SortedMap<String, String> {
     var result = SortedMap<String, String>()
     for (key, volume) in project.volumes {
       let name = volume["name"].string ?? key

@@ -34,8 +34,9 @@ struct ServiceDependencyWaiter {
   }
 
   /// Waits until every dependency meets its condition. Throws at the first required dependency that fails.
-  func wait(
-    for dependencies: SortedMap<String, ServiceDependency>, by dependant: String, among replicas: [ComposeContainer]
+  func waitForDependencies(
+    _ dependencies: SortedMap<String, ServiceDependency>, ofService dependant: String,
+    amongContainers replicas: [ComposeContainer]
   ) throws(CLIError) {
     var waits: [PendingDependency] = []
     for (name, dependency) in dependencies where dependency.condition != "service_started" {
@@ -59,7 +60,7 @@ struct ServiceDependencyWaiter {
       try onPoll()
       if call.session.host.isInterrupted { throw CLIError("", status: 130) }
       var left: [PendingDependency] = []
-      for wait in waits { if try !reportAndCheckIfConditionMet(of: wait) { left.append(wait) } }
+      for wait in waits { if try !isConditionMetReportingStatus(of: wait) { left.append(wait) } }
       waits = left
       if let end, !waits.isEmpty, call.session.now > end {
         throw CLIError(
@@ -68,7 +69,7 @@ struct ServiceDependencyWaiter {
     }
   }
 
-  private func reportAndCheckIfConditionMet(of wait: PendingDependency) throws(CLIError) -> Bool {
+  private func isConditionMetReportingStatus(of wait: PendingDependency) throws(CLIError) -> Bool {
     func reportStatus(_ status: String, state: ComposeProgressDisplay.ResourceProgressState) {
       for replica in wait.replicas { progress.reportContainer(named: replica.name, status: status, state: state) }
     }

@@ -20,9 +20,11 @@ struct ServiceImageBuilder {
   }
 
   /// Builds the services' images in dependency order and returns the new image IDs by image name.
-  func buildImages(ofServices services: [String], progress: ComposeProgressDisplay) throws(CLIError) -> SortedMap<
-    String, String
-  > {
+  func buildImagesReturningIDs(ofServices services: [String], progress: ComposeProgressDisplay) throws(CLIError)
+    -> SortedMap<
+      String, String
+    >
+  {
     if !services.contains(where: { project.services[$0]?.hasBuild == true }) { return SortedMap() }
     if call.session.host.environmentVariable("DOCKER_BUILDKIT") == "0", call.form == .plugin {
       call.notices.warn("Docker Compose is configured to build using Bake, but buildkit isn't enabled")

@@ -57,7 +57,7 @@ enum LegacyComposeBuildCommand {
 
 extension ComposeImageProvisioner {
   /// Pulls as docker-compose 1.29 did: prints the service's name, then the output of `docker pull`.
-  func pullWithLegacyOutput(_ service: ComposeProjectService) throws(CLIError) -> String? {
+  func pullLegacyStyleReturningID(_ service: ComposeProjectService) throws(CLIError) -> String? {
     let image = service.image ?? ""
     call.session.warn("Pulling \(service.name) (\(image))...")
     let reference = try ImageReference(argument: image).withDefaultTag

@@ -61,13 +61,13 @@ final class LegacyComposeProgressDisplay: ComposeProgressDisplay {
       lines.append(ContainerProgressLine(title: title))
       call.session.host.write(Array("\(title.padded(to: width)) ... \r\n".utf8), to: .error)
     } else if state == .failed {
-      finishLine(named: name, result: "error", colour: "31")
+      finishLine(named: name, result: "error", colourCode: "31")
     } else if ["Started", "Stopped", "Removed", "Killed"].contains(status) {
-      finishLine(named: name, result: "done", colour: "32")
+      finishLine(named: name, result: "done", colourCode: "32")
     }
   }
 
-  private func finishLine(named name: String, result resultText: String, colour: String) {
+  private func finishLine(named name: String, result resultText: String, colourCode colour: String) {
     guard let index = lines.lastIndex(where: { !$0.isDone && $0.title.hasSuffix(" " + name) }) else { return }
     lines[index].isDone = true
     let title = lines[index].title.padded(to: width)
@@ -82,7 +82,7 @@ final class LegacyComposeProgressDisplay: ComposeProgressDisplay {
   /// Marks all unfinished lines as done, such as those of containers that were created but not started.
   override func finish() {
     for line in lines where !line.isDone {
-      finishLine(named: line.title.splitOnce(" ")?.after ?? "", result: "done", colour: "32")
+      finishLine(named: line.title.splitOnce(" ")?.after ?? "", result: "done", colourCode: "32")
     }
     super.finish()
   }

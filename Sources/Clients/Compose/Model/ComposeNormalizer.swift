@@ -49,12 +49,12 @@ struct ComposeNormalizer {
         build[field: "dockerfile"] = "Dockerfile"
       }
       if let arguments = build[field: "args"] {
-        build[field: "args"] = fillingUnsetVariablesFromEnvironment(arguments, keepsEmpty: false)
+        build[field: "args"] = resolveValuelessVariables(arguments, keepsUnresolved: false)
       }
       service[field: "build"] = build
     }
     if let variables = service[field: "environment"] {
-      service[field: "environment"] = fillingUnsetVariablesFromEnvironment(variables, keepsEmpty: true)
+      service[field: "environment"] = resolveValuelessVariables(variables, keepsUnresolved: true)
     }
     let found = impliedDependencies(service)
     if !found.isEmpty {
@@ -81,7 +81,7 @@ struct ComposeNormalizer {
 
   /// Fills in variables that are listed without a value, using the project's environment. If the environment does not
   /// set such a variable, `keepsEmpty` decides whether it is kept as null or removed.
-  private func fillingUnsetVariablesFromEnvironment(_ json: JSON, keepsEmpty: Bool) -> JSON {
+  private func resolveValuelessVariables(_ json: JSON, keepsUnresolved keepsEmpty: Bool) -> JSON {
     var result: [JSON.Field] = []
     for field in ComposeValueNormalizer.keyValuePairsAsObject(json).fields ?? [] {
       if !field.value.isNull {

@@ -54,7 +54,8 @@ enum ComposeOverrideRules {
       return try mergedMappings(base: expandBuildShorthand(old), override: expandBuildShorthand(new), at: path)
     }
     if path.matches("services.*.depends_on") || path.matches("services.*.networks") {
-      return try mergedMappings(base: expandNameList(old, at: path), override: expandNameList(new, at: path), at: path)
+      return try mergedMappings(
+        base: expandNameListToMapping(old, at: path), override: expandNameListToMapping(new, at: path), at: path)
     }
     if path.matches("services.*.logging") {
       // Logging options are merged only if the drivers do not differ.
@@ -86,7 +87,7 @@ enum ComposeOverrideRules {
   }
 
   /// Expands a list of names in `depends_on` or `networks` into the equivalent mapping.
-  private static func expandNameList(_ json: JSON, at path: ComposeKeyPath) -> JSON {
+  private static func expandNameListToMapping(_ json: JSON, at path: ComposeKeyPath) -> JSON {
     guard let names = json.array else { return json }
     let isDependency = path.parts.last == "depends_on"
     let value: JSON = isDependency ? ["condition": "service_started", "required": true] : .null

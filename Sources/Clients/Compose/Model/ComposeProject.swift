@@ -72,7 +72,8 @@ struct ComposeProject: Sendable {
 
   /// Returns the service names in `roots`, preceded by the names of the related services that `reach` selects, such as
   /// dependencies. If `roots` is empty, all services are used.
-  func serviceNames(from roots: [String], including reach: SelectionScope = .dependencies) throws(CLIError) -> [String]
+  func serviceNames(startingFrom roots: [String], includingRelated reach: SelectionScope = .dependencies)
+    throws(CLIError) -> [String]
   {
     var seen: Set<String> = []
     var order: [String] = []
@@ -105,7 +106,7 @@ struct ComposeProject: Sendable {
     -> ComposeProject
   {
     if roots.isEmpty { return self }
-    let kept = Set(try serviceNames(from: roots, including: reach))
+    let kept = Set(try serviceNames(startingFrom: roots, includingRelated: reach))
     return disablingServices(services.keys.filter { !kept.contains($0) })
   }
 
@@ -140,13 +141,13 @@ struct ComposeProject: Sendable {
       let names = Set(services.flatMap { used($0.value) })
       return SortedMap(table.filter { names.contains($0.key) }.map { ($0.key, $0.value) })
     }
-    func sourceNames(_ json: JSON) -> [String] { (json.array ?? []).compactMap { $0["source"].string } }
+    func sourceNames(ofEntries json: JSON) -> [String] { (json.array ?? []).compactMap { $0["source"].string } }
     result.networks = resourcesUsedByServices(networks) { $0.networks }
     result.volumes = resourcesUsedByServices(volumes) { $0.volumes }
     result.secrets = resourcesUsedByServices(secrets) {
-      sourceNames($0["secrets"]) + sourceNames($0["build"]["secrets"])
+      sourceNames(ofEntries: $0["secrets"]) + sourceNames(ofEntries: $0["build"]["secrets"])
     }
-    result.configs = resourcesUsedByServices(configs) { sourceNames($0["configs"]) }
+    result.configs = resourcesUsedByServices(configs) { sourceNames(ofEntries: $0["configs"]) }
     return result
   }
 

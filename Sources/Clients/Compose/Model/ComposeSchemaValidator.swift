@@ -16,7 +16,9 @@ struct ComposeSchemaValidator {
     return check.depth < 0 ? nil : check.errorMessage
   }
 
-  private mutating func recordError(at path: ComposeKeyPath, message text: String, isAboutProperties: Bool = false) {
+  private mutating func recordError(
+    at path: ComposeKeyPath, message text: String, isAboutChildKeys isAboutProperties: Bool = false
+  ) {
     let deepness = path.parts.count + (isAboutProperties ? 1 : 0)
     guard deepness > depth else { return }
     depth = deepness
@@ -42,7 +44,7 @@ struct ComposeSchemaValidator {
   private mutating func rejectUnknownProperties(_ names: [String], at path: ComposeKeyPath) {
     if names.isEmpty { return }
     let list = names.sorted().map { "'\($0)'" }.joined(separator: ", ")
-    recordError(at: path, message: "additional properties \(list) not allowed", isAboutProperties: true)
+    recordError(at: path, message: "additional properties \(list) not allowed", isAboutChildKeys: true)
   }
 
   private mutating func checkValue(ofType kind: String, value: JSON, at path: ComposeKeyPath) {

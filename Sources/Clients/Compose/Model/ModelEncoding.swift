@@ -18,7 +18,7 @@ struct CanonicalComposeEncoder {
       let settled = try written.map { (json) throws(CLIError) in
         try encodeValue(ofType: field.kind, value: json, at: "\(keyPath).\(field.name)")
       }
-      if let settled, isKeptByGoOmitEmpty(settled, field: field) {
+      if let settled, isEncodedDespiteOmitEmpty(settled, field: field) {
         result.append(.init(field.name, settled))
       } else if field.isAlwaysInJSON, isJSON {
         result.append(
@@ -32,7 +32,7 @@ struct CanonicalComposeEncoder {
 
   /// Returns whether Go's JSON encoder would write this value for a field tagged `omitempty`. Zero values are omitted,
   /// except in fields that are pointers in Go.
-  private func isKeptByGoOmitEmpty(_ value: JSON, field: ComposeSpecSchema.Field) -> Bool {
+  private func isEncodedDespiteOmitEmpty(_ value: JSON, field: ComposeSpecSchema.Field) -> Bool {
     switch value {
     case .null: return false
     case .bool(let truth): return truth || field.keepsZero
@@ -104,12 +104,13 @@ struct CanonicalComposeEncoder {
         ComposeValueNormalizer.toList(value).map { file in
           file["required"].bool == false ? ["path": file["path"], "required": false] : file[field: "path"] ?? file
         })
-    case "command": return jsonArray(try commandArguments(value))
+    case "command": return jsonArray(try splitCommandIntoArguments(value))
     case "test":
       if let text = value.string { return ["CMD-SHELL", .string(text)] }
       return value
     case "map", "options":
-      return makeOrderedMapping(ComposeValueNormalizer.toStringMap(value).map { .init($0.key, .string($0.value)) })
+      return makeOrderedMapping(
+        ComposeValueNormalizer.keyValuePairsAsStringMap(value).map { .init($0.key, .string($0.value)) })
     case "environment":
       return makeOrderedMapping(
         (ComposeValueNormalizer.keyValuePairsAsObject(value).fields ?? []).sorted { $0.key < $1.key }.map {
@@ -128,7 +129,7 @@ struct CanonicalComposeEncoder {
     }
   }
 
-  private func commandArguments(_ value: JSON) throws(CLIError) -> [String] {
+  private func splitCommandIntoArguments(_ value: JSON) throws(CLIError) -> [String] {
     guard let text = value.string else { return value.stringElements }
     do throws(FlagError) { return try splitShellWords(text, hasComments: false) } catch {
       throw CLIError("invalid command line string")

@@ -53,7 +53,7 @@ struct BuildContextArchive {
     let ignored = rules.map { DockerIgnoreFile($0) }
     let kept = [dockerfile, ".dockerignore"]
     for name in names {
-      try archive.addContextPath(name, under: root, excluding: ignored, alwaysIncluding: kept, from: host)
+      try archive.addBuildContextPath(name, under: root, excluding: ignored, alwaysIncluding: kept, from: host)
     }
     bytes = archive.bytes
   }
@@ -73,7 +73,7 @@ struct BuildContextArchive {
 
 extension TarArchive {
   /// Adds a path of the build context recursively, skipping what `.dockerignore` excludes.
-  fileprivate mutating func addContextPath(
+  fileprivate mutating func addBuildContextPath(
     _ path: String, under root: String, excluding ignored: DockerIgnoreFile?, alwaysIncluding requiredPaths: [String],
     from host: any CLIHost
   ) throws(CLIError) {
@@ -93,7 +93,8 @@ extension TarArchive {
     }
     if !isOut { add(Item(path: path, kind: .directory, mode: host.fileMode(full) ?? 0o755)) }
     for name in host.listDirectory(full) {
-      try addContextPath(path + "/" + name, under: root, excluding: ignored, alwaysIncluding: requiredPaths, from: host)
+      try addBuildContextPath(
+        path + "/" + name, under: root, excluding: ignored, alwaysIncluding: requiredPaths, from: host)
     }
   }
 }

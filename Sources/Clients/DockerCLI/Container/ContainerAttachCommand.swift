@@ -33,7 +33,7 @@ package enum ContainerAttachCommand {
       id: container["Id"].string ?? "", hasInput: !call.flags.isOn("no-stdin") && config["OpenStdin"].bool == true,
       hasOutput: true, hasErrors: true, isTerminal: config["Tty"].bool == true)
     attachment.forwardsInterrupt = call.flags.isOn("sig-proxy")
-    let status = try attachment.streamUntilExit(
+    let status = try attachment.relayStreamsReturningExitStatus(
       attachment.openAttachStream(in: call.session), waitResponse: wait, in: call.session)
     if status != 0 { throw CLIError("", status: status) }
   }

@@ -219,7 +219,7 @@ struct ContainerCreateRequestBuilder {
   private func readLabelFiles() throws(CLIError) -> [String] {
     var lines: [String] = []
     for path in flags.allValues("label-file") {
-      lines += try EnvVariableReader.readEnvFile(path, in: host, inherits: false)
+      lines += try EnvVariableReader.readEnvFile(path, in: host, inheritsMissingValues: false)
     }
     return lines
   }

@@ -20,7 +20,7 @@ enum ContainerLogsCommand {
       let stream = try engine.openStream(
         method: "GET", path: "/containers/\(container["Id"].string ?? "")/logs", query: query)
       defer { stream.close() }
-      try ContainerOutputReader(stream: stream, isFramed: container["Config"]["Tty"].bool != true).copy(
+      try ContainerOutputReader(stream: stream, isFramed: container["Config"]["Tty"].bool != true).copyOutput(
         to: call.session)
     })
 }

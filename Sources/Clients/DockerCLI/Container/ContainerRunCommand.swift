@@ -23,7 +23,7 @@ enum ContainerRunCommand {
     options: ContainerRunFlags.shared + ContainerRunFlags.create + [help], endsFlagsAtArgument: true,
     run: { (call: CommandInvocation) throws(CLIError) in
       do throws(CLIError) {
-        call.session.print(try createContainer(call, isAttached: true))
+        call.session.print(try createContainerReturningID(call, isAttached: true))
       } catch {
         // Flag errors get the `docker:` prefix and a usage hint; engine errors are printed unchanged.
         throw error.status == 125 ? addingUsageHint(to: error, invocation: call) : error
@@ -63,7 +63,7 @@ enum ContainerRunCommand {
     if flags.isOn("interactive"), flags.isOn("tty"), !isDetached, !session.host.isTerminal(.input) {
       throw notTerminal
     }
-    let id = try createContainer(invocation, isAttached: !isDetached)
+    let id = try createContainerReturningID(invocation, isAttached: !isDetached)
     let condition = flags.isOn("rm") ? "removed" : "next-exit"
     let engine = session.engine()
     if isDetached {
@@ -79,14 +79,17 @@ enum ContainerRunCommand {
       id: id, hasInput: flags.isOn("interactive"), hasOutput: chosen.isEmpty || chosen.contains("stdout"),
       hasErrors: chosen.isEmpty || chosen.contains("stderr"), isTerminal: flags.isOn("tty"))
     attachment.forwardsInterrupt = flags.isOn("sig-proxy")
-    let status = try attachment.attachStartAndWait(waitingFor: condition, in: session) { () throws(CLIError) in
+    let status = try attachment.runAttachedReturningExitStatus(waitingFor: condition, in: session) {
+      () throws(CLIError) in
       try engine.post("/containers/\(id)/start")
     }
     if status != 0 { throw CLIError("", status: status) }
   }
 
   /// Creates the container and returns its ID.
-  private static func createContainer(_ invocation: CommandInvocation, isAttached: Bool) throws(CLIError) -> String {
+  private static func createContainerReturningID(_ invocation: CommandInvocation, isAttached: Bool) throws(CLIError)
+    -> String
+  {
     let flags = invocation.flags
     let session = invocation.session
     let image = invocation.arguments[0]

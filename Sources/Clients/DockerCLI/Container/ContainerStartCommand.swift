@@ -44,7 +44,7 @@ enum ContainerStartCommand {
       hasInput: invocation.flags.isOn("interactive") && config["OpenStdin"].bool == true,
       hasOutput: true, hasErrors: true, isTerminal: config["Tty"].bool == true)
     let removesItself = container["HostConfig"]["AutoRemove"].bool == true
-    let status = try attachment.attachStartAndWait(
+    let status = try attachment.runAttachedReturningExitStatus(
       waitingFor: removesItself ? "removed" : "next-exit", in: invocation.session
     ) {
       () throws(CLIError) in try engine.post("/containers/\(attachment.id)/start")

@@ -24,7 +24,7 @@ package struct ContainerStreamAttacher {
   }
 
   /// Attaches, opens a wait request, calls `start`, copies the streams until they end, and returns the exit status.
-  package func attachStartAndWait(
+  package func runAttachedReturningExitStatus(
     waitingFor condition: String, in session: CLISession, start: () throws(CLIError) -> Void
   ) throws(CLIError) -> Int32 {
     if session.host.isInterrupted { throw CLIError("", status: 130) }
@@ -38,11 +38,11 @@ package struct ContainerStreamAttacher {
       wait.close()
       throw error
     }
-    return try streamUntilExit(streams, waitResponse: wait, in: session)
+    return try relayStreamsReturningExitStatus(streams, waitResponse: wait, in: session)
   }
 
   /// Copies the container's streams until it exits, and returns its exit status.
-  package func streamUntilExit(
+  package func relayStreamsReturningExitStatus(
     _ streams: any EngineStream, waitResponse wait: any EngineStream, in session: CLISession
   ) throws(CLIError) -> Int32 {
     try relayStreams(streams, in: session)
@@ -81,7 +81,7 @@ package struct ContainerStreamAttacher {
     if hasInput, isTerminal { return session.host.relayTerminal(with: stream) }
     if hasInput { session.host.copyStandardInput(to: stream) }
     if session.host.isInterrupted { return }
-    try ContainerOutputReader(stream: stream, isFramed: !isTerminal).copy(to: session)
+    try ContainerOutputReader(stream: stream, isFramed: !isTerminal).copyOutput(to: session)
   }
 
   /// Reads the exit status from the response to a container wait request.

@@ -66,7 +66,7 @@ package struct ContainerOutputReader {
   }
 
   /// Copies the container's output to the session's standard output and error.
-  package func copy(to session: CLISession) throws(CLIError) {
+  package func copyOutput(to session: CLISession) throws(CLIError) {
     try forEachChunk { bytes, target in
       session.host.write(bytes, to: target)
       return !session.host.isInterrupted

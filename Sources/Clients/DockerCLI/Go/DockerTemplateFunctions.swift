@@ -72,7 +72,7 @@ extension Template {
   /// argument unchanged.
   ///
   /// If the template fails, the text rendered before the error is returned, because the real CLI ignores that error.
-  func renderHeader(on value: GoValue) -> String {
+  func renderAsTableHeader(on value: GoValue) -> String {
     outputUntilFirstError(on: value, functions: DockerTemplateFunctions.headers)
   }
 }

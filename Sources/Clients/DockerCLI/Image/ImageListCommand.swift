@@ -86,7 +86,9 @@ enum ImageListCommand {
     let size = image["Size"].int ?? 0
     let shared = image["SharedSize"].int ?? -1
     let containers = image["Containers"].int ?? -1
-    func textOrNotAvailable(value: Int64, formattedText text: String) -> GoValue { .string(value == -1 ? "N/A" : text) }
+    func formatUnlessUnknown(value: Int64, formattedText text: String) -> GoValue {
+      .string(value == -1 ? "N/A" : text)
+    }
     return TableRow(
       "formatter.imageContext",
       [
@@ -97,9 +99,9 @@ enum ImageListCommand {
           .string(created.unixNanoseconds <= 0 ? "N/A" : formatAgeSince(created, now: now) + " ago")
         ),
         ("CreatedAt", .string(formatGoTime(created))), ("Size", .string(formatDecimalSize(Double(size), digits: 3))),
-        ("Containers", textOrNotAvailable(value: containers, formattedText: String(containers))),
+        ("Containers", formatUnlessUnknown(value: containers, formattedText: String(containers))),
         ("VirtualSize", .string(formatDecimalSize(Double(size)))),
-        ("SharedSize", textOrNotAvailable(value: shared, formattedText: formatDecimalSize(Double(shared)))),
+        ("SharedSize", formatUnlessUnknown(value: shared, formattedText: formatDecimalSize(Double(shared)))),
         (
           "UniqueSize",
           .string(shared == -1 ? "N/A" : formatDecimalSize(Double(size - shared)))

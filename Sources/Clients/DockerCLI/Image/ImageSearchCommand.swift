@@ -30,15 +30,15 @@ enum ImageSearchCommand {
     let found = (try? JSON.parse(answer.body))?.array ?? []
     let rows = found.map { image in
       let text = (image["description"].string ?? "").replacing("\n", with: " ").replacing("\r", with: " ")
-      func okMarkerIfTrue(field key: String) -> GoValue { .string(image[key].bool == true ? "[OK]" : "") }
+      func formatOKColumn(field key: String) -> GoValue { .string(image[key].bool == true ? "[OK]" : "") }
       return TableRow(
         "registry.searchContext",
         [
           ("Name", .string(image["name"].string ?? "")),
           ("Description", .string(call.flags.isOn("no-trunc") ? text : truncateWithEllipsis(text, toColumns: 45))),
           ("StarCount", .string(String(image["star_count"].int ?? 0))),
-          ("IsOfficial", okMarkerIfTrue(field: "is_official")),
-          ("IsAutomated", okMarkerIfTrue(field: "is_automated")),
+          ("IsOfficial", formatOKColumn(field: "is_official")),
+          ("IsAutomated", formatOKColumn(field: "is_automated")),
         ])
     }
     call.session.write(try listing.formatRows(rows, format: call.flags.stringValue("format"), quiet: false))

@@ -67,7 +67,7 @@ enum RegistryLoginCommands {
       "/auth",
       body: ["username": .string(user), "password": .string(password), "serveraddress": .string(server)])
     let token = base64Text(Array("\(user):\(password)".utf8))
-    try saveCredentials(server: server, entry: ["auth": .string(token)], in: session)
+    try saveOrRemoveCredentials(server: server, entry: ["auth": .string(token)], in: session)
     session.warn(
       "\nWARNING! Your credentials are stored unencrypted in '\(session.configFolder)/config.json'.\n"
         + "Configure a credential helper to remove this warning. See\nhttps://docs.docker.com/go/credential-store/\n")
@@ -77,11 +77,11 @@ enum RegistryLoginCommands {
   private static func runLogout(_ call: CommandInvocation) throws(CLIError) {
     let server = registryServerAddress(call)
     call.session.print("Removing login credentials for \(server)")
-    try saveCredentials(server: server, entry: nil, in: call.session)
+    try saveOrRemoveCredentials(server: server, entry: nil, in: call.session)
   }
 
   /// Stores a registry's credentials in `config.json`, or removes them if `entry` is nil.
-  private static func saveCredentials(server: String, entry: JSON?, in session: CLISession) throws(CLIError) {
+  private static func saveOrRemoveCredentials(server: String, entry: JSON?, in session: CLISession) throws(CLIError) {
     var entries = (session.settings["auths"].fields ?? []).filter { $0.key != server }
     if let entry { entries.append(.init(server, entry)) }
     let others = (session.settings.fields ?? []).filter { $0.key != "auths" }

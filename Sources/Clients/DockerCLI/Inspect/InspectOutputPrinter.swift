@@ -106,7 +106,7 @@ private func reformattedJSON(_ bytes: [UInt8], indent: [UInt8]?) -> String {
   var isInText = false
   var isEscaped = false
   var opensEmpty = false
-  func indentedNewline(_ depth: Int) -> [UInt8] {
+  func newlineBytes(indentedToDepth depth: Int) -> [UInt8] {
     indent.map { [10] + Array(repeatElement($0, count: depth).joined()) } ?? []
   }
   for byte in bytes {
@@ -123,7 +123,7 @@ private func reformattedJSON(_ bytes: [UInt8], indent: [UInt8]?) -> String {
     }
     if [32, 9, 10, 13].contains(byte) { continue }
     let closes = byte == UInt8(ascii: "]") || byte == UInt8(ascii: "}")
-    if opensEmpty, !closes { result += indentedNewline(depth) }
+    if opensEmpty, !closes { result += newlineBytes(indentedToDepth: depth) }
     switch byte {
     case UInt8(ascii: "{"), UInt8(ascii: "["):
       result.append(byte)
@@ -132,11 +132,11 @@ private func reformattedJSON(_ bytes: [UInt8], indent: [UInt8]?) -> String {
       continue
     case UInt8(ascii: "]"), UInt8(ascii: "}"):
       depth -= 1
-      if !opensEmpty { result += indentedNewline(depth) }
+      if !opensEmpty { result += newlineBytes(indentedToDepth: depth) }
       result.append(byte)
     case UInt8(ascii: ","):
       result.append(byte)
-      result += indentedNewline(depth)
+      result += newlineBytes(indentedToDepth: depth)
     case UInt8(ascii: ":"):
       result.append(byte)
       if indent != nil { result.append(32) }

@@ -55,19 +55,20 @@ struct TaskProgressSnapshot {
 
   /// Returns a task state's position in the task lifecycle, counting from 1. Returns 0 for a state that the progress
   /// display ignores.
-  static func stateRank(_ state: String) -> Int { (order.firstIndex(of: state) ?? -1) + 1 }
+  static func lifecyclePosition(ofState state: String) -> Int { (order.firstIndex(of: state) ?? -1) + 1 }
 
-  var isKnown: Bool { Self.stateRank(state) > 0 && Self.stateRank(desired) > 0 }
-  var isEnded: Bool { Self.stateRank(state) > 9 }
-  var isMeantToEnd: Bool { Self.stateRank(desired) > 9 }
+  var isKnown: Bool { Self.lifecyclePosition(ofState: state) > 0 && Self.lifecyclePosition(ofState: desired) > 0 }
+  var isEnded: Bool { Self.lifecyclePosition(ofState: state) > 9 }
+  var isMeantToEnd: Bool { Self.lifecyclePosition(ofState: desired) > 9 }
   var isRunning: Bool { !isMeantToEnd && state == "running" }
 
   /// Returns whether the progress display should show this task instead of `other`, a task in the same slot. The task
   /// with the earlier desired state in the lifecycle is shown. Ties go to the task with the earlier current state.
-  func takesDisplayPriority(over other: TaskProgressSnapshot) -> Bool {
-    let mine = Self.stateRank(desired)
-    let theirs = Self.stateRank(other.desired)
-    return mine == theirs ? Self.stateRank(state) < Self.stateRank(other.state) : mine < theirs
+  func shouldBeShown(insteadOf other: TaskProgressSnapshot) -> Bool {
+    let mine = Self.lifecyclePosition(ofState: desired)
+    let theirs = Self.lifecyclePosition(ofState: other.desired)
+    return mine == theirs
+      ? Self.lifecyclePosition(ofState: state) < Self.lifecyclePosition(ofState: other.state) : mine < theirs
   }
 
   /// The task's error as shown instead of its progress bar: one line, truncated at 75 bytes.
@@ -80,7 +81,8 @@ struct TaskProgressSnapshot {
   func showProgress(id: String, finalStateRank end: Int, printer: inout ProgressPrinter) {
     if !error.isEmpty { return printer.showStatus(id: id, status: shortError) }
     printer.showStatus(
-      id: id, status: state.padded(to: 9), current: Self.stateRank(state), total: end, hidesCounts: true)
+      id: id, status: state.padded(to: 9), current: Self.lifecyclePosition(ofState: state), total: end,
+      hidesCounts: true)
   }
 }
 
@@ -113,7 +115,7 @@ private struct ReplicatedServiceProgressDisplay: TaskProgressDisplay {
     }
     var bySlot = SortedMap<Int64, TaskProgressSnapshot>()
     for task in tasks where task.isKnown {
-      if let other = bySlot[task.slot], !task.takesDisplayPriority(over: other) { continue }
+      if let other = bySlot[task.slot], !task.shouldBeShown(insteadOf: other) { continue }
       if !task.node.isEmpty, !activeNodes.contains(task.node) { continue }
       bySlot[task.slot] = task
     }
@@ -147,7 +149,7 @@ private struct GlobalServiceProgressDisplay: TaskProgressDisplay {
   ) throws(CLIError) -> Bool {
     var byNode = SortedMap<String, TaskProgressSnapshot>()
     for task in tasks where task.isKnown {
-      if let other = byNode[task.node], !task.takesDisplayPriority(over: other) { continue }
+      if let other = byNode[task.node], !task.shouldBeShown(insteadOf: other) { continue }
       byNode[task.node] = task
     }
     if !isInitialized {
@@ -202,7 +204,8 @@ private struct ReplicatedJobProgressDisplay: TaskProgressDisplay {
     var bySlot: [Int64: TaskProgressSnapshot] = [:]
     for task in tasks where task.iteration == iteration && task.isKnown {
       if let other = bySlot[task.slot],
-        TaskProgressSnapshot.stateRank(other.state) <= TaskProgressSnapshot.stateRank(task.state)
+        TaskProgressSnapshot.lifecyclePosition(ofState: other.state)
+          <= TaskProgressSnapshot.lifecyclePosition(ofState: task.state)
       {
         continue
       }
@@ -213,7 +216,7 @@ private struct ReplicatedJobProgressDisplay: TaskProgressDisplay {
     for slot in 0..<Int64(bySlot.count) {
       let task = bySlot[slot] ?? TaskProgressSnapshot(missingSlot: slot)
       if total <= barLimit { task.showProgress(id: "\(task.slot + 1)/\(total)", finalStateRank: 10, printer: &printer) }
-      if TaskProgressSnapshot.stateRank(task.state) < 10 { active += 1 }
+      if TaskProgressSnapshot.lifecyclePosition(ofState: task.state) < 10 { active += 1 }
       if task.state == "complete" { complete += 1 }
     }
     showOverallProgress(active: active, complete: complete, printer: &printer)
@@ -259,7 +262,8 @@ private struct GlobalJobProgressDisplay: TaskProgressDisplay {
     var byNode = SortedMap<String, TaskProgressSnapshot>()
     for task in tasks where task.iteration == iteration && task.isKnown && nodes.contains(task.node) {
       if let other = byNode[task.node],
-        TaskProgressSnapshot.stateRank(other.state) <= TaskProgressSnapshot.stateRank(task.state)
+        TaskProgressSnapshot.lifecyclePosition(ofState: other.state)
+          <= TaskProgressSnapshot.lifecyclePosition(ofState: task.state)
       {
         continue
       }

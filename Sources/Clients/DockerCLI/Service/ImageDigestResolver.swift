@@ -7,7 +7,7 @@ import SimBase
 enum ImageDigestResolver {
   /// Adds the default tag to the task's image if it has none. If `queryRegistry` is true, also sets the image's digest
   /// and platforms from the registry. Returns a warning if that query fails.
-  static func pinImageDigest(
+  static func pinImageDigestReturningWarning(
     in task: inout GoValue, queryRegistry asksRegistry: Bool, authorization: String?, engine: DaemonClient
   )
     -> String?

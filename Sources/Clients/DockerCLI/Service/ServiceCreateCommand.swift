@@ -39,7 +39,7 @@ enum ServiceCreateCommand {
     let image = spec["TaskTemplate"]["ContainerSpec"]["Image"].string ?? ""
     let authorization =
       flags.isOn("with-registry-auth") ? RegistryCredentialLookup(session: session).authHeader(for: image) : nil
-    let warning = ImageDigestResolver.pinImageDigest(
+    let warning = ImageDigestResolver.pinImageDigestReturningWarning(
       in: &spec["TaskTemplate"], queryRegistry: !flags.isOn("no-resolve-image"), authorization: authorization,
       engine: engine)
     let headers = authorization.map { [HTTPHeader("X-Registry-Auth", $0)] } ?? []

@@ -42,7 +42,7 @@ enum ServiceLogsCommand {
     let stream = try engine.openStream(method: "GET", path: "/\(path)/\(pathEscaped(name))/logs", query: query)
     defer { stream.close() }
     if isTTY || isRaw {
-      return try ContainerOutputReader(stream: stream, isFramed: !isTTY).copy(to: call.session)
+      return try ContainerOutputReader(stream: stream, isFramed: !isTTY).copyOutput(to: call.session)
     }
     var lines = ServiceLogFormatter(call: call, padding: padding)
     var failure: CLIError?

@@ -46,20 +46,21 @@ struct ServiceSpecBuilder {
     let replicas: GoValue? = flags.isSet("replicas") ? .uint(flags.uintValue("replicas")) : nil
     let concurrent: GoValue? = flags.isSet("max-concurrent") ? .uint(flags.uintValue("max-concurrent")) : nil
     let word = flags.stringValue("mode")
-    func rejectFlagForMode(isGiven: Bool, flag: String, allowedModes modes: String) throws(CLIError) {
+    func rejectModeSpecificFlag(isGiven: Bool, flag: String, allowedModes modes: String) throws(CLIError) {
       if isGiven { throw CLIError("\(flag) can only be used with \(modes) mode") }
     }
     switch word {
     case "global", "global-job":
-      try rejectFlagForMode(isGiven: replicas != nil, flag: "replicas", allowedModes: "replicated or replicated-job")
-      try rejectFlagForMode(
+      try rejectModeSpecificFlag(
+        isGiven: replicas != nil, flag: "replicas", allowedModes: "replicated or replicated-job")
+      try rejectModeSpecificFlag(
         isGiven: flags.uintValue("replicas-max-per-node") > 0, flag: "replicas-max-per-node",
         allowedModes: "replicated or replicated-job")
-      try rejectFlagForMode(isGiven: concurrent != nil, flag: "max-concurrent", allowedModes: "replicated-job")
+      try rejectModeSpecificFlag(isGiven: concurrent != nil, flag: "max-concurrent", allowedModes: "replicated-job")
       mode[word == "global" ? "Global" : "GlobalJob"] = .zero(
         word == "global" ? "swarm.GlobalService" : "swarm.GlobalJob")
     case "replicated":
-      try rejectFlagForMode(isGiven: concurrent != nil, flag: "max-concurrent", allowedModes: "replicated-job")
+      try rejectModeSpecificFlag(isGiven: concurrent != nil, flag: "max-concurrent", allowedModes: "replicated-job")
       mode["Replicated"] = .zero("swarm.ReplicatedService")
       if let replicas { mode["Replicated"]["Replicas"] = replicas }
     case "replicated-job":

@@ -33,7 +33,7 @@ enum ServiceUpdateCommand {
     } else {
       query["registryAuthFrom"] = "spec"
     }
-    let warning = ImageDigestResolver.pinImageDigest(
+    let warning = ImageDigestResolver.pinImageDigestReturningWarning(
       in: &service["Spec"]["TaskTemplate"], queryRegistry: flags.isSet("image") && !flags.isOn("no-resolve-image"),
       authorization: headers.first?.value, engine: engine)
     let answer = try sendServiceUpdate(service, to: engine, query: query, headers: headers)

@@ -50,7 +50,7 @@ enum StackDeployCommand {
     try deployment.createNetworks()
     try deployment.deploySecretsOrConfigs(kind: "secret", definitions: file.secrets)
     try deployment.deploySecretsOrConfigs(kind: "config", definitions: file.configs)
-    let services = try deployment.deployServices()
+    let services = try deployment.deployServicesReturningIDs()
     if call.flags.isOn("detach") { return }
     var failures = CLIErrorCollector()
     for id in services {
@@ -139,7 +139,7 @@ private struct StackDeployer {
     var request = GoValue.zero("network.CreateRequest")
     request["Name"] = .string(name)
     request["Driver"] = .string(json["driver"].string ?? "overlay")
-    request["Labels"] = .goStringMap(namespace.addingStackLabel(json["labels"]))
+    request["Labels"] = .goStringMap(namespace.addingStackLabel(toLabels: json["labels"]))
     if !json["driver_opts"].isNull { request["Options"] = .goStringMap(json["driver_opts"].stringMap) }
     request["Internal"] = .bool(json["internal"].bool ?? false)
     request["Attachable"] = .bool(json["attachable"].bool ?? false)
@@ -169,7 +169,7 @@ private struct StackDeployer {
       let full = namespace.fullName(of: json, key: name)
       var spec = GoValue.zero(kind == "secret" ? "swarm.SecretSpec" : "swarm.ConfigSpec")
       spec["Name"] = .string(full)
-      spec["Labels"] = .goStringMap(namespace.addingStackLabel(json["labels"]))
+      spec["Labels"] = .goStringMap(namespace.addingStackLabel(toLabels: json["labels"]))
       if let driver = json["driver"].string, kind == "secret" {
         spec["Driver"]["Name"] = .string(driver)
         spec["Driver"]["Options"] = .goStringMap(json["driver_opts"].stringMap)
@@ -205,7 +205,7 @@ private struct StackDeployer {
   }
 
   /// Creates or updates the stack's services and returns their IDs.
-  func deployServices() throws(CLIError) -> [String] {
+  func deployServicesReturningIDs() throws(CLIError) -> [String] {
     let converter = StackServiceConverter(namespace: namespace, file: file, session: session)
     var specs: [(name: String, spec: GoValue)] = []
     for (name, service) in file.services {
@@ -227,7 +227,7 @@ private struct StackDeployer {
         session.print("Creating service \(full)")
         var spec = spec
         let asksRegistry = call.flags.stringValue("resolve-image") != "never"
-        _ = ImageDigestResolver.pinImageDigest(
+        _ = ImageDigestResolver.pinImageDigestReturningWarning(
           in: &spec["TaskTemplate"], queryRegistry: asksRegistry, authorization: login, engine: engine)
         do throws(CLIError) {
           ids.append(
@@ -262,7 +262,7 @@ private struct StackDeployer {
     if !asksRegistry, isSameImage { service["Spec"]["TaskTemplate"]["ContainerSpec"]["Image"] = stored }
     // Keeps `ForceUpdate`, which every deployment would otherwise reset.
     service["Spec"]["TaskTemplate"]["ForceUpdate"] = forced
-    let warning = ImageDigestResolver.pinImageDigest(
+    let warning = ImageDigestResolver.pinImageDigestReturningWarning(
       in: &service["Spec"]["TaskTemplate"], queryRegistry: asksRegistry, authorization: login, engine: engine)
     do throws(CLIError) {
       let answer = try ServiceUpdateCommand.sendServiceUpdate(

@@ -43,7 +43,7 @@ struct StackNamespace {
   var filters: APIListFilters { APIListFilters(("label", "\(Self.label)=\(name)")) }
 
   /// Returns the given labels plus the stack's namespace label.
-  func addingStackLabel(_ json: JSON) -> SortedMap<String, String> {
+  func addingStackLabel(toLabels json: JSON) -> SortedMap<String, String> {
     var labels = json.stringMap
     labels[Self.label] = name
     return labels

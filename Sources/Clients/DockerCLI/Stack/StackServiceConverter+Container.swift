@@ -12,7 +12,7 @@ extension StackServiceConverter {
     func copyBoolField(fromKey key: String, toField field: String) { spec[field] = .bool(service[key].bool ?? false) }
     func goStringSliceOrNil(_ texts: [String]) -> GoValue { .stringSlice(texts.isEmpty ? nil : texts) }
     copyStringField(fromKey: "image", toField: "Image")
-    spec["Labels"] = .goStringMap(namespace.addingStackLabel(service["labels"]))
+    spec["Labels"] = .goStringMap(namespace.addingStackLabel(toLabels: service["labels"]))
     spec["Command"] = goStringSliceOrNil(service["entrypoint"].stringElements)
     spec["Args"] = goStringSliceOrNil(service["command"].stringElements)
     copyStringField(fromKey: "hostname", toField: "Hostname")

@@ -46,7 +46,7 @@ extension StackServiceConverter {
     options["NoCopy"] = .bool(json["nocopy"].bool ?? false)
     options["Subpath"] = .string(json["subpath"].string ?? "")
     if declared["external"].bool == true { return options }
-    options["Labels"] = .goStringMap(namespace.addingStackLabel(declared["labels"]))
+    options["Labels"] = .goStringMap(namespace.addingStackLabel(toLabels: declared["labels"]))
     if !declared["driver"].isNull || !declared["driver_opts"].isNull {
       options["DriverConfig"]["Name"] = .string(declared["driver"].string ?? "")
       options["DriverConfig"]["Options"] = .goStringMap(declared["driver_opts"].stringMap)

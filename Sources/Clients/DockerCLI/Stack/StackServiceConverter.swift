@@ -14,7 +14,7 @@ struct StackServiceConverter {
   func makeServiceSpec(name: String, definition service: JSON) throws(CLIError) -> GoValue {
     let deploy = service["deploy"]
     var spec = GoValue.zero("swarm.ServiceSpec")
-    var labels = namespace.addingStackLabel(deploy["labels"])
+    var labels = namespace.addingStackLabel(toLabels: deploy["labels"])
     labels[StackNamespace.imageLabel] = service["image"].string ?? ""
     spec["Name"] = .string(namespace.prefixedName(name))
     spec["Labels"] = .goStringMap(labels)

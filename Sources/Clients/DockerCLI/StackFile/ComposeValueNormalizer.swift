@@ -29,7 +29,7 @@ package enum ComposeValueNormalizer {
   }
 
   /// Converts `K: v` or `- K=v` to a map of strings.
-  package static func toStringMap(_ json: JSON) -> SortedMap<String, String> {
+  package static func keyValuePairsAsStringMap(_ json: JSON) -> SortedMap<String, String> {
     SortedMap((keyValuePairsAsObject(json).fields ?? []).map { ($0.key, scalarToString($0.value)) })
   }
 }

@@ -49,7 +49,7 @@ struct MergedStackFile {
       if document.version != version {
         throw CLIError("version mismatched between two composefiles : \(version) and \(document.version)")
       }
-      try unsupportedKeys.recordKeysAndRejectForbidden(in: document.root, explainsErrors: explains)
+      try unsupportedKeys.checkAndRecordServiceKeys(in: document.root, addsAdviceToErrors: explains)
       let root =
         interpolates ? try StackFileInterpolator(host: session.host).interpolateDocument(document.root) : document.root
       guard let minor = (0...13).first(where: { document.version == "3.\($0)" }) else {

@@ -19,7 +19,7 @@ struct ParsedStackFile {
       pairs.allSatisfy({ (try? $0.key.resolvedScalar()) == $0.key.text.map(YAMLScalar.text) })
     else { throw CLIError("top-level object must be a mapping") }
     do throws(YAMLError) { root = try JSON(node) } catch { throw CLIError(error.message) }
-    try recordDatesAndRejectNonFinite(in: node)
+    try collectDatesAndValidateNumbers(in: node)
   }
 
   /// The file format version. A missing version or `3` means the newest, 3.13.
@@ -30,10 +30,10 @@ struct ParsedStackFile {
 
   /// Records every date scalar under the YAML node, and throws if a number is infinite or NaN. Both need special
   /// handling because JSON cannot represent them.
-  private mutating func recordDatesAndRejectNonFinite(in node: YAMLNode) throws(CLIError) {
+  private mutating func collectDatesAndValidateNumbers(in node: YAMLNode) throws(CLIError) {
     switch node.content {
-    case .sequence(let elements): for element in elements { try recordDatesAndRejectNonFinite(in: element) }
-    case .mapping(let pairs): for pair in pairs { try recordDatesAndRejectNonFinite(in: pair.value) }
+    case .sequence(let elements): for element in elements { try collectDatesAndValidateNumbers(in: element) }
+    case .mapping(let pairs): for pair in pairs { try collectDatesAndValidateNumbers(in: pair.value) }
     case .scalar:
       let scalar = try? node.resolvedScalar()
       if case .date(let text) = scalar { dates.append(text) }

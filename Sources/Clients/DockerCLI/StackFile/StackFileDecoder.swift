@@ -47,7 +47,7 @@ struct StackFileDecoder {
     case .signed, .unsigned: return .int(value.int ?? Int64(exactly: (value.double ?? 0).rounded(.towardZero)) ?? 0)
     case .duration:
       guard let duration = Duration(go: value.string ?? "") else {
-        throw FlagError(Duration.goParseErrorMessage(of: value.string ?? ""))
+        throw FlagError(Duration.goParseErrorMessage(for: value.string ?? ""))
       }
       return .int(duration.nanoseconds)
     case .size: return .int(try parseByteSize(value.string ?? ""))
@@ -58,7 +58,7 @@ struct StackFileDecoder {
     case .textOrTexts: return decodeValue(.array(ComposeValueNormalizer.toList(value)), as: .list(.text), at: keyPath)
     case .exposed: return .array(value.stringElements.map(JSON.string))
     case .labels, .options:
-      return .object(ComposeValueNormalizer.toStringMap(value).map { .init($0.key, .string($0.value)) })
+      return .object(ComposeValueNormalizer.keyValuePairsAsStringMap(value).map { .init($0.key, .string($0.value)) })
     case .variables:
       let variables = SortedMap(
         (ComposeValueNormalizer.keyValuePairsAsObject(value).fields ?? []).map { ($0.key, $0.value) })

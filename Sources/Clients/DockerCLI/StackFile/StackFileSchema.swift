@@ -12,7 +12,8 @@ enum StackFileSchema {
       Key("cgroupns_mode", since: 9),
       Key("cgroup_parent"), Key("command", .command), Key("configs", .references, since: 3), Key("container_name"),
       Key(
-        "credential_spec", recordRejectingUnknownKeys(Key("config", since: 8), Key("file"), Key("registry")), since: 3),
+        "credential_spec", mappingTypeRejectingUnknownKeys(Key("config", since: 8), Key("file"), Key("registry")),
+        since: 3),
       uniqueStringListField("depends_on"), Key("deploy", .record(deploy), rule: StackValidationRule(deploy).orNull),
       uniqueStringListField("devices"),
       Key("dns", .textOrTexts, title: "DNS"), Key("dns_search", .textOrTexts), Key("domainname", title: "domainname"),
@@ -49,13 +50,13 @@ enum StackFileSchema {
     required: ["type"],
     [
       Key("type"), Key("source"), Key("target"), Key("read_only", .truth), Key("consistency"),
-      Key("bind", recordIgnoringUnknownKeys(Key("propagation")), kept: .always),
+      Key("bind", mappingTypeIgnoringUnknownKeys(Key("propagation")), kept: .always),
       Key(
-        "volume", recordIgnoringUnknownKeys(Key("nocopy", .truth), Key("subpath", rule: .any, title: "subpath")),
+        "volume", mappingTypeIgnoringUnknownKeys(Key("nocopy", .truth), Key("subpath", rule: .any, title: "subpath")),
         kept: .always),
       Key(
         "tmpfs",
-        recordIgnoringUnknownKeys(Key("size", .signed, rule: StackValidationRule(.integer, demand: .notNegative))),
+        mappingTypeIgnoringUnknownKeys(Key("size", .signed, rule: StackValidationRule(.integer, demand: .notNegative))),
         kept: .always, since: 6),
     ])
 
@@ -72,18 +73,18 @@ enum StackFileSchema {
 
   static let ulimit = StackMappingSchema(required: ["soft", "hard"], [Key("soft", .signed), Key("hard", .signed)])
 
-  private static let logging = recordRejectingUnknownKeys(
+  private static let logging = mappingTypeRejectingUnknownKeys(
     Key("driver"),
     Key("options", .options, rule: .mappingRule(keys: .any, valueRule: StackValidationRule(.string, .number, .null))))
 
-  private static let healthcheck = recordRejectingUnknownKeys(
+  private static let healthcheck = mappingTypeRejectingUnknownKeys(
     Key("test", .test), Key("timeout", .duration, kept: .always, rule: healthDuration),
     Key("interval", .duration, kept: .always, rule: healthDuration),
     Key("retries", .unsigned, kept: .always, rule: StackValidationRule(.number)),
     Key("start_period", .duration, kept: .always, since: 4), Key("start_interval", .duration, kept: .always, since: 12),
     Key("disable", .truth))
-  private static let healthDuration = StackValidationRule(for: .duration).applyingSince(
-    minorVersion: 4, earlierRule: StackValidationRule(.string))
+  private static let healthDuration = StackValidationRule(for: .duration).withFallback(
+    beforeMinorVersion: 4, rule: StackValidationRule(.string))
 
   // MARK: Deployment
 
@@ -92,33 +93,36 @@ enum StackFileSchema {
     Key("rollback_config", update, kept: .always, since: 7),
     Key(
       "resources",
-      recordRejectingUnknownKeys(Key("limits", limits, kept: .always), Key("reservations", reservations, kept: .always))
+      mappingTypeRejectingUnknownKeys(
+        Key("limits", limits, kept: .always), Key("reservations", reservations, kept: .always))
     ),
     Key("restart_policy", restart, kept: .always), Key("placement", placement), Key("endpoint_mode", since: 2),
   ])
 
-  private static let update = recordRejectingUnknownKeys(
+  private static let update = mappingTypeRejectingUnknownKeys(
     Key("parallelism", .unsigned, kept: .always), Key("delay", .duration), Key("failure_action"),
     Key("monitor", .duration), Key("max_failure_ratio", .fraction),
     Key("order", since: 4, rule: StackValidationRule(.string, demand: .word(["start-first", "stop-first"]))))
 
   private static let cpus = Key("cpus", title: "cpus")
   private static let memory = Key("memory", .size, title: "memory")
-  private static let limits = recordRejectingUnknownKeys(cpus, memory, Key("pids", .signed, since: 9))
-  private static let reservations = recordRejectingUnknownKeys(
+  private static let limits = mappingTypeRejectingUnknownKeys(cpus, memory, Key("pids", .signed, since: 9))
+  private static let reservations = mappingTypeRejectingUnknownKeys(
     cpus, memory,
     Key(
-      "generic_resources", .list(recordRejectingUnknownKeys(Key("discrete_resource_spec", resource, kept: .always))),
+      "generic_resources",
+      .list(mappingTypeRejectingUnknownKeys(Key("discrete_resource_spec", resource, kept: .always))),
       since: 5))
-  private static let resource = recordRejectingUnknownKeys(
+  private static let resource = mappingTypeRejectingUnknownKeys(
     Key("kind", kept: .always), Key("value", .signed, kept: .always, rule: StackValidationRule(.number)))
 
-  private static let restart = recordRejectingUnknownKeys(
+  private static let restart = mappingTypeRejectingUnknownKeys(
     Key("condition"), Key("delay", .duration, kept: .always), Key("max_attempts", .unsigned, kept: .always),
     Key("window", .duration, kept: .always))
 
-  private static let placement = recordRejectingUnknownKeys(
-    Key("constraints", .list(.text)), Key("preferences", .list(recordRejectingUnknownKeys(Key("spread"))), since: 3),
+  private static let placement = mappingTypeRejectingUnknownKeys(
+    Key("constraints", .list(.text)),
+    Key("preferences", .list(mappingTypeRejectingUnknownKeys(Key("spread"))), since: 3),
     Key("max_replicas_per_node", .unsigned, since: 8))
 
   // MARK: Networks, volumes, secrets and configs
@@ -129,7 +133,8 @@ enum StackFileSchema {
       Key("name", since: 5), Key("driver"), Key("driver_opts", .options),
       Key(
         "ipam",
-        recordRejectingUnknownKeys(Key("driver"), Key("config", .list(recordRejectingUnknownKeys(Key("subnet")))))),
+        mappingTypeRejectingUnknownKeys(
+          Key("driver"), Key("config", .list(mappingTypeRejectingUnknownKeys(Key("subnet")))))),
       Key("external", .external),
       Key("internal", .truth), Key("attachable", .truth, since: 2), labels,
     ])
@@ -141,33 +146,35 @@ enum StackFileSchema {
       Key("x-cluster-spec", cluster, kept: .always, since: 10),
     ])
 
-  static let secret = makeSecretOrConfigRecord(driverFields: [
+  static let secret = makeSecretOrConfigSchema(driverFields: [
     Key("driver", since: 8), Key("driver_opts", .options, since: 8),
   ])
-  static let config = makeSecretOrConfigRecord(driverFields: [])
+  static let config = makeSecretOrConfigSchema(driverFields: [])
 
-  private static func makeSecretOrConfigRecord(driverFields drivers: [Key]) -> StackMappingSchema {
+  private static func makeSecretOrConfigSchema(driverFields drivers: [Key]) -> StackMappingSchema {
     let common = [
-      Key("name", since: 5), Key("file"), Key("external", .external, rule: .externalFieldRule(allowsUnknownKeys: true)),
+      Key("name", since: 5), Key("file"),
+      Key("external", .external, rule: .ruleForExternalField(allowsUnknownKeys: true)),
       labels,
     ]
     return StackMappingSchema(extendsSince: 7, common + drivers + [Key("template_driver", since: 8)])
   }
 
-  private static let cluster = recordIgnoringUnknownKeys(
+  private static let cluster = mappingTypeIgnoringUnknownKeys(
     Key("group"), Key("access_mode", access, kept: .always),
     Key(
-      "accessibility_requirements", recordIgnoringUnknownKeys(Key("requisite", places), Key("preferred", places)),
+      "accessibility_requirements", mappingTypeIgnoringUnknownKeys(Key("requisite", places), Key("preferred", places)),
       kept: .always),
     Key(
-      "capacity_range", recordIgnoringUnknownKeys(Key("required_bytes", .size), Key("limit_bytes", .size)),
+      "capacity_range", mappingTypeIgnoringUnknownKeys(Key("required_bytes", .size), Key("limit_bytes", .size)),
       kept: .always),
-    Key("secrets", .list(recordIgnoringUnknownKeys(Key("key"), Key("secret"))), rule: .any), Key("availability"))
-  private static let access = recordIgnoringUnknownKeys(
+    Key("secrets", .list(mappingTypeIgnoringUnknownKeys(Key("key"), Key("secret"))), rule: .any), Key("availability"))
+  private static let access = mappingTypeIgnoringUnknownKeys(
     Key("scope"), Key("sharing"),
-    Key("mount_volume", recordIgnoringUnknownKeys(Key("fs_type"), Key("mount_flags", .list(.text))), kept: .always),
-    Key("block_volume", recordIgnoringUnknownKeys(), kept: .always))
-  private static let places = StackValueType.list(recordIgnoringUnknownKeys(Key("segments", .labels)))
+    Key(
+      "mount_volume", mappingTypeIgnoringUnknownKeys(Key("fs_type"), Key("mount_flags", .list(.text))), kept: .always),
+    Key("block_volume", mappingTypeIgnoringUnknownKeys(), kept: .always))
+  private static let places = StackValueType.list(mappingTypeIgnoringUnknownKeys(Key("segments", .labels)))
 
   // MARK: Helpers
 
@@ -178,10 +185,10 @@ enum StackFileSchema {
     Key(key, .list(.text), since: since, rule: .distinctTexts)
   }
 
-  private static func recordRejectingUnknownKeys(_ fields: Key...) -> StackValueType {
+  private static func mappingTypeRejectingUnknownKeys(_ fields: Key...) -> StackValueType {
     .record(StackMappingSchema(fields))
   }
-  private static func recordIgnoringUnknownKeys(_ fields: Key...) -> StackValueType {
+  private static func mappingTypeIgnoringUnknownKeys(_ fields: Key...) -> StackValueType {
     .record(StackMappingSchema(openSince: 0, fields))
   }
 }

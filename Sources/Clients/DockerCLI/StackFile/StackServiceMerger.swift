@@ -17,7 +17,7 @@ enum StackServiceMerger {
   }
 
   private static func mergeRecords(base old: JSON, override new: JSON, schema record: StackMappingSchema) -> JSON {
-    var result = mergedExtensions(old, .object(record.extensionFields(of: new)))
+    var result = mergeExtensionValues(base: old, override: .object(record.extensionFields(of: new)))
     for field in record.fields {
       result[field: field.key] =
         old[field: field.key].map { mergeValues(base: $0, override: new[field.key], type: field.shape) }
@@ -64,9 +64,9 @@ enum StackServiceMerger {
   }
 
   /// Merges `x-` extension values, which have no schema: mappings recursively, lists by appending.
-  private static func mergedExtensions(_ old: JSON, _ new: JSON) -> JSON {
+  private static func mergeExtensionValues(base old: JSON, override new: JSON) -> JSON {
     if old.fields != nil, new.fields != nil {
-      return mergeMappings(base: old, override: new, combine: mergedExtensions)
+      return mergeMappings(base: old, override: new, combine: mergeExtensionValues)
     }
     if let elements = old.array, let others = new.array { return .array(elements + others) }
     return new

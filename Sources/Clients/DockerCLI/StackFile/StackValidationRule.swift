@@ -57,18 +57,18 @@ struct StackValidationRule: Sendable {
       case .signed, .unsigned: Self(.integer)
       case .fraction: Self(.number)
       case .duration: Self(.string, demand: .duration)
-      case .command, .test: .oneOf(.text, .listRule(.text))
+      case .command, .test: .oneOf(.text, .listRule(forElements: .text))
       case .textOrTexts: .oneOf(.text, .distinctTexts)
-      case .exposed: .listRule(Self(.string, .number), distinct: true)
+      case .exposed: .listRule(forElements: Self(.string, .number), requiresUniqueItems: true)
       case .labels, .variables, .hosts:
         .oneOf(
           .mappingRule(keys: .any, valueRule: Self(.string, .number, .null), rejectsOtherKeys: true), .distinctTexts)
       case .options: .mappingRule(keys: .any, valueRule: Self(.string, .number))
-      case .ports: .listRule(.port, distinct: true)
+      case .ports: .listRule(forElements: .port, requiresUniqueItems: true)
       case .mounts:
-        .listRule(.oneOf(.text, Self(StackFileSchema.mount))).applyingSince(
-          minorVersion: 2, earlierRule: .distinctTexts)
-      case .references: .listRule(.oneOf(.text, Self(StackFileSchema.reference)))
+        .listRule(forElements: .oneOf(.text, Self(StackFileSchema.mount))).withFallback(
+          beforeMinorVersion: 2, rule: .distinctTexts)
+      case .references: .listRule(forElements: .oneOf(.text, Self(StackFileSchema.reference)))
       case .attachments:
         .oneOf(
           .distinctTexts,
@@ -76,8 +76,8 @@ struct StackValidationRule: Sendable {
             keys: .plain, valueRule: .oneOf(Self(StackFileSchema.attachment), Self(.null)), rejectsOtherKeys: true))
       case .ulimits: .mappingRule(keys: .smallLetters, valueRule: .oneOf(Self(.integer), Self(StackFileSchema.ulimit)))
       case .build: .oneOf(.text, Self(StackFileSchema.build))
-      case .external: .externalFieldRule(allowsUnknownKeys: false)
-      case .list(let element): .listRule(Self(for: element))
+      case .external: .ruleForExternalField(allowsUnknownKeys: false)
+      case .list(let element): .listRule(forElements: Self(for: element))
       case .record(let record): Self(record)
       }
   }
@@ -101,12 +101,12 @@ struct StackValidationRule: Sendable {
   }()
 
   static let any = StackValidationRule()
-  static let distinctTexts = listRule(.text, distinct: true)
+  static let distinctTexts = listRule(forElements: .text, requiresUniqueItems: true)
   private static let text = StackValidationRule(.string)
   private static let port = oneOf(
     StackValidationRule(.number, demand: .ports), StackValidationRule(.string, demand: .ports),
     StackValidationRule(StackFileSchema.port)
-  ).applyingSince(minorVersion: 2, earlierRule: StackValidationRule(.string, .number, demand: .ports))
+  ).withFallback(beforeMinorVersion: 2, rule: StackValidationRule(.string, .number, demand: .ports))
 
   /// This rule, extended to also allow `null`.
   var orNull: StackValidationRule {
@@ -115,7 +115,7 @@ struct StackValidationRule: Sendable {
     return rule
   }
 
-  func applyingSince(minorVersion minor: Int, earlierRule before: StackValidationRule) -> StackValidationRule {
+  func withFallback(beforeMinorVersion minor: Int, rule before: StackValidationRule) -> StackValidationRule {
     Self(demand: .since(minor, self, before: before))
   }
 
@@ -127,12 +127,14 @@ struct StackValidationRule: Sendable {
     Self(.mapping, demand: .entries(names, entry, refusesOthers: refusesOthers))
   }
 
-  static func externalFieldRule(allowsUnknownKeys isOpen: Bool) -> StackValidationRule {
+  static func ruleForExternalField(allowsUnknownKeys isOpen: Bool) -> StackValidationRule {
     Self(
       .boolean, .mapping, demand: .fields(StackMappingSchema(openSince: isOpen ? 0 : .max, [StackSchemaField("name")])))
   }
 
-  private static func listRule(_ element: StackValidationRule, distinct: Bool = false) -> StackValidationRule {
+  private static func listRule(forElements element: StackValidationRule, requiresUniqueItems distinct: Bool = false)
+    -> StackValidationRule
+  {
     Self(.list, demand: .elements(element, areDistinct: distinct))
   }
 

@@ -33,9 +33,9 @@ struct UnsupportedStackKeyChecker {
 
   /// Records which keys the file's services use, and throws if a key is forbidden in stacks. The error optionally
   /// includes advice.
-  mutating func recordKeysAndRejectForbidden(in document: JSON, explainsErrors explains: Bool) throws(CLIError) {
+  mutating func checkAndRecordServiceKeys(in document: JSON, addsAdviceToErrors explains: Bool) throws(CLIError) {
     for service in document["services"].fields ?? [] { keys.formUnion((service.value.fields ?? []).map(\.key)) }
-    guard let found = formatKeyReasons(by: Self.forbidden) else { return }
+    guard let found = formatSeenKeys(withReasons: Self.forbidden) else { return }
     throw CLIError(
       explains
         ? "Compose file contains unsupported options:\n\n\(found)" : "Configuration contains forbidden properties")
@@ -45,13 +45,13 @@ struct UnsupportedStackKeyChecker {
   var warnings: [String] {
     let ignored = keys.intersection(Self.unsupported).sorted().joined(separator: ", ")
     var paragraphs = ignored.isEmpty ? [] : ["Ignoring unsupported options: \(ignored)\n"]
-    if let found = formatKeyReasons(by: Self.deprecated) {
+    if let found = formatSeenKeys(withReasons: Self.deprecated) {
       paragraphs.append("Ignoring deprecated options:\n\n\(found)")
     }
     return paragraphs
   }
 
-  private func formatKeyReasons(by reasons: [String: String]) -> String? {
+  private func formatSeenKeys(withReasons reasons: [String: String]) -> String? {
     let lines = keys.sorted().compactMap { key in reasons[key].map { "\(key): \($0)\n" } }
     return lines.isEmpty ? nil : lines.joined(separator: "\n")
   }

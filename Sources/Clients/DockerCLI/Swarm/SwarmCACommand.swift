@@ -39,7 +39,7 @@ enum SwarmCACommand {
       for name in ["ca-cert", "ca-key", "cert-expiry", "external-ca"] where flags.isSet(name) {
         throw CLIError("`--\(name)` flag requires the `--rotate` flag to update the CA")
       }
-      return try printRootCertificate(cluster, in: call.session)
+      return try printRootCertificate(ofSwarm: cluster, in: call.session)
     }
     if flags.isSet("external-ca"), !flags.isSet("ca-cert") {
       throw CLIError(
@@ -62,10 +62,10 @@ enum SwarmCACommand {
     if flags.isOn("detach") { return }
     try waitForRotation(in: call.session, isQuiet: flags.isOn("quiet"))
     if flags.isOn("quiet") { return }
-    try printRootCertificate(GoValue(try engine.get("/swarm"), as: "swarm.Swarm"), in: call.session)
+    try printRootCertificate(ofSwarm: GoValue(try engine.get("/swarm"), as: "swarm.Swarm"), in: call.session)
   }
 
-  private static func printRootCertificate(_ cluster: GoValue, in session: CLISession) throws(CLIError) {
+  private static func printRootCertificate(ofSwarm cluster: GoValue, in session: CLISession) throws(CLIError) {
     let root = cluster["TLSInfo"]["TrustRoot"].string ?? ""
     if root.isEmpty { throw CLIError("No CA information available") }
     session.print(root.trimmed())

@@ -13,7 +13,9 @@ package struct LabDockerContextManager {
   }
 
   /// Creates a context, or updates the context of that name if this lab owns it.
-  package func saveContext(_ name: String, host: String, description: String, isCurrent: Bool) throws(CLIError) {
+  package func saveContext(_ name: String, host: String, description: String, makesCurrent isCurrent: Bool)
+    throws(CLIError)
+  {
     if store.loadMetadata(of: name).map(isOwnedByThisLab) != true {
       try ContextCommands.checkNameIsAvailable(name, in: store.session)
     }

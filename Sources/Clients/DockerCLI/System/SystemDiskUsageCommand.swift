@@ -111,7 +111,7 @@ enum SystemDiskUsageCommand {
     }
     let images = (usage["Images"].array ?? []).flatMap { makeImageRows($0, isTruncated: false, now: now) }
     let containers = (usage["Containers"].array ?? []).map {
-      ContainerListCommand.makeTableRow($0, isTruncated: false, now: now).truncatingField("Size", from: "(")
+      ContainerListCommand.makeTableRow($0, isTruncated: false, now: now).truncatingField("Size", atFirst: "(")
     }
     let lists = [
       try formatJSONList(named: "Images", rows: images), try formatJSONList(named: "Containers", rows: containers),
@@ -164,7 +164,7 @@ enum SystemDiskUsageCommand {
         title: "Containers space usage:", formatter: ContainerListCommand.listing,
         tableTemplate:
           "{{.ID}}\t{{.Image}}\t{{.Command}}\t{{.LocalVolumes}}\t{{.Size}}\t{{.RunningFor}}\t{{.Status}}\t{{.Names}}",
-        rows: containers.map { $0.truncatingField("Size", from: "(") }),
+        rows: containers.map { $0.truncatingField("Size", atFirst: "(") }),
       try formatSection(
         title: "Local Volumes space usage:", formatter: VolumeListCommand.listing,
         tableTemplate: "{{.Name}}\t{{.Links}}\t{{.Size}}",
@@ -182,7 +182,7 @@ enum SystemDiskUsageCommand {
 extension TableRow {
   /// Returns a copy of the row in which the field `name` is cut off at the first occurrence of `mark`. For example,
   /// cutting at `(` turns `0B (virtual 2MB)` into `0B`.
-  fileprivate func truncatingField(_ name: String, from mark: Character) -> TableRow {
+  fileprivate func truncatingField(_ name: String, atFirst mark: Character) -> TableRow {
     var row = self
     for index in row.fields.indices where row.fields[index].name == name {
       let text = row.fields[index].value.string ?? ""

@@ -28,7 +28,7 @@ enum SystemPruneCommand {
       return
     }
     var space: Int64 = 0
-    func pruneResources(kind: String, reportTitle title: String, responseKey key: String, query: URLQueryParameters)
+    func pruneResources(kind: String, reportTitle title: String, deletedListKey key: String, query: URLQueryParameters)
       throws(CLIError)
     {
       let answer = try engine.post("/\(kind)/prune", query: query)
@@ -36,12 +36,12 @@ enum SystemPruneCommand {
       space += answer["SpaceReclaimed"].int ?? 0
     }
     try pruneResources(
-      kind: "containers", reportTitle: "Deleted Containers:", responseKey: "ContainersDeleted", query: filters.query)
+      kind: "containers", reportTitle: "Deleted Containers:", deletedListKey: "ContainersDeleted", query: filters.query)
     try pruneResources(
-      kind: "networks", reportTitle: "Deleted Networks:", responseKey: "NetworksDeleted", query: filters.query)
+      kind: "networks", reportTitle: "Deleted Networks:", deletedListKey: "NetworksDeleted", query: filters.query)
     if takesVolumes {
       try pruneResources(
-        kind: "volumes", reportTitle: "Deleted Volumes:", responseKey: "VolumesDeleted", query: filters.query)
+        kind: "volumes", reportTitle: "Deleted Volumes:", deletedListKey: "VolumesDeleted", query: filters.query)
     }
     let images = try ImagePruneCommand.pruneImages(matching: filters, all: takesAll, engine: engine)
     call.session.write(images.text)
@@ -49,7 +49,7 @@ enum SystemPruneCommand {
     var query: URLQueryParameters = ["filters": filters.isEmpty ? "" : filters.text]
     if takesAll { query["all"] = "1" }
     try pruneResources(
-      kind: "build", reportTitle: "Deleted build cache objects:", responseKey: "CachesDeleted", query: query)
+      kind: "build", reportTitle: "Deleted build cache objects:", deletedListKey: "CachesDeleted", query: query)
     call.session.print(PruneReportFormatter.formatReclaimedSpace(space))
   }
 

@@ -25,7 +25,7 @@ enum SystemVersionCommand {
     } else {
       let document = JSON.object([
         .init("Client", clientVersionJSON(call.session)),
-        .init("Server", server.map(formattingComponentBuildTimes) ?? .null),
+        .init("Server", server.map(formatBuildTimesOfComponents) ?? .null),
       ])
       do throws(CLIError) {
         call.session.write(
@@ -90,7 +90,7 @@ enum SystemVersionCommand {
   }
 
   /// Reformats each component's `BuildTime` for display. The older top-level `BuildTime` is left unchanged.
-  private static func formattingComponentBuildTimes(_ server: JSON) -> JSON {
+  private static func formatBuildTimesOfComponents(_ server: JSON) -> JSON {
     func transformField(of json: JSON, key: String, using body: (JSON) -> JSON) -> JSON {
       .object((json.fields ?? []).map { $0.key == key ? .init(key, body($0.value)) : $0 })
     }

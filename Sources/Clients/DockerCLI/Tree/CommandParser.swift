@@ -134,7 +134,7 @@ extension CLICommand.Arity {
   /// of the sentence that suggests `--help`, usually `Run`.
   ///
   /// Source: docker/cli `cli/required.go`, which inconsistently also uses `See` and the typo `SRun`.
-  package func argumentCountError(_ count: Int) -> (text: String, hint: String)? {
+  package func errorMessage(forArgumentCount count: Int) -> (text: String, hint: String)? {
     func pluralizeArguments(count n: Int) -> String { n == 1 ? "1 argument" : "\(n) arguments" }
     switch self {
     case .none: return count == 0 ? nil : ("accepts no arguments", "Run")

@@ -14,7 +14,7 @@ package struct HelpTextFormatter {
 
   package var text: String {
     var sections = ["Usage:  " + command.usageLine(path: path), command.long ?? command.short]
-    if command.isExperimental { sections.append(Self.experimentalNotice(path)) }
+    if command.isExperimental { sections.append(Self.experimentalNotice(forCommandPath: path)) }
     if !command.aliases.isEmpty { sections.append("Aliases:\n  " + command.aliases.joined(separator: ", ")) }
     let options = command.options.filter { $0.isShownInHelp(for: swarmStatus) }
     if !options.isEmpty { sections.append("Options:\n" + Self.formatOptionList(options, width: width)) }
@@ -33,7 +33,7 @@ package struct HelpTextFormatter {
     return sections.filter { !$0.isEmpty }.joined(separator: "\n\n") + "\n"
   }
 
-  private static func experimentalNotice(_ path: String) -> String {
+  private static func experimentalNotice(forCommandPath path: String) -> String {
     """
     EXPERIMENTAL:
       \(path) is an experimental feature.

@@ -200,5 +200,5 @@ private func integerParseErrorReason(_ text: String, signed: Bool) -> String {
 /// Parses a duration as Go's `time.ParseDuration` does.
 package func parseGoDuration(_ text: String) throws(FlagError) -> Duration {
   if let duration = Duration(go: text) { return duration }
-  throw FlagError(Duration.goParseErrorMessage(of: text))
+  throw FlagError(Duration.goParseErrorMessage(for: text))
 }

@@ -24,7 +24,8 @@ package enum EnvVariableReader {
 
   /// Reads a file of `K=V` lines and `#` comments. If `inherits` is true, a line with only `K` takes its value from the
   /// CLI's own environment. Label files pass false.
-  package static func readEnvFile(_ path: String, in host: any CLIHost, inherits: Bool = true) throws(CLIError)
+  package static func readEnvFile(_ path: String, in host: any CLIHost, inheritsMissingValues inherits: Bool = true)
+    throws(CLIError)
     -> [String]
   {
     func invalidFileError(_ reason: String) -> CLIError { CLIError("invalid env file (\(path)): \(reason)") }

@@ -43,7 +43,7 @@ package enum VolumeListCommand {
     let labels = parseLabelMap(volume["Labels"])
     let unknown = GoValue.string("N/A")
     let cluster = volume["ClusterVolume"]
-    func valueIfClusterVolume(_ value: String) -> GoValue { cluster.isNull ? unknown : .string(value) }
+    func clusterColumnValue(_ value: String) -> GoValue { cluster.isNull ? unknown : .string(value) }
     return TableRow(
       "formatter.volumeContext",
       [
@@ -52,9 +52,9 @@ package enum VolumeListCommand {
         ("Labels", .string(joinedLabels(labels))),
         ("Links", usage["RefCount"].int.map { .string(String($0)) } ?? unknown),
         ("Size", usage["Size"].int.map { .string(formatDecimalSize(Double($0))) } ?? unknown),
-        ("Availability", valueIfClusterVolume(cluster["Spec"]["Availability"].string ?? "")),
-        ("Group", valueIfClusterVolume(cluster["Spec"]["Group"].string ?? "")),
-        ("Status", valueIfClusterVolume(formatClusterStatus(cluster))),
+        ("Availability", clusterColumnValue(cluster["Spec"]["Availability"].string ?? "")),
+        ("Group", clusterColumnValue(cluster["Spec"]["Group"].string ?? "")),
+        ("Status", clusterColumnValue(formatClusterStatus(cluster))),
       ], labels: labels)
   }
 

@@ -113,7 +113,7 @@ enum MachineCreateCommand {
     session.log(formatDriverMessages(driver.createMessages), ofMachine: name)
     let maker = MachineDindContainerCreator(name: name, driver: driver, flags: invocation.flags, inventory: inventory)
     do throws(CLIError) {
-      if let notice = try maker.createAndStart() { session.log([notice], ofMachine: name) }
+      if let notice = try maker.createAndStartReturningNotice() { session.log([notice], ofMachine: name) }
     } catch {
       throw CLIError("Error creating machine: Error in driver during machine creation: \(error.message)")
     }
@@ -122,7 +122,7 @@ enum MachineCreateCommand {
     session.log("Detecting operating system of created instance...")
     do throws(CLIError) {
       let machine = try inventory.requireMachine(name)
-      try MachineProvisionCommands.provisionMachine(machine, in: invocation, announcing: driver)
+      try MachineProvisionCommands.provisionMachine(machine, in: invocation, driverIfNewMachine: driver)
       try session.store.saveTLSFiles(
         try inventory.downloadClientCertificates(of: machine), in: session.store.certificates)
     } catch {

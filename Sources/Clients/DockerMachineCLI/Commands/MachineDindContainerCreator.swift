@@ -12,7 +12,7 @@ struct MachineDindContainerCreator {
   let inventory: LabMachineController
 
   /// Creates and starts the machine. Returns a notice for the user if it did not get the requested address.
-  func createAndStart() throws(CLIError) -> String? {
+  func createAndStartReturningNotice() throws(CLIError) -> String? {
     var addresses = try MachineAddressAllocator(in: inventory)
     let request = IPv4Address(flags.stringValue("generic-ip-address"))
     var wanted = request.flatMap { addresses.isFree($0) ? $0 : nil }

@@ -48,7 +48,7 @@ enum MachineEnvCommand {
       syntax = try detectShellSyntax(of: call)
       lines = makeUnsetStatements(for: call, syntax: syntax)
     } else {
-      let machine = try call.onlyTargetMachineOrDefault()
+      let machine = try call.singleTargetMachineOrDefault()
       let url: String
       do throws(CLIError) { url = try saveCertificatesAndGetEngineURL(of: machine, in: call) } catch {
         throw CLIError("Error checking TLS connection: \(error.message)")

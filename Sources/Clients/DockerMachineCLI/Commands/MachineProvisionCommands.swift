@@ -49,7 +49,7 @@ enum MachineProvisionCommands {
   /// Waits for a machine's engine to respond and saves its certificates. For a newly created machine, pass its driver,
   /// so that the driver's provisioning messages are printed.
   static func provisionMachine(
-    _ machine: Machine, in invocation: MachineInvocation, announcing driver: MachineDriver? = nil
+    _ machine: Machine, in invocation: MachineInvocation, driverIfNewMachine driver: MachineDriver? = nil
   ) throws(CLIError) {
     let session = invocation.session
     if driver == nil, !machine.isRunning { throw CLIError("Host is not running") }

@@ -25,12 +25,12 @@ enum MachineQueryCommands {
 
   static let status = MachineCommand(
     name: "status", usage: "Get the status of a machine", description: MachineCommand.oneName
-  ) { (call) throws(CLIError) in call.session.print(try call.onlyTargetMachineOrDefault().state.rawValue) }
+  ) { (call) throws(CLIError) in call.session.print(try call.singleTargetMachineOrDefault().state.rawValue) }
 
   static let url = MachineCommand(
     name: "url", usage: "Get the URL of a machine", description: MachineCommand.oneName
   ) { (call) throws(CLIError) in
-    let machine = try call.onlyTargetMachineOrDefault()
+    let machine = try call.singleTargetMachineOrDefault()
     if !machine.isRunning { throw CLIError("Host is not running") }
     call.session.print(machine.url)
   }
@@ -42,7 +42,7 @@ enum MachineQueryCommands {
       let name = call.session.program.split(separator: "/").last ?? ""
       return call.session.print("\(name) version \(MachineHelpFormatter.version)")
     }
-    let machine = try call.onlyTargetMachineOrDefault()
+    let machine = try call.singleTargetMachineOrDefault()
     if !machine.isRunning { throw CLIError("Host is not running") }
     call.session.print(try call.inventory.engineVersion(of: machine))
   }

@@ -29,7 +29,7 @@ enum MachineSCPCommand {
       var archive = try source.makeArchive()
       guard let first = archive.items.first else { throw CLIError("\(source.path): No such file or directory") }
       if first.isDirectory, !call.flags.isOn("recursive") { throw CLIError("\(source.path): not a regular file") }
-      let (folder, name) = try target.copyDestination(of: source.name, isFolder: first.isDirectory)
+      let (folder, name) = try target.destinationForCopy(ofItemNamed: source.name, isFolder: first.isDirectory)
       archive = archive.renamingRoot(to: name)
       try target.extractArchive(archive, in: folder)
     } catch {

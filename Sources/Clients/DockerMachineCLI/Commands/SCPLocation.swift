@@ -55,8 +55,9 @@ enum SCPLocation {
 
   /// Returns where a file or directory called `name` ends up when it is copied to this location: its parent directory
   /// and its new name.
-  func copyDestination(of name: String, isFolder isCopyFolder: Bool) throws(CLIError) -> (folder: String, name: String)
-  {
+  func destinationForCopy(ofItemNamed name: String, isFolder isCopyFolder: Bool) throws(CLIError) -> (
+    folder: String, name: String
+  ) {
     var whole = path
     if case .here(let host, _) = self { whole = host.absolutePath(path) }
     let bare = cleanPath(whole)

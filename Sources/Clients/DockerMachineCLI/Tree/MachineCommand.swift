@@ -52,7 +52,7 @@ struct MachineInvocation {
   }
 
   /// Returns the machine for a command that accepts at most one name.
-  func onlyTargetMachineOrDefault() throws(CLIError) -> Machine {
+  func singleTargetMachineOrDefault() throws(CLIError) -> Machine {
     if arguments.count > 1 { throw CLIError("Error: Expected one machine name as an argument") }
     return try targetMachine()
   }

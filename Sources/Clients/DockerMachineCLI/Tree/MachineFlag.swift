@@ -58,14 +58,14 @@ struct MachineFlag: Sendable {
 
   /// The flag's line in a command's help: its names and default, a tab, and its description.
   var helpLine: String {
-    func withDashPrefix(_ name: String) -> String { (name.count == 1 ? "-" : "--") + name }
-    let all = names.map(withDashPrefix).joined(separator: ", ")
+    func addingFlagDashes(_ name: String) -> String { (name.count == 1 ? "-" : "--") + name }
+    let all = names.map(addingFlagDashes).joined(separator: ", ")
     let value: String
     switch kind {
     case .bool: value = ""
     case .int: value = " \"\(defaultValue.isEmpty ? "0" : defaultValue)\""
     case .text: value = defaultValue.isEmpty ? " " : " \"\(defaultValue)\""
-    case .list: value = " [\(withDashPrefix(name)) option \(withDashPrefix(name)) option]"
+    case .list: value = " [\(addingFlagDashes(name)) option \(addingFlagDashes(name)) option]"
     }
     return all + value + "\t" + usage + (variable.map { " [$\($0)]" } ?? "")
   }

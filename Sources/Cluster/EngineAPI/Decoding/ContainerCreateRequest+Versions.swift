@@ -37,7 +37,7 @@ extension ContainerCreateRequest {
     let hasOwnAddress = !["host", "none"].contains(mode) && !mode.hasPrefix("container:")
     if isOld, !hasOwnAddress { throw .malformed("conflicting options: mac-address and the network mode") }
     if hasOwnAddress {
-      guard let index = mainNetworkIndex(for: version) else {
+      guard let index = indexOfNetworkNamedByMode(for: version) else {
         throw .malformed("unable to migrate container-wide MAC address to a specific network: \(Self.noMatch)")
       }
       var settings = spec.networks[index].settings ?? EndpointSettings()
@@ -77,7 +77,7 @@ extension ContainerCreateRequest {
       moved.append((key, "net.\(parts[1]).\(parts[2]).IFNAME.\(parts[4])=\(value)"))
     }
     guard let first = moved.first else { return nil }
-    guard let index = mainNetworkIndex(for: version) else {
+    guard let index = indexOfNetworkNamedByMode(for: version) else {
       throw .malformed("unable to find a network for sysctl \(first.key): \(Self.noMatch)")
     }
     let added = moved.map(\.setting).joined(separator: ",")
@@ -94,7 +94,7 @@ extension ContainerCreateRequest {
 
   /// Returns the index, among the requested networks, of the one that `HostConfig.NetworkMode` names; nil if it is not
   /// among them.
-  private mutating func mainNetworkIndex(for version: APIVersion) -> Int? {
+  private mutating func indexOfNetworkNamedByMode(for version: APIVersion) -> Int? {
     let requested = spec.host.value.networkMode
     let mode = requested.isEmpty ? "default" : requested
     if spec.networks.isEmpty { spec.networks.append(EngineContainerSpec.NetworkRequest(mode)) }

@@ -83,7 +83,7 @@ extension ClusterSpecPatch {
     if let authority = try fields.nestedObject("CAConfig", goType: "CAConfig") {
       nodeCertExpiry = try authority.decodeDuration("NodeCertExpiry")
       forceRotate = try authority.decodeUInt("ForceRotate")
-      externalCAs = try ClusterSpecPatch.normalizedExternalCAsJSON(of: authority)
+      externalCAs = try ClusterSpecPatch.normalizedExternalCAListJSON(of: authority)
       for external in try authority.nestedObjects("ExternalCAs", goType: "ExternalCA") {
         externalCACerts.append(try external.decodeString("CACert"))
       }
@@ -95,7 +95,7 @@ extension ClusterSpecPatch {
     }
   }
 
-  private static func normalizedExternalCAsJSON(of fields: JSONObjectDecoder) throws(JSONDecodingError) -> String {
+  private static func normalizedExternalCAListJSON(of fields: JSONObjectDecoder) throws(JSONDecodingError) -> String {
     var authorities: [JSON] = []
     for authority in try fields.nestedObjects("ExternalCAs", goType: "ExternalCA") {
       let word = try authority.decodeString("Protocol")

@@ -123,7 +123,7 @@ extension JSONWriter {
       writer.field("Status", view.status)
       writer.object("HostConfig") { $0.field("NetworkMode", container.host.value.effectiveNetworkMode) }
       writer.object("NetworkSettings") { writer in
-        writer.object("Networks") { $0.writeEndpoints(view, inList: true) }
+        writer.object("Networks") { $0.writeEndpoints(view, isForContainerList: true) }
       }
       writer.writeObjectArray("Mounts", view.mounts) { $0.writeMountPoint($1) }
     }
@@ -155,16 +155,17 @@ extension JSONWriter {
   }
 
   /// Writes a container's endpoints, keyed by network name.
-  mutating func writeEndpoints(_ view: ContainerResponseModel, inList: Bool) {
+  mutating func writeEndpoints(_ view: ContainerResponseModel, isForContainerList inList: Bool) {
     for networkEndpoint in view.networkEndpoints {
       field(named: networkEndpoint.name) { writer in
-        writer.object { $0.writeEndpoint(networkEndpoint, of: view, inList: inList) }
+        writer.object { $0.writeEndpoint(networkEndpoint, of: view, isForContainerList: inList) }
       }
     }
   }
 
   private mutating func writeEndpoint(
-    _ networkEndpoint: ContainerResponseModel.NetworkEndpoint, of view: ContainerResponseModel, inList: Bool
+    _ networkEndpoint: ContainerResponseModel.NetworkEndpoint, of view: ContainerResponseModel,
+    isForContainerList inList: Bool
   ) {
     let record = networkEndpoint.record
     let endpoint = networkEndpoint.endpoint
@@ -179,7 +180,7 @@ extension JSONWriter {
     } else {
       writeNullField("IPAMConfig")
     }
-    writeFieldOrNull("Links", strings: settings?.links)
+    writeNonEmptyArrayOrNull("Links", strings: settings?.links)
     // Older API versions list the short ID among the aliases on a user-defined network.
     let hasOwnNames = view.hasShortAlias && record.map { !$0.isPredefined } ?? false
     let aliases = (settings?.aliases ?? []) + (hasOwnNames ? [id.short] : [])
@@ -205,11 +206,11 @@ extension JSONWriter {
     field("IPv6Gateway", hasGateway ? block6?.gateway.ipv6Text ?? "" : "")
     field("GlobalIPv6Address", endpoint.ipv6Address(on: record)?.ipv6Text ?? "")
     field("GlobalIPv6PrefixLen", block6?.subnet.length ?? 0)
-    writeFieldOrNull("DNSNames", strings: inList ? nil : view.dnsNames(for: networkEndpoint))
+    writeNonEmptyArrayOrNull("DNSNames", strings: inList ? nil : view.dnsNames(for: networkEndpoint))
   }
 
   /// Writes a string array field, or `null` if the array is nil or empty.
-  mutating func writeFieldOrNull(_ key: StaticString, strings texts: [String]?) {
+  mutating func writeNonEmptyArrayOrNull(_ key: StaticString, strings texts: [String]?) {
     if let texts, !texts.isEmpty { field(key, texts) } else { writeNullField(key) }
   }
 

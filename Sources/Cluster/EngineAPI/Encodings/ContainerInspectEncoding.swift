@@ -30,7 +30,8 @@ extension JSONWriter {
       writer.field("MountLabel", "")
       writer.field("ProcessLabel", "")
       writer.field("AppArmorProfile", "")
-      writer.writeFieldOrNull("ExecIDs", strings: view.engine.runningExecIDs(in: container.id).map(\.description))
+      writer.writeNonEmptyArrayOrNull(
+        "ExecIDs", strings: view.engine.runningExecIDs(in: container.id).map(\.description))
       let links = view.engine.links(of: container).map { "/\($0.target.name):/\(container.name)/\($0.alias)" }
       writer.object("HostConfig") { $0.writeHostConfig(container.host.value, links: links) }
       writer.object("GraphDriver") { $0.writeGraphDriver(id: container.id.description, isContainer: true) }
@@ -104,12 +105,12 @@ extension JSONWriter {
     field("OpenStdin", config.openStdin)
     field("StdinOnce", config.stdinOnce)
     field("Env", config.env)
-    writeFieldOrNull("Cmd", strings: config.command)
+    writeNonEmptyArrayOrNull("Cmd", strings: config.command)
     if let check = config.healthCheck { object("Healthcheck") { $0.writeHealthCheck(check) } }
     field("Image", config.image)
     writeVolumePaths(config.volumes)
     field("WorkingDir", config.workingDirectory)
-    writeFieldOrNull("Entrypoint", strings: config.entrypoint)
+    writeNonEmptyArrayOrNull("Entrypoint", strings: config.entrypoint)
     writeNullField("OnBuild")
     field("Labels", container.labels)
     writeUnlessEmpty("StopSignal", config.stopSignal ?? "")
@@ -165,7 +166,7 @@ extension JSONWriter {
     field("IPPrefixLen", address == nil ? 0 : bridge?.record?.subnet?.prefixLength ?? 0)
     field("IPv6Gateway", "")
     field("MacAddress", bridge?.endpoint.macAddress(in: id, isOverlay: false) ?? "")
-    object("Networks") { $0.writeEndpoints(view, inList: false) }
+    object("Networks") { $0.writeEndpoints(view, isForContainerList: false) }
   }
 
   private mutating func writePublishedPorts(_ view: ContainerResponseModel) {

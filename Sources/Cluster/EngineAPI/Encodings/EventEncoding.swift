@@ -103,31 +103,33 @@ extension EventMessage {
   }
 
   private mutating func addAttributesForChangedFields(from old: Node, to new: Node) {
-    addAttributesIfChanged(
+    addOldAndNewAttributesIfChanged(
       name: "availability", oldValue: old.spec.availability.apiName, newValue: new.spec.availability.apiName)
-    addAttributesIfChanged(name: "role", oldValue: old.role.apiName, newValue: new.role.apiName)
-    addAttributesIfChanged(name: "state", oldValue: old.status.state.apiName, newValue: new.status.state.apiName)
+    addOldAndNewAttributesIfChanged(name: "role", oldValue: old.role.apiName, newValue: new.role.apiName)
+    addOldAndNewAttributesIfChanged(
+      name: "state", oldValue: old.status.state.apiName, newValue: new.status.state.apiName)
   }
 
   private mutating func addAttributesForChangedFields(from old: Service, to new: Service) {
     let before = old.spec.value
     let after = new.spec.value
     if let was = before.task.container?.image, let now = after.task.container?.image {
-      addAttributesIfChanged(name: "image", oldValue: was, newValue: now)
+      addOldAndNewAttributesIfChanged(name: "image", oldValue: was, newValue: now)
     }
     if case .replicated(let was) = before.mode, case .replicated(let now) = after.mode {
-      addAttributesIfChanged(name: "replicas", oldValue: String(was), newValue: String(now))
+      addOldAndNewAttributesIfChanged(name: "replicas", oldValue: String(was), newValue: String(now))
     }
     if let status = new.updateStatus {
       if let was = old.updateStatus {
-        addAttributesIfChanged(name: "updatestate", oldValue: was.state.apiName, newValue: status.state.apiName)
+        addOldAndNewAttributesIfChanged(
+          name: "updatestate", oldValue: was.state.apiName, newValue: status.state.apiName)
       } else {
         attributes["updatestate.new"] = status.state.apiName
       }
     }
   }
 
-  private mutating func addAttributesIfChanged(name: String, oldValue old: String, newValue new: String) {
+  private mutating func addOldAndNewAttributesIfChanged(name: String, oldValue old: String, newValue new: String) {
     if old == new { return }
     attributes["\(name).old"] = old
     attributes["\(name).new"] = new

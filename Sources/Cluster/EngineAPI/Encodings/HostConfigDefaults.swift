@@ -8,7 +8,7 @@ extension JSONWriter {
   ///
   /// Source: moby/moby `api/types/container/hostconfig.go`.
   mutating func writeHostConfig(_ host: HostConfig, links: [String]) {
-    writeFieldOrNull("Binds", strings: host.binds)
+    writeNonEmptyArrayOrNull("Binds", strings: host.binds)
     field("ContainerIDFile", host.displayOnly.idFile)
     object("LogConfig") { writer in
       writer.field("Type", host.logDriver)
@@ -26,27 +26,27 @@ extension JSONWriter {
     }
     field("AutoRemove", host.autoRemove)
     field("VolumeDriver", host.volumeDriver)
-    writeFieldOrNull("VolumesFrom", strings: host.volumesFrom)
+    writeNonEmptyArrayOrNull("VolumesFrom", strings: host.volumesFrom)
     field("ConsoleSize") { $0.array(host.consoleSize) { $0.writeInt(Int64($1)) } }
     writeUnlessEmpty("Annotations", host.displayOnly.annotations)
-    writeFieldOrNull("CapAdd", strings: host.capAdd)
-    writeFieldOrNull("CapDrop", strings: host.capDrop)
+    writeNonEmptyArrayOrNull("CapAdd", strings: host.capAdd)
+    writeNonEmptyArrayOrNull("CapDrop", strings: host.capDrop)
     // Simulated machines use cgroup v1.
     field("CgroupnsMode", host.cgroupnsMode.isEmpty ? "host" : host.cgroupnsMode)
     writeNullableArray("Dns", strings: host.dns)
     writeNullableArray("DnsOptions", strings: host.dnsOptions)
     writeNullableArray("DnsSearch", strings: host.dnsSearch)
-    writeFieldOrNull("ExtraHosts", strings: host.extraHosts)
-    writeFieldOrNull("GroupAdd", strings: host.groupAdd)
+    writeNonEmptyArrayOrNull("ExtraHosts", strings: host.extraHosts)
+    writeNonEmptyArrayOrNull("GroupAdd", strings: host.groupAdd)
     field("IpcMode", host.ipcMode.isEmpty ? "private" : host.ipcMode)
     field("Cgroup", "")
-    writeFieldOrNull("Links", strings: links)
+    writeNonEmptyArrayOrNull("Links", strings: links)
     field("OomScoreAdj", host.oomScoreAdjustment)
     field("PidMode", host.pidMode)
     field("Privileged", host.isPrivileged)
     field("PublishAllPorts", host.publishesAllPorts)
     field("ReadonlyRootfs", host.isReadOnly)
-    writeFieldOrNull("SecurityOpt", strings: host.securityOptions)
+    writeNonEmptyArrayOrNull("SecurityOpt", strings: host.securityOptions)
     writeUnlessEmpty("Tmpfs", host.tmpfs)
     field("UTSMode", host.utsMode)
     field("UsernsMode", host.usernsMode)
@@ -89,11 +89,11 @@ extension JSONWriter {
       writer.field("PathInContainer", device.containerPath)
       writer.field("CgroupPermissions", device.permissions)
     }
-    writeFieldOrNull("DeviceCgroupRules", strings: host.deviceRules)
+    writeNonEmptyArrayOrNull("DeviceCgroupRules", strings: host.deviceRules)
     writeObjectArrayOrNull("DeviceRequests", host.deviceRequests) { writer, request in
       writer.field("Driver", request.driver)
       writer.field("Count", request.count)
-      writer.writeFieldOrNull("DeviceIDs", strings: request.deviceIDs)
+      writer.writeNonEmptyArrayOrNull("DeviceIDs", strings: request.deviceIDs)
       writer.field("Capabilities") { writer in
         writer.array(request.capabilities) { writer, all in writer.array(all) { $0.writeString($1) } }
       }

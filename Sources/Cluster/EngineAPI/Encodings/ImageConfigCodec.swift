@@ -72,14 +72,14 @@ extension JSONWriter {
     for key in ["AttachStdin", "AttachStdout", "AttachStderr"] as [StaticString] { field(key, false) }
     writeExposedPorts(config.exposedPorts)
     for key in ["Tty", "OpenStdin", "StdinOnce"] as [StaticString] { field(key, false) }
-    writeFieldOrNull("Env", strings: config.env.isEmpty ? nil : config.env)
-    writeFieldOrNull("Cmd", strings: config.command)
+    writeNonEmptyArrayOrNull("Env", strings: config.env.isEmpty ? nil : config.env)
+    writeNonEmptyArrayOrNull("Cmd", strings: config.command)
     if let check = config.healthCheck { object("Healthcheck") { $0.writeHealthCheck(check) } }
     field("Image", "")
     writeVolumePaths(config.volumes)
     field("WorkingDir", config.workingDirectory)
-    writeFieldOrNull("Entrypoint", strings: config.entrypoint)
-    writeFieldOrNull("OnBuild", strings: config.triggers.isEmpty ? nil : config.triggers)
+    writeNonEmptyArrayOrNull("Entrypoint", strings: config.entrypoint)
+    writeNonEmptyArrayOrNull("OnBuild", strings: config.triggers.isEmpty ? nil : config.triggers)
     if config.labels.isEmpty {
       writeNullField("Labels")
     } else {

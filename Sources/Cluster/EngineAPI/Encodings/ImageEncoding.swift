@@ -87,7 +87,7 @@ extension JSONWriter {
       writer.field("Parent", image.parentText)
       writer.field("Comment", image.comment)
       if let date = image.foreignDate { writer.field("Created", date) } else { writer.field("Created", image.created) }
-      if version < APIVersion("1.45") { writer.object("ContainerConfig") { $0.writeBlankContainerConfig() } }
+      if version < APIVersion("1.45") { writer.object("ContainerConfig") { $0.writeEmptyContainerConfig() } }
       writer.field("DockerVersion", image.dockerVersion)
       writer.field("Author", image.author)
       writer.field("Architecture", "amd64")
@@ -111,7 +111,7 @@ extension JSONWriter {
   }
 
   /// Writes the legacy `ContainerConfig` object, which is always empty.
-  private mutating func writeBlankContainerConfig() {
+  private mutating func writeEmptyContainerConfig() {
     for key in ["Hostname", "Domainname", "User"] as [StaticString] { field(key, "") }
     for key in ["AttachStdin", "AttachStdout", "AttachStderr", "Tty", "OpenStdin", "StdinOnce"] as [StaticString] {
       field(key, false)
@@ -134,13 +134,13 @@ extension JSONWriter {
   /// Writes the image's default container settings, sorted by key.
   private mutating func writeImageConfig(_ view: ImageResponseModel) {
     let config = view.image.config
-    writeFieldOrNull("Cmd", strings: config.command)
-    writeFieldOrNull("Entrypoint", strings: config.entrypoint)
-    writeFieldOrNull("Env", strings: view.image.isLocallyCreated && config.env.isEmpty ? nil : config.env)
+    writeNonEmptyArrayOrNull("Cmd", strings: config.command)
+    writeNonEmptyArrayOrNull("Entrypoint", strings: config.entrypoint)
+    writeNonEmptyArrayOrNull("Env", strings: view.image.isLocallyCreated && config.env.isEmpty ? nil : config.env)
     writeExposedPorts(config.exposedPorts)
     if let check = config.healthCheck { object("Healthcheck") { $0.writeHealthCheck(check) } }
     if view.labels.isEmpty { writeNullField("Labels") } else { field("Labels", view.labels) }
-    writeFieldOrNull("OnBuild", strings: config.triggers.isEmpty ? nil : config.triggers)
+    writeNonEmptyArrayOrNull("OnBuild", strings: config.triggers.isEmpty ? nil : config.triggers)
     if let shell = config.shell { field("Shell", shell) }
     writeUnlessEmpty("StopSignal", config.stopSignal ?? "")
     field("User", config.user)

@@ -35,7 +35,7 @@ extension JSONWriter {
   /// Writes the fields of a service spec.
   mutating func writeServiceSpec(_ spec: ServiceSpec) {
     writeAnnotations(spec.annotations)
-    object("TaskTemplate") { $0.writeTaskSpec(spec.task, withRuntime: true) }
+    object("TaskTemplate") { $0.writeTaskSpec(spec.task, includesRuntimeField: true) }
     object("Mode") { $0.writeServiceMode(spec.mode) }
     writeIfPresent("UpdateConfig", spec.update) { $0.writeUpdateConfig($1) }
     writeIfPresent("RollbackConfig", spec.rollback) { $0.writeUpdateConfig($1) }

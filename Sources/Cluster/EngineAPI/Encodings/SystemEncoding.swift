@@ -128,7 +128,7 @@ public struct EngineSwarmInfo: Sendable, Equatable {
 extension SimulatedAPIResponse {
   /// Returns the `/_ping` response, which has no body for a HEAD request. `swarm` is the value of the `Swarm` header,
   /// such as `active/manager`.
-  public static func pingResponse(swarmHeaderValue swarm: String, isHead: Bool) -> SimulatedAPIResponse {
+  public static func pingResponse(swarmHeaderValue swarm: String, isHEADRequest isHead: Bool) -> SimulatedAPIResponse {
     SimulatedAPIResponse(
       status: 200,
       headers: [
@@ -218,7 +218,7 @@ extension JSONWriter {
         writer.writeNullField("Authorization")
         writer.field("Log", Engine.logDrivers)
       }
-      writer.writeKernelFeatures(for: version, isDebugging: info.daemon.settings.isEnabled("debug"))
+      writer.writeKernelFeatures(for: version, isDebugEnabled: info.daemon.settings.isEnabled("debug"))
       writer.field("SystemTime", info.now)
       writer.field("LoggingDriver", info.daemon.logDriver)
       writer.field("CgroupDriver", "cgroupfs")
@@ -266,7 +266,7 @@ extension JSONWriter {
     }
   }
 
-  private mutating func writeKernelFeatures(for version: APIVersion, isDebugging: Bool) {
+  private mutating func writeKernelFeatures(for version: APIVersion, isDebugEnabled isDebugging: Bool) {
     let abilities: [StaticString] = [
       "MemoryLimit", "SwapLimit", "KernelMemoryTCP", "CpuCfsPeriod", "CpuCfsQuota", "CPUShares", "CPUSet", "PidsLimit",
       "IPv4Forwarding",
@@ -325,7 +325,7 @@ extension JSONWriter {
     field("DefaultRuntime", "runc")
   }
 
-  private mutating func writeComponentGitCommit(_ key: StaticString, commitID id: String, for version: APIVersion) {
+  private mutating func writeComponentCommitObject(_ key: StaticString, commitID id: String, for version: APIVersion) {
     object(key) { writer in
       writer.field("ID", id)
       if version < APIVersion("1.49") { writer.writeUnlessEmpty("Expected", id) }
@@ -335,9 +335,9 @@ extension JSONWriter {
   private mutating func writeRuntimeAndSecurityInfo(for version: APIVersion) {
     field("Isolation", "")
     field("InitBinary", "docker-init")
-    writeComponentGitCommit("ContainerdCommit", commitID: EngineBuildInfo.containerd.commit, for: version)
-    writeComponentGitCommit("RuncCommit", commitID: EngineBuildInfo.runc.commit, for: version)
-    writeComponentGitCommit("InitCommit", commitID: EngineBuildInfo.dockerInit.commit, for: version)
+    writeComponentCommitObject("ContainerdCommit", commitID: EngineBuildInfo.containerd.commit, for: version)
+    writeComponentCommitObject("RuncCommit", commitID: EngineBuildInfo.runc.commit, for: version)
+    writeComponentCommitObject("InitCommit", commitID: EngineBuildInfo.dockerInit.commit, for: version)
     field("SecurityOptions", [version < APIVersion("1.25") ? "seccomp" : "name=seccomp,profile=builtin"])
     if version >= APIVersion("1.49") { object("FirewallBackend") { $0.field("Driver", "iptables") } }
     field("CDISpecDirs", ["/etc/cdi", "/var/run/cdi"])

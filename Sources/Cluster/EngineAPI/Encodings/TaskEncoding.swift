@@ -8,7 +8,7 @@ extension JSONWriter {
     object { writer in
       writer.writeIDVersionAndTimestamps(task.id, task.meta)
       writer.field("Labels", Labels())
-      writer.object("Spec") { $0.writeTaskSpec(task.spec, withRuntime: false) }
+      writer.object("Spec") { $0.writeTaskSpec(task.spec, includesRuntimeField: false) }
       if let service = task.serviceID { writer.field("ServiceID", service.description) }
       writer.writeUnlessZero("Slot", task.slot)
       if let node = task.nodeID { writer.field("NodeID", node.description) }
@@ -38,7 +38,7 @@ extension JSONWriter {
   }
 
   /// Writes the fields of a task spec. `Runtime` appears in a service's template, but not in a container task.
-  mutating func writeTaskSpec(_ spec: TaskSpec, withRuntime: Bool) {
+  mutating func writeTaskSpec(_ spec: TaskSpec, includesRuntimeField withRuntime: Bool) {
     switch spec.runtime {
     case .container(let container): object("ContainerSpec") { $0.writeContainerSpec(container) }
     case .attachment(let container): object("NetworkAttachmentSpec") { $0.field("ContainerID", container) }

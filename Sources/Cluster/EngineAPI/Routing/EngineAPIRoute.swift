@@ -104,7 +104,7 @@ struct RouteMatchedRequest {
 
   /// Decodes the JSON request body. An invalid field value is returned as a failure instead of being thrown, so that
   /// the caller can report other errors first.
-  func decodeBodyDeferringErrors<Value>(
+  func decodeBodyReturningValueErrors<Value>(
     _ decode: (JSON) throws(JSONDecodingError) -> Value
   ) throws(RouteError) -> Result<Value, APIError> {
     do { return .success(try decodeBody(decode)) } catch {

@@ -14,7 +14,7 @@ struct FilterValuePattern: Sendable {
 
 extension FilterArguments {
   /// Returns true if the filter is unused, or one of its values equals `text` or matches it as a regular expression.
-  func matches(filter name: String, text: String) -> Bool {
+  func matchesExactlyOrByRegex(filter name: String, text: String) -> Bool {
     let values = self[name]
     return values.isEmpty || values.contains { $0 == text || FilterValuePattern($0).isFound(in: text) }
   }

@@ -69,10 +69,11 @@ extension EngineRouter {
     },
     EngineAPIRoute("POST", "/session") { input throws(RouteError) in
       throw .refused(
-        input.buildKitUnsupportedError(fallback: APIError(.invalidParameter, "no upgrade proto in request")))
+        input.buildKitUnsupportedError(ifNotUpgradeRequest: APIError(.invalidParameter, "no upgrade proto in request")))
     },
     EngineAPIRoute("POST", "/grpc") { input throws(RouteError) in
-      throw .refused(input.buildKitUnsupportedError(fallback: APIError(.system, "no upgrade proto in request")))
+      throw .refused(
+        input.buildKitUnsupportedError(ifNotUpgradeRequest: APIError(.system, "no upgrade proto in request")))
     },
   ]
 
@@ -126,7 +127,7 @@ extension RouteMatchedRequest {
 
   /// Returns the error for a request to a BuildKit route, whose protocol the simulated engine does not support. If the
   /// request has no `Upgrade` header, returns the given error instead.
-  fileprivate func buildKitUnsupportedError(fallback plain: APIError) -> APIError {
+  fileprivate func buildKitUnsupportedError(ifNotUpgradeRequest plain: APIError) -> APIError {
     request.header("Upgrade") == nil
       ? plain : APIError(.notImplemented, "building with BuildKit is not supported by this engine")
   }

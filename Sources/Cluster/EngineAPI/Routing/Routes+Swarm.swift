@@ -15,13 +15,14 @@ extension EngineRouter {
       let version = input.version
       return .swarm(
         .initialize(
-          try input.decodeBodyDeferringErrors { json throws(JSONDecodingError) in
+          try input.decodeBodyReturningValueErrors { json throws(JSONDecodingError) in
             try SwarmInitParameters(json, version: version)
           }))
     },
     EngineAPIRoute("POST", "/swarm/join") { input throws(RouteError) in
       .swarm(
-        .join(try input.decodeBodyDeferringErrors { json throws(JSONDecodingError) in try SwarmJoinParameters(json) }))
+        .join(
+          try input.decodeBodyReturningValueErrors { json throws(JSONDecodingError) in try SwarmJoinParameters(json) }))
     },
     EngineAPIRoute("POST", "/swarm/leave") { input throws(RouteError) in
       .swarm(.leave(force: input.query.boolValue("force")))
@@ -35,12 +36,14 @@ extension EngineRouter {
     EngineAPIRoute("GET", "/swarm") { input throws(RouteError) in .control(.getCluster, .object) },
     EngineAPIRoute("GET", "/swarm/unlockkey") { input throws(RouteError) in .control(.getUnlockKey, .object) },
     EngineAPIRoute("POST", "/swarm/update") { input throws(RouteError) in
-      let later = try input.decodeBodyDeferringErrors { json throws(JSONDecodingError) in try ClusterSpecPatch(json) }
+      let later = try input.decodeBodyReturningValueErrors { json throws(JSONDecodingError) in
+        try ClusterSpecPatch(json)
+      }
       let version = try input.parseObjectVersion(objectType: "swarm")
       var rotation = KeyRotationOptions()
-      rotation.workerToken = try input.parseRotationFlag("rotateWorkerToken")
-      rotation.managerToken = try input.parseRotationFlag("rotateManagerToken")
-      rotation.unlockKey = try input.parseRotationFlag("rotateManagerUnlockKey")
+      rotation.workerToken = try input.parseKeyRotationParameter("rotateWorkerToken")
+      rotation.managerToken = try input.parseKeyRotationParameter("rotateManagerToken")
+      rotation.unlockKey = try input.parseKeyRotationParameter("rotateManagerUnlockKey")
       switch later {
       case .success(let settings): return .control(.updateCluster(version: version, settings, rotation), .empty)
       case .failure(let error): return .managerRefusal(error)
@@ -56,7 +59,7 @@ extension EngineRouter {
     },
     EngineAPIRoute("GET", "/nodes/{}") { input throws(RouteError) in .control(.getNode(input.name), .object) },
     EngineAPIRoute("POST", "/nodes/{}/update") { input throws(RouteError) in
-      let later = try input.decodeBodyDeferringErrors { json throws(JSONDecodingError) in try NodeSpec(json) }
+      let later = try input.decodeBodyReturningValueErrors { json throws(JSONDecodingError) in try NodeSpec(json) }
       let version = try input.parseObjectVersion(objectType: "node")
       switch later {
       case .success(let spec): return .control(.updateNode(input.name, version: version, spec), .empty)
@@ -182,7 +185,7 @@ extension RouteMatchedRequest {
   fileprivate func decodeServiceSpecWithRegistryAuth() throws(RouteError) -> Result<
     ServiceSpecWithLocalNetworks, APIError
   > {
-    try decodeBodyDeferringErrors { json throws(JSONDecodingError) in
+    try decodeBodyReturningValueErrors { json throws(JSONDecodingError) in
       var spec = try ServiceSpec(json, version: version)
       if let auth = request.header("X-Registry-Auth"), case .container(var container) = spec.task.runtime {
         container.registryAuth = auth
@@ -207,7 +210,7 @@ extension RouteMatchedRequest {
     }
   }
 
-  fileprivate func parseRotationFlag(_ name: String) throws(RouteError) -> Bool {
+  fileprivate func parseKeyRotationParameter(_ name: String) throws(RouteError) -> Bool {
     if let flag = query.strictBoolValue(name) { return flag }
     throw .refused(APIError(.invalidParameter, "invalid value for \(name): \(query[name])"))
   }

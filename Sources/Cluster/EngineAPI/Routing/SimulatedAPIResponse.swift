@@ -71,7 +71,7 @@ public struct SimulatedAPIResponse: Sendable, Equatable {
   public func headerValue(named name: String) -> String? { headers.value(of: name) }
 
   /// Returns the response as sent to the client, with instants converted to dates using `epoch`.
-  public func rendered(with epoch: VirtualTimeEpoch) -> EngineResponse {
+  public func responseWithCalendarDates(using epoch: VirtualTimeEpoch) -> EngineResponse {
     EngineResponse(status: status, headers: headers, body: body.bytesWithFormattedDates(using: epoch))
   }
 }

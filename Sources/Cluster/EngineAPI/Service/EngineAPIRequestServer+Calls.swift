@@ -18,26 +18,28 @@ extension EngineAPIRequestServer {
     switch routed.call {
     case .answered(let answer): .answer(answer)
     case .ping:
-      .answer(.pingResponse(swarmHeaderValue: EngineSwarmInfo(node).pingHeaderValue, isHead: request.method == "HEAD"))
+      .answer(
+        .pingResponse(swarmHeaderValue: EngineSwarmInfo(node).pingHeaderValue, isHEADRequest: request.method == "HEAD"))
     case .version: .answer(.versionResponse())
     case .info: .operation(SystemInfoOperation(version: routed.version))
     case .control(let request, let shape): .operation(ControlAPIOperation(request, shape))
     case .managerRefusal(let error): .errorResponse(node.swarmStatus.notManagerError ?? error)
     case .swarm(let call): .operation(SwarmMembershipOperation(call))
     case .swarmLogs(let call): .operation(SwarmLogsOperation(call, for: routed.version))
-    case .network(let call): call.makeOperation(for: routed.version)
+    case .network(let call): call.makePendingOutcome(for: routed.version)
     case .container(let call):
-      .catchingAPIError { () throws(APIError) in
+      .catchingErrorsAsResponse { () throws(APIError) in
         try call.execute(for: routed.version, on: &node, at: now)
       }
-    case .exec(let call): .catchingAPIError { () throws(APIError) in try call.execute(for: routed.version, on: node) }
+    case .exec(let call):
+      .catchingErrorsAsResponse { () throws(APIError) in try call.execute(for: routed.version, on: node) }
     case .image(let call):
-      .catchingAPIError { () throws(APIError) in
+      .catchingErrorsAsResponse { () throws(APIError) in
         try call.execute(for: routed.version, on: &node, at: now)
       }
-    case .volume(let call): .catchingAPIError { () throws(APIError) in try call.execute(on: &node, at: now) }
+    case .volume(let call): .catchingErrorsAsResponse { () throws(APIError) in try call.execute(on: &node, at: now) }
     case .system(let call):
-      .catchingAPIError { () throws(APIError) in try call.execute(for: routed.version, on: &node, at: now) }
+      .catchingErrorsAsResponse { () throws(APIError) in try call.execute(for: routed.version, on: &node, at: now) }
     }
   }
 }

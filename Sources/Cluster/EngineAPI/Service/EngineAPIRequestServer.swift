@@ -110,7 +110,7 @@ public struct EngineAPIRequestServer: Sendable {
     for change in changes {
       // Events are recorded even without subscribers, for later `docker events --since` requests.
       guard let event = EngineEvent(change, at: now) else { continue }
-      node.updateEngine(at: now) { engine, out in engine.recordEvent(event, into: &out) }
+      node.mutateEngine(at: now) { engine, out in engine.recordEvent(event, into: &out) }
     }
     if operations.isEmpty { return }
     for notice in notices {

@@ -26,7 +26,7 @@ func rethrowingAsAPIError<Result>(_ body: () throws(EngineError) -> Result) thro
 
 extension SwarmNode {
   /// Runs a mutating engine call for a request, and converts its error to an `APIError`.
-  mutating func callEngine<Result>(
+  mutating func mutateEngineThrowingAPIError<Result>(
     at now: Instant,
     _ change: (inout Engine, inout Outbox<EngineClientNotification>) throws(EngineError) -> Result
   ) throws(APIError) -> Result {
@@ -34,7 +34,7 @@ extension SwarmNode {
   }
 
   /// Runs a mutating engine call that cannot fail.
-  mutating func updateEngine(
+  mutating func mutateEngine(
     at now: Instant, _ change: (inout Engine, inout Outbox<EngineClientNotification>) -> Void
   ) {
     mutateEngineAndDeliverEvents(at: now, change)
@@ -43,7 +43,7 @@ extension SwarmNode {
 
 extension APICallOutcome {
   /// Returns the result of `body`, or an error response if it throws.
-  static func catchingAPIError(_ body: () throws(APIError) -> APICallOutcome) -> APICallOutcome {
+  static func catchingErrorsAsResponse(_ body: () throws(APIError) -> APICallOutcome) -> APICallOutcome {
     do { return try body() } catch { return .errorResponse(error) }
   }
 }

@@ -43,19 +43,21 @@ struct NodeNetworkInterfaces {
   func canBind(_ address: NetAddress) -> Bool { address.isLocal || interfaces.values.contains(address.ip) }
 
   func resolveAdvertiseAddress(_ text: String, port: UInt16) throws(APIError) -> NetAddress {
-    if let ip = reachableIP(of: text.isEmpty ? defaultAdvertised : text) { return NetAddress(ip: ip, port: port) }
+    if let ip = resolveNonWildcardIP(of: text.isEmpty ? defaultAdvertised : text) {
+      return NetAddress(ip: ip, port: port)
+    }
     if text.isEmpty { throw .badDefaultAdvertiseAddress }
-    guard let address = NetAddress(text, defaultPort: port), let ip = reachableIP(of: address.ip) else {
+    guard let address = NetAddress(text, defaultPort: port), let ip = resolveNonWildcardIP(of: address.ip) else {
       throw .badAdvertiseAddress
     }
     return NetAddress(ip: ip, port: address.port)
   }
 
   func validateDataPathAddress(_ text: String) throws(APIError) {
-    if !text.isEmpty && reachableIP(of: text) == nil { throw .badDataPathAddress }
+    if !text.isEmpty && resolveNonWildcardIP(of: text) == nil { throw .badDataPathAddress }
   }
 
-  private func reachableIP(of text: String) -> String? {
+  private func resolveNonWildcardIP(of text: String) -> String? {
     resolveIP(ofInterfaceOrAddress: text).flatMap { $0 == NetAddress.anyIP ? nil : $0 }
   }
 }

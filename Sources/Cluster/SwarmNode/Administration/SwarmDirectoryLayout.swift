@@ -58,7 +58,7 @@ extension SwarmNode {
 
   var editedPaths: [String] { disk.records(inFile: Self.editsFile).map { String(decoding: $0, as: UTF8.self) } }
 
-  public var hasFolderEdits: Bool { disk.recordCount(inFile: Self.editsFile) > 0 }
+  public var hasFolderEdits: Bool { disk.recordCount(inFileNamed: Self.editsFile) > 0 }
 
   /// The machine's files as a shell sees them, including the swarm directory.
   public var filesForShell: FileTree { addingSwarmDirectory(to: engine.filesForShell) }
@@ -66,7 +66,7 @@ extension SwarmNode {
   /// Applies writes to the machine's files. Every change that a shell, `docker cp` or the editor makes to a node goes
   /// through this method.
   public mutating func applyFileChanges(_ changes: FileTreeChanges) {
-    guard changes.overlaps(SwarmDirectoryLayout.root) else { return engine.applyFileChanges(changes) }
+    guard changes.touchesPath(overlapping: SwarmDirectoryLayout.root) else { return engine.applyFileChanges(changes) }
     let edited = editedPaths
     let own = engine.machineFiles
     let before = addingSwarmDirectory(to: own)
@@ -92,7 +92,7 @@ extension SwarmNode {
     let edited = editedPaths
     for path in SwarmDirectoryLayout.files where !edited.contains(path) {
       guard let bytes = swarmFileContents(of: path, identity: identity) else { continue }
-      try? files.makeDirectory(FileTree.parentDirectory(of: path), parents: true, at: .zero)
+      try? files.makeDirectory(FileTree.parentDirectory(of: path), createsParents: true, at: .zero)
       try? files.write(path, contents: bytes, mode: 0o600, at: .zero)
     }
     return files
@@ -141,7 +141,7 @@ extension SwarmNode {
   mutating func discardEditedSwarmFiles() {
     if !hasFolderEdits { return }
     for path in editedPaths + SwarmDirectoryLayout.folders { try? engine.machineFiles.remove(path) }
-    try? engine.machineFiles.makeDirectory(SwarmDirectoryLayout.root, parents: true, at: .zero)
+    try? engine.machineFiles.makeDirectory(SwarmDirectoryLayout.root, createsParents: true, at: .zero)
     disk.remove(Self.editsFile)
   }
 
@@ -153,7 +153,7 @@ extension SwarmNode {
 
   func swarmFileContents(of path: String, identity: NodeIdentity) -> [UInt8]? {
     if let name = SwarmDirectoryLayout.recordFiles[path] {
-      return disk.recordCount(inFile: name) > 0 || name == Self.tasksFile
+      return disk.recordCount(inFileNamed: name) > 0 || name == Self.tasksFile
         ? SwarmDirectoryLayout.encodeRecordFile(of: disk.records(inFile: name)) : nil
     }
     if path == SwarmDirectoryLayout.rootCertificate { return Array(identity.trust.trustRoot.utf8) }

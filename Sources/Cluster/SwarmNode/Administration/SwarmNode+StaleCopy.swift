@@ -10,7 +10,7 @@ extension SwarmNode {
   ///
   /// The copy is saved to a separate directory, because it may be a backup that the user meant to restore. Returns the
   /// path of that directory.
-  public mutating func setAsideStaleSwarmDirectory(_ dataRoot: FileTree, at now: Instant) -> String? {
+  public mutating func setAsideStaleCopyReturningPath(_ dataRoot: FileTree, at now: Instant) -> String? {
     guard hasFolderEdits, let identity = storedIdentity else { return nil }
     let edited = editedPaths
     let isFromCopy = edited.allSatisfy { path in

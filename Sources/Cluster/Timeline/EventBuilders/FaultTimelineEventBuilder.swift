@@ -76,10 +76,10 @@ struct FaultTimelineEventBuilder {
 extension World {
   /// Returns references to the timeline events of the active faults that may make a machine unreachable on these ports.
   /// If several faults apply, only the most severe ones are included.
-  func faultKeysExplainingUnreachability(of host: HostID, on ports: [UInt16] = [SwarmNode.managerPort])
+  func unreachabilityFaultKeys(of host: HostID, on ports: [UInt16] = [SwarmNode.managerPort])
     -> [TimelineEvent.CauseKey]
   {
-    func severity(of fault: Fault) -> Int {
+    func severityRank(of fault: Fault) -> Int {
       switch fault {
       case .kill, .powerCut, .stop, .wipe, .freeze, .cut: 3
       case .block, .blockOneWay, .partition: 2
@@ -89,9 +89,9 @@ extension World {
       }
     }
     let own = faults.active.filter { $0.fault.hosts.contains(host) }
-    let worst = own.reduce(1) { max($0, severity(of: $1.fault)) }
+    let worst = own.reduce(1) { max($0, severityRank(of: $1.fault)) }
     let isAway = !self[host].isUp || self[host].localState == .inactive
-    if isAway, !faults.hasFaultKeepingDown(host) { return [.init(.off, name(of: host))] }
-    return own.filter { severity(of: $0.fault) == worst }.map { .init(.fault, $0.id) }
+    if isAway, !faults.isKeptDownByFault(host) { return [.init(.off, name(of: host))] }
+    return own.filter { severityRank(of: $0.fault) == worst }.map { .init(.fault, $0.id) }
   }
 }

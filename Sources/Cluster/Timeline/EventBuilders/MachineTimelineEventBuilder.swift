@@ -16,7 +16,7 @@ struct MachineTimelineEventBuilder {
 
   func makeEvents(from old: NodeStateFingerprint, to new: NodeStateFingerprint) -> [TimelineEvent] {
     var result: [TimelineEvent] = []
-    if old.isUp, !new.isUp, !world.faults.hasFaultKeepingDown(host) {
+    if old.isUp, !new.isUp, !world.faults.isKeptDownByFault(host) {
       result.append(TimelineEvent(.failure, "\(name) is switched off.", keys: [.init(.off, name)]))
     }
     if old.state == .active, new.state == .inactive, new.isUp {
@@ -34,9 +34,9 @@ struct MachineTimelineEventBuilder {
     guard let store = world[host].store, let cluster = world[host].clusterID else { return nil }
     let members = world[host].raftMembers
     let majority = "\(members.count / 2 + 1) of \(members.count)"
-    func failureCauses(of nodeIDs: [NodeID]) -> [TimelineEvent.CauseKey] {
+    func unreachabilityCauseKeys(of nodeIDs: [NodeID]) -> [TimelineEvent.CauseKey] {
       (nodeIDs.compactMap { roster.host(of: $0, in: store, world: world) } + [host]).flatMap {
-        world.faultKeysExplainingUnreachability(of: $0)
+        world.unreachabilityFaultKeys(of: $0)
       }
     }
     switch new.role {
@@ -49,11 +49,12 @@ struct MachineTimelineEventBuilder {
     case .candidate where members.count > 1:
       return TimelineEvent(
         .news, "\(name) has no leader and asks for votes. It needs \(majority).", keys: [.init(.candidacy, name)],
-        because: failureCauses(of: members.filter { !$0.isReachable || $0.node == roster.leaders[host] }.map(\.node)))
+        because: unreachabilityCauseKeys(
+          of: members.filter { !$0.isReachable || $0.node == roster.leaders[host] }.map(\.node)))
     case .follower where old?.role == .leader && old?.term == new.term:
       return TimelineEvent(
         .election, "\(name) steps down: a leader must hear from \(majority) managers, itself included.",
-        because: failureCauses(of: members.map(\.node)))
+        because: unreachabilityCauseKeys(of: members.map(\.node)))
     case .follower where old?.role == .leader:
       return TimelineEvent(.election, "\(name) steps down: another manager has begun term \(new.term).")
     case .follower:

@@ -24,7 +24,7 @@ extension StoreTimelineEventBuilder {
       }
   }
 
-  private func shortName(of task: SwarmTask) -> String { task.shortName(onNode: task.nodeID.map(nodeName)) }
+  private func shortName(of task: SwarmTask) -> String { task.shortName(nodeHostname: task.nodeID.map(nodeName)) }
 
   /// Returns the task that occupied each slot before the change, keyed by short task name such as `web.2`. Only the
   /// services that have a task in `newTasks` are included.
@@ -111,7 +111,7 @@ extension StoreTimelineEventBuilder {
       let verb = task.status.state == .failed ? "fails" : "is rejected"
       let isUnfit = task.status.error == "assigned node no longer meets constraints"
       return TimelineEvent(
-        .failure, "\(label) \(verb) on \(node): \(task.status.error).\(sentenceQuotingLastLogLine(of: task))",
+        .failure, "\(label) \(verb) on \(node): \(task.status.error).\(lastLogLineSentence(of: task))",
         about: [node] + [task.serviceID?.description].compactMap { $0 }, keys: end,
         because: isUnfit ? [.init(.labels, node)] : restart)
     case .new, .pending, .assigned, .accepted, .ready, .remove: return nil
@@ -122,7 +122,7 @@ extension StoreTimelineEventBuilder {
     task.nodeID.flatMap { roster.host(of: $0, in: new, world: world) }
   }
 
-  private func sentenceQuotingLastLogLine(of task: SwarmTask) -> String {
+  private func lastLogLineSentence(of task: SwarmTask) -> String {
     guard let host = host(of: task),
       let log = world[host].containerID(of: task.id).flatMap({ world[host].engine.container($0)?.log }),
       let line = log.retainedLines(from: max(0, log.endNumber - 1)).last?.text.trimmed(), !line.isEmpty

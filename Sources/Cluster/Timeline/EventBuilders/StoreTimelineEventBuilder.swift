@@ -60,7 +60,7 @@ struct StoreTimelineEventBuilder {
     switch node.status.state {
     case .down:
       let failures = roster.host(of: node.id, in: new, world: world).map {
-        world.faultKeysExplainingUnreachability(of: $0)
+        world.unreachabilityFaultKeys(of: $0)
       }
       return TimelineEvent(
         .failure, "The leader marks \(name) Down: no heartbeat has come in time.", keys: [.init(.down, name)],

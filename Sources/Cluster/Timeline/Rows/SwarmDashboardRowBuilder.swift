@@ -81,7 +81,7 @@ package struct SwarmDashboardRowBuilder {
     guard let service = task.serviceID else { return nil }
     let node = task.nodeID.map(nodeName)
     return [
-      "name": .of(task.shortName(onNode: node)), "service": .of(service.description), "node": .of(node),
+      "name": .of(task.shortName(nodeHostname: node)), "service": .of(service.description), "node": .of(node),
       "state": .of(task.status.state.apiName), "desired": .of(task.desiredState.apiName),
       "error": .of(task.status.error),
       "image": .of(task.spec.image), "template": .of(task.spec.fingerprint),
@@ -127,7 +127,7 @@ extension TaskSpec {
 
 extension SwarmTask {
   /// Returns the task's short name: `web.2`, or `agent.worker1` for a global service.
-  package func shortName(onNode node: String?) -> String {
+  package func shortName(nodeHostname node: String?) -> String {
     "\(serviceSpec.value.name).\(serviceSpec.value.mode.isGlobal ? node ?? "" : String(slot))"
   }
 }

@@ -15,7 +15,8 @@ extension World {
       return NodeCommandReply(output: runs ? "running\n" : "not running\n", code: runs ? 0 : 252)
     }
     if !runs {
-      throw command.failure("FirewallD is not running\nswarmlab: `systemctl start firewalld` starts it", code: 252)
+      throw command.makeError(
+        "FirewallD is not running\nswarmlab: `systemctl start firewalld` starts it", exitCode: 252)
     }
     var options: [(name: String, value: String)] = []
     for word in command.arguments {
@@ -28,7 +29,7 @@ extension World {
     let isPermanent = options.contains { $0.name == "--permanent" }
     let zone = options.last { $0.name == "--zone" }?.value ?? "public"
     let actions = options.filter { !["--permanent", "--zone"].contains($0.name) }
-    if actions.isEmpty { throw command.failure("firewall-cmd: No option specified.", code: 2) }
+    if actions.isEmpty { throw command.makeError("firewall-cmd: No option specified.", exitCode: 2) }
     var rules = readFirewallRules(at: isPermanent ? tool.permanentPath : tool.activePath, on: host)
     var added = [FirewallRule]()
     var reply = NodeCommandReply(output: "success\n")
@@ -60,7 +61,7 @@ extension World {
     if isPermanent {
       saveFirewallRules(rules, at: tool.permanentPath, on: host)
     } else {
-      activateFirewallRules(rules, of: tool, on: host, newRules: added)
+      activateFirewallRules(rules, of: tool, on: host, newlyAdded: added)
     }
     return reply
   }
@@ -82,8 +83,8 @@ extension World {
       ? FirewallRule(action: "allow", target: "any", source: value) : FirewallRule(action: "allow", target: value)
     let isRightKind = fields[1] == "source" || (fields[1] == "port" ? value.contains("/") : rule.isService)
     if rule.filterRules == nil || !isRightKind || value.contains(" ") {
-      throw command.failure(
-        "Error: INVALID_\(fields[1] == "source" ? "ADDR" : fields[1].uppercased()): \(value)", code: 102)
+      throw command.makeError(
+        "Error: INVALID_\(fields[1] == "source" ? "ADDR" : fields[1].uppercased()): \(value)", exitCode: 102)
     }
     return rule
   }

@@ -31,13 +31,13 @@ extension World {
   mutating func reloadFirewall(_ tool: FirewallTool, on host: HostID) {
     let before = readFirewallRules(at: tool.activePath, on: host)
     let permanent = readFirewallRules(at: tool.permanentPath, on: host)
-    activateFirewallRules(permanent, of: tool, on: host, newRules: permanent.filter { !before.contains($0) })
+    activateFirewallRules(permanent, of: tool, on: host, newlyAdded: permanent.filter { !before.contains($0) })
   }
 
   /// Makes `rules` the node's active firewall rules. If a newly added rule allows a port, any `block-port` or
   /// `reject-port` fault on that port is healed.
   mutating func activateFirewallRules(
-    _ rules: [FirewallRule], of tool: FirewallTool, on host: HostID, newRules: [FirewallRule]
+    _ rules: [FirewallRule], of tool: FirewallTool, on host: HostID, newlyAdded newRules: [FirewallRule]
   ) {
     saveFirewallRules(rules, at: tool.activePath, on: host)
     updateRunningMachinesAndGossip { $0.installFirewalls(of: host) }
@@ -79,7 +79,7 @@ extension World {
     changeFiles(of: host) { files in
       try? files.remove(path, recursive: true)
       guard let text else { return }
-      try? files.makeDirectory(FileTree.parentDirectory(of: path), parents: true, at: now)
+      try? files.makeDirectory(FileTree.parentDirectory(of: path), createsParents: true, at: now)
       try? files.write(path, contents: Array(text.utf8), at: now)
     }
   }

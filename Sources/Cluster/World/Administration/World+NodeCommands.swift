@@ -19,12 +19,12 @@ struct NodeAdminCommand: Sendable {
     self.host = host
   }
 
-  func failure(_ text: String, code: Int32 = 1) -> NodeAdminCommandError {
+  func makeError(_ text: String, exitCode code: Int32 = 1) -> NodeAdminCommandError {
     NodeAdminCommandError(message: text, code: code)
   }
 
   func unsupportedError(_ what: String, use remedy: String) -> NodeAdminCommandError {
-    failure("\(name): \(what) is not modelled; \(remedy)")
+    makeError("\(name): \(what) is not modelled; \(remedy)")
   }
 }
 
@@ -79,11 +79,11 @@ extension World {
     if isLater || !arguments.allSatisfy(["now", "0", "+0", "-r", "-h", "-P", "-p", "--reboot", "--poweroff"].contains) {
       throw command.unsupportedError("this form", use: "use `reboot` or `shutdown -h now`")
     }
-    switchOff(
-      command.host, rebooting: command.name == "reboot" || arguments.contains("-r") || arguments.contains("--reboot"))
+    shutDownMachine(
+      command.host, thenReboot: command.name == "reboot" || arguments.contains("-r") || arguments.contains("--reboot"))
   }
 
-  mutating func switchOff(_ host: HostID, rebooting: Bool) {
+  mutating func shutDownMachine(_ host: HostID, thenReboot rebooting: Bool) {
     applyFault(FaultParser.TimedFault(fault: .stop(host), duration: rebooting ? Self.rebootTime : nil))
   }
 
@@ -93,7 +93,7 @@ extension World {
     }
     let engine = self[command.host].engine
     if let missing = engine.exportedFolders.first(where: { !engine.machineFiles.isDirectory($0.path) }) {
-      throw command.failure("exportfs: Failed to stat \(missing.path): No such file or directory")
+      throw command.makeError("exportfs: Failed to stat \(missing.path): No such file or directory")
     }
     let lists = command.arguments.allSatisfy { $0.contains("v") || $0.contains("s") }
     return NodeCommandReply(output: lists ? engine.exportedFolders.map { "\($0.path)\t<world>\n" }.joined() : "")

@@ -30,7 +30,7 @@ extension World {
     let arguments = command.name == "service" ? Array(plain.reversed()) : plain
     let verb = arguments.first ?? ""
     if ["reboot", "poweroff", "halt"].contains(verb) {
-      switchOff(command.host, rebooting: verb == "reboot")
+      shutDownMachine(command.host, thenReboot: verb == "reboot")
       return NodeCommandReply()
     }
     if verb == "daemon-reload" {
@@ -42,7 +42,8 @@ extension World {
     var reply = NodeCommandReply()
     for name in arguments.dropFirst() where name != "docker.socket" || arguments.count == 2 {
       guard let unit = SystemdUnit(name) else {
-        throw command.failure("Unit \(name) not found. A node has docker, firewalld, ufw and nfs-server.", code: 5)
+        throw command.makeError(
+          "Unit \(name) not found. A node has docker, firewalld, ufw and nfs-server.", exitCode: 5)
       }
       let one = try runUnitAction(verb, on: unit, hasNowFlag: options.contains("--now"), command: &command)
       if one.code == nil { return one }
@@ -77,7 +78,7 @@ extension World {
     case ("reload", .firewall(let tool)), ("restart", .firewall(let tool)): reloadFirewall(tool, on: host)
     case ("stop", .firewall(let tool)): setFirewall(tool, isOn: false, on: host)
     case ("reload", .docker):
-      if !self[host].isUp { throw command.failure("docker.service is not active, cannot reload.") }
+      if !self[host].isUp { throw command.makeError("docker.service is not active, cannot reload.") }
       reloadDaemon(of: host)
     case ("start", .docker), ("stop", .docker), ("restart", .docker):
       return try runDockerUnitAction(verb, command: &command)
@@ -105,7 +106,7 @@ extension World {
     if verb == "stop" || self[host].isUp { return NodeCommandReply() }
     updateRunningMachinesAndGossip { $0.startMachine(host) }
     if self[host].isUp { return NodeCommandReply() }
-    throw command.failure(
+    throw command.makeError(
       "Job for docker.service failed because the control process exited with error code.\n"
         + "See \"systemctl status docker.service\" and \"journalctl -xeu docker.service\" for details.")
   }

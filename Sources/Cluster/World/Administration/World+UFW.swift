@@ -14,7 +14,7 @@ extension World {
     switch arguments.first {
     case "status":
       return NodeCommandReply(
-        output: isOn ? Self.formatUFWStatus(of: rules, style: arguments.last) : "Status: inactive\n")
+        output: isOn ? Self.formatUFWStatus(of: rules, outputStyle: arguments.last) : "Status: inactive\n")
     case "enable":
       setFirewall(.ufw, isOn: true, on: host)
       output = "Firewall is active and enabled on system startup"
@@ -36,7 +36,7 @@ extension World {
       output = isOn || !done.hasPrefix("Rule") ? done : "Rules updated"
     }
     let named = (try? Self.parseUFWRule(arguments[...], command: command)).map { [$0] } ?? []
-    activateFirewallRules(rules, of: .ufw, on: host, newRules: named + rules.filter { !before.contains($0) })
+    activateFirewallRules(rules, of: .ufw, on: host, newlyAdded: named + rules.filter { !before.contains($0) })
     return NodeCommandReply(output: output + "\n")
   }
 
@@ -49,7 +49,7 @@ extension World {
     defer { all += policy }
     if arguments.first == "delete" || arguments.first == "insert", let number {
       guard number > 0, number <= all.count else {
-        throw command.failure("ERROR: Could not find rule '\(number)'")
+        throw command.makeError("ERROR: Could not find rule '\(number)'")
       }
       if arguments[0] == "delete" { all.remove(at: number - 1) }
       if arguments[0] == "insert" {
@@ -105,12 +105,12 @@ extension World {
       rule.target = transport == "esp" ? transport : ports + "/" + transport
     }
     if rule.filterRules == nil || rule.target.isEmpty || rule.target.contains(" ") {
-      throw command.failure("ERROR: Bad port or address")
+      throw command.makeError("ERROR: Bad port or address")
     }
     return rule
   }
 
-  private static func formatUFWStatus(of rules: [FirewallRule], style: String?) -> String {
+  private static func formatUFWStatus(of rules: [FirewallRule], outputStyle style: String?) -> String {
     let policy = rules.last { $0.target == "default" }?.action ?? "deny"
     let head = "Status: active\n" + (style == "verbose" ? "Default: \(policy) (incoming), allow (outgoing)\n" : "")
     func displayName(of address: String) -> String { address == "any" ? "Anywhere" : address }

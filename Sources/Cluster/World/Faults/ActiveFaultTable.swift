@@ -59,7 +59,7 @@ public struct ActiveFaultTable: Sendable, Equatable {
   func contains(_ fault: Fault) -> Bool { active.contains { $0.fault == fault } }
 
   /// Returns whether an active fault keeps the node down.
-  public func hasFaultKeepingDown(_ host: HostID) -> Bool { active.contains { $0.fault.downedHost == host } }
+  public func isKeptDownByFault(_ host: HostID) -> Bool { active.contains { $0.fault.downedHost == host } }
 }
 
 extension ActiveFaultTable: Archivable {

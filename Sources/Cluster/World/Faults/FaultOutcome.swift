@@ -44,8 +44,8 @@ public enum FaultOutcome: Sendable, Equatable {
     let isNew = !cluster.activeFaults.contains { $0.fault == fault }
     return switch fault {
     case .wipe: true
-    case .kill(let host), .powerCut(let host), .stop(let host), .freeze(let host): isNew && cluster.isUp(host)
-    case .restart(let host) where !cluster.isUp(host): true
+    case .kill(let host), .powerCut(let host), .stop(let host), .freeze(let host): isNew && cluster.isNodeUp(host)
+    case .restart(let host) where !cluster.isNodeUp(host): true
     default: fault.isRemedy ? cluster.activeFaults.contains(where: fault.healsFault) : isNew
     }
   }

@@ -17,7 +17,7 @@ public protocol FaultTargetCluster {
 
   func host(named name: String) -> HostID?
   func hostname(of host: HostID) -> String
-  func isUp(_ host: HostID) -> Bool
+  func isNodeUp(_ host: HostID) -> Bool
   /// Returns the node's role, or nil if it is in no swarm. A node that is down keeps its last role.
   func role(of host: HostID) -> SwarmRole?
   /// Returns the node labels and engine labels of a node, as `key=value`.
@@ -56,7 +56,7 @@ extension World: FaultTargetCluster {
 
   public func hostname(of host: HostID) -> String { self[host].hostname }
 
-  public func isUp(_ host: HostID) -> Bool { self[host].isUp }
+  public func isNodeUp(_ host: HostID) -> Bool { self[host].isUp }
 
   /// The current Raft leaders, excluding stale ones that are frozen or cut off and have not seen the newer term.
   public var leaders: [HostID] {

@@ -78,7 +78,7 @@ struct FaultTargetResolver {
 
   private mutating func hosts(matching selector: String) throws(FaultParser.ParseError) -> [HostID] {
     let all = cluster.machines
-    let candidates = all.filter { areForRemedy || cluster.isUp($0) }
+    let candidates = all.filter { areForRemedy || cluster.isNodeUp($0) }
     if selector.hasPrefix("label:") {
       let label = String(selector.dropFirst("label:".count))
       return candidates.filter { cluster.labels(of: $0).contains { $0 == label || $0.hasPrefix(label + "=") } }

@@ -9,7 +9,7 @@ import SwarmNode
 extension World {
   /// Returns a description of the fault's effect so far, and whether it has had any effect.
   public func describeFaultImpact(of active: ActiveFault) -> (text: String, isAny: Bool) {
-    let hits = faultHits[active.id, default: 0] + affectedMessageCount(of: active.fault)
+    let hits = faultHits[active.id, default: 0] + blockedOrLostMessageCount(of: active.fault)
     switch active.fault {
     case .kill, .powerCut, .stop, .wipe: return ("down for \((now - active.since).seconds) s", true)
     case .freeze(let host):
@@ -29,7 +29,7 @@ extension World {
 
   /// Returns the total number of messages that the network has blocked or lost at the nodes that this fault targets.
   /// The count starts when the simulation is created, not when the fault begins.
-  private func affectedMessageCount(of fault: Fault) -> Int {
+  private func blockedOrLostMessageCount(of fault: Fault) -> Int {
     switch fault {
     case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort, .firewall:
       Int(network.blockedMessageCount(at: fault.hosts))
@@ -50,35 +50,35 @@ extension World {
   private mutating func dispatchFault(_ timedFault: FaultParser.TimedFault) {
     if timedFault.fault.isRemedy { healFaults(where: timedFault.fault.healsFault) }
     switch timedFault.fault {
-    case .kill(let host): if crashMachineIfPoweredOn(host, losingPower: false) { activateFault(timedFault) }
-    case .powerCut(let host): if crashMachineIfPoweredOn(host, losingPower: true) { activateFault(timedFault) }
+    case .kill(let host): if tryCrashMachine(host, losingPower: false) { addActiveFault(timedFault) }
+    case .powerCut(let host): if tryCrashMachine(host, losingPower: true) { addActiveFault(timedFault) }
     case .stop(let host):
       if !isPoweredOn(host) || nodeSlots[host].isStopping { return }
-      activateFault(timedFault)
+      addActiveFault(timedFault)
       nodeSlots[host].runsWithoutEngine = false
       beginGracefulStop(of: host)
     case .wipe(let host):
       // A machine that is already down can be wiped too.
-      let isNew = crashMachineIfPoweredOn(host, losingPower: false)
+      let isNew = tryCrashMachine(host, losingPower: false)
       stepNode(host, cause: 0) { slot, _, _ in slot.node.wipeDisk() }
-      if isNew { activateFault(timedFault) }
+      if isNew { addActiveFault(timedFault) }
       healFaults { if case .firewall(host, _) = $0.fault { true } else { false } }
     case .restart(let host): boot(host)
     case .freeze(let host):
       if !nodeSlots[host].node.isUp || nodeSlots[host].isFrozen { return }
       freeze(host)
-      activateFault(timedFault)
+      addActiveFault(timedFault)
       updateLaptopContainer(of: host, isFrozen: true)
     case .thaw(let host):
       thaw(host)
       updateLaptopContainer(of: host, isFrozen: false)
     case .task(let fault, let host, let container, _):
       if !self[host].engine.isMainProcessRunning(container) || faults.contains(timedFault.fault) { return }
-      if fault.isPersistent { activateFault(timedFault) }
+      if fault.isPersistent { addActiveFault(timedFault) }
       changeEngine(of: host) { $0.injectFault(fault, into: container, at: $1, into: &$2) }
     case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort, .slow, .lossy, .narrowMTU, .fullDisk, .skew,
       .registry, .firewall:
-      if !faults.contains(timedFault.fault) { activateFault(timedFault) }
+      if !faults.contains(timedFault.fault) { addActiveFault(timedFault) }
     case .heal, .unblock, .unblockPort, .healFault: break
     }
   }
@@ -98,10 +98,10 @@ extension World {
     if !dead.isEmpty { effectiveFaults += faults.remove(where: dead.contains).count }
   }
 
-  mutating func activateFault(_ timedFault: FaultParser.TimedFault) {
+  mutating func addActiveFault(_ timedFault: FaultParser.TimedFault) {
     let until = timedFault.duration.map { now + $0 }
     let id = faults.addFault(timedFault.fault, since: now, until: until, selectors: timedFault.selectors)
-    faultHits[id] = -affectedMessageCount(of: timedFault.fault)
+    faultHits[id] = -blockedOrLostMessageCount(of: timedFault.fault)
     if let until { queue.schedule(.faultEnds(id), at: until, causedBy: 0) }
     updateFaultEffects(for: timedFault.fault)
   }
@@ -162,7 +162,7 @@ extension World {
       network.unblockPort(port, of: host, at: now)
     } else {
       network.blockPort(
-        port, of: host, rejecting: closing.allSatisfy { if case .rejectPort = $0 { true } else { false } })
+        port, of: host, rejectsConnections: closing.allSatisfy { if case .rejectPort = $0 { true } else { false } })
     }
     network.setUDPBlock(
       onPort: port, of: host, isBlocked: faults.active.contains { $0.fault.closesPort(port, of: host, over: .udp) })
@@ -184,7 +184,7 @@ extension World {
 
   private mutating func updateLinkBlock(between a: HostID, and b: HostID) {
     let isBroken = faults.active.contains { $0.fault.blocksTraffic(between: a, and: b) }
-    if isBroken == network.isBlocked(a, b) { return }
+    if isBroken == network.isTrafficBlocked(between: a, and: b) { return }
     if isBroken {
       network.blockTraffic(between: a, and: b)
     } else {

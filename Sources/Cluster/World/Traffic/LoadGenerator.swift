@@ -39,7 +39,7 @@ struct LoadGenerator: SimulatedNetworkProgram {
 
   /// Records which container accepted the connection on this socket. The simulation must report this, because the
   /// program cannot see it.
-  mutating func recordResponder(_ containerName: String, on socket: SocketNumber) {
+  mutating func recordRespondingContainer(_ containerName: String, on socket: SocketNumber) {
     if case .outgoing(let number) = socket { pending.update(number) { $0.answerer = containerName } }
   }
 
@@ -125,7 +125,9 @@ struct LoadGenerator: SimulatedNetworkProgram {
     let status = outcome.hasPrefix("HTTP/") ? String(outcome.drop { $0 != " " }.dropFirst()) : outcome
     if !plan.listsLosses {
       report.recordOutcome(status, requestNumber: number, responder: request.answerer, latency: now - request.began)
-    } else if LoadReport.isLoss(status) || plan.needsSuccess && (status.hasPrefix("3") || status.hasPrefix("4")) {
+    } else if LoadReport.countsAsLostRequest(status)
+      || plan.needsSuccess && (status.hasPrefix("3") || status.hasPrefix("4"))
+    {
       out.post(.write(.output, Array("\(number - 1) \(status)\n".utf8)))
     }
     if sent == plan.requests && pending.isEmpty { reportAndExit(code: 0, into: &out) }

@@ -19,14 +19,14 @@ struct LoadReport: Sendable {
   static let connected: String = "connected"
 
   /// Returns whether an outcome counts as a lost request: no response, or a 5xx status.
-  static func isLoss(_ outcome: String) -> Bool {
+  static func countsAsLostRequest(_ outcome: String) -> Bool {
     !(UInt8(ascii: "1")...UInt8(ascii: "4")).contains(outcome.utf8.first ?? 0) && outcome != connected
   }
 
   mutating func recordOutcome(
     _ outcome: String, requestNumber number: Int, responder: String, latency duration: Duration
   ) {
-    if Self.isLoss(outcome) { losses.append(plan.interval * Int64(number)) }
+    if Self.countsAsLostRequest(outcome) { losses.append(plan.interval * Int64(number)) }
     times[OutcomeKey(outcome: outcome, answerer: responder), default: []].append(
       UInt32(clamping: duration.nanoseconds / 1_000))
   }

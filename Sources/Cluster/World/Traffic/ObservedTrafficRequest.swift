@@ -31,7 +31,7 @@ public struct ObservedTrafficRequest: Sendable {
 extension World {
   /// Records the outcome of a connection's pending request if this network event ends the request. The event is one
   /// that is being delivered to the client side of the connection.
-  mutating func recordOutcomeFromCallerEvent(
+  mutating func recordOutcomeIfRequestEnded(
     _ event: NetworkProgramEvent, on id: SimulatedConnectionID, flow: SimulatedConnection
   ) {
     switch event {
@@ -56,7 +56,7 @@ extension World {
     traffic.observations.append(
       .requestEnded(
         ObservedTrafficRequest(
-          origin: resolvingNodeContainerToNode(flow.origin), target: flow.target, answerer: answerer, outcome: outcome))
+          origin: originReplacingNodeContainer(flow.origin), target: flow.target, answerer: answerer, outcome: outcome))
     )
   }
 

@@ -22,7 +22,7 @@ extension World {
   /// the case once gossip has had enough time to deliver the removal.
   public func isRemovalGossipOverdue(node: HostID, container: ContainerID, containerHost owner: HostID) -> Bool {
     guard traffic.gossip.isGossipHealthy(observer: node, owner: owner),
-      let gone = traffic.endpoints.departureTime(of: container)
+      let gone = traffic.endpoints.loadBalancerRemovalTime(of: container)
     else {
       return false
     }
@@ -34,7 +34,7 @@ extension World {
   /// Name history is not kept for networks that are local to the asking node. For an address on such a network, the
   /// result is always true.
   public func hasNameEverResolvedTo(_ address: IPv4Address, name: String, askedBy node: HostID) -> Bool {
-    traffic.endpoints.hasRecentlyResolved(to: address, forName: name)
+    traffic.endpoints.resolvesOrRecentlyResolved(to: address, forName: name)
       || self[node].engine.networks.contains { !$0.isSwarm && $0.subnet?.contains(address) ?? false }
   }
 }

@@ -12,7 +12,7 @@ import Workloads
 extension World {
   /// Performs the pending network calls of a node's programs.
   mutating func performProgramNetworkCalls(from host: HostID) {
-    for call in nodeSlots[host].node.drainNetworkCalls() {
+    for call in nodeSlots[host].node.drainProgramNetworkRequests() {
       switch call {
       case .order(let program, let container, let order):
         performNetworkAction(order, of: .program(host, program), from: .container(host, container))
@@ -28,7 +28,7 @@ extension World {
     if tryForwardToEngine(action, of: sender) { return }
     switch action {
     case .ask(let socket, let request, let streams):
-      sendProgramRequestToEngine(request, streams: streams, for: sender, on: socket, from: origin)
+      sendProgramRequestToEngine(request, streamsResponse: streams, for: sender, on: socket, from: origin)
     case .resolve(let question):
       let (answer, delay) = resolveName(question, from: origin)
       traffic.scheduleDelivery(InFlightNetworkEvent(to: sender, event: .resolved(question, answer)), at: now + delay)
@@ -207,12 +207,12 @@ extension World {
     }
     var waiting = flow[fromCaller].waiting[...]
     // The IP and TCP headers take 52 bytes.
-    while let cargo = waiting.first, fitsMTU(cargo.size + 52, through: flow.path) {
+    while let cargo = waiting.first, fitsMTU(byteCount: cargo.size + 52, through: flow.path) {
       waiting.removeFirst()
       let arrival = max(now + oneWayLatency(of: flow.path), traffic.flows[existing: id][fromCaller].lastArrival)
       traffic.flows.update(id) { $0[fromCaller].lastArrival = arrival }
       traffic.scheduleDelivery(
-        InFlightNetworkEvent(to: end.recipient, event: cargo.event(on: end.socket), flow: (id, !fromCaller)),
+        InFlightNetworkEvent(to: end.recipient, event: cargo.programEvent(on: end.socket), flow: (id, !fromCaller)),
         at: arrival)
     }
     traffic.flows.update(id) { flow in
@@ -257,7 +257,7 @@ extension World {
       (.resend(id, fromCaller: fromCaller), now + .milliseconds(100) * (1 << Int64(min(resends, 10)))))
   }
 
-  mutating func retransmit(_ id: SimulatedConnectionID, fromCaller: Bool) {
+  mutating func retransmit(_ id: SimulatedConnectionID, isFromCaller fromCaller: Bool) {
     guard let flow = traffic.flows[id] else { return }
     traffic.flows.update(id) { $0[fromCaller].isResending = false }
     // Once gossip has dropped the peer node, the next packet reaches a host that does not know the connection.
@@ -276,7 +276,7 @@ extension World {
 
   /// Delivers a network event to its recipient. If data arrives at a closed end of a connection, the other end is
   /// reset.
-  mutating func deliverEventOrResetPeer(_ delivery: InFlightNetworkEvent, cause: UInt64) {
+  mutating func deliverOrResetIfRecipientClosed(_ delivery: InFlightNetworkEvent, cause: UInt64) {
     guard let (id, toCaller) = delivery.flow else {
       return deliverNetworkEvent(to: delivery.to, event: delivery.event, cause: cause)
     }
@@ -290,7 +290,7 @@ extension World {
       }
       return
     }
-    if toCaller { recordOutcomeFromCallerEvent(delivery.event, on: id, flow: flow) }
+    if toCaller { recordOutcomeIfRequestEnded(delivery.event, on: id, flow: flow) }
     switch delivery.event {
     case .failed, .reset:
       traffic.sockets[end] = nil
@@ -316,7 +316,7 @@ extension World {
   }
 
   /// Ends the connections of a node that has died. Peers get a reset, unless `silently` is set or the path is blocked.
-  mutating func dropConnectionsOfDeadNode(of host: HostID, silently: Bool) {
+  mutating func dropConnectionsOfDeadNode(of host: HostID, withoutSendingResets silently: Bool) {
     func isOnDeadNode(_ end: TrafficConnectionEnd?) -> Bool {
       if case .program(host, _, _)? = end { true } else { false }
     }
@@ -381,7 +381,7 @@ extension TrafficConnectionEnd {
 extension ConnectionSegment {
   fileprivate var size: Int { if case .bytes(let bytes) = self { bytes.count } else { 0 } }
 
-  fileprivate func event(on socket: SocketNumber) -> NetworkProgramEvent {
+  fileprivate func programEvent(on socket: SocketNumber) -> NetworkProgramEvent {
     switch self {
     case .bytes(let bytes): .received(socket, bytes)
     case .finish: .finished(socket)

@@ -33,7 +33,8 @@ extension World {
 
   /// Sends a program's Engine API request to its machine's engine.
   mutating func sendProgramRequestToEngine(
-    _ request: EngineRequest, streams: Bool, for sender: InFlightNetworkEvent.Recipient, on socket: SocketNumber,
+    _ request: EngineRequest, streamsResponse streams: Bool, for sender: InFlightNetworkEvent.Recipient,
+    on socket: SocketNumber,
     from origin: TrafficOrigin
   ) {
     guard let host = nodeWithDockerSocket(for: origin) else {
@@ -52,7 +53,7 @@ extension World {
   /// Returns the node whose Docker socket is available at the origin. Returns nil for an external machine, and for a
   /// container that does not mount the socket.
   private func nodeWithDockerSocket(for origin: TrafficOrigin) -> HostID? {
-    switch resolvingNodeContainerToNode(origin) {
+    switch originReplacingNodeContainer(origin) {
     case .node(let host): return host
     case .container(let host, let id):
       let hasSocket = self[host].engine.container(id)?.mounts.contains { $0.source.hasSuffix("/docker.sock") } ?? false

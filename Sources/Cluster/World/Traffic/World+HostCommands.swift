@@ -59,7 +59,7 @@ extension World {
     // Drop the task ID from the container's name, to keep the report readable.
     let parts = name.split(separator: ".")
     let short = parts.count == 3 ? parts.prefix(2).joined(separator: ".") : name
-    load.recordResponder("\(short) on \(self[listener.host].hostname)", on: socket)
+    load.recordRespondingContainer("\(short) on \(self[listener.host].hostname)", on: socket)
     traffic.hostCommands.update(id) { $0.machine = load }
   }
 

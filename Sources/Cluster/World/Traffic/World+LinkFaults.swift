@@ -20,7 +20,8 @@ extension World {
       let isOpen = network.isPortReachable(leg.port, from: leg.from, to: leg.to, isUDP: leg.transport == .udp)
       // A firewall treats each direction of a tunnel as a separate flow.
       if isOpen,
-        leg.overlay == nil || isTunnelOpen(from: leg.from, to: leg.to) && isTunnelOpen(from: leg.to, to: leg.from)
+        leg.overlay == nil
+          || isOverlayTunnelOpen(from: leg.from, to: leg.to) && isOverlayTunnelOpen(from: leg.to, to: leg.from)
       {
         continue
       }
@@ -30,7 +31,7 @@ extension World {
     return true
   }
 
-  private func isTunnelOpen(from a: HostID, to b: HostID) -> Bool {
+  private func isOverlayTunnelOpen(from a: HostID, to b: HostID) -> Bool {
     network.isPortReachable(Self.overlayPort, from: a, to: b, isUDP: true)
       && network.firewallsAllow(port: Self.overlayPort, from: a, to: b, isUDP: true)
   }
@@ -47,7 +48,7 @@ extension World {
   }
 
   /// Returns whether the packets for `size` bytes fit the MTU of every link on the path.
-  mutating func fitsMTU(_ size: Int, through networkPath: NetworkPath) -> Bool {
+  mutating func fitsMTU(byteCount size: Int, through networkPath: NetworkPath) -> Bool {
     for active in faults.active {
       guard case .narrowMTU(let host, let limit) = active.fault else { continue }
       for leg in networkPath.legs + (networkPath.entrance.map { [$0] } ?? []) where leg.from == host || leg.to == host {

@@ -11,16 +11,17 @@ extension World {
   mutating func resolveName(_ question: DNSLookup, from origin: TrafficOrigin) -> (DNSLookupResult, after: Duration) {
     let quick = Duration.microseconds(150) + traffic.rng.duration(in: .zero ..< .microseconds(100))
     if question.kind == .host, question.name.lowercased() == "localhost" { return (.addresses([.loopback]), quick) }
-    let origin = resolvingNodeContainerToNode(origin)
+    let origin = originReplacingNodeContainer(origin)
     guard case .container(let host, let id) = origin, let container = self[host].engine.networkNamespaceOwner(of: id),
       container.host.value.effectiveNetworkMode != "host"
     else {
       if [.host, .a].contains(question.kind), let found = resolveMachineName(question.name, seenFrom: origin.host) {
         return (.addresses([found]), quick)
       }
-      return resolveExternally(question, from: origin, localLatency: quick, isRefused: true)
+      return resolveExternally(question, from: origin, localLatency: quick, unknownIsServerFailure: true)
     }
-    if question.kind == .host, let found = self[host].engine.address(inHostsFileOf: container.id, named: question.name)
+    if question.kind == .host,
+      let found = self[host].engine.resolveUsingHostsFile(of: container.id, hostname: question.name)
     {
       return (.addresses([found]), quick)
     }
@@ -32,7 +33,7 @@ extension World {
       return (answer, quick)
     }
     guard self[host].engine.hasExternalConnectivity(container) else { return (.failure, quick) }
-    return resolveExternally(question, from: origin, localLatency: quick, isRefused: !networks.isEmpty)
+    return resolveExternally(question, from: origin, localLatency: quick, unknownIsServerFailure: !networks.isEmpty)
   }
 
   /// Resolves a name as the given machine would. The name may belong to another lab machine. It may also belong to a
@@ -59,7 +60,7 @@ extension World {
         continue
       }
       if record.hasSwarmAddresses {
-        overlays.append(DNSSearchNetwork(name: record.name, view: networkView(of: record.id, at: host)))
+        overlays.append(DNSSearchNetwork(name: record.name, view: networkView(of: record.id, seenFrom: host)))
       } else {
         let records = self[host].engine.localDNSRecords(of: record.id)
         others.append(DNSSearchNetwork(name: record.name, view: NodeViewOfSwarmNetwork(records, on: host)))
@@ -73,7 +74,7 @@ extension World {
   ///
   /// **Differs from Docker:** every name with a dot resolves, to an address derived from the name.
   private mutating func resolveExternally(
-    _ question: DNSLookup, from origin: TrafficOrigin, localLatency: Duration, isRefused: Bool
+    _ question: DNSLookup, from origin: TrafficOrigin, localLatency: Duration, unknownIsServerFailure isRefused: Bool
   ) -> (DNSLookupResult, after: Duration) {
     guard let address = World.simulatedInternetAddress(of: question.name) else {
       return (isRefused ? .failure : .unknown, localLatency)
@@ -103,11 +104,12 @@ extension World {
     sequenceNumber number: Int, to address: IPv4Address, hops: Int, size: Int,
     for sender: InFlightNetworkEvent.Recipient, from origin: TrafficOrigin
   ) {
-    guard let (path, extra) = pingPath(from: origin, to: address), isPathOpen(path), fitsMTU(size + 28, through: path)
+    guard let (path, extra) = pingPath(from: origin, to: address), isPathOpen(path),
+      fitsMTU(byteCount: size + 28, through: path)
     else {
       return
     }
-    for leg in path.legs where network.losesPacket(from: leg.from, to: leg.to, rng: &traffic.rng) { return }
+    for leg in path.legs where network.samplePacketLoss(from: leg.from, to: leg.to, rng: &traffic.rng) { return }
     let time = oneWayLatency(of: path) + oneWayLatency(of: path) + extra
     // Each link on the path counts as one hop, and the internet as three more.
     let isExpired = hops <= path.legs.count + (extra > .zero ? 3 : 0)
@@ -121,7 +123,7 @@ extension World {
   private mutating func pingPath(from origin: TrafficOrigin, to address: IPv4Address) -> (NetworkPath, extra: Duration)?
   {
     if address.isLoopback { return (NetworkPath(), .zero) }
-    let origin = resolvingNodeContainerToNode(origin)
+    let origin = originReplacingNodeContainer(origin)
     if case .container(let host, let id) = origin, let container = self[host].engine.networkNamespaceOwner(of: id),
       container.host.value.effectiveNetworkMode != "host"
     {
@@ -135,8 +137,10 @@ extension World {
           return self[host].engine.container(at: address, on: record.id).map { _ in (NetworkPath(), .zero) }
         }
         // The node's own load balancer answers pings to a virtual IP, without any task.
-        let picture = networkView(of: record.id, at: host)
-        if picture.tasks(behind: address) != nil || address == self[host].loadBalancerAddress(on: record.id) {
+        let picture = networkView(of: record.id, seenFrom: host)
+        if picture.serviceBackends(forVirtualIP: address) != nil
+          || address == self[host].loadBalancerAddress(on: record.id)
+        {
           return (NetworkPath(), .zero)
         }
         guard let endpoint = picture.endpoint(at: address), self[endpoint.owner].isUp else { return nil }
@@ -151,7 +155,7 @@ extension World {
       )
     }
     if address == World.outsideAddress { return (NetworkPath(), .zero) }
-    if let host = origin.host, sharesNetwork(host, withAddress: address) { return (NetworkPath(), .zero) }
+    if let host = origin.host, isOnSharedDockerNetwork(with: host, address: address) { return (NetworkPath(), .zero) }
     if address.isPrivate { return nil }
     if let host = origin.host, faults.contains(.cut(host)) { return nil }
     return (NetworkPath(), World.internetRoundTripTime + traffic.rng.duration(in: .zero ..< .milliseconds(1)))
@@ -161,7 +165,7 @@ extension World {
 extension World {
   /// Returns whether this machine shares a Docker network with the given address. The network is one of the simulated
   /// client machine's, and the address must belong to its gateway or to a container on it.
-  private func sharesNetwork(_ host: HostID, withAddress address: IPv4Address) -> Bool {
+  private func isOnSharedDockerNetwork(with host: HostID, address: IPv4Address) -> Bool {
     attachedLaptopNetworks(of: host).contains { record in
       record.gateway == address || self[laptop].engine.container(at: address, on: record.id) != nil
     }

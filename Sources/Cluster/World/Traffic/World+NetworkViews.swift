@@ -10,7 +10,7 @@ import Workloads
 /// Maintains each node's view of the swarm's networks.
 extension World {
   /// Returns a node's view of a network. The view is built on demand and cached until endpoints or gossip change.
-  mutating func networkView(of network: EngineNetworkID, at node: HostID) -> NodeViewOfSwarmNetwork {
+  mutating func networkView(of network: EngineNetworkID, seenFrom node: HostID) -> NodeViewOfSwarmNetwork {
     let key = NetworkViewCacheKey(node: node, network: network)
     let endpoints = traffic.endpoints.revision
     let gossip = traffic.gossip.revision
@@ -26,17 +26,17 @@ extension World {
   /// Applies a node's pending endpoint changes to the endpoint table.
   mutating func applyEndpointEvents(of host: HostID) {
     for news in nodeSlots[host].node.drainEndpointEvents() { traffic.endpoints.apply(news, of: host, at: now) }
-    updateMeshPorts()
+    updateRoutingMeshPorts()
   }
 
   /// Updates the open routing mesh ports on every node. A service's published ports open when it gets its first task,
   /// and close when its last task is gone.
-  private mutating func updateMeshPorts() {
+  private mutating func updateRoutingMeshPorts() {
     let ports = traffic.endpoints.meshPorts
     if ports == traffic.meshPorts { return }
     traffic.meshPorts = ports
     for host in hosts where self[host].isUp && self[host].clusterID != nil {
-      nodeSlots[host].node.reserveMeshPorts(ports)
+      nodeSlots[host].node.reserveRoutingMeshPorts(ports)
     }
   }
 
@@ -50,7 +50,7 @@ extension World {
     for host in hosts {
       traffic.gossip.setPacketLoss(of: host, percent: network.lossPercent(at: host))
       let isBlocked = network.isPortBlocked(SwarmNode.gossipPort, at: host, isUDP: false)
-      guard traffic.gossip.setBulkSyncIfChanged(of: host, isEnabled: !isBlocked, at: now) else { continue }
+      guard traffic.gossip.tryChangeBulkSyncAvailability(of: host, to: !isBlocked, at: now) else { continue }
       let now = now
       withNodeAttachedToNetwork(host) {
         $0.node.mutateEngineAndDeliverEvents(at: now) { engine, _ in engine.isGossipBlocked = isBlocked }
@@ -63,7 +63,7 @@ extension World {
       let responsive = members.filter {
         self[$0].isUp && !isFrozen($0) && network.lossPercent(at: $0) < GossipModel.fatalLoss
       }
-      func canSendGossip(from a: HostID, to b: HostID, datagrams: Bool) -> Bool {
+      func canSendGossip(from a: HostID, to b: HostID, overUDP datagrams: Bool) -> Bool {
         network.isPortReachable(SwarmNode.gossipPort, from: a, to: b, isUDP: datagrams)
           && network.firewallsAllow(port: SwarmNode.gossipPort, from: a, to: b, isUDP: datagrams)
       }
@@ -75,20 +75,22 @@ extension World {
           return .none
         }
         // One open direction is enough, because the replies carry the other node's updates.
-        func isGossipPortOpen(datagrams: Bool) -> Bool {
-          canSendGossip(from: a, to: b, datagrams: datagrams) || canSendGossip(from: b, to: a, datagrams: datagrams)
+        func isGossipPortOpen(overUDP datagrams: Bool) -> Bool {
+          canSendGossip(from: a, to: b, overUDP: datagrams) || canSendGossip(from: b, to: a, overUDP: datagrams)
         }
-        if isGossipPortOpen(datagrams: true) { return .udpAndTCP }
-        return isGossipPortOpen(datagrams: false) ? .tcpOnly : .none
+        if isGossipPortOpen(overUDP: true) { return .udpAndTCP }
+        return isGossipPortOpen(overUDP: false) ? .tcpOnly : .none
       }
     }
   }
 
   /// Returns whether every task behind a routing mesh port is listening for connections. Only the tasks that this
   /// node's load balancer knows are considered.
-  public mutating func areBackendsListening(port: UInt16, at host: HostID) -> Bool {
+  public mutating func areAllBackendsListening(port: UInt16, at host: HostID) -> Bool {
     for record in self[host].engine.networks where record.isIngress {
-      guard let mesh = networkView(of: record.id, at: host).tasks(behind: port, over: .tcp) else { continue }
+      guard
+        let mesh = networkView(of: record.id, seenFrom: host).routingMeshBackends(forPublishedPort: port, over: .tcp)
+      else { continue }
       return mesh.rotation.endpoints.allSatisfy { endpoint in
         self[endpoint.owner].engine.isListening(endpoint.record.container, on: ContainerPort(mesh.port))
       }

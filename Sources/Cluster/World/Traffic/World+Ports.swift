@@ -47,8 +47,9 @@ extension World {
     -> String?
   {
     for record in self[host].engine.networks where record.isIngress {
-      let picture = networkView(of: record.id, at: host)
-      if let task = picture.tasks(behind: port.port, over: transport)?.rotation.endpoints.first {
+      let picture = networkView(of: record.id, seenFrom: host)
+      if let task = picture.routingMeshBackends(forPublishedPort: port.port, over: transport)?.rotation.endpoints.first
+      {
         return self[task.owner].engine.container(task.record.container)?.publisher
       }
     }
@@ -92,7 +93,7 @@ public struct OpenPortLister: Sendable {
     var ports = SortedMap<OpenNodePort, Bool>()
     for record in world[host].engine.networks where record.isIngress {
       let known = isShared ? meshes[record.id] : nil
-      let mesh = known ?? world.networkView(of: record.id, at: host).meshPorts
+      let mesh = known ?? world.networkView(of: record.id, seenFrom: host).meshPorts
       meshes[record.id] = mesh
       for port in mesh { ports[OpenNodePort(number: port.published, transport: port.transport, address: .any)] = true }
     }

@@ -45,7 +45,7 @@ extension World {
   mutating func routeConnection(from origin: TrafficOrigin, to target: SocketAddress, over transport: TransportProtocol)
     -> ConnectionRoutingResult
   {
-    switch resolvingNodeContainerToNode(origin) {
+    switch originReplacingNodeContainer(origin) {
     case .container(let host, let id): return routeFromContainer(id, on: host, to: target, over: transport)
     case .node(let host): return routeFromNode(host, to: target, over: transport)
     case .outside:
@@ -62,7 +62,7 @@ extension World {
 
   /// If the traffic origin is a container that represents a node, returns that node as the origin. Returns any other
   /// origin unchanged.
-  func resolvingNodeContainerToNode(_ origin: TrafficOrigin) -> TrafficOrigin {
+  func originReplacingNodeContainer(_ origin: TrafficOrigin) -> TrafficOrigin {
     if case .container(let host, let container) = origin, let machine = nodeRepresentedByContainer(container, on: host)
     {
       return .node(machine)
@@ -160,8 +160,8 @@ extension World {
     _ network: EngineNetworkID, from address: IPv4Address, on host: HostID, to target: SocketAddress,
     over transport: TransportProtocol
   ) -> ConnectionRoutingResult {
-    let picture = networkView(of: network, at: host)
-    if let rotation = picture.tasks(behind: target.ip) {
+    let picture = networkView(of: network, seenFrom: host)
+    if let rotation = picture.serviceBackends(forVirtualIP: target.ip) {
       guard let endpoint = pickLoadBalancerBackend(from: rotation, on: network, at: host) else {
         return .refused(NetworkPath())
       }
@@ -238,7 +238,8 @@ extension World {
   ) -> ConnectionRoutingResult {
     if !isPoweredOn(host) { return .silence }
     if self[host].isUp, let ingress = self[host].engine.ingressNetwork,
-      let mesh = networkView(of: ingress, at: host).tasks(behind: target.port, over: transport)
+      let mesh = networkView(of: ingress, seenFrom: host).routingMeshBackends(
+        forPublishedPort: target.port, over: transport)
     {
       guard let endpoint = pickLoadBalancerBackend(from: mesh.rotation, on: ingress, at: host) else {
         return .refused(pathSoFar)

@@ -67,16 +67,20 @@ package struct DaemonSettings: Sendable, Equatable {
   }
 
   private mutating func add(_ value: String, to option: DaemonOptionDefinition) throws(DaemonFlags.ConfigurationError) {
-    func syntaxError(goParserName parser: String) -> DaemonFlags.ConfigurationError {
+    func invalidFlagValueError(goParseFunction parser: String) -> DaemonFlags.ConfigurationError {
       .init(
         text:
           "invalid argument \(value.goQuoted) for \"--\(option.name)\" flag: strconv.\(parser): parsing \(value.goQuoted): "
           + "invalid syntax")
     }
-    if option.name == "shutdown-timeout" && Int32(value) == nil { throw syntaxError(goParserName: "ParseInt") }
+    if option.name == "shutdown-timeout" && Int32(value) == nil {
+      throw invalidFlagValueError(goParseFunction: "ParseInt")
+    }
     if option.kind != .flag { return values[option.name, default: []].append(value) }
     let isOn = ["1", "t", "true"].contains(value.lowercased())
-    if !isOn && !["0", "f", "false"].contains(value.lowercased()) { throw syntaxError(goParserName: "ParseBool") }
+    if !isOn && !["0", "f", "false"].contains(value.lowercased()) {
+      throw invalidFlagValueError(goParseFunction: "ParseBool")
+    }
     self[option.name] = "\(isOn)"
   }
 

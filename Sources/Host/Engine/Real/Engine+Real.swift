@@ -118,7 +118,7 @@ extension Engine {
 
   /// For a container that runs on the real Docker engine, returns the ID of the placeholder program that relays its
   /// traffic to and from the simulated network.
-  func placeholderProgramForRealContainer(of containerNumber: ContainerNumber) -> NetworkProgramID? {
+  func realContainerPlaceholderProgramID(of containerNumber: ContainerNumber) -> NetworkProgramID? {
     memory.real.process(of: .main(containerNumber)).flatMap { id in
       memory.programs.first { $0.value.role == .real(id) }?.key
     }
@@ -155,7 +155,7 @@ extension Engine {
         ofRealProcess: id, actions: (isOutOfMemory ? [.ranOutOfMemory] : []) + [.exit(code)], at: now, into: &out)
     case .performedNetworkAction(let id, let order):
       guard case .main(let number)? = memory.real.owners[id],
-        let program = placeholderProgramForRealContainer(of: number)
+        let program = realContainerPlaceholderProgramID(of: number)
       else {
         return
       }
@@ -168,7 +168,7 @@ extension Engine {
     into out: inout Outbox<EngineClientNotification>
   ) {
     guard let owner = memory.real.owners[id] else { return }
-    for action in actions { _ = performProcessAction(action, of: owner, at: now, into: &out) }
+    for action in actions { _ = performActionReturningInputs(action, of: owner, at: now, into: &out) }
     updateDeadline(of: owner)
   }
 

@@ -59,7 +59,7 @@ enum AccountApplets {
     if users.findEntry(nameOrID: name) != nil { return invocation.failWithError("user '\(name)' in use") }
     let number = parsed["u", "--uid"].flatMap { UInt32($0) } ?? parsed.firstUnusedID(in: users)
     let requested = parsed[isShadows ? "g" : "G", "--gid", "--ingroup"]
-    let known = groups.numericID(of: requested ?? name)
+    let known = groups.resolveAccountID(nameOrNumber: requested ?? name)
     if let requested, known == nil { return invocation.failWithError("unknown group \(requested)") }
     let group = known ?? (groups.entryForID(Int(number)) == nil ? number : parsed.firstUnusedID(in: groups))
     let home = parsed["d", "h", "--home", "--home-dir"] ?? "/home/\(name)"
@@ -70,7 +70,7 @@ enum AccountApplets {
         try invocation.files.append("/etc/group", contents: Array("\(name):x:\(group):\n".utf8), at: invocation.now)
       }
       if isShadows ? parsed["m", "--create-home"] != nil : parsed["H", "--no-create-home"] == nil {
-        try invocation.files.makeDirectory(home, parents: true, at: invocation.now)
+        try invocation.files.makeDirectory(home, createsParents: true, at: invocation.now)
         try invocation.files.setOwner(of: home, user: number, group: group)
       }
     } catch {

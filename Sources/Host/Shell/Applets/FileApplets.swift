@@ -17,7 +17,7 @@ enum FileApplets {
     if reader.operands.isEmpty { return invocation.failWithError("missing operand") }
     return forEachOperand(reader.operands, invocation: &invocation) { invocation, word throws(FileError) in
       try invocation.files.makeDirectory(
-        invocation.absolutePath(of: word), parents: parents, mode: mode, at: invocation.now)
+        invocation.absolutePath(of: word), createsParents: parents, mode: mode, at: invocation.now)
     } errorMessage: {
       "can't create directory '\($0)'"
     }
@@ -139,15 +139,15 @@ enum FileApplets {
     var arguments = invocation.arguments.filter { !recursionFlags.contains($0) }
     guard arguments.count > 1 else { return invocation.failWithError("missing operand") }
     let mode = arguments.removeFirst()
-    if applyingChmodMode(currentMode: 0, modeText: mode) == nil {
+    if permissionBitsAfterChmod(currentBits: 0, modeText: mode) == nil {
       return invocation.failWithError("invalid mode '\(mode)'")
     }
-    return forEachOperand(addingDescendantsIfRecursive(arguments, invocation: invocation), invocation: &invocation) {
+    return forEachOperand(pathsWithDescendantsIfRecursive(arguments, invocation: invocation), invocation: &invocation) {
       invocation, word throws(FileError) in
       let path = invocation.absolutePath(of: word)
       guard let entry = invocation.files.entry(path) else { throw .notFound }
       try invocation.files.setMode(
-        of: path, to: applyingChmodMode(currentMode: entry.mode, modeText: mode) ?? entry.mode)
+        of: path, to: permissionBitsAfterChmod(currentBits: entry.mode, modeText: mode) ?? entry.mode)
     } errorMessage: {
       $0
     }
@@ -161,14 +161,14 @@ enum FileApplets {
     var user: UInt32?
     var group: UInt32?
     if !names[0].isEmpty {
-      user = AccountFile.readPasswdFile(in: invocation.files).numericID(of: names[0])
+      user = AccountFile.readPasswdFile(in: invocation.files).resolveAccountID(nameOrNumber: names[0])
       if user == nil { return invocation.failWithError("unknown user \(names[0])") }
     }
     if names.count > 1, !names[1].isEmpty {
-      group = AccountFile.readGroupFile(in: invocation.files).numericID(of: names[1])
+      group = AccountFile.readGroupFile(in: invocation.files).resolveAccountID(nameOrNumber: names[1])
       if group == nil { return invocation.failWithError("unknown group \(names[1])") }
     }
-    return forEachOperand(addingDescendantsIfRecursive(arguments, invocation: invocation), invocation: &invocation) {
+    return forEachOperand(pathsWithDescendantsIfRecursive(arguments, invocation: invocation), invocation: &invocation) {
       invocation, word throws(FileError) in
       let path = invocation.absolutePath(of: word)
       guard let entry = invocation.files.entryWithoutFollowingLink(path) else { throw .notFound }
@@ -181,14 +181,16 @@ enum FileApplets {
   private static let recursionFlags = ["-R", "-Rf", "-fR", "-hR", "-Rh", "--recursive"]
 
   /// Returns the paths and, if the command has a recursive flag, all their descendants except symbolic links.
-  private static func addingDescendantsIfRecursive(_ paths: [String], invocation: Applet.AppletInvocation) -> [String] {
+  private static func pathsWithDescendantsIfRecursive(_ paths: [String], invocation: Applet.AppletInvocation)
+    -> [String]
+  {
     guard invocation.arguments.contains(where: { recursionFlags.contains($0) }) else { return paths }
     return paths.flatMap { word in
       let inside = ((try? invocation.files.listDirectory(invocation.absolutePath(of: word))) ?? []).map {
         "\(word)/\($0)"
       }
       return [word]
-        + addingDescendantsIfRecursive(
+        + pathsWithDescendantsIfRecursive(
           inside.filter {
             invocation.files.entryWithoutFollowingLink(invocation.absolutePath(of: $0))?.isLink == false
           }, invocation: invocation)
@@ -196,7 +198,7 @@ enum FileApplets {
   }
 
   /// Applies a `chmod` mode such as `644`, `+x` or `u+rw,go-w` to permission bits. Returns nil for an invalid mode.
-  fileprivate static func applyingChmodMode(currentMode mode: UInt16, modeText text: String) -> UInt16? {
+  fileprivate static func permissionBitsAfterChmod(currentBits mode: UInt16, modeText text: String) -> UInt16? {
     if let number = UInt16(text, radix: 8) { return number }
     var result = mode
     for clause in text.split(separator: ",") {
@@ -338,6 +340,6 @@ enum FileApplets {
 extension FileEntry {
   /// Applies a `chmod` mode to permission bits. Returns nil for an invalid mode.
   public static func parseChmodMode(_ text: String, from mode: UInt16) -> UInt16? {
-    FileApplets.applyingChmodMode(currentMode: mode, modeText: text)
+    FileApplets.permissionBitsAfterChmod(currentBits: mode, modeText: text)
   }
 }

@@ -160,7 +160,7 @@ struct GrepFilter: LineFilter {
   }
 
   private func isWordCharacter(in bytes: [UInt8], at offset: Int) -> Bool {
-    bytes.indices.contains(offset) && isNameByte(bytes[offset])
+    bytes.indices.contains(offset) && isVariableNameByte(bytes[offset])
   }
 
   private mutating func printLine(number: Int, bytes: [UInt8], separator: String, into output: inout AppletOutput) {

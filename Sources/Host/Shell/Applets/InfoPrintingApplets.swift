@@ -23,7 +23,7 @@ enum InfoPrintingApplets {
     }
     var bytes = Array(arguments.joined(separator: " ").utf8)
     if resolves {
-      let resolved = BackslashEscapeDecoder.unescape(bytes, octalNeedsZero: true)
+      let resolved = BackslashEscapeDecoder.unescape(bytes, octalRequiresLeadingZero: true)
       bytes = resolved.bytes
       if resolved.isCut { endsLine = false }
     }

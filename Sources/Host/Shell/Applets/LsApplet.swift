@@ -67,13 +67,15 @@ enum LsApplet {
     let showsNames = operands.count > 1 || options.isRecursive
     var isFirst = files.isEmpty
     for word in directories {
-      listDirectory(word, options: options, showsNames: showsNames, isFirstListing: &isFirst, invocation: &invocation)
+      listDirectory(
+        word, options: options, printsDirectoryHeading: showsNames, isFirstListing: &isFirst, invocation: &invocation)
     }
     return .done(status)
   }
 
   private static func listDirectory(
-    _ pathArgument: String, options: Options, showsNames: Bool, isFirstListing isFirst: inout Bool,
+    _ pathArgument: String, options: Options, printsDirectoryHeading showsNames: Bool,
+    isFirstListing isFirst: inout Bool,
     invocation: inout Applet.AppletInvocation
   ) {
     let path = invocation.absolutePath(of: pathArgument)
@@ -94,7 +96,8 @@ enum LsApplet {
     for name in names
     where invocation.files.entryWithoutFollowingLink(FileTree.absolutePath(name, from: path))?.isDirectory == true {
       listDirectory(
-        pathArgument + "/" + name, options: options, showsNames: true, isFirstListing: &isFirst, invocation: &invocation
+        pathArgument + "/" + name, options: options, printsDirectoryHeading: true, isFirstListing: &isFirst,
+        invocation: &invocation
       )
     }
   }

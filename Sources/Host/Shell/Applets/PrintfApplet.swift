@@ -43,7 +43,8 @@ enum PrintfApplet {
     if spec.precisionIsWord { spec.setPrecision(arguments.popFirst().flatMap { Int($0) } ?? 0) }
     switch spec.letter {
     case "b":
-      let resolved = BackslashEscapeDecoder.unescape(Array((arguments.popFirst() ?? "").utf8), octalNeedsZero: true)
+      let resolved = BackslashEscapeDecoder.unescape(
+        Array((arguments.popFirst() ?? "").utf8), octalRequiresLeadingZero: true)
       invocation.sink.out += spec.padToWidth(resolved.bytes)
       return !resolved.isCut
     case "s": invocation.sink.out += spec.formatString(arguments.popFirst() ?? "")

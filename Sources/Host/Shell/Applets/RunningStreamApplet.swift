@@ -76,8 +76,8 @@ extension ShellProcess {
       for (descriptor, redirection) in [(0, source), (1, target)] {
         guard let redirection else { continue }
         let file =
-          openDevice(redirection.path, task: task)
-          ?? openFiles.addOpenFile(.file(path: redirection.path, offset: redirection.offset, appends: false))
+          openDeviceReturningFileID(redirection.path, task: task)
+          ?? openFiles.addOpenFileReturningID(.file(path: redirection.path, offset: redirection.offset, appends: false))
         replaceDescriptor(descriptor, with: file, task: &task, savingPreviousIn: &saved)
       }
       task.frames.append(.restoreDescriptors(saved))
@@ -124,7 +124,7 @@ extension ShellProcess {
       closeInputDeviceFile(of: &run)
       if run.openedSourceCount == 0, run.name == "tail" { sink.writeError("tail: no files") }
       status = run.filter.finishAndReturnExitStatus(into: &sink).map { max($0, run.status) }
-    } else if let file = feedFilterOrReturnBlockingFile(&run, task: task, context: &context, into: &sink) {
+    } else if let file = feedFilterOrReturnFileIDToAwait(&run, task: task, context: &context, into: &sink) {
       wait = .readable(file)
     }
     let commands = run.filter.takeXargsCommandsToRun(isLast: status != nil)
@@ -148,7 +148,7 @@ extension ShellProcess {
   }
 
   /// Passes the next input to a filter. If no input is available yet, returns the ID of the open file to wait for.
-  private mutating func feedFilterOrReturnBlockingFile(
+  private mutating func feedFilterOrReturnFileIDToAwait(
     _ filter: inout RunningStreamApplet, task: ShellTask, context: inout ShellStepContext,
     into output: inout AppletOutput
   ) -> Int? {
@@ -157,7 +157,7 @@ extension ShellProcess {
       filter.feedBufferedInputToFilter(into: &output)
       return nil
     }
-    if !filter.hasBegun, source.hasPrefix("/dev/") { filter.device = openDevice(source, task: task) }
+    if !filter.hasBegun, source.hasPrefix("/dev/") { filter.device = openDeviceReturningFileID(source, task: task) }
     guard source == "-" || filter.device != nil else {
       openFilterSource(source, filter: &filter, task: task, context: context, into: &output)
       return nil

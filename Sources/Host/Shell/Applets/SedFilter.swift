@@ -172,7 +172,7 @@ struct SedFilter: LineFilter {
 
   mutating func processLine(_ line: ArraySlice<UInt8>, hasNewline: Bool, into output: inout AppletOutput) {
     if let (bytes, hadEnd) = lookaheadLine {
-      beginProcessingLine(bytes, hasNewline: hadEnd, isLast: false, into: &output)
+      beginProcessingLine(bytes, hasNewline: hadEnd, isLastLine: false, into: &output)
     }
     lookaheadLine = (Array(line), hasNewline)
   }
@@ -198,13 +198,13 @@ struct SedFilter: LineFilter {
     if currentLineState != nil { return nil }
     if let (bytes, hadEnd) = lookaheadLine {
       lookaheadLine = nil
-      beginProcessingLine(bytes, hasNewline: hadEnd, isLast: true, into: &output)
+      beginProcessingLine(bytes, hasNewline: hadEnd, isLastLine: true, into: &output)
     }
     return currentLineState == nil ? status : nil
   }
 
   private mutating func beginProcessingLine(
-    _ bytes: [UInt8], hasNewline: Bool, isLast: Bool, into output: inout AppletOutput
+    _ bytes: [UInt8], hasNewline: Bool, isLastLine isLast: Bool, into output: inout AppletOutput
   ) {
     if hasQuit { return }
     number += 1
@@ -246,7 +246,7 @@ struct SedFilter: LineFilter {
       unchargedSearchCost = 0
       let position = line.at
       line.at += 1
-      let isChosen = commandApplies(at: position, patternSpace: line.space, isLast: line.isLast)
+      let isChosen = commandApplies(at: position, patternSpace: line.space, isLastLine: line.isLast)
       let action = commands[position].action
       guard isChosen else {
         if case .open = action { line.at = indexAfterBlock(openedAt: position) }
@@ -254,7 +254,7 @@ struct SedFilter: LineFilter {
       }
       switch action {
       case .substitute(let substitution):
-        if substituteIfMatching(substitution, to: &line.space) {
+        if trySubstitute(substitution, to: &line.space) {
           hasChanged = true
           if substitution.prints { output.print(line.space) }
           if let file = substitution.file {
@@ -343,20 +343,20 @@ struct SedFilter: LineFilter {
 
   // MARK: Addresses
 
-  private mutating func commandApplies(at index: Int, patternSpace: [UInt8], isLast: Bool) -> Bool {
+  private mutating func commandApplies(at index: Int, patternSpace: [UInt8], isLastLine isLast: Bool) -> Bool {
     guard let first = commands[index].first else { return true }
     let isIn: Bool
     if let second = commands[index].second {
-      isIn = updateAddressRange(
-        ofCommandAt: index, start: first, end: second, patternSpace: patternSpace, isLast: isLast)
+      isIn = advanceRangeAndCheckLineIsInside(
+        ofCommandAt: index, start: first, end: second, patternSpace: patternSpace, isLastLine: isLast)
     } else {
-      isIn = addressMatches(first, patternSpace: patternSpace, isLast: isLast)
+      isIn = addressMatches(first, patternSpace: patternSpace, isLastLine: isLast)
     }
     return isIn != commands[index].isNegated
   }
 
-  private mutating func updateAddressRange(
-    ofCommandAt index: Int, start first: Address, end second: Address, patternSpace: [UInt8], isLast: Bool
+  private mutating func advanceRangeAndCheckLineIsInside(
+    ofCommandAt index: Int, start first: Address, end second: Address, patternSpace: [UInt8], isLastLine isLast: Bool
   )
     -> Bool
   {
@@ -366,11 +366,11 @@ struct SedFilter: LineFilter {
         commands[index].isInRange = number < end
         return number <= end
       case .following: commands[index].isInRange = number < commands[index].rangeEnd
-      default: commands[index].isInRange = !addressMatches(second, patternSpace: patternSpace, isLast: isLast)
+      default: commands[index].isInRange = !addressMatches(second, patternSpace: patternSpace, isLastLine: isLast)
       }
       return true
     }
-    guard addressMatches(first, patternSpace: patternSpace, isLast: isLast) else { return false }
+    guard addressMatches(first, patternSpace: patternSpace, isLastLine: isLast) else { return false }
     switch second {
     case .line(let end): commands[index].isInRange = end > number
     case .following(let count):
@@ -381,7 +381,7 @@ struct SedFilter: LineFilter {
     return true
   }
 
-  private mutating func addressMatches(_ address: Address, patternSpace: [UInt8], isLast: Bool) -> Bool {
+  private mutating func addressMatches(_ address: Address, patternSpace: [UInt8], isLastLine isLast: Bool) -> Bool {
     switch address {
     case .line(let wanted): return number == wanted
     case .last: return isLast
@@ -396,7 +396,7 @@ struct SedFilter: LineFilter {
 
   // MARK: s///
 
-  private mutating func substituteIfMatching(_ substitution: Substitution, to patternSpace: inout [UInt8]) -> Bool {
+  private mutating func trySubstitute(_ substitution: Substitution, to patternSpace: inout [UInt8]) -> Bool {
     if let regex = substitution.regex { lastRegex = regex }
     guard let regex = lastRegex else { return false }
     unchargedSearchCost += ShellCPUBudget.perLine + patternSpace.count * 8

@@ -100,7 +100,7 @@ struct TarApplet {
     do { bytes = try invocation.files.read(invocation.absolutePath(of: file)) } catch {
       throw TarCommandError(text: "\(file): Cannot open: \(error.message)")
     }
-    do { archive = try TarArchive.unpack(bytes, limit: ShellProcess.maxMemory).archive } catch {
+    do { archive = try TarArchive.decompressAndParse(bytes, limit: ShellProcess.maxMemory).archive } catch {
       throw TarCommandError(text: "\(file): \(error.message)")
     }
     let root = invocation.absolutePath(of: directory)

@@ -228,7 +228,7 @@ struct AwkCompiler {
       patchJumpToNextInstruction(at: end)
     case .match(let subject, let pattern, let isNegated):
       compile(subject)
-      emitReturningIndex(.match(literalRegexOrCompilePattern(pattern), isNegated: isNegated))
+      emitReturningIndex(.match(literalRegexOrEmitPatternCode(pattern), isNegated: isNegated))
     case .contains(let subscripts, let array):
       compileSubscript(subscripts)
       emitReturningIndex(.contains(self.resolveArray(array)))
@@ -277,7 +277,7 @@ struct AwkCompiler {
 
   /// If `expression` is a regular expression literal, returns the compiled regular expression and emits no code.
   /// Otherwise emits code that pushes the value of `expression`, and returns nil.
-  private mutating func literalRegexOrCompilePattern(_ expression: AwkExpression) -> PosixRegex? {
+  private mutating func literalRegexOrEmitPatternCode(_ expression: AwkExpression) -> PosixRegex? {
     if case .regex(let regex) = expression { return regex }
     compile(expression)
     return nil
@@ -297,18 +297,18 @@ struct AwkCompiler {
     case ("split", 2...):
       guard case .variable(let array) = arguments[1] else { break }
       compile(arguments[0])
-      let regex = arguments.count > 2 ? literalRegexOrCompilePattern(arguments[2]) : nil
+      let regex = arguments.count > 2 ? literalRegexOrEmitPatternCode(arguments[2]) : nil
       emitReturningIndex(.split(self.resolveArray(array), regex, hasSeparator: arguments.count > 2 && regex == nil))
       return
     case ("sub", 2...), ("gsub", 2...):
-      let regex = literalRegexOrCompilePattern(arguments[0])
+      let regex = literalRegexOrEmitPatternCode(arguments[0])
       compile(arguments[1])
       let address = compileAssignmentTarget(arguments.count > 2 ? arguments[2] : .field(.number(0)))
       emitReturningIndex(.substitute(address, regex, isGlobal: name == "gsub"))
       return
     case ("match", 2...):
       compile(arguments[0])
-      emitReturningIndex(.find(literalRegexOrCompilePattern(arguments[1])))
+      emitReturningIndex(.find(literalRegexOrEmitPatternCode(arguments[1])))
       return
     case ("length", 1...):
       guard case .variable(let array) = arguments[0] else { break }

@@ -47,9 +47,9 @@ struct AwkLexer {
       token = .text(try readStringLiteral())
     } else if isDigit(byte) || (byte == UInt8(ascii: ".") && at + 1 < bytes.count && isDigit(bytes[at + 1])) {
       token = .number(readNumberLiteral())
-    } else if isNameStart(byte) {
+    } else if canStartVariableName(byte) {
       let start = at
-      while at < bytes.count, isNameByte(bytes[at]) { at += 1 }
+      while at < bytes.count, isVariableNameByte(bytes[at]) { at += 1 }
       let name = String(decoding: bytes[start..<at], as: UTF8.self)
       token = at < bytes.count && bytes[at] == UInt8(ascii: "(") ? .callName(name) : .name(name)
     } else {

@@ -59,7 +59,7 @@ extension FileTree {
 
   /// Throws if the path is on a read-only mount.
   func checkWritable(_ resolvedPath: String) throws(FileError) {
-    if let kernel, !kernel.isWritable, ProcAndSysFiles.isKernelPath(resolvedPath) { throw .readOnly }
+    if let kernel, !kernel.isWritable, ProcAndSysFiles.isUnderProcOrSys(resolvedPath) { throw .readOnly }
     // The longest path that covers this one decides.
     var decisive = (length: 0, isOpen: true)
     for rule in readOnly {

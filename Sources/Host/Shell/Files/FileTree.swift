@@ -36,20 +36,21 @@ public struct FileTree: Sendable, Equatable {
 
   // MARK: Reading
 
-  private func storedOrKernelEntry(_ resolvedPath: String) -> FileEntry? {
-    entries[resolvedPath] ?? (ProcAndSysFiles.isKernelPath(resolvedPath) ? kernel?.make().entries[resolvedPath] : nil)
+  private func storedOrVirtualEntry(_ resolvedPath: String) -> FileEntry? {
+    entries[resolvedPath]
+      ?? (ProcAndSysFiles.isUnderProcOrSys(resolvedPath) ? kernel?.make().entries[resolvedPath] : nil)
   }
 
   /// Returns the entry at `path`, following symbolic links, or nil if there is none.
   public func entry(_ path: String) -> FileEntry? {
     guard let real = try? resolveSymlinks(path) else { return nil }
-    return storedOrKernelEntry(real)
+    return storedOrVirtualEntry(real)
   }
 
   /// Returns the entry at `path` without following a final symbolic link, or nil if there is none.
   public func entryWithoutFollowingLink(_ path: String) -> FileEntry? {
-    guard let real = try? resolveSymlinks(path, followingLast: false) else { return nil }
-    return storedOrKernelEntry(real)
+    guard let real = try? resolveSymlinks(path, followingFinalSymlink: false) else { return nil }
+    return storedOrVirtualEntry(real)
   }
 
   /// Returns whether `path` exists, following symbolic links.
@@ -62,7 +63,7 @@ public struct FileTree: Sendable, Equatable {
   public func read(_ path: String) throws(FileError) -> [UInt8] {
     let real = try resolveSymlinks(path)
     try checkAccess(.read, to: real)
-    guard let entry = storedOrKernelEntry(real) else { throw .notFound }
+    guard let entry = storedOrVirtualEntry(real) else { throw .notFound }
     guard case .file(let bytes) = entry.content else { throw .isDirectory }
     return bytes
   }
@@ -76,7 +77,7 @@ public struct FileTree: Sendable, Equatable {
   /// Returns the names in the directory at `path`, sorted bytewise.
   public func listDirectory(_ path: String) throws(FileError) -> [String] {
     let real = try resolveSymlinks(path)
-    guard let entry = storedOrKernelEntry(real) else { throw .notFound }
+    guard let entry = storedOrVirtualEntry(real) else { throw .notFound }
     guard entry.isDirectory else { throw .notDirectory }
     try checkAccess(.read, to: real)
     let prefix = real == "/" ? "/" : real + "/"
@@ -86,7 +87,7 @@ public struct FileTree: Sendable, Equatable {
       let name = key.dropFirst(prefix.count)
       if !name.isEmpty && !name.contains("/") { names.append(String(name)) }
     }
-    guard ProcAndSysFiles.isKernelPath(prefix), let shown = try? kernel?.make().listDirectory(real) else {
+    guard ProcAndSysFiles.isUnderProcOrSys(prefix), let shown = try? kernel?.make().listDirectory(real) else {
       return names
     }
     return (names + shown.filter { !names.contains($0) }).sorted()
@@ -94,7 +95,7 @@ public struct FileTree: Sendable, Equatable {
 
   /// Returns the path with all symbolic links resolved, or nil if it does not exist.
   public func realPath(_ path: String) -> String? {
-    guard let real = try? resolveSymlinks(path), storedOrKernelEntry(real) != nil else { return nil }
+    guard let real = try? resolveSymlinks(path), storedOrVirtualEntry(real) != nil else { return nil }
     return real
   }
 
@@ -145,7 +146,7 @@ public struct FileTree: Sendable, Equatable {
 
   /// Creates a directory. With `parents`, it behaves like `mkdir -p`.
   public mutating func makeDirectory(
-    _ path: String, parents: Bool = false, mode: UInt16 = 0o755, at now: Instant
+    _ path: String, createsParents parents: Bool = false, mode: UInt16 = 0o755, at now: Instant
   ) throws(FileError) {
     if parents {
       var prefix = ""
@@ -166,15 +167,15 @@ public struct FileTree: Sendable, Equatable {
 
   /// Creates a symbolic link at `path` that points to `target`.
   public mutating func createSymlink(_ path: String, to target: String, at now: Instant) throws(FileError) {
-    let real = try resolveSymlinks(path, followingLast: false)
+    let real = try resolveSymlinks(path, followingFinalSymlink: false)
     if entries.contains(real) { throw .exists }
-    _ = try resolveForWriting(path, followingLast: false)
+    _ = try resolveForWriting(path, followingFinalSymlink: false)
     try insertEntry(FileEntry(.link(target), mode: 0o777, modified: now), at: real)
   }
 
   /// Removes the entry at `path`. A non-empty directory requires `recursive`.
   public mutating func remove(_ path: String, recursive: Bool = false) throws(FileError) {
-    let real = try resolveSymlinks(path, followingLast: false)
+    let real = try resolveSymlinks(path, followingFinalSymlink: false)
     guard let entry = entries[real] else { throw .notFound }
     if real == "/" { throw .notPermitted }
     try checkRemovable(real)
@@ -189,10 +190,10 @@ public struct FileTree: Sendable, Equatable {
 
   /// Moves `source` to `target`, replacing an existing file or empty directory.
   public mutating func move(_ source: String, to target: String) throws(FileError) {
-    let from = try resolveSymlinks(source, followingLast: false)
+    let from = try resolveSymlinks(source, followingFinalSymlink: false)
     guard let entry = entries[from] else { throw .notFound }
     try checkRemovable(from)
-    let to = try resolveForWriting(target, followingLast: false)
+    let to = try resolveForWriting(target, followingFinalSymlink: false)
     if from == to { return }
     try checkAccess(.write, to: FileTree.parentDirectory(of: to))
     if to.hasPrefix(from + "/") { throw .invalid }
@@ -220,7 +221,7 @@ public struct FileTree: Sendable, Equatable {
 
   /// Sets the owner and group of the entry at `path`, without following a final symbolic link.
   public mutating func setOwner(of path: String, user: UInt32, group: UInt32) throws(FileError) {
-    let real = try resolveSymlinks(path, followingLast: false)
+    let real = try resolveSymlinks(path, followingFinalSymlink: false)
     try checkWritable(real)
     if !mayChangeOwner(of: real, to: user, group: group) { throw .notPermitted }
     let found: Void? = entries.update(real) {
@@ -341,8 +342,10 @@ public struct FileTree: Sendable, Equatable {
   }
 
   /// Resolves a path for writing. Its parent directory must exist, but the file need not.
-  private func resolveForWriting(_ path: String, followingLast: Bool = true) throws(FileError) -> String {
-    let real = try resolveSymlinks(path, followingLast: followingLast)
+  private func resolveForWriting(_ path: String, followingFinalSymlink followingLast: Bool = true) throws(FileError)
+    -> String
+  {
+    let real = try resolveSymlinks(path, followingFinalSymlink: followingLast)
     try checkWritable(real)
     if real.utf8.count > FileTree.longestPath { throw .nameTooLong }
     if real.utf8.count > InputLimits.pathLevels,
@@ -352,13 +355,15 @@ public struct FileTree: Sendable, Equatable {
     }
     guard real != "/", let slash = real.lastIndex(of: "/") else { return real }
     let parent = slash == real.startIndex ? "/" : String(real[..<slash])
-    guard let directory = storedOrKernelEntry(parent) else { throw .notFound }
+    guard let directory = storedOrVirtualEntry(parent) else { throw .notFound }
     if !directory.isDirectory { throw .notDirectory }
     return real
   }
 
   /// Resolves the symbolic links in a path. The path need not exist.
-  private func resolveSymlinks(_ path: String, followingLast: Bool = true) throws(FileError) -> String {
+  private func resolveSymlinks(_ path: String, followingFinalSymlink followingLast: Bool = true) throws(FileError)
+    -> String
+  {
     // Fast path: most paths contain no link, so one lookup is enough.
     let plain = FileTree.normalizedPath(path)
     if let entry = entries[plain], !followingLast || !entry.isLink { return plain }
@@ -396,13 +401,13 @@ extension FileTree: Archivable {
   /// Encodes or decodes all entries, in path order.
   public mutating func archive(_ a: inout Archive) {
     if a.isReading { self = FileTree.none }
-    archiveChanges(&a, since: FileTree.none)
+    encodeOrDecodeChanges(&a, since: FileTree.none)
   }
 
   /// Writes the difference between `old` and this tree to the archive: the removed, added and changed entries. If the
   /// archive is being decoded instead, reads that difference and applies it to this tree.
-  public mutating func archiveChanges(_ a: inout Archive, since old: FileTree) {
-    a.mapChanges(
+  public mutating func encodeOrDecodeChanges(_ a: inout Archive, since old: FileTree) {
+    a.archiveMapChanges(
       of: &entries, since: old.entries, blankKey: "", blankValue: FileEntry(.directory, mode: 0, modified: .zero),
       key: { $0.field(&$1) }, value: { $1.archive(&$0) })
   }

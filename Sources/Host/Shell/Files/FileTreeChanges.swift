@@ -24,7 +24,7 @@ public struct FileTreeChanges: Sendable, Equatable, Archivable {
   public var isEmpty: Bool { entries.isEmpty && attributes.isEmpty }
 
   /// Returns whether any changed path is the given directory, or lies above or below it.
-  public func overlaps(_ directory: String) -> Bool {
+  public func touchesPath(overlapping directory: String) -> Bool {
     (entries.keys + attributes.keys).contains { FileTree.pathsOverlap($0, directory) }
   }
 
@@ -41,7 +41,8 @@ public struct FileTreeChanges: Sendable, Equatable, Archivable {
     entries = SortedMap(list.map { ($0.path, $0.entry) })
     // Journals before format 6 end here.
     if a.isReading ? a.isAtEnd : attributes.isEmpty { return }
-    a.table(&attributes, blankKey: "", blankValue: FileAttributes(), key: { $0.field(&$1) }, value: { $1.archive(&$0) })
+    a.archiveMap(
+      &attributes, blankKey: "", blankValue: FileAttributes(), key: { $0.field(&$1) }, value: { $1.archive(&$0) })
   }
 }
 
@@ -51,7 +52,7 @@ extension FileTree {
     for (name, entry) in changes.entries {
       let path = FileTree.normalizedPath(name)
       let parent = FileTree.parentDirectory(of: path)
-      if let entry { try? makeDirectory(parent, parents: true, at: entry.modified) }
+      if let entry { try? makeDirectory(parent, createsParents: true, at: entry.modified) }
       guard path != "/", entries[parent]?.isDirectory == true else { continue }
       if entry?.isDirectory != true { try? remove(path, recursive: true) }
       entries[path] = entry
@@ -74,7 +75,9 @@ extension FileTree {
   ///
   /// If that overwrites different content, the old entry is backed up as `PATH.orig`. No backup is made if the old
   /// entry is the same as in `pristine`.
-  public mutating func mergeChangedEntries(from other: FileTree, changedSince base: FileTree, pristine: FileTree) {
+  public mutating func mergeChangedEntries(
+    from other: FileTree, changedSince base: FileTree, skippingBackupIfEqualTo pristine: FileTree
+  ) {
     var changes = FileTreeChanges()
     for case (let path, let entry?) in FileTreeChanges(from: base, to: other).entries {
       changes.entries[path] = entry

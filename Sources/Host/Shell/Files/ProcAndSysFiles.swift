@@ -11,7 +11,7 @@ public struct ProcAndSysFiles: Sendable {
   }
 
   /// Returns whether a path is under `/proc` or `/sys`.
-  public static func isKernelPath(_ path: String) -> Bool {
+  public static func isUnderProcOrSys(_ path: String) -> Bool {
     path.utf8.starts(with: "/proc/".utf8) || path.utf8.starts(with: "/sys/".utf8)
   }
 }

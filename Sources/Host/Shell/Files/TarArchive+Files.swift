@@ -42,10 +42,10 @@ extension FileTree {
     let path = FileTree.normalizedPath(root + item.path)
     if path == "/" { return }
     let parent = FileTree.parentDirectory(of: path)
-    if !isDirectory(parent) { try makeDirectory(parent, parents: true, at: now) }
+    if !isDirectory(parent) { try makeDirectory(parent, createsParents: true, at: now) }
     switch item.kind {
     case .directory:
-      if !isDirectory(path) { try makeDirectory(path, parents: true, at: now) }
+      if !isDirectory(path) { try makeDirectory(path, createsParents: true, at: now) }
       try setMode(of: path, to: item.mode)
     case .file(let bytes):
       if entryWithoutFollowingLink(path)?.isLink ?? false { try remove(path) }

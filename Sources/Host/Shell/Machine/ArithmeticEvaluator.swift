@@ -197,7 +197,7 @@ struct ArithmeticEvaluator {
 
   private mutating func readLiteral() throws(EvaluationError) -> Int64 {
     let start = at
-    while at < bytes.count, isNameByte(bytes[at]) { at += 1 }
+    while at < bytes.count, isVariableNameByte(bytes[at]) { at += 1 }
     guard at > start, let value = ArithmeticEvaluator.parseLiteral(String(decoding: bytes[start..<at], as: UTF8.self))
     else {
       throw EvaluationError(message: "arithmetic syntax error")
@@ -234,9 +234,9 @@ struct ArithmeticEvaluator {
   }
 
   private mutating func readVariableName() -> String? {
-    guard at < bytes.count, isNameStart(bytes[at]) else { return nil }
+    guard at < bytes.count, canStartVariableName(bytes[at]) else { return nil }
     let start = at
-    while at < bytes.count, isNameByte(bytes[at]) { at += 1 }
+    while at < bytes.count, isVariableNameByte(bytes[at]) { at += 1 }
     return String(decoding: bytes[start..<at], as: UTF8.self)
   }
 

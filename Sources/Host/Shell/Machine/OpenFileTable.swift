@@ -56,7 +56,7 @@ struct OpenFileTable: Sendable {
     }
   }
 
-  mutating func addOpenFile(_ kind: OpenFileDescription.Kind) -> Int {
+  mutating func addOpenFileReturningID(_ kind: OpenFileDescription.Kind) -> Int {
     lastID += 1
     open[lastID] = OpenFileDescription(kind: kind)
     return lastID
@@ -67,15 +67,15 @@ struct OpenFileTable: Sendable {
     lastID += 1
     let pipe = lastID
     pipes[pipe] = Pipe(capacity: capacity)
-    return (addOpenFile(.reader(of: pipe)), addOpenFile(.writer(to: pipe)))
+    return (addOpenFileReturningID(.reader(of: pipe)), addOpenFileReturningID(.writer(to: pipe)))
   }
 
   /// Opens a here-document as a pipe that holds these bytes and has no writer.
-  mutating func openHereDocument(_ bytes: [UInt8]) -> Int {
+  mutating func openHereDocumentReturningID(_ bytes: [UInt8]) -> Int {
     lastID += 1
     let pipe = lastID
     pipes[pipe] = Pipe(bytes: ByteQueue(bytes), hasWriter: false, capacity: nil)
-    return addOpenFile(.reader(of: pipe))
+    return addOpenFileReturningID(.reader(of: pipe))
   }
 
   mutating func retainOpenFile(_ openFileID: Int) { open[existing: openFileID].referenceCount += 1 }

@@ -10,9 +10,9 @@ extension ShellProcess {
     var status = 0
     switch builtin {
     case .colon, .true, .alias, .unalias, .hash, .times: break
-    case .ulimit: status = runUlimit(arguments, task: &task, context: &context)
+    case .ulimit: status = runUlimitReturningExitStatus(arguments, task: &task, context: &context)
     case .false: status = 1
-    case .cd: status = changeDirectory(arguments, task: &task, context: &context)
+    case .cd: status = runCdReturningExitStatus(arguments, task: &task, context: &context)
     case .pwd: printLine(task.directory, task: &task, context: &context)
     case .exit:
       if let word = arguments.first, Int(word) == nil {
@@ -29,8 +29,9 @@ extension ShellProcess {
       let count = arguments.first.flatMap { Int($0) } ?? 1
       context.work += task.positional.count
       if count < 0 || count > task.positional.count { status = 1 } else { task.positional.removeFirst(count) }
-    case .set: status = runSet(arguments, task: &task, context: &context)
-    case .export, .readonly: status = runExportOrReadonly(builtin, arguments: arguments, task: &task, context: &context)
+    case .set: status = runSetReturningExitStatus(arguments, task: &task, context: &context)
+    case .export, .readonly:
+      status = runExportOrReadonlyReturningStatus(builtin, arguments: arguments, task: &task, context: &context)
     case .local: declareLocal(arguments, task: &task)
     case .unset: runUnset(arguments, task: &task)
     case .read: return beginReadBuiltin(arguments, task: &task, context: &context)
@@ -40,11 +41,12 @@ extension ShellProcess {
       return
     case .dot, .source: return runSource(arguments, task: &task, context: &context)
     case .wait: return runWait(arguments, task: &task, context: &context)
-    case .trap: status = runTrap(arguments, task: &task, context: &context)
-    case .type, .which: status = printCommandLocations(for: builtin, names: arguments, task: &task, context: &context)
+    case .trap: status = runTrapReturningExitStatus(arguments, task: &task, context: &context)
+    case .type, .which:
+      status = printLocationsReturningExitStatus(for: builtin, names: arguments, task: &task, context: &context)
     case .command, .builtin: return runCommandBuiltin(arguments, task: &task, context: &context)
     case .kill: return runKill(commandArguments, task: &task, context: &context)
-    case .getopts: status = runGetopts(arguments, task: &task, context: &context)
+    case .getopts: status = runGetoptsReturningExitStatus(arguments, task: &task, context: &context)
     case .let:
       for text in arguments {
         do throws(ArithmeticEvaluator.EvaluationError) {
@@ -76,7 +78,7 @@ extension ShellProcess {
     write(Array((line + "\n").utf8), to: 1, task: &task, context: &context)
   }
 
-  private mutating func changeDirectory(
+  private mutating func runCdReturningExitStatus(
     _ arguments: [String], task: inout ShellTask, context: inout ShellStepContext
   ) -> Int {
     var target = arguments.first { !["-L", "-P", "--"].contains($0) } ?? task.variables["HOME"] ?? "/"
@@ -139,5 +141,5 @@ func splitAssignment(_ text: String) -> (name: String, value: String?) {
 
 func isVariableName(_ text: String) -> Bool {
   let bytes = Array(text.utf8)
-  return bytes.first.map(isNameStart) == true && bytes.allSatisfy(isNameByte)
+  return bytes.first.map(canStartVariableName) == true && bytes.allSatisfy(isVariableNameByte)
 }

@@ -155,7 +155,7 @@ extension ShellProcess {
     if task.frames.count == 1, case .leave = task.frames[0] {
       task.frames = [frame]
       initializeShell(&task)
-    } else if canFork(&task, context: &context) {
+    } else if checkProcessLimitAllowsFork(&task, context: &context) {
       let child = spawnChildTaskReturningPID(of: &task, frames: [frame], title: task.title)
       tasks.update(child, initializeShell)
       task.frames.append(.children([child]))
@@ -238,13 +238,13 @@ extension ShellProcess {
 
   /// Applies redirections and returns the descriptors that they replaced. If a redirection fails, reports the error,
   /// undoes the earlier ones and returns nil.
-  mutating func applyRedirections(
+  mutating func applyRedirectionsSavingDescriptors(
     _ redirections: [ResolvedRedirection], task: inout ShellTask, context: inout ShellStepContext
   ) -> [SavedFileDescriptor]? {
     var saved: [SavedFileDescriptor] = []
     for one in redirections {
       do throws(RedirectionError) {
-        let file = try openRedirectionTarget(one, task: task, context: &context)
+        let file = try openTargetReturningFileID(one, task: task, context: &context)
         replaceDescriptor(one.descriptor, with: file, task: &task, savingPreviousIn: &saved)
         if case .both = one.kind, let file {
           openFiles.retainOpenFile(file)
@@ -277,17 +277,17 @@ extension ShellProcess {
   }
 
   /// Opens the target of a redirection. Returns nil if the descriptor is to be closed.
-  private mutating func openRedirectionTarget(
+  private mutating func openTargetReturningFileID(
     _ redirection: ResolvedRedirection, task: ShellTask, context: inout ShellStepContext
   ) throws(RedirectionError) -> Int? {
     switch redirection.kind {
-    case .here: return openFiles.openHereDocument(Array(redirection.target.utf8))
-    case .hereString: return openFiles.openHereDocument(Array((redirection.target + "\n").utf8))
+    case .here: return openFiles.openHereDocumentReturningID(Array(redirection.target.utf8))
+    case .hereString: return openFiles.openHereDocumentReturningID(Array((redirection.target + "\n").utf8))
     case .duplicate:
       if redirection.target == "-" { return nil }
       guard let number = Int(redirection.target) else {
         // `>&file`, as in `&>file`.
-        return try openRedirectionTarget(
+        return try openTargetReturningFileID(
           ResolvedRedirection(descriptor: redirection.descriptor, kind: .write, target: redirection.target), task: task,
           context: &context)
       }
@@ -297,28 +297,28 @@ extension ShellProcess {
       openFiles.retainOpenFile(file)
       return file
     case .read:
-      return try openRedirectionFile(
+      return try openRedirectionReturningFileID(
         redirection.target, reads: true, truncates: false, appends: false, task: task, context: &context)
     case .write:
-      return try openRedirectionFile(
+      return try openRedirectionReturningFileID(
         redirection.target, reads: false, truncates: true, appends: false, task: task, context: &context)
     case .readWrite:
-      return try openRedirectionFile(
+      return try openRedirectionReturningFileID(
         redirection.target, reads: false, truncates: false, appends: false, task: task, context: &context)
     case .append:
-      return try openRedirectionFile(
+      return try openRedirectionReturningFileID(
         redirection.target, reads: false, truncates: false, appends: true, task: task, context: &context)
     case .both(let append):
-      return try openRedirectionFile(
+      return try openRedirectionReturningFileID(
         redirection.target, reads: false, truncates: !append, appends: append, task: task, context: &context)
     }
   }
 
-  private mutating func openRedirectionFile(
+  private mutating func openRedirectionReturningFileID(
     _ name: String, reads: Bool, truncates: Bool, appends: Bool, task: ShellTask, context: inout ShellStepContext
   ) throws(RedirectionError) -> Int {
     let path = task.absolutePath(of: name)
-    if let device = openDevice(path, task: task) { return device }
+    if let device = openDeviceReturningFileID(path, task: task) { return device }
     do throws(FileError) {
       if reads {
         _ = try context.files.read(path)
@@ -334,20 +334,20 @@ extension ShellProcess {
       throw RedirectionError(
         message: "can't \(verb) \(name): \(error == .notFound || error == .notDirectory ? known : error.message)")
     }
-    return openFiles.addOpenFile(.file(path: path, offset: 0, appends: appends))
+    return openFiles.addOpenFileReturningID(.file(path: path, offset: 0, appends: appends))
   }
 
   /// Opens a special file such as `/dev/null` or `/dev/stdout`. Returns nil for any other path.
-  mutating func openDevice(_ path: String, task: ShellTask) -> Int? {
-    func openFileOfDescriptor(_ descriptor: Int) -> Int? { task.descriptors[descriptor] }
+  mutating func openDeviceReturningFileID(_ path: String, task: ShellTask) -> Int? {
+    func openFileID(forDescriptor descriptor: Int) -> Int? { task.descriptors[descriptor] }
     let twin: Int?
     switch path {
-    case "/dev/null": return openFiles.addOpenFile(.null)
-    case "/dev/zero": return openFiles.addOpenFile(.zeros)
-    case "/dev/random", "/dev/urandom": return openFiles.addOpenFile(.noise)
-    case "/dev/stdin", "/dev/fd/0", "/proc/self/fd/0": twin = openFileOfDescriptor(0)
-    case "/dev/stdout", "/dev/fd/1", "/dev/tty", "/proc/self/fd/1", "/proc/1/fd/1": twin = openFileOfDescriptor(1)
-    case "/dev/stderr", "/dev/fd/2", "/proc/self/fd/2", "/proc/1/fd/2": twin = openFileOfDescriptor(2)
+    case "/dev/null": return openFiles.addOpenFileReturningID(.null)
+    case "/dev/zero": return openFiles.addOpenFileReturningID(.zeros)
+    case "/dev/random", "/dev/urandom": return openFiles.addOpenFileReturningID(.noise)
+    case "/dev/stdin", "/dev/fd/0", "/proc/self/fd/0": twin = openFileID(forDescriptor: 0)
+    case "/dev/stdout", "/dev/fd/1", "/dev/tty", "/proc/self/fd/1", "/proc/1/fd/1": twin = openFileID(forDescriptor: 1)
+    case "/dev/stderr", "/dev/fd/2", "/proc/self/fd/2", "/proc/1/fd/2": twin = openFileID(forDescriptor: 2)
     default: return nil
     }
     if let twin { openFiles.retainOpenFile(twin) }

@@ -87,21 +87,21 @@ extension ShellProcess {
       if isNegated { task.frames.append(.negate) }
       if stages.count == 1 {
         task.frames.append(.begin(stages[0]))
-      } else if canFork(&task, context: &context, count: stages.count) {
+      } else if checkProcessLimitAllowsFork(&task, context: &context, count: stages.count) {
         beginPipeline(stages, task: &task)
       }
     case .and(let left, let right): task.frames += [.then(right, onSuccess: true), .begin(left)]
     case .or(let left, let right): task.frames += [.then(right, onSuccess: false), .begin(left)]
     case .sequence(let commands): task.frames.append(.sequence(commands, next: 0))
     case .background(let command):
-      guard canFork(&task, context: &context) else { return }
-      let null = openFiles.addOpenFile(.null)
+      guard checkProcessLimitAllowsFork(&task, context: &context) else { return }
+      let null = openFiles.addOpenFileReturningID(.null)
       let child = spawnChildTaskReturningPID(of: &task, frames: [.begin(command)], replacing: [(0, null)])
       openFiles.releaseOpenFile(null)
       task.lastBackground = child
       task.status = 0
     case .subshell(let body):
-      guard canFork(&task, context: &context) else { return }
+      guard checkProcessLimitAllowsFork(&task, context: &context) else { return }
       let child = spawnChildTaskReturningPID(of: &task, frames: [.begin(body)])
       task.frames.append(.children([child]))
     case .conditional(let clauses, let otherwise):
@@ -190,7 +190,7 @@ extension ShellProcess {
         let resolved = try expandRedirections(redirections, expander: &expander)
         expander.releaseFileTreeReference()
         task.variables = expander.variables
-        guard let saved = applyRedirections(resolved, task: &task, context: &context) else {
+        guard let saved = applyRedirectionsSavingDescriptors(resolved, task: &task, context: &context) else {
           return recordCommandExitStatus(&task, exitStatus: 1, context: &context)
         }
         task.frames += [.restoreDescriptors(saved), .begin(command)]
@@ -228,7 +228,7 @@ extension ShellProcess {
       requested.answers.append(String(context.rng.nextBelow(32_768)))
       task.frames.append(.expand(requested))
     case .ask(.output(let command), let variables):
-      guard canFork(&task, context: &context) else { return }
+      guard checkProcessLimitAllowsFork(&task, context: &context) else { return }
       let pipe = openFiles.makePipe(capacity: nil)
       let child = spawnChildTaskReturningPID(of: &task, frames: [.begin(command)], replacing: [(1, pipe.writer)])
       tasks.update(child) { $0.variables = variables.inherited }
@@ -268,7 +268,7 @@ extension ShellProcess {
       printCommandTrace(
         command.assignments, fields: fields, variables: expander.variables, task: &task, context: &context)
     }
-    guard let saved = applyRedirections(redirections, task: &task, context: &context) else {
+    guard let saved = applyRedirectionsSavingDescriptors(redirections, task: &task, context: &context) else {
       task.variables = before
       return recordCommandExitStatus(&task, exitStatus: 1, context: &context)
     }
@@ -309,7 +309,7 @@ extension ShellProcess {
   }
 
   private func quotedForTrace(_ text: String) -> String {
-    let isPlain = !text.isEmpty && text.utf8.allSatisfy { isNameByte($0) || "-./:=@%+,".utf8.contains($0) }
+    let isPlain = !text.isEmpty && text.utf8.allSatisfy { isVariableNameByte($0) || "-./:=@%+,".utf8.contains($0) }
     return isPlain ? text : shellQuoted(text)
   }
 
@@ -326,7 +326,9 @@ extension ShellProcess {
   }
 
   /// Returns whether `count` more processes may start. If not, reports the error and aborts the command.
-  mutating func canFork(_ task: inout ShellTask, context: inout ShellStepContext, count: Int = 1) -> Bool {
+  mutating func checkProcessLimitAllowsFork(_ task: inout ShellTask, context: inout ShellStepContext, count: Int = 1)
+    -> Bool
+  {
     // The calling task is removed from the table while it runs, so add 1.
     if tasks.count + 1 + count <= configuration.processes { return true }
     writeError("can't fork: Resource temporarily unavailable", task: task, context: &context)
@@ -385,20 +387,20 @@ extension ShellProcess {
       task.frames.append(.interactive(pending: pending, hasPrompted: true))
       task.wait = .readable(file)
     case .end:
-      if !pending.isEmpty { runInteractiveInput(pending, isLast: true, task: &task, context: &context) }
+      if !pending.isEmpty { runInteractiveInput(pending, isEndOfInput: true, task: &task, context: &context) }
     case .bytes(let line):
       runInteractiveInput(
-        pending + String(decoding: line, as: UTF8.self), isLast: false, task: &task, context: &context)
+        pending + String(decoding: line, as: UTF8.self), isEndOfInput: false, task: &task, context: &context)
     }
   }
 
   private mutating func runInteractiveInput(
-    _ text: String, isLast: Bool, task: inout ShellTask, context: inout ShellStepContext
+    _ text: String, isEndOfInput isLast: Bool, task: inout ShellTask, context: inout ShellStepContext
   ) {
     context.work += text.utf8.count * ShellCPUBudget.perParsedByte
     let (commands, error) = ShellParser.parseScript(text)
     if !isLast {
-      let wantsMore = error?.isIncomplete ?? ShellParser.endsInHereDocument(text)
+      let wantsMore = error?.isIncomplete ?? ShellParser.endsInUnterminatedHereDocument(text)
       task.frames.append(.interactive(pending: wantsMore ? text : "", hasPrompted: false))
       if wantsMore { return }
     }

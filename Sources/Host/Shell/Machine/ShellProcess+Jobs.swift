@@ -42,7 +42,9 @@ extension ShellProcess {
     return Int(jobSpecification).flatMap { task.running.contains($0) || task.ended.contains($0) ? $0 : nil }
   }
 
-  mutating func runTrap(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) -> Int {
+  mutating func runTrapReturningExitStatus(
+    _ arguments: [String], task: inout ShellTask, context: inout ShellStepContext
+  ) -> Int {
     var rest = arguments[...]
     if rest.first == "--" { rest.removeFirst() }
     if rest.isEmpty {
@@ -108,7 +110,7 @@ extension ShellProcess {
       let kind: ShellBuiltin = first == "-v" ? .command : .type
       return recordCommandExitStatus(
         &task,
-        exitStatus: printCommandLocations(
+        exitStatus: printLocationsReturningExitStatus(
           for: kind, names: Array(arguments.dropFirst()), task: &task, context: &context), context: &context)
     }
     let arguments = first == "-p" || first == "--" ? Array(arguments.dropFirst()) : arguments
@@ -117,7 +119,7 @@ extension ShellProcess {
   }
 
   /// Prints where a command would be found, for `type`, `which` and `command -v`.
-  mutating func printCommandLocations(
+  mutating func printLocationsReturningExitStatus(
     for asker: ShellBuiltin, names: [String], task: inout ShellTask, context: inout ShellStepContext
   ) -> Int {
     var status = 0
@@ -159,7 +161,9 @@ extension ShellProcess {
     return status
   }
 
-  mutating func runGetopts(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) -> Int {
+  mutating func runGetoptsReturningExitStatus(
+    _ arguments: [String], task: inout ShellTask, context: inout ShellStepContext
+  ) -> Int {
     guard arguments.count >= 2 else { return 2 }
     let tokens = arguments.count > 2 ? Array(arguments.dropFirst(2)) : task.positional
     var index = max(1, task.variables["OPTIND"].flatMap { Int($0) } ?? 1)
@@ -238,7 +242,7 @@ extension ShellProcess {
       writeError("timeout: usage: timeout [-s SIG] SECS PROG ARGS", task: task, context: &context)
       return recordCommandExitStatus(&task, exitStatus: 1, context: &context)
     }
-    guard canFork(&task, context: &context) else { return }
+    guard checkProcessLimitAllowsFork(&task, context: &context) else { return }
     let child = spawnChildTaskReturningPID(
       of: &task, frames: [.leave, .dispatch(Array(rest))], title: rest.joined(separator: " "))
     task.frames.append(.awaitTimeoutChild(child: child, until: context.now + limit, signal: signal))

@@ -52,7 +52,9 @@ extension ShellProcess {
     UlimitResource("x", "locks", "file locks"),
   ]
 
-  mutating func runUlimit(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) -> Int {
+  mutating func runUlimitReturningExitStatus(
+    _ arguments: [String], task: inout ShellTask, context: inout ShellStepContext
+  ) -> Int {
     var reader = CommandLineOptionReader(arguments)
     var letters: [String] = []
     while let letter = reader.nextOption() { letters.append(letter) }

@@ -82,7 +82,7 @@ extension ShellProcess {
           break
         }
       }
-      if forwardStandardInputIfWanted(&context) { hasRun = true }
+      if tryForwardStandardInput(&context) { hasRun = true }
       if !signals.isEmpty { hasRun = true }
     }
     if !hasRun {
@@ -159,7 +159,7 @@ extension ShellProcess {
   }
 
   /// Forwards standard input to the external programs that asked for it. Returns whether anything was forwarded.
-  private mutating func forwardStandardInputIfWanted(_ context: inout ShellStepContext) -> Bool {
+  private mutating func tryForwardStandardInput(_ context: inout ShellStepContext) -> Bool {
     var hasFed = false
     for (number, external) in externals where external.wantsInput {
       guard let file = tasks[external.task]?.descriptors[0] else { continue }

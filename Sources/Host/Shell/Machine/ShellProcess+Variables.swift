@@ -2,7 +2,9 @@ import SimBase
 
 /// The builtins that set, mark and read variables.
 extension ShellProcess {
-  mutating func runSet(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) -> Int {
+  mutating func runSetReturningExitStatus(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext)
+    -> Int
+  {
     if arguments.isEmpty {
       for (name, value) in task.variables.all {
         printLine("\(name)=\(shellQuoted(value))", task: &task, context: &context)
@@ -32,7 +34,7 @@ extension ShellProcess {
     return 0
   }
 
-  mutating func runExportOrReadonly(
+  mutating func runExportOrReadonlyReturningStatus(
     _ builtin: ShellBuiltin, arguments: [String], task: inout ShellTask, context: inout ShellStepContext
   ) -> Int {
     let isExport = builtin == .export

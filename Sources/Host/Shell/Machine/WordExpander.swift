@@ -221,9 +221,9 @@ struct WordExpander {
     case .length:
       result = String(name == "@" || name == "*" ? surroundings.positional.count : result.unicodeScalars.count)
     case .orElse(let word, let colon):
-      if isUnsetOrNull(treatsEmptyAsUnset: colon) { return try expandAlternativeWord(word, isQuoted: isQuoted) }
+      if isUnsetOrNull(treatsEmptyAsUnset: colon) { return try expandParameterDefaultWord(word, isQuoted: isQuoted) }
     case .ifSet(let word, let colon):
-      return try expandAlternativeWord(
+      return try expandParameterDefaultWord(
         isUnsetOrNull(treatsEmptyAsUnset: colon) ? ShellWord() : word, isQuoted: isQuoted)
     case .orAssign(let word, let colon):
       if isUnsetOrNull(treatsEmptyAsUnset: colon) {
@@ -237,13 +237,15 @@ struct WordExpander {
         throw .failure("\(name): \(message.isEmpty ? standard : message)")
       }
     case .removePrefix(let word, let longest):
-      result = try expandPattern(word).removingMatchingPrefix(from: result, longest: longest)
+      result = try expandPattern(word).removingMatchingPrefix(from: result, prefersLongestMatch: longest)
     case .removeSuffix(let word, let longest):
-      result = try expandPattern(word).removingMatchingSuffix(from: result, longest: longest)
+      result = try expandPattern(word).removingMatchingSuffix(from: result, prefersLongestMatch: longest)
     case .replace(let word, let replacement, let all):
       let pattern = try expandPattern(word)
       let other = try expandText(replacement)
-      guard let replaced = pattern.replacingMatches(in: result, with: other, all: all, atMost: surroundings.memory)
+      guard
+        let replaced = pattern.replacingMatches(
+          in: result, with: other, replacesAll: all, maxResultBytes: surroundings.memory)
       else {
         throw .outOfMemory
       }
@@ -270,7 +272,7 @@ struct WordExpander {
   }
 
   /// Expands the `word` of `${x:-word}`. Its unquoted text is subject to field splitting.
-  private mutating func expandAlternativeWord(_ word: ShellWord, isQuoted: Bool) throws(ExpansionError)
+  private mutating func expandParameterDefaultWord(_ word: ShellWord, isQuoted: Bool) throws(ExpansionError)
     -> [ExpandedSegment]
   {
     // Empty quotes still produce an empty field.

@@ -157,7 +157,7 @@ struct BraceExpansion {
   }
 
   private func parseLetter(_ text: String) -> UInt8? {
-    guard text.utf8.count == 1, let byte = text.utf8.first, isNameStart(byte) else { return nil }
+    guard text.utf8.count == 1, let byte = text.utf8.first, canStartVariableName(byte) else { return nil }
     return byte
   }
 }

@@ -4,11 +4,11 @@ let newlineByte = UInt8(ascii: "\n")
 
 func isDigit(_ byte: UInt8) -> Bool { (48...57).contains(byte) }
 
-func isNameStart(_ byte: UInt8) -> Bool {
+func canStartVariableName(_ byte: UInt8) -> Bool {
   (65...90).contains(byte) || (97...122).contains(byte) || byte == UInt8(ascii: "_")
 }
 
-func isNameByte(_ byte: UInt8) -> Bool { isNameStart(byte) || isDigit(byte) }
+func isVariableNameByte(_ byte: UInt8) -> Bool { canStartVariableName(byte) || isDigit(byte) }
 
 /// Returns whether the byte is a shell metacharacter, which ends an unquoted word.
 func isMetacharacter(_ byte: UInt8) -> Bool {

@@ -6,7 +6,7 @@ public enum ShellLanguageInfo {
     let backslashes = script.reversed().prefix { $0 == "\\" }.count
     if backslashes % 2 == 1 { return false }
     if let error = ShellParser.parseScript(script).error { return !error.isIncomplete }
-    return !ShellParser.endsInHereDocument(script)
+    return !ShellParser.endsInUnterminatedHereDocument(script)
   }
 
   /// The names of all builtins and applets, sorted.

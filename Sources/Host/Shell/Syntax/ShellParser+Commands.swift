@@ -134,7 +134,7 @@ extension ShellParser {
       skipBlanks()
     }
     let isMarked = at != start
-    if let name = readIdentifier(allowing: "-.") {
+    if let name = readIdentifier(extraAllowedCharacters: "-.") {
       skipBlanks()
       let hasParentheses = peek == UInt8(ascii: "(")
       if hasParentheses {

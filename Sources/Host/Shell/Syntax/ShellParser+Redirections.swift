@@ -68,7 +68,7 @@ extension ShellParser {
       if line >= bytes.count {
         // Like ash, accept a here-document that lacks its delimiter. An interactive shell asks for more lines.
         resumeAfterLine = bytes.count
-        return try parseHereDocumentBody(body, isLiteral: isLiteral, isCutOff: true)
+        return try parseHereDocumentBody(body, isLiteral: isLiteral, isUnterminated: true)
       }
       let next = bytes[line...].firstIndex(of: newlineByte) ?? bytes.count
       var text = bytes[line..<next]
@@ -79,11 +79,11 @@ extension ShellParser {
       body.append(newlineByte)
     }
     resumeAfterLine = line
-    return try parseHereDocumentBody(body, isLiteral: isLiteral, isCutOff: false)
+    return try parseHereDocumentBody(body, isLiteral: isLiteral, isUnterminated: false)
   }
 
   private mutating func parseHereDocumentBody(
-    _ body: [UInt8], isLiteral: Bool, isCutOff: Bool
+    _ body: [UInt8], isLiteral: Bool, isUnterminated isCutOff: Bool
   ) throws(ShellSyntaxError) -> ShellWord {
     if isCutOff { hasOpenHereDocument = true }
     if isLiteral { return ShellWord(parts: [.text(String(decoding: body, as: UTF8.self), isQuoted: true)]) }

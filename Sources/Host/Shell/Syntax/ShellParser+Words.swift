@@ -16,7 +16,7 @@ extension ShellParser {
 
   private mutating func parseTildePrefix(into parts: inout [WordPart]) {
     var end = at + 1
-    while end < bytes.count, isNameByte(bytes[end]) || bytes[end] == UInt8(ascii: "-") { end += 1 }
+    while end < bytes.count, isVariableNameByte(bytes[end]) || bytes[end] == UInt8(ascii: "-") { end += 1 }
     guard end == bytes.count || bytes[end] == UInt8(ascii: "/") || isMetacharacter(bytes[end]) else { return }
     parts.append(.tilde(String(decoding: bytes[at + 1..<end], as: UTF8.self)))
     at = end
@@ -224,14 +224,14 @@ extension ShellParser {
       return ParameterExpansion(name: name, operation: .removeSuffix(try parseBracedWord(), longest: longest))
     case UInt8(ascii: "/") where !colon:
       let all = consumeByteIfPresent(byte)
-      let pattern = try parseBracedWord(alsoUntil: UInt8(ascii: "/"))
+      let pattern = try parseBracedWord(extraTerminator: UInt8(ascii: "/"))
       let hasReplacement = bytes[at - 1] == UInt8(ascii: "/")
       let replacement = hasReplacement ? try parseBracedWord() : ShellWord()
       return ParameterExpansion(name: name, operation: .replace(pattern, with: replacement, all: all))
     default:
       guard colon else { throw ShellSyntaxError(message: "bad substitution") }
       at = start + 1
-      let offset = try parseBracedWord(alsoUntil: UInt8(ascii: ":"))
+      let offset = try parseBracedWord(extraTerminator: UInt8(ascii: ":"))
       let length = bytes[at - 1] == UInt8(ascii: ":") ? try parseBracedWord() : nil
       return ParameterExpansion(name: name, operation: .slice(offset: offset, length: length))
     }
@@ -260,7 +260,7 @@ extension ShellParser {
   /// Parses a word up to and including `}` or `terminator`. Within double quotes, a single quote is a literal
   /// character.
   private mutating func parseBracedWord(
-    alsoUntil terminator: UInt8? = nil, isQuoted: Bool = false
+    extraTerminator terminator: UInt8? = nil, isQuoted: Bool = false
   ) throws(ShellSyntaxError) -> ShellWord {
     var parts: [WordPart] = []
     if peek == UInt8(ascii: "~") { parseTildePrefix(into: &parts) }

@@ -40,7 +40,7 @@ struct ShellParser {
   }
 
   /// Returns whether the script ends in an unterminated here-document, so that more input is needed.
-  static func endsInHereDocument(_ text: String) -> Bool {
+  static func endsInUnterminatedHereDocument(_ text: String) -> Bool {
     var parser = ShellParser(text)
     while (try? parser.parseCompleteCommand()) != nil {}
     return parser.hasOpenHereDocument
@@ -247,10 +247,10 @@ struct ShellParser {
     at += word.utf8.count
   }
 
-  mutating func readIdentifier(allowing extraCharacters: String = "") -> String? {
-    guard let first = peek, isNameStart(first) else { return nil }
+  mutating func readIdentifier(extraAllowedCharacters extraCharacters: String = "") -> String? {
+    guard let first = peek, canStartVariableName(first) else { return nil }
     let start = at
-    while let byte = peek, isNameByte(byte) || extraCharacters.utf8.contains(byte) { _ = (byte, at += 1) }
+    while let byte = peek, isVariableNameByte(byte) || extraCharacters.utf8.contains(byte) { _ = (byte, at += 1) }
     return String(decoding: bytes[start..<at], as: UTF8.self)
   }
 

@@ -1,7 +1,9 @@
 /// Decodes backslash escapes as `echo -e`, `printf` and `$'…'` do.
 enum BackslashEscapeDecoder {
   /// Decodes the backslash escapes in `raw`. `isCut` is true if the text ended early at a `\c` escape.
-  static func unescape(_ raw: [UInt8], octalNeedsZero: Bool = false) -> (bytes: [UInt8], isCut: Bool) {
+  static func unescape(_ raw: [UInt8], octalRequiresLeadingZero octalNeedsZero: Bool = false) -> (
+    bytes: [UInt8], isCut: Bool
+  ) {
     var bytes: [UInt8] = []
     var at = 0
     while at < raw.count {

@@ -4,31 +4,33 @@
 /// an NFA, in a single pass over the text.
 extension GlobPattern {
   /// Returns the text without its shortest or longest matching prefix.
-  func removingMatchingPrefix(from text: String, longest: Bool) -> String {
+  func removingMatchingPrefix(from text: String, prefersLongestMatch longest: Bool) -> String {
     let bytes = Array(text.utf8)
-    guard let end = matchEnd(from: 0, in: bytes, longest: longest) else { return text }
+    guard let end = matchEndOffset(from: 0, in: bytes, prefersLongestMatch: longest) else { return text }
     return String(decoding: bytes[end...], as: UTF8.self)
   }
 
   /// Returns the text without its shortest or longest matching suffix.
-  func removingMatchingSuffix(from text: String, longest: Bool) -> String {
+  func removingMatchingSuffix(from text: String, prefersLongestMatch longest: Bool) -> String {
     let bytes = Array(text.utf8)
-    let start = suffixMatchFlagsByOffset(in: bytes, stopsAtFirst: !longest).firstIndex(of: true)
+    let start = suffixMatchFlagsByOffset(in: bytes, stopsAtShortestSuffix: !longest).firstIndex(of: true)
     return start.map { String(decoding: bytes[..<$0], as: UTF8.self) } ?? text
   }
 
   /// Replaces the first match in the text, or every match, taking the longest match at each position. Returns nil if
   /// the result would exceed `limit` bytes.
-  func replacingMatches(in text: String, with other: String, all: Bool, atMost limit: Int) -> String? {
+  func replacingMatches(in text: String, with other: String, replacesAll all: Bool, maxResultBytes limit: Int)
+    -> String?
+  {
     let bytes = Array(text.utf8)
     let replacement = Array(other.utf8)
     var open = self
     open.pieces.append(.many)
-    let starts = open.suffixMatchFlagsByOffset(in: bytes, stopsAtFirst: false)
+    let starts = open.suffixMatchFlagsByOffset(in: bytes, stopsAtShortestSuffix: false)
     var result: [UInt8] = []
     var at = 0
     while at < bytes.count {
-      guard starts[at], let end = matchEnd(from: at, in: bytes, longest: true), end > at else {
+      guard starts[at], let end = matchEndOffset(from: at, in: bytes, prefersLongestMatch: true), end > at else {
         result.append(bytes[at])
         at += 1
         continue
@@ -42,7 +44,7 @@ extension GlobPattern {
   }
 
   /// Returns the end of the shortest or longest match that begins at `start`, or nil if there is none.
-  private func matchEnd(from start: Int, in bytes: [UInt8], longest: Bool) -> Int? {
+  private func matchEndOffset(from start: Int, in bytes: [UInt8], prefersLongestMatch longest: Bool) -> Int? {
     // `ready[i]`: the pieces before piece i have matched. `inside[i]`: piece i is within a multi-byte character.
     var ready = [Bool](repeating: false, count: pieces.count + 1)
     var inside = ready
@@ -89,7 +91,7 @@ extension GlobPattern {
 
   /// Tests every suffix of `bytes` against the pattern. Element `i` of the result is true if `bytes[i...]` matches; the
   /// last element is for the empty suffix. If `stopsAtFirst` is true, only the shortest matching suffix is marked.
-  private func suffixMatchFlagsByOffset(in bytes: [UInt8], stopsAtFirst: Bool) -> [Bool] {
+  private func suffixMatchFlagsByOffset(in bytes: [UInt8], stopsAtShortestSuffix stopsAtFirst: Bool) -> [Bool] {
     var starts = [Bool](repeating: false, count: bytes.count + 1)
     // `fits[i]`: the pieces from i on match the rest of the text. `beyond` is `fits` after the current character.
     var fits = [Bool](repeating: false, count: pieces.count + 1)

@@ -61,11 +61,11 @@ struct GlobPattern: Sendable {
   private func matchLength(of piece: GlobToken, in bytes: ArraySlice<UInt8>, at offset: Int) -> Int? {
     switch piece {
     case .exactly(let byte): return bytes[offset] == byte ? 1 : nil
-    case .any: return characterWidth(in: bytes, at: offset)
+    case .any: return utf8CharacterByteCount(in: bytes, at: offset)
     case .oneOf(let ranges, let isNegated):
       let isIn = ranges.contains { $0.contains(bytes[offset]) }
       guard isIn != isNegated else { return nil }
-      return isNegated ? characterWidth(in: bytes, at: offset) : 1
+      return isNegated ? utf8CharacterByteCount(in: bytes, at: offset) : 1
     case .many: return nil
     }
   }
@@ -79,7 +79,7 @@ struct GlobPattern: Sendable {
       case UInt8(ascii: "*"): pieces.append(.many)
       case UInt8(ascii: "?"): pieces.append(.any)
       case UInt8(ascii: "["):
-        if let bracket = BracketExpression.parseBracket(
+        if let bracket = BracketExpression.parseBracketExpression(
           bytes, at: &at, negationCharacters: [UInt8(ascii: "!"), UInt8(ascii: "^")])
         {
           pieces.append(.oneOf(ranges: bracket.ranges, isNegated: bracket.isNegated))
@@ -93,7 +93,7 @@ struct GlobPattern: Sendable {
 }
 
 /// Returns the length in bytes of the UTF-8 character at this offset.
-func characterWidth(in bytes: ArraySlice<UInt8>, at offset: Int) -> Int {
+func utf8CharacterByteCount(in bytes: ArraySlice<UInt8>, at offset: Int) -> Int {
   var end = offset + 1
   if bytes[offset] >= 0xC0 { while end < bytes.endIndex, bytes[end] & 0xC0 == 0x80 { end += 1 } }
   return end - offset
@@ -102,7 +102,7 @@ func characterWidth(in bytes: ArraySlice<UInt8>, at offset: Int) -> Int {
 /// Parses bracket expressions, for both glob patterns and regular expressions.
 enum BracketExpression {
   /// Parses a bracket expression after its `[`. Returns nil and consumes nothing if there is no `]`.
-  static func parseBracket(
+  static func parseBracketExpression(
     _ bytes: [UInt8], at offset: inout Int, negationCharacters: [UInt8]
   ) -> (ranges: [ClosedRange<UInt8>], isNegated: Bool)? {
     var position = offset

@@ -38,7 +38,7 @@ struct NFASimulation {
         best = activeStarts[program.steps.count - 1]..<at
       }
       if at == bytes.count { break }
-      let isAlive = advanceAndCheckMatchPossible(overByteAt: at, latestMatchStart: best?.lowerBound ?? .max)
+      let isAlive = stepAndReturnWhetherMatchIsPossible(overByteAt: at, latestMatchStart: best?.lowerBound ?? .max)
       if best != nil && !isAlive { break }
     }
     return best
@@ -63,7 +63,8 @@ struct NFASimulation {
 
   /// Advances all active NFA states over the input byte at `offset`. Returns whether a match that starts at or before
   /// `limit` is still possible.
-  private mutating func advanceAndCheckMatchPossible(overByteAt offset: Int, latestMatchStart limit: Int) -> Bool {
+  private mutating func stepAndReturnWhetherMatchIsPossible(overByteAt offset: Int, latestMatchStart limit: Int) -> Bool
+  {
     var isAlive = false
     let before = activeStarts
     for step in activeStarts.indices { activeStarts[step] = .max }

@@ -128,7 +128,7 @@ private struct RegexParser {
   private mutating func parseSequence() throws(PosixRegex.CompileError) -> PosixRegex.SyntaxNode {
     var nodes: [PosixRegex.SyntaxNode] = []
     while at < bytes.count, !isAtOperator("|"), !(isAtOperator(")") && depth > 0) {
-      let node = try parseAtom(isFirst: nodes.isEmpty)
+      let node = try parseAtom(isFirstInSequence: nodes.isEmpty)
       nodes.append(try parseQuantifiers(after: node))
     }
     return nodes.count == 1 ? nodes[0] : .sequence(nodes)
@@ -150,7 +150,7 @@ private struct RegexParser {
         node = .many(node, least: 1, most: nil)
       } else if consumeOperatorIfPresent("?") {
         node = .many(node, least: 0, most: 1)
-      } else if isAtOperator("{"), let (least, most) = try parseInterval() {
+      } else if isAtOperator("{"), let (least, most) = try parseRepetitionBounds() {
         node = .many(node, least: least, most: most)
       } else {
         break
@@ -160,7 +160,7 @@ private struct RegexParser {
   }
 
   /// Parses an interval such as `{2,5}`. Returns nil and consumes nothing if the brace is a literal.
-  private mutating func parseInterval() throws(PosixRegex.CompileError) -> (Int, Int?)? {
+  private mutating func parseRepetitionBounds() throws(PosixRegex.CompileError) -> (Int, Int?)? {
     let start = at
     _ = consumeOperatorIfPresent("{")
     let least = parseRepeatCount()
@@ -189,7 +189,9 @@ private struct RegexParser {
     return value
   }
 
-  private mutating func parseAtom(isFirst: Bool) throws(PosixRegex.CompileError) -> PosixRegex.SyntaxNode {
+  private mutating func parseAtom(isFirstInSequence isFirst: Bool) throws(PosixRegex.CompileError)
+    -> PosixRegex.SyntaxNode
+  {
     if consumeOperatorIfPresent("(") {
       groupCount += 1
       let number = groupCount
@@ -208,7 +210,8 @@ private struct RegexParser {
     case UInt8(ascii: "$") where isExtended || at == bytes.count || isAtOperator(")") || isAtOperator("|"):
       return .lineEnd
     case UInt8(ascii: "["):
-      guard let set = BracketExpression.parseBracket(bytes, at: &at, negationCharacters: [UInt8(ascii: "^")]) else {
+      guard let set = BracketExpression.parseBracketExpression(bytes, at: &at, negationCharacters: [UInt8(ascii: "^")])
+      else {
         throw PosixRegex.CompileError(message: "Unmatched [, [^, [:, [., or [=")
       }
       return .set(set.ranges, isNegated: set.isNegated)
@@ -217,12 +220,12 @@ private struct RegexParser {
       guard at < bytes.count else { throw PosixRegex.CompileError(message: "Trailing backslash") }
       at += 1
       if (49...57).contains(bytes[at - 1]) { hasBackReferences = true }
-      return nodeForEscape(bytes[at - 1])
+      return syntaxNode(forEscapedByte: bytes[at - 1])
     default: return .byte(byte)
     }
   }
 
-  private func nodeForEscape(_ byte: UInt8) -> PosixRegex.SyntaxNode {
+  private func syntaxNode(forEscapedByte byte: UInt8) -> PosixRegex.SyntaxNode {
     let word: [ClosedRange<UInt8>] = [48...57, 65...90, 95...95, 97...122]
     switch byte {
     case UInt8(ascii: "w"): return .set(word, isNegated: false)

@@ -168,17 +168,19 @@ extension RegexProgram {
     let byte = bytes[offset]
     switch test {
     case .byte(let wanted): return byte == wanted || (ignoresCase && swappingCase(byte) == wanted) ? 1 : nil
-    case .any: return byte < 0xC0 ? 1 : characterWidth(in: bytes[...], at: offset)
+    case .any: return byte < 0xC0 ? 1 : utf8CharacterByteCount(in: bytes[...], at: offset)
     case .set(let ranges, let isNegated):
       let isIn = ranges.contains { $0.contains(byte) || (ignoresCase && $0.contains(swappingCase(byte))) }
       guard isIn != isNegated else { return nil }
-      return isNegated && byte >= 0xC0 ? characterWidth(in: bytes[...], at: offset) : 1
+      return isNegated && byte >= 0xC0 ? utf8CharacterByteCount(in: bytes[...], at: offset) : 1
     }
   }
 
   /// Returns whether an anchor or word boundary assertion holds at this offset.
   func assertionHolds(_ instruction: RegexInstruction, in bytes: [UInt8], at offset: Int) -> Bool {
-    func isWordCharacter(at index: Int) -> Bool { index >= 0 && index < bytes.count && isNameByte(bytes[index]) }
+    func isWordCharacter(at index: Int) -> Bool {
+      index >= 0 && index < bytes.count && isVariableNameByte(bytes[index])
+    }
     return switch instruction {
     case .lineStart: offset == 0
     case .lineEnd: offset == bytes.count

@@ -35,7 +35,7 @@ struct HAProxyConfigParser {
     }
     var reader = HAProxyConfigParser()
     let lines = context.substitutingVariables(in: text).split(separator: "\n")
-    for tokens in lines.map({ splitConfigLine($0, quotingWithinWords: true) }) where !tokens.isEmpty {
+    for tokens in lines.map({ splitConfigLine($0, allowsQuotesInsideWords: true) }) where !tokens.isEmpty {
       if ["global", "defaults", "frontend", "backend", "listen", "resolvers", "userlist", "peers", "cache"].contains(
         tokens[0])
       {

@@ -297,7 +297,9 @@ struct NginxConfigParser {
   )
     -> [UpstreamServerGroup.Server]
   {
-    func makeServer(_ arguments: [String], shownAs name: String, at origin: String, resolvesPerRequest: Bool)
+    func makeUpstreamServer(
+      _ arguments: [String], displayName name: String, configLocation origin: String, resolvesPerRequest: Bool
+    )
       -> UpstreamServerGroup.Server
     {
       var server = UpstreamServerGroup.Server(arguments[0])
@@ -310,13 +312,15 @@ struct NginxConfigParser {
     }
     guard let group = http.first(where: { $0.name == "upstream" && $0.arguments == [authority] }) else {
       return [
-        makeServer(
-          [authority], shownAs: String(authority.prefix { $0 != ":" }), at: origin, resolvesPerRequest: followsName)
+        makeUpstreamServer(
+          [authority], displayName: String(authority.prefix { $0 != ":" }), configLocation: origin,
+          resolvesPerRequest: followsName)
       ]
     }
     return group.block.filter { $0.name == "server" && !$0.arguments.isEmpty && !$0.arguments.contains("down") }.map {
-      makeServer(
-        $0.arguments, shownAs: $0.arguments[0], at: $0.origin, resolvesPerRequest: $0.arguments.contains("resolve"))
+      makeUpstreamServer(
+        $0.arguments, displayName: $0.arguments[0], configLocation: $0.origin,
+        resolvesPerRequest: $0.arguments.contains("resolve"))
     }
   }
 }

@@ -10,7 +10,7 @@ public enum PlaceholderFile {
 
   /// Returns whether `path` is a placeholder file, which is a dummy created in place of a missing file. For a
   /// directory, returns whether any configuration file in it is a placeholder.
-  static func exists(at path: String, in context: ProgramEnvironment) -> Bool {
+  static func isPlaceholder(at path: String, in context: ProgramEnvironment) -> Bool {
     let endings = [fileName, "Caddyfile", ".conf", ".cfg", ".template", ".toml", ".yml", ".yaml"]
     let files = context.list(path)?.filter { endings.contains(where: $0.hasSuffix) }.map { path + "/" + $0 }
     return (files ?? [path]).contains { context.read($0) == contents }

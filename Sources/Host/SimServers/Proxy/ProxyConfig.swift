@@ -13,7 +13,7 @@ public enum ReverseProxyKind: Hashable, Sendable {
     let named = context.arguments.compactMap { $0.split(separator: "=").last.map(String.init) }.filter {
       $0.hasPrefix("/")
     }
-    if (usualPaths + named).contains(where: { PlaceholderFile.exists(at: $0, in: context) }) {
+    if (usualPaths + named).contains(where: { PlaceholderFile.isPlaceholder(at: $0, in: context) }) {
       return ProxyConfig(self, notModelling: "a configuration for which an experiment has only a placeholder")
     }
     return switch self {
@@ -205,7 +205,8 @@ extension ProgramEnvironment {
 
 /// Splits a line of HAProxy or Caddy configuration into words, honouring quotes and `#` comments.
 /// For HAProxy, quotes may also begin inside a word.
-func splitConfigLine(_ line: some StringProtocol, quotingWithinWords: Bool = false) -> [String] {
+func splitConfigLine(_ line: some StringProtocol, allowsQuotesInsideWords quotingWithinWords: Bool = false) -> [String]
+{
   let tokens = String(line).matches(of: /"((?:[^"\\]|\\.)*)"|'([^']*)'|`([^`]*)`|(\S+)/)
   return tokens.prefix { $0.4?.hasPrefix("#") != true }.map { word in
     word.4.map { $0.filter { !quotingWithinWords || !"\"'".contains($0) } } ?? String(word.1 ?? word.2 ?? word.3 ?? "")

@@ -123,7 +123,8 @@ struct TraefikConfigParser {
 
   /// Builds the routes for all entry points and routers. `dynamic` holds the settings under `http`.
   static func buildConfig(
-    _ kind: ReverseProxyKind, settings: TraefikSettings, dynamic: TraefikSettings, upstreams: [UpstreamServerGroup]
+    _ kind: ReverseProxyKind, staticSettings settings: TraefikSettings, dynamicSettings dynamic: TraefikSettings,
+    upstreams: [UpstreamServerGroup]
   ) -> ProxyConfig {
     var reader = TraefikConfigParser(
       settings: settings, dynamic: dynamic, upstreams: upstreams, config: ProxyConfig(kind))

@@ -28,7 +28,7 @@ struct TraefikSwarmProvider: Hashable, Sendable {
 
   func buildConfig(labels: TraefikSettings, upstreams: [UpstreamServerGroup]) -> ProxyConfig {
     var config = TraefikConfigParser.buildConfig(
-      kind, settings: settings, dynamic: fromFiles + labels, upstreams: upstreams)
+      kind, staticSettings: settings, dynamicSettings: fromFiles + labels, upstreams: upstreams)
     let others = settings.section(under: "providers").names.filter {
       !["swarm", "file", "providersthrottleduration"].contains($0) && !($0 == "docker" && readsSwarm)
     }

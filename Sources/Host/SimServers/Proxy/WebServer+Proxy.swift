@@ -57,14 +57,14 @@ extension WebServer {
     case .received(.outgoing(let number), let bytes):
       guard proxy?.forwards.contains(number) == true else { break }
       guard let answers = try? proxy?.forwards[existing: number].reader.parse(bytes) else {
-        return relayUpstreamResponse(nil, for: number, in: context, at: now, into: &out)
+        return relayResponseAndReportHandled(nil, for: number, in: context, at: now, into: &out)
       }
       if let answer = answers.last(where: { $0.status ?? 0 >= 200 }) {
-        return relayUpstreamResponse(answer, for: number, in: context, at: now, into: &out)
+        return relayResponseAndReportHandled(answer, for: number, in: context, at: now, into: &out)
       }
     case .finished(.outgoing(let number)), .reset(.outgoing(let number)):
       let answer = proxy?.forwards.update(number) { $0.reader.finishAtEndOfStream() } ?? nil
-      return relayUpstreamResponse(answer, for: number, in: context, at: now, into: &out)
+      return relayResponseAndReportHandled(answer, for: number, in: context, at: now, into: &out)
     case .failed(.outgoing(let number), let failure):
       connectToNextUpstreamServer(for: number, after: failure, in: context, at: now, into: &out)
     case .due:
@@ -147,7 +147,7 @@ extension WebServer {
     let target = rest.hasPrefix("/") ? rest : "/" + rest
     switch route.action {
     case .respond(444, _) where kind == .nginx:
-      if removeConnectionIfPresent(socket, into: &out) { out.post(.close(socket)) }
+      if tryRemoveConnection(socket, into: &out) { out.post(.close(socket)) }
     case .respond(let status, let text):
       sendProxyResponse(
         status: status, text: text.map { templateContext.expandNginxVariables($0, port: port) }, headers: headers,
@@ -268,16 +268,17 @@ extension WebServer {
     for socketNumber: Int, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     guard let upstream = proxy?.forwards[socketNumber]?.upstream, let known = proxy?.addresses else { return }
-    func upstreamAddresses(ofBackupServers backup: Bool) -> [(address: SocketAddress, isUnreachable: Bool)] {
+    func upstreamAddresses(selectingBackupServers backup: Bool) -> [(address: SocketAddress, isUnreachable: Bool)] {
       upstream.servers.filter { $0.isBackup == backup }.flatMap { server in
         (IPv4Address(server.host).map { [$0] } ?? known[server.host] ?? []).prefix(server.usesAllAddresses ? .max : 1)
           .map { (SocketAddress($0, server.port), server.isUnreachable) }
       }
     }
-    let main = upstreamAddresses(ofBackupServers: false)
+    let main = upstreamAddresses(selectingBackupServers: false)
     let counter = proxy?.roundRobinCounters[upstream.name] ?? 0
     proxy?.roundRobinCounters[upstream.name] = counter + 1
-    let ordered = main.indices.map { main[(counter + $0) % main.count] } + upstreamAddresses(ofBackupServers: true)
+    let ordered =
+      main.indices.map { main[(counter + $0) % main.count] } + upstreamAddresses(selectingBackupServers: true)
     proxy?.forwards[existing: socketNumber].untried = Array(ordered.prefix(upstream.triesNext ? .max : 1))
     connectToNextUpstreamServer(for: socketNumber, after: nil, in: context, at: now, into: &out)
   }
@@ -304,7 +305,7 @@ extension WebServer {
       let isUnavailable = kind == .haproxy && !forward.isConnected || forward.upstream.servers.isEmpty
       let gatewayStatus = isLate ? 504 : 502
       let status = isUnavailable ? 503 : gatewayStatus
-      _ = relayUpstreamResponse(nil, failingWith: status, for: socketNumber, in: context, at: now, into: &out)
+      _ = relayResponseAndReportHandled(nil, errorStatus: status, for: socketNumber, in: context, at: now, into: &out)
       return
     }
     closeUpstream(for: socketNumber, into: &out)
@@ -323,8 +324,8 @@ extension WebServer {
   }
 
   /// Sends the upstream's response to the client, or the proxy's error page if `response` is nil.
-  private mutating func relayUpstreamResponse(
-    _ response: HTTPWireMessage?, failingWith status: Int = 502, for socketNumber: Int, in context: ProgramEnvironment,
+  private mutating func relayResponseAndReportHandled(
+    _ response: HTTPWireMessage?, errorStatus status: Int = 502, for socketNumber: Int, in context: ProgramEnvironment,
     at now: Instant,
     into out: inout Outbox<NetworkProgramAction>
   ) -> Bool {

@@ -20,7 +20,7 @@ package struct ExperimentFileParser {
   package static func parseSpecs(inFile path: String, using input: ExperimentInputReader) throws(ExperimentError)
     -> [ExperimentSpec]
   {
-    let text = try input.readText(path)
+    let text = try input.readUnicodeText(path)
     do throws(YAMLFileError) {
       let documents = try YAMLField.parseDocuments(of: text, file: path)
       guard documents.count == 1, let root = documents.first else {

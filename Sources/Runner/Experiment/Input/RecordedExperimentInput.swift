@@ -14,8 +14,8 @@ package struct RecordedExperimentInput: Sendable, Archivable {
 
   package mutating func archive(_ a: inout Archive) {
     a.field(&workingDirectory)
-    a.table(&files, blankKey: "", blankValue: [], key: { $0.field(&$1) }, value: { $0.field(&$1) })
-    a.table(&folders, blankKey: "", blankValue: [], key: { $0.field(&$1) }, value: { $0.field(&$1) })
+    a.archiveMap(&files, blankKey: "", blankValue: [], key: { $0.field(&$1) }, value: { $0.field(&$1) })
+    a.archiveMap(&folders, blankKey: "", blankValue: [], key: { $0.field(&$1) }, value: { $0.field(&$1) })
     a.field(&variables)
   }
 }
@@ -59,7 +59,7 @@ package final class ExperimentInputReader {
   }
 
   /// Reads a YAML file as text, detecting its encoding. Throws if it is not Unicode.
-  func readText(_ path: String) throws(ExperimentError) -> String {
+  func readUnicodeText(_ path: String) throws(ExperimentError) -> String {
     let saved: DecodedTextFile
     do { saved = DecodedTextFile(try readFile(path)) } catch {
       throw .badInput("cannot read \(path): \(error.reason).")

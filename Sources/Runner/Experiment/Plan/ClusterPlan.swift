@@ -60,7 +60,7 @@ package struct ClusterPlan: Sendable {
         allConstraints: rules.flatMap { $0 })
     }
     for service in services where supplies { addRequiredGenericResources(for: service) }
-    findZoneLabels(services: services)
+    findOrAssignZoneLabels(services: services)
     recordLabelAssumptions(userLabelKeys: given)
   }
 
@@ -139,7 +139,7 @@ package struct ClusterPlan: Sendable {
   }
 
   /// Finds the labels that define zones. If a service spreads over a label that no node has, assigns three zones.
-  private mutating func findZoneLabels(services: [JSON]) {
+  private mutating func findOrAssignZoneLabels(services: [JSON]) {
     let spreads = services.flatMap { $0["deploy"]["placement"]["preferences"].array ?? [] }.compactMap {
       $0["spread"].string
     }

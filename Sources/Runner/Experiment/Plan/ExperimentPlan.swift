@@ -86,7 +86,7 @@ package struct ExperimentPlan: Sendable {
     unsetVariables unset: inout [String]
   ) throws(ExperimentError) -> MergedStackDefinition {
     var texts: [(path: String, text: String)] = []
-    for path in stack.files { texts.append((path, try input.readText(path))) }
+    for path in stack.files { texts.append((path, try input.readUnicodeText(path))) }
     if texts.isEmpty { throw .badInput("the stack \(stack.name) has no file.") }
     for (path, text) in texts { host.substitutes[input.absolutePath(path)] = Array(text.utf8) }
     do throws(CLIError) {

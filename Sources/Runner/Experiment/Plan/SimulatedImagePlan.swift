@@ -38,7 +38,7 @@ package struct SimulatedImagePlan: Sendable {
       if names?.isEmpty == true {
         throw .badInput("\(path): there is no .yml or .yaml file in it to read images from.")
       }
-      for name in names ?? [path] { files.append(ImagePersonaFile(name: name, text: try input.readText(name))) }
+      for name in names ?? [path] { files.append(ImagePersonaFile(name: name, text: try input.readUnicodeText(name))) }
     }
     do { catalog = try ImagePersonaCatalog(files) } catch { throw .badInput(error.description) }
     catalog.outsideServers = outsideServers

@@ -79,9 +79,11 @@ struct StackPrerequisites: Sendable {
       let binds = stack.services.values.flatMap { $0["volumes"].array ?? [] }.filter { $0["type"] == "bind" }
       let devices = stack.volumes.values.map { $0["driver_opts"] }.filter { $0["o"].string?.includes("bind") == true }
       for path in (binds.map { $0["source"] } + devices.map { $0["device"] }).compactMap(\.string).sorted() {
-        guard path.hasPrefix("/"), !tree.exists(path), !EnginePersistentState.isSystemManaged(path) else { continue }
+        guard path.hasPrefix("/"), !tree.exists(path), !EnginePersistentState.isUnderSystemDirectory(path) else {
+          continue
+        }
         do throws(FileError) {
-          try tree.makeDirectory(FileTree.parentDirectory(of: path), parents: true, at: .zero)
+          try tree.makeDirectory(FileTree.parentDirectory(of: path), createsParents: true, at: .zero)
         } catch {
           assumptions.append("bind source \(path) is on no node: \(error.message.lowercased())")
           continue
@@ -89,7 +91,7 @@ struct StackPrerequisites: Sendable {
         // Only files in the stack file's folder are assumed to exist on the nodes too.
         var budget = Self.copyLimit
         if path.hasPrefix(folder + "/") || path == folder,
-          Self.copyUserFiles(path, from: input, to: &tree, within: &budget)
+          Self.tryCopyUserFiles(path, from: input, to: &tree, within: &budget)
         {
           let part = budget.files < 0 || budget.bytes < 0 ? "part of " : ""
           assumptions.append("bind source \(path) is on every node, a copy of \(part)yours")
@@ -97,7 +99,7 @@ struct StackPrerequisites: Sendable {
         }
         let name = path.split(separator: "/").last ?? ""
         let isFile = name.dropFirst().contains(".") && !name.hasSuffix(".d") || name == "Caddyfile"
-        if !isFile { try? tree.makeDirectory(path, parents: true, at: .zero) }
+        if !isFile { try? tree.makeDirectory(path, createsParents: true, at: .zero) }
         try? tree.write(
           isFile ? path : path + "/" + PlaceholderFile.fileName, contents: PlaceholderFile.contents, at: .zero)
         assumptions.append("bind source \(path) is on every node, a placeholder \(isFile ? "file" : "folder")")
@@ -107,15 +109,15 @@ struct StackPrerequisites: Sendable {
   }
 
   /// Copies a file or folder into `tree`, within the budget. Returns whether anything readable exists at the path.
-  private static func copyUserFiles(
+  private static func tryCopyUserFiles(
     _ path: String, from input: ExperimentInputReader, to tree: inout FileTree,
     within budget: inout (files: Int, bytes: Int)
   ) -> Bool {
     budget.files -= 1
     if let names = input.listFolder(path) {
-      try? tree.makeDirectory(path, parents: true, at: .zero)
+      try? tree.makeDirectory(path, createsParents: true, at: .zero)
       for name in names where !name.hasPrefix(".") && budget.files >= 0 && budget.bytes >= 0 {
-        _ = copyUserFiles(path + "/" + name, from: input, to: &tree, within: &budget)
+        _ = tryCopyUserFiles(path + "/" + name, from: input, to: &tree, within: &budget)
       }
       return true
     }

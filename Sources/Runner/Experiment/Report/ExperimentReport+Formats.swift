@@ -31,7 +31,7 @@ extension ExperimentReport {
       "verdict": .string(verdict.rawValue), "reasons": .stringArray(conclusion.reasons),
       "seeds": .int(Int64(seeds.count)),
       "scenarios": .array(sections.map(\.json)), "findings": .array(findings),
-      "assumed": .stringArray(mergeVariantLines(\.assumptions)),
+      "assumed": .stringArray(mergedReportLinesOfVariants(\.assumptions)),
       "images": .array(images), "imageAdvice": .string(imageAdvice), "notCovered": .stringArray(gaps),
     ]
   }

@@ -29,7 +29,7 @@ extension ExperimentReport {
       <h2>Findings</h2>\(findings.isEmpty ? "<p>None.</p>" : "<ol>\(findings.joined())</ol>")
       <h2>Results</h2><table><thead>\(htmlCells(table[0], tag: "th"))</thead><tbody>\(table.dropFirst().map { htmlCells($0, tag: "td") }.joined())</tbody></table>
       <p>\(Self.tableNote.markupEscaped)</p>\(htmlList(title: "Reasons for the verdict", lines: conclusion.reasons))
-      \(htmlList(title: "Assumed", lines: mergeVariantLines(\.assumptions)))\(htmlList(title: "Images", lines: imageLines + [imageAdvice]))\(htmlList(title: "Not covered", lines: gaps))
+      \(htmlList(title: "Assumed", lines: mergedReportLinesOfVariants(\.assumptions)))\(htmlList(title: "Images", lines: imageLines + [imageAdvice]))\(htmlList(title: "Not covered", lines: gaps))
       </main></body></html>
 
       """

@@ -49,7 +49,7 @@ extension ExperimentReport {
       lines.isEmpty ? [] : [([title] + lines).joined(separator: "\n  ")]
     }
     parts +=
-      formatList(title: "Assumed", lines: mergeVariantLines(\.assumptions))
+      formatList(title: "Assumed", lines: mergedReportLinesOfVariants(\.assumptions))
       + formatList(title: "Images", lines: imageLines + [imageAdvice])
       + formatList(title: "Not covered", lines: gaps)
     parts.append(([conclusion.summary] + conclusion.reasons).joined(separator: "\n  "))

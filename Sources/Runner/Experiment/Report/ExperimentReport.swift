@@ -129,7 +129,7 @@ package struct ExperimentReport {
 
   /// Merges the report lines of all experiment variants, without duplicates. A line that only some variants have is
   /// labelled with its variant's name.
-  func mergeVariantLines(_ lines: (ExperimentPlan) -> [String]) -> [String] {
+  func mergedReportLinesOfVariants(_ lines: (ExperimentPlan) -> [String]) -> [String] {
     var seen = Set<String>()
     return plans.flatMap { plan in
       lines(plan).map { line in plans.allSatisfy { lines($0).contains(line) } ? line : "\(plan.spec.variant): \(line)"
@@ -139,14 +139,14 @@ package struct ExperimentReport {
 
   /// The lines of the report's "Not covered" section.
   var gaps: [String] {
-    mergeVariantLines { plan in
+    mergedReportLinesOfVariants { plan in
       plan.gaps
         + sections.filter { $0.plan.spec.variant == plan.spec.variant }.flatMap { $0.runs.first?.gaps ?? [] }
     } + sections.compactMap(\.skippedStepsSummary)
   }
 
   var imageLines: [String] {
-    mergeVariantLines {
+    mergedReportLinesOfVariants {
       $0.images.standIns.map { "\($0.image): \($0.kind.rawValue), listens \($0.startup.tenths) s after its start" }
     }
   }
@@ -159,10 +159,10 @@ package struct ExperimentReport {
   }
 
   var headline: String {
-    let clusters = mergeVariantLines {
+    let clusters = mergedReportLinesOfVariants {
       ["\(formatCount($0.spec.managers, noun: "manager")) and \(formatCount($0.spec.workers, noun: "worker"))"]
     }
-    let stacks = mergeVariantLines { $0.spec.stacks.flatMap(\.files) }
+    let stacks = mergedReportLinesOfVariants { $0.spec.stacks.flatMap(\.files) }
     return
       "\(stacks.joined(separator: ", ")) on \(clusters.joined(separator: "; ")): \(formatCount(sections.count, noun: "scenario")), \(formatCount(seeds.count, noun: "seed")) each."
   }

@@ -63,7 +63,7 @@ final class ExperimentClockWaiter: BlockingWaiter {
 
   var date: Timestamp { backend.date }
 
-  func wait(until condition: @escaping () -> Bool) -> Bool {
+  func waitUnlessInterrupted(until condition: @escaping () -> Bool) -> Bool {
     backend.scheduler.wait(atMost: .seconds(60)) { [testbed = backend] in condition() || testbed.failure != nil }
     return condition()
   }

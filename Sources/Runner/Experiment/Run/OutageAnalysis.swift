@@ -145,7 +145,7 @@ struct OutageAnalysis {
       let messages = ["There was no capacity to reschedule \(name): \(error)."] + explain(name)
       return makeFinding(.noCapacity, evidence: messages.joined(separator: " "), remedy: remedy)
     }
-    if let pending, let remedy = TaskErrorCause.parseAll(in: pending).compactMap(capacityRemedy).first {
+    if let pending, let remedy = TaskErrorCause.parseAll(in: pending).compactMap(capacityAdvice).first {
       return makeNoCapacityFinding(error: pending, remedy: remedy)
     }
     let constraints = spec["TaskTemplate"]["Placement"]["Constraints"].array?.compactMap(\.string) ?? []
@@ -182,7 +182,7 @@ struct OutageAnalysis {
     return makeFinding(.tasksFail, evidence: "New tasks of \(name) failed: \(error).", remedy: remedy)
   }
 
-  private func capacityRemedy(for cause: TaskErrorCause) -> String? {
+  private func capacityAdvice(for cause: TaskErrorCause) -> String? {
     switch cause {
     case .insufficientResources: "Add a node, or lower `deploy.resources.reservations`, so that the rest can take over."
     case .maxReplicasPerNode: "Add a node, or raise `deploy.placement.max_replicas_per_node`."

@@ -96,7 +96,7 @@ final class ScenarioExecutor {
 
   private func monitorCluster(until isDone: () -> Bool) throws(ExperimentError) {
     while !isDone() {
-      observation.moveProbesOffNodes(victims)
+      observation.startOrMoveProbes(avoiding: victims)
       try backend.advanceTime(until: backend.now + backend.samplingInterval)
       observation.sampleAvailability()
     }
@@ -200,7 +200,7 @@ final class ScenarioExecutor {
       default: if !fault.isRemedy { victims.formUnion(fault.hosts) }
       }
     }
-    observation.moveProbesOffNodes(victims)
+    observation.startOrMoveProbes(avoiding: victims)
   }
 
   private var partition: [String] {

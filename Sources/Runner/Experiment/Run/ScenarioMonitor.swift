@@ -63,12 +63,12 @@ final class ScenarioMonitor {
   }
 
   /// Starts the probes, or moves them away from nodes that a fault is about to hit, as a load balancer would.
-  func moveProbesOffNodes(_ affectedNodes: Set<HostID>) {
+  func startOrMoveProbes(avoiding affectedNodes: Set<HostID>) {
     if exchange(&avoided, with: affectedNodes) == affectedNodes { return }
     observer = backend.firstNodeNames.indices.map { HostID($0) }.first { !affectedNodes.contains($0) } ?? observer
-    collectLosses()
+    collectLostRequests()
     for (index, probe) in steady.probes.enumerated() {
-      let entry = steady.entryNode(of: probe, excluding: affectedNodes, on: backend)
+      let entry = steady.probeTargetNode(of: probe, excluding: affectedNodes, on: backend)
       if let sender = senders[index], !affectedNodes.contains(sender.entry) || sender.entry == entry { continue }
       senders[index]?.running.stop()
       senders[index] = ActiveProbe(entry: entry, began: elapsed, running: backend.startProbe(probe, at: entry))
@@ -84,15 +84,15 @@ final class ScenarioMonitor {
       desired[index] = count.desired ?? desired[index]
       services[index].endsShort = count.serving < desired[index]
       services[index].endsInOutage = count.serving == 0 && desired[index] > 0
-      if services[index].endsShort { services[index].shortages.addInterval(from: previous, to: now) }
-      if services[index].endsInOutage { services[index].outages.addInterval(from: previous, to: now) }
-      if count.notListening > 0 { notListeningTimes[index].addInterval(from: previous, to: now) }
+      if services[index].endsShort { services[index].shortages.appendOrExtendOutage(from: previous, to: now) }
+      if services[index].endsInOutage { services[index].outages.appendOrExtendOutage(from: previous, to: now) }
+      if count.notListening > 0 { notListeningTimes[index].appendOrExtendOutage(from: previous, to: now) }
     }
-    collectLosses()
+    collectLostRequests()
     if !isAtFullStrength || isProgressing || replicaCounts.leader == nil { lastDisruption = now }
   }
 
-  private func collectLosses() {
+  private func collectLostRequests() {
     for (index, sender) in senders.enumerated() {
       guard let sender else { continue }
       for (number, outcome) in sender.running.takeLostRequests() {
@@ -113,7 +113,7 @@ final class ScenarioMonitor {
     result.services = services
     result.gaps = steady.gaps
     try backend.advanceTime(until: backend.now + (steady.probes.map(\.timeout).max() ?? .zero))
-    collectLosses()
+    collectLostRequests()
     for (probe, all) in zip(steady.probes, losses) {
       let times = all.map(\.time).filter { $0 < lastSample }
       let outages = Outage.groupIntoOutages(lossTimes: times, requestInterval: probe.interval)
@@ -129,7 +129,7 @@ final class ScenarioMonitor {
 }
 
 extension [Outage] {
-  fileprivate mutating func addInterval(from start: Duration, to end: Duration) {
+  fileprivate mutating func appendOrExtendOutage(from start: Duration, to end: Duration) {
     if last?.end == start { self[count - 1].end = end } else { append(Outage(start: start, end: end)) }
   }
 }

@@ -17,7 +17,7 @@ extension SteadyState {
     )
   {
     var trials: [ProbeTrial] = []
-    for probe in candidates { trials.append(try runTrial(of: probe, on: backend)) }
+    for probe in candidates { trials.append(try testProbe(probe, on: backend)) }
     return try Self.selectProbes(from: trials)
   }
 
@@ -64,7 +64,7 @@ extension SteadyState {
 
   /// Tests a probe by sending one HTTP request for each replica. If the port does not speak HTTP, opens plain TCP
   /// connections instead.
-  private func runTrial(of probe: AvailabilityProbe, on backend: any ExperimentBackend) throws(ExperimentError)
+  private func testProbe(_ probe: AvailabilityProbe, on backend: any ExperimentBackend) throws(ExperimentError)
     -> ProbeTrial
   {
     var probe = probe
@@ -73,7 +73,7 @@ extension SteadyState {
       probe.onlyConnects = onlyConnects
       var strict = probe
       strict.needsSuccess = true
-      let running = backend.startProbe(strict, at: entryNode(of: probe, excluding: [], on: backend))
+      let running = backend.startProbe(strict, at: probeTargetNode(of: probe, excluding: [], on: backend))
       defer { running.stop() }
       try backend.advanceTime(
         until: backend.now + probe.timeout + probe.interval * Int64(min(20, replicas[probe.service] ?? 1)))

@@ -39,7 +39,9 @@ struct SteadyState {
 
   /// Returns the first node that is not excluded, as the target of a probe. For a host-mode port, the node must also
   /// run a task of the service.
-  func entryNode(of probe: AvailabilityProbe, excluding excludedNodes: Set<HostID>, on backend: any ExperimentBackend)
+  func probeTargetNode(
+    of probe: AvailabilityProbe, excluding excludedNodes: Set<HostID>, on backend: any ExperimentBackend
+  )
     -> HostID
   {
     let names = backend.firstNodeNames
@@ -132,12 +134,12 @@ struct SteadyState {
       return "no node meets its constraints. Give the nodes what it needs with --label"
     }
     guard let error = snapshot.lastError(of: service) else { return "its tasks end, or do not become healthy" }
-    guard let remedy = TaskErrorCause.parseAll(in: error).compactMap(setupRemedy).first else { return error }
+    guard let remedy = TaskErrorCause.parseAll(in: error).compactMap(setupAdvice).first else { return error }
     return "\(error). \(remedy)"
   }
 
   /// Returns advice on how to change the experiment's setup when tasks fail for this reason.
-  private static func setupRemedy(for cause: TaskErrorCause) -> String? {
+  private static func setupAdvice(for cause: TaskErrorCause) -> String? {
     switch cause {
     case .insufficientResources: "Give the nodes' real size with --cpus and --memory"
     case .maxReplicasPerNode, .hostPortInUse: "Give the cluster's real size with --workers"

@@ -68,7 +68,9 @@ public final class LabPlayback {
   }
 
   /// The heading and the presenter notes of the current section.
-  var notes: [String] { runner.document.presenterNotes(around: position < cues.count ? cues[position].line : .max) }
+  var notes: [String] {
+    runner.document.presenterNotes(ofSectionAtLine: position < cues.count ? cues[position].line : .max)
+  }
 
   /// Returns a command's text as it will run, without its prompt.
   func displayedScript(of command: LabCommand) -> String {

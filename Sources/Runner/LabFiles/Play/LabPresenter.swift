@@ -70,7 +70,7 @@ public struct LabPresenter {
       }
       try playStepAndShowOutput()
     case .command(let command), .solution(let command):
-      if try typeCommandUntilEntered(command) { try playStepAndShowOutput() }
+      if try tryTypeCommandUntilEntered(command) { try playStepAndShowOutput() }
     case .exercise(let check): try runExercise(check)
     case .file, .verdict: try playStepAndShowOutput()
     }
@@ -101,7 +101,7 @@ public struct LabPresenter {
   }
 
   /// Types a command as keys are pressed. Returns true when it is entered, and false on stepping back or quitting.
-  private mutating func typeCommandUntilEntered(_ command: LabCommand) throws -> Bool {
+  private mutating func tryTypeCommandUntilEntered(_ command: LabCommand) throws -> Bool {
     currentMachine = command.machine
     let script = LabCommand.removingTestDirective(performance.displayedScript(of: command))
     var count = 0

@@ -24,7 +24,7 @@ public struct LineModeLabPlayer {
     while !hasQuit, let cue = performance.nextPlaybackStep() {
       switch cue.kind {
       case .passage(let lines): lines.forEach(show)
-      case .command(let command): promptForCommand(command)
+      case .command(let command): waitForUserToRunCommand(command)
       case .solution(let command): showCommandLine(command)
       case .file, .exercise, .verdict: break
       }
@@ -37,7 +37,7 @@ public struct LineModeLabPlayer {
     show("\(command.machine.prompt.printable) \(performance.displayedScript(of: command))")
   }
 
-  private mutating func promptForCommand(_ command: LabCommand) {
+  private mutating func waitForUserToRunCommand(_ command: LabCommand) {
     while true {
       showCommandLine(command)
       guard let line = readInputLine(), !line.isEmpty else { return }

@@ -67,7 +67,7 @@ extension LabDocument {
   }
 
   /// Returns the heading and all presenter notes of the section that contains a line.
-  func presenterNotes(around line: Int) -> [String] {
+  func presenterNotes(ofSectionAtLine line: Int) -> [String] {
     let count = sections.count { $0.line <= line }
     let lines = (count > 0 ? sections[count - 1].line : 0)..<(count < sections.count ? sections[count].line : .max)
     let heading = count > 0 ? "\(count)/\(sections.count) \(sections[count - 1].title)" : title

@@ -19,13 +19,13 @@ extension BuiltInProgramProcess {
   func writeFile(_ path: String, contents bytes: [UInt8]) throws(HostFileError) {
     let path = absolutePath(of: path)
     do {
-      try files.tree.makeDirectory(FileTree.absolutePath("..", from: path), parents: true, at: backend.now)
+      try files.tree.makeDirectory(FileTree.absolutePath("..", from: path), createsParents: true, at: backend.now)
       try files.tree.write(path, contents: bytes, at: backend.now)
     } catch { throw HostFileError(reason: error.message.lowercased()) }
   }
 
   func makeFolder(_ path: String) throws(HostFileError) {
-    do { try files.tree.makeDirectory(absolutePath(of: path), parents: true, at: backend.now) } catch {
+    do { try files.tree.makeDirectory(absolutePath(of: path), createsParents: true, at: backend.now) } catch {
       throw HostFileError(reason: error.message.lowercased())
     }
   }

@@ -31,15 +31,15 @@ extension BuiltInProgramProcess {
     let all = Set(shell.machine.programs + ShellLanguageInfo.ownCommands).subtracting(
       CommandLocation.pagePrograms + ["swarmlab"])
     let docker = all.filter { $0.hasPrefix("docker") }
-    func sortedList(of names: some Sequence<String>) -> String { names.sorted().joined(separator: " ") }
+    func sortedSpaceSeparatedText(of names: some Sequence<String>) -> String { names.sorted().joined(separator: " ") }
     return """
       This is swarmlab's built-in shell on \(shell.machine.name). Tab completes, and Ctrl+C interrupts.
 
-      Docker: \(sortedList(of: docker))
+      Docker: \(sortedSpaceSeparatedText(of: docker))
       The lab: swarmlab \(LabShellSwarmlabCommand.completions(after: []).joined(separator: " | ")); `swarmlab help` explains them
       Editor: vi FILE, nano FILE
-      Network: \(sortedList(of: all.intersection(NetTool.names)))
-      Others: \(sortedList(of: all.subtracting(docker).subtracting(NetTool.names)))
+      Network: \(sortedSpaceSeparatedText(of: all.intersection(NetTool.names)))
+      Others: \(sortedSpaceSeparatedText(of: all.subtracting(docker).subtracting(NetTool.names)))
 
       """
   }

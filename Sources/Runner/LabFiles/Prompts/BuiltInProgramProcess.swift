@@ -34,7 +34,7 @@ final class BuiltInProgramProcess {
     self.command = command
     self.shell = shell
     if shell.console.size == nil { return }
-    if shell.hasKeyboardInput(of: id) { terminals.append(.input) }
+    if shell.isStandardInputKeyboard(of: id) { terminals.append(.input) }
     if shell.isConnectedToTerminal(.output, of: self) { terminals.append(.output) }
     if shell.isConnectedToTerminal(.error, of: self) { terminals.append(.error) }
   }
@@ -136,7 +136,7 @@ final class BuiltInProgramProcess {
     commandArguments.contains("up") && commandArguments.contains { $0.hasSuffix("compose") }
   }
 
-  func interrupt() {
+  func handleInterruptSignal() {
     isInterrupted = true
     if cleansUpAfterInterrupt { return }
     scheduler.startTask { [self] in
@@ -195,7 +195,7 @@ final class BuiltInProgramProcess {
 extension BuiltInProgramProcess: BlockingWaiter {
   var date: Timestamp { backend.date }
 
-  func wait(until condition: @escaping () -> Bool) -> Bool {
+  func waitUnlessInterrupted(until condition: @escaping () -> Bool) -> Bool {
     let endsWithInterrupt = !isInterrupted && !cleansUpAfterInterrupt
     scheduler.wait { [self] in condition() || isAbandoned || isInterrupted && endsWithInterrupt }
     return condition()

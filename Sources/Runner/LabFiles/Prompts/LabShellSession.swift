@@ -100,7 +100,7 @@ package final class LabShellSession {
     hasInputEnded = false
     prompts.startedPrograms = 0
     shell.startScript(script)
-    var status = shell.waitForExit(limit: limit)
+    var status = shell.waitForExitStatus(timeout: limit)
     files.pushLocalWrites()
     if let error = files.error.take() {
       console.write(Array("swarmlab: \(error)\n".utf8))

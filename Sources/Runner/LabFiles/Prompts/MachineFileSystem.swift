@@ -21,14 +21,16 @@ package final class MachineFileSystem {
     self.machine = machine
     backend = prompts.backend
     sizeLimit = prompts.fileSpace
-    self.tree = tree ?? Self.initialTree(at: machine, now: backend.now)
+    self.tree = tree ?? Self.initialFileTree(at: machine, now: backend.now)
     self.tree.freeSpace = sizeLimit - self.tree.diskUsage()
   }
 
   /// Returns the initial files of a machine whose files the backend does not provide.
-  package static func initialTree(at location: CommandLocation, now: Instant) -> FileTree {
+  package static func initialFileTree(at location: CommandLocation, now: Instant) -> FileTree {
     var files = FileTree()
-    for path in ["/tmp", "/root", "/etc", "/home/you/lab"] { try? files.makeDirectory(path, parents: true, at: now) }
+    for path in ["/tmp", "/root", "/etc", "/home/you/lab"] {
+      try? files.makeDirectory(path, createsParents: true, at: now)
+    }
     try? files.write("/etc/hostname", contents: Array("\(location.name)\n".utf8), at: now)
     return files
   }
@@ -43,7 +45,7 @@ package final class MachineFileSystem {
   package func writeFileReturningError(_ bytes: [UInt8], to path: String) -> String? {
     syncWithNode()
     do {
-      try tree.makeDirectory(FileTree.parentDirectory(of: path), parents: true, at: backend.now)
+      try tree.makeDirectory(FileTree.parentDirectory(of: path), createsParents: true, at: backend.now)
       try tree.write(path, contents: bytes, at: backend.now)
     } catch { return error.message }
     pushLocalWrites()

@@ -62,7 +62,7 @@ package final class ShellProcessRunner {
   }
 
   /// Waits for the script's exit status. After `limit`, interrupts the script as Ctrl+C does, and returns nil.
-  func waitForExit(limit: Duration?) -> Int? {
+  func waitForExitStatus(timeout limit: Duration?) -> Int? {
     var left = limit
     var began = backend.now
     while !scheduler.wait(atMost: left, for: { [self] in status != nil || backend.failure != nil }), let limit {
@@ -128,7 +128,7 @@ package final class ShellProcessRunner {
     case .run(let id, let command): startProgram(BuiltInProgramProcess(id, command, in: self))
     case .feed(let id, let bytes): programs[id]?.appendInput(bytes)
     case .endFeed(let id): programs[id]?.isFullyFed = true
-    case .signal(let id, 2): programs[id]?.interrupt()
+    case .signal(let id, 2): programs[id]?.handleInterruptSignal()
     case .signal(let id, _): programs[id]?.forceStop()
     case .exit: break
     }
@@ -154,7 +154,7 @@ package final class ShellProcessRunner {
   // MARK: Queries that run on a copy of the shell
 
   /// Whether the shell or one of its programs is waiting for keyboard input.
-  package var isReading: Bool { predictActions(after: .endOfInput) != predictActions(after: .wake) }
+  package var isReading: Bool { dryRunShellActions(after: .endOfInput) != dryRunShellActions(after: .wake) }
 
   /// Returns whether a program's output stream goes to the shell's terminal, and not to a file or pipe.
   func isConnectedToTerminal(_ stream: ShellOutputStream, of program: BuiltInProgramProcess) -> Bool {
@@ -162,13 +162,13 @@ package final class ShellProcessRunner {
     let isStage = process.processes.dropFirst().contains {
       $0.command == program.command.arguments.joined(separator: " ")
     }
-    if !isStage, case .write(_, [0])? = predictActions(after: .wrote(program.id, stream, [0])).first { return true }
+    if !isStage, case .write(_, [0])? = dryRunShellActions(after: .wrote(program.id, stream, [0])).first { return true }
     return false
   }
 
   /// Returns whether a program's standard input is the keyboard.
-  func hasKeyboardInput(of id: ExternalProcessID) -> Bool {
-    predictActions(after: .wantsInput(id), .bytes([0])).first == .feed(id, [0])
+  func isStandardInputKeyboard(of id: ExternalProcessID) -> Bool {
+    dryRunShellActions(after: .wantsInput(id), .bytes([0])).first == .feed(id, [0])
   }
 
   /// A shell script that sets this session's variables in another shell.
@@ -182,7 +182,7 @@ package final class ShellProcessRunner {
     return tree.readText("/variables") ?? ""
   }
 
-  private func predictActions(after inputs: ShellInput...) -> [ShellAction] {
+  private func dryRunShellActions(after inputs: ShellInput...) -> [ShellAction] {
     var copy = process
     var tree = files.tree
     var rng = rng

@@ -127,7 +127,7 @@ final class DashboardTerminal {
     scheduler.wait { [self] in !isRunningCommand && !isDrainingQueue }
     begun = []
     appendOutput(prompt + script.printable + "\n")
-    runAsOnlyCommand(script: script, isScripted: true) {
+    runExclusively(script: script, isScripted: true) {
       _ = session.runner?.runCommand(
         command, typedAs: script, timeout: command.isEndless ? LabRunner.Options().commandTimeout : nil)
     }
@@ -141,7 +141,7 @@ final class DashboardTerminal {
     let script = begun.joined(separator: "\n")
     if !ShellLanguageInfo.isComplete(script) { return }
     begun = []
-    runAsOnlyCommand(script: script, isScripted: false) {
+    runExclusively(script: script, isScripted: false) {
       let command = session.matchingNextCommand(typedAs: script, at: promptSession.machine)
       if let command, pane == 0 {
         _ = session.runner?.runCommand(command, typedAs: script, timeout: nil)
@@ -152,7 +152,7 @@ final class DashboardTerminal {
     }
   }
 
-  private func runAsOnlyCommand(script: String, isScripted: Bool, body work: () -> Void) {
+  private func runExclusively(script: String, isScripted: Bool, body work: () -> Void) {
     isRunningCommand = true
     interrupts = 0
     promptSession.console.isScripted = isScripted

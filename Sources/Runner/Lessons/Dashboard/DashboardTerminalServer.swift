@@ -40,7 +40,7 @@ package final class DashboardTerminalServer {
   package init(_ folder: LabFolder, write: @escaping ([UInt8]) -> Void) throws(LabError) {
     session = try LiveLabSession(folder, lesson: nil)
     self.write = write
-    StudentLimits.limitProcess(for: session.backend.plan)
+    StudentLimits.limitProcessResources(for: session.backend.plan)
     session.warn = { [unowned self] in sendError($0) }
   }
 

@@ -53,8 +53,8 @@ package final class LiveLabSession: LessonProgressStore {
     for (machine, state) in before.prompts where machine != .laptop {
       guard let own = state.files, let present = backend.files(of: machine.name) else { continue }
       var merged = present
-      let first = MachineFileSystem.initialTree(at: machine, now: own.entry("/etc/hostname")?.modified ?? .zero)
-      merged.mergeChangedEntries(from: own, changedSince: first, pristine: Engine.freshMachineFiles)
+      let first = MachineFileSystem.initialFileTree(at: machine, now: own.entry("/etc/hostname")?.modified ?? .zero)
+      merged.mergeChangedEntries(from: own, changedSince: first, skippingBackupIfEqualTo: Engine.freshMachineFiles)
       try backend.applyFileChanges(FileTreeChanges(from: present, to: merged), toNode: machine.name)
       stored.prompts[machine]?.files = nil
     }

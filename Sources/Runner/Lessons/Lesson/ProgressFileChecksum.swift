@@ -16,7 +16,7 @@ package enum ProgressFileChecksum {
     let (head, length) = parseHeader(of: bytes)
     let fields = (head.fields ?? []).filter { $0.key != key }
     let files = bytes.dropFirst(length)
-    let checksum = String(FNV.hash(files, after: FNV.hash(JSON.object(fields).text)), radix: 16)
+    let checksum = String(FNV.hash(files, continuingFrom: FNV.hash(JSON.object(fields).text)), radix: 16)
     var text = Array(JSON.object(fields + [JSON.Field(key, .string(checksum))]).text.utf8)
     var archive = Archive()
     archive.field(&text)

@@ -47,7 +47,7 @@ package struct RedundantJSONFile: Sendable {
   package func write(_ content: JSON, durable: Bool = true) throws(LabError) {
     let bytes = encodeWithChecksum([JSON.Field("format", .int(Self.format))] + (content.fields ?? []))
     if durable { try Files.write(bytes, to: copyPath) }
-    try Files.write(bytes, to: path, synced: durable)
+    try Files.write(bytes, to: path, flushesToDisk: durable)
   }
 
   package func remove() throws(LabError) {

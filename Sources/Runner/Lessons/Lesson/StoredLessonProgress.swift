@@ -73,6 +73,7 @@ struct StoredLessonProgress: Equatable {
     var text = Array(stored.text.utf8)
     archive.field(&text)
     for var files in states.map({ $0.value.files ?? FileTree() }) { files.archive(&archive) }
-    try Files.write(ProgressFileChecksum.addingChecksum(to: archive.exactBytes), to: folder.progressPath, synced: false)
+    try Files.write(
+      ProgressFileChecksum.addingChecksum(to: archive.exactBytes), to: folder.progressPath, flushesToDisk: false)
   }
 }

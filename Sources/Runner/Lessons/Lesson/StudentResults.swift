@@ -55,7 +55,7 @@ package struct StudentResults: Equatable, Sendable {
 
   /// Writes an empty results file for a new student. A missing file then always means that the student's results were
   /// lost.
-  package static func create(for folder: LabFolder) throws(LabError) {
+  package static func createEmptyResultsFile(for folder: LabFolder) throws(LabError) {
     try resultsFile(of: folder).write(StudentResults().stored)
   }
 
@@ -140,7 +140,7 @@ package struct StudentResults: Equatable, Sendable {
     try file.write(results.stored, durable: !isWhole || !isMinor)
   }
 
-  package static func remove(of folder: LabFolder) throws(LabError) {
+  package static func removeStoredResults(in folder: LabFolder) throws(LabError) {
     try resultsFile(of: folder).remove()
     try Files.removeFile(damagedFileBackupPath(of: folder))
   }

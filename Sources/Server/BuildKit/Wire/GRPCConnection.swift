@@ -56,14 +56,14 @@ public final class GRPCConnection {
     if isClosed { return }
     channel.pipeline.fireChannelRead(ByteBuffer(bytes: bytes))
     channel.pipeline.fireChannelReadComplete()
-    while !isClosed, let frame = try? channel.readInbound(as: HTTP2Frame.self) { handleFrame(frame) }
+    while !isClosed, let frame = try? channel.readInbound(as: HTTP2Frame.self) { handleHTTP2Frame(frame) }
     flush()
     do { try channel.throwIfErrorCaught() } catch let error as NIOHTTP2Errors.StreamError {
       if let call = calls[error.streamID] { endCall(call, error: .canceled) }
     } catch { close() }
   }
 
-  private func handleFrame(_ frame: HTTP2Frame) {
+  private func handleHTTP2Frame(_ frame: HTTP2Frame) {
     let stream = frame.streamID
     switch frame.payload {
     case .headers(let content):
@@ -112,7 +112,7 @@ public final class GRPCConnection {
   /// Ends this side of a call. A server sends the trailers with the call's status.
   func finish(_ call: GRPCCall, trailers: [HTTPHeader]) {
     if serve == nil { return send(.data(.init(data: .byteBuffer(ByteBuffer()), endStream: true)), on: call.stream) }
-    send(trailers, on: call.stream, isLast: true)
+    send(trailers, on: call.stream, endsStream: true)
     endCall(call, error: nil)
   }
 
@@ -126,7 +126,7 @@ public final class GRPCConnection {
 
   // MARK: Sending
 
-  private func send(_ headers: [HTTPHeader], on stream: HTTP2StreamID, isLast: Bool = false) {
+  private func send(_ headers: [HTTPHeader], on stream: HTTP2StreamID, endsStream isLast: Bool = false) {
     var block = HPACKHeaders()
     // Responses avoid the HPACK dynamic table, so that `BuildKitCallFilter` can insert one among another server's.
     for header in headers {

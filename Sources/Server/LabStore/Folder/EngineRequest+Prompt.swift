@@ -9,7 +9,7 @@ extension EngineRequest {
   ///
   /// Length headers are removed, because a lab file could use them with `curl` to smuggle in a second, unmarked
   /// request.
-  package func markedAsUntrusted() -> EngineRequest {
+  package func markedAsFromUntrustedTerminal() -> EngineRequest {
     var marked = self
     marked.headers.removeAll { header in
       ["content-length", "transfer-encoding"].contains { header.name.lowercased().hasPrefix($0) }

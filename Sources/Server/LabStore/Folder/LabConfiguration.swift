@@ -48,9 +48,9 @@ public struct LabConfiguration: Sendable, Equatable {
   var format: Int = LabFolderFormat.current
   /// The secret from which the lab's TLS keys are derived. Nil for a lab with a folder format older than 5, whose keys
   /// are derived from its seed.
-  public var tlsSecret: String? = LabConfiguration.newSecret()
+  public var tlsSecret: String? = LabConfiguration.generateTLSSecret()
 
-  static func newSecret() -> String { hexText((0..<32).map { _ in UInt8.random(in: 0...255) }) }
+  static func generateTLSSecret() -> String { hexText((0..<32).map { _ in UInt8.random(in: 0...255) }) }
 
   package var authority: DockerCertificateAuthority.KeyDerivationSeed { tlsSecret.map { .secret($0) } ?? .seed(seed) }
 

@@ -38,7 +38,7 @@ extension LabFolder {
   }
 
   /// Marks the copy as a complete lab. Call it after all files are written.
-  func finishCopy() throws(LabError) {
+  func markCopyAsComplete() throws(LabError) {
     try Files.removeFile(unfinishedPath)
     try Files.write([], to: formedPath)
   }

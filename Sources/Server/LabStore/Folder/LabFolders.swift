@@ -92,7 +92,7 @@ public struct LabFolders: Sendable {
   /// Returns the first /16 block of loopback addresses, starting at 127.99.0.0/16, that is not in `tried`, is not
   /// assigned to a lab, and has no listening socket.
   public func findFreeLoopbackBlock(excluding tried: Set<Int> = []) throws(LabError) -> Int {
-    let taken = tried.union(labs.compactMap { try? $0.readPlan().block })
+    let taken = tried.union(labs.compactMap { try? $0.readConfiguration().block })
     for block in 99..<255 where !taken.contains(block) && LoopbackAddresses.isAddressBlockFree(secondOctet: block) {
       return block
     }
@@ -116,7 +116,7 @@ public struct LabFolder: Sendable {
 
   /// The absolute path that the lab's folder had when the lab's server started.
   public var absolutePath: String { folders.state + "/" + name }
-  /// The file that stores the `LabPlan`.
+  /// The file that stores the `LabConfiguration`.
   public var planPath: String { path + "/lab.json" }
   /// The file that the lab's owning process locks; see `LabLock`.
   public var pidPath: String { path + "/pid" }
@@ -204,12 +204,12 @@ public struct LabFolder: Sendable {
 
   /// Throws unless the lab has a machine with this name. Machines that were added after creation count.
   public func checkMachineExists(_ name: String) throws(LabError) {
-    if !Files.isSocket(sockets.nodeSocketPath(forNode: name)) { _ = try readPlan().nodeIndex(named: name) }
+    if !Files.isSocket(sockets.nodeSocketPath(forNode: name)) { _ = try readConfiguration().nodeIndex(named: name) }
   }
 
   /// Returns the `DOCKER_HOST` value for the engine on this lab's simulated client machine, which is not a swarm node.
   public func clientMachineDockerHost() throws(LabError) -> String {
-    sockets.dockerHost(forNode: LabSocketFolder.clientMachineName(avoiding: try readPlan().nodes.map(\.name)))
+    sockets.dockerHost(forNode: LabSocketFolder.clientMachineName(avoiding: try readConfiguration().nodes.map(\.name)))
   }
 
   /// The lab's sockets, at the path that its server chose, even if this process's environment selects another.
@@ -221,7 +221,7 @@ public struct LabFolder: Sendable {
   }
 
   /// Reads the lab's plan from `lab.json`, or from the backup if that file is damaged.
-  public func readPlan() throws(LabError) -> LabConfiguration {
+  public func readConfiguration() throws(LabError) -> LabConfiguration {
     var plan: LabConfiguration
     do { plan = try LabConfiguration.read(planPath) } catch {
       if case .laterFormat = error { throw error }
@@ -244,12 +244,12 @@ public struct LabFolder: Sendable {
     try LabSocketFolder(folder: folders.runtime + "/" + name).checkPathLengths(plan)
     try folders.createDirectories()
     try Files.makeFolder(path)
-    try Files.write([], to: unfinishedPath, synced: false)
-    try savePlan(plan)
+    try Files.write([], to: unfinishedPath, flushesToDisk: false)
+    try saveConfiguration(plan)
   }
 
   /// Writes the plan to `lab.json` and to its backup copy, unless they already contain this plan.
-  package func savePlan(_ plan: LabConfiguration) throws(LabError) {
+  package func saveConfiguration(_ plan: LabConfiguration) throws(LabError) {
     for path in [planPath, planCopyPath] where (try? Files.read(path)) != plan.json {
       try Files.write(plan.json, to: path)
     }

@@ -109,7 +109,7 @@ extension LabFolder {
   ///
   /// Comparing with the process ID written in the lock file is not enough, because containers that share the lab's
   /// folder have separate PID namespaces.
-  package func isHeld(by pid: Int32) -> Bool {
+  package func isLockHeld(byProcess pid: Int32) -> Bool {
     #if canImport(Darwin)
       return kill(pid, 0) == 0
     #else

@@ -71,7 +71,7 @@ public struct LabSocketFolder: Sendable {
 
     /// Returns whether this marker file identifies the given lab as the owner, even if the lab's folder was renamed or
     /// restored from a copy.
-    func identifiesLab(_ folder: LabFolder) -> Bool {
+    func identifiesOwner(as folder: LabFolder) -> Bool {
       lab == folder.absolutePath || FileIdentity(at: folder.path)?.description == identity
     }
 
@@ -81,7 +81,7 @@ public struct LabSocketFolder: Sendable {
 
   /// Returns whether this socket folder belongs to the given lab. While a lab is stopped, another lab with the same
   /// name may take over the folder.
-  package func areOwned(by lab: LabFolder) -> Bool { OwnerMarker(at: markPath)?.identifiesLab(lab) == true }
+  package func isOwned(by lab: LabFolder) -> Bool { OwnerMarker(at: markPath)?.identifiesOwner(as: lab) == true }
 
   private static func socketNames(_ plan: LabConfiguration) -> [String] {
     plan.machines.map { $0.name + ".sock" } + [controlName] + (plan.isConfined ? [pageName, proxyName] : [])
@@ -91,7 +91,7 @@ public struct LabSocketFolder: Sendable {
   package func registerMachineSocket(_ name: String, for lab: LabFolder) throws(LabError) {
     guard var mark = OwnerMarker(at: markPath), !mark.names.contains(name + ".sock") else { return }
     mark.names.append(name + ".sock")
-    try Files.write(mark.bytes, to: markPath, synced: false)
+    try Files.write(mark.bytes, to: markPath, flushesToDisk: false)
   }
 
   /// Whether a server is listening on the control socket in this folder.
@@ -106,7 +106,7 @@ public struct LabSocketFolder: Sendable {
     if Files.exists(folder) {
       if !Files.isFolderOwnedByCurrentUser(folder) || isServed { return false }
       if let mark = OwnerMarker(at: markPath) {
-        if !mark.identifiesLab(lab) && mark.ownerExists { return false }
+        if !mark.identifiesOwner(as: lab) && mark.ownerExists { return false }
         _ = try removeSockets(mark.names)
       } else if Files.exists(control) {
         _ = try removeSockets(names)  // Older builds wrote no marker file.
@@ -115,7 +115,7 @@ public struct LabSocketFolder: Sendable {
     try Files.makeFolder(folder)
     let wanted = Set(names)
     if Files.allEntryNames(in: folder).contains(where: wanted.contains) { return false }
-    try Files.write(OwnerMarker(lab: lab, names: names).bytes, to: markPath, synced: false)
+    try Files.write(OwnerMarker(lab: lab, names: names).bytes, to: markPath, flushesToDisk: false)
     return true
   }
 
@@ -124,14 +124,14 @@ public struct LabSocketFolder: Sendable {
   func removeStaleSockets(for lab: LabFolder) throws(LabError) -> UndeletedFolderReport? {
     if !Files.exists(folder) || isServed { return nil }
     if let mark = OwnerMarker(at: markPath) {
-      if !mark.identifiesLab(lab) { return nil }
+      if !mark.identifiesOwner(as: lab) { return nil }
       let remainder = try removeSockets(mark.names)
       // The remaining files belong to no known lab.
       try Files.removeFile(markPath)
       return remainder
     }
     // Older builds wrote no marker file.
-    if Files.exists(control), let plan = try? lab.readPlan() {
+    if Files.exists(control), let plan = try? lab.readConfiguration() {
       return try removeSockets(LabSocketFolder.socketNames(plan))
     }
     return Files.exists(lab.socketsPointerPath) ? UndeletedFolderReport(folder: folder, names: []) : nil

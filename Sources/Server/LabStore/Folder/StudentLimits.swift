@@ -15,7 +15,7 @@ package enum StudentLimits {
 
   /// Limits this process's memory and CPU use if the lab is sandboxed. Unless this process is the lab's server, it is
   /// also set to exit when its parent exits.
-  package static func limitProcess(for plan: LabConfiguration, isServer: Bool = false) {
+  package static func limitProcessResources(for plan: LabConfiguration, isLabServer isServer: Bool = false) {
     if !plan.isConfined { return }
     ProcessResourceLimiter.start(memoryBytes: 256 << 20, cpuPercent: 25, burstSeconds: 5, endsWithParent: !isServer)
   }

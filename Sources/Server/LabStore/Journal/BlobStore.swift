@@ -50,7 +50,7 @@ package final class BlobStore {
       collected?[digest] = bytes
     } else if damaged.remove(digest) != nil || !Files.exists(path) {
       try Files.makeFolder(folder)
-      try Files.write(bytes, to: path, synced: false)
+      try Files.write(bytes, to: path, flushesToDisk: false)
       unsynced.append(path)
     }
     used.insert(digest)
@@ -73,7 +73,7 @@ package final class BlobStore {
   /// Stores a backup copy of a blob, for use if the first is damaged.
   func writeBackupCopy(of bytes: [UInt8], digest: [UInt8]) throws(LabError) {
     let copy = blobPath(forDigest: digest) + BlobStore.copySuffix
-    if collected == nil, Files.size(of: copy) != bytes.count { try Files.write(bytes, to: copy, synced: false) }
+    if collected == nil, Files.size(of: copy) != bytes.count { try Files.write(bytes, to: copy, flushesToDisk: false) }
   }
 
   /// Returns the error-correcting code of the blob with this digest.
@@ -88,7 +88,7 @@ package final class BlobStore {
   /// Returns the total size of the deleted content, in bytes. A blob counts as deleted content only if it was in use at
   /// the previous call, which excludes temporary buffers.
   @discardableResult
-  func releaseUnreferencedBlobs() -> Int {
+  func releaseBlobsReturningDeletedSize() -> Int {
     var removedBytes = 0
     for address in Array(known.keys) where known[address]?.bytes.isStorageUniquelyReferenced() == true {
       let size = known.removeValue(forKey: address)?.bytes.count ?? 0

@@ -41,7 +41,7 @@ struct ChecksummedRecordCodec {
 
   /// Encodes a record by prefixing the content with its length and checksum.
   static func encodeRecord(_ content: [[UInt8]]) -> [UInt8] {
-    let check = content.reduce(FNV.start) { FNV.hash($1, after: $0) }
+    let check = content.reduce(FNV.start) { FNV.hash($1, continuingFrom: $0) }
     var bytes: [UInt8] = []
     bytes.reserveCapacity(headSize + content.reduce(0) { $0 + $1.count })
     for word in [UInt32(content.reduce(0) { $0 + $1.count }), UInt32(truncatingIfNeeded: check)] {
@@ -101,10 +101,12 @@ struct ChecksummedRecordCodec {
       let byte = content[index]
       for bit in 0..<8 {
         content[index] = byte ^ 1 << UInt8(bit)
-        if UInt32(truncatingIfNeeded: FNV.hash(content[index...], after: before)) == check { return (content, end) }
+        if UInt32(truncatingIfNeeded: FNV.hash(content[index...], continuingFrom: before)) == check {
+          return (content, end)
+        }
       }
       content[index] = byte
-      before = FNV.hash([byte], after: before)
+      before = FNV.hash([byte], continuingFrom: before)
     }
     return nil
   }

@@ -70,7 +70,8 @@ public struct JournalReplayResult: Sendable {
   /// Replays the inputs since the lab's last start in a new simulation. `path` is a lab's folder or a file in it.
   ///
   /// Throws if the replay diverges from the hashes in the journal.
-  public static func replay(_ path: String, report: @escaping (String) -> Void) throws(LabError) -> JournalReplayResult
+  public static func replayJournal(at path: String, onProgress report: @escaping (String) -> Void) throws(LabError)
+    -> JournalReplayResult
   {
     let folder = try LabHistorySinceBoot.findLabFolder(of: path)
     let plan = try LabConfiguration.read(folder + "/lab.json")
@@ -82,7 +83,7 @@ public struct JournalReplayResult: Sendable {
     _ = try JournalReplayer(world: world, build: past.journal.header.build, report: report)
       .replay(past.journal.records, to: .zero)
     return JournalReplayResult(
-      inputs: past.journal.records.count, end: world.now(), traceHash: world.traceHash(), seed: plan.seed,
+      inputs: past.journal.records.count, end: world.now(), traceHash: world.eventTraceHash(), seed: plan.seed,
       shortfall: past.journal.isFull ? LabHistorySinceBoot.journalFullNotice : nil)
   }
 }

@@ -61,7 +61,7 @@ package final class LabStore {
   package func releaseUnreferencedBlobs() {
     if isStoring { return }
     state.releaseDeletedBlobs()
-    journal.bodies.releaseUnreferencedBlobs()
+    journal.bodies.releaseBlobsReturningDeletedSize()
   }
 
   /// Journals an input at the simulation's current instant.
@@ -85,28 +85,28 @@ package final class LabStore {
   package func markJournalIncomplete() { serverState.hasGap = true }
 
   /// Writes the lab's changed state to the state file. With `synced`, it also survives a power cut.
-  package func persist(synced: Bool) throws(LabError) {
+  package func persist(syncToDisk synced: Bool) throws(LabError) {
     captureStateForNextWrite()
-    try writePendingState(synced: synced)
+    try writePendingState(syncToDisk: synced)
   }
 
   /// Persists the state, writing large blobs on other threads, and then calls the completion handler.
-  package func persist(synced: Bool, on loop: any EventLoop, then resume: @escaping (LabError?) -> Void) {
+  package func persist(syncToDisk synced: Bool, on loop: any EventLoop, then resume: @escaping (LabError?) -> Void) {
     if isStoring { return waiting.append((synced, resume)) }
     captureStateForNextWrite()
     let large = parts.flatMap(\.pieces).filter { $0.count >= StoredBlob.minimumSize && !state.bodies.isKnownBlob($0) }
-    if large.isEmpty { return resume(writePendingStateCatchingError(synced: synced)) }
+    if large.isEmpty { return resume(writePendingStateReturningError(synced: synced)) }
     isStoring = true
     let storing = large.map { StoredBlob.store($0, in: state.bodies.folder, for: loop) }
     EventLoopFuture.whenAllComplete(storing, on: loop).assumeIsolated().whenSuccess { [self] results in
       // A blob that failed is retried below, which also yields the error to report.
       for case .success(let body) in results { state.bodies.registerStoredBlob(body) }
       isStoring = false
-      resume(writePendingStateCatchingError(synced: synced))
+      resume(writePendingStateReturningError(synced: synced))
       let others = waiting
       waiting = []
       if others.isEmpty { return }
-      persist(synced: others.contains(where: \.synced), on: loop) { failure in
+      persist(syncToDisk: others.contains(where: \.synced), on: loop) { failure in
         for other in others { other.resume(failure) }
       }
     }
@@ -133,12 +133,12 @@ package final class LabStore {
       markJournalIncomplete()
       return error
     }
-    do { try persist(synced: true) } catch { return error }
+    do { try persist(syncToDisk: true) } catch { return error }
     return nil
   }
 
-  private func writePendingStateCatchingError(synced: Bool) -> LabError? {
-    do throws(LabError) { try writePendingState(synced: synced) } catch { return error }
+  private func writePendingStateReturningError(synced: Bool) -> LabError? {
+    do throws(LabError) { try writePendingState(syncToDisk: synced) } catch { return error }
     return nil
   }
 
@@ -152,7 +152,7 @@ package final class LabStore {
         pieces: isWhole ? world.encodeFullState() : world.encodeStateChanges()))
   }
 
-  private func writePendingState(synced: Bool) throws(LabError) {
+  private func writePendingState(syncToDisk synced: Bool) throws(LabError) {
     // A synchronous write has failed meanwhile and dropped the pending parts, so the whole state must be written.
     if parts.isEmpty && hasFailed { captureStateForNextWrite() }
     let parts = parts

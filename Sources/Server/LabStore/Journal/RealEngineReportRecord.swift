@@ -3,7 +3,7 @@ import SimBase
 import SimSockets
 import Workloads
 
-/// The journal's encoding of a `RealEngineReport`. The kind numbers are stored on disk and must never change.
+/// The journal's encoding of a `RealDockerEngineEvent`. The kind numbers are stored on disk and must never change.
 public struct RealEngineReportRecord: Archivable {
   private var kind = 0
   private var process = RealProcessID()

@@ -68,7 +68,8 @@ private struct StateFileRecordDecoder {
       archive.field(&stored)
       if isBlob, blobs[stored] == nil {
         blobs[stored] =
-          (try? bodies.get(stored)) ?? repairOrSubstituteDamagedBlob(digest: stored, repairCode: code, after: pieces)
+          (try? bodies.get(stored))
+          ?? repairOrSubstituteDamagedBlob(digest: stored, repairCode: code, precedingChunks: pieces)
       }
       pieces.append(isBlob ? blobs[stored] ?? [] : stored)
     }
@@ -80,7 +81,7 @@ private struct StateFileRecordDecoder {
   /// File content is padded to its original length, which the preceding field records. A damaged blob of encoded fields
   /// is never decoded.
   private mutating func repairOrSubstituteDamagedBlob(
-    digest: [UInt8], repairCode code: ErrorCorrectingChecksum, after pieces: [[UInt8]]
+    digest: [UInt8], repairCode code: ErrorCorrectingChecksum, precedingChunks pieces: [[UInt8]]
   )
     -> [UInt8]
   {

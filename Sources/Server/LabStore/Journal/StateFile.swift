@@ -82,7 +82,7 @@ package final class StateFile {
   ///
   /// If the deleted blobs amount to more than half of the state's size, the next write compacts the state file.
   func releaseDeletedBlobs() {
-    removedBytes += bodies.releaseUnreferencedBlobs()
+    removedBytes += bodies.releaseBlobsReturningDeletedSize()
     if removedBytes > max(StateFile.leastLimit, (length + blobBytes) / 2) { limit = 0 }
   }
 
@@ -106,7 +106,7 @@ package final class StateFile {
       LabFolderFormat.headerLine(forFileKind: "disks")
       + (try encodeStateRecord(serverState: serverState, changes: whole, isFullState: true, bytesWritten: &written))
     try bodies.sync()
-    writeLengthFile(length: 0, synced: true)
+    writeLengthFile(length: 0, syncToDisk: true)
     try Files.write(bytes, to: path)
     writeLengthFile(length: bytes.count)
     if file >= 0 { close(file) }
@@ -188,7 +188,7 @@ package final class StateFile {
 
   /// Writes the state file's length to a separate `.length` file. A state file that is shorter than this length has
   /// been truncated, and not merely interrupted during a write.
-  private func writeLengthFile(length: Int, synced: Bool = false) {
+  private func writeLengthFile(length: Int, syncToDisk synced: Bool = false) {
     let note = open(path + ".length", O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
     if note < 0 { return }
     defer { close(note) }

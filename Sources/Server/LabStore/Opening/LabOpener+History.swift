@@ -23,14 +23,14 @@ extension LabOpener {
       lab.world.accept(input)
     }
     advance(to: end)
-    if lab.world.traceHash() != traceHash {
+    if lab.world.eventTraceHash() != traceHash {
       throw .refused("the lab diverged from the run. This is a bug in swarmlab; please report it.")
     }
     try lab.store.flushJournal()
     lab.store.serverState.isPaused = true
     lab.store.resetReplayCPUTimeEstimate()
-    try lab.store.persist(synced: true)
-    try folder.finishCopy()
+    try lab.store.persist(syncToDisk: true)
+    try folder.markCopyAsComplete()
   }
 }
 

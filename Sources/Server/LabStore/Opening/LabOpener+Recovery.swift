@@ -16,14 +16,14 @@ extension LabOpener {
 
   private var backupNotice: String { "The earlier files are kept in \(Files.absolutePath(folder.recoveryPath))." }
 
-  func restorePlanAndMarkerFiles() throws(LabError) {
+  func restoreConfigurationAndMarkerFiles() throws(LabError) {
     if !Files.exists(folder.formedPath) {
       remark("\(Files.absolutePath(folder.formedPath)) was missing, and has been made again.")
       try Files.write([], to: folder.formedPath)
     }
     if (try? LabConfiguration.read(folder.planPath)) == nil {
       remark("\(Files.absolutePath(folder.planPath)) was damaged or missing, and has been restored from its copy.")
-      try folder.savePlan(plan)
+      try folder.saveConfiguration(plan)
     }
   }
 
@@ -59,7 +59,7 @@ extension LabOpener {
     else { return }
     remark(
       "the journal's last \(later.changeOffsets.count) changes are missing from \(Files.absolutePath(folder.disksPath)): they "
-        + "were never answered, or the file was cut short. " + backUpFilesAndDescribeResult())
+        + "were never answered, or the file was cut short. " + backUpFilesReturningNotice())
   }
 
   // MARK: Damage
@@ -69,7 +69,7 @@ extension LabOpener {
   func recover(damaged state: StateFile.DecodedRecords) throws(LabError) -> OpenedLab {
     let damage = ([state.damage].compactMap { $0 } + state.lost.prefix(5).map { "\($0.path) is damaged or missing." })
       .joined(separator: " ")
-    let aside = backUpFilesAndDescribeResult()
+    let aside = backUpFilesReturningNotice()
     if folder.crashes.isEmpty, let lab = try? replayJournal(state) {
       remark("\(damage) The lab's history has been repeated instead, and nothing is lost that the journal has.")
       return lab
@@ -90,7 +90,7 @@ extension LabOpener {
         return users.isEmpty ? ["log lines, a pushed image, or data that was removed since"] : users
       }
       for user in Set(users).sorted() { remark("damaged or lost: \(user).") }
-      return try startFromDisks(stored, serverState: content.serverState)
+      return try bootMachinesFromDisks(stored, serverState: content.serverState)
     }
     throw .refused(
       "\(damage) Neither the journal nor an earlier state can take its place, and nothing was changed. Put the file back "
@@ -109,7 +109,7 @@ extension LabOpener {
     if crashes.count == 1 {
       remark(
         "\(last). The lab starts from its last stored state, without replaying that input. "
-          + backUpFilesAndDescribeResult())
+          + backUpFilesReturningNotice())
       return nil
     }
     let steps = Self.rollbackSteps[min(crashes.count - 2, Self.rollbackSteps.count - 1)]
@@ -128,17 +128,17 @@ extension LabOpener {
         !state.changes.isEmpty, state.lost.isEmpty, let stored = try? state.decodeWorld(plan: plan, path: file)
       else { continue }
       remark("\(last). To open the lab, \(undone) are undone. \(backupNotice)")
-      return try startFromDisks(stored, serverState: state.serverState)
+      return try bootMachinesFromDisks(stored, serverState: state.serverState)
     }
     return nil
   }
 
   /// Copies the lab's files into `recovery`, which `swarmlab replay` can read, and returns a message for the user.
-  private func backUpFilesAndDescribeResult() -> String {
+  private func backUpFilesReturningNotice() -> String {
     do throws(LabError) {
       try Files.remove(folder.recoveryPath)
       if !folder.crashes.isEmpty, rename(folder.beforeStartPath, folder.recoveryPath) == 0 { return backupNotice }
-      try copyLabFiles(in: folder.recoveryPath) { source, target throws(LabError) in
+      try copyLabFiles(to: folder.recoveryPath) { source, target throws(LabError) in
         try Files.write(Files.read(source), to: target)
       }
       return backupNotice
@@ -148,7 +148,7 @@ extension LabOpener {
   }
 
   /// Copies the lab's files to another folder. Blobs and bodies are immutable, so they are hard-linked.
-  func copyLabFiles(in target: String, using copy: (String, String) throws(LabError) -> Void) throws(LabError) {
+  func copyLabFiles(to target: String, using copy: (String, String) throws(LabError) -> Void) throws(LabError) {
     try Files.remove(target)
     for store in ["bodies", "blobs"] {
       try Files.makeFolder("\(target)/\(store)")

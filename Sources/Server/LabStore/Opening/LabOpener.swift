@@ -66,7 +66,7 @@ package struct LabOpener {
   package func open() throws(LabError) -> OpenedLab {
     let holdsData = (folder.historyPaths + [folder.formedPath]).contains(where: Files.exists)
     if Files.exists(folder.unfinishedPath) || !holdsData { return try createNewLab() }
-    try restorePlanAndMarkerFiles()
+    try restoreConfigurationAndMarkerFiles()
     if plan.format == 1, !Files.exists(folder.disksPath) { return try openFormat1Folder() }
     if let lab = try rollBackAfterRepeatedCrashes() { return lab }
     let state = try readState(folder.disksPath)
@@ -89,13 +89,13 @@ package struct LabOpener {
       remark("the lab's server was killed: its nodes have started again from their disks, as after a power cut.")
     }
     // A start replaces these files or appends to them, so links preserve what they hold.
-    try? copyLabFiles(in: folder.beforeStartPath) { link($0, $1) }
-    return try startFromDisks(state.decodeWorld(plan: plan, path: folder.disksPath), serverState: serverState)
+    try? copyLabFiles(to: folder.beforeStartPath) { link($0, $1) }
+    return try bootMachinesFromDisks(state.decodeWorld(plan: plan, path: folder.disksPath), serverState: serverState)
   }
 
   private func createNewLab() throws(LabError) -> OpenedLab {
     // Remove the leftovers of an unfinished creation.
-    try Files.write([], to: folder.unfinishedPath, synced: false)
+    try Files.write([], to: folder.unfinishedPath, flushesToDisk: false)
     for path in folder.historyPaths + [folder.formedPath] { try Files.remove(path) }
     let world = LabServerSimulation(plan)
     let header = JournalHeader(build: BuildInfo.identity, seed: plan.seed)
@@ -178,7 +178,9 @@ package struct LabOpener {
   // MARK: From the disks
 
   /// Boots the machines from their persisted disks, and starts a new journal.
-  func startFromDisks(_ persisted: PersistedWorld, serverState: PersistedLabServerState) throws(LabError) -> OpenedLab {
+  func bootMachinesFromDisks(_ persisted: PersistedWorld, serverState: PersistedLabServerState) throws(LabError)
+    -> OpenedLab
+  {
     // A damaged journal is preserved for now: this epoch is appended to it, and the next epoch replaces the file.
     let start =
       Journal.hasDamage(atPath: folder.journalPath, from: serverState.journalStart)

@@ -56,7 +56,7 @@ package struct CommandLog {
   /// Records a client's request as an undoable change. Returns nil if the request is read-only.
   ///
   /// BuildKit sends build requests on a client's behalf, so they are attributed to the client that last sent `/_ping`.
-  mutating func recordIfModifying(_ request: EngineRequest, isFromBuildKit: Bool, at position: HistoryPosition)
+  mutating func recordIfModifyingRequest(_ request: EngineRequest, isFromBuildKit: Bool, at position: HistoryPosition)
     -> TentativeChange?
   {
     let agent = request.header("User-Agent")
@@ -90,7 +90,7 @@ package struct CommandLog {
   }
 
   /// Removes the commands that began at or after the given journal offset, and returns the earliest removed command.
-  mutating func removeCommands(fromJournalOffset journalEnd: Int) -> Command? {
+  mutating func removeCommandsReturningEarliest(fromJournalOffset journalEnd: Int) -> Command? {
     ping = nil
     guard let index = commands.firstIndex(where: { $0.start.journalEnd >= journalEnd }) else { return nil }
     defer { commands.removeSubrange(index...) }

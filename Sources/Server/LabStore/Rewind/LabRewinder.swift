@@ -62,7 +62,7 @@ package final class LabRewinder {
     self.openRequests = openRequests
     progress = LessonProgressFileHistory(of: folder)
     snapshots = SnapshotStore(first: present)
-    recordProgressFile()
+    recordLessonProgressIfChanged()
   }
 
   /// A snapshot of the lab's current state. Read this property only when no input is waiting to be applied.
@@ -86,7 +86,7 @@ package final class LabRewinder {
   }
 
   /// Records a new version of the lesson progress file if its content has changed.
-  package func recordProgressFile() {
+  package func recordLessonProgressIfChanged() {
     // A file that cannot be read is tried again, and a rewind or a copy that needs it fails with the reason.
     try? progress.recordVersionIfChanged(at: position)
   }
@@ -95,8 +95,8 @@ package final class LabRewinder {
   package func recordUndoableRequest(_ request: EngineRequest, isFromBuildKit: Bool = false) -> CommandLog
     .TentativeChange?
   {
-    let change = log.recordIfModifying(request, isFromBuildKit: isFromBuildKit, at: position)
-    if change != nil { recordProgressFile() }
+    let change = log.recordIfModifyingRequest(request, isFromBuildKit: isFromBuildKit, at: position)
+    if change != nil { recordLessonProgressIfChanged() }
     return change
   }
 
@@ -161,8 +161,8 @@ package final class LabRewinder {
   package func rewind(to target: RewindDestination) throws(LabError) -> CompletedRewind {
     _ = try usableSnapshots()
     try progress.recordVersionIfChanged(at: position)
-    var next = try makeBranch(for: target)
-    let undone = next.log.removeCommands(fromJournalOffset: next.tip.journalEnd)
+    var next = try makeAlternativeHistory(for: target)
+    let undone = next.log.removeCommandsReturningEarliest(fromJournalOffset: next.tip.journalEnd)
     let old = AlternativeHistory(
       tip: present, instant: next.instant, journalStart: next.journalStart,
       journal: try store.journal.readBytes(in: next.journalStart..<store.journal.length), log: log, progress: progress)
@@ -186,7 +186,7 @@ package final class LabRewinder {
     return CompletedRewind(reached: next.tip, undone: undone?.summary, historyError: historyError)
   }
 
-  private func makeBranch(for target: RewindDestination) throws(LabError) -> AlternativeHistory {
+  private func makeAlternativeHistory(for target: RewindDestination) throws(LabError) -> AlternativeHistory {
     let end: CommandLog.HistoryPosition
     switch target {
     case .undo:

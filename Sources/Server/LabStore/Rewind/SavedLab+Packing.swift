@@ -31,7 +31,7 @@ extension SavedLab {
     for (digest, bytes) in state.blobs { entries["blobs/" + hexText(digest)] = bytes }
     if Files.exists(folder.progressPath) { entries["desk"] = try rewinder.progressFileContent(at: snapshot.now) }
     if Files.exists(folder.lessonPath) {
-      entries["book"] = removingDirectoryPath(lesson: try Files.read(folder.lessonPath))
+      entries["book"] = removingDirectoryFromPath(inLessonJSON: try Files.read(folder.lessonPath))
     }
 
     var storedNames: [String] = []

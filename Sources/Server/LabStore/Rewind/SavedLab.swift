@@ -23,14 +23,15 @@ public struct SavedLab {
     if let later = (try? JSON.parse(json))?["format"].int, later > LabFolderFormat.current {
       throw .laterFormat(source, Int(later))
     }
-    guard let plan = LabConfiguration(json: json), files.contains(where: { $0.name == "disks" }), Self.isValidPlan(plan)
+    guard let plan = LabConfiguration(json: json), files.contains(where: { $0.name == "disks" }),
+      Self.isValidConfiguration(plan)
     else {
       throw SavedLabFile.damagedFileError(source: source, reason: "its lab.json or its disks are missing or wrong")
     }
     if plan.real != nil { throw .refused("\(source) asks for real containers, which a saved lab cannot have.") }
     self.files = files
     self.plan = plan
-    self.plan.tlsSecret = LabConfiguration.newSecret()
+    self.plan.tlsSecret = LabConfiguration.generateTLSSecret()
   }
 
   private static func isKnownEntryName(_ name: String) -> Bool {
@@ -40,7 +41,7 @@ public struct SavedLab {
       && parts[1].utf8.allSatisfy("0123456789abcdef".utf8.contains)
   }
 
-  private static func isValidPlan(_ plan: LabConfiguration) -> Bool {
+  private static func isValidConfiguration(_ plan: LabConfiguration) -> Bool {
     plan.nodes.count <= InputLimits.nodes && Set(plan.nodes.map(\.name)).count == plan.nodes.count
       && plan.nodes.allSatisfy {
         (try? LabNameRules.validate($0.name, objectKind: "node")) != nil && IPv4Address($0.address) != nil
@@ -56,18 +57,19 @@ public struct SavedLab {
     if original == nil { try Files.write([], to: folder.progressPath) }
     for path in [folder.blobsPath, folder.bodiesPath] { try Files.makeFolder(path) }
     for (name, bytes) in files where name != "lab.json" {
-      try Files.write(name == "book" ? Self.removingDirectoryPath(lesson: bytes) : bytes, to: folder.path + "/" + name)
+      try Files.write(
+        name == "book" ? Self.removingDirectoryFromPath(inLessonJSON: bytes) : bytes, to: folder.path + "/" + name)
     }
     for path in [\LabFolder.mountsPath, \.lessonPath] {
       guard let original, Files.exists(original[keyPath: path]) else { continue }
       try Files.write(Files.read(original[keyPath: path]), to: folder[keyPath: path])
     }
-    try folder.finishCopy()
+    try folder.markCopyAsComplete()
   }
 
   /// Returns the stored lesson data with the directory removed from the lesson's path, so that only the file name
   /// remains.
-  static func removingDirectoryPath(lesson: [UInt8]) -> [UInt8] {
+  static func removingDirectoryFromPath(inLessonJSON lesson: [UInt8]) -> [UInt8] {
     let stored = (try? JSON.parse(lesson)) ?? .null
     let name = stored["path"].string?.split(separator: "/").last ?? "lesson"
     return Array((["path": .string(String(name)), "text": stored["text"]] as JSON).text.utf8)

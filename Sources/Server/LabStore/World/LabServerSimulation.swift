@@ -22,7 +22,7 @@ package enum FaultValidationResult: Equatable {
   case possible(FaultOutcome)
 }
 
-/// Hooks that let the owner of a `ServedSimulation` delay its inputs and observe its events and outputs.
+/// Hooks that let the owner of a `LabServerSimulation` delay its inputs and observe its events and outputs.
 package protocol ServedSimulationDelegate: AnyObject {
   /// Intercepts an input before it reaches the simulation. The delegate may call `accept` at once, later or never.
   func intercept(_ input: JournalInput, accept: @escaping () -> Void)
@@ -109,7 +109,7 @@ package class LabServerSimulation {
   package func shutDown() { simulation.world.shutDown() }
 
   /// Returns the hash of all simulation events so far, which is equal for identical runs.
-  package func traceHash() -> UInt64 { world.traceHash }
+  package func eventTraceHash() -> UInt64 { world.traceHash }
 
   /// Returns a hash of the simulation's history so far. The journal records it with each input, so that a replay can
   /// detect divergence.
@@ -119,7 +119,7 @@ package class LabServerSimulation {
   package func invariantViolations() -> [String] { simulation.violations }
 
   /// Returns one line for each setting that is in use but not modelled.
-  package func unmodelledSettings() -> [String] { world.unmodelled }
+  package func unmodelledSettingDescriptions() -> [String] { world.unmodelled }
 
   // MARK: Machines
 
@@ -140,19 +140,19 @@ package class LabServerSimulation {
   }
 
   /// Returns a value that changes whenever a machine is added, removed, or switched on or off.
-  package func machinesRevision() -> Int { world.fleetRevision }
+  package func machineListRevision() -> Int { world.fleetRevision }
 
   /// Returns whether a node's engine is running. The simulated client machine's engine always counts as running.
-  package func isUp(_ node: Int) -> Bool {
+  package func isEngineRunning(onNode node: Int) -> Bool {
     let host = HostID(node)
     return node < world.plan.nodes.count ? world.node(host).isUp : host == world.laptop
   }
 
   /// Returns whether a machine is switched on, even if its engine is stopped.
-  package func isPoweredOn(_ node: Int) -> Bool { world.isPoweredOn(HostID(node)) }
+  package func isPoweredOn(node: Int) -> Bool { world.isPoweredOn(HostID(node)) }
 
   /// Returns a node's files as its shell sees them.
-  package func nodeFiles(_ node: Int) -> FileTree { simulation.world.files(of: HostID(node)) }
+  package func files(ofNode node: Int) -> FileTree { simulation.world.files(of: HostID(node)) }
 
   /// Returns the paths on the user's machine that are bind-mounted into containers on the simulated client machine.
   package func bindMountedHostPaths() -> [String] { world.hasLaptop ? world[world.laptop].engine.mountedPaths : [] }

@@ -30,7 +30,7 @@ extension RealEngineClient {
 
   /// Adds the tags that the real engine lacks. Returns the names that already refer to a different image on that
   /// engine; those tags are left unchanged.
-  func addAliases(_ idsByName: [String: String]) async throws -> [String] {
+  func addTagsReturningConflicts(_ idsByName: [String: String]) async throws -> [String] {
     let images = try await listAllImages()
     var conflicts: [String] = []
     for (name, id) in idsByName.sorted(by: <) {

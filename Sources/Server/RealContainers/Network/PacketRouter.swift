@@ -2,7 +2,7 @@ import Engine
 import SimBase
 import SimSockets
 
-/// Translates a real container's IP packets into `NetAction`s, and `NetworkProgramEvent`s into packets. DNS, virtual IPs, the
+/// Translates a real container's IP packets into `NetworkProgramAction`s, and `NetworkProgramEvent`s into packets. DNS, virtual IPs, the
 /// routing mesh and faults are thus simulated in the same way for real and simulated containers.
 final class PacketRouter {
   /// The protocol and addresses that identify a connection. `near` is the address at the container's end.
@@ -76,7 +76,8 @@ final class PacketRouter {
         _ = openOutgoingConnection(ends, firstPacket: bytes, syn: segment)
       } else if !segment.flags.contains(.reset) {
         sendPacketToContainer(
-          bytesAfterPorts: TCPSegment(flags: .reset, number: segment.acknowledged, acknowledged: 0).bytes, on: ends)
+          transportBytesAfterPorts: TCPSegment(flags: .reset, number: segment.acknowledged, acknowledged: 0).bytes,
+          on: ends)
       }
     }
   }
@@ -113,7 +114,8 @@ final class PacketRouter {
       if case .reset = event { removeConnection(socket) }
       guard case .received(_, let bytes) = event, bytes.count <= IPv4Packet.mtu - 28 else { return }
       connections[socket]?.quietTicks = 0
-      sendPacketToContainer(bytesAfterPorts: UInt16(8 + bytes.count).bigEndianBytes + [0, 0] + bytes, on: ends)
+      sendPacketToContainer(
+        transportBytesAfterPorts: UInt16(8 + bytes.count).bigEndianBytes + [0, 0] + bytes, on: ends)
     case .started, .due, .input, .inputEnded, .signal, .answered, .accepted: break
     }
   }
@@ -169,7 +171,7 @@ final class PacketRouter {
     // Move the state out of the dictionary, so that mutating it does not copy its buffer.
     guard let ends = connections[socket]?.ends, var tcp = connections[socket]?.tcp.take() else { return }
     change(&tcp)
-    for segment in tcp.segments { sendPacketToContainer(bytesAfterPorts: segment.bytes, on: ends) }
+    for segment in tcp.segments { sendPacketToContainer(transportBytesAfterPorts: segment.bytes, on: ends) }
     tcp.actions.forEach(order)
     tcp.segments = []
     tcp.actions = []
@@ -180,7 +182,8 @@ final class PacketRouter {
     if let gone = connections.removeValue(forKey: socket) { sockets[gone.ends] = nil }
   }
 
-  private func sendPacketToContainer(bytesAfterPorts: [UInt8], on connectionKey: ConnectionKey) {
+  private func sendPacketToContainer(transportBytesAfterPorts bytesAfterPorts: [UInt8], on connectionKey: ConnectionKey)
+  {
     let body = connectionKey.far.port.bigEndianBytes + connectionKey.near.port.bigEndianBytes + bytesAfterPorts
     toPlug(
       .packet,

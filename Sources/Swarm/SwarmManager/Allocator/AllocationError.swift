@@ -69,7 +69,7 @@ extension Allocator {
   }
 
   /// Records a failure. Only the first 20 are kept, because a retry may fail for thousands of tasks at once.
-  mutating func recordFailure(_ message: @autoclosure () -> String, _ cause: @autoclosure () -> String) {
+  mutating func recordAllocationFailure(_ message: @autoclosure () -> String, _ cause: @autoclosure () -> String) {
     if failures.count < 20 { failures.append(LoggedError(message(), cause: cause())) }
   }
 }

@@ -62,7 +62,7 @@ extension Allocator {
     do {
       try networks.allocate(&network)
     } catch {
-      recordFailure("Failed allocation for network \(id)", error.description)
+      recordAllocationFailure("Failed allocation for network \(id)", error.description)
       unallocatedNetworks[id] = error
       return false
     }

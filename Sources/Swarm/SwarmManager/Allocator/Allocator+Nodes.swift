@@ -31,7 +31,7 @@ extension Allocator {
         try networks.allocate(&node.attachments[position], of: id)
         changed = true
       } catch {
-        recordFailure("Failed to allocate network resources for node \(id)", error.description)
+        recordAllocationFailure("Failed to allocate network resources for node \(id)", error.description)
         // The subnet is full: the node's or a task's next change there tries again.
         nodesToCheck[id] = SetMembershipMarker()
       }

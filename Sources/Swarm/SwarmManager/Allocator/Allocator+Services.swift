@@ -23,7 +23,7 @@ extension Allocator {
     if !isAllocated(service) {
       allocateService(service, existingOnly: false, in: &tx)
     } else if ports.hostPortsNeedUpdate(service) {
-      ports.updateHostPorts(&service)
+      ports.copyHostPortsFromSpec(&service)
       unallocatedServices[id] = nil
       tx.put(service)
     }
@@ -65,7 +65,7 @@ extension Allocator {
     do {
       try allocateEndpoint(for: &service, existingOnly: existingOnly)
     } catch {
-      recordFailure("Failed allocation for service \(service.id)", error.description)
+      recordAllocationFailure("Failed allocation for service \(service.id)", error.description)
       // Without an ingress network nothing was tried: only the next change of the service helps.
       if error != .ingressMissing { unallocatedServices[service.id] = (service, error) }
       return

@@ -50,7 +50,7 @@ extension Allocator {
     }
     let entry = TaskAllocationQueue.QueuedTask(id: id, networks: task.networks)
     var ready: Shared<Service>?
-    if let reason = allocateTaskReturningError(entry, in: &tx, lastAllocatedService: &ready) {
+    if let reason = allocateQueuedTask(entry, in: &tx, lastAllocatedService: &ready) {
       unallocated.addOrUpdate(entry.withFailure(reason))
     }
   }
@@ -64,7 +64,7 @@ extension Allocator {
         return
       }
       pendingTasks.remove(entry.id)
-      if let reason = allocateTaskReturningError(entry, in: &tx, lastAllocatedService: &ready) {
+      if let reason = allocateQueuedTask(entry, in: &tx, lastAllocatedService: &ready) {
         failedNow.addOrUpdate(entry.withFailure(reason))
       }
     }
@@ -81,12 +81,12 @@ extension Allocator {
   mutating func retryFailedTaskAllocations(after queuePosition: UInt64?, in tx: inout Transaction) {
     var queuePosition = queuePosition
     var ready: Shared<Service>?
-    while let (here, entry) = unallocated.nextEntry(after: queuePosition) {
+    while let (here, entry) = unallocated.nextQueuedTask(after: queuePosition) {
       if tx.isFull {
         pushPriorityWork(.retryTasks(after: queuePosition))
         return
       }
-      if let reason = allocateTaskReturningError(entry, in: &tx, lastAllocatedService: &ready) {
+      if let reason = allocateQueuedTask(entry, in: &tx, lastAllocatedService: &ready) {
         unallocated.addOrUpdate(entry.withFailure(reason))
       } else {
         unallocated.remove(entry.id)
@@ -96,7 +96,7 @@ extension Allocator {
   }
 
   /// Ends the allocation work for one store commit. Tasks whose allocation failed are queued to be retried later.
-  mutating func finishCommitAndQueueFailedTasks(didRetryFailures retried: Bool, at now: Instant) {
+  mutating func finishAllocationRound(didRetryFailures retried: Bool, at now: Instant) {
     if retried {
       lastRetry = now
       somethingWasFreed = false
@@ -107,7 +107,7 @@ extension Allocator {
   /// Gives a task its service's endpoint and an address on each network, and makes it PENDING. Returns any error.
   ///
   /// `lastAllocatedService` caches the last service found to be allocated, because tasks arrive grouped by service.
-  private mutating func allocateTaskReturningError(
+  private mutating func allocateQueuedTask(
     _ entry: TaskAllocationQueue.QueuedTask, in tx: inout Transaction, lastAllocatedService: inout Shared<Service>?
   ) -> AllocationError? {
     guard let stored = tx.store.tasks[entry.id]?.value, stored.status.state <= .running else { return nil }
@@ -120,7 +120,7 @@ extension Allocator {
     } catch {
       let network = task.networks.last.map { " network \($0.network.value.id)" } ?? ""
       let context = error == .noAddress ? "failed to allocate network IP for task \(task.id)\(network): " : ""
-      recordFailure("task allocation failure", context + error.description)
+      recordAllocationFailure("task allocation failure", context + error.description)
       return error
     }
     if task.status.state < .pending {

@@ -121,7 +121,7 @@ public struct Allocator: LeaderComponent {
     lastRetry = now
     ingress = store.ingressNetwork?.value.id
     queue = ingress == nil ? [] : [.adoptIngress, .boundary]
-    for (_, box) in store.tasks { _ = adjustCountsAndDetectNetworkChange(for: box.value, by: 1) }
+    for (_, box) in store.tasks { _ = adjustCountsReportingNetworkChange(for: box.value, by: 1) }
     markAllNodesForCheck(in: store)
     for existingOnly in [true, false] {
       queue += store.networks.keys.map { .network($0, existingOnly: existingOnly) } + [.boundary]
@@ -227,7 +227,7 @@ public struct Allocator: LeaderComponent {
     case .retryNetworks(let after): retryFailedNetworkAllocations(after: after, in: &tx)
     case .retryServices(let after): retryFailedServiceAllocations(after: after, in: &tx)
     case .retryTasks(let after): retryFailedTaskAllocations(after: after, in: &tx)
-    case .settle(let retried): finishCommitAndQueueFailedTasks(didRetryFailures: retried, at: tx.now)
+    case .settle(let retried): finishAllocationRound(didRetryFailures: retried, at: tx.now)
     }
   }
 
@@ -236,8 +236,8 @@ public struct Allocator: LeaderComponent {
   private mutating func handleTaskChanged(
     old: SwarmTask?, new: Shared<SwarmTask>?, sharedOld oldBox: Shared<SwarmTask>?, in store: Store
   ) {
-    let hasLost = old.map { adjustCountsAndDetectNetworkChange(for: $0, by: -1) } ?? false
-    let hasGained = new.map { adjustCountsAndDetectNetworkChange(for: $0.value, by: 1) } ?? false
+    let hasLost = old.map { adjustCountsReportingNetworkChange(for: $0, by: -1) } ?? false
+    let hasGained = new.map { adjustCountsReportingNetworkChange(for: $0.value, by: 1) } ?? false
     let moved = hasLost || hasGained
     guard let box = new ?? oldBox else { return }
     let task = box.value
@@ -284,7 +284,7 @@ public struct Allocator: LeaderComponent {
 
   /// Updates the per-network task counts of the task's node: adds `delta` for each overlay network that the task uses.
   /// Returns true if the node now needs a different set of networks.
-  private mutating func adjustCountsAndDetectNetworkChange(for task: SwarmTask, by delta: Int) -> Bool {
+  private mutating func adjustCountsReportingNetworkChange(for task: SwarmTask, by delta: Int) -> Bool {
     guard let node = task.nodeID, task.status.state <= .running else { return false }
     var changed = false
     for attachment in task.networks where attachment.network.value.isOverlay {

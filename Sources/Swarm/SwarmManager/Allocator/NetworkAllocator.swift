@@ -53,7 +53,7 @@ struct NetworkAllocator: Sendable {
     do {
       let text =
         network.driverState?.options?[VXLANIDAllocator.option] ?? network.spec.driver?.options?[VXLANIDAllocator.option]
-      entry.vxlans = try vxlans.allocate(count: ipam.configs.count, preferring: text)
+      entry.vxlans = try vxlans.allocate(count: ipam.configs.count, requestedIDList: text)
     } catch {
       releasePools(pools, configs: ipam.configs)
       let subnet = if case .refused(_, let index) = error { ipam.configs[index].subnet } else { "" }
@@ -98,7 +98,7 @@ struct NetworkAllocator: Sendable {
         let config = ipam.configs[index]
         pools.append(try space.requestPool(subnet: config.subnet, range: config.range))
         let gateway = try space.requestAddress(
-          in: pools[index], preferring: IPv4Address(config.gateway), isSerial: true)
+          in: pools[index], specificAddress: IPv4Address(config.gateway), afterLastAllocated: true)
         ipam.configs[index].subnet = pools[index].subnet.description
         if config.gateway.isEmpty { ipam.configs[index].gateway = gateway.address.description }
       } catch {
@@ -131,7 +131,7 @@ struct NetworkAllocator: Sendable {
       }
     }
     for address in held {
-      if isOnIngress(address) && spec.publishesByMesh {
+      if isOnIngressNetwork(address) && spec.publishesByMesh {
         if !isBooked { return false }
         continue
       }
@@ -156,7 +156,7 @@ struct NetworkAllocator: Sendable {
     do throws(AllocationError) {
       for var address in endpoint.virtualIPs {
         let isWanted =
-          isOnIngress(address) && spec.publishesByMesh
+          isOnIngressNetwork(address) && spec.publishesByMesh
           || spec.joinedNetworks.contains { $0.refersToNetwork(address.network) }
         if isWanted {
           try reserveVirtualIP(&address)
@@ -215,7 +215,7 @@ struct NetworkAllocator: Sendable {
     services[service.id] = nil
   }
 
-  private func isOnIngress(_ address: VirtualIP) -> Bool { entries[address.network]?.isIngress == true }
+  private func isOnIngressNetwork(_ address: VirtualIP) -> Bool { entries[address.network]?.isIngress == true }
 
   private mutating func reserveVirtualIP(_ address: inout VirtualIP) throws(AllocationError) {
     guard let isNodeLocal = entries[address.network]?.isNodeLocal else { throw .unknownNetwork(address.network) }
@@ -332,7 +332,7 @@ struct NetworkAllocator: Sendable {
   ) throws(AllocationError) -> IPv4AddressWithPrefix? {
     for (index, pool) in entries[existing: network].pools.enumerated() {
       do {
-        let taken = try space.requestAddress(in: pool, preferring: preferredAddress, isSerial: true)
+        let taken = try space.requestAddress(in: pool, specificAddress: preferredAddress, afterLastAllocated: true)
         entries[existing: network].endpoints[taken.key] = index
         return taken
       } catch {

@@ -44,7 +44,7 @@ struct PortAllocator: Sendable {
   }
 
   /// Replaces the endpoint's host-mode ports with those of the spec, and keeps its ingress ports.
-  func updateHostPorts(_ service: inout Service) {
+  func copyHostPortsFromSpec(_ service: inout Service) {
     var endpoint = service.endpoint ?? ServiceEndpoint()
     let wanted = service.spec.value.endpoint
     endpoint.ports =

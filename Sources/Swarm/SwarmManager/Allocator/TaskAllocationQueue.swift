@@ -26,7 +26,7 @@ struct TaskAllocationQueue: Sendable {
   func allocationError(of id: TaskID) -> AllocationError? { places[id].flatMap { entries[$0]?.reason } }
 
   /// Returns the first entry after a queue position, or nil if there is none.
-  func nextEntry(after queuePosition: UInt64?) -> (place: UInt64, entry: QueuedTask)? {
+  func nextQueuedTask(after queuePosition: UInt64?) -> (place: UInt64, entry: QueuedTask)? {
     for (key, entry) in entries.entries(from: queuePosition.map { $0 + 1 } ?? 0) { return (key, entry) }
     return nil
   }

@@ -127,7 +127,7 @@ public struct CAServer: LeaderComponent {
   public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
     loadCertificateExpiry(from: store)
     rotation.handleRootChanged(in: store, at: now)
-    for (id, node) in store.nodes where mustSignCertificate(for: node.value) {
+    for (id, node) in store.nodes where needsSignedCertificate(for: node.value) {
       beginSigningCertificate(for: id, at: now)
     }
   }
@@ -137,7 +137,7 @@ public struct CAServer: LeaderComponent {
     switch event {
     case .node(_, let new?):
       rotation.handleNodeChanged(new.value, in: store)
-      if mustSignCertificate(for: new.value) { beginSigningCertificate(for: new.value.id, at: now) }
+      if needsSignedCertificate(for: new.value) { beginSigningCertificate(for: new.value.id, at: now) }
     case .node(let old?, nil):
       rotation.handleNodeRemoved(old.value.id)
       unsigned[old.value.id] = nil
@@ -178,7 +178,7 @@ public struct CAServer: LeaderComponent {
     replyToFinishedRequests(in: store)
   }
 
-  private func mustSignCertificate(for node: Node) -> Bool {
+  private func needsSignedCertificate(for node: Node) -> Bool {
     node.certificate.state == .renew
       || (node.certificate.state == .pending && node.spec.membership == .accepted)
   }
@@ -221,7 +221,7 @@ public struct CAServer: LeaderComponent {
     rotation.writeChanges(&tx, rng: &rng)
     while !requests.isEmpty && !tx.isFull {
       let request = requests.removeFirst()
-      if let node = storeRequest(request, in: &tx, rng: &rng) { answered.append((request.ref, node)) }
+      if let node = storeCertificateRequest(request, in: &tx, rng: &rng) { answered.append((request.ref, node)) }
     }
   }
 
@@ -232,7 +232,9 @@ public struct CAServer: LeaderComponent {
     answered = []
   }
 
-  private mutating func storeRequest(_ request: IssueCertificateRequest, in tx: inout Transaction, rng: inout SeededRNG)
+  private mutating func storeCertificateRequest(
+    _ request: IssueCertificateRequest, in tx: inout Transaction, rng: inout SeededRNG
+  )
     -> NodeID?
   {
     if let id = request.renewing {
@@ -265,7 +267,7 @@ public struct CAServer: LeaderComponent {
 
   private mutating func signCertificate(for id: NodeID, in tx: inout Transaction) {
     guard let cluster = tx.store.cluster?.value, var node = tx.store.nodes[id]?.value,
-      mustSignCertificate(for: node) || node.certificate.state == .issued
+      needsSignedCertificate(for: node) || node.certificate.state == .issued
     else { return }
     if cluster.hasExternalSigner {
       unsigned[id] = true

@@ -9,7 +9,8 @@ extension RootCA {
     let key = P256.PrivateKey(rng: &rng)
     self.key = key.bytes
     setCertificate(
-      ParsedCACertificate.makeRootPEM(key: key, serial: UnsignedCertificate.serialNumber(of: key.bytes), at: now))
+      ParsedCACertificate.makeRootPEM(
+        key: key, serial: UnsignedCertificate.serialNumber(derivedFrom: key.bytes), at: now))
   }
 
   /// Creates a root CA from a PEM certificate and key; fails if the certificate cannot be parsed.

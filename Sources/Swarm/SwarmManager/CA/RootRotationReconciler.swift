@@ -34,17 +34,17 @@ struct RootRotationReconciler: Sendable {
     isFinishing = false
     nextCheck = nil
     if cluster.nextRootCA == nil { return }
-    for node in store.nodes.values { recordNodeCertificateRotation(node.value) }
+    for node in store.nodes.values { trackWhetherNodeUsesNewRoot(node.value) }
     nextCheck = now
   }
 
   mutating func handleNodeChanged(_ node: Node, in store: Store) {
-    if store.cluster?.value.nextRootCA != nil { recordNodeCertificateRotation(node) }
+    if store.cluster?.value.nextRootCA != nil { trackWhetherNodeUsesNewRoot(node) }
   }
 
   mutating func handleNodeRemoved(_ node: NodeID) { unconverged[node] = nil }
 
-  private mutating func recordNodeCertificateRotation(_ node: Node) {
+  private mutating func trackWhetherNodeUsesNewRoot(_ node: Node) {
     guard let issuer else { return }
     unconverged[node.id] = node.description?.trust.isCertificateIssued(by: issuer) == true ? nil : true
   }

@@ -48,7 +48,7 @@ public struct Constraint: Sendable, Equatable {
   }
 
   /// Returns whether the node satisfies this constraint.
-  public func allows(_ node: Node) -> Bool {
+  public func isSatisfiedByNode(_ node: Node) -> Bool {
     let key = asciiLowercased(key)
     switch key {
     case "node.id": return isSatisfied(byAttributeValue: node.id.description)
@@ -113,7 +113,7 @@ public struct Constraint: Sendable, Equatable {
 
 extension [Constraint] {
   /// Returns whether the node satisfies all constraints.
-  public func areAllSatisfied(by node: Node) -> Bool { allSatisfy { $0.allows(node) } }
+  public func areAllSatisfied(by node: Node) -> Bool { allSatisfy { $0.isSatisfiedByNode(node) } }
 }
 
 /// A constraint syntax error. The messages are swarmkit's, and reach users with the gRPC code Unknown.

@@ -50,7 +50,7 @@ public struct ControlAPI: LeaderComponent {
   ) {
     do throws(APIError) {
       if let reply = try ControlAPIReadHandler(store: store, raft: raft, showsDefaultPool: showsDefaultPool)
-        .replyIfReadRequest(
+        .answerIfReadOnly(
           to: request)
       {
         answers.append(ControlAPICallResult(id, .success(reply)))

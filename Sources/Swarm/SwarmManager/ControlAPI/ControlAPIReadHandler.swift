@@ -10,13 +10,13 @@ struct ControlAPIReadHandler {
   let showsDefaultPool: Bool
 
   /// Returns the reply to a read request, or nil if the request is a write.
-  func replyIfReadRequest(to request: ControlAPIRequest) throws(APIError) -> ControlAPIReply? {
+  func answerIfReadOnly(to request: ControlAPIRequest) throws(APIError) -> ControlAPIReply? {
     let lookup = StoreObjectNameResolver(store: store)
     switch request {
     case .getNode(let text): return .node(makeNodeReport(try lookup.findNode(text)))
     case .listNodes(let filter):
       return .nodes(
-        objectsToFilter(in: store.nodes, idPrefixes: filter.idPrefixes).filter { filter.includes($0.value) }.map(
+        candidatesForListing(in: store.nodes, idPrefixes: filter.idPrefixes).filter { filter.includes($0.value) }.map(
           makeNodeReport))
     case .getService(let text, let insertDefaults):
       let service = try lookup.findService(text)
@@ -27,7 +27,7 @@ struct ControlAPIReadHandler {
     case .getNetwork(let text): return .network(try lookup.findNetwork(text))
     case .listNetworks(let filter):
       return .networks(
-        objectsToFilter(in: store.networks, idPrefixes: filter.idPrefixes).filter { filter.includes($0.value) })
+        candidatesForListing(in: store.networks, idPrefixes: filter.idPrefixes).filter { filter.includes($0.value) })
     case .getSecret(let text): return .secret(try lookup.findSecret(text))
     case .listSecrets(let filter):
       return .secrets(
@@ -40,12 +40,12 @@ struct ControlAPIReadHandler {
         store.configs.values.filter { filter.includes(id: $0.value.id.description, annotations: $0.value.annotations) })
     case .getVolume(let text): return .volume(try lookup.findVolume(text))
     case .listVolumes: return .volumes(store.volumes.values)
-    case .getCluster: return .cluster(try clusterWithDisplayDefaults())
-    case .getUnlockKey: return .unlockKey(try clusterWithDisplayDefaults().value.unlockKey)
+    case .getCluster: return .cluster(try clusterWithDefaultPoolFilledIn())
+    case .getUnlockKey: return .unlockKey(try clusterWithDefaultPoolFilledIn().value.unlockKey)
     case .summarize:
       let managers = store.nodes.keys.count { raft.member(on: $0) != nil }
       return .summary(
-        SwarmInfoSummary(cluster: try clusterWithDisplayDefaults(), nodes: store.nodes.count, managers: managers))
+        SwarmInfoSummary(cluster: try clusterWithDefaultPoolFilledIn(), nodes: store.nodes.count, managers: managers))
     case .updateNode, .removeNode, .createService, .updateService, .removeService, .removeTask, .createNetwork,
       .removeNetwork, .createSecret, .updateSecret, .removeSecret, .createConfig, .updateConfig, .removeConfig,
       .createVolume, .updateVolume, .removeVolume, .updateCluster, .initializeCluster, .attachNetwork, .detachNetwork:
@@ -58,7 +58,7 @@ struct ControlAPIReadHandler {
   }
 
   private func listServices(_ filter: ServiceFilter, withStatus: Bool) -> [ServiceWithTaskCounts] {
-    objectsToFilter(in: store.services, idPrefixes: filter.idPrefixes).filter { filter.includes($0.value) }.map {
+    candidatesForListing(in: store.services, idPrefixes: filter.idPrefixes).filter { filter.includes($0.value) }.map {
       service in
       ServiceWithTaskCounts(service, status: withStatus ? ServiceTaskCounts(of: service.value, in: store) : nil)
     }
@@ -79,7 +79,7 @@ struct ControlAPIReadHandler {
     } else if !nodes.isEmpty {
       candidates = mergeTaskLists(nodes.map { store.tasks(on: $0) })
     } else {
-      candidates = self.objectsToFilter(in: store.tasks, idPrefixes: filter.idPrefixes)
+      candidates = self.candidatesForListing(in: store.tasks, idPrefixes: filter.idPrefixes)
     }
     return candidates.filter { filter.includes($0.value, services: services, nodes: nodes, in: store) }
   }
@@ -92,13 +92,13 @@ struct ControlAPIReadHandler {
 
   /// Returns the objects that a list request has to check against its filter. With exactly one ID prefix, only the
   /// objects with that prefix are returned. Otherwise the whole table is returned.
-  private func objectsToFilter<Object: StoreObject>(
+  private func candidatesForListing<Object: StoreObject>(
     in table: SortedMap<ID<Object.Tag>, Shared<Object>>, idPrefixes prefixes: [String]
   ) -> [Shared<Object>] {
     prefixes.count == 1 ? StoreObjectNameResolver.findObjects(in: table, idPrefix: prefixes[0]) : table.values
   }
 
-  private func clusterWithDisplayDefaults() throws(APIError) -> Shared<Cluster> {
+  private func clusterWithDefaultPoolFilledIn() throws(APIError) -> Shared<Cluster> {
     guard let cluster = store.cluster else { throw .notInSwarm }
     if !showsDefaultPool || !cluster.value.defaultAddressPool.isEmpty { return cluster }
     var shown = cluster.value

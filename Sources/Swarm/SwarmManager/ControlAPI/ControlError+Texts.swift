@@ -63,7 +63,7 @@ extension ControlError {
   // MARK: Services
 
   static func cpuTooSmall(nanoCPUs nano: Int64) -> ControlError {
-    invalidArgumentError("invalid cpu value \(formatLikeGoPercentG(Double(nano) / 1e9)): Must be at least 0.001")
+    invalidArgumentError("invalid cpu value \(formatShortestLikeGo(Double(nano) / 1e9)): Must be at least 0.001")
   }
   static func memoryTooSmall(_ bytes: Int64) -> ControlError {
     invalidArgumentError("invalid memory value \(bytes): Must be at least 4MiB")
@@ -198,7 +198,7 @@ extension ControlError {
 }
 
 /// Formats a number like Go's `%g`: `1e-07`, `0.0005`.
-private func formatLikeGoPercentG(_ value: Double) -> String {
+private func formatShortestLikeGo(_ value: Double) -> String {
   let text = value.description
   guard let mark = text.firstIndex(of: "e") else { return text.hasSuffix(".0") ? String(text.dropLast(2)) : text }
   var mantissa = text[..<mark]

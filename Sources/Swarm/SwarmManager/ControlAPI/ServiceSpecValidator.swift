@@ -58,7 +58,7 @@ enum ServiceSpecValidator {
     for reference in container.secrets {
       if reference.secretID.isEmpty || reference.secretName.isEmpty { throw .referenceMalformed(objectKind: "secret") }
       guard let file = reference.file else { throw .referenceWithoutTarget(objectKind: "secret") }
-      try reserveTargetFile(
+      try claimUniqueTargetPath(
         file.name, forObjectNamed: reference.secretName, objectKind: "secret", usedTargets: &targets)
     }
   }
@@ -68,7 +68,7 @@ enum ServiceSpecValidator {
     for reference in container.configs {
       if reference.configID.isEmpty || reference.configName.isEmpty { throw .referenceMalformed(objectKind: "config") }
       if let file = reference.file {
-        try reserveTargetFile(
+        try claimUniqueTargetPath(
           file.name, forObjectNamed: reference.configName, objectKind: "config", usedTargets: &targets)
       } else if !reference.isRuntime {
         throw .referenceWithoutTarget(objectKind: "config")
@@ -81,7 +81,7 @@ enum ServiceSpecValidator {
     }
   }
 
-  private static func reserveTargetFile(
+  private static func claimUniqueTargetPath(
     _ file: String, forObjectNamed name: String, objectKind kind: String,
     usedTargets targets: inout SortedMap<String, String>
   ) throws(ControlError) {

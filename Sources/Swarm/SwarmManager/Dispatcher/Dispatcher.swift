@@ -199,7 +199,7 @@ public struct Dispatcher: LeaderComponent {
 
   /// Marks every node that is not down as UNKNOWN, and gives it six heartbeat periods to register with this leader.
   public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
-    batch.setFlushIntervalOrigin(at: now)
+    batch.startFlushClock(at: now)
     loadHeartbeatPeriod(from: store)
     for (id, node) in store.nodes {
       if node.value.status.state == .down {

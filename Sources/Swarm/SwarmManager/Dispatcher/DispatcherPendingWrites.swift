@@ -48,7 +48,7 @@ struct DispatcherPendingWrites: Sendable {
   // MARK: Gathering
 
   /// Sets the time from which the flush intervals are counted.
-  mutating func setFlushIntervalOrigin(at now: Instant) { startedAt = now }
+  mutating func startFlushClock(at now: Instant) { startedAt = now }
 
   /// Queues a registration, which overrides any pending status of the node.
   mutating func addRegistration(_ registration: NodeRegistration, at now: Instant) {

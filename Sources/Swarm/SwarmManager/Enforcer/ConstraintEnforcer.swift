@@ -85,10 +85,10 @@ private func tasksViolatingPlacement(on node: Node, in store: Store) -> [TaskID]
       free.memoryBytes -= wanted.memoryBytes
       free.nanoCPUs -= wanted.nanoCPUs
     }
-    if !task.assignedGenericResources.allSatisfy({ hasResource($0, in: free.generic) }) {
+    if !task.assignedGenericResources.allSatisfy({ isResourceStillAvailable($0, in: free.generic) }) {
       return misplaced + [task.id]
     }
-    consumeResources(task.assignedGenericResources, from: &free.generic)
+    subtractAssignedResources(task.assignedGenericResources, from: &free.generic)
   }
   return misplaced
 }
@@ -97,7 +97,7 @@ private func tasksViolatingPlacement(on node: Node, in store: Store) -> [TaskID]
 /// a large enough count, and a named resource needs the same name. A discrete resource never matches a named one.
 ///
 /// Source: moby/swarmkit `api/genericresource/validate.go` (`HasResource`).
-private func hasResource(_ assignedResource: GenericResource, in resources: [GenericResource]) -> Bool {
+private func isResourceStillAvailable(_ assignedResource: GenericResource, in resources: [GenericResource]) -> Bool {
   for resource in resources where resource.kind == assignedResource.kind {
     switch (resource, assignedResource) {
     case (.discrete(_, let value), .discrete(_, let wanted)): return wanted <= value
@@ -111,7 +111,8 @@ private func hasResource(_ assignedResource: GenericResource, in resources: [Gen
 /// Subtracts a task's generic resources from the node's resources, and removes those that reach zero.
 ///
 /// Source: moby/swarmkit `api/genericresource/helpers.go` (`ConsumeNodeResources`).
-private func consumeResources(_ assignedResources: [GenericResource], from resources: inout [GenericResource]) {
+private func subtractAssignedResources(_ assignedResources: [GenericResource], from resources: inout [GenericResource])
+{
   resources = resources.compactMap { resource in
     var left = resource
     for taken in assignedResources where taken.kind == resource.kind {

@@ -35,6 +35,6 @@ func planGlobalJob(_ service: Shared<Service>, in store: Store, into writes: ino
     }
   }
   for id in failed { writes.append(.restart(id)) }
-  writes.raiseDesiredState(of: outdated, to: .remove)
-  writes.raiseDesiredState(of: stranded, to: .shutdown)
+  writes.enqueueDesiredStateChanges(of: outdated, to: .remove)
+  writes.enqueueDesiredStateChanges(of: stranded, to: .shutdown)
 }

@@ -130,7 +130,7 @@ public struct GlobalOrchestrator: LeaderComponent {
   private mutating func handlePendingEvent(_ pendingEvent: UnhandledStoreEvent, in tx: inout Transaction) {
     switch pendingEvent {
     case .serviceChanged(let id): reconcileService(id, in: &tx)
-    case .serviceDeleted(let id): writes.raiseDesiredState(of: tx.store.tasks(of: id), to: .remove)
+    case .serviceDeleted(let id): writes.enqueueDesiredStateChanges(of: tx.store.tasks(of: id), to: .remove)
     case .nodeChanged(let id): reconcileNode(id, in: tx.store)
     case .nodeDeleted(let id): writes.enqueueDeletions(of: globalTasks(on: id, in: tx.store))
     case .taskEnded(let id): replaceEndedTask(id, in: tx.store)
@@ -144,14 +144,14 @@ public struct GlobalOrchestrator: LeaderComponent {
     var slots = SortedMap<NodeID, SlotTasks>()
     var strays: SlotTasks = []
     for (node, slot) in slotsByNode(tx.store.tasks(of: id)) {
-      let updatable = restarts.tasksReplaceableByUpdate(in: slot, of: service.value)
+      let updatable = restarts.tasksEligibleForUpdate(in: slot, of: service.value)
       if let node { slots[node] = updatable } else { strays += updatable }
     }
     var kept: [SlotTasks] = []
     for (id, node) in tx.store.nodes where !node.value.isDownOrDrained {
       let slot = slots.removeValue(id) ?? []
       if !constraints.areAllSatisfied(by: node.value) {
-        writes.raiseDesiredState(of: slot, to: .shutdown)
+        writes.enqueueDesiredStateChanges(of: slot, to: .shutdown)
       } else if node.value.spec.availability == .pause {
         continue
       } else if slot.isEmpty {
@@ -160,7 +160,7 @@ public struct GlobalOrchestrator: LeaderComponent {
         kept.append(slot)
       }
     }
-    for slot in [strays] + slots.values { writes.raiseDesiredState(of: slot, to: .shutdown) }
+    for slot in [strays] + slots.values { writes.enqueueDesiredStateChanges(of: slot, to: .shutdown) }
     if !kept.isEmpty { updates.startOrContinueRollingUpdate(service, slots: kept, in: &tx) }
   }
 
@@ -179,7 +179,9 @@ public struct GlobalOrchestrator: LeaderComponent {
 
   private mutating func reconcileNode(_ id: NodeID, in store: Store) {
     guard let node = store.nodes[id]?.value else { return }
-    if node.isDownOrDrained { return writes.raiseDesiredState(of: globalTasks(on: id, in: store), to: .shutdown) }
+    if node.isDownOrDrained {
+      return writes.enqueueDesiredStateChanges(of: globalTasks(on: id, in: store), to: .shutdown)
+    }
     if node.spec.availability == .pause { return }
     var slots = SortedMap<ServiceID, SlotTasks>()
     for task in globalTasks(on: id, in: store) {
@@ -187,11 +189,11 @@ public struct GlobalOrchestrator: LeaderComponent {
     }
     for (serviceID, constraints) in services where constraints.areAllSatisfied(by: node) {
       guard let service = store.services[serviceID] else { continue }
-      let slot = restarts.tasksReplaceableByUpdate(in: slots[serviceID] ?? [], of: service.value)
+      let slot = restarts.tasksEligibleForUpdate(in: slots[serviceID] ?? [], of: service.value)
       let dirty = slot.filter { isTaskOutdated($0.value, of: service.value, on: node) }
       let clean = slot.filter { task in !dirty.contains { $0 === task } }
       if clean.isEmpty { writes.append(.create(service, slot: 0, node: id)) }
-      writes.raiseDesiredState(of: dirty + clean.dropFirst(), to: .shutdown)
+      writes.enqueueDesiredStateChanges(of: dirty + clean.dropFirst(), to: .shutdown)
     }
   }
 

@@ -100,7 +100,7 @@ public struct JobsOrchestrator: LeaderComponent {
   /// Reconciles the next deleted or changed job. Returns false if none is left.
   private mutating func reconcileNextJobIfAny(in store: Store) -> Bool {
     if let id = deletedServices.popFirst() {
-      writes.raiseDesiredState(of: store.tasks(of: id), to: .remove)
+      writes.enqueueDesiredStateChanges(of: store.tasks(of: id), to: .remove)
     } else if let id = changedServices.popFirst() {
       if let service = store.services[id] { reconcileJob(service, in: store) }
     } else {

@@ -32,7 +32,7 @@ struct PlannedTaskWriteQueue: Sendable {
   mutating func append(_ write: PlannedTaskWrite) { queue.append(write) }
 
   /// Adds writes that raise the desired state of tasks.
-  mutating func raiseDesiredState(of tasks: some Sequence<Shared<SwarmTask>>, to state: TaskState) {
+  mutating func enqueueDesiredStateChanges(of tasks: some Sequence<Shared<SwarmTask>>, to state: TaskState) {
     for task in tasks where task.value.desiredState < state { append(.raise(task.value.id, state)) }
   }
 

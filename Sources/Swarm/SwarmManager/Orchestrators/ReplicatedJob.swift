@@ -43,5 +43,5 @@ func planReplicatedJob(
     slot += 1
   }
   for id in failed { writes.append(.restart(id)) }
-  writes.raiseDesiredState(of: outdated, to: .remove)
+  writes.enqueueDesiredStateChanges(of: outdated, to: .remove)
 }

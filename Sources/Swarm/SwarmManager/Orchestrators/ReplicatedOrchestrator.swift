@@ -56,7 +56,7 @@ public struct ReplicatedOrchestrator: LeaderComponent {
     let orphans = LeaderChangeTaskRecovery.recoverTasks(
       in: store, at: now, restarts: &restarts, includesService: { $0.isReplicated },
       slotKeyForTask: { TaskSlotIdentifier(service: $1, slot: $0.slot) },
-      repairTask: { if mustRestart($0, in: store) { ended.insert($0.id) } })
+      repairTask: { if taskNeedsRestart($0, in: store) { ended.insert($0.id) } })
     endedTasks = ended
     for id in orphans { writes.append(.delete(id)) }
     for (id, service) in store.services where service.value.isReplicated { changedServices.insert(id) }
@@ -68,13 +68,15 @@ public struct ReplicatedOrchestrator: LeaderComponent {
     updates.handleStoreEvent(event, at: now)
     switch event {
     case .task(_, let new?):
-      if isReplicatedTask(new.value, in: store) && mustRestart(new.value, in: store) { endedTasks.insert(new.value.id) }
+      if isReplicatedTask(new.value, in: store) && taskNeedsRestart(new.value, in: store) {
+        endedTasks.insert(new.value.id)
+      }
     case .task(let old?, nil):
       if let service = old.value.serviceID, old.value.desiredState <= .running, isReplicatedTask(old.value, in: store) {
         changedServices.insert(service)
       }
-    case .node(_, let new?): if new.value.isDownOrDrained { restartTasks(on: new.value.id, in: store) }
-    case .node(let old?, nil): restartTasks(on: old.value.id, in: store)
+    case .node(_, let new?): if new.value.isDownOrDrained { enqueueTaskRestarts(on: new.value.id, in: store) }
+    case .node(let old?, nil): enqueueTaskRestarts(on: old.value.id, in: store)
     case .service(_, let new?): if new.value.isReplicated { changedServices.insert(new.value.id) }
     case .service(let old?, nil): if old.value.isReplicated { handleServiceRemoved(old.value.id) }
     case .task, .node, .service, .network, .secret, .config, .volume, .cluster: break
@@ -109,7 +111,7 @@ public struct ReplicatedOrchestrator: LeaderComponent {
   /// Reconciles the next deleted or changed service. Returns false if none is left.
   private mutating func reconcileNextServiceIfAny(in tx: inout Transaction) -> Bool {
     if let id = deletedServices.popFirst() {
-      writes.raiseDesiredState(of: tx.store.tasks(of: id), to: .remove)
+      writes.enqueueDesiredStateChanges(of: tx.store.tasks(of: id), to: .remove)
     } else if let id = changedServices.popFirst() {
       reconcileService(id, in: &tx)
     } else {
@@ -125,7 +127,7 @@ public struct ReplicatedOrchestrator: LeaderComponent {
     var running: [SlotTasks] = []
     var dead: [SlotTasks] = []
     for slot in slotsByNumber(tx.store.tasks(of: id)) {
-      let updatable = restarts.tasksReplaceableByUpdate(in: slot, of: service.value)
+      let updatable = restarts.tasksEligibleForUpdate(in: slot, of: service.value)
       if updatable.isEmpty { dead.append(slot) } else { running.append(updatable) }
     }
     // Only a lab that was saved before the limit existed can exceed it.
@@ -138,7 +140,7 @@ public struct ReplicatedOrchestrator: LeaderComponent {
       let ordered = sortedForScaleDown(running)
       updates.startOrContinueRollingUpdate(service, slots: Array(ordered[..<wanted]), in: &tx)
       writes.enqueueDeletions(of: dead.joined())
-      writes.raiseDesiredState(of: ordered[wanted...].joined(), to: .remove)
+      writes.enqueueDesiredStateChanges(of: ordered[wanted...].joined(), to: .remove)
     } else {
       writes.enqueueDeletions(of: dead.joined())
       updates.startOrContinueRollingUpdate(service, slots: running, in: &tx)
@@ -170,7 +172,7 @@ public struct ReplicatedOrchestrator: LeaderComponent {
 
   // MARK: Tasks
 
-  private mutating func restartTasks(on node: NodeID, in store: Store) {
+  private mutating func enqueueTaskRestarts(on node: NodeID, in store: Store) {
     for task in store.tasks(on: node)
     where task.value.desiredState <= .running && isReplicatedTask(task.value, in: store) {
       endedTasks.insert(task.value.id)
@@ -183,7 +185,7 @@ public struct ReplicatedOrchestrator: LeaderComponent {
 }
 
 /// Returns whether a task that is desired to run has ended, or is on a node that is down, drained or removed.
-private func mustRestart(_ task: SwarmTask, in store: Store) -> Bool {
+private func taskNeedsRestart(_ task: SwarmTask, in store: Store) -> Bool {
   if task.desiredState > .running { return false }
   if task.status.state > .running { return true }
   return task.nodeID.map { store.nodes[$0]?.value.isDownOrDrained ?? true } ?? false

@@ -135,7 +135,7 @@ struct RestartSupervisor: Sendable {
   /// Normally these are the tasks that are desired to run. If there are none and the restart policy will not replace
   /// the newest task, that task is returned, so the slot stays occupied. This exception does not apply during a
   /// rollback, which must end with a live task in every slot.
-  mutating func tasksReplaceableByUpdate(in slot: SlotTasks, of service: Service) -> SlotTasks {
+  mutating func tasksEligibleForUpdate(in slot: SlotTasks, of service: Service) -> SlotTasks {
     let wanted = slot.filter { $0.value.desiredState <= .running }
     if !wanted.isEmpty || service.updateStatus?.state == .rollbackStarted { return wanted }
     guard var newest = slot.first else { return [] }

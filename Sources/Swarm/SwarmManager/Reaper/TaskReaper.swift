@@ -40,7 +40,7 @@ public struct TaskReaper: LeaderComponent {
   public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
     limit = store.cluster?.value.spec.taskHistoryRetentionLimit ?? 0
     for (_, task) in store.tasks { enqueueForDeletionIfStopped(task.value) }
-    if !stopped.isEmpty { selectOldAndStoppedTasksToDelete(in: store) }
+    if !stopped.isEmpty { markTasksForDeletion(in: store) }
   }
 
   /// Queues a slot for history trimming when a task is created in it, and queues stopped tasks for possible deletion.
@@ -57,7 +57,7 @@ public struct TaskReaper: LeaderComponent {
     }
     if dirtySlots.count + stopped.count > TaskReaper.gatherLimit {
       nextDeadline = nil
-      selectOldAndStoppedTasksToDelete(in: store)
+      markTasksForDeletion(in: store)
     } else if nextDeadline == nil {
       nextDeadline = now + TaskReaper.batchingInterval
     }
@@ -67,7 +67,7 @@ public struct TaskReaper: LeaderComponent {
   public mutating func handleDeadline(in store: Store, at now: Instant, rng: inout SeededRNG) {
     guard let deadline = nextDeadline, deadline <= now else { return }
     nextDeadline = nil
-    selectOldAndStoppedTasksToDelete(in: store)
+    markTasksForDeletion(in: store)
   }
 
   /// Deletes tasks until the transaction is full.
@@ -81,7 +81,7 @@ public struct TaskReaper: LeaderComponent {
     if isRemoved || (task.serviceID == nil && state >= .orphaned) { stopped.insert(task.id) }
   }
 
-  private mutating func selectOldAndStoppedTasksToDelete(in store: Store) {
+  private mutating func markTasksForDeletion(in store: Store) {
     while let id = stopped.popFirst() { tasksToDelete.insert(id) }
     // Scan each service once, because thousands of its slots may be queued together.
     var gathered = dirtySlots.all[...]
@@ -112,13 +112,13 @@ public struct TaskReaper: LeaderComponent {
       slots[key, default: []].append(task)
     }
     for slot in slotKeys {
-      if !trimHistoryAndCheckForRetry(slots[slot] ?? [], to: Int(clamping: kept)) { dirtySlots.remove(slot) }
+      if !trimHistoryReportingIfRetryNeeded(slots[slot] ?? [], to: Int(clamping: kept)) { dirtySlots.remove(slot) }
     }
   }
 
   /// Marks a slot's oldest tasks for deletion if the slot has more tasks than `limit`. Returns true if the slot must be
   /// checked again later.
-  private mutating func trimHistoryAndCheckForRetry(_ slot: SlotTasks, to limit: Int) -> Bool {
+  private mutating func trimHistoryReportingIfRetryNeeded(_ slot: SlotTasks, to limit: Int) -> Bool {
     var excess = slot.count - limit
     var others = 0
     let oldestFirst = slot.sorted { ($0.value.timestamp, $0.value.id) < ($1.value.timestamp, $1.value.id) }

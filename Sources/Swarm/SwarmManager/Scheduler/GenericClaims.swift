@@ -74,12 +74,12 @@ extension [GenericResource] {
         }
       }
     }
-    resetKindsThatDifferFromNode(to: node)
+    resyncResourceKinds(withAdvertised: node)
   }
 
   /// Corrects this list of free generic resources against what the node advertises. If a kind of resource no longer
   /// matches, its entries are replaced with the advertised ones.
-  private mutating func resetKindsThatDifferFromNode(to advertisedResources: [GenericResource]) {
+  private mutating func resyncResourceKinds(withAdvertised advertisedResources: [GenericResource]) {
     var kept: [GenericResource] = []
     var reset: [GenericResource] = []
     var kindsReset: [String] = []

@@ -33,10 +33,10 @@ struct NodeFilterPipeline: Sendable {
 
   /// Returns whether a node passes all filters; if not, counts the failure for the explanation. `serviceTaskCount` is
   /// the number of the service's active tasks on the node.
-  mutating func passesFiltersRecordingFailure(in nodes: SchedulerNodeSet, at position: Int, serviceTaskCount: Int32)
+  mutating func tryPassFilters(nodeSet nodes: SchedulerNodeSet, nodeIndex position: Int, serviceTaskCount: Int32)
     -> Bool
   {
-    if let failed = firstFailedFilter(forNodeIn: nodes, at: position, serviceTaskCount: serviceTaskCount) {
+    if let failed = firstFailedFilter(nodeSet: nodes, nodeIndex: position, serviceTaskCount: serviceTaskCount) {
       failures[failed.rawValue] &+= 1
       return false
     }
@@ -45,7 +45,7 @@ struct NodeFilterPipeline: Sendable {
   }
 
   /// The first filter that a node fails; nil if it passes all.
-  func firstFailedFilter(forNodeIn nodes: SchedulerNodeSet, at position: Int, serviceTaskCount: Int32)
+  func firstFailedFilter(nodeSet nodes: SchedulerNodeSet, nodeIndex position: Int, serviceTaskCount: Int32)
     -> NodePlacementFilterKind?
   {
     let load = nodes.loads[position]

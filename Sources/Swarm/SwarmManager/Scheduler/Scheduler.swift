@@ -89,7 +89,7 @@ public struct Scheduler: LeaderComponent {
     let pipeline = NodeFilterPipeline(for: task)
     let held = nodes.activeTaskCounts(of: task.serviceID ?? ServiceID(raw: 0))
     return nodes.ids.indices.map {
-      (nodes.ids[$0], pipeline.firstFailedFilter(forNodeIn: nodes, at: $0, serviceTaskCount: held[$0]))
+      (nodes.ids[$0], pipeline.firstFailedFilter(nodeSet: nodes, nodeIndex: $0, serviceTaskCount: held[$0]))
     }
   }
 
@@ -102,7 +102,7 @@ public struct Scheduler: LeaderComponent {
       let state = box.value.status.state
       let desired = box.value.desiredState
       if state < .pending || state > .running || (state == .pending && desired > .complete) { continue }
-      _ = trackTaskAndCheckIfQueued(id: id, task: box)
+      _ = trackTaskReportingIfQueued(id: id, task: box)
     }
     hasRelevantChange = true
     beginSchedulingPass(in: store, at: now)
@@ -208,8 +208,8 @@ public struct Scheduler: LeaderComponent {
       var record = SchedulerTaskRecord(box)
       guard let position = nodes.position(of: record.node) else { continue }
       var pipeline = NodeFilterPipeline(for: box.value)
-      if pipeline.passesFiltersRecordingFailure(
-        in: nodes, at: position, serviceTaskCount: nodes.activeTaskCount(of: record.service, at: position))
+      if pipeline.tryPassFilters(
+        nodeSet: nodes, nodeIndex: position, serviceTaskCount: nodes.activeTaskCount(of: record.service, at: position))
       {
         nodes.addTask(&record, toNodeAt: position)
         decided.append(TaskPlacementDecision(record: record, outcome: .assign(record.assigned)))
@@ -309,12 +309,12 @@ public struct Scheduler: LeaderComponent {
       return true
     }
     if isKnown, let old, new.value.nodeID == nil || state == .pending { removeTaskFromNodeIfPresent(old) }
-    return trackTaskAndCheckIfQueued(id: new.value.id, task: new)
+    return trackTaskReportingIfQueued(id: new.value.id, task: new)
   }
 
   /// Queues a task for scheduling if it has no node; otherwise records the task as belonging to its node. Returns true
   /// if the task was queued.
-  private mutating func trackTaskAndCheckIfQueued(id: TaskID, task sharedTask: Shared<SwarmTask>) -> Bool {
+  private mutating func trackTaskReportingIfQueued(id: TaskID, task sharedTask: Shared<SwarmTask>) -> Bool {
     guard let node = sharedTask.value.nodeID else {
       queue[id] = sharedTask
       return true

@@ -119,7 +119,7 @@ struct SchedulerNodeSet: Sendable {
 
   private mutating func adjustActiveTaskCount(of service: ServiceID, onNodeAt position: Int, by delta: Int32) {
     loads[position].active += delta
-    let isEmpty = active[service, default: SortedMap()].adjustCountAndCheckEmpty(by: delta, for: ids[position])
+    let isEmpty = active[service, default: SortedMap()].adjustTaskCountReportingIfEmpty(by: delta, for: ids[position])
     if isEmpty { active[service] = nil }
   }
 
@@ -137,7 +137,7 @@ struct SchedulerNodeSet: Sendable {
 extension SortedMap<NodeID, Int32> {
   /// Adds `delta` to a node's task count, and removes the node's entry if the count reaches zero. Returns true if the
   /// map's last entry was removed.
-  fileprivate mutating func adjustCountAndCheckEmpty(by delta: Int32, for node: NodeID) -> Bool {
+  fileprivate mutating func adjustTaskCountReportingIfEmpty(by delta: Int32, for node: NodeID) -> Bool {
     self[node, default: 0] += delta
     if delta < 0 && self[node] == 0 {
       self[node] = nil

@@ -115,7 +115,7 @@ struct SchedulingPass {
   }
 
   private mutating func nodePassesFilters(at position: Int) -> Bool {
-    pipeline.passesFiltersRecordingFailure(in: nodes, at: position, serviceTaskCount: serviceTaskCountsByNode[position])
+    pipeline.tryPassFilters(nodeSet: nodes, nodeIndex: position, serviceTaskCount: serviceTaskCountsByNode[position])
   }
 
   /// Spreads `count` tasks evenly over the branches of a subtree of the spread decision tree, taking into account the

@@ -193,15 +193,15 @@ struct RollingUpdate: Sendable {
       busyCount += 1
       nextSlot += 1
     }
-    if nextSlot == slots.count { beginWaitingForSlotUpdates(at: now) }
+    if nextSlot == slots.count { startWaitingForWorkers(at: now) }
   }
 
-  private mutating func beginWaitingForSlotUpdates(at now: Instant) {
+  private mutating func startWaitingForWorkers(at now: Instant) {
     phase = .draining
-    if busyCount == 0 { finishWaitingForSlotUpdates(at: now) }
+    if busyCount == 0 { finishWaitingForWorkers(at: now) }
   }
 
-  private mutating func finishWaitingForSlotUpdates(at now: Instant) {
+  private mutating func finishWaitingForWorkers(at now: Instant) {
     if isStopped {
       phase = .over
       return
@@ -237,7 +237,7 @@ struct RollingUpdate: Sendable {
       isStopped = true
       steps.append(.rollBack("update rolled back due to failure or early termination of task \(task)"))
     }
-    if phase == .handingOut { return beginWaitingForSlotUpdates(at: now) }
+    if phase == .handingOut { return startWaitingForWorkers(at: now) }
     if isStopped { phase = .over } else { completeUpdate() }
   }
 
@@ -271,7 +271,7 @@ struct RollingUpdate: Sendable {
     case .handingOut:
       idle.append(worker)
       assignSlotsToWorkers(at: now)
-    case .draining: if busyCount == 0 { finishWaitingForSlotUpdates(at: now) }
+    case .draining: if busyCount == 0 { finishWaitingForWorkers(at: now) }
     case .monitoring, .over: break
     }
   }

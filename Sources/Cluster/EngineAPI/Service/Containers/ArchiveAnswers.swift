@@ -57,12 +57,12 @@ extension SimulatedAPIResponse {
     }
     try checkWritable(files.realPath(resolved.path) ?? resolved.path, inContainer: name, on: node)
     let archive: TarArchive
-    do { archive = try TarArchive.unpack(bytes).archive } catch {
+    do { archive = try TarArchive.decompressAndParse(bytes).archive } catch {
       throw APIError(.system, (error == .truncated ? "" : "Error processing tar file(exit status 1): ") + error.message)
     }
     let root = files.realPath(resolved.path) ?? resolved.path
     let refusal = node.mutateEngineAndDeliverEvents(at: now) { engine, _ in
-      unpackArchive(archive, toPath: root, inContainer: name, engine: &engine, at: now)
+      unpackArchiveReturningError(archive, toPath: root, inContainer: name, engine: &engine, at: now)
     }
     if let refusal { throw refusal }
     try emitEvent("extract-to-dir", forContainer: name, on: &node, at: now)
@@ -88,14 +88,14 @@ extension SimulatedAPIResponse {
     _ action: String, forContainer name: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) {
     let id = try rethrowingAsAPIError { () throws(EngineError) in try node.engine.container(.typed(name)).id }
-    node.updateEngine(at: now) { $0.emitEvent(action, of: id, at: now, into: &$1) }
+    node.mutateEngine(at: now) { $0.emitEvent(action, of: id, at: now, into: &$1) }
   }
 
-  private static func unpackArchive(
+  private static func unpackArchiveReturningError(
     _ archive: TarArchive, toPath root: String, inContainer name: String, engine: inout Engine, at now: Instant
   ) -> APIError? {
     do {
-      try engine.changeFiles(of: .typed(name), at: now) { files throws(FileError) in
+      try engine.modifyContainerFiles(of: .typed(name), at: now) { files throws(FileError) in
         for item in archive.items { try files.extract(item, under: root, keepingOwner: true, at: now) }
       }
       return nil
@@ -109,7 +109,9 @@ extension SimulatedAPIResponse {
   private static func fileTree(
     ofContainer name: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> FileTree {
-    try node.callEngine(at: now) { engine, _ throws(EngineError) in try engine.files(of: .typed(name), at: now) }
+    try node.mutateEngineThrowingAPIError(at: now) { engine, _ throws(EngineError) in
+      try engine.files(of: .typed(name), at: now)
+    }
   }
 
   private static func resolveArchivePath(

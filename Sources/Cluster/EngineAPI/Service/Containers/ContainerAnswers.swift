@@ -15,7 +15,7 @@ extension SimulatedAPIResponse {
     let creation: ContainerCreateRequest
     do { creation = try ContainerCreateRequest(name: name, body: json, for: version) } catch { throw APIError(error) }
     try creation.validateSettings(on: node.engine)
-    let id = try node.callEngine(at: now) { engine, out throws(EngineError) in
+    let id = try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
       try engine.createContainer(creation.spec, at: now, into: &out)
     }
     return .jsonResponse(201) { writer in
@@ -33,7 +33,7 @@ extension SimulatedAPIResponse {
     return .jsonResponse { writer in
       writer.array(containers) { writer, container in
         let view = ContainerResponseModel(container: container, engine: engine, now: now)
-        writer.writeContainerSummary(view, sizes: options.withSize ? engine.diskSizes(of: container) : nil)
+        writer.writeContainerSummary(view, sizes: options.withSize ? engine.writableAndTotalSizes(of: container) : nil)
       }
     }
   }
@@ -44,7 +44,9 @@ extension SimulatedAPIResponse {
     let container = try rethrowingAsAPIError { () throws(EngineError) in try engine.container(.typed(name)) }
     var view = ContainerResponseModel(container: container, engine: engine, now: now)
     view.hasShortAlias = version < APIVersion("1.45")
-    return .jsonResponse { $0.writeContainer(view, sizes: withSize ? engine.diskSizes(of: container) : nil) }
+    return .jsonResponse {
+      $0.writeContainer(view, sizes: withSize ? engine.writableAndTotalSizes(of: container) : nil)
+    }
   }
 
   /// Lists a container's processes, with the `ps` columns that `arguments` select.
@@ -59,12 +61,12 @@ extension SimulatedAPIResponse {
     }
     let rows = try rethrowingAsAPIError { () throws(EngineError) in try node.engine.processes(of: .id(container.id)) }
     let columns = try PSOutputColumn.parseColumns(arguments)
-    node.updateEngine(at: now) { $0.emitEvent("top", of: container.id, at: now, into: &$1) }
+    node.mutateEngine(at: now) { $0.emitEvent("top", of: container.id, at: now, into: &$1) }
     return .jsonResponse { writer in
       writer.object { writer in
         writer.field("Processes") { writer in
           writer.array(rows) { writer, row in
-            writer.array(columns) { $0.writeProcessCell($1, of: row, firstPID: container.state.pid) }
+            writer.array(columns) { $0.writePSColumnValue($1, of: row, firstPID: container.state.pid) }
           }
         }
         writer.field("Titles", columns.map(\.rawValue))
@@ -75,7 +77,7 @@ extension SimulatedAPIResponse {
   static func listFileChanges(
     inContainer name: String, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> SimulatedAPIResponse {
-    let changes = try node.callEngine(at: now) { engine, _ throws(EngineError) in
+    let changes = try node.mutateEngineThrowingAPIError(at: now) { engine, _ throws(EngineError) in
       try engine.fileChanges(of: .typed(name), at: now)
     }
     return .jsonResponse { writer in
@@ -108,14 +110,14 @@ extension SimulatedAPIResponse {
     if let conflict = known.host.value.limitConflictMessage(forUpdate: wanted) {
       throw APIError(.conflict, "Cannot update container \(known.id): \(conflict)")
     }
-    try node.callEngine(at: now) { engine, out throws(EngineError) in
+    try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
       try engine.updateHostConfig(.typed(name), at: now, into: &out) { host in
         host.mergeLimits(of: wanted)
         if liftsProcessLimit { host.pidsLimit = nil }
         if hasPolicy { host.restartPolicy = wanted.restartPolicy }
       }
     }
-    return .jsonResponse { writer in writer.object { $0.writeFieldOrNull("Warnings", strings: warnings) } }
+    return .jsonResponse { writer in writer.object { $0.writeNonEmptyArrayOrNull("Warnings", strings: warnings) } }
   }
 
   static func pruneContainers(
@@ -133,7 +135,7 @@ extension SimulatedAPIResponse {
     for container in admitted {
       let size = node.engine.writableLayerSize(of: container)
       // A container that is starting cannot be removed without force.
-      let isGone: Void? = try? node.callEngine(at: now) { engine, out throws(EngineError) in
+      let isGone: Void? = try? node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
         try engine.removeContainer(.id(container.id), at: now, into: &out)
       }
       if isGone == nil { continue }
@@ -142,7 +144,7 @@ extension SimulatedAPIResponse {
     }
     return .jsonResponse { writer in
       writer.object { writer in
-        writer.writeFieldOrNull("ContainersDeleted", strings: removed)
+        writer.writeNonEmptyArrayOrNull("ContainersDeleted", strings: removed)
         writer.field("SpaceReclaimed", reclaimed)
       }
     }
@@ -161,7 +163,7 @@ extension APIError {
 
 extension Engine {
   /// Returns the size in bytes of a container's writable layer, and the total including its image.
-  func diskSizes(of container: Container) -> (own: UInt64, all: UInt64) {
+  func writableAndTotalSizes(of container: Container) -> (own: UInt64, all: UInt64) {
     let own = writableLayerSize(of: container)
     let image = (try? findImage("sha256:\(container.image)"))?.size ?? 0
     return (own, own + image)
@@ -258,7 +260,7 @@ enum PSOutputColumn: String {
 
 extension JSONWriter {
   /// Writes one `ps` column of a process. Values that only a real kernel would know are invented.
-  fileprivate mutating func writeProcessCell(
+  fileprivate mutating func writePSColumnValue(
     _ column: PSOutputColumn, of row: ContainerProcessInfo, firstPID first: Int
   ) {
     switch column {

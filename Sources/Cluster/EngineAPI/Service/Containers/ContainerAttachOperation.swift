@@ -58,12 +58,12 @@ struct ContainerAttachOperation: EngineOperation {
         if handshake.isEmpty { throw APIError(.invalidParameter, "bad websocket handshake") }
         context.hijackConnection(status: 101, headers: handshake)
       } else {
-        let head = framing.hijackResponseHead(upgrades: options.upgrades, for: version)
+        let head = framing.hijackResponseHead(isUpgradeRequested: options.upgrades, for: version)
         context.hijackConnection(status: head.status, headers: head.headers)
       }
       if options.logs { replayLog(of: known.id, &context, on: node) }
       if !options.stream { return closeConnection(&context) }
-      container = try node.callEngine(at: now) { engine, out throws(EngineError) in
+      container = try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
         try engine.attachClient(to: .id(known.id), at: now, into: &out)
       }
     } catch {
@@ -122,7 +122,7 @@ struct ContainerAttachOperation: EngineOperation {
     of container: ContainerID, at now: Instant, on node: inout SwarmNode
   ) {
     if !options.stdin { return }
-    node.updateEngine(at: now) { engine, out in
+    node.mutateEngine(at: now) { engine, out in
       // The process that reads the input may already have exited.
       try? engine.closeInput(of: .id(container), at: now, into: &out)
     }
@@ -130,7 +130,7 @@ struct ContainerAttachOperation: EngineOperation {
 
   mutating func releaseResources(at now: Instant, on node: inout SwarmNode) {
     guard let container else { return }
-    node.updateEngine(at: now) { engine, out in engine.detachClient(from: container, at: now, into: &out) }
+    node.mutateEngine(at: now) { engine, out in engine.detachClient(from: container, at: now, into: &out) }
     self.container = nil
   }
 
@@ -139,8 +139,8 @@ struct ContainerAttachOperation: EngineOperation {
   ) {
     if !options.stdin { return }
     let now = context.now
-    let typed = detachKeys?.scanInput(bytes) ?? (passed: bytes, isDetached: false)
-    node.updateEngine(at: now) { engine, out in
+    let typed = detachKeys?.scanForDetachSequence(bytes) ?? (passed: bytes, isDetached: false)
+    node.mutateEngine(at: now) { engine, out in
       try? engine.sendInput(to: .id(container), bytes: typed.passed, at: now, into: &out)
     }
     if typed.isDetached {

@@ -13,7 +13,7 @@ extension ContainerCall {
     case .list(let request): return .answer(try .listContainers(request, on: node.engine, at: now))
     case .create(let name, let platform, let config):
       let wanted = version < APIVersion("1.41") ? "" : platform
-      try ImagePlatformParser.checkPlatformMatches(
+      try ImagePlatformParser.checkLocalImageHasPlatform(
         wanted, imageName: config.field("Image").string ?? "", on: node.engine)
       return .answer(try .createContainer(named: name, body: config, for: version, on: &node, at: now))
     case .inspect(let name, let withSize):
@@ -36,22 +36,24 @@ extension ContainerCall {
       return .operation(ContainerAttachOperation(name, options, overWebSocket: handshake, for: version))
     case .remove(let name, let force, let volumes, let link):
       if link {
-        try node.callEngine(at: now) { engine, _ throws(EngineError) in try engine.removeLink(named: name) }
+        try node.mutateEngineThrowingAPIError(at: now) { engine, _ throws(EngineError) in
+          try engine.removeLink(named: name)
+        }
         return .answer(.emptyResponse(204))
       }
       return .operation(ContainerLifecycleOperation(.remove(force: force, volumes: volumes), name))
     case .pause(let name):
-      try node.callEngine(at: now) { engine, out throws(EngineError) in
+      try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
         try engine.pauseContainer(.typed(name), at: now, into: &out)
       }
       return .answer(.emptyResponse(204))
     case .unpause(let name):
-      try node.callEngine(at: now) { engine, out throws(EngineError) in
+      try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
         try engine.unpauseContainer(.typed(name), at: now, into: &out)
       }
       return .answer(.emptyResponse(204))
     case .rename(let name, let newName):
-      try node.callEngine(at: now) { engine, out throws(EngineError) in
+      try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
         try engine.renameContainer(.typed(name), to: newName, at: now, into: &out)
       }
       return .answer(.emptyResponse(204))
@@ -59,7 +61,7 @@ extension ContainerCall {
       let container = try rethrowingAsAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
       if !container.state.isRunning { throw APIError(.notRunning(container.id)) }
       let size = [("height", String(height)), ("width", String(width))]
-      node.updateEngine(at: now) { $0.emitEvent("resize", of: container.id, attributes: size, at: now, into: &$1) }
+      node.mutateEngine(at: now) { $0.emitEvent("resize", of: container.id, attributes: size, at: now, into: &$1) }
       return .answer(.emptyResponse())
     case .update(let name, let config):
       return .answer(try .updateContainer(name, body: config, for: version, on: &node, at: now))

@@ -49,25 +49,25 @@ struct ContainerLifecycleOperation: EngineOperation {
       switch change {
       case .start: try attachNetworksThenStartContainer(&context, on: &node)
       case .stop(let signal, let seconds):
-        try node.callEngine(at: now) { engine, out throws(EngineError) in
+        try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
           try engine.stopContainer(key, timeout: seconds.timeout, signal: signal, at: now, into: &out)
         }
       case .restart(let signal, let seconds) where try needsNetworkReattachment(on: node):
         isRestartingInTwoSteps = true
-        try node.callEngine(at: now) { engine, out throws(EngineError) in
+        try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
           try engine.stopContainer(key, timeout: seconds.timeout, signal: signal, at: now, into: &out)
         }
       case .restart(let signal, let seconds):
-        try node.callEngine(at: now) { engine, out throws(EngineError) in
+        try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
           try engine.restartContainer(key, timeout: seconds.timeout, signal: signal, at: now, into: &out)
         }
       case .kill(let signal):
-        try node.callEngine(at: now) { engine, out throws(EngineError) in
+        try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
           try engine.killContainer(key, signal: signal, at: now, into: &out)
         }
         if !signal.isEmpty && Signal(signal) != .kill { context.respond(.emptyResponse(204)) }
       case .remove(let force, let volumes):
-        try node.callEngine(at: now) { engine, out throws(EngineError) in
+        try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
           try engine.removeContainer(key, force: force, withVolumes: volumes, at: now, into: &out)
         }
       }
@@ -125,7 +125,7 @@ extension ContainerLifecycleOperation {
       attaching?.requestAttachment(context.id, on: &node, at: now)
       return
     }
-    try node.callEngine(at: now) { engine, out throws(EngineError) in
+    try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
       try engine.startContainer(.id(container), asRestart: isRestart, at: now, into: &out)
     }
   }
@@ -137,7 +137,7 @@ extension ContainerLifecycleOperation {
     case .pending, nil: return
     case .failed(let error):
       if let container, node.engine.container(container)?.host.value.autoRemove == true {
-        try? node.callEngine(at: context.now) { engine, out throws(EngineError) in
+        try? node.mutateEngineThrowingAPIError(at: context.now) { engine, out throws(EngineError) in
           try engine.removeContainer(.id(container), force: true, withVolumes: true, at: context.now, into: &out)
         }
       }
@@ -148,8 +148,8 @@ extension ContainerLifecycleOperation {
       attachedNetworks.append(attachment.network)
       node.addStandaloneNetworkAttachment(attachment)
       do throws(APIError) {
-        try node.callEngine(at: context.now) { engine, _ throws(EngineError) in
-          try engine.assignAddress(address, to: .id(attachment.container), on: attachment.network)
+        try node.mutateEngineThrowingAPIError(at: context.now) { engine, _ throws(EngineError) in
+          try engine.recordSwarmAssignedAddress(address, to: .id(attachment.container), on: attachment.network)
         }
         try attachNetworksThenStartContainer(&context, on: &node)
       } catch {

@@ -87,27 +87,28 @@ struct ContainerListSelector {
     if !container.state.isRunning && !showsAll { return false }
     return filters.matchesExactly(filter: "status", text: container.state.status.text)
       && filters.matchesExactly(filter: "health", text: container.health?.status.text ?? "none")
-      && filters.matches(filter: "id", text: container.id.description) && matchesName(container)
-      && matchesExitCode(container)
+      && filters.matchesExactlyOrByRegex(filter: "id", text: container.id.description) && matchesNameFilter(container)
+      && matchesExitedFilter(container)
       && (!filters.hasFilter(named: "ancestor") || ancestors.contains(container.image))
-      && filters.matchesLabels(filter: "label", labels: container.labels) && matchesNetwork(container)
-      && matchesVolume(container)
+      && filters.matchesLabels(filter: "label", labels: container.labels) && matchesNetworkFilter(container)
+      && matchesVolumeFilter(container)
       && matchesPorts(filter: "expose", ports: container.config.value.exposedPorts)
       && matchesPorts(
         filter: "publish", ports: container.boundPorts.map { ContainerPort($0.hostPort, $0.port.transport) })
       && matchesIsTaskFilter(container)
   }
 
-  private func matchesName(_ container: Container) -> Bool {
-    filters.matches(filter: "name", text: container.name) || filters.matches(filter: "name", text: "/" + container.name)
+  private func matchesNameFilter(_ container: Container) -> Bool {
+    filters.matchesExactlyOrByRegex(filter: "name", text: container.name)
+      || filters.matchesExactlyOrByRegex(filter: "name", text: "/" + container.name)
   }
 
-  private func matchesExitCode(_ container: Container) -> Bool {
+  private func matchesExitedFilter(_ container: Container) -> Bool {
     exitCodes.isEmpty
       || !container.state.isRunning && container.state.startedAt != nil && exitCodes.contains(container.state.exitCode)
   }
 
-  private func matchesNetwork(_ container: Container) -> Bool {
+  private func matchesNetworkFilter(_ container: Container) -> Bool {
     let wanted = filters["network"]
     if wanted.isEmpty { return true }
     return ContainerResponseModel(container: container, engine: engine, now: .zero).networkEndpoints.contains {
@@ -116,7 +117,7 @@ struct ContainerListSelector {
     }
   }
 
-  private func matchesVolume(_ container: Container) -> Bool {
+  private func matchesVolumeFilter(_ container: Container) -> Bool {
     let wanted = filters["volume"]
     return wanted.isEmpty || container.mounts.contains { wanted.contains($0.target) || wanted.contains($0.source) }
   }

@@ -49,7 +49,7 @@ struct ContainerLogsOperation: EngineOperation {
       let key = ContainerReference.typed(name)
       let known = try rethrowingAsAPIError { () throws(EngineError) in try node.engine.container(key) }
       unsentLines = try rethrowingAsAPIError { () throws(EngineError) in
-        try node.engine.logRange(of: key, selection: selection)
+        try node.engine.logLineNumberRange(of: key, selection: selection)
       }
       framing = ContainerOutputFrameEncoder(isRaw: known.config.value.tty)
       if options.details { attributes = node.engine.logAttributes(of: known.id) }
@@ -59,7 +59,7 @@ struct ContainerLogsOperation: EngineOperation {
       let isOver = options.until.map { $0 <= context.now } ?? false
       if options.follow && known.state.isRunning && !isOver {
         isFollowing = true
-        node.updateEngine(at: context.now) { engine, _ in engine.addLogFollower(of: known.id) }
+        node.mutateEngine(at: context.now) { engine, _ in engine.addLogFollower(of: known.id) }
       } else if unsentLines.isEmpty {
         context.finishStream()
       }
@@ -89,7 +89,7 @@ struct ContainerLogsOperation: EngineOperation {
 
   mutating func releaseResources(at now: Instant, on node: inout SwarmNode) {
     guard let container, isFollowing else { return }
-    node.updateEngine(at: now) { engine, _ in engine.removeLogFollower(of: container) }
+    node.mutateEngine(at: now) { engine, _ in engine.removeLogFollower(of: container) }
     isFollowing = false
   }
 

@@ -31,7 +31,9 @@ struct ContainerOutputFrameEncoder: Sendable {
   }
 
   /// Returns the status and headers for a hijacked connection: 101 if the client asked for an upgrade.
-  func hijackResponseHead(upgrades: Bool, for version: APIVersion) -> (status: Int, headers: [HTTPHeader]) {
+  func hijackResponseHead(isUpgradeRequested upgrades: Bool, for version: APIVersion) -> (
+    status: Int, headers: [HTTPHeader]
+  ) {
     if !upgrades { return (200, [HTTPHeader("Content-Type", ContainerOutputFrameEncoder.raw)]) }
     return (101, [contentType(for: version), HTTPHeader("Connection", "Upgrade"), HTTPHeader("Upgrade", "tcp")])
   }

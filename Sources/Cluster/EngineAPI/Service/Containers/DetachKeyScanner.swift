@@ -36,7 +36,7 @@ struct DetachKeyScanner: Sendable {
   }
 
   /// Scans typed input. Returns the bytes to forward, and whether the detach sequence was completed.
-  mutating func scanInput(_ bytes: [UInt8]) -> (passed: [UInt8], isDetached: Bool) {
+  mutating func scanForDetachSequence(_ bytes: [UInt8]) -> (passed: [UInt8], isDetached: Bool) {
     var passed: [UInt8] = []
     for byte in bytes {
       if byte == keys[matchedCount] {

@@ -15,7 +15,7 @@ struct ExecCreateOperation: EngineOperation {
     if node.engine.isContainerStarting(.typed(container)) { return }
     let now = context.now
     do throws(APIError) {
-      let id = try node.callEngine(at: now) { engine, out throws(EngineError) in
+      let id = try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
         try engine.createExec(in: .typed(container), spec: spec, at: now, into: &out)
       }
       context.respond(.jsonResponse(201) { $0.object { $0.field("Id", id.description) } })

@@ -65,14 +65,14 @@ struct ExecStartOperation: EngineOperation {
     let now = context.now
     switch operationEvent {
     case .input(let bytes):
-      let typed = detachKeys?.scanInput(bytes) ?? (passed: bytes, isDetached: false)
-      node.updateEngine(at: now) { engine, out in
+      let typed = detachKeys?.scanForDetachSequence(bytes) ?? (passed: bytes, isDetached: false)
+      node.mutateEngine(at: now) { engine, out in
         // The process that reads the input may already have exited.
         if takesInput { try? engine.sendInput(toExec: text, bytes: typed.passed, at: now, into: &out) }
       }
       if typed.isDetached { context.finishStream() }
     case .inputEnded:
-      node.updateEngine(at: now) { engine, out in
+      node.mutateEngine(at: now) { engine, out in
         if takesInput { try? engine.closeInput(ofExec: text, at: now, into: &out) }
       }
     case .notice(.execStarted(exec)): if isDetached { context.respond(.emptyResponse()) }
@@ -89,7 +89,7 @@ struct ExecStartOperation: EngineOperation {
   /// Hijacks the connection. The response has the stream headers followed by the engine's common headers, which `docker
   /// attach` responses omit.
   private func hijackConnection(_ context: inout EngineOperationContext) {
-    let head = framing.hijackResponseHead(upgrades: upgrades, for: version)
+    let head = framing.hijackResponseHead(isUpgradeRequested: upgrades, for: version)
     context.hijackConnection(
       status: head.status, headers: head.headers + SimulatedAPIResponse(status: head.status).headers)
   }

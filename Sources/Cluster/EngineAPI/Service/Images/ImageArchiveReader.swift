@@ -26,7 +26,7 @@ struct ImageArchiveReader {
   init(_ bytes: [UInt8], for engine: Engine) throws(LoadError) {
     packed = bytes
     let archive: TarArchive
-    do { archive = try TarArchive.unpack(bytes).archive } catch { throw LoadError(message: error.message) }
+    do { archive = try TarArchive.decompressAndParse(bytes).archive } catch { throw LoadError(message: error.message) }
     var files = SortedMap<String, [UInt8]>()
     for item in archive.items { if case .file(let bytes) = item.kind { files[item.path] = bytes } }
     // A layer shared by several images is stored once and linked to.
@@ -59,7 +59,7 @@ struct ImageArchiveReader {
     let names = (entry["RepoTags"].array ?? []).compactMap { $0.string.flatMap { try? ImageReference($0) } }
     let mark = ImageConfigCodec.PersonaMetadata(document)
     if let mark, let digest = mark.digest,
-      let image = engine.registryImage(ofPersona: mark.persona, tag: mark.tag, digest: digest)
+      let image = engine.publicRegistryImage(forPersona: mark.persona, tag: mark.tag, digest: digest)
     {
       return (image, names)
     }
@@ -70,7 +70,7 @@ struct ImageArchiveReader {
     }
     if config.labels.isEmpty { config.labels = [] }
     var persona = (name: mark?.persona ?? "", tag: mark?.tag)
-    if mark == nil { persona = engine.inferPersona(ofNames: names, files: FileTree(layers)) }
+    if mark == nil { persona = engine.inferPersona(fromImageNames: names, files: FileTree(layers)) }
     var image = Image(
       persona: persona.name, tag: persona.tag, config: config, layers: layers,
       history: ImageConfigCodec.decodeHistory(document), author: document["author"].string ?? "",
@@ -93,7 +93,9 @@ struct ImageArchiveReader {
     for (name, digest) in zip(names, digests) {
       guard let bytes = files["/" + name] else { throw missingFileError(name) }
       let (archive, plain): (TarArchive, [UInt8])
-      do { (archive, plain) = try TarArchive.unpack(bytes) } catch { throw LoadError(message: error.message) }
+      do { (archive, plain) = try TarArchive.decompressAndParse(bytes) } catch {
+        throw LoadError(message: error.message)
+      }
       size += plain.count
       if size > InputLimits.archiveBytes {
         throw LoadError(message: "the image unpacks to more than the limit of \(InputLimits.archiveBytes >> 20) MiB")

@@ -154,7 +154,7 @@ struct ImageArchiveWriter {
         writer.object { writer in
           let layers = entry.image.layers.compactMap(\.content)
           writer.field("Config", entry.documentPath)
-          writer.writeFieldOrNull("RepoTags", strings: entry.names.isEmpty ? nil : entry.names.map(\.familiar))
+          writer.writeNonEmptyArrayOrNull("RepoTags", strings: entry.names.isEmpty ? nil : entry.names.map(\.familiar))
           writer.field("Layers", layers.map { "blobs/sha256/\($0.digest)" })
           writer.object("LayerSources") { writer in
             for (name, layer) in SortedMap(layers.map { ("sha256:\($0.digest)", $0) }) {

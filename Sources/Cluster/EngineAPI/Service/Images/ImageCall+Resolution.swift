@@ -14,7 +14,7 @@ extension ImageCall {
       return .answer(
         try .listImages(filters, all: all, withSharedSize: sharedSize, on: node.engine, at: now, for: version))
     case .inspect(let name, let platform):
-      if let error = ImagePlatformParser.validationError(inJSON: platform) { throw error }
+      if let error = ImagePlatformParser.validationError(ofPlatformJSON: platform) { throw error }
       let image = try rethrowingAsAPIError { () throws(EngineError) in try node.engine.findImage(name) }
       let view = ImageResponseModel(image, node.engine)
       return .answer(.jsonResponse { $0.writeImage(view, for: version) })
@@ -36,12 +36,12 @@ extension ImageCall {
         return .answer(.emptyResponse())
       }
       let reference = try ImageReference(repository, tag: tag)
-      try node.callEngine(at: now) { engine, out throws(EngineError) in
+      try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
         try engine.tagImage(name, as: reference, at: now, into: &out)
       }
       return .answer(.emptyResponse(201))
     case .remove(let name, let force, let keepsParents):
-      let removals = try node.callEngine(at: now) { engine, out throws(EngineError) in
+      let removals = try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
         try engine.removeImage(name, force: force, keepsParents: keepsParents, at: now, into: &out)
       }
       return .answer(.jsonResponse { $0.writeImageRemovals(removals) })
@@ -94,7 +94,7 @@ extension SimulatedAPIResponse {
           writer.field("Id", entry.image.map { "sha256:\($0)" } ?? "<missing>")
           writer.field("Size", entry.size)
           let tags = entry.image.map { engine.tagsAndDigests(of: $0).tags } ?? []
-          writer.writeFieldOrNull("Tags", strings: tags.isEmpty ? nil : tags)
+          writer.writeNonEmptyArrayOrNull("Tags", strings: tags.isEmpty ? nil : tags)
         }
       }
     }
@@ -105,7 +105,7 @@ extension SimulatedAPIResponse {
   ) throws(APIError) -> SimulatedAPIResponse {
     var archive = try ImageArchiveWriter(names, of: node.engine)
     let images = archive.images
-    node.updateEngine(at: now) { engine, out in
+    node.mutateEngine(at: now) { engine, out in
       for image in images { engine.emitEvent("save", ofImage: image, at: now, into: &out) }
     }
     let headers = [HTTPHeader("Content-Type", "application/x-tar")]
@@ -131,7 +131,7 @@ extension SimulatedAPIResponse {
       {
         continue
       }
-      let done = try? node.callEngine(at: now) { engine, out throws(EngineError) in
+      let done = try? node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
         try engine.removeImage(view.image.id.description, force: true, at: now, into: &out)
       }
       guard let done else { continue }

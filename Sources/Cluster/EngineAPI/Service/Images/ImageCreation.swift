@@ -56,16 +56,16 @@ public struct ImageCommitRequest: Sendable {
       }
     }
     var change = ImageConfigEditor(settled)
-    try change.applyChanges(changes)
+    try change.applyDockerfileInstructions(changes)
     let settings = change.config.fillingUnsetValues(from: own)
     let isRunning = known.state.status == .running && pauses
     if isRunning {
-      try node.callEngine(at: now) { engine, out throws(EngineError) in
+      try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
         try engine.pauseContainer(key, at: now, into: &out)
       }
     }
-    let made = try node.callEngine(at: now) { engine, out throws(EngineError) in
-      let layer = try engine.makeLayer(of: key, at: now)
+    let made = try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
+      let layer = try engine.makeLayerFromChanges(of: key, at: now)
       let parent = (try? engine.findImage(known.image.description)) ?? Image.scratch(at: now)
       let image = engine.imageWithLayerContentsLoaded(parent).makeChildImage(
         layer: layer, config: settings, step: [known.path] + known.arguments, author: author, comment: comment,
@@ -82,7 +82,7 @@ public struct ImageCommitRequest: Sendable {
       return image.id
     }
     if isRunning {
-      try node.callEngine(at: now) { engine, out throws(EngineError) in
+      try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
         try engine.unpauseContainer(key, at: now, into: &out)
       }
     }
@@ -128,18 +128,18 @@ public struct ImageImportRequest: Sendable {
     }
     if source != "-" { throw unreachableSourceError }
     var change = ImageConfigEditor(ImageConfig())
-    try change.applyChanges(changes)
+    try change.applyDockerfileInstructions(changes)
     let (files, plain): (TarArchive, [UInt8])
-    do { (files, plain) = try TarArchive.unpack(archive) } catch { throw APIError(.system, error.message) }
+    do { (files, plain) = try TarArchive.decompressAndParse(archive) } catch { throw APIError(.system, error.message) }
     let content = plain.isEmpty ? LayerTarContent(files.bytes) : LayerTarContent(plain)
     let layer = Image.Layer(content, unpacked: files)
-    let persona = node.engine.inferPersona(ofNames: reference.map { [$0] } ?? [], files: FileTree([layer]))
+    let persona = node.engine.inferPersona(fromImageNames: reference.map { [$0] } ?? [], files: FileTree([layer]))
     let step = Image.HistoryEntry(created: now, comment: message.isEmpty ? "Imported from \(source)" : message)
     let image = Image(
       persona: persona.name, tag: persona.tag, config: change.config, layers: [layer], history: [step], author: "",
       dockerVersion: EngineBuildInfo.version, created: now
     ).withComputedID()
-    try node.callEngine(at: now) { engine, out throws(EngineError) in
+    try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
       engine.storeImage(image)
       if let reference { try engine.tagImage(image.id.description, as: reference, at: now, into: &out) }
       engine.emitEvent("import", ofImage: image.id, at: now, into: &out)
@@ -160,7 +160,7 @@ public struct ImageImportRequest: Sendable {
 
 extension ImageConfigEditor {
   /// Applies `--change` instructions. Source: moby/moby `daemon/builder/dockerfile/builder.go` (`BuildFromConfig`).
-  mutating func applyChanges(_ changes: [String]) throws(APIError) {
+  mutating func applyDockerfileInstructions(_ changes: [String]) throws(APIError) {
     let known = [
       "CMD", "ENTRYPOINT", "HEALTHCHECK", "ENV", "EXPOSE", "LABEL", "ONBUILD", "STOPSIGNAL", "USER", "VOLUME",
       "WORKDIR",
@@ -204,7 +204,7 @@ extension ImageConfig {
     config.stopSignal = stopSignal
     config.healthCheck = healthCheck
     config.labels = SortedMap(labels.map { ($0.key, $0.value) })
-    var filled = ImageConfig(config.merged(from: container))
+    var filled = ImageConfig(config.withDefaults(from: container))
     filled.triggers = triggers
     filled.shell = shell
     return filled

@@ -12,7 +12,7 @@ struct ImageLoadOperation: EngineOperation {
     let now = context.now
     do throws(ImageArchiveReader.LoadError) {
       for (image, names) in try ImageArchiveReader(archive, for: node.engine).images {
-        node.updateEngine(at: now) { engine, out in
+        node.mutateEngine(at: now) { engine, out in
           engine.storeImage(image)
           for name in names { engine.assignTag(to: image.id, reference: name, at: now) }
           engine.emitEvent("load", ofImage: image.id, at: now, into: &out)

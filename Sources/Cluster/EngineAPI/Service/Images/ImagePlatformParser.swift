@@ -31,7 +31,7 @@ enum ImagePlatformParser {
   }
 
   /// Throws if the named image is present but does not have the requested platform.
-  static func checkPlatformMatches(_ text: String, imageName name: String, on engine: Engine) throws(APIError) {
+  static func checkLocalImageHasPlatform(_ text: String, imageName name: String, on engine: Engine) throws(APIError) {
     guard let wanted = try parse(text), !isEnginePlatform(wanted),
       let reference = try? ImageReference(name).withDefaultTag,
       (try? engine.findImage(name)) != nil
@@ -43,7 +43,7 @@ enum ImagePlatformParser {
   }
 
   /// Returns the error in a platform given as a JSON object such as `{"os":"linux"}`; nil if it is valid.
-  static func validationError(inJSON text: String) -> APIError? {
+  static func validationError(ofPlatformJSON text: String) -> APIError? {
     if text.isEmpty { return nil }
     do {
       _ = try JSONObjectDecoder(try JSON.parse(text), goType: "v1.Platform")

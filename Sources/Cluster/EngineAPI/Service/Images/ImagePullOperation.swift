@@ -38,7 +38,8 @@ struct ImagePullOperation: EngineOperation {
 
   private mutating func pullNextTag(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
     if waiting.isEmpty {
-      sendProgress([PullProgressReporter.statusLine(for: requestedReference, isNew: hasPulledNewImage)], &context)
+      sendProgress(
+        [PullProgressReporter.statusLine(for: requestedReference, didDownloadNewImage: hasPulledNewImage)], &context)
       return context.finishStream()
     }
     let now = context.now
@@ -69,7 +70,7 @@ struct ImagePullOperation: EngineOperation {
         return finishWithError(APIError(.noSuchImage(reporter.reference.familiar)), &context)
       }
       if reporter.differsFromPreviousImage(image) { hasPulledNewImage = true }
-      sendProgress(reporter.completionLines(of: image), &context)
+      sendProgress(reporter.layerAndDigestLines(of: image), &context)
       pullNextTag(&context, on: &node)
     default: break
     }
@@ -77,7 +78,7 @@ struct ImagePullOperation: EngineOperation {
 
   mutating func releaseResources(at now: Instant, on node: inout SwarmNode) {
     guard let pull else { return }
-    node.updateEngine(at: now) { engine, _ in engine.cancelPull(pull) }
+    node.mutateEngine(at: now) { engine, _ in engine.cancelPull(pull) }
   }
 
   private mutating func sendProgress(_ lines: [DatePlaceholderBuffer], _ context: inout EngineOperationContext) {

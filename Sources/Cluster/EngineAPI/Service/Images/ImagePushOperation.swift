@@ -68,7 +68,7 @@ struct ImagePushOperation: EngineOperation {
   ) {
     guard let push, let image, case .notice(.pushed(push, let error)) = operationEvent else { return }
     let known = node.engine.activePush(push)?.known ?? []
-    node.updateEngine(at: context.now) { engine, _ in engine.discardFinishedPush(push) }
+    node.mutateEngine(at: context.now) { engine, _ in engine.discardFinishedPush(push) }
     if let error { return finishWithError(error.message, &context) }
     for layer in layers { context.sendBody(ImageTransferProgressMessage(status: "Preparing", layer: layer.name).bytes) }
     for layer in layers {

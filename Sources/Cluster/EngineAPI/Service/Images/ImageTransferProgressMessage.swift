@@ -75,7 +75,8 @@ struct ImageTransferProgressMessage {
   }
 
   /// Encodes a machine-readable `aux` message. For a push, the message also has an empty `progressDetail` field.
-  static func encodeAuxMessage(isPush ofPush: Bool = true, _ write: (inout JSONWriter) -> Void) -> DatePlaceholderBuffer
+  static func encodeAuxMessage(includesProgressDetail ofPush: Bool = true, _ write: (inout JSONWriter) -> Void)
+    -> DatePlaceholderBuffer
   {
     var writer = JSONWriter(escapingHTML: true)
     writer.object { writer in

@@ -25,9 +25,9 @@ struct PullProgressReporter: Sendable {
   }
 
   /// Returns the last progress lines of a successful pull: the completed layers, the digest and the final status.
-  mutating func successLines(for image: Image) -> [DatePlaceholderBuffer] {
-    completionLines(of: image) + [
-      PullProgressReporter.statusLine(for: reference, isNew: differsFromPreviousImage(image))
+  mutating func finalProgressLines(for image: Image) -> [DatePlaceholderBuffer] {
+    layerAndDigestLines(of: image) + [
+      PullProgressReporter.statusLine(for: reference, didDownloadNewImage: differsFromPreviousImage(image))
     ]
   }
 
@@ -35,14 +35,14 @@ struct PullProgressReporter: Sendable {
   func differsFromPreviousImage(_ image: Image) -> Bool { known != image.id }
 
   /// Returns the final `Status:` line of a pull. It is used both for a single tag and for all tags of a repository.
-  static func statusLine(for reference: ImageReference, isNew: Bool) -> DatePlaceholderBuffer {
+  static func statusLine(for reference: ImageReference, didDownloadNewImage isNew: Bool) -> DatePlaceholderBuffer {
     ImageTransferProgressMessage(
       status: "Status: \(isNew ? "Downloaded newer image" : "Image is up to date") for \(reference.familiar)"
     ).bytes
   }
 
   /// Returns the lines that precede the final status: the completed layers and the digest.
-  mutating func completionLines(of image: Image) -> [DatePlaceholderBuffer] {
+  mutating func layerAndDigestLines(of image: Image) -> [DatePlaceholderBuffer] {
     var lines = headerLines()
     // If no layer progress was reported, the image was already present, and Docker lists no layers.
     if !layers.isEmpty { for layer in image.layers { lines += layerProgressLines(for: layer, state: .complete) } }
@@ -96,30 +96,30 @@ private struct LayerProgressReporter: Sendable {
       return [makeProgressLine(status: "Already exists")]
     }
     var lines: [ImageTransferProgressMessage] = []
-    if advancePhaseIfLater(to: .listed) { lines.append(makeProgressLine(status: "Pulling fs layer")) }
+    if tryAdvancePhase(to: .listed) { lines.append(makeProgressLine(status: "Pulling fs layer")) }
     switch state {
     case .alreadyExists: break
-    case .waiting: if advancePhaseIfLater(to: .waiting) { lines.append(makeProgressLine(status: "Waiting")) }
+    case .waiting: if tryAdvancePhase(to: .waiting) { lines.append(makeProgressLine(status: "Waiting")) }
     case .downloading(let bytes):
-      _ = advancePhaseIfLater(to: .downloading)
+      _ = tryAdvancePhase(to: .downloading)
       lines.append(
         ImageTransferProgressMessage(status: "Downloading", layer: id, current: bytes, total: layer.downloadSize))
     case .extracting, .complete:
-      if advancePhaseIfLater(to: .downloaded) {
+      if tryAdvancePhase(to: .downloaded) {
         lines += [makeProgressLine(status: "Verifying Checksum"), makeProgressLine(status: "Download complete")]
       }
     }
     if case .extracting(let bytes) = state {
       lines.append(ImageTransferProgressMessage(status: "Extracting", layer: id, current: bytes, total: layer.size))
     }
-    if state == .complete && advancePhaseIfLater(to: .complete) {
+    if state == .complete && tryAdvancePhase(to: .complete) {
       lines.append(makeProgressLine(status: "Pull complete"))
     }
     return lines
   }
 
   /// Advances to a later phase. Returns false if the layer has already reached it.
-  private mutating func advancePhaseIfLater(to next: Phase) -> Bool {
+  private mutating func tryAdvancePhase(to next: Phase) -> Bool {
     if phase.rawValue >= next.rawValue { return false }
     phase = next
     return true

@@ -8,7 +8,7 @@ import SwarmNode
 extension NetworkCall {
   /// Returns the operation that executes this network call. On a manager, the operation queries the swarm's networks
   /// first, even if the call concerns a local network.
-  func makeOperation(for version: APIVersion) -> APICallOutcome {
+  func makePendingOutcome(for version: APIVersion) -> APICallOutcome {
     switch self {
     case .list(let filter): .operation(NetworkListOperation(filter, for: version))
     case .inspect(let term, let scope, let isVerbose):
@@ -30,7 +30,7 @@ extension SwarmNode {
 
   /// Asks the control API for the swarm's networks, including the predefined `bridge` and `host` networks. Returns
   /// false, and sends nothing, if this node is not a manager.
-  mutating func requestSwarmNetworksIfManager(
+  mutating func tryRequestSwarmNetworks(
     _ filter: NetworkFilter, for id: RequestID, at now: Instant
   ) -> Bool {
     if swarmStatus != .manager { return false }

@@ -41,7 +41,7 @@ struct NetworkConnectOperation: EngineOperation {
         let settings = settings
         if let record {
           try rethrowingAsAPIError { () throws(EngineError) in
-            try node.engine.validateEndpoint(settings, on: record, atCreate: false)
+            try node.engine.validateEndpoint(settings, on: record, isCreatingContainer: false)
           }
         }
         attaching = SwarmNetworkAttacher(
@@ -83,7 +83,7 @@ struct NetworkConnectOperation: EngineOperation {
     _ key: ContainerReference, toNetwork nameOrID: String, at now: Instant, on node: inout SwarmNode
   ) throws(APIError) {
     let settings = settings
-    try node.callEngine(at: now) { engine, out throws(EngineError) in
+    try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
       try engine.connectContainer(key, to: nameOrID, settings: settings, at: now, into: &out)
     }
   }

@@ -17,7 +17,7 @@ struct NetworkCreateOperation: EngineOperation {
   init(_ creation: NetworkCreateRequest) { self.creation = creation }
 
   mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
-    if !node.requestSwarmNetworksIfManager(.named(creation.name), for: context.id, at: context.now) {
+    if !node.tryRequestSwarmNetworks(.named(creation.name), for: context.id, at: context.now) {
       createNetwork(&context, on: &node)
     }
   }
@@ -59,7 +59,7 @@ struct NetworkCreateOperation: EngineOperation {
         return
       }
       try creation.checkOptions(on: node.engine, at: now)
-      let id = try node.callEngine(at: now) { engine, out throws(EngineError) in
+      let id = try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
         try engine.createNetwork(spec, at: now, into: &out)
       }
       context.respond(SimulatedAPIResponse(.success(.created(id: id.description, warnings: [])), as: .networkCreated))

@@ -30,10 +30,12 @@ struct NetworkDisconnectOperation: EngineOperation {
         guard node.ingressOrLoadBalancerEndpoint(on: record.id)?.name == container else {
           throw APIError(.notFound, "endpoint \(container) not found")
         }
-        try node.callEngine(at: now) { engine, _ throws(EngineError) in engine.removeSandboxEndpoint(from: record.id) }
+        try node.mutateEngineThrowingAPIError(at: now) { engine, _ throws(EngineError) in
+          engine.removeSandboxEndpoint(from: record.id)
+        }
         return context.respond(.emptyResponse())
       }
-      try node.callEngine(at: now) { engine, out throws(EngineError) in
+      try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
         try engine.disconnectContainer(.typed(container), from: term, isForced: force, at: now, into: &out)
       }
       if let record, let known = try? node.engine.container(.typed(container)) {

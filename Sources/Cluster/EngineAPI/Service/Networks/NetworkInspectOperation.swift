@@ -34,7 +34,7 @@ struct NetworkInspectOperation: EngineOperation {
   }
 
   mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
-    if !node.requestSwarmNetworksIfManager(.everything, for: context.id, at: context.now) {
+    if !node.tryRequestSwarmNetworks(.everything, for: context.id, at: context.now) {
       resolveNetworkToInspect(swarmNetworks: [], &context, on: &node)
     }
   }

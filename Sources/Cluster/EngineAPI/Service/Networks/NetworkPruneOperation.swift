@@ -25,7 +25,7 @@ struct NetworkPruneOperation: EngineOperation {
     } catch {
       return context.respond(.errorResponse(error))
     }
-    if !node.requestSwarmNetworksIfManager(NetworkFilter(), for: context.id, at: context.now) {
+    if !node.tryRequestSwarmNetworks(NetworkFilter(), for: context.id, at: context.now) {
       pruneLocalNetworksAndRespond(&context, on: &node)
     }
   }
@@ -38,7 +38,7 @@ struct NetworkPruneOperation: EngineOperation {
       isListed = true
       candidates = completion.networks.reversed().filter { candidate in
         let spec = candidate.value.spec
-        return !spec.isIngress && matchesUntilFilter(candidate.value.meta.createdAt)
+        return !spec.isIngress && matchesUntilFilter(createdAt: candidate.value.meta.createdAt)
           && matchesLabelFilters(spec.annotations.labels)
       }
     } else if let tried = candidates.popLast(), case .success = completion.controlResult {
@@ -52,7 +52,7 @@ struct NetworkPruneOperation: EngineOperation {
     }
   }
 
-  private func matchesUntilFilter(_ created: Instant) -> Bool { until.map { created < $0 } ?? true }
+  private func matchesUntilFilter(createdAt created: Instant) -> Bool { until.map { created < $0 } ?? true }
   private func matchesLabelFilters(_ labels: Labels) -> Bool {
     filters.matchesLabels(filter: "label", labels: labels) && filters.passesNegatedLabelFilter(labels)
   }
@@ -62,16 +62,17 @@ struct NetworkPruneOperation: EngineOperation {
   ) {
     let now = context.now
     for record in node.networksByAge
-    where !record.isSwarm && !record.isPredefined && !record.isConfigOnly && matchesUntilFilter(record.created)
+    where !record.isSwarm && !record.isPredefined && !record.isConfigOnly
+      && matchesUntilFilter(createdAt: record.created)
       && matchesLabelFilters(record.labels) && node.routingMeshEndpoint(onGatewayBridge: record.id.description) == nil
     {
-      let isGone: Void? = try? node.callEngine(at: now) { engine, out throws(EngineError) in
+      let isGone: Void? = try? node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
         try engine.removeNetwork(record.id.description, at: now, into: &out)
       }
       if isGone != nil { removed.append(record.name) }
     }
     let removed = removed
     context.respond(
-      .jsonResponse { writer in writer.object { $0.writeFieldOrNull("NetworksDeleted", strings: removed) } })
+      .jsonResponse { writer in writer.object { $0.writeNonEmptyArrayOrNull("NetworksDeleted", strings: removed) } })
   }
 }

@@ -15,7 +15,7 @@ struct NetworkRemoveOperation: EngineOperation {
   init(_ term: String) { self.term = term }
 
   mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
-    if !node.requestSwarmNetworksIfManager(.everything, for: context.id, at: context.now) {
+    if !node.tryRequestSwarmNetworks(.everything, for: context.id, at: context.now) {
       findAndRemoveNetwork(swarmNetworks: [], &context, on: &node)
     }
   }
@@ -52,7 +52,7 @@ struct NetworkRemoveOperation: EngineOperation {
         let endpoint = "name:\"\(sandbox.name)\" id:\"\(sandbox.id.prefix(12))\""
         throw APIError(.network(.activeEndpoints(found.name, endpoints: [endpoint])))
       }
-      try node.callEngine(at: now) { engine, out throws(EngineError) in
+      try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
         try engine.removeNetwork(found.id, at: now, into: &out)
       }
       context.respond(.emptyResponse(204))

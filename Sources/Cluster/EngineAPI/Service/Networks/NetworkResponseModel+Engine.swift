@@ -55,7 +55,9 @@ extension NetworkResponseModel {
   /// Returns the node's own endpoint on a network, if it has one. On the ingress network and the gateway bridge, this
   /// is the routing mesh's endpoint. On an overlay network that local containers use, it is the load balancer's
   /// endpoint.
-  fileprivate static func sandboxEndpoint(on record: EngineNetworkState, isUsed: Bool, node: SwarmNode) -> Endpoint? {
+  fileprivate static func sandboxEndpoint(
+    on record: EngineNetworkState, hasLocalContainers isUsed: Bool, node: SwarmNode
+  ) -> Endpoint? {
     if record.lacksSandbox { return nil }
     let id = EndpointID(hashOf: "sandbox \(record.id) \(node.hostname)")
     if record.name == Engine.gatewayBridge {
@@ -101,7 +103,8 @@ extension SwarmNode {
   /// Returns the node's own ingress or load balancer endpoint on a network.
   func ingressOrLoadBalancerEndpoint(on id: EngineNetworkID) -> NetworkResponseModel.Endpoint? {
     guard let record = engine.network(id) else { return nil }
-    return NetworkResponseModel.sandboxEndpoint(on: record, isUsed: !engine.networkMembers(of: id).isEmpty, node: self)
+    return NetworkResponseModel.sandboxEndpoint(
+      on: record, hasLocalContainers: !engine.networkMembers(of: id).isEmpty, node: self)
   }
 
   /// Returns the routing mesh's endpoint if `network` is the gateway bridge and the mesh is connected to it.
@@ -109,7 +112,7 @@ extension SwarmNode {
     guard let record = engine.networks.first(where: { $0.id.description == network }),
       record.name == Engine.gatewayBridge
     else { return nil }
-    return NetworkResponseModel.sandboxEndpoint(on: record, isUsed: false, node: self)
+    return NetworkResponseModel.sandboxEndpoint(on: record, hasLocalContainers: false, node: self)
   }
 }
 

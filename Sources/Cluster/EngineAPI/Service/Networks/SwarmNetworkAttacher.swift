@@ -71,7 +71,7 @@ struct SwarmNetworkAttacher: Sendable {
   ) -> AttachmentStatus {
     switch event {
     case .due:
-      if context.now >= deadline { return failAfterTimeout(context, on: &node) }
+      if context.now >= deadline { return abandonTimedOutAttachment(context, on: &node) }
       nextDeadline = deadline
       if let attachment {
         node.sendControlRequestAsNode(.getTask(attachment.description), for: context.id, at: context.now)
@@ -86,7 +86,7 @@ struct SwarmNetworkAttacher: Sendable {
         attachment = task
         nextDeadline = context.now + SwarmNetworkAttacher.pollInterval
       case .success(.task(let task)):
-        if let outcome = createLocalNetwork(task.value, on: &node, at: context.now) { return outcome }
+        if let outcome = createLocalNetworkIfAllocated(task.value, on: &node, at: context.now) { return outcome }
         nextDeadline = min(deadline, context.now + SwarmNetworkAttacher.pollInterval)
       case .success: break
       }
@@ -97,7 +97,7 @@ struct SwarmNetworkAttacher: Sendable {
 
   /// Creates the swarm network on this node if the attachment task has been allocated an address. Returns nil if the
   /// task has no address yet.
-  private func createLocalNetwork(
+  private func createLocalNetworkIfAllocated(
     _ task: SwarmTask, on node: inout SwarmNode, at now: Instant
   ) -> AttachmentStatus? {
     guard let given = task.networks.first, let cidr = given.addresses.first,
@@ -105,7 +105,7 @@ struct SwarmNetworkAttacher: Sendable {
     else { return nil }
     let record = EngineNetworkState(given.network.value)
     do throws(APIError) {
-      try node.callEngine(at: now) { engine, out throws(EngineError) in
+      try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
         try engine.addSwarmNetwork(record, at: now, into: &out)
       }
     } catch {
@@ -117,7 +117,7 @@ struct SwarmNetworkAttacher: Sendable {
 
   /// Gives up on an attachment that has timed out, and returns the failed status. If an attachment task was created but
   /// never got an address, the task is released.
-  private func failAfterTimeout(
+  private func abandonTimedOutAttachment(
     _ context: EngineOperationContext, on node: inout SwarmNode
   ) -> AttachmentStatus {
     guard let attachment, let own = node.nodeID else {

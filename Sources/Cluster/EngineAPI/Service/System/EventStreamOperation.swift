@@ -26,7 +26,7 @@ struct EventStreamOperation: EngineOperation {
     sendNewEvents(&context, from: node)
     if let until = query.until, until <= context.now { return context.finishStream() }
     isFollowing = true
-    node.updateEngine(at: context.now) { engine, _ in engine.addEventSubscriber() }
+    node.mutateEngine(at: context.now) { engine, _ in engine.addEventSubscriber() }
   }
 
   mutating func handleEvent(
@@ -45,7 +45,7 @@ struct EventStreamOperation: EngineOperation {
   mutating func releaseResources(at now: Instant, on node: inout SwarmNode) {
     if !isFollowing { return }
     isFollowing = false
-    node.updateEngine(at: now) { engine, _ in engine.removeEventSubscriber() }
+    node.mutateEngine(at: now) { engine, _ in engine.removeEventSubscriber() }
   }
 
   private mutating func sendNewEvents(_ context: inout EngineOperationContext, from node: SwarmNode) {

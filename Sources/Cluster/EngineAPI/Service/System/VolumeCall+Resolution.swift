@@ -23,7 +23,7 @@ extension VolumeCall {
       return .answer(.jsonResponse { writer in writer.object { $0.writeVolume(volume) } })
     case .create(let request):
       if let spec = request.cluster { return .operation(ClusterVolumeOperation(.create(spec))) }
-      let volume = try node.callEngine(at: now) { engine, out throws(EngineError) in
+      let volume = try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
         try engine.createVolume(
           request.name, driver: request.driver.isEmpty ? "local" : request.driver, labels: request.labels,
           options: request.options,
@@ -42,7 +42,7 @@ extension VolumeCall {
       if asksSwarm && !force && !node.engine.hasVolume(named: name) {
         return .operation(ClusterVolumeOperation(.remove(name, force: false)))
       }
-      try node.callEngine(at: now) { engine, out throws(EngineError) in
+      try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
         try engine.removeVolume(name, force: force, at: now, into: &out)
       }
       // A forced local removal does not reveal whether the volume existed, so the swarm is asked too.
@@ -57,7 +57,7 @@ extension VolumeCall {
     let isDangling = try filters.parseBool(ofFilter: "dangling")
     return engine.volumes.filter { volume in
       if let isDangling, isDangling != engine.containerIDs(usingVolume: volume.name).isEmpty { return false }
-      return filters.matches(filter: "name", text: volume.name)
+      return filters.matchesExactlyOrByRegex(filter: "name", text: volume.name)
         && filters.matchesExactly(filter: "driver", text: volume.driver)
         && filters.matchesLabels(filter: "label", labels: volume.labels ?? [:])
     }
@@ -82,7 +82,7 @@ extension VolumeCall {
       {
         continue
       }
-      try node.callEngine(at: now) { engine, out throws(EngineError) in
+      try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
         try engine.removeVolume(volume.name, at: now, into: &out)
       }
       removed.append(volume.name)

@@ -47,7 +47,9 @@ struct BuildContext {
   init(_ request: ImageBuildRequest) throws(APIError) {
     if !request.remote.isEmpty { throw BuildContext.unreachableRemoteError(request.remote) }
     let archive: TarArchive
-    do { archive = try TarArchive.unpack(request.context, limit: InputLimits.buildContextBytes).archive } catch {
+    do {
+      archive = try TarArchive.decompressAndParse(request.context, limit: InputLimits.buildContextBytes).archive
+    } catch {
       throw APIError(.system, error.message)
     }
     var files = try FileTree(buildContext: archive)
@@ -188,7 +190,7 @@ extension EngineContainerSpec {
 extension ImageBuildRequest {
   /// Returns whether a build step may reuse this cached image. With `--cache-from`, only the named images and their
   /// ancestors qualify; otherwise any image does.
-  func allowsCachedImage(_ image: Image, on engine: Engine) -> Bool {
+  func mayUseAsBuildCache(_ image: Image, on engine: Engine) -> Bool {
     guard let sources = cacheSources else { return true }
     return sources.contains { name in
       var ancestor = try? engine.findImage(name)

@@ -99,7 +99,7 @@ struct ClassicBuildOperation: EngineOperation {
         return failBuild(ClassicBuildError(pulling: step, reason: APIError(error).message), &context, on: &node)
       }
       if let image = try? node.engine.findImage(story.reference.familiar) {
-        for line in story.successLines(for: image) { sendLineUnlessQuiet(line, &context) }
+        for line in story.finalProgressLines(for: image) { sendLineUnlessQuiet(line, &context) }
       }
       // The missing image is now present, so the step is run again.
       work.insert(step, at: 0)
@@ -110,9 +110,9 @@ struct ClassicBuildOperation: EngineOperation {
 
   mutating func releaseResources(at now: Instant, on node: inout SwarmNode) {
     switch wait {
-    case .pull(let pull, _, _): node.updateEngine(at: now) { engine, _ in engine.cancelPull(pull) }
+    case .pull(let pull, _, _): node.mutateEngine(at: now) { engine, _ in engine.cancelPull(pull) }
     case .run(let container, _, _):
-      node.updateEngine(at: now) { engine, out in
+      node.mutateEngine(at: now) { engine, out in
         try? engine.removeContainer(.id(container), force: true, withVolumes: true, at: now, into: &out)
       }
     case nil: break
@@ -154,7 +154,7 @@ struct ClassicBuildOperation: EngineOperation {
     if startedStepCount == plan.steps.count, let image {
       // Docker's builder does not print this line, but clients ignore lines of this form.
       let names = request.tags.compactMap { try? ImageReference($0) }
-      if let behaviour = node.engine.simulatedBehaviourOrigin(of: image, named: names) {
+      if let behaviour = node.engine.behaviourSourceOfBuiltImage(image, tags: names) {
         sendText(" ---> \(behaviour.message)\n", &context)
       }
     }
@@ -163,7 +163,9 @@ struct ClassicBuildOperation: EngineOperation {
     guard endsStage, let image else { return }
     if !request.isQuiet {
       context.sendBody(
-        ImageTransferProgressMessage.encodeAuxMessage(isPush: false) { $0.field("ID", "sha256:\(image.id)") })
+        ImageTransferProgressMessage.encodeAuxMessage(includesProgressDetail: false) {
+          $0.field("ID", "sha256:\(image.id)")
+        })
     }
   }
 
@@ -185,7 +187,8 @@ struct ClassicBuildOperation: EngineOperation {
       do throws(ImageConfigEditor.InstructionError) {
         said =
           try step.isLiteral
-          ? change.applyLabelWithoutExpansion(instruction) : change.applyInstructionReturningHistoryText(instruction)
+          ? change.applyLiteralLabelReturningHistory(instruction)
+          : change.applyInstructionReturningHistoryText(instruction)
       } catch {
         throw ClassicBuildError(error.message)
       }
@@ -227,7 +230,7 @@ struct ClassicBuildOperation: EngineOperation {
       guard let found = try findOrPullImage(expanded, for: step, at: context.now, on: &node) else { return }
       base = found
     }
-    arguments.beginStage()
+    arguments.resetForNewStage()
     missesCache = false
     stages.append((stage, base))
     change = ImageConfigEditor(base?.config ?? ImageConfig())
@@ -299,7 +302,7 @@ struct ClassicBuildOperation: EngineOperation {
   {
     if request.ignoresCache || missesCache { return false }
     let known = node.engine.childImages(of: image?.id).first { child in
-      child.step == commandLine && child.config == change.config && request.allowsCachedImage(child, on: node.engine)
+      child.step == commandLine && child.config == change.config && request.mayUseAsBuildCache(child, on: node.engine)
     }
     guard let known else {
       missesCache = true
@@ -325,7 +328,7 @@ struct ClassicBuildOperation: EngineOperation {
       let before = image.map { node.engine.initialFileSystem(of: $0) } ?? FileTree()
       var after = before
       do throws(FileError) {
-        if !after.isDirectory(directory) { try after.makeDirectory(directory, parents: true, at: now) }
+        if !after.isDirectory(directory) { try after.makeDirectory(directory, createsParents: true, at: now) }
       } catch {
         throw ClassicBuildError("Cannot mkdir: \(directory) is not a directory")
       }
@@ -345,7 +348,7 @@ struct ClassicBuildOperation: EngineOperation {
     let made = base.makeChildImage(
       layer: layer, config: config, step: commandLine, author: author, dockerVersion: EngineBuildInfo.version, at: now)
     let sealed = made.withComputedID()
-    node.updateEngine(at: now) { engine, out in
+    node.mutateEngine(at: now) { engine, out in
       engine.storeImage(sealed)
       engine.emitEvent("create", ofImage: sealed.id, at: now, into: &out)
     }
@@ -365,7 +368,7 @@ struct ClassicBuildOperation: EngineOperation {
         buildStepCommand: commandLine, on: image, environment: environment, network: request.networkMode,
         hosts: request.extraHosts)
       do throws(APIError) {
-        container = try node.callEngine(at: now) { engine, out throws(EngineError) in
+        container = try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
           try engine.createBuildStepContainer(spec, at: now, into: &out)
         }
       } catch {
@@ -380,7 +383,7 @@ struct ClassicBuildOperation: EngineOperation {
     _ container: ContainerID, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
     let now = context.now
-    node.updateEngine(at: now) { engine, out in
+    node.mutateEngine(at: now) { engine, out in
       try? engine.removeContainer(.id(container), force: true, withVolumes: true, at: now, into: &out)
     }
     sendText(" ---> Removed intermediate container \(container.short)\n", &context)
@@ -404,7 +407,7 @@ struct ClassicBuildOperation: EngineOperation {
     let container = try createStepContainer(command: tokens, environment: environment, &context, on: &node)
     let now = context.now
     do throws(APIError) {
-      try node.callEngine(at: now) { engine, out throws(EngineError) in
+      try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
         _ = try engine.attachClient(to: .id(container), at: now, into: &out)
         try engine.startContainer(.id(container), at: now, into: &out)
       }
@@ -427,7 +430,7 @@ struct ClassicBuildOperation: EngineOperation {
     }
     let now = context.now
     let layer = node.mutateEngineAndDeliverEvents(at: now) { engine, _ in
-      try? engine.makeLayer(of: .id(container), at: now)
+      try? engine.makeLayerFromChanges(of: .id(container), at: now)
     }
     commitImage(adding: layer, command: commandLine, at: now, on: &node)
     if request.removes { removeStepContainer(container, &context, on: &node) }
@@ -499,7 +502,7 @@ struct ClassicBuildOperation: EngineOperation {
     for tag in request.tags {
       guard let reference = try? ImageReference(tag) else { continue }
       do throws(APIError) {
-        try node.callEngine(at: now) { engine, out throws(EngineError) in
+        try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
           try engine.tagImage(image.id.description, as: reference, at: now, into: &out)
         }
       } catch {

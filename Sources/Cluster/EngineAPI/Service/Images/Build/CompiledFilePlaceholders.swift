@@ -19,16 +19,16 @@ struct CompiledFilePlaceholders {
       return
     }
     let commands = image.history.map(\.createdBy)
-    func imageHistoryRunsAny(ofTools tools: [String]) -> Bool {
+    func historyMentionsAnyTool(in tools: [String]) -> Bool {
       commands.contains { command in tools.contains(where: command.includes) }
     }
-    isFolder = imageHistoryRunsAny(ofTools: [
+    isFolder = historyMentionsAnyTool(in: [
       "npm run", "npm build", "yarn", "pnpm", "npx ", "dotnet publish", "dotnet build",
     ])
     let compilers = [
       "go build", "go install", "cargo build", "gcc ", "g++ ", "make", "mvn ", "mvnw", "gradle", "javac ", "rustc ",
     ]
-    if !isFolder, !imageHistoryRunsAny(ofTools: compilers) { return nil }
+    if !isFolder, !historyMentionsAnyTool(in: compilers) { return nil }
   }
 
   /// Creates a placeholder file, or a directory with one file, for each `COPY` source that does not exist.
@@ -43,7 +43,7 @@ struct CompiledFilePlaceholders {
       let name = String(path.split(separator: "/").last ?? "")
       let isOneFile = !isFolder || name.contains(".")
       let parent = isOneFile ? folder : path
-      try? files.makeDirectory(parent, parents: true, at: now)
+      try? files.makeDirectory(parent, createsParents: true, at: now)
       let file = isOneFile ? path : path + "/index.html"
       try? files.write(
         file, contents: Array((isOneFile ? "" : "<h1>\(name)</h1>\n").utf8), mode: isOneFile ? 0o755 : 0o644, at: now)

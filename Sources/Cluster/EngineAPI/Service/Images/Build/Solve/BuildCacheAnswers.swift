@@ -39,7 +39,7 @@ extension SimulatedAPIResponse {
       ]
       return record.lastUsed <= until && facts.allSatisfy { name, value in filters[name].allSatisfy(value.includes) }
     }
-    node.updateEngine(at: now) { engine, _ in for entry in expired { engine.buildCache.remove(entry.key) } }
+    node.mutateEngine(at: now) { engine, _ in for entry in expired { engine.buildCache.remove(entry.key) } }
     let ids = expired.map { BuildCache.recordID(forCacheKey: $0.key) }
     return .jsonResponse { writer in
       writer.object { writer in

@@ -21,7 +21,7 @@ extension BuildKitBuildOperation {
         of: try graph.resolveSource(from: from, inStage: number), readingPaths: copy.paths, on: node.engine)
       try copy.copyFiles(from: source, at: context.now)
       let key = stage.cacheKey(afterStepWithInputs: copy.cacheKeyInputs)
-      if reuseCachedLayer(cacheKey: key, historyText: copy.history, &context, on: &node) { return }
+      if tryReuseCachedLayer(cacheKey: key, historyText: copy.history, &context, on: &node) { return }
       commitLayer(
         Image.Layer(from: before, to: copy.files), cacheKey: key, historyText: copy.history, &context, on: &node)
     case .arg(let pairs):
@@ -55,7 +55,7 @@ extension BuildKitBuildOperation {
   ) throws(BuildKitError) {
     let config = stage.configEditor.config
     let key = stage.cacheKey(afterStepWithInputs: [history, config.user])
-    if reuseCachedLayer(cacheKey: key, historyText: history, &context, on: &node) { return }
+    if tryReuseCachedLayer(cacheKey: key, historyText: history, &context, on: &node) { return }
     let before = stage.files
     var after = before
     let owner = try? UserIdentity(config.user, in: before)
@@ -85,7 +85,7 @@ extension BuildKitBuildOperation {
       }
       try run.addMount(mount, sourceFiles: files, secret: order.secrets[mount.id], at: context.now)
     }
-    if reuseCachedLayer(cacheKey: run.key, historyText: run.history, &context, on: &node) { return }
+    if tryReuseCachedLayer(cacheKey: run.key, historyText: run.history, &context, on: &node) { return }
     // A command that fails to start also needs cleaning up.
     defer { running = run }
     try run.startContainer(buildOptions: order.options, at: context.now, on: &node)
@@ -107,13 +107,13 @@ extension BuildKitBuildOperation {
     return names.isEmpty || names.lowercased().split(separator: ",").contains(graph.stages[number].name[...])
   }
 
-  private mutating func reuseCachedLayer(
+  private mutating func tryReuseCachedLayer(
     cacheKey key: String, historyText history: String, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) -> Bool {
     let now = context.now
     guard !ignoresCache,
       let record = node.mutateEngineAndDeliverEvents(
-        at: now, { engine, _ in engine.buildCache.recordMarkingAsUsed(forKey: key, at: now) }),
+        at: now, { engine, _ in engine.buildCache.lookUpAndMarkUsed(key: key, at: now) }),
       case .layer(let layer) = record.content
     else { return false }
     stage.addLayer(layer, cacheKey: key, historyText: history, createdAt: record.created)
@@ -126,7 +126,7 @@ extension BuildKitBuildOperation {
     on node: inout SwarmNode
   ) {
     let now = context.now
-    node.updateEngine(at: now) { engine, _ in
+    node.mutateEngine(at: now) { engine, _ in
       engine.buildCache.insert(.layer(layer), as: key, description: history, at: now)
     }
     stage.addLayer(layer, cacheKey: key, historyText: history, createdAt: now)

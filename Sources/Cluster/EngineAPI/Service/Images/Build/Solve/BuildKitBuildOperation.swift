@@ -88,7 +88,7 @@ struct BuildKitBuildOperation: EngineOperation {
     _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) {
     guard case .notice(let notice) = operationEvent else { return }
-    if sources.tryHandlePullNotice(notice) || running?.handleNoticeAndCheckIfExited(notice, &context) == true {
+    if sources.tryHandlePullNotice(notice) || running?.hasExitedAfterHandling(notice, &context) == true {
       processWorkQueue(&context, on: &node)
     }
   }
@@ -104,7 +104,7 @@ struct BuildKitBuildOperation: EngineOperation {
       while running == nil, !context.isFinished {
         let next = workQueue.removeFirst()
         lines = next.lines
-        if let rest = try executeWorkItem(next.chore, &context, on: &node) { return prependWorkItem(rest) }
+        if let rest = try executeReturningRetryItem(next.chore, &context, on: &node) { return prependWorkItem(rest) }
       }
     } catch {
       endBuild(with: .failed(BuildKitError(error.message, lines: lines)), &context, on: &node)
@@ -114,7 +114,7 @@ struct BuildKitBuildOperation: EngineOperation {
   private mutating func prependWorkItem(_ workItem: WorkItem) { workQueue.insert((workItem, lines), at: 0) }
 
   /// Executes a work item. Returns the item to retry if it has to wait.
-  private mutating func executeWorkItem(
+  private mutating func executeReturningRetryItem(
     _ workItem: WorkItem, _ context: inout EngineOperationContext, on node: inout SwarmNode
   ) throws(BuildKitError) -> WorkItem? {
     switch workItem {
@@ -125,11 +125,12 @@ struct BuildKitBuildOperation: EngineOperation {
       }
       context.sendBuildEvents(.done())
     case .fetch(let reference, let reportedLayers):
-      return try reportLayerProgress(of: reference, reportedLayers: reportedLayers, &context, on: node.engine)
+      return try reportLayersReturningRetryItem(
+        of: reference, reportedLayers: reportedLayers, &context, on: node.engine)
     case .beginStage(let number): try beginStage(index: number, &context, on: node.engine)
     case .enterStage: try initializeStageFromBase(&context, on: &node)
     case .step(let instruction, let isTrigger):
-      if let missing = try graph.resolveSources(of: instruction, inStage: number).first(where: isUnreportedImage) {
+      if let missing = try graph.resolveSources(of: instruction, inStage: number).first(where: needsPullProgressStep) {
         prependWorkItem(workItem)
         beginPullProgressStep(for: missing, title: "FROM", &context, on: node.engine)
         break
@@ -176,7 +177,7 @@ struct BuildKitBuildOperation: EngineOperation {
     guard case .image = plan.base else { return }
     count.total += 1
     let title = numberedTitleOfNextStep("FROM")
-    if isUnreportedImage(plan.base) { beginPullProgressStep(for: plan.base, title: title, &context, on: engine) }
+    if needsPullProgressStep(plan.base) { beginPullProgressStep(for: plan.base, title: title, &context, on: engine) }
   }
 
   private mutating func initializeStageFromBase(_ context: inout EngineOperationContext, on node: inout SwarmNode)
@@ -184,7 +185,7 @@ struct BuildKitBuildOperation: EngineOperation {
   {
     stage = try sources.makeStage(basedOn: graph.stages[number].base, on: node.engine)
     // A stage inherits the build arguments of its base stage.
-    arguments.beginStage()
+    arguments.resetForNewStage()
     for pair in stage.configEditor.arguments {
       arguments.declareArgument(pair.name, defaultValue: pair.value, isGlobal: false)
     }
@@ -212,7 +213,7 @@ struct BuildKitBuildOperation: EngineOperation {
 
   // MARK: Images
 
-  private func isUnreportedImage(_ source: BuildStageGraph.StageInput) -> Bool {
+  private func needsPullProgressStep(_ source: BuildStageGraph.StageInput) -> Bool {
     if case .image = source { !announced.contains(source) } else { false }
   }
 
@@ -228,7 +229,7 @@ struct BuildKitBuildOperation: EngineOperation {
     context.sendBuildEvents(.step("\(title) \(reference.canonical)"))
   }
 
-  private func reportLayerProgress(
+  private func reportLayersReturningRetryItem(
     of reference: ImageReference, reportedLayers: Int, _ context: inout EngineOperationContext, on engine: Engine
   ) throws(BuildKitError) -> WorkItem? {
     let isOnItsWay = try sources.isPulling(reference)
@@ -265,21 +266,21 @@ struct BuildKitBuildOperation: EngineOperation {
     let now = context.now
     let id = "sha256:\(image.id)"
     guard let written = order.names else {
-      node.updateEngine(at: now) { engine, _ in
+      node.mutateEngine(at: now) { engine, _ in
         engine.buildCache.insert(.image(image), as: id, description: "result \(id)", at: now)
       }
       return id
     }
     context.sendBuildEvents(
       .step("exporting to image"), .progress("exporting layers"), .progress("writing image \(id)"))
-    node.updateEngine(at: now) { engine, out in
+    node.mutateEngine(at: now) { engine, out in
       if (try? engine.findImage(id)) == nil { engine.storeImage(image) }
       engine.emitEvent("create", ofImage: image.id, at: now, into: &out)
     }
     for name in written {
       do throws(APIError) {
         let reference = try ImageReference(name, tag: "")
-        try node.callEngine(at: now) { engine, out throws(EngineError) in
+        try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
           try engine.tagImage(id, as: reference, at: now, into: &out)
         }
         context.sendBuildEvents(.progress("naming to \(reference.canonical)"))
@@ -292,7 +293,7 @@ struct BuildKitBuildOperation: EngineOperation {
       context.sendBuildEvents(
         .progress("Runs on \(BuildStageGraph.platform) like all images of a lab, though built for \(platform)"))
     }
-    if let behaviour = node.engine.simulatedBehaviourOrigin(of: image, named: []) {
+    if let behaviour = node.engine.behaviourSourceOfBuiltImage(image, tags: []) {
       context.sendBuildEvents(.progress(behaviour.message))
     }
     context.sendBuildEvents(.done())

@@ -52,7 +52,7 @@ struct BuildKitFileSources: Sendable {
   }
 
   func cancelPulls(at now: Instant, on node: inout SwarmNode) {
-    for pull in pulls.values { node.updateEngine(at: now) { engine, _ in engine.cancelPull(pull) } }
+    for pull in pulls.values { node.mutateEngine(at: now) { engine, _ in engine.cancelPull(pull) } }
   }
 
   /// Returns a new build stage that starts from the given image, earlier stage or build context.
@@ -89,6 +89,6 @@ struct BuildKitFileSources: Sendable {
     -> FileTree
   {
     if case .folder(let name) = source { return folders[name] ?? FileTree() }
-    return try makeStage(basedOn: source, on: engine).fileTreeWithCompilerPlaceholders(at: paths)
+    return try makeStage(basedOn: source, on: engine).fileTreeAddingCompilerOutputs(at: paths)
   }
 }

@@ -104,12 +104,12 @@ struct BuildKitRunStep: Sendable {
       network: network ?? options["force-network-mode"] ?? "", hosts: hosts,
       hostname: "buildkitsandbox")
     do throws(APIError) {
-      let container = try node.callEngine(at: now) { engine, out throws(EngineError) in
+      let container = try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
         engine.storeImage(image)
         return try engine.createBuildStepContainer(spec, at: now, into: &out)
       }
       self.container = container
-      try node.callEngine(at: now) { engine, out throws(EngineError) in
+      try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
         _ = try engine.attachClient(to: .id(container), at: now, into: &out)
         try engine.startContainer(.id(container), at: now, into: &out)
       }
@@ -119,7 +119,7 @@ struct BuildKitRunStep: Sendable {
   }
 
   /// Forwards the command's output to the client, or records its exit code. Returns whether the command has exited.
-  mutating func handleNoticeAndCheckIfExited(
+  mutating func hasExitedAfterHandling(
     _ notice: EngineClientNotification, _ context: inout EngineOperationContext
   ) -> Bool {
     switch notice {
@@ -141,7 +141,10 @@ struct BuildKitRunStep: Sendable {
     guard let exitCode, let container else { return nil }
     if exitCode != 0 { throw processFailureError("exit code: \(exitCode)") }
     let left = node.mutateEngineAndDeliverEvents(at: now) { engine, _ in
-      try? (layer: engine.makeLayer(of: .id(container), at: now), files: engine.files(of: .id(container), at: now))
+      try? (
+        layer: engine.makeLayerFromChanges(of: .id(container), at: now),
+        files: engine.files(of: .id(container), at: now)
+      )
     }
     guard let left else { throw processFailureError("its container was removed") }
     for (path, mount) in mounts where mount.kind == .cache {
@@ -149,7 +152,7 @@ struct BuildKitRunStep: Sendable {
       copy.keepsOwners = true
       var kept = FileTree()
       _ = try? copy.copyPathReturningDigest(path, to: "/", into: &kept, at: now)
-      node.updateEngine(at: now) { engine, _ in
+      node.mutateEngine(at: now) { engine, _ in
         engine.buildCache.insert(.folder(kept), as: mount.cacheKey, description: "cached mount \(path)", at: now)
       }
     }
@@ -165,7 +168,7 @@ struct BuildKitRunStep: Sendable {
 
   /// Removes the step's container and temporary image.
   func cleanUp(at now: Instant, on node: inout SwarmNode) {
-    node.updateEngine(at: now) { engine, out in
+    node.mutateEngine(at: now) { engine, out in
       if let container {
         try? engine.removeContainer(.id(container), force: true, withVolumes: true, at: now, into: &out)
       }

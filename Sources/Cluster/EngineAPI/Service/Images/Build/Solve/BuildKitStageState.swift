@@ -35,7 +35,7 @@ struct BuildKitStageState: Sendable {
   var files: FileTree { FileTree(layers) }
 
   /// Returns the stage's file tree, with a placeholder file at each of `paths` that a compiler would have produced.
-  func fileTreeWithCompilerPlaceholders(at paths: [String]) -> FileTree {
+  func fileTreeAddingCompilerOutputs(at paths: [String]) -> FileTree {
     var files = files
     CompiledFilePlaceholders(of: layers == base.layers && !base.isLocallyCreated && !hasRun ? base : image)?
       .addPlaceholders(
