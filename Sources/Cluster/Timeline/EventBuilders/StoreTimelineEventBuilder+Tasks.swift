@@ -111,7 +111,7 @@ extension StoreTimelineEventBuilder {
       let verb = task.status.state == .failed ? "fails" : "is rejected"
       let isUnfit = task.status.error == "assigned node no longer meets constraints"
       return TimelineEvent(
-        .failure, "\(label) \(verb) on \(node): \(task.status.error).\(lastLogLineSentence(of: task))",
+        .failure, "\(label) \(verb) on \(node): \(task.status.error).\(lastLogLineMessage(of: task))",
         about: [node] + [task.serviceID?.description].compactMap { $0 }, keys: end,
         because: isUnfit ? [.init(.labels, node)] : restart)
     case .new, .pending, .assigned, .accepted, .ready, .remove: return nil
@@ -122,7 +122,7 @@ extension StoreTimelineEventBuilder {
     task.nodeID.flatMap { roster.host(of: $0, in: new, world: world) }
   }
 
-  private func lastLogLineSentence(of task: SwarmTask) -> String {
+  private func lastLogLineMessage(of task: SwarmTask) -> String {
     guard let host = host(of: task),
       let log = world[host].containerID(of: task.id).flatMap({ world[host].engine.container($0)?.log }),
       let line = log.retainedLines(from: max(0, log.endNumber - 1)).last?.text.trimmed(), !line.isEmpty
