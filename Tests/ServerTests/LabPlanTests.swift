@@ -1,5 +1,7 @@
 import EngineTypes
+import Personas
 import SimBase
+import SimServers
 import Testing
 
 @testable import LabStore
@@ -15,6 +17,18 @@ import Testing
   @Test("a plan is read back unchanged, even with the largest seed")
   func roundTrip() {
     let plan = LabPlanTests.plan(3)
+    #expect(LabConfiguration(json: plan.json) == plan)
+  }
+
+  @Test("the behaviours of an experiment's stand-ins are read back unchanged")
+  func standIns() {
+    var plan = LabPlanTests.plan(1)
+    var proxy = StandInBehavior(needs: [.init(hosts: ["a", "b"], quorum: 2)], startup: .milliseconds(1_500))
+    proxy.routes = [
+      .init(host: "shop.test", path: "/api", need: .init(hosts: ["api"])),
+      .init(host: nil, path: "/", need: .init(hosts: ["web"])),
+    ]
+    plan.catalog.standIns = ["app_proxy": proxy, "app_db": StandInBehavior()]
     #expect(LabConfiguration(json: plan.json) == plan)
   }
 

@@ -1,6 +1,7 @@
 import Engine
 import EngineTypes
 import SimBase
+import SimServers
 import Workloads
 import YAML
 
@@ -15,6 +16,8 @@ public struct ImagePersonaCatalog: Sendable, Equatable {
 
   /// Overrides for the time that a server takes to start listening, by persona name.
   public var startups: SortedMap<String, Duration> = [:]
+  /// How the containers of swarm services behave in an experiment, by service name.
+  public var standIns: SortedMap<String, StandInBehavior> = [:]
   /// Additional images that every node has from the start.
   public var preloaded: [String] = []
   /// The addresses of simulated servers outside the cluster, such as file servers and log collectors. Each is `HOST` or
@@ -42,6 +45,7 @@ public struct ImagePersonaCatalog: Sendable, Equatable {
     var engine = EngineConfig()
     var library = ImagePersonaLibrary(userPersonas: entries.map(\.persona), isStrict: isStrict)
     library.startups = startups
+    library.standIns = standIns
     engine.library = Shared(library)
     engine.preinstalledImages =
       entries.flatMap(\.preloadedReferences) + preloaded.compactMap { try? ImageReference($0) }

@@ -29,6 +29,8 @@ public struct ImagePersonaLibrary: Sendable {
 
   /// Overrides of the server startup time, by persona name.
   public var startups: SortedMap<String, Duration> = [:]
+  /// How the containers of swarm services behave in an experiment, by service name.
+  public var standIns: SortedMap<String, StandInBehavior> = [:]
 
   /// Creates a library of the built-in personas and the given user-defined personas.
   public init(userPersonas own: [Persona] = [], isStrict: Bool = false) {

@@ -4,6 +4,7 @@ import HTTP
 import OSSupport
 import Personas
 import SimBase
+import SimServers
 
 /// A lab's configuration. It is fixed when the lab is created, and stored in the lab's folder as `lab.json`.
 public struct LabConfiguration: Sendable, Equatable {
@@ -121,6 +122,12 @@ extension LabConfiguration {
           }
         }
       }
+      if !catalog.standIns.isEmpty {
+        $0.field("standIns") {
+          $0.array(Array(catalog.standIns)) { writer, standIn in standIn.value.write(service: standIn.key, to: &writer)
+          }
+        }
+      }
       if !catalog.files.isEmpty {
         $0.field("personas") {
           $0.array(catalog.files) { writer, file in
@@ -182,6 +189,10 @@ extension LabConfiguration {
     catalog.outsideServers = (document["outsideServers"].array ?? []).compactMap(\.string)
     for startup in document["startups"].array ?? [] {
       catalog.startups[startup["persona"].string ?? ""] = startup["span"].string.flatMap { Duration(parsing: $0) }
+    }
+    for standIn in document["standIns"].array ?? [] {
+      guard let service = standIn["service"].string else { return nil }
+      catalog.standIns[service] = StandInBehavior(json: standIn)
     }
     self.init(
       name: name, seed: seed, nodes: read, managers: Int(managers), speed: speed, block: Int(block), catalog: catalog)

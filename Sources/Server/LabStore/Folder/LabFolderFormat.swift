@@ -10,7 +10,7 @@ import SimBase
 /// | 2 | `lab.json` with its format; `disks`, the lab's state (`StateFile`); `start`, the state that the present epoch began with; `journal`, with all epochs in sequence |
 /// | 3 | the same; the state also has the machines that were added after the lab was created |
 /// | 4 | the same; mounts and containers may have more settings (`Archive.field(_:adding:)`), `lab.json` says in which format the lab was made and where its containers are real, and the journal has what a real engine reported |
-/// | 5 | the journal has one epoch and a size limit; logs are stored in segments, blobs with a `ErrorCorrectingChecksum`; `disks.length`; `lab.json` has `tlsSecret` and a copy, `lab.json.copy`; the files of a node's prompt are the node's, and the journal has their changes; the state has more kinds of faults, nodes' changed addresses and the files of outside servers; `lab.json` may have `startups`, `preloadedImages` and `outsideServers` |
+/// | 5 | the journal has one epoch and a size limit; logs are stored in segments, blobs with a `ErrorCorrectingChecksum`; `disks.length`; `lab.json` has `tlsSecret` and a copy, `lab.json.copy`; the files of a node's prompt are the node's, and the journal has their changes; the state has more kinds of faults, nodes' changed addresses and the files of outside servers; `lab.json` may have `startups`, `standIns`, `preloadedImages` and `outsideServers` |
 /// | 6 | the same; the journal's writes to a node's files may set attributes alone; the volume at a node container's data root stays empty, and a stale copy from it is set aside (`SwarmNode.setAsideStaleSwarmState`) |
 public enum LabFolderFormat {
   /// The format that this build writes.

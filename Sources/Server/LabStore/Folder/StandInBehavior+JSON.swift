@@ -1,0 +1,45 @@
+import EngineTypes
+import SimBase
+import SimServers
+
+/// The form of a behaviour in the `standIns` list of `lab.json`.
+extension StandInBehavior {
+  init(json: JSON) {
+    self.init(
+      needs: (json["needs"].array ?? []).map { Need(json: $0) },
+      startup: json["startupNanoseconds"].int.map { Duration.nanoseconds($0) })
+    routes = (json["routes"].array ?? []).map {
+      Route(host: $0["host"].string, path: $0["path"].string ?? "/", need: Need(json: $0["need"]))
+    }
+  }
+
+  func write(service: String, to writer: inout JSONWriter) {
+    writer.object {
+      $0.field("service", service)
+      if let startup { $0.field("startupNanoseconds", Int(startup.nanoseconds)) }
+      $0.field("needs") { $0.array(needs) { writer, need in need.write(to: &writer) } }
+      $0.field("routes") {
+        $0.array(routes) { writer, route in
+          writer.object {
+            if let host = route.host { $0.field("host", host) }
+            $0.field("path", route.path)
+            $0.field("need") { route.need.write(to: &$0) }
+          }
+        }
+      }
+    }
+  }
+}
+
+extension StandInBehavior.Need {
+  fileprivate init(json: JSON) {
+    self.init(hosts: (json["hosts"].array ?? []).compactMap(\.string), quorum: json["quorum"].int.map { Int($0) })
+  }
+
+  fileprivate func write(to writer: inout JSONWriter) {
+    writer.object {
+      $0.field("hosts", hosts)
+      if let quorum { $0.field("quorum", quorum) }
+    }
+  }
+}
