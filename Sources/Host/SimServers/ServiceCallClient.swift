@@ -31,7 +31,15 @@ struct ServiceCallClient: Sendable {
   }
 
   private var calls: SortedMap<Int, InFlightServiceCall> = [:]
-  private var last = 0
+  private var last: Int
+  private let lookupKind: DNSLookup.Kind
+
+  /// Creates a client whose call IDs follow `lastCallID`. Two clients in one program need different IDs and kinds of
+  /// lookup, so that each recognizes its own events.
+  init(lastCallID: Int = 0, lookupKind: DNSLookup.Kind = .host) {
+    last = lastCallID
+    self.lookupKind = lookupKind
+  }
 
   /// The earliest timeout of the calls in flight. A linear search is enough, because there are few.
   var nextDeadline: Instant? { calls.isEmpty ? nil : calls.reduce(.distantFuture) { min($0, $1.value.deadline) } }
@@ -76,7 +84,7 @@ struct ServiceCallClient: Sendable {
     if let address = IPv4Address(String(name)) {
       out.post(.dial(.outgoing(last), to: SocketAddress(address, port)))
     } else {
-      let question = DNSLookup(String(name))
+      let question = DNSLookup(String(name), lookupKind)
       // One DNS query serves all calls that are waiting for the same name.
       if !calls.contains(where: { $0.value.host == question }) { out.post(.resolve(question)) }
       began.host = question

@@ -48,6 +48,9 @@ extension WebServer {
       var page = site.style.errorPage(forStatus: 301, server: site.server ?? site.style.server)
       page.headers.append(.init("Location", PlaceholderTemplate("http://{header:Host|localhost}\(name)/")))
       sendReply(page, templateContext: context, on: socket, into: &out)
+    } else if site.standIn != nil {
+      // The real image has files that the lab's lacks.
+      sendReply(Self.standInPage, templateContext: context, on: socket, into: &out)
     } else {
       sendErrorPage(
         status: name == "/" && site.style == .nginx ? 403 : 404, templateContext: context, on: socket, into: &out)

@@ -35,6 +35,7 @@ struct WebServer: Sendable {
   var requestCount = 0
   var clock = DateHeaderCache()
   var proxy: ReverseProxyState?
+  var dependencies = DependencyChecker()
   /// The most recently served file, cached because most sites get repeated requests for it.
   var lastFile: CachedStaticFile?
 
@@ -43,12 +44,19 @@ struct WebServer: Sendable {
     proxy = site.proxy.map { ReverseProxyState(config: $0) }
   }
 
-  var nextDeadline: Instant? { earliest(earliest(deadlines.first?.instant, caller.nextDeadline), proxy?.nextDeadline) }
+  var nextDeadline: Instant? {
+    let calls = earliest(caller.nextDeadline, dependencies.nextDeadline)
+    return earliest(earliest(deadlines.first?.instant, calls), proxy?.nextDeadline)
+  }
 
   mutating func step(
     _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetworkProgramAction>
   ) {
+    if site.standIn != nil {
+      if DependencyChecker.owns(event) { return handleDependencyEvent(event, in: context, at: now, into: &out) }
+      if case .due = event { handleDependencyEvent(event, in: context, at: now, into: &out) }
+    }
     if proxy != nil, tryHandleProxyEvent(event, in: context, at: now, into: &out) { return }
     switch event {
     case .accepted(let socket, let port, let remote):
@@ -153,10 +161,22 @@ struct WebServer: Sendable {
     _ request: HTTPWireMessage, on socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetworkProgramAction>
   ) {
-    var templateContext = TemplateRenderingContext(
+    let templateContext = TemplateRenderingContext(
       programEnvironment: context, now: now, request: request, remote: connections[existing: socket].remote,
       number: requestCount)
     if proxy != nil { return routeProxyRequest(templateContext, on: socket, into: &out) }
+    if answerAsStandIn(templateContext, on: socket, into: &out) { return }
+    routeRequest(templateContext, on: socket, into: &out)
+  }
+
+  /// Answers a request from the first matching route, the registry or the static files.
+  mutating func routeRequest(
+    _ requestContext: TemplateRenderingContext, on socket: SocketNumber, into out: inout Outbox<NetworkProgramAction>
+  ) {
+    guard let request = requestContext.request else { return }
+    var templateContext = requestContext
+    let context = requestContext.programEnvironment
+    let now = requestContext.now
     let path = WebServer.decodedPath(of: request)
     let method = request.method
     var allowed: [String] = []
@@ -174,7 +194,7 @@ struct WebServer: Sendable {
         return
       }
       exchanges[socket] = PendingHTTPExchange(
-        request: request, route: route, results: parts, number: requestCount,
+        request: request, route: route, results: parts, number: requestContext.number,
         delayEndTime: pause > .zero ? now + pause : nil)
       if pause > .zero {
         scheduleTimer(for: socket, at: now + pause)

@@ -31,6 +31,8 @@ public struct WebServerDefinition: Hashable, Sendable {
   /// Whether this site was created by reloading the configuration of a running proxy. If so, an invalid configuration
   /// does not stop the container.
   public var isReloaded: Bool = false
+  /// What the server needs in order to answer, in an experiment; nil for a server that needs nothing.
+  public var standIn: StandInBehavior?
 
   public init(
     _ style: WebServerFlavor = .go, routes: [HTTPServerRoute] = [], folder: StaticFileDirectory? = nil,
