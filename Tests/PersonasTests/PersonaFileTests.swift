@@ -19,6 +19,17 @@ struct PersonaFileTests {
     return nil
   }
 
+  @Test(
+    "a persona that starts from a proxy is that proxy, whatever its own tag",
+    arguments: [
+      ("caddy", ReverseProxyKind.caddy), ("haproxy:2.8", .haproxy), ("nginx:1.27-alpine", .nginx),
+      ("traefik:v2.11", .traefik(major: 2)), ("traefik", .traefik(major: 3)),
+    ])
+  func fromProxy(base: String, kind: ReverseProxyKind) throws {
+    let persona = try entry(#"{"image": "shop/edge:1.0", "from": "\#(base)"}"#).persona
+    #expect(ImagePersonaLibrary(userPersonas: [persona]).persona(named: "shop/edge", tag: "1.0").proxyKind == kind)
+  }
+
   @Test("a persona file defines an image's metadata, container defaults and behaviour")
   func whole() throws {
     let entry = try entry(

@@ -41,11 +41,10 @@ struct ImagePersonaYAMLParser {
       throw document.validationError("`image` is missing: the name of the image that this describes.")
     }
     let reference = try self.parseImageReference(image)
-    if let base = fields["from"] {
-      do { persona = try ImagePersonaLibrary(isStrict: true).persona(for: try self.parseImageReference(base)) } catch {
-        throw base.validationError(
-          "no built-in image has this name; there are \(ImagePersonaLibrary.builtInNames.joined(separator: ", ")).")
-      }
+    if let base = fields["from"] { persona = try basePersona(base) }
+    // Traefik's version decides how its configuration is read, and the tag of another image does not give it.
+    if persona.name == "traefik", persona.release == nil, reference.lastComponent != "traefik" {
+      persona.release = "3.0.0"
     }
     persona.name = reference.familiarName
     persona.tags = try fields["tags"]?.stringValues() ?? []
@@ -60,6 +59,19 @@ struct ImagePersonaYAMLParser {
     } else if persona.layers.isEmpty {
       persona.layers = [Persona.Layer("\(reference.familiar) own", size: 8_000_000)]
     }
+  }
+
+  /// Returns the built-in image that `from` names. Caddy and HAProxy are known only by name, so a strict library lacks
+  /// them.
+  private func basePersona(_ field: YAMLField) throws(YAMLFileError) -> Persona {
+    let proxies = ["caddy", "haproxy"]
+    let reference = try parseImageReference(field)
+    let library = ImagePersonaLibrary(isStrict: !proxies.contains(reference.familiarName))
+    guard let base = try? library.persona(for: reference) else {
+      let names = (ImagePersonaLibrary.builtInNames + proxies).sorted()
+      throw field.validationError("no built-in image has this name; there are \(names.joined(separator: ", ")).")
+    }
+    return base
   }
 
   private func preloadedReferences(_ fields: YAMLMappingFields) throws(YAMLFileError) -> [ImageReference] {

@@ -1,5 +1,6 @@
 import Shell
 import SimBase
+import SimServers
 
 extension Persona {
   /// The user ID and home directory of the account that each official image creates for its server. Source: the images'
@@ -26,7 +27,7 @@ extension Persona {
         try? tree.setOwner(of: path, user: UInt32(clamping: own.userID), group: UInt32(clamping: own.groupID))
       }
     }
-    if name != "nginx" { return }
+    if name != "nginx", proxyKind != .nginx { return }
     for path in ["/etc/nginx/conf.d", "/var/log/nginx"] {
       try? tree.makeDirectory(path, createsParents: true, at: .zero)
     }
