@@ -13,6 +13,8 @@ struct HealthProbe: Sendable {
   let timeoutAt: Instant
   var process: SimulatedProcess?
   var output: [UInt8] = []
+  /// A command of the probe that the lab could not run.
+  var missingFeature: String?
   /// The maximum number of output bytes reported. Source: moby/moby `daemon/health.go` (`maxOutputLen`).
   static let outputLimit = 4_096
 
@@ -89,6 +91,15 @@ extension Engine {
         for: disk.containers[existing: containerNumber], containerNumber: containerNumber, tty: false, at: now)
       var launch = try resolveCommandLine(
         probe.command, in: containerNumber, workingDirectory: setting.directory, at: now)
+      if standIn(of: containerNumber) != nil, setting.persona.value.runsAnything {
+        // An unknown image would let any command succeed, even while its server hangs.
+        var persona = setting.persona.value
+        persona.runsAnything = false
+        setting.persona = Shared(persona)
+        if (try? persona.resolveCommand(probe.command, isMainProcess: false)) == nil {
+          recordFailedCommand("\(probe.command.first ?? ""): not found", of: .probe(containerNumber))
+        }
+      }
       if !config.behavesAsInFormat1, !runsOnRealDocker(containerNumber) {
         // A server binary used as a health check, such as `traefik healthcheck`, must report and exit rather than
         // serve.
@@ -107,6 +118,7 @@ extension Engine {
       stepProcess(.probe(containerNumber), input: .endOfInput, at: now, into: &out)
     } catch {
       let text = "OCI runtime exec failed: exec failed: unable to start container process: \(error.message)"
+      recordFailedCommand(error.message, of: .probe(containerNumber))
       endHealthProbe(of: containerNumber, exitCode: -1, outputPrefix: text, at: now, into: &out)
     }
   }
@@ -116,10 +128,12 @@ extension Engine {
     into out: inout Outbox<EngineClientNotification>
   ) {
     guard let probe = memory.running[existing: containerNumber].probe else { return }
+    let substitute = substituteHealthResult(of: containerNumber, probe: probe, exitCode: code)
     // The check may have failed on a 501 from the simulated proxy where the real proxy would have succeeded.
-    let isExcused = code > 0 && runningProxyConfig(of: containerNumber)?.unmodelledFeatures.isEmpty == false
+    let isExcused =
+      substitute == nil && code > 0 && runningProxyConfig(of: containerNumber)?.unmodelledFeatures.isEmpty == false
     let note = isExcused ? "swarmlab: taken as passed, as this proxy is not fully modelled" : note
-    var code = code
+    var code = substitute ?? code
     if code == 0 || isExcused { code = memory.running[existing: containerNumber].failsProbes ? 1 : 0 }
     endChildCommands(of: .probe(containerNumber))
     memory.running[existing: containerNumber].probe = nil

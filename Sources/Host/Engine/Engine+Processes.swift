@@ -36,6 +36,7 @@ extension Engine {
         inputs += performActionReturningInputs(action, of: owner, at: now, into: &out)
       }
     }
+    if case .main(let number) = owner { substituteMainProcessIfStuck(of: number, at: now) }
     enforceMemoryLimit(owner, at: now, into: &out)
   }
 
@@ -137,7 +138,9 @@ extension Engine {
       if let (number, _) = containerAndFileSystemUse(of: owner) { recordOutOfMemory(number, at: now, into: &out) }
     case .exit(let code):
       switch owner {
-      case .main(let number): recordMainProcessExit(of: number, exitCode: code, at: now)
+      case .main(let number):
+        if trySubstituteMainProcess(of: number, exitCode: code, at: now) { break }
+        recordMainProcessExit(of: number, exitCode: code, at: now)
       case .probe(let number): endHealthProbe(of: number, exitCode: code, outputPrefix: nil, at: now, into: &out)
       case .exec(let exec): endExec(execNumber: exec, exitCode: code, at: now, into: &out)
       }
@@ -162,7 +165,10 @@ extension Engine {
     let name = command.arguments.first?.split(separator: "/").last.map(String.init) ?? ""
     let persona = persona(of: number).value
     if tryStartNodeAdminCommand(command, processID: external, for: owner, in: number) { return [] }
-    if !persona.canEngineRunCommand(command.arguments) { return [.notFound(external)] }
+    if !persona.canEngineRunCommand(command.arguments) {
+      recordFailedCommand("\(name): not found", of: owner)
+      return [.notFound(external)]
+    }
     if let done = runBuiltinCommand(command, of: number, at: now) {
       var inputs: [ProcessInput] = []
       if !done.output.isEmpty { inputs.append(.wrote(external, .output, Array(done.output.utf8))) }
@@ -172,6 +178,7 @@ extension Engine {
     if let inputs = startNetworkCommand(command, processID: external, for: owner, in: number, at: now, into: &out) {
       return inputs
     }
+    recordFailedCommand("\(name) is not modelled", of: owner)
     if case .probe = owner { return [.ended(external, fallbackHealthExitCode(of: number))] }
     // An interpreter without arguments reads its program from stdin, which is treated as empty.
     if persona.isInterpreter(name), command.arguments.count == 1 { return [.ended(external, 0)] }
@@ -194,6 +201,7 @@ extension Engine {
   ) {
     switch owner {
     case .main(let number):
+      if stream == .error { recordMissingFeature(inErrorOutput: bytes, of: number) }
       let tty = disk.containers[existing: number].config.value.tty && !runsOnRealDocker(number)
       writeContainerOutput(
         tty ? SimulatedTerminal.translateOutput(bytes) : bytes, to: tty ? .output : stream, of: number, at: now,

@@ -74,10 +74,9 @@ extension Engine {
 
   /// Returns whether a program is listening on a container's port.
   public func isListening(_ id: ContainerID, on port: ContainerPort) -> Bool {
-    disk.numbers[id].map {
-      indexOfService(listeningOn: port, of: $0) != nil || idOfCommandListening(on: port, of: $0) != nil
-    }
-      ?? false
+    guard let number = disk.numbers[id] else { return false }
+    if isDependencyPort(port, of: number) { return listensOnDependencyPort(number) }
+    return indexOfService(listeningOn: port, of: number) != nil || idOfCommandListening(on: port, of: number) != nil
   }
 
   /// Returns the simulated server or command that listens on a container's port, or nil if there is none.
@@ -85,6 +84,10 @@ extension Engine {
     of id: ContainerID, on port: ContainerPort, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) -> NetworkProgramID? {
     guard let number = disk.numbers[id] else { return nil }
+    if isDependencyPort(port, of: number) {
+      guard listensOnDependencyPort(number) else { return nil }
+      return ensureServerProgram(serviceIndex: Self.dependencyServerIndex, of: number, at: now, into: &out)
+    }
     guard let index = indexOfService(listeningOn: port, of: number) else {
       return idOfCommandListening(on: port, of: number)
     }
@@ -114,7 +117,7 @@ extension Engine {
     into out: inout Outbox<EngineClientNotification>
   ) -> NetworkProgramID {
     if let known = memory.running.read(containerNumber, { $0.servers[index] }) { return known }
-    let description = serversAndWorkers(of: containerNumber)[index].server
+    let description = serverDefinition(at: index, of: containerNumber)
     // Cache the image's files now, because the server reads them through non-mutating code.
     _ = initialFileSystem(of: containerNumber)
     let id = registerNetworkProgram(
@@ -135,7 +138,7 @@ extension Engine {
     }
     memory.running[existing: containerNumber].hasStartedWorkers = true
     // A start script may have written a proxy's configuration.
-    if run.process?.usesFiles == true, run.servers.isEmpty, !isReloading,
+    if run.process?.usesFiles == true, !run.hasStartedServices, !isReloading,
       persona(of: containerNumber).value.proxyKind != nil
     {
       configureServices(of: containerNumber, at: now)

@@ -10,7 +10,8 @@ import Workloads
 /// ports.
 ///
 /// A program that the simulator does not know gets a generic server. That server listens on every port declared by the
-/// image, `--expose`, `-p`, the health check or the swarm service. If no port is declared, it listens on all ports.
+/// image, `--expose`, `-p`, the health check or the swarm service. If no port is declared, or the service has a
+/// `StandInBehavior`, it listens on all ports.
 ///
 /// A command can also listen on a port while it runs.
 extension Engine {
@@ -27,7 +28,9 @@ extension Engine {
   /// reloads.
   mutating func configureServices(of containerNumber: ContainerNumber, isReloading: Bool = false, at now: Instant) {
     let persona = persona(of: containerNumber).value
-    if persona.services.isEmpty, !persona.usesGenericServer { return }
+    let isSubstituted = memory.running[existing: containerNumber].substitutions.startReason != nil
+    let usesGenericServer = persona.usesGenericServer || (persona.services.isEmpty && isSubstituted)
+    if persona.services.isEmpty, !usesGenericServer { return }
     if let config = parseProxyConfig(of: containerNumber) {
       return memory.running[existing: containerNumber].services = persona.reverseProxyServices(
         for: config, isFromConfigReload: isReloading)
@@ -38,12 +41,12 @@ extension Engine {
       _ = initialFileSystem(of: containerNumber)
     }
     var services = persona.services(in: programEnvironment(of: containerNumber))
-    if persona.usesGenericServer {
+    if usesGenericServer {
       let known = GenericImageServer.exposedPorts(of: persona.name).map { ContainerPort($0) }
       services.addFallbackHTTPServers(
         on: known + container.config.value.exposedPorts + container.boundPorts.map(\.port))
       services.addFallbackHTTPServers(on: container.config.value.portsOfHealthCheck)
-      if services.isEmpty { services.addFallbackHTTPServers(on: [Self.anyPort]) }
+      if services.isEmpty || standIn(of: containerNumber) != nil { services.addFallbackHTTPServers(on: [Self.anyPort]) }
     }
     memory.running[existing: containerNumber].services = services
   }
@@ -52,8 +55,10 @@ extension Engine {
   mutating func parseProxyConfig(of containerNumber: ContainerNumber) -> ProxyConfig? {
     guard let kind = persona(of: containerNumber).value.proxyKind else { return nil }
     let container = disk.containers[existing: containerNumber]
+    let hasOwnFiles = persona(of: containerNumber).value.files.contains { !$0.path.hasPrefix("/usr/share/nginx/html/") }
     let isUntouched =
-      container.mounts.isEmpty && memory.injectedFiles[containerNumber]?.isEmpty != false && container.files == nil
+      !hasOwnFiles && container.mounts.isEmpty && memory.injectedFiles[containerNumber]?.isEmpty != false
+      && container.files == nil
       && disk.images[container.image]?.isLocallyCreated != true
     if kind == .nginx, let error = nginxStartError(in: containerNumber) {
       return ProxyConfig(kind, error: "[emerg] 1#1: " + error)
@@ -112,8 +117,9 @@ extension Engine {
   /// generic server that runs when the simulator does not know the image.
   mutating func bindFallbackServerToTargetPorts(_ ports: [RoutingMeshPort], of containerNumber: ContainerNumber) {
     if ports.isEmpty || !personaWithoutCaching(of: containerNumber).usesGenericServer { return }
+    let keepsAnyPort = standIn(of: containerNumber) != nil
     memory.running.update(containerNumber) { run in
-      run.services.removeAll { $0.port == Self.anyPort }
+      if !keepsAnyPort { run.services.removeAll { $0.port == Self.anyPort } }
       run.services.addFallbackHTTPServers(on: ports.map { ContainerPort($0.target, $0.transport) })
     }
   }

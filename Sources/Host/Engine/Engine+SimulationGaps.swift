@@ -29,7 +29,8 @@ extension Engine {
       let texts =
         nodeDaemonFlags(of: number) == nil
         ? unsimulatedProgramFeatures(of: number) + container.settingGaps : container.nodeGaps
-      all += texts.map { UnsimulatedFeature(name, $0) }
+      let substitutions = memory.running[number]?.substitutions.gaps ?? []
+      all += (texts + substitutions).map { UnsimulatedFeature(name, $0) }
     }
     for record in disk.networks.values where !record.isPredefined && record.name != Self.gatewayBridge {
       all += record.gaps.map { UnsimulatedFeature("network " + record.name, $0) }

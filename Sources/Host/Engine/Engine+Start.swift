@@ -64,7 +64,8 @@ extension Engine {
     do { try joinNetworks(of: containerNumber, at: now, into: &out) } catch {
       throw recordStartFailure(of: containerNumber, error: .networking(error), exitCode: 128, at: now, into: &out)
     }
-    let launch: ResolvedCommand
+    var launch = Engine.standIn
+    var substitutionReason: String?
     do throws(EngineError) {
       try checkLinks(of: containerNumber)
       if !runsOnRealDocker(containerNumber) {
@@ -74,10 +75,11 @@ extension Engine {
         }
       }
       try checkRuntimeSettings(of: containerNumber, at: now)
-      launch =
-        try runsOnRealDocker(containerNumber)
-        ? Engine.standIn
-        : replacingDockerdIfUnprivileged(resolveCommand(of: containerNumber, at: now), in: containerNumber)
+      if !runsOnRealDocker(containerNumber) {
+        let resolved = try resolveCommandOrSubstitute(of: containerNumber, at: now)
+        launch = replacingDockerdIfUnprivileged(resolved.launch, in: containerNumber)
+        substitutionReason = resolved.substitutionReason
+      }
     } catch {
       leaveNetworks(of: containerNumber, at: now, into: &out)
       var code: Int32 = 128
@@ -91,6 +93,7 @@ extension Engine {
       needs == nil
       ? now + randomDelay(config.costs.start) + startDelayFromBlockedGossip(of: containerNumber) : .distantFuture
     memory.running[containerNumber] = RunningContainer(startingUntil: ready, launch: launch)
+    memory.running[existing: containerNumber].substitutions.startReason = substitutionReason
     if runsOnRealDocker(containerNumber) { requestStartOnRealDocker(of: containerNumber) }
     updateContainerDeadline(containerNumber)
   }
@@ -254,7 +257,8 @@ extension Engine {
   mutating func persona(of containerNumber: ContainerNumber) -> Shared<Persona> {
     let id = disk.containers[existing: containerNumber].image
     if memory.buildSteps.contains(containerNumber) { return Shared(persona(ofImage: id).value.forBuilding) }
-    let persona = persona(ofImage: id)
+    let imagePersona = persona(ofImage: id)
+    let persona = applyingStandInStartup(to: imagePersona, of: containerNumber)
     let files = writableLayerFiles(of: containerNumber) ?? memory.freshFiles[id]
     let packages = files.map(SimulatedPackageManager.installedPackages) ?? []
     return packages.isEmpty ? persona : Shared(persona.value.withPackagesInstalled(packages))

@@ -46,6 +46,8 @@ struct RunningContainer: Sendable {
   /// The server programs, keyed by their index in `services`. Each is created on first use.
   var servers: SortedMap<Int, NetworkProgramID> = [:]
   var hasStartedWorkers = false
+  /// What the lab could not run in this container. Only kept for a container with a `StandInBehavior`.
+  var substitutions = Substitutions()
   /// Network events queued while the container is paused or hung.
   var heldEvents: [(program: NetworkProgramID, event: NetworkProgramEvent)] = []
   /// Stdout data after the last newline.
@@ -60,6 +62,9 @@ struct RunningContainer: Sendable {
     phase = .starting(instant)
     self.launch = launch
   }
+
+  /// Whether the program of any of `services` has been created.
+  var hasStartedServices: Bool { servers.contains { $0.key != Engine.dependencyServerIndex } }
 
   /// The time of the container's next timer, if any.
   var nextDeadline: Instant? {
