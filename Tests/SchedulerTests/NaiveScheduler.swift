@@ -20,11 +20,13 @@ struct NaiveScheduler {
   private var nodes: [Node]
   private var tasks: [SwarmTask]
   private let failures: [Failure]
+  private let rng: SeededRNG
   private var now: Instant
   private var counts: [String: Int] = [:]
   private var outcomes: [TaskID: Outcome] = [:]
 
-  init(_ store: Store, failures: [Failure], at now: Instant) {
+  init(_ store: Store, failures: [Failure], rng: SeededRNG, at now: Instant) {
+    self.rng = rng
     nodes = store.nodes.values.map(\.value)
     tasks = store.tasks.values.map(\.value)
     self.failures = failures
@@ -247,7 +249,13 @@ struct NaiveScheduler {
     _ n: Int, over tree: Branch, _ model: SwarmTask, _ waiting: inout [TaskID], _ placed: inout [TaskID: NodeID]
   ) -> Int {
     if tree.next.isEmpty { return fill(n, tree, model, &waiting, &placed) }
-    let branches = tree.next.sorted { $0.key < $1.key }.map(\.value)
+    let next = waiting.first
+    func order(_ label: String) -> UInt64 {
+      guard let next else { return 0 }
+      var stream = rng.forked("spread ties").forked("\(next.raw)/\(label)")
+      return stream.next()
+    }
+    let branches = tree.next.sorted { (order($0.key), $0.key) < (order($1.key), $1.key) }.map(\.value)
     for branch in branches { branch.isFull = false }
     var scheduled = 0
     var tasks = tree.tasks

@@ -87,6 +87,14 @@ import Testing
     #expect(load[3...4].sorted() == [2, 2])
   }
 
+  @Test("either of two equal zones may get a single task") func zoneTie() {
+    let web = Self.spread(1, over: "node.labels.zone")
+    let zones: [StoreChange] = [.put(node(1, labels: ["zone": "a"])), .put(node(2, labels: ["zone": "b"])), .put(web)]
+    let loads = (1...20).map { Rig(zones + [.put(task($0, of: web))]).load(2) }
+    #expect(loads.contains([1, 0]))
+    #expect(loads.contains([0, 1]))
+  }
+
   @Test("nodes without the label form a zone of their own") func missingLabel() {
     let web = Self.spread(1, over: "node.labels.zone")
     let rig = Rig(

@@ -74,7 +74,7 @@ private struct RandomWorld {
     }
     rig.commit(changes)
     let end = rig.now + (rng.randomBool(numerator: 1, denominator: 5) ? .minutes(4) : .seconds(20))
-    var twin = NaiveScheduler(rig.store, failures: failures, at: rig.now + Scheduler.debounceGap)
+    var twin = NaiveScheduler(rig.store, failures: failures, rng: rig.rng, at: rig.now + Scheduler.debounceGap)
     let expected = twin.settle()
     rig.run(for: end - rig.now)
     return expected

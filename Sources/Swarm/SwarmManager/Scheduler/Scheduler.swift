@@ -18,8 +18,9 @@ import SwarmStore
 ///
 /// **States.** Idle; writing the tasks with preset nodes; writing the others.
 ///
-/// **Ordering.** Swarmkit iterates over Go maps. Here groups go in order of service ID and spec version, tasks, nodes
-/// and label values in ascending order, and of equally good nodes the one with the lowest ID is better.
+/// **Ordering.** Swarmkit iterates over Go maps. Here groups go in order of service ID and spec version, tasks and nodes
+/// in ascending order, and of equally good nodes the one with the lowest ID is better. The order of a spread
+/// preference's label values is drawn from the seed.
 ///
 /// **Differs from Docker**: no cluster volume ever gets ready, as no storage plugin exists.
 ///
@@ -80,6 +81,8 @@ public struct Scheduler: LeaderComponent {
   private var hasRelevantChange = false
   private var debounceStart = Instant.zero
   private var timer: Instant?
+  /// The stream from which the order of spread branches is drawn. `start` derives it from the seed.
+  private var spreadRNG = SeededRNG(seed: 0, label: "spread ties")
 
   public init() {}
 
@@ -97,6 +100,7 @@ public struct Scheduler: LeaderComponent {
 
   /// Loads all tasks and nodes, and starts a pass immediately.
   public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
+    spreadRNG = rng.forked("spread ties")
     for (_, node) in store.nodes { nodes.addOrUpdateNode(node) }
     for (id, box) in store.tasks {
       let state = box.value.status.state
@@ -222,7 +226,7 @@ public struct Scheduler: LeaderComponent {
 
   private mutating func scheduleQueuedTasks(in store: Store, at now: Instant) -> [TaskPlacementDecision?] {
     passTime = now
-    var pass = SchedulingPass(tasks: queue.values, store: store, at: now)
+    var pass = SchedulingPass(tasks: queue.values, store: store, spreadRNG: spreadRNG, at: now)
     queue.removeAll()
     swap(&pass.nodes, &nodes)
     pass.placeAllTasks()

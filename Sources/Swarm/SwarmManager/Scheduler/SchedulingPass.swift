@@ -27,6 +27,7 @@ struct SchedulingPass {
 
   private let tasks: [Shared<SwarmTask>]
   private let store: Store
+  private let spreadRNG: SeededRNG
   private let now: Instant
   /// The decisions in task ID order; nil for a task whose service no longer exists.
   private(set) var decisions: [Scheduler.TaskPlacementDecision?]
@@ -39,9 +40,10 @@ struct SchedulingPass {
   private var serviceTaskCountsByNode: [Int32] = []
 
   /// Creates a pass over tasks that are sorted by ID.
-  init(tasks: [Shared<SwarmTask>], store: Store, at now: Instant) {
+  init(tasks: [Shared<SwarmTask>], store: Store, spreadRNG: SeededRNG, at now: Instant) {
     self.tasks = tasks
     self.store = store
+    self.spreadRNG = spreadRNG
     self.now = now
     decisions = Array(repeating: nil, count: tasks.count)
   }
@@ -121,7 +123,7 @@ struct SchedulingPass {
   /// Spreads `count` tasks evenly over the branches of a subtree of the spread decision tree, taking into account the
   /// tasks that the branches already have. Returns the number of tasks placed.
   private mutating func spreadTasks(count: Int, overSubtree subtreeIndex: Int) -> Int {
-    let branches = tree.subtrees[subtreeIndex].branches.values
+    let branches = branchesInRandomOrder(ofSubtree: subtreeIndex)
     if branches.isEmpty { return placeTasks(inLeaf: subtreeIndex, count: count) }
     var isFull = Array(repeating: false, count: branches.count)
     var open = branches.count
@@ -149,6 +151,20 @@ struct SchedulingPass {
       }
     }
     return placed
+  }
+
+  /// Returns a subtree's branches in the order that decides ties between them, which in swarmkit is that of a Go map.
+  /// The order depends only on the seed and the next task to place, so no other decision moves it.
+  private func branchesInRandomOrder(ofSubtree subtreeIndex: Int) -> [Int] {
+    let branches = tree.subtrees[subtreeIndex].branches
+    guard branches.count > 1, group.placed < group.members.count else { return branches.values }
+    let task = tasks[group.members[group.placed]].value.id
+    var drawn: [(order: UInt64, branch: Int)] = []
+    for (label, branch) in branches {
+      var rng = spreadRNG.forked("\(task.raw)/\(label)")
+      drawn.append((rng.next(), branch))
+    }
+    return drawn.sorted { $0.order < $1.order }.map(\.branch)
   }
 
   /// Places up to `count` tasks on the nodes of a leaf of the spread decision tree, starting with the best-ranked node.
