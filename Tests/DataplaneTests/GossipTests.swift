@@ -30,6 +30,16 @@ struct GossipTests {
     #expect(forgets(0, 1, seed: seed, reach) == nil)
   }
 
+  @Test("a node's second death takes as long to be known as its first") func secondDeath() {
+    var gossip = GossipModel(rng: SeededRNG(seed: 1, label: "gossip"))
+    for death in [Instant.zero, .zero + .minutes(5)] {
+      gossip.updateConnectivity(hosts, at: death) { $0 == HostID(3) || $1 == HostID(3) ? .none : .udpAndTCP }
+      #expect(gossip.considersAlive(observer: HostID(0), owner: HostID(3), at: death + .seconds(4)))
+      #expect(!gossip.considersAlive(observer: HostID(0), owner: HostID(3), at: death + .seconds(8)))
+      gossip.updateConnectivity(hosts, at: death + .minutes(1)) { _, _ in .udpAndTCP }
+    }
+  }
+
   @Test("an isolated node keeps resolving the other nodes' tasks for half a minute") func isolated() throws {
     func reach(_ a: HostID, _ b: HostID) -> GossipModel.GossipReachability {
       a == HostID(3) || b == HostID(3) ? .none : .udpAndTCP

@@ -193,7 +193,8 @@ public struct GossipModel: Sendable {
   ) -> PeerState {
     if let hearing = peerStates[pair] {
       if case .silent = hearing { return hearing }
-      if case .returning = hearing { return .silent(since: now, forgets: now) }
+      // A peer that fails again before its state has arrived was never known to be back.
+      if case .returning(let instant) = hearing, now < instant { return .silent(since: now, forgets: now) }
     }
     if verdict < .distantFuture { return .silent(since: now, forgets: verdict) }
     // An isolated node detects the others' failures one at a time, and increasingly slowly.
