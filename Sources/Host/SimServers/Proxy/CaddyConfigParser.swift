@@ -14,18 +14,20 @@ struct CaddyConfigParser {
   private static let handlers: [String] = [
     "redir", "handle", "handle_path", "route", "respond", "reverse_proxy", "file_server",
   ]
+  /// The directives that answer in ways that are not modelled even for a valid client.
+  private static let unmodelledHandlers: [String] = ["metrics", "acme_server", "invoke", "php_server", "php"]
   private static let harmless: [String] = [
     "root", "try_files", "encode", "log", "tls", "header", "request_body", "bind", "skip_log",
   ]
 
   private static let toHTTPS: ProxyRoute.Action = .redirect(308, to: "https://$host$request_uri")
 
-  private var config: ProxyConfig = ProxyConfig(.caddy)
+  private var config: ProxyConfig
   /// Whether port 80 redirects to the HTTPS sites.
   private let redirects: Bool
   private var hasTLSSite: Bool = false
 
-  static func parseConfig(in context: ProgramEnvironment) -> ProxyConfig {
+  static func parseConfig(in context: ProgramEnvironment, assumesValidClients: Bool) -> ProxyConfig {
     var context = context
     context.arguments = context.commandLineArguments(ofProgram: "caddy")
     // `RecognizedServerCommand` handles `caddy file-server`.
@@ -35,27 +37,30 @@ struct CaddyConfigParser {
     {
       return ProxyConfig(.caddy, notModelling: "`caddy \(command)`")
     }
-    var text =
-      context.readTextFile(context.commandLineOption("config") ?? "/etc/caddy/Caddyfile")
-      ?? ":80\nrespond \"Caddy works!\""
+    let path = context.commandLineOption("config") ?? "/etc/caddy/Caddyfile"
+    var bytes = context.read(path) ?? Array(":80\nrespond \"Caddy works!\"".utf8)
     if context.arguments.contains("reverse-proxy") {
-      text =
-        "\(context.commandLineOption("from") ?? "localhost")\nreverse_proxy \(context.commandLineOption("to") ?? "")"
+      let site = context.commandLineOption("from") ?? "localhost"
+      bytes = Array("\(site)\nreverse_proxy \(context.commandLineOption("to") ?? "")".utf8)
     }
     if context.commandLineOption("config")?.hasSuffix(".json") == true {
       return ProxyConfig(.caddy, notModelling: "Caddy's JSON configuration")
     }
-    text = text.replacing(/\{\$(\w+)(?::([^}]*))?\}/) {
-      context.environmentVariable(String($0.1)) ?? String($0.2 ?? "")
-    }
-    var rest = text.split(separator: "\n").map { splitConfigLine($0) }.filter { !$0.isEmpty }[...]
+    var rest: ArraySlice<[String]>
+    do {
+      var loader = CaddyfileLoader(context: context)
+      let written = try loader.lines(of: bytes, path: path)
+      let expanded = try loader.expandingImports(in: written, path: path)
+      rest = (assumesValidClients ? expanded : written).map(\.tokens)[...]
+    } catch { return ProxyConfig(.caddy, error: "Error: adapting config using caddyfile: " + error.text) }
     let redirects = !rest.contains { [["auto_https", "off"], ["auto_https", "disable_redirects"]].contains($0) }
     var sites = parseBlock(from: &rest, depth: 0).filter { !$0.tokens.isEmpty && !$0.tokens[0].hasPrefix("(") }
     // A single site needs no braces.
     if let first = sites.first, first.block.isEmpty {
       sites = [CaddyfileLine(tokens: first.tokens, block: Array(sites.dropFirst()))]
     }
-    var reader = CaddyConfigParser(redirects: redirects)
+    var reader = CaddyConfigParser(
+      config: ProxyConfig(.caddy, assumesValidClients: assumesValidClients), redirects: redirects)
     let addresses = sites.flatMap { site in site.tokens.flatMap { $0.split(separator: ",") }.map { (String($0), site) }
     }
     let hasHost = { (address: String) in address.replacing("http://", with: "").first.map { $0 != ":" } ?? false }
@@ -85,8 +90,15 @@ struct CaddyConfigParser {
     let host: ProxyRoute.Match = hasHost ? Self.makeHostMatcher(host: server.host) : .all([])
     config.logsRequests = config.logsRequests || site.block.contains { $0.tokens.first == "log" }
     if server.port == 443 || hasHost && !isPlain && server.port != 80 {
-      config.addRoute(ProxyRoute(port: server.port, action: .notModelled("TLS termination")))
       hasTLSSite = true
+      if config.assumesValidClients {
+        // The redirect on port 80 is added last, so that a site which is declared for that port takes precedence.
+        for route in buildRoutes(site.block, enclosingLines: [], port: server.port) {
+          config.addRoute(ProxyRoute(route.overTLS, onlyIf: host))
+        }
+        return
+      }
+      config.addRoute(ProxyRoute(port: server.port, action: .notModelled("TLS termination")))
       if redirects { config.addRoute(ProxyRoute(port: 80, match: host, action: Self.toHTTPS)) }
       return
     }
@@ -95,9 +107,10 @@ struct CaddyConfigParser {
     }
   }
 
-  private mutating func buildRoutes(_ lines: [CaddyfileLine], enclosingLines: [CaddyfileLine], port: UInt16)
+  private mutating func buildRoutes(_ written: [CaddyfileLine], enclosingLines: [CaddyfileLine], port: UInt16)
     -> [ProxyRoute]
   {
+    let lines = config.assumesValidClients ? written.compactMap(Self.lineForValidClient) : written
     let scope = enclosingLines + lines
     func directiveName(of line: CaddyfileLine) -> String { line.tokens.first ?? "" }
     if let unknown = lines.map(directiveName).first(where: {
@@ -122,7 +135,10 @@ struct CaddyConfigParser {
       sortKey(for: $0).lexicographicallyPrecedes(sortKey(for: $1))
     }) {
       let arguments = line.tokens.dropFirst(matcherToken(of: line) == nil ? 1 : 2).map(Self.convertingCaddyPlaceholders)
-      guard let match = Self.parseMatcher(matcherToken(of: line), in: scope) else {
+      let admitsClient = config.assumesValidClients && Self.servesContent(line)
+      guard let match = Self.parseMatcher(matcherToken(of: line), in: scope, admitsClient: admitsClient) else {
+        // Such a line turns some clients away or redirects them.
+        if config.assumesValidClients, !admitsClient { continue }
         return routes + [
           ProxyRoute(port: port, action: .notModelled("the matcher \(matcherToken(of: line) ?? "") in Caddy"))
         ]
@@ -163,13 +179,30 @@ struct CaddyConfigParser {
       }
       routes.append(route)
     }
+    // A block that only checks the client leaves the request to the handlers after it.
+    if config.assumesValidClients, !enclosingLines.isEmpty { return routes }
     // Real Caddy also responds with 200 when no handler matches.
     return routes + [ProxyRoute(port: port, action: .respond(200))]
   }
 
+  /// Returns a line as it acts on a valid client's request; nil if it lets the request through.
+  private static func lineForValidClient(_ line: CaddyfileLine) -> CaddyfileLine? {
+    guard let name = line.tokens.first else { return nil }
+    if name == "php_fastcgi" {
+      return CaddyfileLine(tokens: ["reverse_proxy"] + line.tokens.dropFirst(), block: line.block)
+    }
+    return name.hasPrefix("@") || (handlers + harmless + unmodelledHandlers).contains(name) ? line : nil
+  }
+
+  private static func servesContent(_ line: CaddyfileLine) -> Bool {
+    ["reverse_proxy", "php_fastcgi", "file_server"].contains(line.tokens.first)
+      || line.block.contains(where: servesContent)
+  }
+
   private mutating func configureForwarding(
-    _ route: inout ProxyRoute, to addresses: [String], options: [CaddyfileLine]
+    _ route: inout ProxyRoute, to written: [String], options: [CaddyfileLine]
   ) {
+    let addresses = config.assumesValidClients ? written.map(UpstreamServerGroup.Server.plainAddress) : written
     let servers = addresses.map { address in
       var server = UpstreamServerGroup.Server(address)
       server.resolvesPerRequest = true
@@ -189,7 +222,9 @@ struct CaddyConfigParser {
       }
   }
 
-  private static func parseMatcher(_ token: String?, in scope: [CaddyfileLine]) -> ProxyRoute.Match? {
+  /// Returns nil if the matcher is not modelled. With `admitsClient`, tests of the client's address succeed.
+  private static func parseMatcher(_ token: String?, in scope: [CaddyfileLine], admitsClient: Bool) -> ProxyRoute.Match?
+  {
     guard let token, token != "*" else { return .all([]) }
     if !token.hasPrefix("@") { return .path(token) }
     guard let named = scope.last(where: { $0.tokens.first == token }) else { return nil }
@@ -197,8 +232,13 @@ struct CaddyConfigParser {
     let kinds: SortedMap<String, @Sendable (String) -> ProxyRoute.Match> = [
       "host": { makeHostMatcher(host: $0) }, "path": { .path($0) }, "method": { .method($0) },
     ]
-    let known = tests.compactMap { tokens in
-      kinds[tokens.first ?? ""].map { ProxyRoute.Match.any(tokens.dropFirst().map($0)) }
+    let known = tests.compactMap { tokens -> ProxyRoute.Match? in
+      if admitsClient {
+        if tokens.prefix(2).contains(where: ["remote_ip", "client_ip"].contains) { return .all([]) }
+        if tokens.first == "header", tokens.contains(where: { $0.lowercased().includes("upgrade") }) { return .any([]) }
+        if tokens.starts(with: ["not", "path"]) { return .not(.any(tokens.dropFirst(2).map { .path($0) })) }
+      }
+      return kinds[tokens.first ?? ""].map { ProxyRoute.Match.any(tokens.dropFirst().map($0)) }
     }
     return known.count == tests.count ? .all(known) : nil
   }

@@ -21,19 +21,27 @@ struct HAProxyConfigParser {
     }
   }
 
-  private var config: ProxyConfig = ProxyConfig(.haproxy)
+  private var config: ProxyConfig
   private var sections: [Section] = []
+  /// Whether the `bind` line whose routes are being built terminates TLS.
+  private var isTLS: Bool = false
 
-  static func parseConfig(in context: ProgramEnvironment) -> ProxyConfig {
+  static func parseConfig(in context: ProgramEnvironment, assumesValidClients: Bool) -> ProxyConfig {
+    let arguments = context.commandLineArguments(ofProgram: "haproxy")
     let path =
-      context.commandLineArguments(ofProgram: "haproxy").drop { $0 != "-f" }.dropFirst().first
+      arguments.drop { $0 != "-f" }.dropFirst().first
       ?? "/usr/local/etc/haproxy/haproxy.cfg"
-    guard let text = context.readTextFile(path) ?? context.readTextFile("/etc/haproxy/haproxy.cfg") else {
+    guard let bytes = context.read(path) ?? context.read("/etc/haproxy/haproxy.cfg") else {
       return ProxyConfig(
         .haproxy, error: "[ALERT]    (1) : Cannot open configuration file/directory \(path) : No such file or directory"
       )
     }
-    var reader = HAProxyConfigParser()
+    if let error = HAProxyConfigCheck.firstError(in: bytes, path: path, isOnlyFile: arguments.count { $0 == "-f" } < 2)
+    {
+      return ProxyConfig(.haproxy, error: "[ALERT]    (1) : " + error)
+    }
+    let text = DecodedTextFile(bytes).text
+    var reader = HAProxyConfigParser(config: ProxyConfig(.haproxy, assumesValidClients: assumesValidClients))
     let lines = context.substitutingVariables(in: text).split(separator: "\n")
     for tokens in lines.map({ splitConfigLine($0, allowsQuotesInsideWords: true) }) where !tokens.isEmpty {
       if ["global", "defaults", "frontend", "backend", "listen", "resolvers", "userlist", "peers", "cache"].contains(
@@ -58,16 +66,27 @@ struct HAProxyConfigParser {
     for bind in frontend.arguments(after: "bind") {
       guard let port = bind.first?.split(separator: ":").last.flatMap({ UInt16($0) }) else { continue }
       config.addListeningPort(port)
-      if bind.contains("ssl") || frontend.arguments(after: "mode").last != ["http"] {
-        config.addRoute(
-          ProxyRoute(port: port, action: .notModelled(bind.contains("ssl") ? "TLS termination" : "mode tcp in HAProxy"))
-        )
-        continue
-      }
-      var routes = directResponseRoutes(of: frontend, port: port)
+      isTLS = bind.contains("ssl")
       let choices =
         frontend.arguments(after: "use_backend") + (frontend.arguments(after: "default_backend").suffix(1))
         + (frontend.kind == "listen" ? [[frontend.name]] : [])
+      let isTCP = frontend.arguments(after: "mode").last != ["http"]
+      if isTCP {
+        let backends = sections.filter { section in
+          ["backend", "listen"].contains(section.kind) && choices.contains { $0.first == section.name }
+        }
+        let servers = backends.flatMap { parseUpstream($0).servers }
+        if !servers.isEmpty {
+          config.tcpEntryRoutes.append(ProxyEntryRoute(port: port, host: nil, path: "/", servers: servers))
+        }
+      }
+      let refusesTLS = isTLS && !config.assumesValidClients
+      if refusesTLS || isTCP {
+        config.addRoute(
+          ProxyRoute(port: port, action: .notModelled(refusesTLS ? "TLS termination" : "mode tcp in HAProxy")))
+        continue
+      }
+      var routes = directResponseRoutes(of: frontend, port: port)
       for tokens in choices where !tokens.isEmpty {
         guard let match = parseCondition(in: tokens, of: frontend),
           let backend = sections.first(where: { $0.name == tokens[0] && ["backend", "listen"].contains($0.kind) })
@@ -114,6 +133,11 @@ struct HAProxyConfigParser {
         arguments.firstIndex(of: keyword).flatMap { arguments.dropFirst($0 + 1).first }
       }
       let match = parseCondition(in: arguments, of: section)
+      if config.assumesValidClients {
+        // A condition that is not modelled tests the client: its address, its credentials or its request rate.
+        if match == nil || !["redirect", "deny", "return", "use-service"].contains(arguments[0]) { continue }
+        if arguments[0] == "deny", !section.arguments(after: "http-request", "allow").isEmpty { continue }
+      }
       let location =
         argumentAfter("scheme").map { $0 + "://$http_host$request_uri" } ?? argumentAfter("location")
         ?? argumentAfter("prefix").map { $0 + "$request_uri" }
@@ -170,12 +194,23 @@ struct HAProxyConfigParser {
       let name = String(word.drop { $0 == "!" })
       let tests = name == "{" ? [Array(rest.prefix { $0 != "}" })] : section.arguments(after: "acl", name)
       if name == "{" { rest = rest.dropFirst(tests[0].count + 1) }
-      let known = tests.compactMap(Self.parseACLTest)
+      let known = tests.compactMap { parseValidClientTest($0) ?? Self.parseACLTest($0) }
       if tests.isEmpty || known.count < tests.count { return nil }
       alternatives[alternatives.count - 1].append(exchange(&isNegated, with: false) ? .not(.any(known)) : .any(known))
     }
     let match = ProxyRoute.Match.any(alternatives.map { .all($0) })
     return arguments[start] == "if" ? match : .not(match)
+  }
+
+  /// Parses the tests whose result is known only for a valid client, which sends ordinary requests.
+  private func parseValidClientTest(_ arguments: [String]) -> ProxyRoute.Match? {
+    guard config.assumesValidClients else { return nil }
+    return switch arguments.first?.lowercased().replacing("req.", with: "") {
+    case "ssl_fc": isTLS ? .all([]) : .any([])
+    case "ssl_fc_sni": .any(isTLS ? arguments.dropFirst().filter { $0 != "-i" }.map { .host($0) } : [])
+    case "hdr(upgrade)", "hdr(connection)": .any([])
+    default: nil
+    }
   }
 
   private static func parseACLTest(_ arguments: [String]) -> ProxyRoute.Match? {

@@ -5,7 +5,7 @@ import SimSockets
 ///
 /// Source: nginx.org/en/docs/http/request_processing.html.
 struct NginxConfigParser {
-  private struct Directive {
+  struct Directive {
     let name: String
     let arguments: [String]
     let block: [Directive]
@@ -13,7 +13,10 @@ struct NginxConfigParser {
     let origin: String
   }
 
-  private struct SyntaxError: Error { let text: String }
+  struct SyntaxError: Error { let text: String }
+
+  /// The document root of a server that names none. It does not exist in the official image.
+  static let defaultRoot: String = "/etc/nginx/html"
 
   /// The nginx directives that affect responses but are not simulated. Any other unrecognized directive is assumed to
   /// affect only performance, and is ignored.
@@ -28,10 +31,10 @@ struct NginxConfigParser {
   /// Whether the container runs the nginx image's default entrypoint script, which generates configuration files from
   /// templates.
   private let fillsTemplates: Bool
-  private var config: ProxyConfig = ProxyConfig(.nginx)
+  private var config: ProxyConfig
   private var http: [Directive] = []
 
-  static func parseConfig(in context: ProgramEnvironment) -> ProxyConfig? {
+  static func parseConfig(in context: ProgramEnvironment, assumesValidClients: Bool) -> ProxyConfig? {
     let given = context.commandLineArguments(ofProgram: "nginx").drop { $0 != "-c" }.dropFirst().first
     let path = given ?? "/etc/nginx/nginx.conf"
     let start = context.startupScriptsAndArguments
@@ -39,15 +42,19 @@ struct NginxConfigParser {
       context.readTextFile("/docker-entrypoint.sh").map { $0.hasPrefix("#!") && !$0.includes("docker-entrypoint.d") }
       ?? false
     let runsEntryPoint = start.contains { $0.includes("docker-entrypoint.sh") } || start.isEmpty
-    var reader = NginxConfigParser(programEnvironment: context, fillsTemplates: runsEntryPoint && !hasOwnEntryPoint)
-    guard reader.readConfigFile(path) != nil || given != nil else { return nil }
+    var reader = NginxConfigParser(
+      programEnvironment: context, fillsTemplates: runsEntryPoint && !hasOwnEntryPoint,
+      config: ProxyConfig(.nginx, assumesValidClients: assumesValidClients))
+    guard context.read(reader.sourcePath(of: path)) != nil || given != nil else { return nil }
     for name in context.list("/docker-entrypoint.d") ?? []
     where name.hasSuffix(".sh") && context.readTextFile("/docker-entrypoint.d/" + name)?.includes("/etc/nginx") == true
     {
       return ProxyConfig(.nginx, notModelling: "a configuration that /docker-entrypoint.d/\(name) writes")
     }
     do {
-      try reader.addRoutes(from: reader.parseConfigFile(path, depth: 0))
+      let directives = try reader.parseConfigFile(path, depth: 0)
+      try reader.addRoutes(from: directives)
+      try NginxConfigCheck.checkDirectives(directives)
     } catch { return ProxyConfig(.nginx, error: "[emerg] 1#1: \(error.text)") }
     let usual = ProxyRoute.Action.files(root: "/usr/share/nginx/html", index: [], tries: [])
     let isUsual = reader.config.routes.allSatisfy { route in
@@ -61,13 +68,21 @@ struct NginxConfigParser {
 
   // MARK: Syntax
 
-  /// Returns the text of an nginx configuration file. A file in `conf.d` may be generated from a template, as the nginx
+  /// Returns the path from which an nginx configuration file's content comes. A file in `conf.d` may be generated from a template, as the nginx
   /// image's entrypoint script would do.
-  private func readConfigFile(_ path: String) -> String? {
-    if !fillsTemplates { return programEnvironment.readTextFile(path) }
-    let template = programEnvironment.readTextFile(
-      path.replacing("/etc/nginx/conf.d/", with: "/etc/nginx/templates/") + ".template")
-    return template.map(programEnvironment.substitutingVariables) ?? programEnvironment.readTextFile(path)
+  private func sourcePath(of path: String) -> String {
+    let template = path.replacing("/etc/nginx/conf.d/", with: "/etc/nginx/templates/") + ".template"
+    return fillsTemplates && programEnvironment.read(template) != nil ? template : path
+  }
+
+  private func readConfigFile(_ path: String) throws(SyntaxError) -> String? {
+    let source = sourcePath(of: path)
+    guard let bytes = programEnvironment.read(source) else { return nil }
+    try NginxConfigCheck.checkEncoding(of: bytes, path: path)
+    var text = DecodedTextFile(bytes).text
+    // A lone CR is white space to nginx, and does not end a comment.
+    if !bytes.contains(UInt8(ascii: "\n")) { text = text.replacing("\n", with: " ") }
+    return source == path ? text : programEnvironment.substitutingVariables(in: text)
   }
 
   private func includedFiles(_ pattern: String) -> [String] {
@@ -83,9 +98,11 @@ struct NginxConfigParser {
   }
 
   private func parseConfigFile(_ path: String, depth: Int) throws(SyntaxError) -> [Directive] {
-    guard let text = readConfigFile(path), depth < 10 else {
+    guard let text = try readConfigFile(path), depth < 10 else {
       // The simulated image lacks the standard include files of the real one.
       if path.hasSuffix("mime.types") || path.hasSuffix("_params") || path.hasSuffix("fastcgi.conf") { return [] }
+      // Certbot writes its TLS options next to the certificates, which may be missing too.
+      if config.assumesValidClients, path.hasPrefix("/etc/letsencrypt/") { return [] }
       throw SyntaxError(text: "open() \"\(path)\" failed (2: No such file or directory)")
     }
     var open = [(words: [String], origin: String, body: [Directive])]()
@@ -116,6 +133,10 @@ struct NginxConfigParser {
           Directive(name: arguments[0], arguments: Array(arguments.dropFirst()), block: [], origin: "\(path):\(start)"))
         arguments = []
       case ";", "{", "}": throw SyntaxError(text: "unexpected \"\(token.0)\" in \(path):\(line)")
+      case let word where token.1 == nil && token.2 == nil && (word.hasPrefix("\"") || word.hasPrefix("'")):
+        // A quote that is never closed takes the rest of the file.
+        let lastLine = text.count { $0 == "\n" } + 1
+        throw SyntaxError(text: "unexpected end of file, expecting \";\" or \"}\" in \(path):\(lastLine)")
       default:
         if arguments.isEmpty { start = line }
         arguments.append(
@@ -145,15 +166,12 @@ struct NginxConfigParser {
     for listen in top.filter({ $0.name == "stream" }).flatMap(\.block).flatMap(\.block) where listen.name == "listen" {
       config.addRoute(ProxyRoute(port: Self.parseListenPort(of: listen), action: .notModelled("nginx's stream module")))
     }
+    config.tcpEntryRoutes = Self.tcpEntryRoutes(inStream: top.filter { $0.name == "stream" }.flatMap(\.block))
     var sites: [(rank: Int, routes: [ProxyRoute])] = []
     for server in http where server.name == "server" {
       let listens = server.block.filter { $0.name == "listen" }
       for listen in listens.isEmpty ? [Directive(name: "listen", arguments: ["80"], block: [], origin: "")] : listens {
-        let port = Self.parseListenPort(of: listen)
-        let own =
-          listen.arguments.contains("ssl")
-          ? [ProxyRoute(port: port, action: .notModelled("TLS termination"))]
-          : buildServerRoutes(of: server, port: port)
+        let own = buildListenerRoutes(of: server, listen: listen)
         for name in server.block.filter({ $0.name == "server_name" }).flatMap(\.arguments) {
           let host: ProxyRoute.Match =
             if name.hasPrefix("~") { .hostRegex(String(name.dropFirst())) } else if name.hasPrefix(".") {
@@ -171,22 +189,55 @@ struct NginxConfigParser {
     for rank in 0...5 { for route in sites.filter({ $0.rank == rank }).flatMap(\.routes) { config.addRoute(route) } }
   }
 
+  private static func tcpEntryRoutes(inStream stream: [Directive]) -> [ProxyEntryRoute] {
+    stream.filter { $0.name == "server" }.flatMap { server -> [ProxyEntryRoute] in
+      guard let target = server.block.first(where: { $0.name == "proxy_pass" })?.arguments.first else { return [] }
+      let group = stream.first { $0.name == "upstream" && $0.arguments == [target] }
+      let addresses = group?.block.filter { $0.name == "server" }.compactMap(\.arguments.first) ?? [target]
+      let servers = addresses.filter { !$0.contains("$") && !$0.hasPrefix("unix:") }.map {
+        UpstreamServerGroup.Server($0)
+      }
+      return server.block.filter { $0.name == "listen" && !$0.arguments.contains("udp") }.map {
+        ProxyEntryRoute(port: parseListenPort(of: $0), host: nil, path: "/", servers: servers)
+      }
+    }
+  }
+
+  private mutating func buildListenerRoutes(of server: Directive, listen: Directive) -> [ProxyRoute] {
+    let port = Self.parseListenPort(of: listen)
+    guard config.assumesValidClients else {
+      if listen.arguments.contains("ssl") { return [ProxyRoute(port: port, action: .notModelled("TLS termination"))] }
+      return buildServerRoutes(of: server.block, port: port)
+    }
+    let isTLS =
+      listen.arguments.contains("ssl") || listen.arguments.contains("quic")
+      || server.block.contains { $0.name == "ssl" && $0.arguments == ["on"] }
+    let routes = buildServerRoutes(of: NginxValidClientRules.simplify(server.block, isTLS: isTLS), port: port)
+    return isTLS ? routes.map(\.overTLS) : NginxValidClientRules.hostRedirects(in: server.block, port: port) + routes
+  }
+
   private static func parseListenPort(of listen: Directive) -> UInt16 {
     UInt16(listen.arguments.first?.split(separator: ":").last ?? "") ?? 80
   }
 
   /// Returns a `server` block's routes in nginx's matching order: exact locations, then prefixes, longest first.
   /// A regex location takes precedence over a prefix location that lacks `^~`.
-  private mutating func buildServerRoutes(of server: Directive, port: UInt16) -> [ProxyRoute] {
-    let outer = [http, server.block]
-    if server.block.contains(where: { ["return", "rewrite", "if"].contains($0.name) }) {
+  private mutating func buildServerRoutes(of server: [Directive], port: UInt16) -> [ProxyRoute] {
+    let outer = [http, server]
+    let overriding = config.assumesValidClients ? ["return"] : ["return", "rewrite", "if"]
+    if server.contains(where: { overriding.contains($0.name) }) {
       return [buildRoute(nestedBlocks: outer, prefix: nil, port: port)]
     }
-    let locations = server.block.filter { $0.name == "location" && $0.arguments.last?.hasPrefix("@") == false }
+    return buildLocationRoutes(in: outer, port: port) + [buildRoute(nestedBlocks: outer, prefix: nil, port: port)]
+  }
+
+  /// Returns the routes of the locations in the innermost of these nested blocks.
+  private mutating func buildLocationRoutes(in outer: [[Directive]], port: UInt16) -> [ProxyRoute] {
+    let locations = (outer.last ?? []).filter { $0.name == "location" && $0.arguments.last?.hasPrefix("@") == false }
     func locationPath(_ location: Directive) -> String { location.arguments.last ?? "" }
     var exact = [ProxyRoute]()
     var regexes = [ProxyRoute]()
-    var prefixes = [(path: String, isFinal: Bool, route: ProxyRoute)]()
+    var prefixes = [(path: String, isFinal: Bool, route: ProxyRoute, nested: [ProxyRoute])]()
     for location in locations {
       let mark = location.arguments.count > 1 ? location.arguments[0] : ""
       let own = buildRoute(
@@ -196,8 +247,13 @@ struct NginxConfigParser {
       case "~", "~*":
         regexes.append(ProxyRoute(own, onlyIf: .pathRegex((mark == "~*" ? "(?i)" : "") + locationPath(location))))
       default:
+        let match = ProxyRoute.Match.path(locationPath(location) + "*")
+        let nested = config.assumesValidClients ? buildLocationRoutes(in: outer + [location.block], port: port) : []
         prefixes.append(
-          (locationPath(location), mark == "^~", ProxyRoute(own, onlyIf: .path(locationPath(location) + "*"))))
+          (
+            locationPath(location), mark == "^~", ProxyRoute(own, onlyIf: match),
+            nested.map { ProxyRoute($0, onlyIf: match) }
+          ))
       }
       let bare = String(locationPath(location).dropLast())
       if case .forward = own.action, locationPath(location).hasSuffix("/"),
@@ -210,16 +266,18 @@ struct NginxConfigParser {
     }
     let noRegex = ProxyRoute.Match.not(.any(regexes.map(\.match)))
     let longestFirst = prefixes.sorted { $0.path.count > $1.path.count }
-    let ordered = longestFirst.flatMap { prefix in
-      prefix.isFinal
-        ? [prefix.route]
-        : [ProxyRoute(prefix.route, onlyIf: noRegex)] + regexes.map { ProxyRoute($0, onlyIf: prefix.route.match) }
+    let ordered = longestFirst.flatMap { prefix -> [ProxyRoute] in
+      if prefix.isFinal { return prefix.nested + [prefix.route] }
+      let overriding = regexes.map { ProxyRoute($0, onlyIf: prefix.route.match) }
+      return prefix.nested + [ProxyRoute(prefix.route, onlyIf: noRegex)] + overriding
     }
-    return exact + ordered + regexes + [buildRoute(nestedBlocks: outer, prefix: nil, port: port)]
+    return exact + ordered + regexes
   }
 
   /// Builds the route for the innermost of these nested configuration blocks.
-  private mutating func buildRoute(nestedBlocks levels: [[Directive]], prefix: String?, port: UInt16) -> ProxyRoute {
+  private mutating func buildRoute(nestedBlocks blocks: [[Directive]], prefix: String?, port: UInt16) -> ProxyRoute {
+    let levels =
+      config.assumesValidClients ? NginxValidClientRules.followingFallbacks(from: blocks, prefix: prefix) : blocks
     let own = levels.last ?? []
     func inheritedArguments(ofDirective name: String) -> [[String]] {
       levels.last { $0.contains { $0.name == name } }?.filter { $0.name == name }.map(\.arguments) ?? []
@@ -234,8 +292,9 @@ struct NginxConfigParser {
     let unknown =
       Self.unmodelled.first { inheritedArguments(ofDirective: $0).contains { $0 != ["off"] } }
       ?? own.first { $0.name.includes("_lua") }?.name
-    if let what = unknown ?? nested
-      ?? tries.first(where: { $0.hasPrefix("@") || $0.includes(".php") }).map({ "try_files " + $0 })
+    let fallback = tries.first { $0.hasPrefix("@") || $0.includes(".php") }.map { "try_files " + $0 }
+    if let what = config.assumesValidClients
+      ? NginxValidClientRules.unmodelledDirective(in: own) : unknown ?? nested ?? fallback
     {
       route.action = .notModelled("\(what) in nginx")
     } else if let arguments = own.first(where: { $0.name == "return" })?.arguments, let first = arguments.first {
@@ -251,10 +310,12 @@ struct NginxConfigParser {
           "${\(arguments[0].dropFirst())}", with: arguments[1])
       }
       url = url.replacing("$request_uri", with: "")
+      if config.assumesValidClients { url = NginxValidClientRules.plainURL(url, dropsPath: followsName) }
       guard url.hasPrefix("http://"), !url.contains("$"), !url.includes("unix:") else {
         return ProxyRoute(port: port, action: .notModelled("proxy_pass \(url) in nginx"))
       }
       let authority = url.dropFirst(7).prefix { $0 != "/" }
+      let defaultPort: UInt16 = pass.arguments[0].hasPrefix("https://") ? 443 : 80
       let path = String(url.dropFirst(7 + authority.count))
       if followsName, !path.isEmpty {
         return ProxyRoute(port: port, action: .notModelled("proxy_pass with a variable and a path in nginx"))
@@ -268,7 +329,8 @@ struct NginxConfigParser {
           ?? .seconds(60)
       }
       let servers = upstreamServers(
-        forAuthority: String(authority), configLocation: pass.origin, resolvesPerRequest: followsName)
+        forAuthority: String(authority), defaultPort: defaultPort, configLocation: pass.origin,
+        resolvesPerRequest: followsName)
       let upstream = UpstreamServerGroup(
         name: String(authority), servers: servers,
         triesNext: inheritedArguments(ofDirective: "proxy_next_upstream") != [["off"]],
@@ -281,11 +343,11 @@ struct NginxConfigParser {
       route.requestHeaders = [.init("Host", String(authority))] + inheritedHeaders(ofDirective: "proxy_set_header")
     } else {
       let alias = own.last { $0.name == "alias" }?.arguments.first
-      let root = alias ?? inheritedArguments(ofDirective: "root").last?.first ?? "/etc/nginx/html"
+      let root = alias ?? inheritedArguments(ofDirective: "root").last?.first ?? Self.defaultRoot
       if alias != nil { route.strippedPrefix = prefix ?? "" }
       let index = inheritedArguments(ofDirective: "index").last ?? ["index.html"]
       route.action =
-        index.contains { $0.hasSuffix(".php") }
+        !config.assumesValidClients && index.contains { $0.hasSuffix(".php") }
         ? .notModelled("PHP behind nginx")
         : .files(root: root.hasSuffix("/") ? String(root.dropLast()) : root, index: index, tries: tries)
     }
@@ -293,7 +355,8 @@ struct NginxConfigParser {
   }
 
   private func upstreamServers(
-    forAuthority authority: String, configLocation origin: String, resolvesPerRequest followsName: Bool
+    forAuthority authority: String, defaultPort: UInt16, configLocation origin: String,
+    resolvesPerRequest followsName: Bool
   )
     -> [UpstreamServerGroup.Server]
   {
@@ -313,7 +376,8 @@ struct NginxConfigParser {
     guard let group = http.first(where: { $0.name == "upstream" && $0.arguments == [authority] }) else {
       return [
         makeUpstreamServer(
-          [authority], displayName: String(authority.prefix { $0 != ":" }), configLocation: origin,
+          [authority.contains(":") ? authority : "\(authority):\(defaultPort)"],
+          displayName: String(authority.prefix { $0 != ":" }), configLocation: origin,
           resolvesPerRequest: followsName)
       ]
     }

@@ -9,7 +9,10 @@ public enum ReverseProxyKind: Hashable, Sendable {
   case other(name: String)
 
   /// Reads the proxy's configuration from a container. Returns nil for an nginx that only serves its default directory.
-  public func parseConfig(in context: ProgramEnvironment) -> ProxyConfig? {
+  ///
+  /// With `assumesValidClients`, every request counts as one from a client that speaks TLS and is authorized. TLS
+  /// listeners then serve plain HTTP, and directives that do not choose the upstream let the request through.
+  public func parseConfig(in context: ProgramEnvironment, assumesValidClients: Bool = false) -> ProxyConfig? {
     let named = context.arguments.compactMap { $0.split(separator: "=").last.map(String.init) }.filter {
       $0.hasPrefix("/")
     }
@@ -17,10 +20,11 @@ public enum ReverseProxyKind: Hashable, Sendable {
       return ProxyConfig(self, notModelling: "a configuration for which an experiment has only a placeholder")
     }
     return switch self {
-    case .nginx: NginxConfigParser.parseConfig(in: context)
-    case .haproxy: HAProxyConfigParser.parseConfig(in: context)
-    case .caddy: CaddyConfigParser.parseConfig(in: context)
-    case .traefik(let major): TraefikConfigParser.parseConfig(in: context, majorVersion: major)
+    case .nginx: NginxConfigParser.parseConfig(in: context, assumesValidClients: assumesValidClients)
+    case .haproxy: HAProxyConfigParser.parseConfig(in: context, assumesValidClients: assumesValidClients)
+    case .caddy: CaddyConfigParser.parseConfig(in: context, assumesValidClients: assumesValidClients)
+    case .traefik(let major):
+      TraefikConfigParser.parseConfig(in: context, majorVersion: major, assumesValidClients: assumesValidClients)
     case .other(let name): ProxyConfig(self, notModelling: "the configuration of \(name)")
     }
   }
@@ -43,6 +47,10 @@ public struct ProxyConfig: Hashable, Sendable {
   /// The routes in priority order; the first match handles a request.
   var routes: [ProxyRoute] = []
   var upstreams: [UpstreamServerGroup] = []
+  /// The listeners that forward TCP connections. They are reported in `entryRoutes`, but not simulated.
+  var tcpEntryRoutes: [ProxyEntryRoute] = []
+  /// Whether every request counts as one from a client that speaks TLS and is authorized.
+  var assumesValidClients: Bool = false
   /// Traefik's swarm provider, which discovers additional routes from service labels while the proxy runs; nil if it is
   /// not used.
   var discovery: TraefikSwarmProvider?
@@ -53,6 +61,11 @@ public struct ProxyConfig: Hashable, Sendable {
   public init(_ kind: ReverseProxyKind, error: String? = nil) {
     self.kind = kind
     self.error = error
+  }
+
+  init(_ kind: ReverseProxyKind, assumesValidClients: Bool) {
+    self.init(kind)
+    self.assumesValidClients = assumesValidClients
   }
 
   /// Creates the configuration for a proxy that relies on `feature`, which the simulator does not model. The proxy's

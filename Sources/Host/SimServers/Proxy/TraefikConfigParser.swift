@@ -71,10 +71,13 @@ struct TraefikConfigParser {
   private let upstreams: [UpstreamServerGroup]
   private var config: ProxyConfig
 
-  static func parseConfig(in context: ProgramEnvironment, majorVersion: Int) -> ProxyConfig {
+  static func parseConfig(in context: ProgramEnvironment, majorVersion: Int, assumesValidClients: Bool) -> ProxyConfig {
     let kind = ReverseProxyKind.traefik(major: majorVersion)
     if majorVersion < 2 { return ProxyConfig(kind, notModelling: "Traefik 1") }
-    let settings = staticSettings(in: context)
+    let settings: TraefikSettings
+    do {
+      settings = try staticSettings(in: context)
+    } catch { return ProxyConfig(kind, error: "command traefik error: " + error.text) }
     if majorVersion > 2 && settings.isEnabled("providers.docker.swarmmode")
       || majorVersion == 2 && settings.isEnabled("providers.swarm")
     {
@@ -91,14 +94,17 @@ struct TraefikConfigParser {
     let fromFiles = files.reduce(TraefikSettings()) {
       $0 + TraefikSettings(file: context.readTextFile($1) ?? "", named: $1).section(under: "http")
     }
-    var discovery = TraefikSwarmProvider(kind: kind, settings: settings, fromFiles: fromFiles)
+    var discovery = TraefikSwarmProvider(
+      kind: kind, settings: settings, fromFiles: fromFiles, assumesValidClients: assumesValidClients)
     discovery.templateFile = files.first { context.readTextFile($0)?.includes("{{") == true }
     return discovery.buildConfig(labels: TraefikSettings(), upstreams: [])
   }
 
   /// Reads Traefik's static configuration from the first of these that is present: a configuration file, command-line
   /// flags, environment variables. They are not merged.
-  private static func staticSettings(in context: ProgramEnvironment) -> TraefikSettings {
+  private static func staticSettings(in context: ProgramEnvironment) throws(TraefikConfigCheck.FileError)
+    -> TraefikSettings
+  {
     let arguments = context.arguments.flatMap { splitConfigLine($0) }
     let flags = TraefikSettings(
       arguments.indices.filter { arguments[$0].hasPrefix("--") }.map { index in
@@ -111,7 +117,9 @@ struct TraefikConfigParser {
       })
     let usual = ["/etc/traefik/traefik", "/traefik"].flatMap { [$0 + ".toml", $0 + ".yaml", $0 + ".yml"] }
     for path in flags.commaSeparatedValues(forKey: "configfile") + usual {
-      if let text = context.readTextFile(path) { return TraefikSettings(file: text, named: path) }
+      guard let bytes = context.read(path) else { continue }
+      try TraefikConfigCheck.checkStaticFile(bytes, path: path)
+      return TraefikSettings(file: DecodedTextFile(bytes).text, named: path)
     }
     if !flags.entries.isEmpty { return flags }
     return TraefikSettings(
@@ -124,10 +132,11 @@ struct TraefikConfigParser {
   /// Builds the routes for all entry points and routers. `dynamic` holds the settings under `http`.
   static func buildConfig(
     _ kind: ReverseProxyKind, staticSettings settings: TraefikSettings, dynamicSettings dynamic: TraefikSettings,
-    upstreams: [UpstreamServerGroup]
+    upstreams: [UpstreamServerGroup], assumesValidClients: Bool
   ) -> ProxyConfig {
     var reader = TraefikConfigParser(
-      settings: settings, dynamic: dynamic, upstreams: upstreams, config: ProxyConfig(kind))
+      settings: settings, dynamic: dynamic, upstreams: upstreams,
+      config: ProxyConfig(kind, assumesValidClients: assumesValidClients))
     reader.config.logsRequests = settings.isEnabled("accesslog")
     let points = settings.section(under: "entrypoints")
     for name in points.names.isEmpty ? ["http"] : points.names
@@ -175,24 +184,48 @@ struct TraefikConfigParser {
       router["priority"].flatMap { Int($0) } ?? router["rule"]?.count ?? 0
     }
     func needsTLS(_ router: TraefikSettings) -> Bool { router.isEnabled("tls") || entryPoint.isEnabled("http.tls") }
-    for router in routers.filter({ !needsTLS($0) }).sorted(by: { routerPriority(of: $0) > routerPriority(of: $1) }) {
+    let byPriority = routers.sorted { routerPriority(of: $0) > routerPriority(of: $1) }
+    let plain = byPriority.filter { !needsTLS($0) }
+    let secure = config.assumesValidClients ? byPriority.filter(needsTLS) : []
+    // Where both kinds of router share an entry point, a client speaks what the port or the name suggests.
+    let expectsTLS =
+      port % 1000 == 443 || name.includes("secure") && !name.includes("insecure") || name.includes("https")
+    for router in expectsTLS ? secure + plain : plain + secure {
       for route in buildRouterRoutes(
         of: router,
         middlewares: entryPoint.commaSeparatedValues(forKey: "http.middlewares")
           + router.commaSeparatedValues(forKey: "middlewares"),
-        port: port)
-      { config.addRoute(route) }
+        port: port, isTLS: needsTLS(router))
+      { config.addRoute(needsTLS(router) ? route.overTLS : route) }
     }
-    if port != 80, routers.contains(where: needsTLS) {
+    if !config.assumesValidClients, port != 80, routers.contains(where: needsTLS) {
       config.addRoute(ProxyRoute(port: port, action: .notModelled("TLS termination")))
     }
   }
 
+  private func withoutProviderSuffix(_ name: String) -> String { String(name.lowercased().prefix { $0 != "@" }) }
+
+  /// Returns the settings of each middleware; they are empty for a missing one. For valid clients, a chain is replaced
+  /// by its members, and a chain that contains itself counts as missing.
+  private func middlewareSettings(named names: [String]) -> [TraefikSettings] {
+    var pending = names
+    var result: [TraefikSettings] = []
+    for _ in 0..<1_000 {
+      if pending.isEmpty { return result }
+      let middleware = dynamic.section(under: "middlewares.\(withoutProviderSuffix(pending.removeFirst()))")
+      if config.assumesValidClients, middleware.names.first == "chain" {
+        pending = middleware.commaSeparatedValues(forKey: "chain.middlewares") + pending
+      } else {
+        result.append(middleware)
+      }
+    }
+    return [TraefikSettings()]
+  }
+
   /// Returns a router's routes; none if Traefik would disable it because its service or a middleware is missing.
-  private mutating func buildRouterRoutes(of router: TraefikSettings, middlewares: [String], port: UInt16)
+  private mutating func buildRouterRoutes(of router: TraefikSettings, middlewares: [String], port: UInt16, isTLS: Bool)
     -> [ProxyRoute]
   {
-    func withoutProviderSuffix(_ name: String) -> String { String(name.lowercased().prefix { $0 != "@" }) }
     guard let match = TraefikRuleParser.parse(router["rule"] ?? "", isVersion2: config.kind == .traefik(major: 2))
     else {
       return [ProxyRoute(port: port, action: .notModelled("the rule \(router["rule"] ?? "") in Traefik"))]
@@ -210,13 +243,14 @@ struct TraefikConfigParser {
     {
       return []
     }
-    for middleware in middlewares.map({ dynamic.section(under: "middlewares.\(withoutProviderSuffix($0))") }) {
+    for middleware in middlewareSettings(named: middlewares) {
       switch middleware.names.first {
       case nil: return []
       case "compress", "headers", "buffering": break
       case "retry": upstream?.triesNext = true
       case "stripprefix": prefixes = middleware.commaSeparatedValues(forKey: "stripprefix.prefixes")
       case "addprefix": route.addedPrefix = middleware["addprefix.prefix"] ?? ""
+      case "redirectscheme" where isTLS && middleware["redirectscheme.scheme"] ?? "https" == "https": break
       case "redirectscheme":
         let location = "\(middleware["redirectscheme.scheme"] ?? "https")://$host$request_uri"
         return [
@@ -224,11 +258,21 @@ struct TraefikConfigParser {
             port: port, match: match,
             action: .redirect(middleware.isEnabled("redirectscheme.permanent") ? 301 : 302, to: location))
         ]
+      case "redirectregex" where config.assumesValidClients:
+        let redirectsToHTTPS =
+          ["^http://(.*)", "^http://(.*)$", "^http://(.+)"].contains(middleware["redirectregex.regex"])
+          && middleware["redirectregex.replacement"]?.hasPrefix("https://") == true
+        if isTLS || !redirectsToHTTPS { break }
+        let status = middleware.isEnabled("redirectregex.permanent") ? 301 : 302
+        return [ProxyRoute(port: port, match: match, action: .redirect(status, to: "https://$host$request_uri"))]
+      case _ where config.assumesValidClients: break
       case let other?:
         return [ProxyRoute(port: port, match: match, action: .notModelled("the middleware \(other) in Traefik"))]
       }
     }
-    if let upstream, dynamic["services.\(upstream.name).loadbalancer.server.scheme"] ?? "http" == "http" {
+    if let upstream,
+      config.assumesValidClients || dynamic["services.\(upstream.name).loadbalancer.server.scheme"] ?? "http" == "http"
+    {
       route.action = config.makeForwardAction(to: upstream)
     }
     return prefixes.map { prefix in
@@ -243,7 +287,8 @@ struct TraefikConfigParser {
     let servers = dynamic.section(under: "services.\(name).loadbalancer").entries.filter { $0.key.hasSuffix(".url") }
       .map {
         entry in
-        var server = UpstreamServerGroup.Server(entry.value)
+        var server = UpstreamServerGroup.Server(
+          config.assumesValidClients ? UpstreamServerGroup.Server.plainAddress(entry.value) : entry.value)
         server.resolvesPerRequest = true
         server.usesAllAddresses = false
         return server

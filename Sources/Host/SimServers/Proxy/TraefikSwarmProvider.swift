@@ -7,16 +7,18 @@ struct TraefikSwarmProvider: Hashable, Sendable {
   let kind: ReverseProxyKind
   let settings: TraefikSettings
   let fromFiles: TraefikSettings
+  let assumesValidClients: Bool
   /// The path of a dynamic configuration file that is a Go template, which the lab does not evaluate.
   var templateFile: String?
   var nextPoll: Instant?
   /// The response to the services request, held until the tasks response arrives.
   private var services: [UInt8]?
 
-  init(kind: ReverseProxyKind, settings: TraefikSettings, fromFiles: TraefikSettings) {
+  init(kind: ReverseProxyKind, settings: TraefikSettings, fromFiles: TraefikSettings, assumesValidClients: Bool) {
     self.kind = kind
     self.settings = settings
     self.fromFiles = fromFiles
+    self.assumesValidClients = assumesValidClients
   }
 
   private var provider: TraefikSettings {
@@ -28,7 +30,8 @@ struct TraefikSwarmProvider: Hashable, Sendable {
 
   func buildConfig(labels: TraefikSettings, upstreams: [UpstreamServerGroup]) -> ProxyConfig {
     var config = TraefikConfigParser.buildConfig(
-      kind, staticSettings: settings, dynamicSettings: fromFiles + labels, upstreams: upstreams)
+      kind, staticSettings: settings, dynamicSettings: fromFiles + labels, upstreams: upstreams,
+      assumesValidClients: assumesValidClients)
     let others = settings.section(under: "providers").names.filter {
       !["swarm", "file", "providersthrottleduration"].contains($0) && !($0 == "docker" && readsSwarm)
     }

@@ -162,6 +162,7 @@ extension WebServer {
         templateContext: templateContext, on: socket,
         into: &out)
     case .notModelled(let what):
+      if answerAsStandIn(templateContext, on: socket, into: &out) { return }
       sendProxyResponse(
         status: 501, text: "swarmlab: not modelled: \(what)\n", headers: [], templateContext: templateContext,
         on: socket, into: &out)
@@ -208,6 +209,14 @@ extension WebServer {
     let names = candidatePaths.map { $0.replacing("$uri", with: path).replacing("//", with: "/") }
     let chosen = String(
       (names.dropLast().first(where: existsUnderDocumentRoot) ?? names.last ?? path).prefix { $0 != "?" })
+    let isPresent =
+      existsUnderDocumentRoot(chosen) && !chosen.hasSuffix("/")
+      || indexFiles.contains { existsUnderDocumentRoot((chosen.hasSuffix("/") ? chosen : chosen + "/") + $0) }
+    if proxy?.config.assumesValidClients == true, !isPresent, root != NginxConfigParser.defaultRoot {
+      // The real image has files that the lab lacks.
+      return sendProxyResponse(
+        status: 200, text: "", headers: [], templateContext: templateContext, on: socket, into: &out)
+    }
     if chosen.hasPrefix("=") {
       return sendProxyResponse(
         status: Int(chosen.dropFirst()) ?? 404, text: nil, headers: [], templateContext: templateContext, on: socket,

@@ -1,0 +1,124 @@
+import SimBase
+
+/// Reduces an nginx configuration to what decides the response to a valid client's request.
+enum NginxValidClientRules {
+  typealias Directive = NginxConfigParser.Directive
+
+  /// Rewrites a block in terms of `proxy_pass` and `return`, where other directives have the same effect.
+  static func simplify(_ block: [Directive], isTLS: Bool) -> [Directive] {
+    block.map { directive in
+      func replacement(_ name: String, _ arguments: [String], block: [Directive] = []) -> Directive {
+        Directive(name: name, arguments: arguments, block: block, origin: directive.origin)
+      }
+      let arguments = directive.arguments
+      switch directive.name {
+      case "location": return replacement("location", arguments, block: simplify(directive.block, isTLS: isTLS))
+      case "fastcgi_pass", "uwsgi_pass", "scgi_pass", "grpc_pass":
+        return replacement("proxy_pass", arguments.map { "http://" + UpstreamServerGroup.Server.plainAddress($0) })
+      case "deny" where arguments == ["all"] && !block.contains { ["allow", "satisfy", "location"].contains($0.name) }:
+        return replacement("return", ["403"])
+      case "internal": return replacement("return", ["404"])
+      case "stub_status": return replacement("return", ["200"])
+      case "rewrite" where !isTLS && arguments.count > 1 && arguments[1].hasPrefix("https://"):
+        guard arguments[0].allSatisfy("^/(.*)?$".contains), arguments[0] != "^/$" else { return directive }
+        return replacement("return", [arguments.last == "permanent" ? "301" : "302", "https://$host$request_uri"])
+      case "if" where !isTLS && holdsForPlainHTTP(directive):
+        return simplify(directive.block, isTLS: isTLS).first { $0.name == "return" } ?? directive
+      default: return directive
+      }
+    }
+  }
+
+  /// Returns a `proxy_pass` URL with the scheme `http`. A path with variables does not affect the choice of upstream,
+  /// so `dropsPath` removes it.
+  static func plainURL(_ url: String, dropsPath: Bool) -> String {
+    let plain = url.replacing("https://", with: "http://", maxReplacements: 1)
+    guard dropsPath, plain.hasPrefix("http://") else { return plain }
+    let authority = plain.dropFirst("http://".count).prefix { $0 != "/" }
+    return "http://" + authority.replacing(/\$(?:uri|is_args|args)\b/, with: "")
+  }
+
+  /// Returns the redirects to HTTPS that Certbot writes: `if ($host = NAME) { return 301 https://…; }`.
+  static func hostRedirects(in server: [Directive], port: UInt16) -> [ProxyRoute] {
+    server.filter { $0.name == "if" && condition(of: $0).hasPrefix("$host=") }.compactMap { test in
+      guard let arguments = test.block.first(where: { $0.name == "return" })?.arguments, arguments.count == 2,
+        let status = Int(arguments[0]), arguments[1].hasPrefix("https://")
+      else { return nil }
+      let host = String(condition(of: test).dropFirst("$host=".count))
+      return ProxyRoute(port: port, match: .host(host), action: .redirect(status, to: arguments[1]))
+    }
+  }
+
+  private static func condition(of test: Directive) -> String {
+    test.arguments.joined().filter { !"()\"'".contains($0) }
+  }
+
+  private static func holdsForPlainHTTP(_ test: Directive) -> Bool {
+    ["$scheme=http", "$scheme!=https", "$https=", "$https!=on", "$ssl_protocol=", "$server_port!=443"].contains(
+      condition(of: test))
+  }
+
+  private static func answers(_ block: [Directive]) -> Bool {
+    block.contains { $0.name == "proxy_pass" || $0.name == "return" }
+  }
+
+  /// Returns the directive that leaves a block without a clear upstream or files, if there is one.
+  static func unmodelledDirective(in block: [Directive]) -> String? {
+    if answers(block) { return nil }
+    let servesFiles = block.contains { ["root", "alias", "try_files", "index", "location"].contains($0.name) }
+    for directive in block {
+      switch directive.name {
+      case "if" where directive.block.contains { $0.name.hasSuffix("_pass") }: return "if"
+      case "rewrite" where !servesFiles: return "rewrite"
+      case "try_files":
+        if let last = directive.arguments.last, last.hasPrefix("@") || last.includes(".php") {
+          return "try_files " + last
+        }
+      case let name where name == "memcached_pass" || name.hasPrefix("content_by_lua"): return name
+      default: break
+      }
+    }
+    return nil
+  }
+
+  /// Follows `try_files`, `rewrite` and `index` to a named location or a PHP location. Returns the nested blocks of the
+  /// location that answers, starting with `http` and `server`.
+  static func followingFallbacks(from start: [[Directive]], prefix: String?) -> [[Directive]] {
+    var levels = start
+    // nginx also stops after ten internal redirects.
+    for step in 0..<10 {
+      guard let own = levels.last, !answers(own) else { break }
+      let isRoot = step == 0 && (prefix == "/" || levels.count == 2 || own.contains { $0.name == "index" })
+      let index = isRoot ? levels.joined().last(where: { $0.name == "index" })?.arguments ?? [] : []
+      let fallback = own.last { $0.name == "try_files" }?.arguments.suffix(1) ?? []
+      let rewritten = own.filter { $0.name == "rewrite" }.flatMap { $0.arguments.dropFirst().prefix(1) }
+      let targets = Array(fallback) + rewritten + index.map { "/" + $0 }
+      guard let next = targets.compactMap({ location(for: $0, from: levels) }).first else { break }
+      levels = next
+    }
+    return levels
+  }
+
+  private static func location(for target: String, from levels: [[Directive]]) -> [[Directive]]? {
+    if target.hasPrefix("@") {
+      let named = levels[1].first { $0.name == "location" && $0.arguments == [target] }
+      return named.map { Array(levels.prefix(2)) + [$0.block] }
+    }
+    guard let ending = target.firstRange(of: ".php") else { return nil }
+    let script = String(target[..<ending.upperBound])
+    for depth in levels.indices.reversed() {
+      let found = levels[depth].first { location in
+        guard location.name == "location", location.block.contains(where: { $0.name == "proxy_pass" }),
+          let pattern = location.arguments.last
+        else { return false }
+        if !location.arguments[0].hasPrefix("~") { return script.hasPrefix(pattern) }
+        // Swift cannot compile every pattern that nginx can.
+        guard let regex = try? Regex(pattern) else { return pattern.includes("php") }
+        return script.contains(regex)
+      }
+      // Such a location is often `internal`, which does not stop an internal redirect.
+      if let found { return Array(levels[...depth]) + [found.block.filter { $0.name != "return" }] }
+    }
+    return nil
+  }
+}

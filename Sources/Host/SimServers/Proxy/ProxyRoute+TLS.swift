@@ -1,0 +1,29 @@
+import SimBase
+import SimSockets
+
+extension ProxyRoute {
+  /// This route on a TLS listener. The lab serves it as plain HTTP, but its scheme is `https`.
+  var overTLS: ProxyRoute {
+    func withScheme(_ text: String) -> String { text.replacing("$scheme", with: "https") }
+    var route = self
+    route.requestHeaders = requestHeaders.map {
+      .init($0.name, $0.name == "X-Forwarded-Proto" && $0.value == "http" ? "https" : withScheme($0.value))
+    }
+    route.responseHeaders = responseHeaders.map { .init($0.name, withScheme($0.value)) }
+    switch action {
+    case .redirect(let status, let location): route.action = .redirect(status, to: withScheme(location))
+    case .respond(let status, let text): route.action = .respond(status, text: text.map(withScheme))
+    default: break
+    }
+    return route
+  }
+}
+
+extension UpstreamServerGroup.Server {
+  /// Returns an upstream's address without its scheme, so that it is reached by plain HTTP on the same port.
+  static func plainAddress(_ address: String) -> String {
+    guard let separator = address.firstRange(of: "://") else { return address }
+    let authority = String(address[separator.upperBound...].prefix { $0 != "/" })
+    return address.hasPrefix("https://") && !authority.contains(":") ? authority + ":443" : authority
+  }
+}
