@@ -65,7 +65,8 @@ extension Engine {
     }
     if kind == .nginx, isUntouched { return nil }
     _ = initialFileSystem(of: containerNumber)
-    return kind.parseConfig(in: programEnvironment(of: containerNumber))
+    return kind.parseConfig(
+      in: programEnvironment(of: containerNumber), assumesValidClients: standIn(of: containerNumber) != nil)
   }
 
   /// Returns the startup error of the official nginx image if it cannot write its temporary directories in this

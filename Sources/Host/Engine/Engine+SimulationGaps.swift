@@ -81,7 +81,8 @@ extension Engine {
       let running = memory.running[containerNumber]?.servers[index].flatMap {
         memory.programs[$0]?.machine as? SimulatedServer
       }
-      return (running ?? SimulatedServer(services[index].server)).unmodelledFeatures(in: context)
+      return (running ?? SimulatedServer(serverDefinition(at: index, of: containerNumber))).unmodelledFeatures(
+        in: context)
     }
   }
 }

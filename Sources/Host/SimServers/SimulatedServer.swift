@@ -36,7 +36,9 @@ public struct SimulatedServer: SimulatedNetworkProgram {
   /// Returns descriptions of the configured features that are not modelled.
   public func unmodelledFeatures(in context: ProgramEnvironment) -> [String] {
     switch description {
-    case .site: return (web?.proxy?.config.unmodelledFeatures ?? []).map { "the proxy answers 501 for \($0)" }
+    case .site(let site):
+      let answer = site.standIn == nil ? "the proxy answers 501" : "a stand-in that needs the proxy's backends answers"
+      return (web?.proxy?.config.unmodelledFeatures ?? []).map { "\(answer) for \($0)" }
     case .redis:
       let given = ["cluster-enabled", "maxmemory", "replicaof", "sentinel", "slaveof", "tls-port"]
         .filter { !context.redisSettingValues($0).isEmpty }

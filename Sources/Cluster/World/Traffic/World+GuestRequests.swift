@@ -4,6 +4,7 @@ import EngineTypes
 import SimBase
 import SimKernel
 import SimSockets
+import Workloads
 import SwarmNode
 
 /// An Engine API request that a simulated program sends to the engine of its own machine. An example is `docker ps`,
@@ -37,7 +38,7 @@ extension World {
     on socket: SocketNumber,
     from origin: TrafficOrigin
   ) {
-    guard let host = nodeWithDockerSocket(for: origin) else {
+    guard let host = nodeWithDockerSocket(for: origin) ?? nodeWithSocketProxy(for: request, from: origin) else {
       return traffic.scheduleDelivery(
         InFlightNetworkEvent(to: sender, event: .answered(socket, nil)), at: now + World.socketTime)
     }
@@ -59,6 +60,22 @@ extension World {
       let hasSocket = self[host].engine.container(id)?.mounts.contains { $0.source.hasSuffix("/docker.sock") } ?? false
       return hasSocket ? host : nil
     case .outside: return nil
+    }
+  }
+
+  /// Returns a manager that a container's stand-in reaches, and on which the service that the request's `Host` names
+  /// runs with the Docker socket. That service is taken to relay the request.
+  private func nodeWithSocketProxy(for request: EngineRequest, from origin: TrafficOrigin) -> HostID? {
+    guard case .container(let source, _) = originReplacingNodeContainer(origin),
+      !self[source].engine.config.library.value.standIns.isEmpty,
+      let name = request.header("Host")?.prefix(while: { $0 != ":" }).split(separator: ".").last
+    else { return nil }
+    return hosts.first { host in
+      self[host].isUp && self[host].isManager && canReach(from: source, to: host)
+        && self[host].engine.containers.contains { container in
+          container.state.isRunning && ("_" + (container.task?.value.serviceName ?? "")).hasSuffix("_" + name)
+            && container.mounts.contains { $0.source.hasSuffix("/docker.sock") }
+        }
     }
   }
 

@@ -24,6 +24,7 @@ struct TraefikSwarmProvider: Hashable, Sendable {
   private var provider: TraefikSettings {
     settings.section(under: settings.isEnabled("providers.swarm") ? "providers.swarm" : "providers.docker")
   }
+  private var remoteEndpoint: String? { provider["endpoint"].flatMap { $0.hasPrefix("unix:") ? nil : $0 } }
   private var readsSwarm: Bool {
     settings.isEnabled("providers.swarm") || settings.isEnabled("providers.docker.swarmmode")
   }
@@ -35,7 +36,8 @@ struct TraefikSwarmProvider: Hashable, Sendable {
     let others = settings.section(under: "providers").names.filter {
       !["swarm", "file", "providersthrottleduration"].contains($0) && !($0 == "docker" && readsSwarm)
     }
-    let isRemote = provider["endpoint"]?.hasPrefix("unix:") == false
+    // An experiment takes a remote endpoint for a socket proxy in the swarm.
+    let isRemote = remoteEndpoint != nil && !assumesValidClients
     let gap =
       isRemote
       ? "a remote Docker endpoint as Traefik's provider" : others.first.map { "Traefik's \($0) provider" }
@@ -49,7 +51,13 @@ struct TraefikSwarmProvider: Hashable, Sendable {
   mutating func pollServicesIfDue(at now: Instant, into out: inout Outbox<NetworkProgramAction>) {
     guard let due = nextPoll, due <= now else { return }
     nextPoll = nil
-    out.post(.ask(.outgoing(0), EngineRequest("GET", "/services"), streams: false))
+    askEngine(for: "/services", into: &out)
+  }
+
+  /// A request names a host only if it goes to a remote endpoint, and not to the container's Docker socket.
+  private func askEngine(for path: String, into out: inout Outbox<NetworkProgramAction>) {
+    let headers = remoteEndpoint.map { [HTTPHeader("Host", $0.replacing("tcp://", with: ""))] } ?? []
+    out.post(.ask(.outgoing(0), EngineRequest("GET", path, headers: headers), streams: false))
   }
 
   /// Handles the Docker API's response to the request for services or for tasks. Returns the new proxy configuration
@@ -60,11 +68,7 @@ struct TraefikSwarmProvider: Hashable, Sendable {
   ) -> ProxyConfig? {
     if let response, response.status == 200, services == nil {
       services = response.body
-      out.post(
-        .ask(
-          .outgoing(0), EngineRequest("GET", "/tasks?filters=%7B%22desired-state%22:%5B%22running%22%5D%7D"),
-          streams: false)
-      )
+      askEngine(for: "/tasks?filters=%7B%22desired-state%22:%5B%22running%22%5D%7D", into: &out)
       return nil
     }
     let period = provider["refreshseconds"] ?? provider["swarmmoderefreshseconds"] ?? "15"

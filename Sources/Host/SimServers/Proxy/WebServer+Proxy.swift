@@ -95,6 +95,7 @@ extension WebServer {
   }
 
   private mutating func reportUnmodelledFeatures(into out: inout Outbox<NetworkProgramAction>) {
+    if site.standIn != nil { return }
     for gap in proxy?.config.unmodelledFeatures ?? [] where proxy?.reportedGaps.contains(gap) == false {
       proxy?.reportedGaps.append(gap)
       out.post(.write(.error, Array("swarmlab: not modelled: \(gap). Requests that need it get 501.\n".utf8)))
