@@ -125,7 +125,9 @@ let package = Package(
       "Runner", "ClusterControl",
       ["DockerCLI", "EngineTransport", "World", library("ArgumentParser", "swift-argument-parser")]),
     module("Runner", "LabFiles", ["Compose", "ClusterControl", "DockerMachineCLI"]),
-    module("Runner", "Experiment", ["Personas", "LabFiles"]),
+    module(
+      "Runner", "Experiment", ["EmbeddedFiles", "LabFiles", "Personas", "Timeline"], exclude: ["Application/images.yml"]
+    ),
     module(
       "Runner", "RealSwarmBackend", ["Experiment", "Simulation", nio("NIOCore"), nio("NIOHTTP1"), nio("NIOPosix")]),
     module("Runner", "InProcessBackend", ["Chaos", "Experiment", "Explain", "GuestCLI"]),
@@ -148,6 +150,7 @@ let package = Package(
     support("Transcripts", []),
     tests("AddressesTests", ["Addresses"]),
     tests("AllocatorTests", ["LeaderRig"]),
+    tests("ApplicationTests", ["InProcessBackend"]),
     tests("BuildKitTests", ["BuildKit", "Simulation"]),
     tests("BuilderTests", ["Builder"]),
     tests("ComposeTests", ["Compose"]),

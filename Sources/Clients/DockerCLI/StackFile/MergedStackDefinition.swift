@@ -4,12 +4,16 @@ import SimBase
 /// The merged Compose files of a stack, for tools that examine the stack before it is deployed.
 package struct MergedStackDefinition: Sendable {
   package let name: String
+  /// The Compose file version, such as `3.8`.
+  package let version: String
   /// The services in long syntax, keyed by their full names in the swarm. The other sections are keyed the same way.
   package let services: SortedMap<String, JSON>
   package let networks: SortedMap<String, JSON>
   package let volumes: SortedMap<String, JSON>
   package let secrets: SortedMap<String, JSON>
   package let configs: SortedMap<String, JSON>
+  /// For each section other than `services`, the full name of each of its keys.
+  private var fullNames: SortedMap<String, SortedMap<String, String>> = [:]
 
   /// Loads the files as `docker stack deploy` does, and throws the same errors.
   package init(_ name: String, files: [String], in host: any CLIHost) throws(CLIError) {
@@ -20,10 +24,23 @@ package struct MergedStackDefinition: Sendable {
       SortedMap(entries.map { (namespace.fullName(of: $0.value, key: $0.key), $0.value) })
     }
     self.name = name
+    version = file.version
     services = SortedMap(file.services.map { (namespace.prefixedName($0.key), $0.value) })
     networks = keyedByFullName(file.networks)
     volumes = keyedByFullName(file.volumes)
     secrets = keyedByFullName(file.secrets)
     configs = keyedByFullName(file.configs)
+    for section in MergedStackFile.sections {
+      let entries = file[keyPath: section.entries]
+      fullNames[section.kind + "s"] = SortedMap(entries.map { ($0.key, namespace.fullName(of: $0.value, key: $0.key)) })
+    }
+  }
+
+  /// Returns the keys in a section of the file, such as `volumes`.
+  package func keys(inSection section: String) -> [String] { fullNames[section]?.keys ?? [] }
+
+  /// Returns the name in the swarm of the network, volume, secret or config with this key.
+  package func fullName(ofKey key: String, inSection section: String) -> String {
+    fullNames[section]?[key] ?? "\(name)_\(key)"
   }
 }

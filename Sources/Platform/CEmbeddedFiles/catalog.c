@@ -1,0 +1,8 @@
+#include "CEmbeddedFiles.h"
+#pragma clang diagnostic ignored "-Wc23-extensions"
+
+static Text catalog = {
+#embed "../../Runner/Experiment/Application/images.yml"
+, 0};
+
+const unsigned char *embedded_image_catalog(void) { return catalog; }

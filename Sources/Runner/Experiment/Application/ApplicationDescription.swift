@@ -1,0 +1,196 @@
+import EngineTypes
+import SimBase
+
+/// The description of the whole application: each long-running service, and the routes of its proxies.
+///
+/// It is inferred from the stacks' files and the image catalogue, and then corrected by the experiment file. The
+/// stand-ins, the probes, the verdict and the advice all follow from it.
+struct ApplicationDescription: Sendable {
+  let facts: SortedMap<String, ServiceFacts>
+  private(set) var services: SortedMap<String, ServiceDescription>
+  /// The routes of each reverse proxy.
+  private(set) var routes: SortedMap<String, ProxyRoutes> = [:]
+  /// The services that `--ignore` leaves out.
+  private(set) var ignored: [String] = []
+
+  /// Infers and corrects the description. `taskCount` returns how many tasks a service has on the planned cluster.
+  init(
+    of all: [ServiceFacts], spec: ExperimentSpec, taskCount: (StackService) -> Int, reading input: ExperimentInputReader
+  ) throws(ExperimentError) {
+    facts = SortedMap(all.map { ($0.service.name, $0) })
+    services = SortedMap(all.map { ($0.service.name, $0.ownDescription) })
+    for fact in all where spec.hasStartup(for: fact) { services[existing: fact.service.name].startup = nil }
+    for name in spec.ignoredServices { ignored.append(try fullName(of: name, origin: "--ignore")) }
+    for proxy in all where proxy.known.role == .proxy { addRoutes(of: proxy, among: all, reading: input) }
+    for member in all { inferCluster(of: member, among: all, taskCount: taskCount) }
+    try apply(spec.corrections, keys: ServiceDescription.Key.allCases.filter { ![.needs, .calls].contains($0) })
+    try completeClusters(correctedBy: spec.corrections, taskCount: taskCount)
+    services = DependencyInference(facts: all, routes: routes, descriptions: services).descriptions
+    try apply(spec.corrections, keys: [.needs, .calls])
+    try validateNeeds()
+    removeCycles()
+    inferCriticalServices()
+    try apply(spec.corrections, keys: [.critical])
+  }
+
+  subscript(service: String) -> ServiceDescription { services[service] ?? ServiceDescription() }
+
+  /// Returns the name that reports use in sentences: without the stack's prefix, if that is unambiguous.
+  func displayName(of service: String) -> String {
+    guard let name = facts[service]?.service.shortName else { return service }
+    return facts.values.count { $0.service.shortName == name } == 1 ? name : service
+  }
+
+  /// Returns a service and all that it needs, directly or not, including the other members of clustered stores.
+  func requiredServices(of service: String) -> [String] {
+    var found = [service]
+    var next = 0
+    while next < found.count {
+      let description = self[found[next]]
+      for name in description.needs + description.members where !found.contains(name) { found.append(name) }
+      next += 1
+    }
+    return found
+  }
+
+  /// Resolves a service's name, which may lack its stack's prefix. `origin` begins the error message.
+  func fullName(of name: String, origin: String) throws(ExperimentError) -> String {
+    if facts.contains(name) { return name }
+    let matching = facts.values.filter { $0.service.shortName == name }
+    if matching.count == 1 { return matching[0].service.name }
+    let problem =
+      matching.isEmpty ? "there is no long-running service \(name)" : "several stacks have a service \(name)"
+    throw .badInput("\(origin): \(problem); write one of \(facts.keys.joined(separator: ", ")).")
+  }
+
+  private mutating func apply(_ corrections: [ServiceCorrection], keys: [ServiceDescription.Key])
+    throws(ExperimentError)
+  {
+    for correction in corrections {
+      let name = try fullName(of: correction.service, origin: correction.origin)
+      var description = self[name]
+      try correction.apply(keys, to: &description) { other throws(ExperimentError) in
+        try fullName(of: other, origin: correction.origin)
+      }
+      services[name] = description
+    }
+  }
+
+  private mutating func addRoutes(
+    of proxy: ServiceFacts, among all: [ServiceFacts], reading input: ExperimentInputReader
+  ) {
+    let found = ProxyRoutes(of: proxy, among: all, reading: input)
+    let image = proxy.builtImage?.baseImage ?? proxy.service.image
+    guard found.routes.isEmpty, !found.isConfigured, image.prefix(while: { $0 != ":" }) == "nginx" else {
+      return routes[proxy.service.name] = found
+    }
+    services[existing: proxy.service.name].evidence[.role] = "nginx without a configuration serves files"
+    services[existing: proxy.service.name].role = .app
+    services[existing: proxy.service.name].isSingleWriter = false
+  }
+
+  // MARK: Clustered stores
+
+  private mutating func inferCluster(
+    of store: ServiceFacts, among all: [ServiceFacts], taskCount: (StackService) -> Int
+  ) {
+    func evidence(of member: ServiceFacts) -> String? {
+      if let setting = member.service.firstSetting(matching: member.known.clusterSettings) {
+        return "it is started with \(setting.trimmingWildcards)"
+      }
+      let isNumbered = member.service.definition["hostname"].string?.includes(".Task.Slot") == true
+      return isNumbered ? "each replica has a host name of its own" : nil
+    }
+    guard let rule = store.known.quorumRule, let reason = evidence(of: store) else { return }
+    let members = all.filter { other in
+      other.known.images == store.known.images && other.service.stackName == store.service.stackName
+        && other.service.sharesNetwork(with: store.service) && evidence(of: other) != nil
+    }
+    let count = members.reduce(0) { $0 + taskCount($1.service) }
+    if count < 2 { return }
+    services.update(store.service.name) { description in
+      description.members = members.map(\.service.name)
+      description.quorum = rule == .majority ? count / 2 + 1 : 1
+      description.evidence[.members] = reason
+      description.evidence[.quorum] = rule == .majority ? "a majority of \(count)" : "any of \(count), by failover"
+    }
+  }
+
+  /// Gives all members of a cluster that the user described the same members and quorum, by default a majority.
+  private mutating func completeClusters(correctedBy corrections: [ServiceCorrection], taskCount: (StackService) -> Int)
+    throws(ExperimentError)
+  {
+    for correction in corrections where correction.sets(.members) || correction.sets(.quorum) {
+      let name = try fullName(of: correction.service, origin: correction.origin)
+      if correction.sets(.members), self[name].members.isEmpty { continue }
+      let members = Set(self[name].members + [name]).sorted()
+      let count = members.reduce(0) { $0 + taskCount(facts[existing: $1].service) }
+      let quorum = correction.sets(.quorum) ? self[name].quorum : count / 2 + 1
+      if quorum > count {
+        throw .badInput(
+          "\(correction.origin): the quorum is \(quorum), but the members have \(formatCount(count, noun: "task")).")
+      }
+      for member in members {
+        services[existing: member].members = members
+        services[existing: member].quorum = quorum
+      }
+    }
+  }
+
+  // MARK: Needs
+
+  private func validateNeeds() throws(ExperimentError) {
+    for (name, description) in services {
+      for need in description.dependencies where need.isNeeded {
+        if facts[existing: name].service.sharesNetwork(with: facts[existing: need.service].service) { continue }
+        throw .badInput("\(need.evidence): \(name) cannot reach \(need.service), as they share no network.")
+      }
+    }
+  }
+
+  /// Turns a need into a plain call if it closes a cycle or points to an ignored service. Services that waited for each
+  /// other on every request could never answer.
+  private mutating func removeCycles() {
+    let inferred = services
+    for name in services.keys { services[existing: name].dependencies = [] }
+    // Services with a published port come first, so that the needs that lead away from users are kept.
+    for name in facts.keys.sorted(by: {
+      !facts[existing: $0].service.ports.isEmpty && facts[existing: $1].service.ports.isEmpty
+    }) {
+      for var dependency in inferred[existing: name].dependencies {
+        if dependency.isNeeded, requiredServices(of: dependency.service).contains(name) {
+          dependency.isNeeded = false
+          dependency.evidence += ", and each needs the other"
+        }
+        if ignored.contains(dependency.service) { dependency.isNeeded = false }
+        services[existing: name].dependencies.append(dependency)
+      }
+    }
+  }
+
+  /// Marks the background services that no critical service needs, and the admin tools beside an app, as not critical.
+  private mutating func inferCriticalServices() {
+    let hasApp = services.values.contains { $0.role == .app }
+    let primary = services.filter { !$0.value.role.isBackground && !($0.value.role == .tool && hasApp) }.map(\.key)
+    if primary.isEmpty { return }
+    let required = Set(primary.flatMap(requiredServices))
+    for name in services.keys where !required.contains(name) {
+      services[existing: name].isCritical = false
+      services[existing: name].evidence[.critical] = "no request of a user waits for it"
+    }
+  }
+}
+
+extension ExperimentSpec {
+  /// Returns whether `--startup` or `--personas` may set a service's start-up time, so that no estimate is needed.
+  fileprivate func hasStartup(for facts: ServiceFacts) -> Bool {
+    guard let reference = try? ImageReference(facts.service.image) else { return false }
+    return personas != nil
+      || ["", facts.service.image, reference.familiarName, reference.lastComponent].contains(where: startups.contains)
+  }
+}
+
+extension String {
+  /// A catalogue's pattern as a report quotes it, such as `ZOO_SERVERS` for `ZOO_SERVERS=*`.
+  fileprivate var trimmingWildcards: String { replacing(/^[* ]+|[*=,]+$/, with: "") }
+}

@@ -1,0 +1,166 @@
+import EngineTypes
+import SimBase
+
+/// Infers which services each service calls, and which of them it needs for every request.
+///
+/// A variable whose value merely equals a service's name, such as `MYSQL_DATABASE=wordpress`, is no evidence: in public
+/// stacks nearly all such matches are false. A name in a command's arguments is a call, but rarely a needed one.
+struct DependencyInference {
+  private typealias Dependency = ServiceDescription.Dependency
+
+  private let facts: [ServiceFacts]
+  private let routes: SortedMap<String, ProxyRoutes>
+  private(set) var descriptions: SortedMap<String, ServiceDescription>
+
+  private static let hostWords: Set<Substring> = [
+    "host", "hosts", "hostname", "server", "servers", "addr", "address", "addresses", "url", "urls", "uri", "endpoint",
+    "endpoints", "dsn", "broker", "brokers", "nodes", "upstream", "backend", "connect", "dbhost", "pghost",
+  ]
+  /// Words in the names of variables that hold a service's own address, or that of its clients.
+  private static let ownAddressWords: Set<Substring> = [
+    "virtual", "allowed", "trusted", "cors", "origin", "letsencrypt",
+  ]
+  /// The most apps on a private network that are all taken to need a database that nothing names.
+  private static let privateNetworkAppLimit: Int = 2
+
+  init(
+    facts: [ServiceFacts], routes: SortedMap<String, ProxyRoutes>, descriptions: SortedMap<String, ServiceDescription>
+  ) {
+    self.facts = facts
+    self.routes = routes
+    self.descriptions = descriptions
+    for caller in facts {
+      addRoutes(of: caller)
+      addVariables(of: caller)
+      addDeclaredServices(of: caller)
+    }
+    for store in facts where role(of: store).isStore { addPrivateNetworkCallers(of: store) }
+    for proxy in facts where role(of: proxy) == .proxy { addLikelyBackends(of: proxy) }
+  }
+
+  private func role(of service: ServiceFacts) -> ServiceDescription.Role {
+    descriptions[existing: service.service.name].role
+  }
+
+  private func neighbours(of caller: ServiceFacts) -> [ServiceFacts] {
+    facts.filter { $0.service.name != caller.service.name && $0.service.sharesNetwork(with: caller.service) }
+  }
+
+  /// Returns the service that a host name means to a caller, preferring one in the caller's own stack.
+  private func resolve(_ host: some StringProtocol, from caller: ServiceFacts) -> ServiceFacts? {
+    let name = host.lowercased()
+    if caller.service.hostNames.contains(name) { return nil }
+    let found = neighbours(of: caller).filter { $0.service.hostNames.contains(name) }
+    return found.first { $0.service.stackName == caller.service.stackName } ?? found.first
+  }
+
+  /// Records a call, unless an earlier and so stronger signal has recorded it.
+  private mutating func addCall(from caller: ServiceFacts, to callee: ServiceFacts, mayBeNeeded: Bool, evidence: String)
+  {
+    let own = descriptions[existing: caller.service.name]
+    let name = callee.service.name
+    if own.members.contains(name) || own.dependencies.contains(where: { $0.service == name }) { return }
+    let isNeeded = mayBeNeeded && isNeeded(callee, by: caller)
+    descriptions[existing: caller.service.name].dependencies.append(
+      Dependency(service: name, isNeeded: isNeeded, evidence: evidence))
+  }
+
+  private func isNeeded(_ callee: ServiceFacts, by caller: ServiceFacts) -> Bool {
+    let callerRole = role(of: caller)
+    if callerRole == .proxy { return !role(of: callee).isBackground }
+    if caller.known.needsNothing || callerRole.isBackground || role(of: callee).isBackground { return false }
+    // A replica names its primary, and goes on serving without it.
+    if callerRole.isStore, role(of: callee) != .database || caller.service.image == callee.service.image {
+      return false
+    }
+    // A proxy that routes to the caller comes before it.
+    if routes[callee.service.name]?.routes.contains(where: { $0.backend == caller.service.name }) == true {
+      return false
+    }
+    return callee.known.isNeededForEveryRequest
+  }
+
+  /// A proxy needs the backend of its default route. Each other route needs only its own backend.
+  private mutating func addRoutes(of proxy: ServiceFacts) {
+    let all = routes[proxy.service.name]?.routes ?? []
+    let rootRoutes = all.filter { $0.path == "/" && $0.port != nil }
+    let hasOneDefault = Set(rootRoutes.map(\.backend)).count == 1
+    for route in rootRoutes + all {
+      guard let backend = facts.first(where: { $0.service.name == route.backend }) else { continue }
+      let isDefault = hasOneDefault && route.backend == rootRoutes[0].backend
+      addCall(from: proxy, to: backend, mayBeNeeded: isDefault, evidence: route.evidence)
+    }
+  }
+
+  private func hasRoutes(_ proxy: ServiceFacts) -> Bool {
+    proxy.isTraefik || routes[proxy.service.name]?.routes.isEmpty == false
+  }
+
+  private mutating func addVariables(of caller: ServiceFacts) {
+    for (key, value) in caller.service.variables {
+      let words = Set(key.lowercased().split { !$0.isLetter })
+      if !words.isDisjoint(with: Self.ownAddressWords) { continue }
+      for host in Self.hostNames(in: value, acceptsBareNames: !words.isDisjoint(with: Self.hostWords)) {
+        guard let callee = resolve(host, from: caller) else { continue }
+        let mayBeNeeded = !words.contains("cache") && !hasRoutes(caller)
+        addCall(from: caller, to: callee, mayBeNeeded: mayBeNeeded, evidence: "\(key) names \(host)")
+      }
+    }
+  }
+
+  private mutating func addDeclaredServices(of caller: ServiceFacts) {
+    let isOpenProxy = role(of: caller) == .proxy && !hasRoutes(caller)
+    for callee in neighbours(of: caller) where caller.service.dependsOn.contains(callee.service.name) {
+      let isProxyOrder = role(of: callee) == .proxy && callee.service.ports.count > 0
+      let isBackend = isOpenProxy && (!role(of: callee).isStore || caller.service.dependsOn.count == 1)
+      let mayBeNeeded = role(of: caller) == .proxy ? isBackend : !isProxyOrder
+      addCall(from: caller, to: callee, mayBeNeeded: mayBeNeeded, evidence: "depends_on")
+    }
+    for host in caller.known.defaultHosts {
+      guard let callee = resolve(host, from: caller) else { continue }
+      addCall(from: caller, to: callee, mayBeNeeded: true, evidence: "its image calls \(host) by default")
+    }
+    for host in caller.service.arguments.flatMap({ Self.hostNames(in: $0, acceptsBareNames: false) }) {
+      guard let callee = resolve(host, from: caller) else { continue }
+      addCall(from: caller, to: callee, mayBeNeeded: isOpenProxy, evidence: "its command names \(host)")
+    }
+  }
+
+  /// A store that no app names is taken to serve the apps on its stack's own networks.
+  private mutating func addPrivateNetworkCallers(of store: ServiceFacts) {
+    let names = descriptions[existing: store.service.name].members + [store.service.name]
+    let isNamed = descriptions.values.contains { caller in
+      !caller.role.isBackground && caller.role != .tool && caller.dependencies.contains { names.contains($0.service) }
+    }
+    if isNamed { return }
+    let apps = neighbours(of: store).filter { app in
+      role(of: app) == .app && !app.known.needsNothing
+        && app.service.privateNetworks.contains(where: store.service.privateNetworks.contains)
+    }
+    let mayBeNeeded = role(of: store) == .database && apps.count <= Self.privateNetworkAppLimit
+    for app in apps {
+      addCall(from: app, to: store, mayBeNeeded: mayBeNeeded, evidence: "a store on its stack's own network")
+    }
+  }
+
+  /// A proxy whose routes are unknown is taken to need the apps beside it that nothing else calls or publishes.
+  private mutating func addLikelyBackends(of proxy: ServiceFacts) {
+    if hasRoutes(proxy) || !descriptions[existing: proxy.service.name].needs.isEmpty { return }
+    let called = Set(descriptions.values.flatMap(\.needs))
+    for app in neighbours(of: proxy) where role(of: app) == .app && !called.contains(app.service.name) {
+      if app.service.ports.contains(where: { !$0["published"].isNull }) { continue }
+      addCall(from: proxy, to: app, mayBeNeeded: true, evidence: "an app beside a proxy whose routes are unknown")
+    }
+  }
+
+  /// Returns the host names in a URL, a connection string or a `HOST:PORT`. With `acceptsBareNames`, each element of a
+  /// plain list counts too.
+  static func hostNames(in text: String, acceptsBareNames: Bool) -> [Substring] {
+    let withoutLogin = text.replacing(/:\/\/[^\s\/]*@/, with: "://")
+    let inURLs = withoutLogin.matches(of: /:\/\/([^\s\/?;]+)/).flatMap { $0.1.split(separator: ",") }
+    let inSettings = withoutLogin.matches(of: /(?i)(?:host ?= ?|server ?= ?|source ?= ?|@tcp\()([\w.-]+)/).map(\.1)
+    let withPorts = withoutLogin.matches(of: /([\w.-]+):\d{2,5}(?:$|[^\w@])/).map(\.1)
+    let bare = acceptsBareNames ? text.split { ", ;[]\"'".contains($0) }.filter { !$0.contains(":") } : []
+    return inURLs.map { $0.prefix { $0 != ":" } } + inSettings + withPorts + bare
+  }
+}

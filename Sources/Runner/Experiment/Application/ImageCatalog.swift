@@ -1,0 +1,114 @@
+import EmbeddedFiles
+import EngineTypes
+import SimBase
+import YAML
+
+/// What is known of common images. The data is in `images.yml`, which also documents its keys.
+struct ImageCatalog: Sendable {
+  struct Entry: Sendable {
+    /// The share of a cluster's members with which it serves.
+    enum QuorumRule: String, CaseIterable, Sendable {
+      case majority, one
+    }
+
+    var images: [String] = []
+    var names: [String] = []
+    var namesApplyToAnyImage: Bool = false
+    var requiredSettings: [String] = []
+    var role: ServiceDescription.Role = .app
+    var state: ServiceDescription.State = .stateless
+    var durableSettings: [String] = []
+    var paths: [String] = []
+    /// Whether the image is a single writer; nil if that follows from its state.
+    var isSingleWriter: Bool?
+    var isNeededForEveryRequest: Bool = true
+    var defaultHosts: [String] = []
+    var needsNothing: Bool = false
+    var needsManager: Bool = false
+    var startup: Duration?
+    var clusterSettings: [String] = []
+    var quorumRule: QuorumRule?
+    var routeKeys: [String] = []
+    var note: String?
+  }
+
+  let entries: [Entry]
+
+  static let builtIn: ImageCatalog = {
+    do { return try ImageCatalog(EmbeddedFiles.imageCatalog) } catch { preconditionFailure("\(error)") }
+  }()
+
+  init(_ text: String) throws(YAMLFileError) {
+    var entries: [Entry] = []
+    for document in try YAMLField.parseDocuments(of: text, file: "images.yml") {
+      for element in try document.elements() { entries.append(try Entry(element)) }
+    }
+    self.entries = entries
+  }
+
+  /// Returns the first entry for an image, given as the service's own image or the one that it is built from.
+  func entry(forImage image: String, of service: StackService) -> Entry? {
+    guard let reference = try? ImageReference(image) else { return nil }
+    let fullName = "/" + reference.familiarName
+    return entries.first { entry in
+      let isMeant = entry.images.contains { pattern in
+        pattern.contains("/")
+          ? fullName.matches(wildcard: "*/" + pattern) : reference.lastComponent.matches(wildcard: pattern)
+      }
+      return isMeant
+        && (entry.requiredSettings.isEmpty || service.firstSetting(matching: entry.requiredSettings) != nil)
+    }
+  }
+
+  /// Returns the first entry that a service's name suggests, if it takes precedence over the entry for its image.
+  func entry(forNameOf service: StackService, imageEntry: Entry?) -> Entry? {
+    let name = service.shortName.lowercased()
+    return entries.first { entry in
+      // A worker is often built from the image of its app.
+      let applies =
+        entry.namesApplyToAnyImage || imageEntry == nil || imageEntry?.role == .app && entry.role.isBackground
+      return applies && entry.names.contains { name.matches(wildcard: $0) }
+    }
+  }
+}
+
+extension ImageCatalog.Entry {
+  fileprivate init(_ field: YAMLField) throws(YAMLFileError) {
+    for (key, value) in try field.pairs() {
+      switch key {
+      case "images": images = try value.stringValues()
+      case "names": names = try value.stringValues()
+      case "any-image": namesApplyToAnyImage = try value.boolValue()
+      case "when": requiredSettings = try value.stringValues()
+      case "role": role = try value.enumValue()
+      case "state": state = try value.enumValue()
+      case "durable-when": durableSettings = try value.stringValues()
+      case "paths": paths = try value.stringValues()
+      case "writers": isSingleWriter = try value.parseChoice([("one", true), ("many", false)])
+      case "needed": isNeededForEveryRequest = try value.parseChoice([("always", true), ("sometimes", false)])
+      case "hosts": defaultHosts = try value.stringValues()
+      case "needs-nothing": needsNothing = try value.boolValue()
+      case "manager": needsManager = try value.boolValue()
+      case "startup": startup = try value.durationValue()
+      case "cluster":
+        for (part, setting) in try value.pairs() {
+          if part == "when" {
+            clusterSettings = try setting.stringValues()
+          } else {
+            quorumRule = try setting.enumValue()
+          }
+        }
+      case "route-keys": routeKeys = try value.stringValues()
+      case "note": note = try value.stringValue()
+      default: throw value.validationError("the catalogue has no such key.")
+      }
+    }
+  }
+}
+
+extension YAMLField {
+  /// Parses the value as one of an enum's raw values.
+  func enumValue<Value: RawRepresentable<String> & CaseIterable>() throws(YAMLFileError) -> Value {
+    try parseChoice(Value.allCases.map { ($0.rawValue, $0) })
+  }
+}

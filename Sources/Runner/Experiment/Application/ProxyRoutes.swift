@@ -1,0 +1,140 @@
+import EngineTypes
+import Personas
+import SimBase
+import SimServers
+import SimSockets
+import Workloads
+
+/// The routes of a reverse proxy, from its configuration files and from the labels and variables of other services.
+struct ProxyRoutes: Sendable {
+  struct Route: Sendable {
+    /// The port in the proxy's container; nil if any of its ports may serve the route.
+    var port: UInt16?
+    var host: String?
+    var path: String = "/"
+    let backend: String
+    let evidence: String
+  }
+
+  private(set) var routes: [Route] = []
+  /// Whether the proxy has configuration of its own. Without any, nginx is a plain web server.
+  private(set) var isConfigured: Bool = false
+  /// A persona that gives the proxy's image the configuration that its Dockerfile copies in.
+  private(set) var persona: ImagePersonaFile?
+
+  private static let fileSizeLimit: Int = 256 << 10
+  /// The most routes of one configuration that are kept, since each one is probed.
+  private static let routeLimit: Int = 20
+
+  init(of proxy: ServiceFacts, among services: [ServiceFacts], reading input: ExperimentInputReader) {
+    let others = services.map(\.service).filter { $0.name != proxy.service.name }
+    readConfiguration(of: proxy, backends: others.filter(proxy.service.sharesNetwork), reading: input)
+    for backend in others {
+      if proxy.isTraefik { routes += Self.traefikRoutes(of: backend) }
+      if proxy.service.sharesNetwork(with: backend) { routes += Self.routes(of: backend, keys: proxy.known.routeKeys) }
+    }
+  }
+
+  /// Returns a route for each HTTP router in a service's Traefik labels.
+  static func traefikRoutes(of service: StackService) -> [Route] {
+    if service.labels.contains(where: { $0.key == "traefik.enable" && $0.value.lowercased() == "false" }) { return [] }
+    return service.labels.filter { $0.key.lowercased().matches(wildcard: "traefik.http.routers.*.rule") }.map {
+      key, rule in
+      let host = rule.firstMatch(of: /Host(?:Regexp)?\([`"]([\w.-]+)[`"]/).map { String($0.1) }
+      let path = rule.firstMatch(of: /(?:^|[^!])Path(?:Prefix)?\([`"](\/[\w.\/-]*)[`"]/).map { String($0.1) }
+      return Route(host: host, path: path ?? "/", backend: service.name, evidence: "the label \(key)")
+    }
+  }
+
+  /// Returns a route for each label or variable of a service that the catalogue names as a proxy's route key.
+  private static func routes(of service: StackService, keys: [String]) -> [Route] {
+    let settings = service.labels + service.containerLabels + service.variables
+    return settings.filter { setting in keys.contains { setting.key.matches(wildcard: $0) } }.map { key, value in
+      let path = value.firstMatch(of: /Path\w*: ?(\/[\w.\/-]*)/).map { String($0.1) }
+      let host = value.firstMatch(of: /^(?:https?:\/\/|.*Host: ?)?([\w.-]+)(?:$|[,; \/]|:\d)/).map { String($0.1) }
+      return Route(host: host, path: path ?? "/", backend: service.name, evidence: "\(key) of \(service.name)")
+    }
+  }
+
+  private mutating func readConfiguration(
+    of proxy: ServiceFacts, backends: [StackService], reading input: ExperimentInputReader
+  ) {
+    let service = proxy.service
+    let files = ContainerFiles(of: service, built: proxy.builtImage, reading: input)
+    isConfigured = files.sources.contains { $0.target.hasPrefix("/etc/") && !$0.target.hasSuffix("time") }
+    let image = proxy.builtImage?.baseImage ?? service.image
+    guard let reference = try? ImageReference(image),
+      let kind = (try? ImagePersonaLibrary().persona(for: reference))?.proxyKind
+    else { return }
+    var copiedFiles = SortedMap<String, String>()
+    let environment = ProgramEnvironment(
+      hostname: service.shortName, addresses: [], arguments: service.arguments,
+      environment: service.variables.map { "\($0.key)=\($0.value)" },
+      read: { path in
+        let bytes = files.read(path, atMost: Self.fileSizeLimit)
+        if let bytes, files.isCopiedIn(path) { copiedFiles[path] = String(decoding: bytes, as: UTF8.self) }
+        return bytes
+      }, list: files.list)
+    guard let config = kind.parseConfig(in: environment, assumesValidClients: true), config.error == nil else { return }
+    var resolvesAllNames = true
+    for route in config.entryRoutes {
+      let found = route.upstreamHosts.map { host in backends.first { $0.hostNames.contains(host.lowercased()) } }
+      if found.contains(where: { $0 == nil }) { resolvesAllNames = false }
+      for backend in found.compactMap({ $0 }) where routes.count < Self.routeLimit {
+        let evidence = "a route in the configuration of \(service.name)"
+        routes.append(
+          Route(port: route.port, host: route.host, path: route.path, backend: backend.name, evidence: evidence))
+      }
+    }
+    // With an upstream outside the stack, the simulated proxy would not start. A generic stand-in takes its place.
+    guard !copiedFiles.isEmpty, resolvesAllNames, let own = try? ImageReference(service.image) else { return }
+    let document: JSON = [
+      "image": .string(own.familiarName), "from": .string(image),
+      "files": .object(copiedFiles.map { .init($0.key, .string($0.value)) }),
+    ]
+    persona = ImagePersonaFile(name: "\(service.name).yml", text: document.text + "\n")
+  }
+}
+
+/// The user's files as a service's containers see them, through its image, bind mounts, configs and secrets.
+private struct ContainerFiles {
+  /// Each path in the container, with the user's file or folder behind it. Later entries hide earlier ones. The source
+  /// is nil if the experiment has only a placeholder.
+  let sources: [(target: String, source: String?)]
+  private let copyCount: Int
+  private let input: ExperimentInputReader
+
+  init(of service: StackService, built: BuiltImage?, reading input: ExperimentInputReader) {
+    let binds = service.mounts.filter { $0.type == "bind" }.sorted { $0.target < $1.target }.map {
+      ($0.target, $0.source.isWithin(folder: service.folder) ? $0.source : nil)
+    }
+    let copies: [(String, String?)] = (built?.copies ?? []).map { ($0.target, $0.source) }
+    sources = copies + binds + service.injectedFiles
+    copyCount = copies.count
+    self.input = input
+  }
+
+  func isCopiedIn(_ path: String) -> Bool {
+    !sources.dropFirst(copyCount).contains { path.isWithin(folder: $0.target) }
+  }
+
+  func read(_ path: String, atMost limit: Int) -> [UInt8]? {
+    for (target, source) in sources.reversed() where path.isWithin(folder: target) {
+      guard let source else { return PlaceholderFile.contents }
+      if let bytes = input.readFile(source + path.dropFirst(target.count), atMost: limit) { return bytes }
+    }
+    return nil
+  }
+
+  func list(_ folder: String) -> [String]? {
+    var names: Set<String> = []
+    for (target, source) in sources {
+      if folder.isWithin(folder: target), let source {
+        names.formUnion(input.listFolder(source + folder.dropFirst(target.count)) ?? [])
+      } else if target != folder, target.isWithin(folder: folder) {
+        names.formUnion(target.dropFirst(folder.count).split(separator: "/").prefix(1).map(String.init))
+      }
+    }
+    return names.isEmpty ? nil : names.sorted()
+  }
+}

@@ -1,0 +1,134 @@
+import DockerCLI
+import EngineTypes
+import SimBase
+
+/// One service of a stack file, with its networks, mounts and files resolved against the rest of that file.
+struct StackService: Sendable {
+  struct Mount: Sendable {
+    /// `volume`, `bind` or `tmpfs`.
+    let type: String
+    /// The volume's full name, or the path on the node. Empty for an anonymous volume.
+    let source: String
+    let target: String
+    let isWritable: Bool
+    /// The volume's entry under the stack file's `volumes`; null for other mounts.
+    let volume: JSON
+  }
+
+  /// The name in the swarm, such as `s_web`.
+  let name: String
+  /// The key in the stack file, such as `web`.
+  let shortName: String
+  let stackName: String
+  /// The folder of the stack's first file.
+  let folder: String
+  /// The service's entry in the stack file, in long syntax.
+  let definition: JSON
+  let networks: [String]
+  /// The networks that the service's own stack creates.
+  let privateNetworks: [String]
+  let mounts: [Mount]
+  /// For each config and secret, its path in the container and the user's file. An external one has no file.
+  let injectedFiles: [(target: String, source: String?)]
+
+  init(named name: String, in stack: MergedStackDefinition, folder: String) {
+    let definition = stack.services[name] ?? .null
+    self.name = name
+    self.definition = definition
+    self.folder = folder
+    stackName = stack.name
+    shortName = String(name.dropFirst(stack.name.count + 1))
+    let keys = (definition["networks"].fields ?? []).map(\.key)
+    networks = (keys.isEmpty ? ["default"] : keys).map { stack.fullName(ofKey: $0, inSection: "networks") }
+    privateNetworks = networks.filter { stack.networks[$0]?["external"].bool != true }
+    mounts = (definition["volumes"].array ?? []).map { Mount($0, in: stack) }
+    let sections = [("configs", stack.configs, "/"), ("secrets", stack.secrets, "/run/secrets/")]
+    injectedFiles = sections.flatMap { section, objects, defaultFolder in
+      (definition[section].array ?? []).map { reference in
+        let key = reference["source"].string ?? ""
+        let target = reference["target"].string ?? key
+        let object = objects[stack.fullName(ofKey: key, inSection: section)]
+        return (target.hasPrefix("/") ? target : defaultFolder + target, object?["file"].string)
+      }
+    }
+  }
+
+  var image: String { definition["image"].string ?? "" }
+  var isGlobal: Bool { definition["deploy"]["mode"] == "global" }
+  /// The number of replicas of a replicated service.
+  var replicas: Int { Int(definition["deploy"]["replicas"].int ?? 1) }
+  /// Whether the service is neither a job nor scaled to zero.
+  var keepsRunning: Bool { definition["deploy"]["mode"].string?.hasSuffix("job") != true && replicas != 0 }
+  var ports: [JSON] { definition["ports"].array ?? [] }
+  var hasHostModePort: Bool { ports.contains { $0["mode"] == "host" } }
+  var mountsDockerSocket: Bool { mounts.contains { $0.source.hasSuffix("/docker.sock") } }
+  var dependsOn: [String] { Self.strings(definition["depends_on"]).map { "\(stackName)_\($0)" } }
+  /// The entrypoint followed by the command.
+  var arguments: [String] { Self.strings(definition["entrypoint"]) + Self.strings(definition["command"]) }
+  var variables: [(key: String, value: String)] { Self.pairs(definition["environment"]) }
+  /// The labels of the service, as opposed to those of its containers.
+  var labels: [(key: String, value: String)] { Self.pairs(definition["deploy"]["labels"]) }
+  var containerLabels: [(key: String, value: String)] { Self.pairs(definition["labels"]) }
+
+  /// The lowercase names under which other services on its networks find it.
+  var hostNames: [String] {
+    let aliases = (definition["networks"].fields ?? []).flatMap { Self.strings($0.value["aliases"]) }
+    let names = [shortName, name].flatMap { [$0, "tasks." + $0] } + aliases + Self.strings(definition["hostname"])
+    return names.map { $0.lowercased() }
+  }
+
+  /// How long a new task may fail its health check before it is replaced; nil if the stack file defines no check.
+  var healthCheckTolerance: Duration? {
+    let check = definition["healthcheck"]
+    if check.isNull || check["disable"].bool == true { return nil }
+    func duration(_ key: String) -> Duration? { check[key].string.flatMap { Duration(go: $0) } }
+    return (duration("start_period") ?? .zero) + (duration("interval") ?? .seconds(30))
+      * min(1_000, check["retries"].int ?? 3)
+  }
+
+  func sharesNetwork(with other: StackService) -> Bool {
+    networks.contains { $0 != "host" && other.networks.contains($0) }
+  }
+
+  /// Returns the first argument, or variable as `NAME=value`, that matches one of the patterns.
+  func firstSetting(matching patterns: [String]) -> String? {
+    let settings = arguments + variables.map { "\($0.key)=\($0.value)" }
+    return patterns.first { pattern in settings.contains { $0.matches(wildcard: pattern) } }
+  }
+
+  private static func strings(_ value: JSON) -> [String] { (value.array ?? [value]).compactMap(\.string) }
+
+  private static func pairs(_ object: JSON) -> [(key: String, value: String)] {
+    (object.fields ?? []).map { ($0.key, $0.value.string ?? "") }
+  }
+}
+
+extension StackService.Mount {
+  fileprivate init(_ entry: JSON, in stack: MergedStackDefinition) {
+    let written = entry["source"].string ?? ""
+    type = entry["type"].string ?? "volume"
+    let isNamedVolume = type == "volume" && !written.isEmpty
+    source = isNamedVolume ? stack.fullName(ofKey: written, inSection: "volumes") : written
+    target = cleanPath(entry["target"].string ?? "/")
+    isWritable = entry["read_only"].bool != true
+    volume = isNamedVolume ? stack.volumes[source] ?? .null : .null
+  }
+}
+
+extension String {
+  /// Returns whether the whole string matches a pattern in which `*` stands for any text, including slashes.
+  func matches(wildcard pattern: String) -> Bool {
+    let parts = pattern.split(separator: "*", omittingEmptySubsequences: false).map(String.init)
+    guard parts.count > 1, let first = parts.first, let last = parts.last else { return self == pattern }
+    guard hasPrefix(first) else { return false }
+    var rest = String(dropFirst(first.count))
+    for part in parts.dropFirst().dropLast() where !part.isEmpty {
+      guard let range = rest.firstRange(of: part) else { return false }
+      rest = String(rest[range.upperBound...])
+    }
+    return rest.hasSuffix(last)
+  }
+
+  /// Returns whether this absolute path is the folder or lies below it.
+  func isWithin(folder: String) -> Bool { self == folder || hasPrefix(folder == "/" ? folder : folder + "/") }
+}

@@ -1,0 +1,40 @@
+import ArgumentParser
+import InProcessBackend
+import SimBase
+
+@testable import Experiment
+
+/// An experiment on files that exist only in memory, in the folder `/app`.
+struct TestExperiment {
+  let plan: ExperimentPlan
+
+  init(_ stack: String, _ arguments: [String] = [], files: [String: String] = [:]) throws {
+    var input = RecordedExperimentInput()
+    input.workingDirectory = "/app"
+    for (path, text) in files.merging(["stack.yml": stack], uniquingKeysWith: { $1 }) {
+      input.files["/app/" + path] = Array(text.utf8)
+      let parts = ["", "app"] + path.split(separator: "/").map(String.init)
+      for end in 2..<parts.count { input.folders[parts[..<end].joined(separator: "/"), default: []].append(parts[end]) }
+    }
+    let options = try ExperimentOptions.parse(["-c", "stack.yml", "--rate", "5"] + arguments)
+    plan = try options.makePlans(reading: ExperimentInputReader(input))[0]
+  }
+
+  static func simulate(_ plans: [ExperimentPlan], seeds: [UInt64]) -> [SeedResult] {
+    ParallelSeedRunner.runPlans(plans, seeds: seeds, jobs: 1)
+  }
+
+  /// Runs one seed of the plan's scenarios, or of the one with this name.
+  func run(only scenario: String? = nil, tryingRemedies: Bool = false) throws -> ExperimentReport {
+    let chosen = try plan.applying([], scenarios: plan.scenarios.filter { scenario == nil || $0.name == scenario })
+    var report = ExperimentReport(plans: [chosen], results: Self.simulate([chosen], seeds: [1])) { _, _ in "" }
+    if tryingRemedies { report.tryRemedies(with: Self.simulate) }
+    return report
+  }
+}
+
+extension ExperimentReport {
+  var kinds: [String] { causes.map(\.finding.kind.rawValue) }
+
+  func outage(of probe: String) -> Double? { sections[0].ports.first { $0.name == probe }?.outage.max }
+}
