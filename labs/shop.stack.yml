@@ -1,4 +1,4 @@
-# The stack of the example experiments: two web servers, an API that is slow to start, and a database.
+# The stack of the example experiments: two web servers, an API, and the database that the API needs.
 version: "3.8"
 services:
   web:
@@ -11,6 +11,8 @@ services:
   api:
     image: registry.example.com/shop/api:${VERSION:-1}
     ports: ["3000:3000"]
+    environment:
+      DATABASE_URL: postgres://shop@db:5432/shop
     secrets: [db-password]
     healthcheck:
       test: curl -f http://localhost:3000/health

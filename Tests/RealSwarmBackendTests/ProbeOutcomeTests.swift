@@ -12,14 +12,14 @@ import Testing
     "a service's unused second port is left out, on simulated and on real engines",
     arguments: [ProbeFailure.refused, .noConnection])
   func unusedPort(loss: ProbeFailure) throws {
-    let selection = try SteadyState.selectProbes(from: [trial(port: 80, loss: nil), trial(port: 443, loss: loss)])
+    let selection = try ProbeSelection(from: [trial(port: 80, loss: nil), trial(port: 443, loss: loss)])
     #expect(selection.probes.map(\.port) == [80])
     #expect(selection.gaps == ["web:443 is not probed: \(loss)"])
   }
 
   @Test("a service whose only port is closed has no steady state", arguments: [ProbeFailure.refused, .noConnection])
   func onlyPortClosed(loss: ProbeFailure) {
-    #expect(throws: ExperimentError.self) { _ = try SteadyState.selectProbes(from: [trial(port: 80, loss: loss)]) }
+    #expect(throws: ExperimentError.self) { _ = try ProbeSelection(from: [trial(port: 80, loss: loss)]) }
   }
 
   @Test("the outcomes that load prints are parsed, and reported with the same text")

@@ -52,7 +52,7 @@ import Testing
 
   @Test("a healthy stack has no findings in the standard scenarios") func soundStack() throws {
     let found = try report(Self.sound, "--seeds 1")
-    #expect(found.verdict == "passed" && found.findings.isEmpty && found.scenarios.count == 11)
+    #expect(found.verdict == "passed" && found.findings.isEmpty && found.scenarios.count == 13)
   }
 
   /// Each weakness has the lines of the healthy stack to replace, their faulty replacement, and the fixed version.
@@ -89,7 +89,7 @@ import Testing
     #expect(try kinds(parts[4]) == [])
   }
 
-  @Test("behind Traefik, the application's death is an outage of its route, and a TLS route is not covered")
+  @Test("behind Traefik, the application's death is an outage of its route, with or without TLS")
   func traefik() throws {
     let stack = """
       services:
@@ -112,13 +112,12 @@ import Testing
 
       """
     let found = try report(stack, "--seeds 2 --fault 'kill-task s_app.1'")
-    #expect(found.scenarios[0].probes.map(\.name) == ["s_proxy:443", "shop.test:80"])
-    #expect(found.scenarios[0].probes.map { (7...25).contains($0.outageSeconds.median) } == [false, true])
-    #expect(found.notCovered.contains("admin.test:443 is not probed: it needs what the lab does not model"))
+    #expect(found.scenarios[0].probes.map(\.name) == ["admin.test:443", "admin.test:80", "shop.test:80"])
+    #expect(found.scenarios[0].probes.allSatisfy { (7...25).contains($0.outageSeconds.median) })
   }
 
   @Test(
-    "a proxy whose configuration is unavailable still runs, and is checked only by connecting",
+    "a proxy whose configuration is unavailable is replaced by a stand-in, and the report says so",
     arguments: [
       ("nginx", "configs: [{source: site, target: /etc/nginx/conf.d/default.conf}]"),
       ("nginx", "volumes: ['/opt/sites:/etc/nginx/conf.d']"),
@@ -135,7 +134,7 @@ import Testing
       """
     let found = try report(stack, "--seeds 1 --fault 'kill-task s_web.1'")
     #expect(found.scenarios[0].probes.map { $0.outageSeconds.min > 5 } == [true])
-    #expect(found.notCovered.contains { $0.hasPrefix("s_web:80 is only connected to") })
+    #expect(found.notCovered.contains { $0.hasPrefix("s_web: a stand-in") })
   }
 
   @Test("two managers lose their quorum with one, and three do not") func quorum() throws {

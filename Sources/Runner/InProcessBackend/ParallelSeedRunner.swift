@@ -54,8 +54,10 @@ package enum ParallelSeedRunner {
   package static func runExperimentCommand(_ arguments: [String], in host: any CLIHost) throws(LabError) -> Int {
     do {
       let command = try LabShellExperimentCommand.parse(arguments).command
-      let code = try command.runAndReport(in: host, reading: ExperimentInputReader(host), openCommand: { _, _ in "" }) {
-        plans, seeds in
+      let code = try command.runAndReport(
+        in: host, reading: ExperimentInputReader(host), openCommand: { _, _ in "" },
+        simulate: { runPlans($0, seeds: $1, jobs: 1) }
+      ) { plans, seeds in
         if seeds.count * plans.flatMap(\.scenarios).count > 1_000 {
           throw ExperimentError.badInput(
             "at a lab's prompt an experiment has 1000 runs at most; type it in your own terminal.")

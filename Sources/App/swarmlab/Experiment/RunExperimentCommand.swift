@@ -16,9 +16,10 @@ struct RunExperimentCommand: ParsableCommand {
     abstract: "Test a stack against failures, and report what goes down, for how long and why.",
     usage: "swarmlab experiment -c stack.yml [<options>]\nswarmlab experiment <file> [<options>]",
     discussion: """
-      Deploys the stack, and watches every published port and replica count. It then runs these scenarios with several \
-      seeds: the loss of each node, of the leader and of each zone; a drain; a partition; a killed task of each service; \
-      and a rolling update.
+      Infers what each service needs in order to answer, deploys the stack, and sends requests to every published port \
+      and proxy route. It then runs these scenarios with several seeds: the loss of each node, of the leader and of \
+      each zone; a lost node that comes back; a drain; a reboot of each node in turn; a partition; a killed task of \
+      each service; and a rolling update. Remedies are tried on a copy of the stack.
 
       Exit status: 0 if it passed, 1 if a threshold was exceeded, 2 if it cannot tell, 64 for an invalid flag or file.
 
@@ -57,7 +58,8 @@ struct RunExperimentCommand: ParsableCommand {
           open, seed: UInt64(command.seed))
       }
       let code = try command.runAndReport(
-        in: host, reading: input, usesRealEngines: backend.backend != nil, openCommand: commandLineToOpenRunAsLab
+        in: host, reading: input, usesRealEngines: backend.backend != nil, openCommand: commandLineToOpenRunAsLab,
+        simulate: simulateWithoutProgress
       ) {
         try runExperiments($0, seeds: $1, inputFiles: input.recorded)
       }
@@ -103,6 +105,10 @@ struct RunExperimentCommand: ParsableCommand {
       }
       return result
     }
+  }
+
+  private func simulateWithoutProgress(_ plans: [ExperimentPlan], seeds: [UInt64]) -> [SeedResult] {
+    ParallelSeedRunner.runPlans(plans, seeds: seeds, jobs: on == nil ? command.jobs : nil)
   }
 
   private func commandLineToOpenRunAsLab(scenario: String, seed: UInt64) -> String {

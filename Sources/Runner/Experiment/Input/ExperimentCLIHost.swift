@@ -12,6 +12,8 @@ final class ExperimentCLIHost: CLIHost {
   private let engine: (any EngineClient)?
   /// File contents that docker reads in place of the user's files, by absolute path.
   var substitutes: SortedMap<String, [UInt8]>
+  /// For each stack, the paths of the files that the experiment has written for it. They are among `substitutes`.
+  var generatedFiles: SortedMap<String, [String]> = [:]
   private(set) var missingFiles: [String] = []
   private(set) var unsetVariables: [String] = []
   private var errors: [UInt8] = []
@@ -26,6 +28,19 @@ final class ExperimentCLIHost: CLIHost {
     self.variables = variables
     self.substitutes = substitutes
     self.engine = engine
+  }
+
+  /// Adds a file that docker reads after the stack's own files.
+  func addGeneratedFile(_ text: String, toStack stack: String) {
+    let path = "/swarmlab-\(stack)-\(generatedFiles[stack]?.count ?? 0).yml"
+    substitutes[path] = Array(text.utf8)
+    generatedFiles[stack, default: []].append(path)
+  }
+
+  func files(of stack: ExperimentSpec.Stack) -> [String] { stack.files + (generatedFiles[stack.name] ?? []) }
+
+  func deploy(_ stack: ExperimentSpec.Stack) throws(ExperimentError) {
+    try runDocker(["stack", "deploy", "--detach"] + files(of: stack).flatMap { ["-c", $0] } + [stack.name])
   }
 
   /// Runs a docker command. If it fails, throws the last line of its standard error.

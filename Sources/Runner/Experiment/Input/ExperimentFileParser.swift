@@ -9,12 +9,12 @@ package struct ExperimentFileParser {
 
   private static let keys: [String] = [
     "cluster", "stacks", "env", "personas", "startup", "seeds", "for", "rate", "timeout", "probes", "thresholds",
-    "update-to", "scenarios", "variants",
+    "application", "ignore", "update-to", "scenarios", "variants",
   ]
 
   /// The experiment file's keys for which null means an empty list. This lets a variant clear the list. Null is ignored
   /// for all other keys.
-  private static let listKeys: [String] = ["stacks", "probes", "update-to", "scenarios", "labels", "kinds"]
+  private static let listKeys: [String] = ["stacks", "probes", "ignore", "update-to", "scenarios", "labels", "kinds"]
 
   /// Reads an experiment file, and returns one spec for each variant.
   package static func parseSpecs(inFile path: String, using input: ExperimentInputReader) throws(ExperimentError)
@@ -53,14 +53,19 @@ package struct ExperimentFileParser {
       case "stacks": spec.stacks = try parseStacks(value)
       case "env": for (name, text) in try value.keyValueStrings() { spec.variables[name] = text }
       case "personas": spec.personas = resolvePath(try value.stringValue())
-      case "startup" where value.isText: spec.startups[""] = try parseDuration(value)
-      case "startup": for (image, time) in try value.pairs() { spec.startups[image] = try parseDuration(time) }
+      case "startup" where value.isText: spec.startups[""] = try Self.parseDuration(value)
+      case "startup": for (image, time) in try value.pairs() { spec.startups[image] = try Self.parseDuration(time) }
       case "seeds": spec.seeds = try value.intValue(in: ExperimentSpec.seedCounts)
-      case "for": spec.window = try parseDuration(value, minimum: .seconds(1))
+      case "for": spec.window = try Self.parseDuration(value, minimum: .seconds(1))
       case "rate": spec.rate = try value.intValue(in: ExperimentSpec.rates)
-      case "timeout": spec.timeout = try parseDuration(value, minimum: .milliseconds(1))
+      case "timeout": spec.timeout = try Self.parseDuration(value, minimum: .milliseconds(1))
       case "probes": spec.probes = try value.elements().map(parseProbe)
       case "thresholds": try readThresholds(value)
+      case "application":
+        for (service, entry) in try value.pairs() {
+          spec.corrections.append(try ServiceCorrection(ofService: service, entry))
+        }
+      case "ignore": spec.ignoredServices = try value.stringValues()
       case "update-to": spec.updateFiles = try value.stringValues().map(resolvePath)
       case "scenarios": spec.scenarios = try parseScenarios(value)
       default: break
@@ -70,7 +75,7 @@ package struct ExperimentFileParser {
 
   private func resolvePath(_ text: String) -> String { text.hasPrefix("/") ? text : folder + text }
 
-  private func parseDuration(_ field: YAMLField, minimum: Duration = .zero) throws(YAMLFileError) -> Duration {
+  static func parseDuration(_ field: YAMLField, minimum: Duration = .zero) throws(YAMLFileError) -> Duration {
     let duration = try field.durationValue()
     guard (minimum...ExperimentSpec.maxDuration).contains(duration) else {
       throw field.validationError("write a duration from \(minimum) to 1h.")
@@ -137,10 +142,12 @@ package struct ExperimentFileParser {
         }
         if key == "path" { probe.path = text } else { probe.hostHeader = text }
         probe.onlyConnects = probe.onlyConnects ?? false
+      case "service": probe.routedTo = try value.stringValue()
       case "protocol": probe.onlyConnects = try value.parseChoice([("http", false), ("tcp", true)])
       case "rate": probe.rate = try value.intValue(in: ExperimentSpec.rates)
-      case "timeout": probe.timeout = try parseDuration(value, minimum: .milliseconds(1))
-      default: throw value.unknownKeyError(validKeys: ["port", "path", "host", "protocol", "rate", "timeout"])
+      case "timeout": probe.timeout = try Self.parseDuration(value, minimum: .milliseconds(1))
+      default:
+        throw value.unknownKeyError(validKeys: ["port", "path", "host", "service", "protocol", "rate", "timeout"])
       }
     }
     if probe.port == 0 { throw field.validationError("`port` is missing: which published port to ask.") }
@@ -160,7 +167,7 @@ package struct ExperimentFileParser {
         case "name": scenario.name = try value.stringValue()
         case "steps": scenario.steps = try value.elements().map(parseStep)
         case "storm": scenario.storm = try parseStorm(value)
-        case "for": scenario.window = try parseDuration(value, minimum: .seconds(1))
+        case "for": scenario.window = try Self.parseDuration(value, minimum: .seconds(1))
         default: throw value.unknownKeyError(validKeys: ["name", "steps", "storm", "for"])
         }
       }
@@ -180,8 +187,8 @@ package struct ExperimentFileParser {
     var actions: [FaultScenario.Action] = []
     for (key, value) in field.isText ? [("fault", field)] : try field.pairs() where !value.isNull {
       switch key {
-      case "at": step.time = try parseDuration(value)
-      case "after": step.delay = try parseDuration(value)
+      case "at": step.time = try Self.parseDuration(value)
+      case "after": step.delay = try Self.parseDuration(value)
       case "when": step.trigger = try parseTrigger(value)
       case "run": actions.append(.command(try value.stringValue()))
       case "update" where value.node.text == "force": actions.append(.update(nil))
@@ -222,7 +229,7 @@ package struct ExperimentFileParser {
       if value.isNull, !Self.listKeys.contains(key) { continue }
       switch key {
       case "faults": storm.count = try value.intValue(in: 1...1_000)
-      case "over": storm.duration = try parseDuration(value, minimum: .seconds(1))
+      case "over": storm.duration = try Self.parseDuration(value, minimum: .seconds(1))
       case "kinds":
         storm.kinds = []
         for kind in try value.elements() {
@@ -236,5 +243,5 @@ package struct ExperimentFileParser {
 }
 
 extension YAMLField {
-  fileprivate var origin: String { "\(file):\(node.line)" }
+  var origin: String { "\(file):\(node.line)" }
 }

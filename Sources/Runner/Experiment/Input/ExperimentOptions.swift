@@ -31,6 +31,8 @@ package struct ExperimentOptions: ParsableArguments {
   var startup: [String] = []
   @Option(help: ArgumentHelp("A YAML file, or a folder of them, that describes your own images.", valueName: "path"))
   var personas: String?
+  @Option(help: ArgumentHelp("Leave a service out of the measurements. Can be repeated.", valueName: "service"))
+  var ignore: [String] = []
   @Option(
     help: ArgumentHelp(
       "Run this scenario instead of the standard ones, such as 'cut node-of(s_web.1)' or 'registry-down; drain worker1'. Can be repeated.",
@@ -72,7 +74,7 @@ package struct ExperimentOptions: ParsableArguments {
     ]
     let lists = [
       ("-c", composeFiles), ("--env", env), ("--label", label), ("--startup", startup), ("--fault", fault),
-      ("--update-to", updateTo),
+      ("--update-to", updateTo), ("--ignore", ignore),
     ]
     let all = lists + (numbers + texts).map { flag, value in (flag, value.map { [$0] } ?? []) }
     return (file.map { [$0] } ?? []) + all.flatMap { flag, values in values.flatMap { [flag, $0] } }
@@ -124,6 +126,7 @@ package struct ExperimentOptions: ParsableArguments {
       spec.stacks = [ExperimentSpec.Stack(name: spec.stacks.first?.name ?? "s", files: composeFiles)]
     }
     if let stack, !spec.stacks.isEmpty { spec.stacks[0].name = stack }
+    spec.ignoredServices += ignore
     spec.personas = personas ?? spec.personas
     for text in env {
       guard let match = text.wholeMatch(of: /(?s)([^=]+)=(.*)/) else {

@@ -57,6 +57,12 @@ package struct ExperimentSpec: Sendable {
   package var window: Duration?
   package var thresholds: AvailabilityThresholds = AvailabilityThresholds()
   package var seeds: Int?
+  /// The user's corrections to the inferred description of the application.
+  var corrections: [ServiceCorrection] = []
+  /// The services that are neither watched nor probed, by their names as written.
+  var ignoredServices: [String] = []
+  /// For each stack, the changes that the trial of a remedy applies to it.
+  var overrides: SortedMap<String, OverrideFile> = [:]
 
   package static let managerCounts: ClosedRange<Int> = 1...9
   package static let workerCounts: ClosedRange<Int> = 0...140
@@ -65,6 +71,15 @@ package struct ExperimentSpec: Sendable {
   package static let maxDuration: Duration = .hours(1)
 
   package init() {}
+
+  /// The stack that the standard rolling update deploys; nil for a forced update.
+  var updateStack: Stack? { updateFiles.isEmpty ? nil : Stack(name: stacks[0].name, files: updateFiles) }
+
+  /// The stacks that scenarios deploy.
+  var laterStacks: [Stack] {
+    let named = scenarios.flatMap(\.steps).compactMap { if case .update(let stack) = $0.action { stack } else { nil } }
+    return named + [updateStack].compactMap { $0 }
+  }
 
   /// Parses a memory size as written in a stack file: `512M`, `8G`, `8GiB`. Units are powers of 1024.
   package static func parseMemorySize(_ text: String) -> UInt64? {
@@ -94,8 +109,17 @@ package struct AvailabilityProbe: Sendable {
   var routedTo: String?
   /// Whether the port is published in host mode, and so is open only on nodes that run a task of the service.
   var isHostMode: Bool = false
+  /// The port in the container to which `port` leads.
+  var targetPort: UInt16 = 0
+  /// The file and line that name the probe; empty if it was inferred.
   var origin: String = ""
+  /// Why the probe was inferred.
+  var evidence: String = ""
 
   var name: String { "\(hostHeader ?? service):\(port)\(path == "/" ? "" : path)" }
+  /// The entry point as a sentence names it, such as `shop.example.com/api` or `port 8080`.
+  var displayName: String {
+    (hostHeader ?? "port \(port)") + (path == "/" ? "" : (hostHeader == nil ? " at " : "") + path)
+  }
   package var interval: Duration { .nanoseconds(1_000_000_000 / Int64(rate)) }
 }

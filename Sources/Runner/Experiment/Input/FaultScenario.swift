@@ -14,6 +14,10 @@ package struct FaultScenario: Sendable {
     /// Deploys the given stack files, or if nil, forces an update of every service.
     case update(ExperimentSpec.Stack?)
     case command(String)
+    /// Loses a node for a minute: one that holds data, or else the one with the most tasks.
+    case temporaryNodeLoss
+    /// Drains, reboots and activates each node in turn, waiting for the swarm to settle after each step.
+    case rollingReboot
   }
 
   enum Trigger: Sendable, Equatable {
@@ -62,6 +66,14 @@ package struct FaultScenario: Sendable {
   var steps: [Step] = []
   var storm: RandomFaultSettings?
   var window: Duration?
+  /// Whether the scenario's only step hits one node that was chosen without regard to any service.
+  var namesOneNode: Bool = false
+
+  /// Whether the scenario is a series of failures, whose outages add up.
+  var isSequence: Bool {
+    if case .rollingReboot? = steps.first?.action { return true }
+    return storm != nil
+  }
 }
 
 extension FaultScenario {

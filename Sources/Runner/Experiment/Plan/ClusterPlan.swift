@@ -23,15 +23,22 @@ package struct ClusterPlan: Sendable {
   /// One line for the report about each host name, label or resource that was added to satisfy the stacks.
   private(set) var assumptions: [String] = []
 
-  init(_ spec: ExperimentSpec, services: [JSON], supplies: Bool) throws(ExperimentError) {
+  /// Plans the nodes. `managerServices` names the services that work only on a manager. With `supplies`, nodes may be
+  /// renamed and given resources.
+  init(_ spec: ExperimentSpec, services stackServices: [StackService], managerServices: [String], supplies: Bool)
+    throws(ExperimentError)
+  {
+    let services = stackServices.map(\.definition)
     managers = spec.managers
     nodes =
       (0..<spec.managers).map { Node(name: "manager\($0 + 1)", isManager: true) }
       + (0..<spec.workers).map { Node(name: "worker\($0 + 1)", isManager: false) }
     sizeFlags =
       (spec.cpus.map { ["--lab-cpus=\($0)"] } ?? []) + (spec.memoryBytes.map { ["--lab-memory=\($0)"] } ?? [])
-    let rules = services.map {
-      ($0["deploy"]["placement"]["constraints"].array ?? []).compactMap { try? Constraint($0.string ?? "") }
+    let onManager = [try? Constraint("node.role == manager")].compactMap { $0 }
+    let rules = stackServices.map { service in
+      let own = Self.constraints(of: service)
+      return managerServices.contains(service.name) && !own.contains { $0.key == "node.role" } ? own + onManager : own
     }
     let firstNames = nodes.map(\.name)
     if supplies { for own in rules { assignRequiredHostname(for: own, allConstraints: rules.flatMap { $0 }) } }
@@ -52,8 +59,9 @@ package struct ClusterPlan: Sendable {
     }
     let given = spec.labels.map { "node.labels." + $0.key }
     // Services with one replica first: a label that pins one of them is usually on one node only.
+    // Among those, the ones with more constraints come first, so that a shared label goes where all can use it.
     for index in services.indices.sorted(by: {
-      (Self.replicaCount(services[$0]), $0) < (Self.replicaCount(services[$1]), $1)
+      (Self.replicaCount(services[$0]), -rules[$0].count, $0) < (Self.replicaCount(services[$1]), -rules[$1].count, $1)
     }) {
       addRequiredLabels(
         for: rules[index], replicas: Self.replicaCount(services[index]), userLabelKeys: given,
@@ -68,6 +76,22 @@ package struct ClusterPlan: Sendable {
   package var machines: [WorldConfiguration.NodePlan] {
     zip(nodes, InitialLabNodes.formed(managers: managers, workers: nodes.count - managers).all).map {
       WorldConfiguration.NodePlan(name: $0.name, ip: $1.address, daemon: daemonFlags(of: $0))
+    }
+  }
+
+  /// Returns the names of the nodes that meet a service's constraints.
+  func eligibleNodeNames(for service: StackService) -> [String] {
+    let rules = Self.constraints(of: service)
+    return nodes.filter { node in rules.allSatisfy { $0.isSatisfied(byPlannedNode: node) } }.map(\.name)
+  }
+
+  func taskCount(of service: StackService) -> Int {
+    service.isGlobal ? eligibleNodeNames(for: service).count : service.replicas
+  }
+
+  private static func constraints(of service: StackService) -> [Constraint] {
+    (service.definition["deploy"]["placement"]["constraints"].array ?? []).compactMap {
+      try? Constraint($0.string ?? "")
     }
   }
 
@@ -123,7 +147,9 @@ package struct ClusterPlan: Sendable {
         }
     }
     let count = replicas == 1 ? 1 : max(1, fitting.count / values)
-    for index in free.prefix(max(0, count - having)) {
+    // Labels that pin different services go to different nodes, as long as there are enough.
+    let leastLabelled = free.enumerated().sorted { (nodes[$0.1].labels.count, $0.0) < (nodes[$1.1].labels.count, $1.0) }
+    for (_, index) in leastLabelled.prefix(max(0, count - having)) {
       for rule in wanted { if let (table, key) = rule.label { nodes[index][keyPath: table][key] = rule.value } }
     }
   }
@@ -149,7 +175,9 @@ package struct ClusterPlan: Sendable {
     }
     let usual = ["zone", "az", "rack", "dc", "datacenter", "region", "site"]
     zoneKeys = Set(nodes.flatMap(\.labels.keys)).sorted().filter { key in
-      spreadKeys.contains(key)
+      // A label with one value divides nothing.
+      if Set(nodes.compactMap { $0.labels[key] }).count < 2 { return false }
+      return spreadKeys.contains(key)
         || key.lowercased().split { !$0.isLetter }.last.map { usual.contains(String($0)) } ?? false
     }
   }

@@ -23,10 +23,10 @@ struct StackPrerequisites: Sendable {
   /// Collects what must exist before the stacks can be deployed. Pass false for `reachesNodes` on real nodes, whose
   /// files must never be changed.
   init(
-    for stacks: [(description: MergedStackDefinition, folder: String)], _ input: ExperimentInputReader,
+    for stacks: [LoadedStack], _ input: ExperimentInputReader,
     reachesNodes: Bool
   ) {
-    let descriptions = stacks.map(\.description)
+    let descriptions = stacks.map(\.definition)
     func externalObjects(
       in section: KeyPath<MergedStackDefinition, SortedMap<String, JSON>>, excluding known: [String] = []
     )
@@ -72,10 +72,10 @@ struct StackPrerequisites: Sendable {
   }
 
   private mutating func createBindSources(
-    of stacks: [(description: MergedStackDefinition, folder: String)], reading input: ExperimentInputReader
+    of stacks: [LoadedStack], reading input: ExperimentInputReader
   ) {
     var tree = EnginePersistentState.freshMachine
-    for (stack, folder) in stacks {
+    for (stack, folder) in stacks.map({ ($0.definition, $0.folder) }) {
       let binds = stack.services.values.flatMap { $0["volumes"].array ?? [] }.filter { $0["type"] == "bind" }
       let devices = stack.volumes.values.map { $0["driver_opts"] }.filter { $0["o"].string?.includes("bind") == true }
       for path in (binds.map { $0["source"] } + devices.map { $0["device"] }).compactMap(\.string).sorted() {

@@ -18,20 +18,13 @@ extension ExperimentReport {
         ]
       }
     }
-    let findings = weaknesses.map { weakness -> JSON in
-      [
-        "kind": .string(weakness.finding.kind.rawValue), "service": .string(weakness.finding.service),
-        "evidence": .string(weakness.finding.evidence), "remedy": .string(weakness.finding.remedy),
-        "variant": .string(weakness.variant), "scenario": .string(weakness.scenario),
-        "seed": .int(Int64(weakness.seed)),
-        "runs": .int(Int64(weakness.runs)), "command": .string(weakness.command),
-      ]
-    }
     return [
       "verdict": .string(verdict.rawValue), "reasons": .stringArray(conclusion.reasons),
       "seeds": .int(Int64(seeds.count)),
-      "scenarios": .array(sections.map(\.json)), "findings": .array(findings),
-      "assumed": .stringArray(mergedReportLinesOfVariants(\.assumptions)),
+      "scenarios": .array(sections.map(\.json)), "findings": .array(weaknesses.map(\.json)),
+      "observations": .array(causes.filter { !$0.finding.kind.isWeakness }.map(\.json)),
+      "summary": .stringArray(openingSentences), "notMeasured": .stringArray(unmeasured),
+      "assumed": .stringArray(assumptions),
       "images": .array(images), "imageAdvice": .string(imageAdvice), "notCovered": .stringArray(gaps),
     ]
   }
@@ -82,6 +75,38 @@ extension ExperimentReport {
   }
 }
 
+extension ExperimentReport.AggregatedFinding {
+  fileprivate var json: JSON {
+    [
+      "kind": .string(finding.kind.rawValue), "service": .string(finding.service),
+      "evidence": .string(finding.evidence),
+      "remedy": .string(finding.remedy), "variant": .string(variant), "scenario": .string(scenario),
+      "seed": .int(Int64(seed)),
+      "runs": .int(Int64(runs)), "command": .string(command), "harm": finding.harm.json, "trial": trial?.json ?? .null,
+    ]
+  }
+}
+
+extension UserHarm {
+  fileprivate var json: JSON {
+    [
+      "entryPoints": .stringArray(entryPoints), "outageSeconds": .double(outage.inSeconds), "endless": .bool(isEndless),
+      "dataLost": .bool(losesData),
+    ]
+  }
+}
+
+extension RemedyTrial {
+  fileprivate var json: JSON {
+    switch self {
+    case .helped(let before, let after):
+      ["helped": true, "text": .string(text), "before": before.json, "after": after.json]
+    case .didNotHelp: ["helped": false, "text": .string(text)]
+    case .notTried: ["helped": .null, "text": .string(text)]
+    }
+  }
+}
+
 extension ExperimentReport.ScenarioSection {
   fileprivate var json: JSON {
     let probes = ports.map { row -> JSON in
@@ -89,13 +114,13 @@ extension ExperimentReport.ScenarioSection {
         "name": .string(row.name), "service": .string(row.service), "outageSeconds": row.outage.json,
         "requestsLost": row.lost.json,
         "requests": Percentiles(row.samples.map { Double($0.measure.requests) }).json,
-        "endlessOutages": .int(Int64(row.unrecoveredRunCount)),
+        "runsHit": .int(Int64(row.hits.count)), "endlessOutages": .int(Int64(row.unrecoveredRunCount)),
       ]
     }
     let counts = services.map { row -> JSON in
       [
         "name": .string(row.name), "outageSeconds": row.outage.json,
-        "endlessOutages": .int(Int64(row.unrecoveredRunCount)),
+        "runsHit": .int(Int64(row.hits.count)), "endlessOutages": .int(Int64(row.unrecoveredRunCount)),
         "fullStrengthSeconds": recoveryTime(of: row.name)?.json ?? .null,
       ]
     }

@@ -49,11 +49,20 @@ extension ExperimentReport {
       lines.isEmpty ? [] : [([title] + lines).joined(separator: "\n  ")]
     }
     parts +=
-      formatList(title: "Assumed", lines: mergedReportLinesOfVariants(\.assumptions))
+      formatList(title: "Assumed", lines: assumptions)
       + formatList(title: "Images", lines: imageLines + [imageAdvice])
       + formatList(title: "Not covered", lines: gaps)
+      + formatList(
+        title: "Other causes and observations",
+        lines: causes.filter { !$0.finding.kind.isWeakness }.map(\.finding.evidence))
+      + formatList(title: "Trials of remedies", lines: trialLines)
     parts.append(([conclusion.summary] + conclusion.reasons).joined(separator: "\n  "))
     return (parts.joined(separator: "\n\n") + "\n").printable
+  }
+
+  /// The result of each trial, under the number of its finding.
+  private var trialLines: [String] {
+    weaknesses.enumerated().compactMap { index, weakness in weakness.trial.map { "\(index + 1). \($0.text)" } }
   }
 
   private var findingsText: String {

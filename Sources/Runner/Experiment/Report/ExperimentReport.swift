@@ -25,8 +25,10 @@ package struct ExperimentReport {
     /// A measurement for each seed that gave a result.
     let samples: [(seed: UInt64, measure: ScenarioResult.AvailabilityMeasurement)]
 
-    var outage: Percentiles { Percentiles(samples.map { $0.measure.outages.length.inSeconds }) }
-    var lost: Percentiles { Percentiles(samples.map { Double($0.measure.lost) }) }
+    /// The measurements of the runs in which the fault hit the service. The others show only where tasks happened to run.
+    var hits: [ScenarioResult.AvailabilityMeasurement] { samples.map(\.measure).filter(\.wasHit) }
+    var outage: Percentiles { Percentiles(hits.map(\.outages.length.inSeconds)) }
+    var lost: Percentiles { Percentiles(hits.map { Double($0.lost) }) }
     /// The number of runs in which the outage lasted until the end.
     var unrecoveredRunCount: Int { samples.count(where: \.measure.endsInOutage) }
   }
@@ -42,13 +44,23 @@ package struct ExperimentReport {
     /// The reason why some or all of the scenario's runs were inconclusive; nil if every run gave a result.
     let inconclusiveReason: String?
     /// For each port or service that exceeded a threshold, a description of its worst run.
-    let breaches: [String]
+    let breachesBySeed: [(text: String, seed: UInt64)]
+
+    var breaches: [String] { breachesBySeed.map { "\($0.text) (seed \($0.seed))" } }
 
     var verdict: Verdict {
       if !breaches.isEmpty { return .failed }
       return inconclusiveReason == nil ? .passed : .cannotTell
     }
     var worstRun: ScenarioResult? { runs.reversed().max { $0.longestOutage < $1.longestOutage } }
+
+    /// Returns the runs that have a finding of the same kind and service, worst first.
+    func runs(showing finding: ExperimentFinding) -> [ScenarioResult] {
+      let harms = runs.compactMap { run in
+        run.findings.first(where: finding.hasSameCause).map { (run: run, harm: $0.harm) }
+      }
+      return harms.sorted { $1.harm < $0.harm }.map(\.run)
+    }
 
     /// A summary of the random faults that could not be injected: their number, and the first one as an example. Nil if
     /// all were injected.
@@ -73,21 +85,25 @@ package struct ExperimentReport {
     }
   }
 
-  /// A weakness that the experiment found, aggregated over all runs, with the run that demonstrates it best.
+  /// A finding aggregated over all runs, with the run that demonstrates it best.
   struct AggregatedFinding {
-    let finding: ExperimentFinding
+    var finding: ExperimentFinding
     let variant: String
+    let sectionIndex: Int
     let scenario: String
     let seed: UInt64
     var runs: Int
     let command: String
+    /// The result of trying the remedy; nil if it is no change to the stack.
+    var trial: RemedyTrial?
   }
 
   let plans: [ExperimentPlan]
   let seeds: [UInt64]
   /// A section for each scenario, worst first.
   let sections: [ScenarioSection]
-  let weaknesses: [AggregatedFinding]
+  /// All findings, in the order of the sections in which each was first seen.
+  var causes: [AggregatedFinding] = []
 
   /// Aggregates the results of all seeds into a report. `command` maps a scenario's title and a seed to the command
   /// line that opens that run as a lab.
@@ -102,25 +118,43 @@ package struct ExperimentReport {
     }.map { unsorted[$0] }
     self.plans = plans
     seeds = results.compactMap(\.runs.first?.seed)
-    var weaknesses: [AggregatedFinding] = []
-    for section in sections {
+    for (index, section) in sections.enumerated() {
       for run in section.runs.sorted(by: { ($1.longestOutage, $0.seed) < ($0.longestOutage, $1.seed) }) {
         for finding in run.findings {
-          let variant = section.plan.spec.variant
-          if let known = weaknesses.firstIndex(where: {
-            ($0.finding.kind, $0.finding.service, $0.variant) == (finding.kind, finding.service, variant)
-          }) {
-            weaknesses[known].runs += 1
+          var cause = AggregatedFinding(
+            finding: finding, variant: section.plan.spec.variant, sectionIndex: index, scenario: section.title,
+            seed: run.seed,
+            runs: 1, command: command(section.title, run.seed))
+          guard
+            let known = causes.firstIndex(where: { $0.variant == cause.variant && $0.finding.hasSameCause(as: finding) }
+            )
+          else {
+            causes.append(cause)
             continue
           }
-          weaknesses.append(
-            AggregatedFinding(
-              finding: finding, variant: variant, scenario: section.title, seed: run.seed, runs: 1,
-              command: command(section.title, run.seed)))
+          causes[known].runs += 1
+          cause.runs = causes[known].runs
+          if isBetterExample(cause, than: causes[known]) { causes[known] = cause }
         }
       }
     }
-    self.weaknesses = weaknesses
+  }
+
+  /// A run of a single failure is a better example than one of a long scenario, and otherwise the more harmful run is.
+  private func isBetterExample(_ cause: AggregatedFinding, than known: AggregatedFinding) -> Bool {
+    let isLong = sections[cause.sectionIndex].scenario.isSequence
+    if isLong != sections[known.sectionIndex].scenario.isSequence { return !isLong }
+    return cause.sectionIndex != known.sectionIndex && known.finding.harm < cause.finding.harm
+  }
+
+  /// The findings for which the stack or cluster is at fault.
+  var weaknesses: [AggregatedFinding] { causes.filter(\.finding.kind.isWeakness) }
+
+  var hasThreshold: Bool { !plans.allSatisfy(\.spec.thresholds.isEmpty) }
+
+  /// Returns whether users depend on a finding's service.
+  func isCritical(_ cause: AggregatedFinding) -> Bool {
+    sections[cause.sectionIndex].plan.application[cause.finding.service].isCritical
   }
 
   package var verdict: Verdict {
@@ -137,12 +171,22 @@ package struct ExperimentReport {
     }.filter { seen.insert($0).inserted }
   }
 
+  var assumptions: [String] { mergedReportLinesOfVariants(\.assumptions) }
+
   /// The lines of the report's "Not covered" section.
-  var gaps: [String] {
-    mergedReportLinesOfVariants { plan in
-      plan.gaps
-        + sections.filter { $0.plan.spec.variant == plan.spec.variant }.flatMap { $0.runs.first?.gaps ?? [] }
-    } + sections.compactMap(\.skippedStepsSummary)
+  var gaps: [String] { unmeasured + minorGaps }
+
+  /// A line for each entry point that was not measured.
+  var unmeasured: [String] { mergedReportLinesOfVariants { $0.unmeasured + runs(of: $0).flatMap(\.unmeasured) } }
+
+  /// What the experiment did not cover, other than entry points.
+  var minorGaps: [String] {
+    mergedReportLinesOfVariants { $0.gaps + runs(of: $0).flatMap(\.gaps) } + sections.compactMap(\.skippedStepsSummary)
+  }
+
+  /// Returns the runs of a plan's first scenario with any. All scenarios of a seed start from the same steady state.
+  private func runs(of plan: ExperimentPlan) -> [ScenarioResult] {
+    sections.first { $0.plan.spec.variant == plan.spec.variant && !$0.runs.isEmpty }?.runs ?? []
   }
 
   var imageLines: [String] {
@@ -154,8 +198,8 @@ package struct ExperimentReport {
   var imageAdvice: String {
     plans[0].isReal
       ? "The images were real, and so were their start-up times."
-      : "No real program ran. A generic stand-in answers 200 on its ports and calls no other service. Set start-up times with "
-        + "--startup 20s or --startup IMAGE=20s, and describe more with --personas."
+      : "No real program ran. A generic stand-in answers 200 while the services that it needs do. Set start-up times with "
+        + "--startup 20s or --startup IMAGE=20s, and see --describe for the rest."
   }
 
   var headline: String {
@@ -179,7 +223,7 @@ package struct ExperimentReport {
     return switch verdict {
     case .failed: ("Failed: a threshold was broken.", reasons)
     case .cannotTell: ("Cannot tell.", reasons)
-    case .passed where plans.allSatisfy(\.spec.thresholds.isEmpty):
+    case .passed where !hasThreshold:
       ("Passed, as no threshold was set: --max-outage 10s and --max-lost 1% set some.", [])
     case .passed: ("Passed: no threshold was broken.", [])
     }
@@ -209,20 +253,42 @@ extension ExperimentReport.ScenarioSection {
     if undecided == nil, !runs.contains(where: \.hadEffect) {
       undecided = "the fault hit nothing: no message, packet or pull met it"
     }
-    let breaches = (ports + services).flatMap { row -> [String] in
+    let criticalPorts = ports.filter { row in plan.probes.first { $0.name == row.name }.map(plan.isCritical) ?? true }
+    let criticalServices = services.filter { plan.application[$0.name].isCritical }
+    if undecided == nil, !runs.isEmpty, !plan.spec.thresholds.isEmpty {
+      undecided = Self.reasonAgainstPassing(plan, runs: runs, hasProbes: !criticalPorts.isEmpty)
+    }
+    var breaches = (criticalPorts + criticalServices).flatMap { row -> [(text: String, seed: UInt64)] in
       let found = row.samples.sorted { $0.measure.outages.length > $1.measure.outages.length }.lazy.map {
         seed, measure in
         plan.spec.thresholds.describeExceededThresholds(
           outage: measure.outages.length, hasEnded: !measure.endsInOutage, lostRequests: measure.lost,
           totalRequests: measure.requests
         )
-        .map { "\(row.name): \($0) (seed \(seed))" }
+        .map { (text: "\(row.name): \($0)", seed: seed) }
       }
       return found.first { !$0.isEmpty } ?? []
     }
+    if !plan.spec.thresholds.isEmpty {
+      var seen: Set<String> = []
+      for run in runs {
+        let critical = run.findings.filter { plan.application[$0.service].isCritical }
+        breaches += critical.compactMap(\.breach).filter { seen.insert($0).inserted }.map { ($0, run.seed) }
+      }
+    }
     self.init(
       plan: plan, scenario: scenario, title: plan.title(of: scenario), runs: runs, ports: ports, services: services,
-      inconclusiveReason: undecided, breaches: breaches)
+      inconclusiveReason: undecided, breachesBySeed: breaches)
+  }
+
+  /// Returns why thresholds that were not broken still prove nothing, or nil if all that they cover was measured.
+  private static func reasonAgainstPassing(_ plan: ExperimentPlan, runs: [ScenarioResult], hasProbes: Bool) -> String? {
+    if let line = (plan.unmeasured + runs.flatMap(\.unmeasured)).first {
+      return line + ". Correct that, name the probes in an experiment file, or use --ignore"
+    }
+    if !plan.services.contains(where: { plan.application[$0].isCritical }) { return "users depend on no service" }
+    return hasProbes || plan.spec.thresholds.maxOutage != nil
+      ? nil : "no request was sent, so none could be lost: publish a port, or use --max-outage"
   }
 
   fileprivate var severity: [Double] {

@@ -15,11 +15,11 @@ final class ScenarioExecutor {
   private let steady: SteadyState
   private let backend: any ExperimentBackend
   private let seed: UInt64
-  private let observation: ScenarioMonitor
+  private let monitor: ScenarioMonitor
   private lazy var prompts: LabShellSessionPool = LabShellSessionPool(on: backend)
   private var performedSteps: [ScenarioResult.PerformedStep] = []
   private var skippedSteps: [String] = []
-  private var causes: ScenarioImpact = ScenarioImpact()
+  private var impact: ScenarioImpact = ScenarioImpact()
   private var drained: Set<HostID> = []
   /// The nodes that are drained or affected by a fault, to which the probes must not connect.
   private var victims: Set<HostID> = []
@@ -37,6 +37,13 @@ final class ScenarioExecutor {
   private static let usualWindow: Duration = .minutes(2)
   private static let longestRecovery: Duration = .minutes(15)
   private static let stablePeriod: Duration = .seconds(15)
+  /// The time within which managers that have a quorum elect a leader, even after a split vote.
+  private static let electionTime: Duration = .seconds(60)
+  /// How long a lost node stays away in the scenario in which it comes back. Its tasks have been replaced by then.
+  private static let nodeAbsence: Duration = .seconds(60)
+  private static let rebootTime: Duration = .seconds(20)
+  /// The time in which the tasks of a drained node are stopped and their replacements are started.
+  private static let drainTime: Duration = .seconds(8)
 
   init(
     _ scenario: FaultScenario, of plan: ExperimentPlan, from steady: SteadyState, on backend: any ExperimentBackend,
@@ -47,36 +54,53 @@ final class ScenarioExecutor {
     self.steady = steady
     self.backend = backend
     self.seed = seed
-    observation = ScenarioMonitor(of: steady, on: backend)
-    firstLeader = observation.replicaCounts.leader
+    monitor = ScenarioMonitor(of: steady, application: plan.application, on: backend)
+    firstLeader = monitor.replicaCounts.leader
   }
 
   func run() throws(ExperimentError) -> ScenarioResult {
     defer {
-      observation.stopProbes()
+      monitor.stopProbes()
       prompts.close()
     }
     let steps = scenario.storm?.generateSteps(seed: seed, services: steady.replicas.keys) ?? scenario.steps
     for step in steps {
       try wait(for: step)
       try performStep(step)
-      busyUntil = max(busyUntil, observation.elapsed)
+      busyUntil = max(busyUntil, monitor.elapsed)
     }
     try monitorCluster { isOver }
-    var result = try observation.finishMeasurements()
+    var result = try monitor.finishMeasurements()
     result.seed = seed
     result.performedSteps = performedSteps
     result.skippedSteps = skippedSteps
     result.hadEffect = hadEffect || backend.haveFaultsHadEffect
-    let after = observation.replicaCounts.leader.flatMap {
-      try? SwarmStateSnapshot(on: backend, at: $0, nodeNames: steady.nodeNames)
+    let after = try finalSnapshot()
+    result.markHits(of: plan, hitsEverything: !impact.events.isDisjoint(with: [.update, .other]))
+    for (index, service) in result.services.enumerated() {
+      result.services[index].lostData =
+        after.map { steady.hasLostData(service, in: plan.application, after: $0) } ?? false
     }
     result.findings =
       OutageAnalysis(
-        plan: plan, steady: steady, after: after, result: result, observation: observation, causes: causes,
+        plan: plan, scenario: scenario, steady: steady, after: after, result: result, monitor: monitor, impact: impact,
         explain: backend.missingReplicaCauses
       ).findings
+    result.extendOutagesOfEmptyServices()
     return result
+  }
+
+  /// Returns the swarm's state at the end of the run, or nil if it has lost its quorum. An election that is under way
+  /// is given time to end.
+  private func finalSnapshot() throws(ExperimentError) -> SwarmStateSnapshot? {
+    let deadline = backend.now + Self.electionTime
+    var leader = monitor.replicaCounts.leader
+    if leader == nil { monitor.stopProbes() }
+    while leader == nil, backend.now < deadline {
+      try backend.advanceTime(until: backend.now + .seconds(1))
+      leader = backend.countReplicas(of: [], from: monitor.observer).leader
+    }
+    return leader.flatMap { try? SwarmStateSnapshot(on: backend, at: $0, nodeNames: steady.nodeNames) }
   }
 
   // MARK: Time
@@ -84,51 +108,51 @@ final class ScenarioExecutor {
   private var window: Duration? { scenario.window ?? plan.spec.window }
 
   private var isOver: Bool {
-    if let window { return observation.elapsed >= window }
-    let since = observation.elapsed - busyUntil
+    if let window { return monitor.elapsed >= window }
+    let since = monitor.elapsed - busyUntil
     if hasOnlyImmediateEffects, since >= Self.stablePeriod,
-      observation.elapsed - observation.lastDisruption >= Self.stablePeriod
+      monitor.elapsed - monitor.lastDisruption >= Self.stablePeriod
     {
       return true
     }
-    return since >= Self.usualWindow && !observation.isProgressing || since >= Self.longestRecovery
+    return since >= Self.usualWindow && !monitor.isProgressing || since >= Self.longestRecovery
   }
 
   private func monitorCluster(until isDone: () -> Bool) throws(ExperimentError) {
     while !isDone() {
-      observation.startOrMoveProbes(avoiding: victims)
+      monitor.startOrMoveProbes(avoiding: victims)
       try backend.advanceTime(until: backend.now + backend.samplingInterval)
-      observation.sampleAvailability()
+      monitor.sampleAvailability()
     }
   }
 
   private func wait(for step: FaultScenario.Step) throws(ExperimentError) {
-    try monitorCluster { observation.elapsed >= step.time }
+    try monitorCluster { monitor.elapsed >= step.time }
     if let trigger = step.trigger {
-      let since = observation.elapsed
-      let limit = window ?? observation.elapsed + Self.longestRecovery
+      let since = monitor.elapsed
+      let limit = window ?? monitor.elapsed + Self.longestRecovery
       try monitorCluster {
-        observation.elapsed > since && isTriggerMet(trigger, since: since) || observation.elapsed >= limit
+        monitor.elapsed > since && isTriggerMet(trigger, since: since) || monitor.elapsed >= limit
       }
       if !isTriggerMet(trigger, since: since) {
         throw .cannotTell("\(step.origin ?? ""): what this step waits for did not happen")
       }
     }
-    let due = observation.elapsed + step.delay
-    try monitorCluster { observation.elapsed >= due }
-    if let window, observation.elapsed >= window {
+    let due = monitor.elapsed + step.delay
+    try monitorCluster { monitor.elapsed >= due }
+    if let window, monitor.elapsed >= window {
       throw .cannotTell("\(step.origin ?? scenario.name): the scenario ends before this step; give it a longer `for`")
     }
   }
 
   private func isTriggerMet(_ trigger: FaultScenario.Trigger, since: Duration) -> Bool {
     switch trigger {
-    case .noLeader: observation.replicaCounts.leader == nil
-    case .newLeader: observation.replicaCounts.leader != nil && observation.replicaCounts.leader != firstLeader
-    case .updating: observation.replicaCounts.isUpdating
-    case .recovered: observation.elapsed - max(since, observation.lastDisruption) >= .seconds(2)
-    case .requestsFail: observation.lastLoss.map { $0 > since } ?? false
-    case .below(let service, let count): observation.servingReplicaCount(service) < count
+    case .noLeader: monitor.replicaCounts.leader == nil
+    case .newLeader: monitor.replicaCounts.leader != nil && monitor.replicaCounts.leader != firstLeader
+    case .updating: monitor.replicaCounts.isUpdating
+    case .recovered: monitor.elapsed - max(since, monitor.lastDisruption) >= .seconds(2)
+    case .requestsFail: monitor.lastLoss.map { $0 > since } ?? false
+    case .below(let service, let count): monitor.servingReplicaCount(service) < count
     }
   }
 
@@ -136,7 +160,7 @@ final class ScenarioExecutor {
 
   private func performStep(_ step: FaultScenario.Step) throws(ExperimentError) {
     if case .command = step.action {} else { beforeFirstFault.take()?() }
-    firstLeader = observation.replicaCounts.leader ?? firstLeader
+    firstLeader = monitor.replicaCounts.leader ?? firstLeader
     do throws(ExperimentError) {
       switch step.action {
       case .fault(let arguments): try injectFaults(arguments)
@@ -144,6 +168,8 @@ final class ScenarioExecutor {
       case .drain(let selector): try drainNodes(matching: selector)
       case .update(let stack): try updateStack(to: stack)
       case .command(let line): try runCommand(line)
+      case .temporaryNodeLoss: try loseNodeTemporarily()
+      case .rollingReboot: try rebootEachNode()
       }
     } catch {
       // A storm's fault may find its node down already.
@@ -155,7 +181,7 @@ final class ScenarioExecutor {
   }
 
   private func recordStep(_ command: String) {
-    performedSteps.append(ScenarioResult.PerformedStep(time: observation.elapsed, command: command))
+    performedSteps.append(ScenarioResult.PerformedStep(time: monitor.elapsed, command: command))
   }
 
   private func parseFaults(_ arguments: [String]) throws(ExperimentError) -> [FaultParser.TimedFault] {
@@ -176,8 +202,8 @@ final class ScenarioExecutor {
         + (action.duration.map { " --for \($0)" } ?? "")
       recordStep("swarmlab chaos " + line.replacing(" | ", with: " '|' "))
       do { try backend.injectFault(action) } catch { throw .cannotTell("\(error)") }
-      busyUntil = max(busyUntil, observation.elapsed + (action.duration ?? .zero))
-      causes.recordFault(action.fault, selectors: action.selectors, in: backend.faultContext)
+      busyUntil = max(busyUntil, monitor.elapsed + (action.duration ?? .zero))
+      impact.recordFault(action.fault, selectors: action.selectors, in: backend.faultContext)
       switch action.fault {
       case .task(let fault, _, _, _) where !fault.isPersistent: hadEffect = true
       case .kill, .powerCut, .stop, .wipe, .cut, .partition: break
@@ -196,11 +222,11 @@ final class ScenarioExecutor {
         func managerCount(in hosts: [HostID]) -> Int { hosts.count { $0.index < plan.cluster.managers } }
         let minority = managerCount(in: some) > managerCount(in: others) ? others : some
         victims.formUnion(minority)
-        causes.lostNodes.formUnion(minority.map { backend.firstNodeNames[$0.index] })
+        impact.lostNodes.formUnion(minority.map { backend.firstNodeNames[$0.index] })
       default: if !fault.isRemedy { victims.formUnion(fault.hosts) }
       }
     }
-    observation.startOrMoveProbes(avoiding: victims)
+    monitor.startOrMoveProbes(avoiding: victims)
   }
 
   private var partition: [String] {
@@ -217,32 +243,73 @@ final class ScenarioExecutor {
   }
 
   private var manager: HostID {
-    observation.replicaCounts.leader.flatMap { victims.contains($0) ? nil : $0 } ?? observation.observer
+    monitor.replicaCounts.leader.flatMap { victims.contains($0) ? nil : $0 } ?? monitor.observer
+  }
+
+  private var busiestNode: String {
+    func runningTaskCount(onNode name: String) -> Int { steady.view.tasks.count { $0.isRunning && $0.node == name } }
+    return backend.firstNodeNames.reversed().max { runningTaskCount(onNode: $0) < runningTaskCount(onNode: $1) } ?? ""
   }
 
   private func drainNodes(matching selector: String?) throws(ExperimentError) {
-    func runningTaskCount(onNode name: String) -> Int { steady.view.tasks.count { $0.isRunning && $0.node == name } }
-    let busiest =
-      backend.firstNodeNames.reversed().max { runningTaskCount(onNode: $0) < runningTaskCount(onNode: $1) } ?? ""
-    let hosts = try parseFaults([FaultVerb.cut.word, selector ?? busiest]).flatMap(\.fault.hosts)
+    let hosts = try parseFaults([FaultVerb.cut.word, selector ?? busiestNode]).flatMap(\.fault.hosts)
     drained.formUnion(hosts)
     moveProbesAway(from: [])
     for name in hosts.map({ backend.firstNodeNames[$0.index] }) {
-      let id = steady.nodeNames.first { $0.value == name }?.key ?? name
-      recordStep("swarmlab docker node update --availability drain \(name)")
-      try plan.makeCLIHost(on: backend.makeEngineClient(at: manager)).runDocker([
-        "node", "update", "--availability", "drain", id,
-      ])
-      causes.lostNodes.insert(name)
+      try setAvailability("drain", ofNode: name)
+      impact.lostNodes.insert(name)
     }
+    impact.events.insert(.drain)
     hadEffect = true
+  }
+
+  private func setAvailability(_ availability: String, ofNode name: String) throws(ExperimentError) {
+    let id = steady.nodeNames.first { $0.value == name }?.key ?? name
+    recordStep("swarmlab docker node update --availability \(availability) \(name)")
+    try plan.makeCLIHost(on: backend.makeEngineClient(at: manager)).runDocker([
+      "node", "update", "--availability", availability, id,
+    ])
+  }
+
+  private func loseNodeTemporarily() throws(ExperimentError) {
+    let keepers = steady.replicas.keys.filter {
+      plan.application[$0].state == .data && plan.application[$0].storage == .node
+    }
+    let store = keepers.first { plan.application[$0].role.isStore } ?? keepers.first
+    let node = store.flatMap { steady.view.runningNodeNames(of: $0).first } ?? busiestNode
+    try injectFaults([plan.nodeLossVerb.word, node, "--for", Self.nodeAbsence.description])
+  }
+
+  /// Does what an operator does to patch the nodes: workers first, and one node at a time.
+  private func rebootEachNode() throws(ExperimentError) {
+    impact.events.insert(.maintenance)
+    for name in backend.firstNodeNames.reversed() {
+      try drainNodes(matching: name)
+      try waitUntilSettled(atLeast: Self.drainTime)
+      try injectFaults([
+        plan.isReal ? FaultVerb.cut.word : FaultVerb.stop.word, name, "--for", Self.rebootTime.description,
+      ])
+      try waitUntilSettled(atLeast: Self.rebootTime + .seconds(2))
+      try setAvailability("active", ofNode: name)
+      try waitUntilSettled(atLeast: Self.drainTime)
+      drained = []
+    }
+  }
+
+  /// Waits for a time, and then until the swarm has a leader and no task is starting.
+  private func waitUntilSettled(atLeast duration: Duration) throws(ExperimentError) {
+    let earliest = monitor.elapsed + duration
+    try monitorCluster {
+      monitor.elapsed >= earliest && monitor.replicaCounts.leader != nil && !monitor.isProgressing
+        || monitor.elapsed >= earliest + Self.usualWindow
+    }
   }
 
   private func updateStack(to stack: ExperimentSpec.Stack?) throws(ExperimentError) {
     moveProbesAway(from: [])
     let host = plan.makeCLIHost(on: backend.makeEngineClient(at: manager))
     hadEffect = true
-    causes.isUpdate = true
+    impact.events.insert(.update)
     if let stack {
       // A new version may begin to fail well after its update has completed.
       hasOnlyImmediateEffects = false
@@ -266,6 +333,7 @@ final class ScenarioExecutor {
     try monitorCluster { outcome != nil }
     hadEffect = true
     hasOnlyImmediateEffects = false
+    impact.events.insert(monitor.replicaCounts.isUpdating ? .update : .other)
     moveProbesAway(from: [])
     guard let (output, status) = outcome, status != 0 else { return }
     let lastLine = String(decoding: output, as: UTF8.self).split(separator: "\n").last ?? ""

@@ -22,12 +22,15 @@ final class ScenarioMonitor {
   private(set) var replicaCounts: ReplicaCounts
   /// The lost requests of each probe.
   private(set) var losses: [[LostRequest]]
-  /// For each service, the intervals in which a task received traffic before its server was listening.
-  private(set) var notListeningTimes: [[Outage]]
+  /// For each service, the times in which a task got traffic before it listened.
+  private var notListeningTimes: [[Outage]]
   /// The last time at which the cluster was disrupted. A disruption is a lost request, a missing replica, a missing
   /// leader, or a recovery in progress.
   private(set) var lastDisruption: Duration = .zero
   private(set) var lastLoss: Duration?
+  /// For each service, the times in which it was down while a task waited for its health check.
+  private var healthWaits: [[Outage]]
+  private let application: ApplicationDescription
   private let backend: any ExperimentBackend
   private let steady: SteadyState
   private let began: Instant
@@ -38,7 +41,8 @@ final class ScenarioMonitor {
   private var lastSample: Duration = .zero
   private let names: [String]
 
-  init(of steady: SteadyState, on backend: any ExperimentBackend) {
+  init(of steady: SteadyState, application: ApplicationDescription, on backend: any ExperimentBackend) {
+    self.application = application
     self.steady = steady
     self.backend = backend
     began = backend.now
@@ -48,6 +52,7 @@ final class ScenarioMonitor {
     senders = steady.probes.map { _ in nil }
     losses = steady.probes.map { _ in [] }
     notListeningTimes = names.map { _ in [] }
+    healthWaits = names.map { _ in [] }
     replicaCounts = backend.countReplicas(of: names, from: observer)
   }
 
@@ -56,6 +61,28 @@ final class ScenarioMonitor {
   /// Whether a recovery or an update is in progress.
   var isProgressing: Bool {
     replicaCounts.isUpdating || replicaCounts.services.contains { $0.notListening + $0.awaitingHealth > 0 }
+  }
+
+  /// Returns whether a task of a service is starting, or any update is in progress.
+  func isRecovering(_ service: String) -> Bool {
+    guard let counts = names.firstIndex(of: service).map({ replicaCounts.services[$0] }) else { return false }
+    return replicaCounts.isUpdating || counts.notListening + counts.awaitingHealth > 0
+  }
+
+  func notListeningTimes(of service: String) -> [Outage] {
+    names.firstIndex(of: service).map { notListeningTimes[$0] } ?? []
+  }
+
+  /// Returns the longest time for which a service was down while a new task waited for its health check.
+  func longestHealthWait(of service: String) -> Duration {
+    names.firstIndex(of: service).flatMap { healthWaits[$0].map { $0.end - $0.start }.max() } ?? .zero
+  }
+
+  /// Returns whether a service has no serving task, or for a member of a clustered store, whether that lacks a quorum.
+  private func isDown(_ service: String) -> Bool {
+    let description = application[service]
+    if description.members.isEmpty { return servingReplicaCount(service) == 0 }
+    return description.members.reduce(0) { $0 + servingReplicaCount($1) } < description.quorum
   }
 
   func servingReplicaCount(_ service: String) -> Int {
@@ -83,9 +110,12 @@ final class ScenarioMonitor {
     for (index, count) in replicaCounts.services.enumerated() {
       desired[index] = count.desired ?? desired[index]
       services[index].endsShort = count.serving < desired[index]
-      services[index].endsInOutage = count.serving == 0 && desired[index] > 0
+      services[index].endsInOutage = isDown(names[index]) && desired[index] > 0
       if services[index].endsShort { services[index].shortages.appendOrExtendOutage(from: previous, to: now) }
       if services[index].endsInOutage { services[index].outages.appendOrExtendOutage(from: previous, to: now) }
+      if count.serving == 0, count.awaitingHealth > 0 {
+        healthWaits[index].appendOrExtendOutage(from: previous, to: now)
+      }
       if count.notListening > 0 { notListeningTimes[index].appendOrExtendOutage(from: previous, to: now) }
     }
     collectLostRequests()
@@ -112,6 +142,7 @@ final class ScenarioMonitor {
     result.window = lastSample
     result.services = services
     result.gaps = steady.gaps
+    result.unmeasured = steady.unmeasured
     try backend.advanceTime(until: backend.now + (steady.probes.map(\.timeout).max() ?? .zero))
     collectLostRequests()
     for (probe, all) in zip(steady.probes, losses) {

@@ -33,6 +33,10 @@ package struct ScenarioResult: Sendable, Archivable {
     /// The intervals in which a service had fewer replicas than desired.
     var shortages: [Outage] = []
     var endsShort: Bool = false
+    /// Whether the fault touched the service, or for a port, any service that it needs.
+    var wasHit: Bool = false
+    /// Whether the service came back without its data.
+    var lostData: Bool = false
 
     mutating func archive(_ a: inout Archive) {
       a.field(&name)
@@ -43,6 +47,8 @@ package struct ScenarioResult: Sendable, Archivable {
       a.field(&lost)
       a.field(&shortages)
       a.field(&endsShort)
+      a.field(&wasHit)
+      a.field(&lostData)
     }
   }
 
@@ -58,6 +64,8 @@ package struct ScenarioResult: Sendable, Archivable {
   var services: [AvailabilityMeasurement] = []
   var findings: [ExperimentFinding] = []
   var gaps: [String] = []
+  /// A report line for each entry point that could not be measured.
+  var unmeasured: [String] = []
 
   package init() {}
 
@@ -78,6 +86,7 @@ package struct ScenarioResult: Sendable, Archivable {
     a.field(&services)
     a.field(&findings)
     a.field(&gaps)
+    a.field(&unmeasured)
     a.field(&skippedSteps)
   }
 }

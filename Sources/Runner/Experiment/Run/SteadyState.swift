@@ -13,8 +13,10 @@ struct SteadyState {
   /// The availability probes that passed a test run. The test run also decided whether each probe sends HTTP requests
   /// or only opens connections.
   private(set) var probes: [AvailabilityProbe] = []
-  /// A line for the report about each port or route whose availability could not be measured.
+  /// The lines of the report's "Not covered" section that only a deployment can show.
   private(set) var gaps: [String] = []
+  /// A report line for each entry point that fails before any fault, or of which only a part can be measured.
+  private(set) var unmeasured: [String] = []
   private(set) var nodeNames: SortedMap<String, String> = [:]
   let view: SwarmStateSnapshot
 
@@ -27,14 +29,27 @@ struct SteadyState {
     nodeNames = try Self.labelNodes(of: plan, on: backend)
     try Self.deployStacks(of: plan, on: backend)
     replicas = try Self.awaitReplicas(of: plan.services, on: backend, nodeNames: nodeNames)
-    // A random delay makes faults meet every phase of the swarm's timers.
-    var rng = SeededRNG(seed: seed, label: "experiment/phase")
-    let discovery: Duration = plan.probes.contains(where: \.needsSuccess) ? Self.traefikPeriod : .zero
-    try backend.advanceTime(until: backend.now + discovery + rng.duration(in: .zero ..< .seconds(5)))
+    try backend.advanceTime(until: backend.now + Self.delayBeforeFaults(of: plan, seed: seed))
     view = try SwarmStateSnapshot(on: backend, at: Self.manager, nodeNames: nodeNames)
-    (probes, gaps) = try findUsableProbes(among: plan.probes, on: backend)
+    let selection = try ProbeSelection(from: testProbes(plan.probes, on: backend))
+    probes = selection.probes
+    gaps = selection.gaps
+    unmeasured = selection.unmeasured
     // The report has a section of its own on images.
     gaps += backend.unmodelled.filter { !$0.hasSuffix(UnsimulatedFeature.standIn) }
+  }
+
+  /// Returns a delay that differs by seed, so that faults meet every phase of the swarm's timers and of Traefik's poll.
+  private static func delayBeforeFaults(of plan: ExperimentPlan, seed: UInt64) -> Duration {
+    var rng = SeededRNG(seed: seed, label: "experiment/phase")
+    guard plan.application.facts.values.contains(where: \.isTraefik) else {
+      return rng.duration(in: .zero ..< .seconds(5))
+    }
+    // Steps of the golden ratio spread even a few consecutive seeds evenly over the poll. The first period lets
+    // Traefik find the tasks.
+    let thousandths = Int64(seed % 1_000 * 618 % 1_000)
+    return traefikPeriod + .milliseconds(traefikPeriod.milliseconds * thousandths / 1_000)
+      + rng.duration(in: .zero ..< .seconds(1))
   }
 
   /// Returns the first node that is not excluded, as the target of a probe. For a host-mode port, the node must also
@@ -87,7 +102,9 @@ struct SteadyState {
           method: "POST", path: "/\(kind)/create", body: .object([.init("Name", .string(name)), field]), at: manager)
       }
     }
-    for stack in plan.spec.stacks { try plan.makeCLIHost(on: backend.makeEngineClient(at: manager)).deploy(stack) }
+    for stack in plan.spec.stacks + [plan.suppliedProxy?.stack].compactMap({ $0 }) {
+      try plan.makeCLIHost(on: backend.makeEngineClient(at: manager)).deploy(stack)
+    }
   }
 
   /// Waits until every service has had all its replicas for `stablePeriod`. Returns each service's replica count.
@@ -149,11 +166,5 @@ struct SteadyState {
     case .nonZeroExit: "If it is a reverse proxy, it needs its included files, and a service for each upstream"
     default: nil
     }
-  }
-}
-
-extension ExperimentCLIHost {
-  func deploy(_ stack: ExperimentSpec.Stack) throws(ExperimentError) {
-    try runDocker(["stack", "deploy", "--detach"] + stack.files.flatMap { ["-c", $0] } + [stack.name])
   }
 }

@@ -20,6 +20,7 @@ struct SwarmStateSnapshot {
   let services: SortedMap<String, JSON>
   /// All tasks, least recently updated first.
   let tasks: [Task]
+  let readyNodeNames: [String]
 
   /// Fetches the services and tasks from a manager. `nodeNames` maps node IDs to names.
   init(on backend: any ExperimentBackend, at manager: HostID, nodeNames: SortedMap<String, String>)
@@ -28,6 +29,8 @@ struct SwarmStateSnapshot {
     let objects = try backend.callEngineAPI(method: "GET", path: "/services", at: manager).array ?? []
     services = SortedMap(objects.map { ($0["Spec"]["Name"].string ?? "", $0) })
     let names = SortedMap(services.map { ($0.value["ID"].string ?? "", $0.key) })
+    let nodes = try backend.callEngineAPI(method: "GET", path: "/nodes", at: manager).array ?? []
+    readyNodeNames = nodes.filter { $0["Status"]["State"] == "ready" }.compactMap { nodeNames[$0["ID"].string ?? ""] }
     let all = try backend.callEngineAPI(method: "GET", path: "/tasks", at: manager).array ?? []
     tasks = all.sorted { $0["Version"]["Index"].int ?? 0 < $1["Version"]["Index"].int ?? 0 }.map { task in
       Task(

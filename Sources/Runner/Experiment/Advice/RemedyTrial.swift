@@ -1,0 +1,89 @@
+import SimBase
+import World
+
+/// Simulates plans for some seeds, and returns a result for each seed.
+package typealias PlanSimulator = ([ExperimentPlan], _ seeds: [UInt64]) -> [SeedResult]
+
+/// The result of applying a remedy to a copy of the stack, and running the scenario that showed its finding again.
+enum RemedyTrial {
+  case helped(before: UserHarm, after: UserHarm)
+  case didNotHelp(reason: String)
+  case notTried(reason: String)
+
+  /// The most seeds with which a remedy is tried. They are those in which the finding did the most harm.
+  static let seedLimit: Int = 3
+  /// How much longer an outage may get when a health check delays the first request to a new task.
+  private static let healthCheckDelay: Duration = .seconds(5)
+
+  /// Tries a finding's change. `runs` are the runs of `scenario` that had the finding, worst first.
+  init(
+    of finding: ExperimentFinding, in plan: ExperimentPlan, scenario: FaultScenario, runs: [ScenarioResult],
+    simulate: PlanSimulator
+  ) {
+    let runs = runs.prefix(Self.seedLimit)
+    let retried = finding.change.movesTasks ? scenario.aimed(at: finding.service) : scenario
+    let changed: ExperimentPlan
+    do { changed = try plan.applying([finding], scenarios: [retried]) } catch {
+      self = .notTried(reason: "Docker refuses it in a file of this version: \(error.reason)")
+      return
+    }
+    let trials = simulate([changed], runs.map(\.seed)).flatMap(\.runs)
+    if let reason = trials.lazy.compactMap(\.inconclusiveReason).first {
+      self = .didNotHelp(reason: String(reason.prefix { $0 != "\n" }))
+      return
+    }
+    let before = runs.map { plan.harm(causedBy: finding.service, in: $0) }.max() ?? UserHarm()
+    let after = trials.map { changed.harm(causedBy: finding.service, in: $0) }.max() ?? UserHarm()
+    let knownKinds = Set(runs.flatMap(\.findings).filter { $0.service == finding.service }.map(\.kind))
+    let remaining = trials.flatMap(\.findings).first {
+      $0.service == finding.service && ($0.kind == finding.kind || $0.breach != nil && !knownKinds.contains($0.kind))
+    }
+    if let remaining {
+      self = .didNotHelp(reason: remaining.evidence)
+    } else if Self.isImprovement(from: before, to: after, for: finding) {
+      self = .helped(before: before, after: after)
+    } else {
+      self = .didNotHelp(reason: "\(before.shortText) before, and \(after.shortText) after.")
+    }
+  }
+
+  private static func isImprovement(from before: UserHarm, to after: UserHarm, for finding: ExperimentFinding) -> Bool {
+    if after < before { return true }
+    if after.losesData && !before.losesData || after.isEndless && !before.isEndless { return false }
+    return switch finding.kind {
+    // These findings do their harm without an outage, so it is enough that they are gone.
+    case .updateStuck, .severalWriters, .notRestarted: true
+    case .earlyTraffic: after.outage <= before.outage + healthCheckDelay
+    default: false
+    }
+  }
+
+  var hasHelped: Bool { if case .helped = self { true } else { false } }
+
+  var text: String {
+    switch self {
+    case .helped(let before, let after) where after < before:
+      "Tried: \(before.shortText) before, \(after.shortText) after."
+    case .helped(let before, let after):
+      "Tried: the finding is gone, with \(before.shortText) before and \(after.shortText) after."
+    case .didNotHelp(let reason): "The usual remedy did not help in a trial: \(reason)"
+    case .notTried(let reason): "Not tried: \(reason)"
+    }
+  }
+}
+
+extension FaultScenario {
+  /// Returns the scenario with the node that it names replaced by the node of a service's first task.
+  fileprivate func aimed(at service: String) -> FaultScenario {
+    guard namesOneNode, var step = steps.first else { return self }
+    let selector = "node-of(\(service).1)"
+    switch step.action {
+    case .fault(var arguments):
+      arguments[1] = selector
+      step.action = .fault(arguments)
+    case .drain: step.action = .drain(selector)
+    default: return self
+    }
+    return FaultScenario(name: name, steps: [step], window: window)
+  }
+}

@@ -1,0 +1,61 @@
+import EngineTypes
+import SimBase
+import World
+
+/// The rules about rolling updates.
+extension OutageAnalysis {
+  func detectUpdateProblem(_ service: Measurement) -> ExperimentFinding? {
+    guard let after else { return nil }
+    let status = after.services[service.name]?["UpdateStatus"] ?? .null
+    let state = status["State"].string ?? ""
+    if state == "paused" || state.hasPrefix("rollback") {
+      let error = after.lastError(of: service.name) ?? status["Message"].string ?? ""
+      var found = finding(
+        .updateFailed, service, "The update of \(service.name) failed (\(state)): \(error).",
+        remedy: "Correct the new version"
+          + (state == "paused" ? ", and set `deploy.update_config.failure_action: rollback`." : "."))
+      if state.hasSuffix("paused") { found.breach = "the update of \(service.name) is paused, and never ends" }
+      return found
+    }
+    return state == "updating" ? detectStuckUpdate(service, in: after) : detectUpdateThatStopsFirst(service)
+  }
+
+  private func startsFirst(_ service: Measurement) -> Bool {
+    spec(of: service)["UpdateConfig"]["Order"] == "start-first"
+  }
+
+  /// Reports an update whose next task no node will ever accept.
+  private func detectStuckUpdate(_ service: Measurement, in after: SwarmStateSnapshot) -> ExperimentFinding? {
+    let waiting = after.tasks(of: service.name).last { $0.isWanted && $0.state == "pending" }
+    guard let error = waiting?.error, TaskErrorCause.parseAll(in: error).contains(.noSuitableNode) else { return nil }
+    var found = finding(
+      .updateStuck, service, "The update of \(service.name) never ends: \(error).",
+      remedy: "Give the new task a node that meets its constraints and reservations.")
+    if startsFirst(service) {
+      found.remedy = "Set `deploy.update_config.order: stop-first`, so that the old task makes room for the new one."
+      found.change = .stopFirst
+    }
+    found.breach = "the update of \(service.name) never ends"
+    return found
+  }
+
+  private func detectUpdateThatStopsFirst(_ service: Measurement) -> ExperimentFinding? {
+    let description = plan.application[service.name]
+    // Two tasks at once must not write to one folder, so stop-first is right for such a service.
+    guard impact.events.contains(.update), !service.outages.isEmpty, impact.lostNodes.isEmpty, !startsFirst(service),
+      !description.isSingleWriter, description.members.isEmpty,
+      description.state != .data || description.storage == .shared
+    else { return nil }
+    let evidence =
+      "The update stopped every task of \(service.name) before a new one ran, for \(service.outages.length.tenths) s."
+    if stackEntry(of: service)?.hasHostModePort == true {
+      return finding(
+        .updateStopsFirst, service, evidence,
+        remedy: "A host-mode port must be free before a new task can take it. Run the service on several nodes.")
+    }
+    return finding(
+      .updateStopsFirst, service, evidence,
+      remedy: "Set `deploy.update_config.order: start-first`, or update fewer replicas at a time than there are.",
+      change: StackChange(["deploy": ["update_config": ["order": "start-first"]]]))
+  }
+}

@@ -1,0 +1,71 @@
+import SimBase
+import World
+
+/// What the failure of one service cost the application's users in one run. A greater value is worse.
+struct UserHarm: Sendable, Archivable, Comparable {
+  /// The entry points that lost requests. If it is empty, `outage` is that of the service itself.
+  var entryPoints: [String] = []
+  var outage: Duration = .zero
+  /// Whether the outage lasted until the end of the run.
+  var isEndless: Bool = false
+  /// Whether some requests succeeded during the outage.
+  var isPartial: Bool = false
+  var losesData: Bool = false
+
+  static func < (a: UserHarm, b: UserHarm) -> Bool { a.severity.lexicographicallyPrecedes(b.severity) }
+
+  private var severity: [Int64] { [losesData ? 1 : 0, isEndless ? 1 : 0, isEndless ? 0 : outage.milliseconds] }
+
+  /// The harm in a few words, such as `24.6 s` or `data lost`.
+  var shortText: String {
+    if losesData { return "data lost" }
+    if isEndless { return "no recovery" }
+    return outage == .zero ? "no outage" : "\(outage.tenths) s"
+  }
+
+  mutating func archive(_ a: inout Archive) {
+    a.field(&entryPoints)
+    a.field(&outage)
+    a.field(&isEndless)
+    a.field(&isPartial)
+    a.field(&losesData)
+  }
+}
+
+extension ExperimentPlan {
+  /// The share of requests below which an outage counts as partial. Even a full one is measured with gaps.
+  private static let fullOutageShare: Double = 0.75
+
+  /// Returns the harm that one service's failure did in a run.
+  ///
+  /// An entry point's outage counts in full, unless another service that it needs was down too. Then only the time in
+  /// which this service was down counts.
+  func harm(causedBy service: String, in run: ScenarioResult) -> UserHarm {
+    guard let own = run.services.first(where: { $0.name == service }) else { return UserHarm() }
+    var harm = UserHarm(losesData: own.lostData)
+    var worst = own.outages.isEmpty ? nil : own
+    var isOnlyCause = true
+    for (probe, port) in measuredPorts(in: run, needing: service) where port.lost > 0 {
+      if !harm.entryPoints.contains(probe.displayName) { harm.entryPoints.append(probe.displayName) }
+      let others = requiredServices(of: probe).filter { $0 != service && !application[service].members.contains($0) }
+      if run.services.contains(where: { others.contains($0.name) && !$0.outages.isEmpty }) { isOnlyCause = false }
+      if worst == nil || worst?.requests == 0 || port.outages.length > worst?.outages.length ?? .zero { worst = port }
+    }
+    guard let measured = isOnlyCause ? worst : own else { return harm }
+    harm.outage = measured.outages.length
+    harm.isEndless = measured.endsInOutage
+    let sent = Double(measured.requests) * harm.outage.inSeconds / max(0.1, run.window.inSeconds)
+    harm.isPartial = own.outages.isEmpty && Double(measured.lost) < sent * Self.fullOutageShare
+    if harm.outage == .zero { harm.entryPoints = [] }
+    return harm
+  }
+
+  /// Returns the probes of a run whose requests need a service, each with its measurement.
+  func measuredPorts(in run: ScenarioResult, needing service: String)
+    -> [(probe: AvailabilityProbe, port: ScenarioResult.AvailabilityMeasurement)]
+  {
+    run.ports.compactMap { port in
+      probes.first { $0.name == port.name && requiredServices(of: $0).contains(service) }.map { ($0, port) }
+    }
+  }
+}

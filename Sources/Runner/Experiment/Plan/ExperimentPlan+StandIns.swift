@@ -1,0 +1,68 @@
+import SimBase
+import SimServers
+
+/// Turns the application's description into the behaviour of its simulated containers.
+extension ExperimentPlan {
+  /// Returns the services without which a probe's requests fail.
+  func requiredServices(of probe: AvailabilityProbe) -> [String] {
+    guard let backend = probe.routedTo else { return application.requiredServices(of: probe.service) }
+    return [probe.service] + application.requiredServices(of: backend)
+  }
+
+  /// Returns whether users depend on a probe's entry point, so that thresholds apply to it.
+  func isCritical(_ probe: AvailabilityProbe) -> Bool {
+    !probe.origin.isEmpty && probe.routedTo == nil || application[probe.routedTo ?? probe.service].isCritical
+  }
+
+  /// Returns how long a service's server takes to listen.
+  func startup(of service: String) -> Duration {
+    let image = application.facts[service]?.service.image
+    return application[service].startup ?? images.standIns.first { $0.image == image }?.startup ?? .zero
+  }
+
+  static func standIns(for application: ApplicationDescription, probes: [AvailabilityProbe])
+    -> SortedMap<String, StandInBehavior>
+  {
+    /// A client of a clustered store is taken to fail over to any member.
+    func need(_ service: String) -> StandInBehavior.Need {
+      let members = application[service].members
+      return StandInBehavior.Need(hosts: members.isEmpty ? [service] : members)
+    }
+    var behaviors = SortedMap<String, StandInBehavior>()
+    for (name, description) in application.services {
+      var behavior = StandInBehavior(needs: description.needs.map(need), startup: description.startup)
+      if description.quorum > 1 {
+        behavior.needs.append(.init(hosts: description.members.map { "tasks." + $0 }, quorum: description.quorum))
+      }
+      for probe in probes where probe.service == name {
+        guard let backend = probe.routedTo else { continue }
+        let route = StandInBehavior.Route(host: probe.hostHeader, path: probe.path, need: need(backend))
+        if !behavior.routes.contains(route) { behavior.routes.append(route) }
+      }
+      behaviors[name] = behavior
+    }
+    return behaviors
+  }
+
+  /// A line for the report about each need and failover that the description assumes.
+  var applicationAssumptions: [String] {
+    var lines: [String] = []
+    for (name, description) in application.services where name != suppliedProxy?.serviceName {
+      let needs = description.dependencies.filter(\.isNeeded).map { "\($0.service) (\($0.evidence))" }
+      if !needs.isEmpty { lines.append("\(name) needs \(needs.joined(separator: " and "))") }
+      if description.members.first == name {
+        lines.append(
+          "\(description.members.joined(separator: ", ")): one store that fails over at once while \(description.quorum) of its "
+            + "members \(description.quorum == 1 ? "runs" : "run")")
+      }
+    }
+    let optional = application.services.filter { !$0.value.isCritical }.map(\.key)
+    if !optional.isEmpty {
+      lines.append("users do not depend on \(optional.joined(separator: ", ")), so no threshold applies")
+    }
+    if suppliedProxy != nil {
+      lines.append("the stack has Traefik labels and no Traefik, so one runs on every manager")
+    }
+    return lines
+  }
+}

@@ -1,0 +1,72 @@
+import ClusterControl
+import DockerCLI
+import EngineTypes
+import SimBase
+
+/// The Traefik that an experiment adds to stacks that have Traefik labels but no Traefik.
+///
+/// It runs on every manager with host-mode ports, so that its own failures stay out of the results as far as possible.
+struct SuppliedProxy: Sendable {
+  static let stackName: String = "swarmlab"
+
+  /// The stack has only a generated file.
+  let stack: ExperimentSpec.Stack = ExperimentSpec.Stack(name: stackName, files: [])
+  private let fileText: String
+  let serviceName: String = stackName + "_traefik"
+
+  /// Returns nil if no service has a router in its labels.
+  init?(for services: [StackService]) {
+    let routed = services.filter { !ProxyRoutes.traefikRoutes(of: $0).isEmpty }
+    if routed.isEmpty { return nil }
+    let labels = routed.flatMap(\.labels).map { (key: $0.key.lowercased(), value: $0.value) }
+    func listed(under suffix: String) -> [String] {
+      let lists = labels.filter { $0.key.hasPrefix("traefik.http.routers.") && $0.key.hasSuffix(suffix) }
+      let names = lists.flatMap { $0.value.lowercased().matches(of: /(?:^|,)\s*([\w-]+)/) }
+      return Set(names.map { String($0.1) }).sorted()
+    }
+    let entryPoints = Self.assignPorts(to: listed(under: ".entrypoints"), besides: services)
+    // Only version 2 accepts several values in one matcher.
+    let isVersion2 = labels.contains { $0.key.hasSuffix(".rule") && $0.value.firstMatch(of: /`\s*,\s*`/) != nil }
+    // Middlewares that the user's own Traefik defines are taken to let requests through.
+    let missing = listed(under: ".middlewares").filter { name in
+      !labels.contains { $0.key.hasPrefix("traefik.http.middlewares.\(name).") }
+    }
+    let networks = Set(routed.flatMap(\.networks)).subtracting(["host"]).sorted()
+    let service: JSON = [
+      "image": isVersion2 ? "traefik:v2.11" : "traefik:v3.6",
+      "command": .stringArray(
+        [isVersion2 ? "--providers.docker.swarmMode=true" : "--providers.swarm=true"]
+          + entryPoints.map { "--entrypoints.\($0.name).address=:\($0.port)" }),
+      "ports": .array(entryPoints.map { ["target": .int($0.port), "published": .int($0.port), "mode": "host"] }),
+      "volumes": ["/var/run/docker.sock:/var/run/docker.sock:ro"],
+      "networks": .stringArray(networks),
+      "deploy": [
+        "mode": "global", "placement": ["constraints": ["node.role == manager"]],
+        "labels": .stringArray(
+          ["traefik.http.services.swarmlab.loadbalancer.server.port=1"]
+            + missing.map { "traefik.http.middlewares.\($0).compress=true" }),
+      ],
+    ]
+    fileText = YAMLWriter.serialize([
+      "services": ["traefik": service], "networks": .object(networks.map { .init($0, ["external": true]) }),
+    ])
+  }
+
+  /// Gives the host the stack's file, and returns the proxy's service.
+  func load(in host: ExperimentCLIHost, reading input: ExperimentInputReader) throws(ExperimentError) -> [ServiceFacts]
+  {
+    host.addGeneratedFile(fileText, toStack: stack.name)
+    return try LoadedStack(stack, in: host, reading: input).services.map { ServiceFacts($0, reading: input) }
+  }
+
+  /// Gives each entry point the port that its name suggests, or the next one that is free.
+  private static func assignPorts(to names: [String], besides services: [StackService]) -> [(name: String, port: Int64)]
+  {
+    var taken = Set(services.flatMap(\.ports).compactMap { $0["published"].int })
+    return (names.isEmpty ? ["web"] : names).map { name in
+      var port: Int64 = ["secure", "https", "tls", "ssl"].contains(where: name.includes) ? 443 : 80
+      while !taken.insert(port).inserted { port += 1 }
+      return (name, port)
+    }
+  }
+}

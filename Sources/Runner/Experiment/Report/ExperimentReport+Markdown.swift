@@ -1,0 +1,42 @@
+import OSSupport
+import SimBase
+
+/// The summary as Markdown for a pull request. The table and the assumptions are folded.
+extension ExperimentReport {
+  package var markdown: String {
+    func list(_ lines: [String]) -> String { lines.map { "- " + $0.markdownEscaped }.joined(separator: "\n") }
+    func folded(_ title: String, _ body: String) -> String {
+      body.isEmpty ? "" : "<details><summary>\(title)</summary>\n\n\(body)\n\n</details>"
+    }
+    let entries = summaryEntries.enumerated().map { index, entry in
+      (["\(index + 1). **\(entry.title.markdownEscaped)**"] + entry.details.map { "   - " + $0.markdownEscaped })
+        .joined(separator: "\n")
+    }
+    var rows = table.map {
+      "| " + $0.map { $0.markdownEscaped.replacing("|", with: "\\|") }.joined(separator: " | ") + " |"
+    }
+    rows.insert("|" + String(repeating: "---|", count: table[0].count), at: 1)
+    let blocks = [
+      "## " + verdictLine.markdownEscaped, list(openingSentences), entries.isEmpty ? "" : "### Causes",
+      entries.joined(separator: "\n"), "**Measured:** " + measuredLine.markdownEscaped,
+      unmeasured.isEmpty ? "" : "**Not measured:**\n\n" + list(unmeasured),
+      folded("Results", rows.count > 2 ? rows.joined(separator: "\n") + "\n\n" + Self.tableNote.markdownEscaped : ""),
+      folded("When a node came back", list(observationLines)), folded("Assumed", list(assumptions + imageLines)),
+      folded("Not covered", list(minorGaps)),
+    ]
+    return (blocks.filter { !$0.isEmpty }.joined(separator: "\n\n") + "\n").printable
+  }
+}
+
+extension String {
+  /// The text on one line, with Markdown and HTML escaped everywhere except in complete code spans.
+  fileprivate var markdownEscaped: String {
+    let line = split(whereSeparator: \.isNewline).joined(separator: " ")
+    var result = ""
+    for match in line.matches(of: /`[^`]+`(?!`)|./) {
+      let isSpecial = match.0.count == 1 && "\\`*_[]<>&#!~@".contains(match.0)
+      result += (isSpecial ? "\\" : "") + match.0
+    }
+    return result
+  }
+}

@@ -1,0 +1,150 @@
+import Timeline
+import OSSupport
+import SimBase
+import World
+
+/// The report for a busy reader: the verdict, what users will notice, and one entry for each cause.
+extension ExperimentReport {
+  /// Findings that share a kind and a remedy, worst first.
+  struct SummaryEntry {
+    let title: String
+    /// The effect, the other services with this cause, the remedy and its trial.
+    let details: [String]
+    /// The worst of the findings.
+    let cause: AggregatedFinding
+  }
+
+  private static let sentenceLimit: Int = 3
+  private static let assumptionLimit: Int = 6
+
+  var verdictLine: String {
+    switch verdict {
+    case .failed:
+      "Failed: \(sections.count { $0.verdict == .failed }) of \(formatCount(sections.count, noun: "scenario")) broke a threshold."
+    case .cannotTell: "Cannot tell."
+    case .passed where hasThreshold: "Passed: no threshold was broken."
+    case .passed: "No verdict: no threshold was set. --max-outage 10s sets one."
+    }
+  }
+
+  /// The causes that harm users or their data, worst first.
+  private var noticedCauses: [AggregatedFinding] {
+    let noticed = causes.filter { isCritical($0) && ![.unbalanced, .dataFound].contains($0.finding.kind) }
+    return noticed.enumerated().sorted { a, b in
+      let (first, second) = (a.element.finding, b.element.finding)
+      if (first.breach == nil) != (second.breach == nil), !first.harm.isEndless, !second.harm.isEndless {
+        return second.breach == nil
+      }
+      return first.harm < second.harm || second.harm < first.harm ? second.harm < first.harm : a.offset < b.offset
+    }.map(\.element)
+  }
+
+  /// At most three sentences: the worst failure of each of the worst services, or why the experiment cannot tell.
+  var openingSentences: [String] {
+    var services: Set<String> = []
+    let worst = noticedCauses.filter { services.insert($0.variant + " " + $0.finding.service).inserted }.map(sentence)
+    let sentences =
+      verdict == .cannotTell ? conclusion.reasons.prefix(Self.sentenceLimit - min(1, worst.count)) + worst : worst
+    return sentences.isEmpty
+      ? ["No failure that was tried took the application down."] : Array(sentences.prefix(Self.sentenceLimit))
+  }
+
+  /// Says what a failure does to users, as in "Losing the node of db takes shop.example.com down until it returns."
+  private func sentence(for cause: AggregatedFinding) -> String {
+    let finding = cause.finding
+    let harm = finding.harm
+    let prefix = cause.variant.isEmpty ? "" : cause.variant + ": "
+    let name = sections[cause.sectionIndex].plan.application.displayName(of: finding.service)
+    if harm.losesData { return "\(prefix)\(finding.trigger) loses the data of \(name)." }
+    if harm.outage == .zero { return prefix + finding.evidence }
+    let isNodeAway = finding.trigger.hasPrefix("Losing") || finding.trigger.hasPrefix("Draining")
+    let end =
+      isNodeAway && finding.kind != .hostPortMoved && finding.kind != .notRestarted ? "until it returns" : "for good"
+    let duration = harm.isEndless ? end : "for up to \(harm.outage.tenths) s"
+    let target = harm.entryPoints.isEmpty ? name : harm.entryPoints.englishList
+    let effect = harm.isPartial ? "makes some requests to \(target) fail" : "takes \(target) down"
+    return "\(prefix)\(finding.trigger) \(effect) \(duration)."
+  }
+
+  var summaryEntries: [SummaryEntry] {
+    var groups: [[AggregatedFinding]] = []
+    for cause in noticedCauses {
+      let known = groups.firstIndex {
+        ($0[0].finding.kind, $0[0].finding.remedy, $0[0].variant) == (
+          cause.finding.kind, cause.finding.remedy, cause.variant
+        )
+      }
+      if let known { groups[known].append(cause) } else { groups.append([cause]) }
+    }
+    return groups.map { group in
+      let worst = group[0]
+      let effect = sentence(for: worst)
+      let others = group.dropFirst().map { "\($0.finding.service) (\($0.finding.harm.shortText))" }
+      let trial = worst.trial.flatMap { $0.text == worst.finding.remedy ? nil : $0.text }
+      let details = [
+        [
+          effect.hasSuffix(worst.finding.evidence) ? nil : effect, others.isEmpty ? nil : "Also \(others.englishList).",
+        ],
+        [worst.finding.remedy.isEmpty ? nil : worst.finding.remedy, trial],
+      ]
+      let lines = details.map { $0.compactMap { $0 }.joined(separator: " ") }.filter { !$0.isEmpty }
+      return SummaryEntry(title: worst.finding.evidence, details: lines, cause: worst)
+    }
+  }
+
+  /// What the scenarios in which a node came back have shown.
+  var observationLines: [String] {
+    causes.filter { isCritical($0) && [.unbalanced, .dataFound].contains($0.finding.kind) }.map(\.finding.evidence)
+  }
+
+  var measuredLine: String {
+    let names = Set(sections.flatMap(\.ports).map(\.name)).sorted()
+    let requests = names.isEmpty ? "No requests were sent." : "Requests went to \(names.englishList)."
+    return "\(headline) \(requests)"
+  }
+
+  /// The summary as text for a terminal with the given width.
+  package func summary(width: Int) -> String {
+    func wrap(_ text: String, first: String = "", rest: String = "  ") -> [String] {
+      text.split(separator: "\n").enumerated().flatMap { index, line in
+        String(line).wrapped(toWidth: max(40, width), firstIndent: index == 0 ? first : rest, indent: rest)
+      }
+    }
+    func paragraph(_ title: String, _ items: [String], limit: Int = .max) -> [String] {
+      let more = items.count > limit ? ["\(items.count - limit) more are in --format table"] : []
+      return items.isEmpty ? [] : wrap("\(title): " + (items.prefix(limit) + more).joined(separator: "; ") + ".")
+    }
+    let entries = summaryEntries
+    var blocks = [[verdictLine] + openingSentences.flatMap { wrap($0) }]
+    blocks.append(
+      entries.enumerated().flatMap { index, entry in
+        wrap(entry.title, first: "\(index + 1). ", rest: "   ")
+          + entry.details.flatMap { wrap($0, first: "   ", rest: "   ") }
+      })
+    var footer = paragraph("When a node came back", observationLines.map { String($0.dropLast()) }, limit: 3)
+    footer += wrap("Measured: " + measuredLine) + paragraph("Not measured", unmeasured)
+    footer +=
+      paragraph("Assumed", assumptions, limit: Self.assumptionLimit) + paragraph("Not covered", minorGaps, limit: 2)
+    blocks.append(footer)
+    // A command is not wrapped, so that it can be copied.
+    let worstRun = entries.first.flatMap { $0.cause.command.isEmpty ? nil : "Open the worst run: " + $0.cause.command }
+    let next = "--describe shows what was inferred, --fix FILE writes the remedies, and --format table has all figures."
+    blocks.append([worstRun].compactMap { $0 } + wrap(next, rest: ""))
+    return (blocks.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n") + "\n").printable
+  }
+}
+
+extension String {
+  /// Breaks the text at spaces into indented lines of at most `width` characters. A longer word stays whole.
+  fileprivate func wrapped(toWidth width: Int, firstIndent: String, indent: String) -> [String] {
+    var lines: [String] = []
+    for word in split(separator: " ") {
+      if let last = lines.last, last.count + 1 + word.count <= width {
+        lines[lines.count - 1] += " " + word
+      } else {
+        lines.append((lines.isEmpty ? firstIndent : indent) + word)
+      }
+    }
+    return lines
+  }
+}

@@ -1,0 +1,65 @@
+import SimBase
+
+/// The result of testing an availability probe before any fault is injected.
+struct ProbeTrial {
+  let probe: AvailabilityProbe
+  /// The outcome of the first lost request; nil if none was lost.
+  let loss: ProbeFailure?
+}
+
+/// The probes that an experiment can use, given their trials, and what it must say about the others.
+struct ProbeSelection {
+  private(set) var probes: [AvailabilityProbe]
+  /// A report line for each port that is left out although it is no entry point.
+  private(set) var gaps: [String] = []
+  /// A report line for each entry point that is left out, or whose probe does not reach the application.
+  private(set) var unmeasured: [String] = []
+
+  /// Throws if a published port fails for a reason that cannot be ignored.
+  init(from trials: [ProbeTrial]) throws(ExperimentError) {
+    probes = trials.filter { $0.loss == nil }.map(\.probe)
+    for trial in trials {
+      guard let loss = trial.loss else { continue }
+      if trial.probe.needsSuccess {
+        dropRoute(trial.probe, loss: loss, trials: trials)
+      } else {
+        try handleFailedPort(trial.probe, loss: loss, trials: trials)
+      }
+    }
+  }
+
+  /// A route is tried on each port of its proxy, and need work on only one.
+  private mutating func dropRoute(_ probe: AvailabilityProbe, loss: ProbeFailure, trials: [ProbeTrial]) {
+    let alike = trials.filter {
+      $0.probe.needsSuccess && ($0.probe.hostHeader, $0.probe.path) == (probe.hostHeader, probe.path)
+    }
+    let telling = alike.first { $0.loss?.isServerError == true } ?? alike.last
+    if alike.contains(where: { $0.loss == nil }) || telling?.probe.name != probe.name { return }
+    unmeasured.append("\(probe.name) is not probed, as it fails before any fault: \(loss)")
+  }
+
+  private mutating func handleFailedPort(_ probe: AvailabilityProbe, loss: ProbeFailure, trials: [ProbeTrial])
+    throws(ExperimentError)
+  {
+    let siblings = trials.filter { $0.probe.service == probe.service && $0.probe.name != probe.name }
+    let hasRoutes = siblings.contains { $0.probe.needsSuccess }
+    if loss.isRedirectOrClientError {
+      // A proxy's port without a route of its own redirects to another, or has nothing behind it.
+      if probes.contains(where: { $0.needsSuccess && $0.port == probe.port }) { return }
+      probes.append(probe)
+      if hasRoutes || siblings.contains(where: { $0.loss == nil }) { return }
+      gaps.append(
+        "\(probe.name) answers \(loss), which shows only that \(probe.service) is up: name a host or path under `probes:`"
+      )
+    } else if probe.origin.isEmpty, loss.isPortClosed, siblings.contains(where: { $0.loss?.isPortClosed != true }) {
+      gaps.append("\(probe.name) is not probed: \(loss)")
+    } else if probe.origin.isEmpty, hasRoutes, loss.isServerError {
+      // The routes of this proxy are probed, or reported, one by one.
+      gaps.append("\(probe.name) is not probed: \(loss)")
+    } else {
+      throw .cannotTell(
+        "no steady state: requests to \(probe.name) fail before any fault: \(loss). Check that the service listens on the "
+          + "port's target, or name other probes in an experiment file")
+    }
+  }
+}
