@@ -4,7 +4,8 @@ cluster:
   labels:
     manager1,worker1: {zone: a}
     manager2,worker2: {zone: b}
-    manager3,worker3: {zone: c, db: "true"}
+    manager3: {zone: c}
+    worker3: {zone: c, db: "true"}
 thresholds: {max-outage: 60s, max-lost: 40%}
 scenarios:
   - name: a zone fails while the registry is down
@@ -14,5 +15,5 @@ scenarios:
   - name: a node dies during an update
     steps:
       - update: force
-      - {when: s_api below 3, fault: kill worker1}
+      - {when: s_api below 3, fault: kill worker1 --for 60s}
   - hang one(s_api)

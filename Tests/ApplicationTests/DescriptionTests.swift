@@ -78,14 +78,14 @@ import Testing
 
   @Test("a proxy's routes are read from the configuration that its Dockerfile copies in") func dockerfile() throws {
     let files = [
-      "front/Dockerfile": "FROM node AS build\r\nFROM nginx:1.27-alpine\r\nCOPY *.conf /etc/nginx/conf.d/\r\n",
+      "front/Dockerfile": "FROM node AS build\r\nFROM nginx:1.27-alpine\r\nCOPY *.conf /etc/nginx/conf.d\r\n",
       "front/default.conf":
         "server { listen 443 ssl; server_name shop.test; location /api/ { proxy_pass http://api:81; } }\n",
     ]
     let stack = "services:\n  front: {image: me/front, build: front, ports: ['443:443']}\n  api: {image: me/api}"
     let experiment = try TestExperiment(stack, ["--fault", "kill-task s_api.1", "--for", "12s"], files: files)
     #expect(experiment.plan.probes.first?.routedTo == "s_api")
-    #expect(try experiment.run().outage(of: "shop.test:443/api/") ?? 0 > 5)
+    #expect(try experiment.run().outage(of: "s_front:443/api/") ?? 0 > 5)
   }
 
   @Test("the printed description is an experiment file that means the same, and an edit takes effect") func roundTrip()
@@ -94,7 +94,9 @@ import Testing
     let stack = "services:\n  web: {image: me/web, ports: ['80:80'], depends_on: [db]}\n  db: {image: mysql}"
     let text = try TestExperiment(stack).plan.describeApplication(seed: 1, simulate: TestExperiment.simulate)
     #expect(text.includes("      - s_db  # depends_on\n"))
-    func values(_ text: String) -> [Substring] { text.split(separator: "\n").map { $0.prefix { $0 != "#" } } }
+    func values(_ text: String) -> [String] {
+      text.split(separator: "\n").map { String($0.prefix { $0 != "#" }).trimmed() }
+    }
     let again = try TestExperiment(stack, ["x.yml"], files: ["x.yml": text]).plan
     #expect(values(try again.describeApplication(seed: 1, simulate: TestExperiment.simulate)) == values(text))
     let edited = text.replacing("    needs:\n      - s_db", with: "    needs: []\n    calls:\n      - db")

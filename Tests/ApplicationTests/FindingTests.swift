@@ -10,7 +10,7 @@ import Testing
 
   /// Each case has a kind, the settings of a service `x`, and a fault or the name of a standard scenario.
   private static let cases: [[String]] = [
-    ["replicas-together", "image: me/x, deploy: {replicas: 2, \(onWorker)}", "kill worker1,worker2 --for 8s"],
+    ["replicas-together", "image: me/x, deploy: {replicas: 2}", "kill node-of(s_x) --for 8s"],
     ["tasks-fail", "image: me/x, deploy: {\(onWorker)}", "registry-down; kill node-of(s_x.1)"],
     ["slow-health-check", "image: me/x, healthcheck: {test: curl -f localhost}", "kill-task s_x.1"],
     [
@@ -32,10 +32,10 @@ import Testing
     [
       "store-quorum-lost",
       "image: bitnami/etcd, environment: {ETCD_INITIAL_CLUSTER: a}, volumes: ['/e:/bitnami/etcd'], deploy: {mode: global}",
-      "kill worker1,worker2",
+      "kill workers",
     ],
     ["dead-task-traffic", "image: nginx, ports: ['80:80'], deploy: {replicas: 2, \(onWorker)}", "kill worker1"],
-    ["direct-effect", "image: nginx, ports: ['80:80'], deploy: {\(onWorker)}", "lossy node-of(s_x.1) 100% --for 4s"],
+    ["direct-effect", "image: nginx, ports: ['80:80'], deploy: {\(onWorker)}", "lossy node-of(s_x.1) 90% --for 4s"],
     ["unbalanced", "image: nginx, deploy: {replicas: 2, \(onWorker)}", "a lost node comes back"],
     [
       "data-found",
@@ -131,7 +131,7 @@ import Testing
           + "  web: {image: me/web, environment: {ETCD_HOST: e1}, ports: ['80:80'], deploy: {placement: {constraints: [node.role == manager]}}}",
         "kill worker1", "--max-lost=0", "passed"
       ),
-      (etcd, "kill worker1,worker2", "--max-outage=5s", "failed"),
+      (etcd, "kill worker1 worker2", "--max-outage=5s", "failed"),
       ("  db: {image: postgres}", "kill-task s_db.1", "--max-outage=1h", "failed"),
       ("  cache: {image: redis}", "kill-task s_cache.1", "--max-outage=10s", "passed"),
       ("  a: {image: me/a}\n  b: {image: prom/node-exporter}", "kill-task s_b.1", "--max-outage=1s", "passed"),

@@ -51,7 +51,9 @@ extension ExperimentReport {
         }
       notes += ["", cause.finding.evidence, cause.trial?.text ?? ""]
       if let obstacle {
-        notes += ["NOT APPLIED. \(obstacle)"] + alone.text.split(separator: "\n").dropFirst().map { "  " + $0 }
+        notes +=
+          ["NOT APPLIED. \(obstacle)"]
+          + alone.text.split(separator: "\n").drop { $0.hasPrefix("version:") }.map { "  " + $0 }
       } else {
         accepted.append(cause.finding)
         file.add(cause.finding.change, toService: service.shortName)

@@ -1,3 +1,4 @@
+import EngineTypes
 import SimBase
 import World
 
@@ -6,14 +7,13 @@ package typealias PlanSimulator = ([ExperimentPlan], _ seeds: [UInt64]) -> [Seed
 
 /// The result of applying a remedy to a copy of the stack, and running the scenario that showed its finding again.
 enum RemedyTrial {
-  case helped(before: UserHarm, after: UserHarm)
+  /// `withSecondReplica` is set if the remedy was tried together with one.
+  case helped(before: UserHarm, after: UserHarm, withSecondReplica: Bool)
   case didNotHelp(reason: String)
   case notTried(reason: String)
 
   /// The most seeds with which a remedy is tried. They are those in which the finding did the most harm.
   static let seedLimit: Int = 3
-  /// How much longer an outage may get when a health check delays the first request to a new task.
-  private static let healthCheckDelay: Duration = .seconds(5)
 
   /// Tries a finding's change. `runs` are the runs of `scenario` that had the finding, worst first.
   init(
@@ -41,7 +41,8 @@ enum RemedyTrial {
     if let remaining {
       self = .didNotHelp(reason: remaining.evidence)
     } else if Self.isImprovement(from: before, to: after, for: finding) {
-      self = .helped(before: before, after: after)
+      let addsReplica = finding.kind != .singleReplica && !finding.change.settings["deploy"]["replicas"].isNull
+      self = .helped(before: before, after: after, withSecondReplica: addsReplica)
     } else {
       self = .didNotHelp(reason: "\(before.shortText) before, and \(after.shortText) after.")
     }
@@ -53,7 +54,7 @@ enum RemedyTrial {
     return switch finding.kind {
     // These findings do their harm without an outage, so it is enough that they are gone.
     case .updateStuck, .severalWriters, .notRestarted: true
-    case .earlyTraffic: after.outage <= before.outage + healthCheckDelay
+    case .earlyTraffic: after.outage <= before.outage
     default: false
     }
   }
@@ -62,10 +63,9 @@ enum RemedyTrial {
 
   var text: String {
     switch self {
-    case .helped(let before, let after) where after < before:
-      "Tried: \(before.shortText) before, \(after.shortText) after."
-    case .helped(let before, let after):
-      "Tried: the finding is gone, with \(before.shortText) before and \(after.shortText) after."
+    case .helped(let before, let after, let withSecondReplica):
+      "Tried\(withSecondReplica ? " with a second replica" : ""): \(after < before ? "" : "the finding is gone, with ")"
+        + "\(before.shortText) before, \(after.shortText) after."
     case .didNotHelp(let reason): "The usual remedy did not help in a trial: \(reason)"
     case .notTried(let reason): "Not tried: \(reason)"
     }

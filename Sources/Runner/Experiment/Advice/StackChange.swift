@@ -42,10 +42,16 @@ struct OverrideFile: Sendable {
   let version: String
   private var document: JSON = [:]
 
+  private static let newestVersion: String = "3.13"
+
   init(version: String) { self.version = version }
 
   var isEmpty: Bool { document.fields?.isEmpty != false }
-  var text: String { YAMLWriter.serialize(Self.merge(["version": .string(version)], with: document)) }
+  var text: String {
+    // A stack file without a version has the newest, which differs between Docker's releases.
+    YAMLWriter.serialize(
+      version == Self.newestVersion ? document : Self.merge(["version": .string(version)], with: document))
+  }
 
   mutating func add(_ change: StackChange, toService key: String) {
     add(["services": .object([.init(key, change.settings)])])

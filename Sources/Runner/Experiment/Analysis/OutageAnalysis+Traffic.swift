@@ -31,7 +31,7 @@ extension OutageAnalysis {
   }
 
   /// Returns a health check for a service that has none. Only the user knows whether the image has curl.
-  func healthCheckChange(for service: Measurement) -> StackChange {
+  func healthCheckChange(for service: Measurement, addingReplica: Bool = false) -> StackChange {
     guard let entry = stackEntry(of: service), entry.definition["healthcheck"].isNull,
       !plan.application[service.name].role.isStore
     else { return StackChange() }
@@ -43,7 +43,8 @@ extension OutageAnalysis {
       "start_period": .string(startPeriod.description),
     ]
     return StackChange(
-      ["healthcheck": check],
+      addingReplica ? ["healthcheck": check, "deploy": ["replicas": 2]] : ["healthcheck": check],
+      movesTasks: addingReplica,
       manualStep: "Check that this test passes in a container of \(service.name), or write one that does.")
   }
 
@@ -66,9 +67,11 @@ extension OutageAnalysis {
     if count == 0 || plan.application[service.name].isSingleWriter { return nil }
     var found = finding(
       .earlyTraffic, service,
-      "\(count) requests were sent to a new task of \(service.name) before its server listened.",
+      "\(count) \(count == 1 ? "request was" : "requests were") sent to a new task of \(service.name) before its server listened.",
       remedy: "Add a `healthcheck` that asks the server: a task gets no traffic until it has passed.",
-      change: healthCheckChange(for: service))
+      // With one replica there is no other task to take the requests meanwhile.
+      change: healthCheckChange(
+        for: service, addingReplica: steady.replicas[service.name] == 1 && stackEntry(of: service)?.isGlobal == false))
     found.harm = UserHarm(entryPoints: entryPoints, outage: times.length, isPartial: true)
     return found
   }
@@ -92,7 +95,9 @@ extension OutageAnalysis {
     if harm.entryPoints.isEmpty { return nil }
     var found = finding(
       .staleRoute, service,
-      "For \(harm.outage.tenths) s Traefik's list of the tasks of \(service.name) was out of date: it asks Swarm every 15 s.",
+      "For \(harm.outage.tenths) s Traefik's list of the tasks of \(service.name) was out of date. "
+        + (impact.events.contains(.nodeLoss)
+          ? "It asks Swarm every 15 s, and Swarm must first mark the node down." : "It asks Swarm every 15 s."),
       remedy: "Lower the swarm provider's `refreshSeconds`.")
     found.harm = harm
     // Sticky sessions need the tasks' own addresses, and a service in DNS round-robin mode has no virtual IP.

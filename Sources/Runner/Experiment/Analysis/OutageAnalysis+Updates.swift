@@ -24,8 +24,17 @@ extension OutageAnalysis {
     spec(of: service)["UpdateConfig"]["Order"] == "start-first"
   }
 
-  /// Reports an update whose next task no node will ever accept.
+  /// Reports an update that waits for a task that no node will accept, or whose node died before the task ran.
   private func detectStuckUpdate(_ service: Measurement, in after: SwarmStateSnapshot) -> ExperimentFinding? {
+    if let lost = after.tasks(of: service.name).first(where: { $0.isBeforeRunning && !$0.isWanted }),
+      !lost.node.isEmpty, !after.readyNodeNames.contains(lost.node)
+    {
+      var found = finding(
+        .updateStuck, service, "The update of \(service.name) waits for a new task on \(lost.node), which is down.",
+        remedy: "Bring the node back, or start the update again with `docker service update --force SERVICE`.")
+      found.breach = "the update of \(service.name) never ends"
+      return found
+    }
     let waiting = after.tasks(of: service.name).last { $0.isWanted && $0.state == "pending" }
     guard let error = waiting?.error, TaskErrorCause.parseAll(in: error).contains(.noSuitableNode) else { return nil }
     var found = finding(

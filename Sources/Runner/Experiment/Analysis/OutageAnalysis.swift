@@ -38,7 +38,11 @@ struct OutageAnalysis {
       detectSlowHealthCheck, detectLostData, detectTrafficBeforeListening, detectStaleRoute, detectMovedHostPort,
       detectUpdateProblem,
     ]
-    return (rules + common).compactMap { $0(service) }
+    let found = (rules + common).compactMap { $0(service) }
+    // A single writer cannot have a second replica, so that is no cause beside one that can be removed.
+    let hasOtherCause = found.contains { [.pinned, .emptyVolume].contains($0.kind) }
+    return hasOtherCause && plan.application[service.name].isSingleWriter
+      ? found.filter { $0.kind != .singleReplica } : found
   }
 
   private func addingTriggerAndHarm(_ finding: ExperimentFinding) -> ExperimentFinding {

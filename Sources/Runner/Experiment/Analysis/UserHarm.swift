@@ -38,7 +38,7 @@ extension ExperimentPlan {
 
   /// Returns the harm that one service's failure did in a run.
   ///
-  /// An entry point's outage counts in full, unless another service that it needs was down too. Then only the time in
+  /// An entry point's outage counts in full, unless another service that it needs was hit too. Then only the time in
   /// which this service was down counts.
   func harm(causedBy service: String, in run: ScenarioResult) -> UserHarm {
     guard let own = run.services.first(where: { $0.name == service }) else { return UserHarm() }
@@ -48,7 +48,8 @@ extension ExperimentPlan {
     for (probe, port) in measuredPorts(in: run, needing: service) where port.lost > 0 {
       if !harm.entryPoints.contains(probe.displayName) { harm.entryPoints.append(probe.displayName) }
       let others = requiredServices(of: probe).filter { $0 != service && !application[service].members.contains($0) }
-      if run.services.contains(where: { others.contains($0.name) && !$0.outages.isEmpty }) { isOnlyCause = false }
+      let disturbed = run.services.filter { own.outages.isEmpty ? !$0.outages.isEmpty : $0.wasHit }
+      if disturbed.contains(where: { others.contains($0.name) }) { isOnlyCause = false }
       if worst == nil || worst?.requests == 0 || port.outages.length > worst?.outages.length ?? .zero { worst = port }
     }
     guard let measured = isOnlyCause ? worst : own else { return harm }

@@ -70,14 +70,22 @@ struct BuiltImage: Sendable {
         let origin = from.map { name in stages.first { $0.name == name }?.copies ?? [] } ?? [("/", context)]
         let path = cleanPath(target.hasPrefix("/") ? target : stages[stages.count - 1].workingDirectory + "/" + target)
         for source in sources.flatMap({ expand($0, in: origin, reading: input) }) {
-          let isIntoFolder = (target.hasSuffix("/") || target == ".") && input.listFolder(source) == nil
           let name = source.split(separator: "/").last ?? ""
+          let isIntoFolder =
+            input.listFolder(source) == nil && (target.hasSuffix("/") || looksLikeFolder(path, for: name))
           stages[stages.count - 1].copies.append((isIntoFolder ? cleanPath("\(path)/\(name)") : path, source))
         }
       default: break
       }
     }
     return stages
+  }
+
+  /// Guesses whether a `COPY` target is a folder of the base image, such as `/etc/nginx/conf.d`.
+  private static func looksLikeFolder(_ path: String, for fileName: Substring) -> Bool {
+    let last = path.split(separator: "/").last ?? ""
+    return last != fileName && !last.hasSuffix("file") && (last.hasSuffix(".d") || !last.contains("."))
+      && last != "default"
   }
 
   /// Returns the user's files that a `COPY` source means. Its last component may contain `*`.

@@ -34,6 +34,7 @@ struct DependencyInference {
       addVariables(of: caller)
       addDeclaredServices(of: caller)
     }
+    for app in facts where looksLikeProxy(app) { addLikelyBackends(of: app) }
     for store in facts where role(of: store).isStore { addPrivateNetworkCallers(of: store) }
     for proxy in facts where role(of: proxy) == .proxy { addLikelyBackends(of: proxy) }
   }
@@ -84,7 +85,7 @@ struct DependencyInference {
   private mutating func addRoutes(of proxy: ServiceFacts) {
     let all = routes[proxy.service.name]?.routes ?? []
     let rootRoutes = all.filter { $0.path == "/" && $0.port != nil }
-    let hasOneDefault = Set(rootRoutes.map(\.backend)).count == 1
+    let hasOneDefault = Set(rootRoutes.map { descriptions[$0.backend]?.members.first ?? $0.backend }).count == 1
     for route in rootRoutes + all {
       guard let backend = facts.first(where: { $0.service.name == route.backend }) else { continue }
       let isDefault = hasOneDefault && route.backend == rootRoutes[0].backend
@@ -141,6 +142,12 @@ struct DependencyInference {
     for app in apps {
       addCall(from: app, to: store, mayBeNeeded: mayBeNeeded, evidence: "a store on its stack's own network")
     }
+  }
+
+  /// An unknown image that publishes both HTTP and HTTPS is usually a web server in front of the apps.
+  private func looksLikeProxy(_ app: ServiceFacts) -> Bool {
+    let targets = app.service.ports.compactMap { $0["target"].int }
+    return app.reason == nil && role(of: app) == .app && targets.contains(80) && targets.contains(443)
   }
 
   /// A proxy whose routes are unknown is taken to need the apps beside it that nothing else calls or publishes.

@@ -1,5 +1,6 @@
 import EngineTypes
 import Personas
+import Shell
 import SimBase
 import SimServers
 import SimSockets
@@ -50,7 +51,7 @@ struct ProxyRoutes: Sendable {
   private static func routes(of service: StackService, keys: [String]) -> [Route] {
     let settings = service.labels + service.containerLabels + service.variables
     return settings.filter { setting in keys.contains { setting.key.matches(wildcard: $0) } }.map { key, value in
-      let path = value.firstMatch(of: /Path\w*: ?(\/[\w.\/-]*)/).map { String($0.1) }
+      let path = value.firstMatch(of: /(?:^|Path\w*: ?)(\/[\w.\/-]*)/).map { String($0.1) }
       let host = value.firstMatch(of: /^(?:https?:\/\/|.*Host: ?)?([\w.-]+)(?:$|[,; \/]|:\d)/).map { String($0.1) }
       return Route(host: host, path: path ?? "/", backend: service.name, evidence: "\(key) of \(service.name)")
     }
@@ -64,8 +65,9 @@ struct ProxyRoutes: Sendable {
     isConfigured = files.sources.contains { $0.target.hasPrefix("/etc/") && !$0.target.hasSuffix("time") }
     let image = proxy.builtImage?.baseImage ?? service.image
     guard let reference = try? ImageReference(image),
-      let kind = (try? ImagePersonaLibrary().persona(for: reference))?.proxyKind
+      let base = try? ImagePersonaLibrary().persona(for: reference), let kind = base.proxyKind
     else { return }
+    let imageFiles = base.initialFileTree()
     var copiedFiles = SortedMap<String, String>()
     let environment = ProgramEnvironment(
       hostname: service.shortName, addresses: [], arguments: service.arguments,
@@ -73,8 +75,8 @@ struct ProxyRoutes: Sendable {
       read: { path in
         let bytes = files.read(path, atMost: Self.fileSizeLimit)
         if let bytes, files.isCopiedIn(path) { copiedFiles[path] = String(decoding: bytes, as: UTF8.self) }
-        return bytes
-      }, list: files.list)
+        return bytes ?? (try? imageFiles.read(path))
+      }, list: { folder in files.list(folder, besides: (try? imageFiles.listDirectory(folder)) ?? []) })
     guard let config = kind.parseConfig(in: environment, assumesValidClients: true), config.error == nil else { return }
     var resolvesAllNames = true
     for route in config.entryRoutes {
@@ -93,48 +95,5 @@ struct ProxyRoutes: Sendable {
       "files": .object(copiedFiles.map { .init($0.key, .string($0.value)) }),
     ]
     persona = ImagePersonaFile(name: "\(service.name).yml", text: document.text + "\n")
-  }
-}
-
-/// The user's files as a service's containers see them, through its image, bind mounts, configs and secrets.
-private struct ContainerFiles {
-  /// Each path in the container, with the user's file or folder behind it. Later entries hide earlier ones. The source
-  /// is nil if the experiment has only a placeholder.
-  let sources: [(target: String, source: String?)]
-  private let copyCount: Int
-  private let input: ExperimentInputReader
-
-  init(of service: StackService, built: BuiltImage?, reading input: ExperimentInputReader) {
-    let binds = service.mounts.filter { $0.type == "bind" }.sorted { $0.target < $1.target }.map {
-      ($0.target, $0.source.isWithin(folder: service.folder) ? $0.source : nil)
-    }
-    let copies: [(String, String?)] = (built?.copies ?? []).map { ($0.target, $0.source) }
-    sources = copies + binds + service.injectedFiles
-    copyCount = copies.count
-    self.input = input
-  }
-
-  func isCopiedIn(_ path: String) -> Bool {
-    !sources.dropFirst(copyCount).contains { path.isWithin(folder: $0.target) }
-  }
-
-  func read(_ path: String, atMost limit: Int) -> [UInt8]? {
-    for (target, source) in sources.reversed() where path.isWithin(folder: target) {
-      guard let source else { return PlaceholderFile.contents }
-      if let bytes = input.readFile(source + path.dropFirst(target.count), atMost: limit) { return bytes }
-    }
-    return nil
-  }
-
-  func list(_ folder: String) -> [String]? {
-    var names: Set<String> = []
-    for (target, source) in sources {
-      if folder.isWithin(folder: target), let source {
-        names.formUnion(input.listFolder(source + folder.dropFirst(target.count)) ?? [])
-      } else if target != folder, target.isWithin(folder: folder) {
-        names.formUnion(target.dropFirst(folder.count).split(separator: "/").prefix(1).map(String.init))
-      }
-    }
-    return names.isEmpty ? nil : names.sorted()
   }
 }

@@ -24,8 +24,8 @@
 # startup        An estimate of the time until it listens, given only where that is well over 2 s.
 # cluster        when: patterns, matched like durable-when, that show the service to be a member of a cluster.
 #                quorum: majority (serves with more than half of its members) or one (with any member, by failover).
-# route-keys     For a proxy: patterns for the labels or variables of OTHER services whose value is the host name that
-#                it routes to them.
+# route-keys     For a proxy: patterns for the labels or variables of OTHER services whose value is the host name or
+#                path that it routes to them.
 # note           One sentence for the report, only for a real trap on a swarm.
 
 # Read-only replicas, which copy their content from a primary
@@ -248,7 +248,7 @@
   route-keys: [caddy, caddy_0, caddy_1, caddy_2, caddy_3, caddy.address]
 - images: [docker-flow-proxy]
   role: proxy
-  route-keys: [com.df.serviceDomain, "com.df.serviceDomain.*"]
+  route-keys: [com.df.serviceDomain, "com.df.serviceDomain.*", com.df.servicePath, "com.df.servicePath.*"]
 - images: [dockercloud/haproxy]
   role: proxy
   manager: true
@@ -272,7 +272,8 @@
   state: data
   paths: [/home/postgres/pgdata, /var/lib/postgresql, /var/lib/postgresql/data, /data]
   startup: 10s
-  cluster: {when: ["PATRONI_*", "SCOPE=*", "ETCD_HOST*", "ETCD3_HOST*"], quorum: one}
+  hosts: [etcd, consul, zookeeper]
+  cluster: {when: ["PATRONI_*", "*patroni*", "SCOPE=*", "ETCD_HOST*", "ETCD3_HOST*"], quorum: one}
 - images: [postgresql-repmgr]
   role: database
   state: data

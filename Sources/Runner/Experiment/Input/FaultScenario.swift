@@ -74,6 +74,13 @@ package struct FaultScenario: Sendable {
     if case .rollingReboot? = steps.first?.action { return true }
     return storm != nil
   }
+
+  /// Returns the outage that `--max-outage` limits. The reboots of several nodes are judged one at a time, or the result
+  /// would depend on the number of nodes.
+  func judgedOutage(of measurement: ScenarioResult.AvailabilityMeasurement) -> Duration {
+    guard case .rollingReboot? = steps.first?.action else { return measurement.outages.length }
+    return measurement.outages.map { $0.end - $0.start }.max() ?? .zero
+  }
 }
 
 extension FaultScenario {

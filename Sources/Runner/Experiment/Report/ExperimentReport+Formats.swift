@@ -99,7 +99,7 @@ extension UserHarm {
 extension RemedyTrial {
   fileprivate var json: JSON {
     switch self {
-    case .helped(let before, let after):
+    case .helped(let before, let after, _):
       ["helped": true, "text": .string(text), "before": before.json, "after": after.json]
     case .didNotHelp: ["helped": false, "text": .string(text)]
     case .notTried: ["helped": .null, "text": .string(text)]

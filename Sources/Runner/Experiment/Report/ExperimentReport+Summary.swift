@@ -14,7 +14,7 @@ extension ExperimentReport {
     let cause: AggregatedFinding
   }
 
-  private static let sentenceLimit: Int = 3
+  private static let openingLimit: Int = 3
   private static let assumptionLimit: Int = 6
 
   var verdictLine: String {
@@ -39,23 +39,26 @@ extension ExperimentReport {
     }.map(\.element)
   }
 
-  /// At most three sentences: the worst failure of each of the worst services, or why the experiment cannot tell.
+  /// At most three sentences: the worst failures, or why the experiment cannot tell.
   var openingSentences: [String] {
-    var services: Set<String> = []
-    let worst = noticedCauses.filter { services.insert($0.variant + " " + $0.finding.service).inserted }.map(sentence)
+    var seen: Set<String> = []
+    let worst = noticedCauses.map(effectMessage).filter { seen.insert($0).inserted }
     let sentences =
-      verdict == .cannotTell ? conclusion.reasons.prefix(Self.sentenceLimit - min(1, worst.count)) + worst : worst
+      verdict == .cannotTell ? conclusion.reasons.prefix(Self.openingLimit - min(1, worst.count)) + worst : worst
     return sentences.isEmpty
-      ? ["No failure that was tried took the application down."] : Array(sentences.prefix(Self.sentenceLimit))
+      ? ["No failure that was tried took the application down."] : Array(sentences.prefix(Self.openingLimit))
   }
 
   /// Says what a failure does to users, as in "Losing the node of db takes shop.example.com down until it returns."
-  private func sentence(for cause: AggregatedFinding) -> String {
+  private func effectMessage(for cause: AggregatedFinding) -> String {
     let finding = cause.finding
     let harm = finding.harm
     let prefix = cause.variant.isEmpty ? "" : cause.variant + ": "
     let name = sections[cause.sectionIndex].plan.application.displayName(of: finding.service)
-    if harm.losesData { return "\(prefix)\(finding.trigger) loses the data of \(name)." }
+    if harm.losesData {
+      return
+        "\(prefix)\(finding.trigger) loses \(finding.trigger.hasSuffix(" " + name) ? "its data" : "the data of " + name)."
+    }
     if harm.outage == .zero { return prefix + finding.evidence }
     let isNodeAway = finding.trigger.hasPrefix("Losing") || finding.trigger.hasPrefix("Draining")
     let end =
@@ -78,7 +81,7 @@ extension ExperimentReport {
     }
     return groups.map { group in
       let worst = group[0]
-      let effect = sentence(for: worst)
+      let effect = effectMessage(for: worst)
       let others = group.dropFirst().map { "\($0.finding.service) (\($0.finding.harm.shortText))" }
       let trial = worst.trial.flatMap { $0.text == worst.finding.remedy ? nil : $0.text }
       let details = [

@@ -259,14 +259,15 @@ extension ExperimentReport.ScenarioSection {
       undecided = Self.reasonAgainstPassing(plan, runs: runs, hasProbes: !criticalPorts.isEmpty)
     }
     var breaches = (criticalPorts + criticalServices).flatMap { row -> [(text: String, seed: UInt64)] in
-      let found = row.samples.sorted { $0.measure.outages.length > $1.measure.outages.length }.lazy.map {
-        seed, measure in
-        plan.spec.thresholds.describeExceededThresholds(
-          outage: measure.outages.length, hasEnded: !measure.endsInOutage, lostRequests: measure.lost,
-          totalRequests: measure.requests
-        )
-        .map { (text: "\(row.name): \($0)", seed: seed) }
-      }
+      let found = row.samples.sorted { scenario.judgedOutage(of: $0.measure) > scenario.judgedOutage(of: $1.measure) }
+        .lazy.map {
+          seed, measure in
+          plan.spec.thresholds.describeExceededThresholds(
+            outage: scenario.judgedOutage(of: measure), hasEnded: !measure.endsInOutage, lostRequests: measure.lost,
+            totalRequests: measure.requests
+          )
+          .map { (text: "\(row.name): \($0)", seed: seed) }
+        }
       return found.first { !$0.isEmpty } ?? []
     }
     if !plan.spec.thresholds.isEmpty {

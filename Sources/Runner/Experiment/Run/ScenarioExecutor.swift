@@ -243,7 +243,9 @@ final class ScenarioExecutor {
   }
 
   private var manager: HostID {
-    monitor.replicaCounts.leader.flatMap { victims.contains($0) ? nil : $0 } ?? monitor.observer
+    // A drained manager still manages, and may be the only one.
+    let leader = monitor.replicaCounts.leader
+    return leader.flatMap { victims.contains($0) && !drained.contains($0) ? nil : $0 } ?? monitor.observer
   }
 
   private var busiestNode: String {

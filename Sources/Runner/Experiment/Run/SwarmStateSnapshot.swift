@@ -13,6 +13,7 @@ struct SwarmStateSnapshot {
     let isWanted: Bool
     let error: String
 
+    var isBeforeRunning: Bool { ["assigned", "accepted", "preparing", "ready", "starting"].contains(state) }
     var isRunning: Bool { isWanted && state == "running" }
   }
 
