@@ -15,5 +15,6 @@ scenarios:
   - name: a node dies during an update
     steps:
       - update: force
-      - {when: s_api below 3, fault: kill worker1 --for 60s}
+      - {when: s_api below 3, fault: kill worker1}
+      - {at: 60s, update: force}   # the first update may wait for its task on the dead node for ever
   - hang one(s_api)

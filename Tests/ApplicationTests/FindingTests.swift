@@ -58,12 +58,13 @@ import Testing
     #expect(report.kinds.contains(parts[0]), "\(report.text)")
   }
 
-  @Test("an update to a version that exits is found, and fails any threshold") func failedUpdate() throws {
+  @Test("an update to a version that exits fails any threshold, and a rollback is tried") func failedUpdate() throws {
     let report = try TestExperiment(
       "services:\n  x: {image: alpine, command: sleep infinity, deploy: {replicas: 2}}",
       Self.smallCluster + ["--update-to", "new.yml", "--for", "30s", "--max-outage", "1h"],
       files: ["new.yml": "services:\n  x: {image: alpine, command: sh -c 'exit 3', deploy: {replicas: 2}}"]
-    ).run(only: "rolling update")
+    ).run(only: "rolling update", tryingRemedies: true)
+    #expect(report.causes.contains { $0.recovery?.includes("docker service rollback") == true }, "\(report.text)")
     #expect(report.kinds.contains("update-failed") && report.verdict == .failed, "\(report.text)")
   }
 
@@ -112,8 +113,8 @@ import Testing
   }
 
   @Test("a remedy that does not help is dropped") func uselessRemedy() throws {
-    let stack = "services:\n  x: {image: nginx, deploy: {placement: {constraints: [node.hostname == worker1]}}}"
-    let report = try TestExperiment(stack, Self.smallCluster + ["--fault", "kill worker1", "--for", "25s"])
+    let stack = "services:\n  x: {image: nginx, deploy: {placement: {constraints: [node.labels.web == yes]}}}"
+    let report = try TestExperiment(stack, Self.smallCluster + ["--fault", "kill worker2", "--for", "25s"])
       .run(tryingRemedies: true)
     #expect(report.kinds.first == "single-replica" && report.causes[0].finding.remedy.includes("did not help"))
     #expect(!report.overrideFile(checkedWith: TestExperiment.simulate).includes("replicas"))

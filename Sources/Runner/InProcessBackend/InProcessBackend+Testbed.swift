@@ -29,6 +29,15 @@ extension InProcessBackend: ExperimentBackend {
     Explanation.causes(of: service, in: simulation.world)
   }
 
+  package func testedRecovery(of service: String) -> String? {
+    let steps = (try? Explanation(of: service, in: simulation))?.json["steps"].array ?? []
+    let commands = steps.map { step in
+      let words = (step["words"].array ?? []).compactMap(\.string).joined(separator: " ")
+      return step["node"].string.map { "`\(words)` on \($0)" } ?? "`swarmlab \(words)`"
+    }
+    return commands.isEmpty ? nil : "In a trial, this restored the service: \(commands.joined(separator: ", then "))."
+  }
+
   package var haveFaultsHadEffect: Bool {
     simulation.world.effectiveFaults > 0
       || simulation.world.faults.active.contains { simulation.world.describeFaultImpact(of: $0).isAny }

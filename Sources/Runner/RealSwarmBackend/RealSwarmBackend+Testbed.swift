@@ -12,6 +12,7 @@ extension RealSwarmBackend: ExperimentBackend {
   package var unmodelled: [String] { [] }
 
   package func missingReplicaCauses(of service: String) -> [String] { [] }
+  package func testedRecovery(of service: String) -> String? { nil }
 
   package func injectFault(_ timedFault: FaultParser.TimedFault) throws(LabError) {
     try faults.applyFaults([timedFault])

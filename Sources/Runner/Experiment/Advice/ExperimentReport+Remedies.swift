@@ -26,6 +26,22 @@ extension ExperimentReport {
       causes[index].trial = trial
       if case .didNotHelp = trial { causes[index].finding.remedy = trial.text }
     }
+    addTestedRecoveries(with: simulate)
+  }
+
+  /// For each broken service that no change to the stack helps, repeats its worst run and lets `swarmlab explain` try
+  /// its commands there. Services with data are left out, since a command that restores their tasks may not keep it.
+  private mutating func addTestedRecoveries(with simulate: PlanSimulator) {
+    for (index, cause) in causes.enumerated().prefix(Self.trialLimit) {
+      let section = sections[cause.sectionIndex]
+      guard [.tasksFail, .updateFailed, .updateStuck].contains(cause.finding.kind), cause.finding.change.isEmpty,
+        isCritical(cause), !section.plan.isReal, section.plan.application[cause.finding.service].state != .data
+      else { continue }
+      var scenario = section.scenario
+      scenario.serviceToRecover = cause.finding.service
+      guard let plan = try? section.plan.applying([], scenarios: [scenario]) else { continue }
+      causes[index].recovery = simulate([plan], [cause.seed]).first?.runs.first?.recovery
+    }
   }
 
   /// Returns the override file for the first stack of the first variant.

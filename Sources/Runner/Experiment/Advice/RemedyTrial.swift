@@ -24,7 +24,7 @@ enum RemedyTrial {
     let retried = finding.change.movesTasks ? scenario.aimed(at: finding.service) : scenario
     let changed: ExperimentPlan
     do { changed = try plan.applying([finding], scenarios: [retried]) } catch {
-      self = .notTried(reason: "Docker refuses it in a file of this version: \(error.reason)")
+      self = .notTried(reason: "the stack file's `version` is too old for this setting.")
       return
     }
     let trials = simulate([changed], runs.map(\.seed)).flatMap(\.runs)
@@ -63,6 +63,8 @@ enum RemedyTrial {
 
   var text: String {
     switch self {
+    case .helped(let before, let after, _) where before.losesData && !after.losesData:
+      "Tried: the data is kept, and the outage lasts \(after.isEndless ? "until the node returns" : "\(after.outage.tenths) s")."
     case .helped(let before, let after, let withSecondReplica):
       "Tried\(withSecondReplica ? " with a second replica" : ""): \(after < before ? "" : "the finding is gone, with ")"
         + "\(before.shortText) before, \(after.shortText) after."

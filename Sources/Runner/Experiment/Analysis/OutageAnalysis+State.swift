@@ -28,6 +28,9 @@ extension OutageAnalysis {
         .emptyVolume, service, "\(service.name) came back without its data: \(folder) is on no named volume.",
         remedy: "Back the data up, mount a named volume there, and pin the service to one node.")
     }
+    if !description.members.isEmpty {
+      found.remedy = "Back the data up, and give each member a named volume and a node of its own."
+    }
     if service.lostData { found.breach = "\(service.name) came back without its data" }
     if steady.replicas[service.name] == 1, description.members.isEmpty, let entry = facts?.service {
       found.change = Self.pinningChange(for: entry, described: description)
@@ -81,13 +84,14 @@ extension OutageAnalysis {
     guard !service.outages.isEmpty, isFirstMember(service) else { return nil }
     let description = plan.application[service.name]
     let count = description.members.reduce(0) { $0 + (steady.replicas[$1] ?? 0) }
+    let shortfall = description.quorum == 1 ? "none" : "fewer than \(description.quorum)"
     let remedy =
       impact.events == [.update]
       ? "Update one member at a time, and give each a `healthcheck`."
       : "Give each member a node of its own, and run enough members for the nodes that may fail together."
     return finding(
       .storeQuorumLost, service,
-      "\(description.members.joined(separator: ", ")) had fewer than \(description.quorum) of \(count) members "
+      "\(description.members.joined(separator: ", ")) had \(shortfall) of \(count) members "
         + "\(downtimeText(of: service)).", remedy: remedy)
   }
 
@@ -98,7 +102,7 @@ extension OutageAnalysis {
       let (probe, _) = ports.first(where: { $0.port.outages.length > Self.noticeableOutage })
     else { return nil }
     return finding(
-      .singleReplica, service, "\(probe.displayName) leads only to \(service.name), although its cluster kept serving.",
+      .singleReplica, service, "\(probe.name) leads only to \(service.name), although its cluster kept serving.",
       remedy: "Publish a port of every member, and give clients all of them.")
   }
 

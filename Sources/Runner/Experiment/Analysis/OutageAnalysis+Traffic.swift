@@ -130,7 +130,7 @@ extension OutageAnalysis {
     var causes: [ExperimentFinding] = []
     for service in result.services where service.outages.length > Self.noticeableOutage {
       if !explained.isDisjoint(with: [service.name] + plan.application[service.name].members) { continue }
-      let evidence = "No task of \(service.name) was serving \(downtimeText(of: service)), after \(firstStep)."
+      let evidence = "No task of \(service.name) was serving \(downtimeText(of: service)), after \(faultText)."
       causes.append(finding(.directEffect, service, evidence, remedy: ""))
     }
     for (index, port) in result.ports.enumerated() where port.outages.length > Self.noticeableOutage {
@@ -146,15 +146,19 @@ extension OutageAnalysis {
   private func causeOfLostRequests(ofProbeAt index: Int, needing required: [String]) -> ExperimentFinding {
     let port = result.ports[index]
     let hit = result.services.first { required.contains($0.name) && (!$0.shortages.isEmpty || tasksChanged(of: $0)) }
-    guard let hit, !impact.events.contains(.other) else {
+    guard let hit, !impact.events.contains(.other) || impact.events.contains(.nodeLoss) else {
       let outcome = monitor.losses[index].first?.outcome.description ?? ""
       var cause = ExperimentFinding(
         kind: .directEffect, service: port.service,
-        evidence: "Requests to \(port.name) failed after \(firstStep): \(outcome).")
+        evidence: "Requests to \(port.name) failed after \(faultText): \(outcome).")
       cause.harm = UserHarm(
         entryPoints: [steady.probes[index].displayName], outage: port.outages.length, isEndless: port.endsInOutage,
         isPartial: true)
       return cause
+    }
+    if steady.probes[index].isHostMode, steady.probes[index].service == hit.name {
+      let evidence = "One node's host-mode port of \(hit.name) was closed until its task there was replaced."
+      return finding(.directEffect, hit, evidence, remedy: "Let a load balancer in front of the nodes check that port.")
     }
     let until = impact.events.contains(.hang) ? "its health check failed" : "the other nodes learned that it was gone"
     return finding(
@@ -162,7 +166,9 @@ extension OutageAnalysis {
       remedy: "Swarm cannot avoid this. Clients or a proxy that retry do not notice it.")
   }
 
-  private var firstStep: String { result.performedSteps.first.map { "`\($0.command)`" } ?? "the fault" }
+  private var faultText: String {
+    result.performedSteps.count == 1 ? "`\(result.performedSteps[0].command)`" : "the steps of \"\(scenario.name)\""
+  }
 
   private func tasksChanged(of service: Measurement) -> Bool {
     let earlier = steady.view.tasks(of: service.name).filter(\.isRunning).map(\.id)

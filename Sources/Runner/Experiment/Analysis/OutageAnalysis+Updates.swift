@@ -14,6 +14,11 @@ extension OutageAnalysis {
         .updateFailed, service, "The update of \(service.name) failed (\(state)): \(error).",
         remedy: "Correct the new version"
           + (state == "paused" ? ", and set `deploy.update_config.failure_action: rollback`." : "."))
+      if impact.events.contains(.nodeLoss) {
+        found.remedy = "A node failed during the update. If the new version is sound, start the update again."
+      } else if plan.application.routes[service.name]?.routes.contains(where: { $0.port != nil }) == true {
+        found.remedy += " If it is correct, update the proxy after its backends: it may need their names at its start."
+      }
       if state.hasSuffix("paused") { found.breach = "the update of \(service.name) is paused, and never ends" }
       return found
     }

@@ -56,6 +56,7 @@ struct OutageAnalysis {
     default:
       if finding.harm.outage == .zero { finding.harm = plan.harm(causedBy: finding.service, in: result) }
       finding.harm.losesData = false
+      if finding.kind == .deadTaskTraffic { finding.harm.isPartial = true }
     }
     return finding
   }

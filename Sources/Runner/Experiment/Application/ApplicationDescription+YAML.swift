@@ -31,6 +31,7 @@ extension ExperimentPlan {
     for label in spec.labels { labels[label.nodes, default: []].append("\(label.key)=\(label.value)") }
     if !labels.isEmpty { lines += ["  labels:"] + labels.map { "    \(Self.scalar($0.key)): \(Self.list($0.value))" } }
     lines += ["stacks:"] + spec.stacks.map { "  \(Self.scalar($0.name)): \(Self.list($0.files))" }
+    if !application.ignored.isEmpty { lines.append("ignore: " + Self.list(application.ignored)) }
     if !spec.variables.isEmpty {
       lines += ["env:"] + spec.variables.map { "  \(Self.scalar($0.key)): \(JSON.string($0.value).text)" }
     }

@@ -68,6 +68,8 @@ package struct FaultScenario: Sendable {
   var window: Duration?
   /// Whether the scenario's only step hits one node that was chosen without regard to any service.
   var namesOneNode: Bool = false
+  /// The service for which the commands of `swarmlab explain` are tried at the end of the run.
+  var serviceToRecover: String?
 
   /// Whether the scenario is a series of failures, whose outages add up.
   var isSequence: Bool {

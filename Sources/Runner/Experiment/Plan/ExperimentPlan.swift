@@ -95,6 +95,10 @@ package struct ExperimentPlan: Sendable {
   /// Returns a plan with other scenarios, and with the findings' changes applied to its stacks.
   func applying(_ findings: [ExperimentFinding], scenarios: [FaultScenario]) throws(ExperimentError) -> ExperimentPlan {
     var changed = spec
+    // The nodes keep their labels. Otherwise a second replica would get a guessed label on a second node.
+    changed.labels = cluster.nodes.flatMap { node in
+      node.labels.map { ExperimentSpec.NodeLabel(nodes: node.name, key: $0.key, value: $0.value, origin: "--label") }
+    }
     for finding in findings {
       guard let service = application.facts[finding.service]?.service else { continue }
       changed.overrides[service.stackName, default: emptyOverrideFile(forStack: service.stackName)]

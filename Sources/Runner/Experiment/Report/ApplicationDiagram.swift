@@ -65,6 +65,11 @@ struct ApplicationDiagram {
         boxes[to].column = max(boxes[to].column, boxes[from].column + 1)
       }
     }
+    // An entry point stands next to its service, so that its line crosses no box.
+    for (index, box) in boxes.enumerated() where box.column == 0 {
+      let service = lines.first { $0.from == box.id }?.to
+      boxes[index].column = (boxes.first { $0.id == service }?.column ?? 1) - 1
+    }
     let used = Set(boxes.map(\.column)).sorted()
     for index in boxes.indices { boxes[index].column = used.firstIndex(of: boxes[index].column) ?? 0 }
   }

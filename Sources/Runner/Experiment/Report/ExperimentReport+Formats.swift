@@ -83,6 +83,7 @@ extension ExperimentReport.AggregatedFinding {
       "remedy": .string(finding.remedy), "variant": .string(variant), "scenario": .string(scenario),
       "seed": .int(Int64(seed)),
       "runs": .int(Int64(runs)), "command": .string(command), "harm": finding.harm.json, "trial": trial?.json ?? .null,
+      "recovery": recovery.map(JSON.string) ?? .null,
     ]
   }
 }

@@ -30,13 +30,12 @@ extension ExperimentReport {
   /// The causes that harm users or their data, worst first.
   private var noticedCauses: [AggregatedFinding] {
     let noticed = causes.filter { isCritical($0) && ![.unbalanced, .dataFound].contains($0.finding.kind) }
-    return noticed.enumerated().sorted { a, b in
-      let (first, second) = (a.element.finding, b.element.finding)
-      if (first.breach == nil) != (second.breach == nil), !first.harm.isEndless, !second.harm.isEndless {
-        return second.breach == nil
-      }
-      return first.harm < second.harm || second.harm < first.harm ? second.harm < first.harm : a.offset < b.offset
-    }.map(\.element)
+    func rank(_ index: Int) -> [Int64] {
+      let finding = noticed[index].finding
+      let flags = [finding.harm.losesData, finding.harm.isEndless, finding.breach != nil]
+      return flags.map { $0 ? 0 : 1 } + [-finding.harm.outage.milliseconds, Int64(index)]
+    }
+    return noticed.indices.sorted { rank($0).lexicographicallyPrecedes(rank($1)) }.map { noticed[$0] }
   }
 
   /// At most three sentences: the worst failures, or why the experiment cannot tell.
@@ -59,12 +58,13 @@ extension ExperimentReport {
       return
         "\(prefix)\(finding.trigger) loses \(finding.trigger.hasSuffix(" " + name) ? "its data" : "the data of " + name)."
     }
-    if harm.outage == .zero { return prefix + finding.evidence }
+    if harm.outage == .zero || finding.breach != nil && !harm.isEndless { return prefix + finding.evidence }
     let isNodeAway = finding.trigger.hasPrefix("Losing") || finding.trigger.hasPrefix("Draining")
     let end =
       isNodeAway && finding.kind != .hostPortMoved && finding.kind != .notRestarted ? "until it returns" : "for good"
     let duration = harm.isEndless ? end : "for up to \(harm.outage.tenths) s"
-    let target = harm.entryPoints.isEmpty ? name : harm.entryPoints.englishList
+    let subject = finding.kind == .storeQuorumLost ? "its cluster" : name
+    let target = harm.entryPoints.isEmpty ? subject : harm.entryPoints.englishList
     let effect = harm.isPartial ? "makes some requests to \(target) fail" : "takes \(target) down"
     return "\(prefix)\(finding.trigger) \(effect) \(duration)."
   }
@@ -88,7 +88,7 @@ extension ExperimentReport {
         [
           effect.hasSuffix(worst.finding.evidence) ? nil : effect, others.isEmpty ? nil : "Also \(others.englishList).",
         ],
-        [worst.finding.remedy.isEmpty ? nil : worst.finding.remedy, trial],
+        [worst.finding.remedy.isEmpty ? nil : worst.finding.remedy, trial, worst.recovery],
       ]
       let lines = details.map { $0.compactMap { $0 }.joined(separator: " ") }.filter { !$0.isEmpty }
       return SummaryEntry(title: worst.finding.evidence, details: lines, cause: worst)
@@ -114,7 +114,7 @@ extension ExperimentReport {
       }
     }
     func paragraph(_ title: String, _ items: [String], limit: Int = .max) -> [String] {
-      let more = items.count > limit ? ["\(items.count - limit) more are in --format table"] : []
+      let more = items.count > limit ? ["and \(items.count - limit) more in --format table"] : []
       return items.isEmpty ? [] : wrap("\(title): " + (items.prefix(limit) + more).joined(separator: "; ") + ".")
     }
     let entries = summaryEntries

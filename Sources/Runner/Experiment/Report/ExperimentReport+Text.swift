@@ -62,7 +62,9 @@ extension ExperimentReport {
 
   /// The result of each trial, under the number of its finding.
   private var trialLines: [String] {
-    weaknesses.enumerated().compactMap { index, weakness in weakness.trial.map { "\(index + 1). \($0.text)" } }
+    weaknesses.enumerated().compactMap { index, weakness in
+      (weakness.trial?.text ?? weakness.recovery).map { "\(index + 1). \($0)" }
+    }
   }
 
   private var findingsText: String {

@@ -96,6 +96,8 @@ package struct ExperimentReport {
     let command: String
     /// The result of trying the remedy; nil if it is no change to the stack.
     var trial: RemedyTrial?
+    /// The commands that restored the service after the failure, as a report line.
+    var recovery: String?
   }
 
   let plans: [ExperimentPlan]

@@ -18,6 +18,9 @@ package protocol ExperimentBackend: ClusterBackend {
 
   /// Returns the reasons why a service lacks replicas, as `swarmlab explain` reports them. Empty on real engines.
   func missingReplicaCauses(of service: String) -> [String]
+  /// Returns the commands with which `swarmlab explain` has restored a service in a copy of the cluster, as a report
+  /// line. Returns nil if it found none, and on real engines.
+  func testedRecovery(of service: String) -> String?
   func injectFault(_ timedFault: FaultParser.TimedFault) throws(LabError)
   /// Counts the working replicas of each service that are reachable from the `observer` node.
   func countReplicas(of services: [String], from observer: HostID) -> ReplicaCounts

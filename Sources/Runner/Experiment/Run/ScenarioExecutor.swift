@@ -87,6 +87,10 @@ final class ScenarioExecutor {
         explain: backend.missingReplicaCauses
       ).findings
     result.extendOutagesOfEmptyServices()
+    if let service = scenario.serviceToRecover {
+      monitor.stopProbes()
+      result.recovery = backend.testedRecovery(of: service)
+    }
     return result
   }
 

@@ -63,6 +63,8 @@ package struct ScenarioResult: Sendable, Archivable {
   var ports: [AvailabilityMeasurement] = []
   var services: [AvailabilityMeasurement] = []
   var findings: [ExperimentFinding] = []
+  /// The commands that restored the scenario's `serviceToRecover`, as a report line.
+  var recovery: String?
   var gaps: [String] = []
   /// A report line for each entry point that could not be measured.
   var unmeasured: [String] = []
@@ -85,6 +87,7 @@ package struct ScenarioResult: Sendable, Archivable {
     a.field(&ports)
     a.field(&services)
     a.field(&findings)
+    a.field(&recovery)
     a.field(&gaps)
     a.field(&unmeasured)
     a.field(&skippedSteps)
