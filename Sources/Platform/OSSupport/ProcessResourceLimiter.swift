@@ -35,7 +35,7 @@ package enum ProcessResourceLimiter {
     enforceCPUAndMemoryLimits()
     var action = sigaction()
     #if canImport(Darwin)
-      action.__sigaction_u.__sa_handler = { _ in ProcessResourceLimiter.checkUsage() }
+      action.__sigaction_u.__sa_handler = { _ in ProcessResourceLimiter.enforceCPUAndMemoryLimits() }
     #else
       action.__sigaction_handler.sa_handler = { _ in ProcessResourceLimiter.enforceCPUAndMemoryLimits() }
     #endif

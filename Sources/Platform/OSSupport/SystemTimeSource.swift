@@ -22,7 +22,7 @@ public struct SystemTimeSource: Sendable {
   public static let system = SystemTimeSource(
     monotonic: {
       #if canImport(Darwin)
-        read(CLOCK_UPTIME_RAW)
+        currentNanoseconds(from: CLOCK_UPTIME_RAW)
       #else
         currentNanoseconds(from: CLOCK_MONOTONIC)
       #endif

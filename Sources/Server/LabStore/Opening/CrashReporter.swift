@@ -35,7 +35,7 @@ package enum CrashReporter {
     sigaltstack(&stack, nil)
     var action = sigaction()
     #if canImport(Darwin)
-      action.__sigaction_u.__sa_handler = { CrashReporter.report($0) }
+      action.__sigaction_u.__sa_handler = { CrashReporter.reportCrash(signal: $0) }
     #else
       action.__sigaction_handler.sa_handler = { CrashReporter.reportCrash(signal: $0) }
     #endif
