@@ -76,6 +76,14 @@ import Testing
     #expect("\(found.state.rawValue) \(found.storage.rawValue)" == expected)
   }
 
+  @Test(
+    "a Traefik that obtains certificates is a single writer",
+    arguments: ["command: --certificatesresolvers.le.acme.tlschallenge", "volumes: ['/srv/a:/etc/traefik/acme']"])
+  func certificates(setting: String) throws {
+    #expect(try describe("  x: {image: 'traefik:v3.1', \(setting)}")["s_x"].isSingleWriter)
+    #expect(try !describe("  x: {image: 'traefik:v3.1'}")["s_x"].isSingleWriter)
+  }
+
   @Test("a proxy's routes are read from the configuration that its Dockerfile copies in") func dockerfile() throws {
     let files = [
       "front/Dockerfile": "FROM node AS build\r\nFROM nginx:1.27-alpine\r\nCOPY *.conf /etc/nginx/conf.d\r\n",

@@ -12,8 +12,9 @@ class ExperimentStage(Stage):
     def open_report(self, *words, width=1200):
         """Opens the report on the example stack. A request for anything else fails the test."""
         path = self.enterContext(tempfile.TemporaryDirectory()) + "/report.html"
-        command = [os.environ["SWARMLAB"], "experiment", "-c", "shop.stack.yml", "--html", path, *words]
-        subprocess.run(command, cwd=ROOT / "labs", stdout=subprocess.DEVNULL, check=False)
+        command = ["swarmlab", "experiment", "-c", "shop.stack.yml", "--html", path, *words]
+        program = os.environ["SWARMLAB"]
+        subprocess.run(command, executable=program, cwd=ROOT / "labs", stdout=subprocess.DEVNULL, check=False)
         context, requests = browser().new_context(viewport={"width": width, "height": 860}), []
         self.addCleanup(lambda: self.assertEqual(requests, ["file://" + path]))
         self.addCleanup(context.close)

@@ -236,8 +236,15 @@
 
 # Proxies
 
+# Two Traefiks that obtain certificates answer each other's challenges wrongly, and overwrite one file.
+- images: [traefik]
+  when: ["*.acme*", "--acme*", "TRAEFIK_*_ACME_*"]
+  role: proxy
+  writers: one
+  route-keys: [traefik.frontend.rule, "traefik.*.frontend.rule"]
 - images: [traefik]
   role: proxy
+  paths: [/etc/traefik/acme]
   route-keys: [traefik.frontend.rule, "traefik.*.frontend.rule"]
 - images: [nginx-proxy]
   role: proxy
