@@ -93,8 +93,8 @@ public struct AddressPoolID: Hashable, Sendable {
 public struct IPAMAddressSpace: Sendable {
   private struct Pool: Sendable {
     var addresses: IntegerAllocator
-    /// The IP ranges of this subnet that are in use. If the pool was created by a request for a range, it is released
-    /// when its last range is released.
+    /// The IP ranges (`--ip-range`) that are in use in this subnet. A pool that was created for a range is released
+    /// together with its last range.
     var ranges: [IPv4Subnet] = []
     var goesWithLastRange = false
   }

@@ -53,8 +53,8 @@ public struct IntegerAllocator: Sendable {
     markAllocated(number)
   }
 
-  /// Allocates a free number in `part`, which defaults to the whole range. Normally this is the lowest free number. In
-  /// serial mode, it is the first free number after the one allocated last.
+  /// Allocates the lowest free number in `part`, which defaults to the whole range. If `afterLastAllocated` is true,
+  /// allocates the first free number after the most recently allocated one instead.
   public mutating func allocate(in part: ClosedRange<UInt32>? = nil, afterLastAllocated isSerial: Bool)
     throws(ReservationError) -> UInt32
   {

@@ -16,10 +16,10 @@ public struct VXLANIDAllocator: Sendable {
 
   public init() {}
 
-  /// Allocates one VXLAN ID for each of `count` subnets. `text` is the driver option's comma-separated list of
-  /// requested IDs, which are used first. The remaining subnets get free IDs.
+  /// Allocates one VXLAN ID for each of `count` subnets. The IDs requested in `text`, a comma-separated list, are used
+  /// first. The remaining subnets get free IDs.
   ///
-  /// If any allocation fails, none takes effect.
+  /// If any allocation fails, no ID is allocated.
   public mutating func allocate(count: Int, requestedIDList text: String?) throws(VXLANError) -> [UInt32] {
     var wanted: [UInt32] = []
     for part in text?.split(separator: ",", omittingEmptySubsequences: false) ?? [] {
@@ -51,7 +51,7 @@ public struct VXLANIDAllocator: Sendable {
 
 /// The reason why VXLAN IDs could not be allocated.
 public enum VXLANError: Error, Sendable, Equatable {
-  /// The driver option contains something other than numbers.
+  /// The driver option that lists VXLAN IDs contains a value that is not a number.
   case invalid(String)
   /// No VXLAN ID could be allocated for a subnet, because the requested ID is in use or no IDs are left. `subnet` is
   /// the subnet's zero-based index.

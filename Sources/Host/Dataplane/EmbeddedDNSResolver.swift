@@ -2,7 +2,7 @@ import Engine
 import SimBase
 import SimSockets
 
-/// A network as a container's DNS resolver sees it.
+/// One of the networks on which a container's DNS resolver looks up names.
 public struct DNSSearchNetwork: Sendable {
   /// The network's name, which can be used as a domain suffix, as in `web.frontend`.
   public var name: String

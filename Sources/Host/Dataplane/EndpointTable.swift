@@ -10,8 +10,8 @@ import SimSockets
 /// large when gossip is disrupted. `NodeViewOfSwarmNetwork` computes one node's view of one network. A healthy swarm
 /// therefore needs no per-node copies of the table and no gossip messages.
 public struct EndpointTable: Sendable {
-  /// One endpoint's record, the node that hosts the endpoint, and the times at which the endpoint joined, was disabled
-  /// and left.
+  /// One endpoint's record and the node that hosts the endpoint. Also holds when the endpoint joined its network, was
+  /// disabled, and left.
   struct Entry: Sendable {
     let owner: HostID
     let record: EndpointRecord
@@ -27,8 +27,8 @@ public struct EndpointTable: Sendable {
   /// When the table last changed.
   private(set) var lastChange = Instant.zero
 
-  /// How long an endpoint's record is kept after the endpoint leaves its network. A node whose gossip is disrupted may
-  /// still see the endpoint during this time.
+  /// How long the table keeps the record of an endpoint that has left its network. Records are kept because a node with
+  /// disrupted gossip may still see the endpoint.
   private static let retention = Duration.minutes(5)
 
   /// The sorted routing mesh ports of all services that have a task.

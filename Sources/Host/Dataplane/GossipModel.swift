@@ -15,16 +15,16 @@ import SimKernel
 /// Source: hashicorp/memberlist `config.go`, `suspicion.go`, `state.go`; moby/moby
 /// `daemon/libnetwork/networkdb/cluster.go`; times measured on a real 28.5.2 swarm.
 public struct GossipModel: Sendable {
-  /// The state of disrupted gossip between two nodes, as seen by the receiving node (the observer).
+  /// What one node (the observer) knows about another node while gossip between the two is disrupted.
   enum PeerState: Sendable, Equatable {
-    /// The observing node has received no gossip from the peer since the time `since`. The second value, `forgets`, is
-    /// the time at which the node will declare the peer dead.
+    /// The observing node has received no gossip from the peer since `since`. It will declare the peer dead at the time
+    /// `forgets`.
     case silent(since: Instant, forgets: Instant)
-    /// The peer is reachable again after the observing node declared it dead. The associated value is the time at which
+    /// The observing node had declared the peer dead, but the peer is reachable again. The value is the time at which
     /// the observing node will receive the peer's full state.
     case returning(Instant)
-    /// UDP is blocked between the two nodes. Updates arrive only through the full state exchange, which uses TCP and
-    /// runs every 30 seconds.
+    /// UDP is blocked between the two nodes. Updates arrive only every 30 seconds, when the nodes exchange their full
+    /// state over TCP.
     case inBulk(since: Instant)
   }
 
@@ -36,8 +36,8 @@ public struct GossipModel: Sendable {
 
   /// The state of each pair of nodes whose gossip is disrupted. Usually empty.
   private var peerStates = SortedMap<NodePair, PeerState>()
-  /// The nodes whose gossip port is blocked for TCP, mapped to the time at which the block began. These nodes cannot
-  /// exchange their full gossip state (a bulk sync).
+  /// The nodes whose TCP gossip port is blocked, each with the time at which the block began. These nodes cannot do a
+  /// bulk sync, which is an exchange of the full gossip state.
   private(set) var withoutBulk = SortedMap<HostID, Instant>()
   /// The packet loss percentage of each node whose link loses packets.
   private var losses: SortedMap<HostID, Int> = [:]
@@ -47,8 +47,8 @@ public struct GossipModel: Sendable {
 
   /// The maximum propagation delay between connected nodes.
   public static let longestDelay = Duration.milliseconds(200)
-  /// The packet loss, in percent, at which a node's peers declare it dead because too many gossip probes fail. Real
-  /// nodes fail at 90 %; the threshold of 80 % is an estimate.
+  /// The packet loss, in percent, at which other nodes declare a node dead because too many gossip probes fail. The
+  /// value 80 is an estimate: real nodes are known to fail at 90 %.
   public static let fatalLoss: Int = 80
   private static let bulkInterval = Duration.seconds(30)
 
@@ -104,8 +104,8 @@ public struct GossipModel: Sendable {
     }
   }
 
-  /// Sets whether a node can perform a bulk sync, in which it downloads all of a network's endpoint records over TCP on
-  /// joining the network. Returns true if the setting changed.
+  /// Sets whether a node can do a bulk sync, and returns true if the setting changed. In a bulk sync, a node that joins
+  /// a network downloads all of the network's endpoint records over TCP.
   public mutating func tryChangeBulkSyncAvailability(of host: HostID, to getsBulk: Bool, at now: Instant) -> Bool {
     if getsBulk != withoutBulk.contains(host) { return false }
     withoutBulk[host] = getsBulk ? nil : now
@@ -145,8 +145,8 @@ public struct GossipModel: Sendable {
       && !losses.contains(owner)
   }
 
-  /// Returns whether gossip has delivered the whole endpoint table to every node by `now`. After that, no node's view
-  /// changes until a new event occurs.
+  /// Returns whether every node has received all endpoint records by `now`. If so, no node's view changes until the
+  /// next event.
   public func hasConverged(_ table: EndpointTable, by now: Instant) -> Bool {
     losses.isEmpty && now - table.lastChange > GossipModel.longestDelay
       && peerStates.allSatisfy { _, hearing in
@@ -157,8 +157,8 @@ public struct GossipModel: Sendable {
       }
   }
 
-  /// Returns how up to date node `observer`'s copy of node `owner`'s endpoint records is: it includes every change up
-  /// to the returned time. Returns nil if `observer` has no copy. `salt` seeds the random propagation delay.
+  /// Returns the time up to which node `observer` has received the changes to node `owner`'s endpoint records. Returns
+  /// nil if `observer` has none of those records. `salt` seeds the random propagation delay.
   func lastSyncedInstant(of observer: HostID, withRecordsOf owner: HostID, delaySeed salt: UInt64, at now: Instant)
     -> Instant?
   {

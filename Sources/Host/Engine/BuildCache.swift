@@ -5,7 +5,7 @@ import SimBase
 ///
 /// **Differs from Docker:** it is lost when the engine stops.
 public struct BuildCache: Sendable {
-  /// The payload of a cache record.
+  /// The content that a build cache entry stores.
   public enum CachedBuildOutput: Sendable {
     /// The layer that a build step produced.
     case layer(Image.Layer)

@@ -83,7 +83,7 @@ public struct ContainerState: Hashable, Sendable {
   /// Creates the state of a container that has never run.
   public init() {}
 
-  /// Docker's `Running`: also true while paused or waiting for a restart.
+  /// The `Running` field of `docker inspect`. It is also true while the container is paused or waiting to be restarted.
   public var isRunning: Bool { status == .running || status == .paused || status == .restarting }
 }
 
@@ -151,14 +151,13 @@ public struct Container: Sendable {
   public internal(set) var boundPorts: [BoundHostPort] = []
   /// The health check results; nil if the container has no health check or has never run.
   public internal(set) var health: Health?
-  /// The backing storage of `files`, as an array of zero or one elements. Most containers have no file tree, and an
-  /// empty array takes much less space than an optional `FileTree`.
+  /// The storage behind `files`: an array of zero or one file trees. An array is used because an empty one is much
+  /// smaller than a nil `FileTree?`, and most containers have no file tree.
   var storedFiles: [FileTree] = []
   /// The container's stdout and stderr log.
   public internal(set) var log = ContainerLog()
 
-  /// The container's file system; nil until it is first accessed, which means that it still equals the image's file
-  /// system.
+  /// The container's file system. Nil means that it has never been accessed and still equals the image's file system.
   var files: FileTree? {
     get { storedFiles.first }
     _modify {

@@ -1,17 +1,19 @@
 import SimBase
 import Workloads
 
-/// A container's stdout and stderr log. Lines are retained until rotation or a size limit drops the oldest.
+/// A container's stdout and stderr log. The oldest lines are dropped by rotation or when a size limit is reached.
 ///
-/// Most logs have a few lines and some have a million, so the newest lines are stored as they are and older ones in
-/// packed chunks, which add only a few bytes per line. Line numbers are stable, and copies of a log share all chunks.
+/// Most logs have a few lines, but some have a million. To save memory, only the newest lines are stored individually.
+/// Older lines are packed into chunks, which add only a few bytes per line. A line's number never changes, and copies
+/// of a log share their chunks.
 public struct ContainerLog: Sendable {
-  /// The number of lines per chunk. Each chunk begins at a line number that is a multiple of this.
+  /// The number of log lines that are packed together into one chunk. The first line number of each chunk is a multiple
+  /// of this value.
   private static var chunk: Int { 256 }
 
   private var packed: [Shared<PackedLogLines>] = []
   private var open: [LogLine] = []
-  /// The number of chunks of old lines that have been dropped from the start of the log.
+  /// The number of chunks (blocks of old lines) that have been dropped from the start of the log.
   private var dropped = 0
   /// The number of the oldest retained line.
   public private(set) var firstNumber = 0
@@ -31,7 +33,8 @@ public struct ContainerLog: Sendable {
   public var count: Int { endNumber - firstNumber }
   /// The line number that the next appended line will get.
   public var endNumber: Int { openNumber + open.count }
-  /// The line number of the oldest line that has not yet been packed into a chunk.
+  /// The line number of the oldest line that is still stored individually. Older lines are packed into chunks to save
+  /// memory.
   private var openNumber: Int { (dropped + packed.count) * ContainerLog.chunk }
 
   public mutating func append(_ line: LogLine) {
@@ -42,7 +45,8 @@ public struct ContainerLog: Sendable {
     open = []
   }
 
-  /// Appends a line to the newest log file. Starts a new file if that one is full, dropping the oldest over the limit.
+  /// Appends a line to the newest log file, or to a new file if the newest is full. If there are then too many files,
+  /// the oldest is dropped.
   mutating func append(_ line: LogLine, rotation: LogRotation) {
     if files.isEmpty { files = [RotatedFile(firstNumber: firstNumber, size: 0)] }
     if files[files.count - 1].size >= rotation.fileSize {

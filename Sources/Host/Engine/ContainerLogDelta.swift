@@ -8,7 +8,7 @@ struct ContainerLogDelta: Archivable, Equatable {
   private static let linesPerSegment: Int = 8_192
 
   private var segments: [[UInt8]] = []
-  /// The number of lines left in the log after rotation has dropped old ones; nil if the log has not changed.
+  /// The number of lines in the log after rotation; nil if the log has not changed since it was last saved.
   private var lineCount: UInt64?
 
   init() {}

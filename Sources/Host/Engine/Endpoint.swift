@@ -57,7 +57,7 @@ extension EndpointSettings: Archivable {
 
 /// A container's attachment to a network.
 public struct Endpoint: Equatable, Sendable {
-  /// The network's ID; empty while only the network's name is known.
+  /// The ID of the endpoint's network. It is empty until the requested network name has been resolved.
   public internal(set) var network: EngineNetworkID
   /// The name of a requested network that did not exist yet. It is looked up again when the container starts.
   public internal(set) var pendingNetworkName: String?
@@ -65,8 +65,8 @@ public struct Endpoint: Equatable, Sendable {
   public internal(set) var settings: Shared<EndpointSettings>?
   /// The IPv4 address while the container runs; always nil on the `host` and `none` networks.
   public internal(set) var address: IPv4Address?
-  /// The number of times that the endpoint has been brought up. The endpoint's ID and MAC address are derived from this
-  /// count instead of being stored.
+  /// The number of times that the endpoint has been brought up. The endpoint's ID and MAC address are not stored; they
+  /// are computed from this number.
   public internal(set) var generation: UInt64 = 0
   /// Whether the endpoint is up, which it is while the container is starting or running.
   public internal(set) var isUp = false
@@ -134,8 +134,8 @@ extension Endpoint: Archivable {
 }
 
 extension EndpointID {
-  /// Creates the ID that a container's endpoint gets when the container first joins the network. A task's container
-  /// starts only once, so any node can compute a task's endpoint ID this way.
+  /// Computes the ID of a container's endpoint as of the first time that the container joins the network. A task's
+  /// container starts only once, so any node can use this to compute a task's endpoint ID.
   public init(of container: ContainerID, on network: EngineNetworkID) {
     var endpoint = Endpoint(network)
     endpoint.generation = 1

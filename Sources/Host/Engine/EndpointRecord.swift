@@ -27,8 +27,8 @@ public struct EndpointRecord: Sendable, Equatable {
   }
 }
 
-/// A swarm service's ID, DNS names, virtual IP and ports on one network. Nodes gossip this as part of the endpoint
-/// record of each of the service's tasks.
+/// A swarm service's ID, DNS names, virtual IP and ports on one network. Each of the service's tasks includes this in
+/// the endpoint record that nodes gossip.
 public struct GossipedServiceRecord: Sendable, Equatable {
   public var id: String
   /// The service's DNS names on the network: its name, then its aliases.

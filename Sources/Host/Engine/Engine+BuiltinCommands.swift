@@ -15,8 +15,8 @@ public struct ContainerProcessInfo: Sendable, Hashable {
   /// The user ID.
   public var user = 0
 
-  /// The name of the process's user as the host would show it. The user ID is looked up on the simulated host, which is
-  /// a Debian system.
+  /// The user name that the host shows for this process. It is found by looking up the user ID on the simulated Debian
+  /// host.
   public var machineUser: String {
     [0: "root", 1: "daemon", 2: "bin", 8: "mail", 33: "www-data", 34: "backup", 65_534: "nobody"][user] ?? String(user)
   }

@@ -29,8 +29,8 @@ extension Engine {
     return base
   }
 
-  /// Returns the image that a public registry would serve for the named built-in image definition (persona). The image
-  /// gets the given digest. Returns nil if there is no such definition.
+  /// Returns the image that a public registry would serve for a built-in image definition (persona), with `digest` as
+  /// its digest. Returns nil if no persona has this name.
   public func publicRegistryImage(forPersona name: String, tag: String?, digest: String) -> Image? {
     let text = tag.map { "\(name):\($0)" } ?? name
     guard let reference = try? ImageReference(text), let persona = try? config.library.value.persona(for: reference)

@@ -43,7 +43,7 @@ extension Engine {
 }
 
 extension EnginePersistentState {
-  /// Returns whether a shell would see the same files on this disk as on the earlier copy `old`.
+  /// Returns whether the host files and volumes are unchanged since `old`, an earlier copy of this disk.
   public func hasSameVisibleFiles(as old: EnginePersistentState) -> Bool {
     machineFiles.isUnmodifiedCopy(of: old.machineFiles) && volumes.sharesStorage(with: old.volumes)
   }

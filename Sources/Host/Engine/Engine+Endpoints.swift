@@ -126,8 +126,8 @@ extension Engine {
     return free
   }
 
-  /// Returns the offset, within a network's IPv6 subnet, of the lowest free address. Returns 0 when no offset is
-  /// needed: the network has no IPv6 subnet, or the caller requested a specific address that is free.
+  /// Returns the offset of the lowest free address in a network's IPv6 subnet. Returns 0 if the network has no IPv6
+  /// subnet, or if the caller requested a specific address and that address is free.
   private func allocatableIPv6Offset(on record: EngineNetworkState, requestedAddress: String)
     throws(EngineError)
     -> UInt16

@@ -262,8 +262,8 @@ extension Engine {
     return use
   }
 
-  /// Discards the cached disk usage after files are deleted, so that it is recomputed. As an optimization, the old
-  /// value is kept if the disk is at most half full, because an overestimate is harmless then.
+  /// Discards the cached disk usage after files are deleted, so that it is recomputed. If the disk is at most half
+  /// full, the cached value is kept to save time. It may then be too high, which is harmless.
   mutating func invalidateCachedDiskUsage() {
     if let use = memory.fileUse, use > config.fileSpace / 2 { memory.fileUse = nil }
   }

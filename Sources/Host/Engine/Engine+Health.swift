@@ -13,7 +13,7 @@ struct HealthProbe: Sendable {
   let timeoutAt: Instant
   var process: SimulatedProcess?
   var output: [UInt8] = []
-  /// A command of the probe that the lab could not run.
+  /// A command that this health probe tried to run but the simulator does not support; nil if there was none.
   var missingFeature: String?
   /// The maximum number of output bytes reported. Source: moby/moby `daemon/health.go` (`maxOutputLen`).
   static let outputLimit = 4_096

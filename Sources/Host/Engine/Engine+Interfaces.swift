@@ -54,8 +54,8 @@ extension Engine {
     }
   }
 
-  /// Returns the error text for a network command, such as `ip`, that tries to change settings or is not simulated.
-  /// Returns nil if the command only lists information.
+  /// Returns the error output of a network command, such as `ip`, that changes settings or is not simulated. Returns
+  /// nil for a command that only lists information.
   func unsupportedNetworkCommandError(_ commandLine: [String], of containerNumber: ContainerNumber) -> String? {
     let name = commandLine[0].split(separator: "/").last ?? ""
     let plain = commandLine.dropFirst().filter { !$0.hasPrefix("-") }

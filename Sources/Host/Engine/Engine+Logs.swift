@@ -41,8 +41,8 @@ extension Engine {
     return (log.retainedLines(in: range).filter { selection.includes($0) }, log.endNumber)
   }
 
-  /// Returns the range of line numbers within which all lines that match the filter lie. The log is not scanned line by
-  /// line.
+  /// Returns a range of line numbers that contains every log line that matches the filter. The range is found without
+  /// scanning the log.
   ///
   /// Source: moby/moby `daemon/logger/loggerutils/logfile.go`: `tail` is applied before the other filters.
   public func logLineNumberRange(of key: ContainerReference, selection: ContainerLogFilter) throws(EngineError)

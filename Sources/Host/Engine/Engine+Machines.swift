@@ -25,9 +25,9 @@ public enum MachineLifecycleEvent: Sendable, Equatable {
   case command(ContainerID, id: Int, [String])
 }
 
-/// Handles the containers that represent lab nodes. These are `docker:dind` containers on the engine that simulates the
-/// user's machine. This engine runs only the container's main process; the cluster simulation (`World`) runs the node
-/// itself.
+/// Handles the `docker:dind` containers that represent simulated nodes. They run on the engine of the user's machine.
+///
+/// That engine runs only each container's main process. `World` simulates the node itself.
 extension Engine {
   /// Whether any machine events are waiting to be collected by `drainMachineEvents`.
   public var hasMachineEvents: Bool { !memory.machineEvents.isEmpty }
@@ -134,8 +134,7 @@ extension Engine {
 }
 
 extension Engine {
-  /// The description of an existing lab machine, from which the engine creates the container that represents that
-  /// machine.
+  /// The settings from which the engine creates a container to represent an existing simulated machine.
   public struct NodeContainerSpec: Sendable {
     /// The machine's name, which is also its host name.
     public var name: String
@@ -153,8 +152,8 @@ extension Engine {
     }
   }
 
-  /// Creates a new network and, on that network, a container to represent each existing machine. The containers appear
-  /// to have been running since the lab began.
+  /// Creates a network and one container on it for each existing simulated machine. The containers appear to have been
+  /// running since the simulation began.
   ///
   /// Call this only on a newly created engine, because it advances the engine's clock from zero.
   public mutating func createNodeContainers(

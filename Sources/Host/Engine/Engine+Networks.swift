@@ -98,7 +98,8 @@ extension Engine {
 
   /// Creates a local network.
   ///
-  /// Source: moby/moby `daemon/network.go`; texts and their order measured.
+  /// Source: moby/moby `daemon/network.go`; the error messages and the order of the checks were measured on a real
+  /// engine.
   public mutating func createNetwork(
     _ spec: NetworkSpec, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) -> EngineNetworkID {

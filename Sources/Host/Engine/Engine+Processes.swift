@@ -40,8 +40,8 @@ extension Engine {
     enforceMemoryLimit(owner, at: now, into: &out)
   }
 
-  /// Simulates the OOM killer: if a container's processes together exceed its memory limit, kills the largest one. The
-  /// case of one process exceeding the limit alone is not handled here, because each process checks that itself.
+  /// Simulates the OOM killer: kills a container's largest process if all of its processes together exceed its memory
+  /// limit. A process that exceeds the limit by itself detects that on its own, so it is not handled here.
   private mutating func enforceMemoryLimit(
     _ owner: ContainerProcessKey, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {

@@ -29,8 +29,7 @@ struct RunningNetworkProgram: Sendable {
   enum Role: Sendable, Equatable {
     /// A foreground command. The process that started it waits for its output and exit code.
     case command(ContainerProcessKey, ExternalProcessID)
-    /// The simulated server for one of the image's services. The value is the index of that service in the container's
-    /// service list.
+    /// One of the container's simulated servers. The value is its index in `RunningContainer.services`.
     case server(Int)
     /// A background process that outlives the command that started it.
     case daemon
@@ -96,7 +95,7 @@ extension Engine {
       serviceIndex: runningProxyConfig(of: number) == nil ? index : 0, of: number, at: now, into: &out)
   }
 
-  /// Returns the index, among the container's services, of the service that listens on a port.
+  /// Returns the index in `RunningContainer.services` of the server that listens on a port; nil if none does.
   func indexOfService(listeningOn port: ContainerPort, of containerNumber: ContainerNumber) -> Int? {
     guard memory.running.read(containerNumber, { $0.process?.isServing }) ?? false else { return nil }
     let services = serversAndWorkers(of: containerNumber)
@@ -110,7 +109,7 @@ extension Engine {
     return isShared || idOfCommandListening(on: port, of: containerNumber) != nil ? nil : any
   }
 
-  /// Returns the ID of the simulated server at the given index in the container's list of services. The server is
+  /// Returns the ID of the container's simulated server at `index` in `RunningContainer.services`. The server is
   /// created on first use, because most containers never receive a request.
   private mutating func ensureServerProgram(
     serviceIndex index: Int, of containerNumber: ContainerNumber, at now: Instant,
@@ -201,8 +200,8 @@ extension Engine {
   /// Network commands that read their standard input.
   private static let stdinCommands = ["nc", "redis-cli", "telnet"]
 
-  /// Returns the engine's ID for a network command, such as `curl`, that the process `owner` started. `external` is the
-  /// ID that the process itself uses for the command.
+  /// Returns the engine's ID for a running network command, such as `curl`. `owner` is the process that started the
+  /// command, and `external` is that process's own ID for the command.
   func networkCommandID(_ external: ExternalProcessID, of owner: ContainerProcessKey) -> NetworkProgramID? {
     memory.programs.first { $0.value.role == .command(owner, external) }?.key
   }
@@ -329,18 +328,18 @@ extension Engine {
     return []
   }
 
-  /// Returns the environment of a container's simulated network clients and servers. The environment contains a copy of
-  /// the engine, so the caller may store it.
+  /// Returns the `ProgramEnvironment` through which simulated network programs, such as `curl`, access their container.
+  /// It holds its own copy of the engine, so the caller may store it.
   func programEnvironment(of containerNumber: ContainerNumber) -> ProgramEnvironment {
     programEnvironment(
       of: containerNumber, readFile: { [self] in readFileForProgram($0, in: containerNumber) },
       listDirectory: { [self] in listDirectory(at: $0, of: containerNumber) })
   }
 
-  /// Calls `body` with the environment of a container's simulated network clients and servers.
+  /// Calls `body` with the `ProgramEnvironment` through which simulated network programs access their container.
   ///
-  /// `body` must not store the environment. Storing it would force a copy of the engine, which takes longer than
-  /// serving a request.
+  /// `body` must not store that value. Storing it would copy the whole engine, which takes longer than serving a
+  /// request.
   private mutating func withProgramEnvironment(
     of containerNumber: ContainerNumber, _ body: (ProgramEnvironment) -> Void
   ) {
@@ -373,8 +372,8 @@ extension Engine {
   }
 }
 
-/// A network program that does nothing. It has two uses: it fills a program's slot in the engine while that program is
-/// being run, and it represents a container that runs on the real Docker engine.
+/// A network program that does nothing. The engine stores one temporarily while it has taken the actual program out to
+/// run it. One also represents each container that runs on the real Docker engine.
 struct NoOpNetworkProgram: SimulatedNetworkProgram {
   var nextDeadline: Instant? { nil }
   mutating func step(

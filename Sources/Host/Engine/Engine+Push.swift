@@ -26,12 +26,12 @@ public struct ActiveImagePush: Sendable {
 }
 
 extension Engine {
-  /// Starts pushing an image. `.pushed` is posted when all layers are uploaded.
+  /// Starts pushing an image. The engine posts `.pushed` when all layers are uploaded.
   ///
   /// For a locally built image, `digest` is the digest of the manifest that the caller generated.
   ///
-  /// **Differs from Docker:** a registry outside the lab requires no login, and behaves as if it already had an image
-  /// of every name.
+  /// **Differs from Docker:** a registry that the lab does not run requires no login. It also behaves as if it already
+  /// had every image.
   public mutating func beginPush(
     _ reference: ImageReference, digest: String = "", login: String = "", at now: Instant
   ) throws(EngineError) -> ImagePushID {

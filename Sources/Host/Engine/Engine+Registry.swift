@@ -15,7 +15,8 @@ public struct RegistryRequestID: Hashable, Comparable, Sendable {
 /// An engine's request to a registry, such as `localhost:5000` or `10.99.0.12:5000`.
 public struct RegistryRequest: Sendable {
   public let id: RegistryRequestID
-  /// The image reference, including the registry's address. Without a tag or digest, the call lists all tags.
+  /// The image reference, including the registry's address. A reference without a tag or digest requests a list of all
+  /// tags.
   public let reference: ImageReference
   /// The image to push; nil for a pull.
   public let image: Image?
@@ -28,8 +29,8 @@ public struct RegistryRequest: Sendable {
 
 /// A registry's reply to a `RegistryRequest`.
 public enum RegistryReply: Sendable, Equatable {
-  /// The registry is not one of the lab's simulated registries. The engine therefore generates the image from
-  /// swarmlab's built-in definition of that image.
+  /// The registry is not one of the simulated registries. The engine generates the image from swarmlab's built-in
+  /// definition instead.
   case outsideLab
   /// The connection was refused.
   case refused
@@ -62,7 +63,7 @@ public struct RegistryCatalog: Equatable, Sendable {
   /// Whether nothing has been pushed.
   public var isEmpty: Bool { images.isEmpty }
 
-  /// The stored tags, as one `repository tag` line each.
+  /// A listing of the stored tags. Each line has the form `REPOSITORY TAG`.
   var catalog: String {
     images.keys.filter { !$0.contains("@") }.map { key in
       let colon = key.lastIndex(of: ":") ?? key.endIndex
@@ -166,8 +167,8 @@ extension Engine {
     }
   }
 
-  /// The fixed reply that every registry request gets when the engine is not part of a lab. Nil if the engine is in a
-  /// lab, which delivers requests to registries.
+  /// The reply to use instead of contacting a registry when the engine runs outside a simulated cluster. Nil inside a
+  /// cluster, where requests are delivered to simulated registries.
   var replyWithoutCall: RegistryReply? { config.isConnectedToLab ? nil : .outsideLab }
 
   // MARK: The registry's side
@@ -178,7 +179,7 @@ extension Engine {
     return serversAndWorkers(of: number)[index].server == .registry
   }
 
-  /// Handles a call to the registry in a container. Returns nil if no registry listens on the port.
+  /// Handles a request to the image registry that runs in a container. Returns nil if no registry listens on the port.
   public mutating func serveRegistryCall(in id: ContainerID, port: ContainerPort, call: RegistryRequest)
     -> RegistryReply?
   {

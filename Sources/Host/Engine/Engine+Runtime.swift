@@ -5,8 +5,8 @@ import Workloads
 
 /// The checks that the container runtime makes on a container's files and settings before starting its process.
 extension Engine {
-  /// Throws if a container cannot start because of an unknown user or group, a sysctl that is not namespaced, a missing
-  /// device or subpath, or a stopped container whose namespace it would join.
+  /// Throws if a container cannot start for one of these reasons: its user or group is unknown; a sysctl is not
+  /// namespaced; a device or mount subpath is missing; or it would join the namespace of a stopped container.
   ///
   /// Source: moby/moby `daemon/oci_linux.go` (`WithUser`).
   mutating func checkRuntimeSettings(of containerNumber: ContainerNumber, at now: Instant) throws(EngineError) {
@@ -30,10 +30,10 @@ extension Engine {
     mode.hasPrefix("container:") ? try? container(.typed(String(mode.dropFirst("container:".count)))) : nil
   }
 
-  /// Returns the Linux capabilities of a user's processes in a container.
+  /// Returns the Linux capabilities that a user's processes have in a container.
   ///
-  /// If the simulator does not know who owns the container's files, it adds the capabilities that bypass file
-  /// permissions. This applies to unknown images, and to containers with bind mounts from the simulated client machine.
+  /// The capabilities that bypass file permissions are added when the simulator does not know who owns the container's
+  /// files. That is the case for unknown images, and for containers with bind mounts from the simulated client machine.
   func capabilities(of user: UserIdentity, in container: Container, persona: Persona) -> LinuxCapabilities {
     let own = user.userID == 0 ? container.host.value.capabilities : []
     let showsLaptop = config.hostsMachines && container.mounts.contains { $0.kind == .bind }

@@ -34,8 +34,8 @@ extension Engine {
       ? nil : ContainerStartDependencies(container: container.id, collector: collector, shares: shares)
   }
 
-  /// Resumes a container that was waiting for its log collector or network shares. Schedules the container to start, or
-  /// to fail with `failure` if that is not nil.
+  /// Resumes the start of a container after its log collector and network shares have been checked. If `failure` is
+  /// nil, the container is scheduled to start. Otherwise the start is scheduled to fail with that error.
   public mutating func finishWaitingForStartDependencies(of id: ContainerID, failure: EngineError?, at instant: Instant)
   {
     guard let number = disk.numbers[id], case .starting? = memory.running[number]?.phase else { return }

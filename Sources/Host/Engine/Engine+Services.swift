@@ -15,8 +15,8 @@ import Workloads
 ///
 /// A command can also listen on a port while it runs.
 extension Engine {
-  /// A wildcard port. A server bound to it accepts connections on every TCP port, except ports on which a command such
-  /// as `nc` is listening in the container.
+  /// The port number that means "all ports". A server bound to it accepts connections on every TCP port on which no
+  /// command, such as `nc`, is already listening.
   static let anyPort: ContainerPort = ContainerPort(0)
 
   /// Returns the simulated servers, such as an HTTP server, that a container runs while its main process is up.
@@ -24,8 +24,8 @@ extension Engine {
     memory.running.read(containerNumber) { $0.services } ?? []
   }
 
-  /// Determines which simulated servers a container runs and records them. Called when its main process starts or
-  /// reloads.
+  /// Determines and records which simulated servers a container runs. Called when the container's main process starts
+  /// or reloads.
   mutating func configureServices(of containerNumber: ContainerNumber, isReloading: Bool = false, at now: Instant) {
     let persona = persona(of: containerNumber).value
     let isSubstituted = memory.running[existing: containerNumber].substitutions.startReason != nil
@@ -114,8 +114,8 @@ extension Engine {
     startBackgroundWorkers(of: containerNumber, isReloading: true, at: now, into: &out)
   }
 
-  /// Makes the container's fallback server listen on the target ports of its swarm service. The fallback server is the
-  /// generic server that runs when the simulator does not know the image.
+  /// Makes the container's generic server listen on the target ports of its swarm service. Only containers of images
+  /// that the simulator does not know run a generic server.
   mutating func bindFallbackServerToTargetPorts(_ ports: [RoutingMeshPort], of containerNumber: ContainerNumber) {
     if ports.isEmpty || !personaWithoutCaching(of: containerNumber).usesGenericServer { return }
     let keepsAnyPort = standIn(of: containerNumber) != nil

@@ -3,7 +3,7 @@ import SimBase
 import SimServers
 import Workloads
 
-/// A feature in use that the lab accepts but does not simulate.
+/// A Docker feature that is in use and that swarmlab accepts but does not simulate.
 public struct UnsimulatedFeature: Sendable, Hashable {
   /// The service, container, network, volume or node that uses the feature.
   public let subject: String
@@ -109,7 +109,8 @@ extension Container {
     return texts
   }
 
-  /// Descriptions of the container settings that the simulation ignores when this container represents a node.
+  /// Warnings about the settings of this container that have no effect because the container represents a simulated
+  /// node.
   fileprivate var nodeGaps: [String] {
     var texts: [String] = []
     if limitsSpeed || host.value.memory > 0 { texts.append("the limits of a node's container have no effect") }

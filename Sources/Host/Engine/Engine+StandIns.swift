@@ -3,13 +3,15 @@ import SimServers
 import SimSockets
 import Workloads
 
-/// Applies the `StandInBehavior` of a swarm service to its containers.
+/// Applies each swarm service's `StandInBehavior` to its containers. In an experiment, that behaviour sets which other
+/// services a container depends on and how long it takes to start.
 extension Engine {
-  /// The key of the server on `StandInBehavior.dependencyPort` in `RunningContainer.servers`. That server is not among
-  /// the container's services, so no list of ports shows it.
+  /// The key in `RunningContainer.servers` of the server that answers dependent services on
+  /// `StandInBehavior.dependencyPort`. That server is not in `RunningContainer.services`, so its port is never listed.
   static let dependencyServerIndex = -1
 
-  /// Returns the behaviour of a container's swarm service; nil if it has none, or the container is real.
+  /// Returns the simulated behaviour that an experiment defined for the container's swarm service. Returns nil if there
+  /// is none, or if the container runs on the real Docker engine.
   func standIn(of containerNumber: ContainerNumber) -> StandInBehavior? {
     if config.library.value.standIns.isEmpty || runsOnRealDocker(containerNumber) { return nil }
     return disk.containers[existing: containerNumber].task.flatMap {
@@ -17,13 +19,16 @@ extension Engine {
     }
   }
 
-  /// Returns whether `port` is the port on which this container answers other stand-ins.
+  /// Returns whether `port` is the reserved port on which this container answers the simulated services (stand-ins)
+  /// that depend on it.
   func isDependencyPort(_ port: ContainerPort, of containerNumber: ContainerNumber) -> Bool {
     port == ContainerPort(StandInBehavior.dependencyPort) && standIn(of: containerNumber) != nil
   }
 
-  /// Returns whether a container accepts connections from other stand-ins, which it does while its task serves. A hung
-  /// or paused container accepts them too, as its kernel would, and never answers.
+  /// Returns whether a container accepts connections from the simulated services (stand-ins) that depend on it. It
+  /// accepts them while it is running and ready.
+  ///
+  /// A hung or paused container also accepts connections, as a real kernel would, but never answers.
   func listensOnDependencyPort(_ containerNumber: ContainerNumber) -> Bool {
     let isUp = memory.running.read(containerNumber) {
       $0.phase == .running && !$0.isStopRequested && $0.process?.isStarting == false
@@ -32,7 +37,8 @@ extension Engine {
     return isUp == true && health != .starting && health != .unhealthy
   }
 
-  /// Returns the definition of one of a container's servers, with the behaviour of its service.
+  /// Returns the definition of the container's simulated server at `index`. An HTTP server also gets the
+  /// `StandInBehavior` of the container's swarm service, if there is one.
   func serverDefinition(at index: Int, of containerNumber: ContainerNumber) -> SimulatedServerDefinition {
     let behavior = standIn(of: containerNumber)
     if index == Self.dependencyServerIndex { return behavior?.dependencyServer ?? .opaque }
@@ -42,7 +48,8 @@ extension Engine {
     return .site(site)
   }
 
-  /// Returns an image's persona with the start-up time of a container's service, if that has one.
+  /// Returns `persona` with its startup delay replaced by the one in the container's `StandInBehavior`. Returns it
+  /// unchanged if no such delay is set.
   func applyingStandInStartup(to persona: Shared<Persona>, of containerNumber: ContainerNumber) -> Shared<Persona> {
     guard let startup = standIn(of: containerNumber)?.startup else { return persona }
     var changed = persona.value

@@ -253,7 +253,8 @@ extension Engine {
     }
   }
 
-  /// Returns the persona (simulated behaviour) of a container, including the effects of any packages installed in it.
+  /// Returns a container's persona: the definition of its simulated behaviour. It includes the effects of packages
+  /// installed in the container.
   mutating func persona(of containerNumber: ContainerNumber) -> Shared<Persona> {
     let id = disk.containers[existing: containerNumber].image
     if memory.buildSteps.contains(containerNumber) { return Shared(persona(ofImage: id).value.forBuilding) }
@@ -279,8 +280,8 @@ extension Engine {
     return persona
   }
 
-  /// Returns what determines the simulated behaviour of containers created from a locally built image. Returns nil if
-  /// the image has no command. `names` are the image's tags.
+  /// Returns a description of a locally built image, from which the simulator decides how the image's containers
+  /// behave. `names` are the image's tags. Returns nil if the image has no command.
   public func behaviourSourceOfBuiltImage(_ image: Image, tags names: [ImageReference]) -> LocallyBuiltImage
     .BehaviourInferenceSource?
   {

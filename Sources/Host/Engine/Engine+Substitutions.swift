@@ -2,15 +2,17 @@ import SimBase
 import SimServers
 import Workloads
 
-/// What the lab could not run in a container, and replaced.
+/// Records which of a container's commands the simulator could not run, and why it used a fallback instead.
 struct Substitutions: Sendable {
-  /// The first command, option or file that the main process found missing.
+  /// The first error that showed that the main process needs a command, option or file that the simulator lacks.
   var firstMissingFeature: String?
-  /// How many commands of the main process the lab could not run.
+  /// The number of times that the main process tried to run a command that the simulator does not support.
   var failedCommandCount = 0
-  /// Why the start command was replaced by a server; nil if it was not.
+  /// The reason why the container's start command was replaced by a simulated server; nil if the command was not
+  /// replaced.
   var startReason: String?
-  /// Why the health check was replaced by the state of the server; nil if it was not.
+  /// The reason why the health check was skipped and the server's readiness was reported instead; nil if the check was
+  /// not skipped.
   var healthCheckReason: String?
 
   var gaps: [String] {
@@ -21,17 +23,20 @@ struct Substitutions: Sendable {
   }
 }
 
-/// Keeps a container with a `StandInBehavior` working where its start command or health check needs something that the
-/// lab lacks. That is no fault of the stack, so an experiment must not measure it. Other failures stay failures.
+/// Fallbacks for containers whose start command or health check needs a feature that the simulator lacks. They apply to
+/// containers with a `StandInBehavior`.
+///
+/// Such a failure is the simulator's fault, not the user's, so an experiment must not measure it. All other failures
+/// are left unchanged.
 extension Engine {
-  /// After this many commands that the lab cannot run, a script that has not started its server is taken to be waiting
-  /// for one of them to succeed, as in `until pg_isready -h db; do sleep 1; done`.
+  /// The number of unsupported commands after which a start script that has not started its server counts as stuck.
+  /// Such a script is probably retrying forever, as in `until pg_isready -h db; do sleep 1; done`.
   private static let failedCommandLimit = 5
 
   // MARK: Start commands
 
-  /// Resolves a container's command. If the lab lacks it and the container has a behaviour, returns the server that
-  /// replaces it, with the reason.
+  /// Resolves a container's command to the program to run. If the simulator lacks that command and the container has a
+  /// `StandInBehavior`, returns a fallback server instead, with the reason for the replacement.
   mutating func resolveCommandOrSubstitute(of containerNumber: ContainerNumber, at now: Instant) throws(EngineError)
     -> (launch: ResolvedCommand, substitutionReason: String?)
   {
@@ -43,7 +48,8 @@ extension Engine {
     }
   }
 
-  /// Records that the lab cannot run a command of a main process or health check. The process may hide the message.
+  /// Records that a main process or health check tried to run a command that the simulator does not support. It is
+  /// recorded directly because the process may discard the error message.
   mutating func recordFailedCommand(_ reason: String, of owner: ContainerProcessKey) {
     switch owner {
     case .main(let number) where standIn(of: number) != nil:
@@ -56,7 +62,8 @@ extension Engine {
     }
   }
 
-  /// Looks for a refusal of the lab's in the error output of a main process.
+  /// Scans a main process's error output for a message that the simulator lacks a command, option or file. Records the
+  /// first such message.
   mutating func recordMissingFeature(inErrorOutput bytes: [UInt8], of containerNumber: ContainerNumber) {
     guard standIn(of: containerNumber) != nil else { return }
     memory.running.update(containerNumber) { run in
@@ -65,7 +72,8 @@ extension Engine {
     }
   }
 
-  /// Replaces a main process that has exited because of the lab with a server. Returns false if the exit stands.
+  /// Starts a simulated server in place of a main process that exited because the simulator lacks a feature. Returns
+  /// false if the process was not replaced, so that its exit must be handled normally.
   mutating func trySubstituteMainProcess(of containerNumber: ContainerNumber, exitCode code: Int32, at now: Instant)
     -> Bool
   {
@@ -80,7 +88,8 @@ extension Engine {
     return true
   }
 
-  /// Replaces a start script that keeps retrying what the lab cannot run with a server.
+  /// Replaces the main process with a simulated server if it is a start script that keeps retrying an unsupported
+  /// command.
   mutating func substituteMainProcessIfStuck(of containerNumber: ContainerNumber, at now: Instant) {
     let count = memory.running.read(containerNumber) { $0.substitutions.failedCommandCount } ?? 0
     guard count >= Self.failedCommandLimit, canSubstituteMainProcess(of: containerNumber),
@@ -111,7 +120,8 @@ extension Engine {
     updateContainerDeadline(containerNumber)
   }
 
-  /// Returns the main program of a container's image if that is a server, and otherwise a generic one.
+  /// Returns the server to run in place of a start command that cannot be simulated. This is the image's main program
+  /// if that program is a server, and otherwise a generic server.
   private mutating func substituteServer(of containerNumber: ContainerNumber) -> ResolvedCommand {
     let persona = persona(of: containerNumber).value
     if let main = persona.binaries.first?.program, main.value.ending == .serve { return .program(main) }
@@ -121,8 +131,8 @@ extension Engine {
 
   // MARK: Health checks
 
-  /// Returns the exit code for a health check that the lab could not run: 0 while the server serves and does not hang.
-  /// Returns nil if the check's own result stands.
+  /// Returns the exit code to report for a health check that the simulator could not run. The code is 0 if the
+  /// container's server is responsive. Returns nil if the check's actual exit code should be used.
   mutating func substituteHealthResult(of containerNumber: ContainerNumber, probe: HealthProbe, exitCode code: Int32)
     -> Int32?
   {
@@ -146,7 +156,8 @@ extension Engine {
     code == 126 || code == 127 ? "exit code \(code)" : nil
   }
 
-  /// Names the script of a command line for which the experiment has only a placeholder, if there is one.
+  /// Returns an error message if the command line runs a script whose file is only a placeholder, because the
+  /// experiment lacks the real script. Otherwise returns nil.
   private func placeholderReason(for commandLine: [String], in containerNumber: ContainerNumber) -> String? {
     let words = commandLine.flatMap { $0.split(whereSeparator: { $0.isWhitespace || $0 == ";" }).map(String.init) }
     let directory = disk.containers[existing: containerNumber].config.value.workingDirectory

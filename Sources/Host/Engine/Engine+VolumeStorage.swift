@@ -15,8 +15,8 @@ enum VolumeStorage: Equatable {
 }
 
 extension Engine {
-  /// Whether the engine runs in a lab, where host paths and external servers are simulated. This is false under
-  /// `swarmlab dockerd`, where paths and servers are those of the user's real machine.
+  /// Whether host paths and external servers are simulated, as they are in a lab. Under `swarmlab dockerd` this is
+  /// false: they are the real paths and servers of the user's machine.
   var isInLab: Bool { config.isConnectedToLab && config.daemon.hosted == nil }
 
   func storage(ofVolume name: String) -> VolumeStorage {
@@ -71,8 +71,8 @@ extension Engine {
     }
   }
 
-  /// This machine's local copy of the files in a mounted NFS or SMB volume; nil if the volume is not mounted. The
-  /// cluster simulation (`World`) keeps the copy in sync with the file server.
+  /// This machine's copy of the files in a mounted NFS or SMB volume; nil if the volume is not mounted. `World` keeps
+  /// the copy in sync with the file server.
   public subscript(mountedShare volume: String) -> FileTree? {
     get { memory.mountedFiles[volume] }
     set { memory.mountedFiles[volume] = newValue }
@@ -91,7 +91,7 @@ extension Engine {
         + "mount \(volume.options?["device"] ?? ""):\(volume.mountpoint)\(details): \(reason)")
   }
 
-  /// The directories that the machine exports over NFS, and whether each is the NFSv4 root (`fsid=0`).
+  /// The directories that the machine exports over NFS. `isRoot` is true for the NFSv4 root (`fsid=0`).
   public var exportedFolders: [(path: String, isRoot: Bool)] {
     (disk.machineFiles.readText("/etc/exports") ?? "").split(whereSeparator: \.isNewline).compactMap { line in
       guard let path = line.split(whereSeparator: \.isWhitespace).first, path.first == "/" else { return nil }

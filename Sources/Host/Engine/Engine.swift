@@ -30,8 +30,8 @@ public struct Engine: Sendable {
   /// Whether this machine belongs to a swarm. If it does, a network name that this engine does not know may still refer
   /// to a swarm network.
   public var isInSwarm = false
-  /// Whether this node cannot gossip with other nodes. While that is so, the first container on each overlay network
-  /// takes longer to start.
+  /// Whether gossip between this node and the other nodes is blocked. While it is blocked, the first container on each
+  /// overlay network takes longer to start.
   public var isGossipBlocked = false
   public var condition: MachineFaultState = MachineFaultState()
   var disk: EnginePersistentState
@@ -149,8 +149,8 @@ struct EngineVolatileState: Sendable {
   var events = ChunkedList<EngineEvent>()
   var watches: SortedMap<ContainerNumber, AttachedClientCounts> = [:]
   var eventFollowers = 0
-  /// The most recent merge of a container config (`given`) with an image's defaults, and its result (`filled`). Reusing
-  /// the result lets all tasks of a service share one merged config.
+  /// Caches the most recent merge of a container config with its image's defaults, so that all tasks of a service share
+  /// one merged config. `given` is the input and `filled` is the result.
   var lastFill: (given: Shared<ContainerConfig>, image: ImageID, filled: Shared<ContainerConfig>)?
   /// The most recently used host config. It is reused for the next container with an equal config, so that all tasks of
   /// a service share one copy in memory.
@@ -173,8 +173,8 @@ struct EngineVolatileState: Sendable {
   /// File changes made inside containers that represent nodes. Each change is queued here until it is applied to the
   /// node's own file system.
   var nodeWrites: [(container: ContainerID, changes: FileTreeChanges)] = []
-  /// A snapshot of each container's mounts, taken when one of its processes last ran. Comparing against the snapshot
-  /// shows whether a later change was made in the container or in the mount's source.
+  /// The contents of each container's mounts when one of its processes last ran. If a container's files and a mount's
+  /// source differ later, this snapshot shows which of the two changed.
   var seenMounts: SortedMap<ContainerNumber, [FileTree]> = [:]
   /// Each container's secret and config files, which are never written to disk.
   var injectedFiles: SortedMap<ContainerNumber, [SecretOrConfigFile]> = [:]
@@ -188,8 +188,7 @@ struct EngineVolatileState: Sendable {
   var startDependencies: [ContainerStartDependencies] = []
   /// A cache of each image's initial file system.
   var freshFiles: SortedMap<ImageID, FileTree> = [:]
-  /// A cached estimate of the bytes that containers have written to disk. It is never too low. Nil means that it must
-  /// be recomputed.
+  /// A cached upper bound on the number of bytes that containers have written to disk; nil if it must be recomputed.
   var fileUse: Int?
   var isShuttingDown = false
   var real = RealDockerProcessTracker()

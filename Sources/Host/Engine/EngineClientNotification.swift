@@ -21,7 +21,7 @@ public enum EngineClientNotification: Sendable, Equatable {
   case pulled(ImagePullID, EngineError?)
   /// A push finished, with an error if it failed.
   case pushed(ImagePushID, EngineError?)
-  /// A registry replied to a request that does not belong to an image pull or push.
+  /// A registry replied to a standalone request, one that is not part of an image pull or push.
   case registryReplied(RegistryRequestID, RegistryReply)
   /// A container's main process started.
   case started(ContainerID)

@@ -18,22 +18,21 @@ public struct EngineConfig: Sendable {
   public var library = Shared(ImagePersonaLibrary())
   /// The images that are preinstalled on a new machine.
   public var preinstalledImages: [ImageReference] = []
-  /// Whether the engine belongs to a simulated cluster (a lab). The lab delivers the engine's registry requests and
-  /// endpoint events. Without a lab, every pulled image is generated from a built-in image definition.
+  /// Whether the engine is part of a simulated cluster (a lab), which delivers the engine's registry requests and
+  /// endpoint events. Outside a lab, every pulled image is generated from a built-in image definition.
   public var isConnectedToLab = false
   /// The subnets of the machine's own network, which the engine avoids when allocating subnets.
   public var hostSubnets: [IPv4Subnet] = []
   /// File servers and log collectors that are assumed to be reachable, as `HOST` or `HOST:PORT`.
   public var outsideServers: [String] = []
-  /// Whether each `docker:dind` container on this engine represents a node of the lab. This is true only for the engine
-  /// that simulates the user's own machine, where the Docker CLI runs.
+  /// Whether the `docker:dind` containers on this engine represent simulated nodes. This is true only for the engine of
+  /// the user's own machine, where the Docker CLI runs.
   public var hostsMachines = false
   /// The maximum number of node containers.
   public var machineLimit: Int = InputLimits.nodes
   /// The maximum total number of replicas of the swarm's services.
   public var taskLimit: Int = InputLimits.tasks
-  /// The seed from which TLS client certificates are generated in the containers that represent nodes; nil if no
-  /// certificates are generated.
+  /// The seed for generating TLS client certificates inside the containers that represent nodes; nil to generate none.
   public var machineAuthority: DockerCertificateAuthority.KeyDerivationSeed?
   /// Extra commands available in containers, such as `docker`.
   public var commands = ExtraContainerCommands()
@@ -41,10 +40,10 @@ public struct EngineConfig: Sendable {
   public var real: RealContainerSelector?
   /// The `docker stop` timeout when neither the request nor the container specifies one.
   public var stopTimeout = Duration.seconds(10)
-  /// Whether to behave like the early swarmlab versions that saved labs in storage format 1, so that those labs replay
-  /// identically.
+  /// Whether to reproduce the behaviour of early swarmlab versions. Labs saved by those versions (storage format 1)
+  /// need this to replay identically.
   ///
-  /// In this mode, tasks stop without the task runner's delay and unhealthy tasks stop immediately. Stopped tasks do
+  /// In this mode, tasks stop without the task runner's delay, and unhealthy tasks stop immediately. Stopped tasks do
   /// not release their networks, and updates proceed in slot order.
   public var behavesAsInFormat1 = false
   /// The maximum total size of all container logs, in bytes. Beyond it, the largest log loses its oldest lines.
@@ -60,7 +59,7 @@ public struct EngineConfig: Sendable {
 
   /// Gives images minimal file systems instead of detailed ones.
   ///
-  /// Older saved labs (storage format 3 or earlier) need this, because they store each container's files as differences
+  /// Labs saved in storage format 3 or earlier need this to load. They store only how each container's files differ
   /// from the minimal file system.
   public mutating func useMinimalImageFiles() {
     var sparse = library.value
@@ -69,8 +68,8 @@ public struct EngineConfig: Sendable {
   }
 }
 
-/// Extra command-line programs, such as `docker`, that can be run in containers. The code that creates the lab supplies
-/// them.
+/// Provides additional command-line programs, such as `docker`, that containers can run. The code that creates the
+/// simulation supplies it.
 public struct ExtraContainerCommands: Sendable {
   /// A closure that returns the program to run for a command line, or nil if the command is not one of the extra
   /// commands.

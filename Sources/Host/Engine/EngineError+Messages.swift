@@ -138,7 +138,7 @@ extension EngineError {
 }
 
 extension EngineError {
-  /// The prefix of every error from containerd's runtime.
+  /// The text with which every error message from the container runtime (runc) begins.
   private static let runc =
     "failed to create task for container: failed to create shim task: OCI runtime create failed: runc create failed: "
 }

@@ -26,9 +26,9 @@ public enum EngineError: Error, Sendable, Hashable {
   case linkOffBridge(ContainerID)
   /// The subpath of a volume or image mount does not exist.
   case noSuchSubpath(String)
-  /// The container whose `PID` or `IPC` namespace is to be joined is not running.
+  /// The container cannot join another container's `PID` or `IPC` namespace, because that container is not running.
   case sharesWithStopped(namespace: String, ContainerID)
-  /// A request to remove a link (`docker rm --link`) gave a container's own name instead of a link name.
+  /// `docker rm --link` was given a container name, such as `web`, instead of a link name, such as `web/db`.
   case defaultLink
   /// Neither the image nor the request specifies a command.
   case noCommand
@@ -112,8 +112,7 @@ public enum EngineError: Error, Sendable, Hashable {
   case registryUnreachable(String)
   /// The connection to the registry was refused.
   case registryRefused(String)
-  /// The registry requires a login. The associated string describes the failed request and is printed at the start of
-  /// the error message.
+  /// The registry requires a login. The value describes the failed request, and the error message begins with it.
   case noCredentials(String)
   /// The registry replied with plain HTTP where HTTPS is required.
   case registrySpeaksNoTLS(String)
@@ -139,7 +138,8 @@ public enum EngineError: Error, Sendable, Hashable {
   /// A network operation failed.
   case network(NetworkError)
 
-  /// The operation that was asked to send a signal. Each case holds the container's name for use in an error message.
+  /// The Docker operation (kill, stop or restart) that tried to send a signal. Each case holds the container's name,
+  /// for the error message.
   public enum SignalOperation: Sendable, Hashable {
     case kill(String)
     case stop(String)

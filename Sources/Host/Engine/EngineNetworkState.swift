@@ -45,8 +45,8 @@ public struct EngineNetworkState: Equatable, Sendable {
   public var subnets: [SubnetConfig] = []
   /// The gateway that the engine chose because none was requested.
   var impliedGateway: IPv4Address?
-  /// Whether this node's own endpoint on the network (the ingress or load balancer sandbox) was removed by a forced
-  /// disconnect.
+  /// Whether a forced disconnect has removed this node's own endpoint from the network. That endpoint belongs to the
+  /// ingress or load balancer sandbox.
   public private(set) var lacksSandbox = false
   /// Whether the user specified the subnets, which allows containers to request static addresses.
   public var hasOwnSubnet = false
@@ -162,7 +162,8 @@ extension EngineNetworkState: Archivable {
 ///
 /// Source: moby/moby `libnetwork/drivers/overlay/ov_network.go` (`maxMTU`).
 extension EngineNetworkState {
-  /// The MTU of the node's link that carries this network's traffic.
+  /// The MTU, in bytes, of the host link beneath this network. It comes from the driver's MTU option and defaults to
+  /// 1500.
   public var linkMTU: Int {
     options["com.docker.network.driver.mtu"].flatMap { Int($0) }.flatMap { $0 > 0 ? $0 : nil } ?? 1500
   }

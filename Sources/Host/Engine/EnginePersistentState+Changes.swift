@@ -7,8 +7,8 @@ import Workloads
 /// Labs persist this encoding, so the field order must never change. Append new fields at the end, and use the lab's
 /// format version to decide whether to read them.
 extension EnginePersistentState: Archivable {
-  /// A completely empty disk. It does not even contain the default host files, because those can differ between
-  /// versions of swarmlab.
+  /// A completely empty disk. It omits even the default host files, because they can differ between versions of
+  /// swarmlab.
   public static let blank = {
     var disk = EnginePersistentState()
     disk.machineFiles = FileTree()
@@ -33,7 +33,8 @@ extension EnginePersistentState: Archivable {
     archiveChanges(&a, since: .blank)
   }
 
-  /// Archives the changes since `old`. When reading, applies them to this disk.
+  /// Encodes the changes made since `old`. When the archive is being read, decodes the changes and applies them to this
+  /// disk.
   public mutating func archiveChanges(_ a: inout Archive, since old: EnginePersistentState) {
     a.archiveMapChanges(
       of: &images, since: old.images, blankKey: ImageID(), blankValue: Image(), key: { $0.field(&$1) },
@@ -89,8 +90,8 @@ extension Container {
       && log.endNumber == old.log.endNumber && log.count == old.log.count && files == old.files
   }
 
-  /// Archives a changed container. Creation-time fields are written only once, files and the log as deltas, and all
-  /// other fields in full.
+  /// Encodes or decodes the changes to a container since `old`. Fields that are fixed at creation are stored only once.
+  /// The files and the log are stored as deltas. All other fields are stored in full.
   fileprivate mutating func archiveChanges(_ a: inout Archive, since old: Container) {
     var isNew = id != old.id
     var logChange = a.isReading ? ContainerLogDelta() : ContainerLogDelta(from: old.log, to: log)

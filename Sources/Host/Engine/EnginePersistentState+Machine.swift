@@ -17,8 +17,8 @@ extension EnginePersistentState {
     "/etc/ssl/", "/lib/modules/", "/proc/", "/sys/", "/usr/share/zoneinfo/", "/var/lib/docker/",
   ]
 
-  /// Returns the host files at `path` for a bind mount. `/etc/hostname` is generated from `hostname`, because all
-  /// machines start from the same shared file tree.
+  /// Returns the host's files at `path`, for use as a bind mount's source. All machines start from one shared file
+  /// tree, so `/etc/hostname` is generated from `hostname`.
   func bindMountSourceFiles(at path: String, hostname: String) -> FileTree {
     guard path == "/etc/hostname", machineFiles.readText(path) == "" else { return machineFiles.subtree(at: path) }
     var named = FileTree()

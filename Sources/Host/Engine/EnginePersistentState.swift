@@ -24,12 +24,11 @@ public struct EnginePersistentState: Sendable {
   var networks: SortedMap<EngineNetworkID, EngineNetworkState> = [:]
   /// The host's file system, which is the source of bind mounts.
   var machineFiles = EnginePersistentState.freshMachine
-  /// How many times an engine has started from this disk. The count ensures that each start generates different random
-  /// IDs.
+  /// The number of times that an engine has booted from this disk. It makes each boot generate different random IDs.
   var boots: UInt64 = 0
   /// The next ephemeral host port to assign.
   ///
-  /// Source: measured, a real 28.5.2 engine: serial from 32768, not reused until it wraps.
+  /// Source: measured on a real 28.5.2 engine, which counts up from 32768 and reuses a port only after wrapping around.
   var nextHostPort: UInt16 = 32_768
 
   public init() {}

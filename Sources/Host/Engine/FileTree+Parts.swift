@@ -2,8 +2,8 @@ import Shell
 import SimBase
 
 extension FileTree {
-  /// The reserved path at which a `FileTree` stores the file's content when the whole tree represents one file rather
-  /// than a directory.
+  /// The reserved path under which a `FileTree` that represents a single file, instead of a directory, stores that
+  /// file.
   static var singleFilePath: String { "/\u{1}" }
 
   /// Returns a copy of the file or directory at `path` as a separate tree; an empty tree if the path does not exist.

@@ -59,7 +59,8 @@ extension EngineNetworkID: CustomStringConvertible {
 
 extension EngineNetworkID: Archivable {
   public init() { self = .local(HexID()) }
-  /// Archives the optional swarm ID, followed by the local ID if there is no swarm ID.
+  /// Encodes or decodes the ID. The format is an optional swarm network ID; if that is absent, a local network ID
+  /// follows.
   public mutating func archive(_ a: inout Archive) {
     var swarm: ID<NetworkIDTag>?
     var local = HexID<NetworkIDTag>()

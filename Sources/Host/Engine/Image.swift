@@ -6,7 +6,8 @@ import Workloads
 /// An image on an engine's disk.
 ///
 /// A pulled image's ID, digest and layers are derived from its name, so they are the same on every engine. An image
-/// created by commit, build, import or load has real files and a `document` (its config JSON), whose SHA-256 is its ID.
+/// created by commit, build, import or load has real files and a config JSON (`document`). Its ID is the SHA-256 of
+/// that JSON.
 public struct Image: Sendable, Equatable {
   /// One entry of an image's history.
   public struct HistoryEntry: Hashable, Sendable {
@@ -34,7 +35,7 @@ public struct Image: Sendable, Equatable {
   public internal(set) var digest: String
   /// The name of the built-in definition (persona) that determines the image's simulated files and behaviour.
   public internal(set) var persona: String
-  /// The tag that selects which variant of the image's simulated behaviour (persona) to use; nil if there are no
+  /// The image tag that selects a variant of the image's simulated behaviour (its persona); nil if the persona has no
   /// variants.
   public internal(set) var personaTag: String?
   /// When the image was built. For a pulled image this is before simulated time zero.
@@ -50,7 +51,8 @@ public struct Image: Sendable, Equatable {
   public internal(set) var parent: ImageID?
   /// The build command that produced this image from its parent. The classic builder uses the command as its cache key.
   public internal(set) var step: [String] = []
-  /// The recorded history, oldest first. It is empty for most pulled images, whose `history` is generated on demand.
+  /// The history that is stored with the image, oldest first. Most pulled images store none; for them, `history`
+  /// generates one on demand.
   public internal(set) var ownHistory: [HistoryEntry] = []
   /// The image config as JSON; nil for a pulled image.
   public internal(set) var document: Shared<[UInt8]>?

@@ -128,7 +128,7 @@ extension FileTree {
 }
 
 extension TarArchive {
-  /// Creates a layer archive from the given changes to `tree`.
+  /// Creates a layer archive that holds `changes`. The contents of added and changed files are read from `tree`.
   init(_ changes: [FileChange], of tree: FileTree) {
     self.init()
     var gone = ""
@@ -153,8 +153,8 @@ extension TarArchive {
 }
 
 extension Persona {
-  /// Returns `layers` with a tar archive added to each. The top layer's archive holds all of the image's files. The
-  /// archives of the lower layers are empty.
+  /// Returns `layers` with content added. All of the image's files go into the top layer's tar archive, and each lower
+  /// layer gets an empty archive.
   func layersWithImageFilesInTopLayer(_ layers: [Image.Layer]) -> [Image.Layer] {
     var archive = TarArchive()
     let tree = initialFileTree()

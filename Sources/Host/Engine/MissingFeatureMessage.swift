@@ -1,6 +1,7 @@
 import SimBase
 
-/// Recognizes the messages with which the lab's shell and tools refuse what a real image could do.
+/// Recognizes the error messages that the simulated shell and tools print when they lack a feature that a real image
+/// would have.
 enum MissingFeatureMessage {
   private static let phrases = [
     ": not found", "command not found", "not modelled", "not simulated", "the lab knows", "unrecognized option",

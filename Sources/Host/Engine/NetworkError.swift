@@ -25,8 +25,8 @@ public enum NetworkError: Sendable, Hashable {
   case operatorFields
   /// A network was created with both `--config-only` and `--config-from`, which is not allowed.
   case nestedConfiguration
-  /// A network created with `--config-from` also specifies its own settings, which is not allowed. `isOption` is true
-  /// if those settings are driver options.
+  /// A network created with `--config-from` must not have settings of its own, but this one does. `isOption` is true if
+  /// the offending settings are driver options.
   case settingsBesideConfiguration(isOption: Bool)
   /// The `--config-from` network does not exist.
   case noConfiguration(String)
@@ -48,8 +48,8 @@ public enum NetworkError: Sendable, Hashable {
   case addressesUsedUp(name: String, id: String)
   /// The requested address is in use.
   case addressInUse
-  /// The container already has a network interface with the requested name. `link` is the temporary name of the veth
-  /// device that could not be renamed.
+  /// The container already has a network interface with the requested name. `link` is the temporary name of the new
+  /// veth device, which could not be given the requested name.
   case interfaceExists(String, link: String)
   /// The container is already connected to the network.
   case endpointExists(container: String, network: String)
@@ -65,17 +65,18 @@ public enum NetworkError: Sendable, Hashable {
   case sharedNamespace
   /// The MAC address is malformed.
   case badMACAddress(String)
-  /// The endpoint settings are invalid, for the listed reasons. `network` is the network's name if the error occurred
-  /// while creating a container.
+  /// The endpoint settings are invalid. The first value lists the reasons. `network` names the network, and is set only
+  /// if the error occurred while creating a container.
   case badEndpoint([String], network: String?)
   /// Another container has already published the host port.
   case portAllocated(endpoint: String, EndpointID, address: String, port: UInt16)
   /// The host port could not be bound. For example, the routing mesh already uses the port, or the IP address does not
   /// belong to the host.
   case portNotBound(endpoint: String, EndpointID, BoundHostPort, container: IPv4Address, reason: String)
-  /// Neither the engine nor its swarm has a network of this name.
+  /// The container could not be attached to the named network, because the network exists neither on this engine nor in
+  /// its swarm.
   case couldNotAttach(String)
-  /// A container could not be renamed because the other nodes of a swarm network already know its endpoint under the
+  /// Renaming a container failed because its endpoint on a swarm network was already announced to other nodes under the
   /// old name.
   case endpointAnnounced(newName: String, network: String, EndpointID)
   /// The container named in a `container:` network mode does not exist.

@@ -4,8 +4,9 @@ import Workloads
 
 /// The in-memory state of a container that is starting, running or exiting. It is lost if the engine crashes.
 ///
-/// The phase is *starting* until the main process runs, then *running*, and then *ending* from the process's exit until
-/// the engine reports that exit. Signals sent during the starting phase are queued in `pendingSignals`.
+/// The container goes through three phases. It is *starting* until its main process runs, and *running* until that
+/// process exits. It is then *ending* until the engine reports the exit. Signals sent while it is starting are queued
+/// in `pendingSignals`.
 struct RunningContainer: Sendable {
   enum Phase: Sendable, Hashable {
     case starting(Instant)
@@ -46,7 +47,8 @@ struct RunningContainer: Sendable {
   /// The server programs, keyed by their index in `services`. Each is created on first use.
   var servers: SortedMap<Int, NetworkProgramID> = [:]
   var hasStartedWorkers = false
-  /// What the lab could not run in this container. Only kept for a container with a `StandInBehavior`.
+  /// The commands that the simulator could not run in this container, and the fallbacks that it used. Recorded only if
+  /// the container has a `StandInBehavior`.
   var substitutions = Substitutions()
   /// Network events queued while the container is paused or hung.
   var heldEvents: [(program: NetworkProgramID, event: NetworkProgramEvent)] = []
@@ -63,7 +65,7 @@ struct RunningContainer: Sendable {
     self.launch = launch
   }
 
-  /// Whether the program of any of `services` has been created.
+  /// Whether any of the simulated servers in `services` has been started.
   var hasStartedServices: Bool { servers.contains { $0.key != Engine.dependencyServerIndex } }
 
   /// The time of the container's next timer, if any.
@@ -87,7 +89,8 @@ struct RestartBackoffState: Sendable {
   /// When the container restarts; nil while it is running.
   var due: Instant?
 
-  /// Returns the next restart delay: 100 ms, doubling up to a minute. A run of ten seconds resets it.
+  /// Returns the delay before the next restart. The delay starts at 100 ms and doubles each time, up to one minute. It
+  /// returns to 100 ms once the container has run for ten seconds.
   ///
   /// Source: moby/moby `daemon/internal/restartmanager/restartmanager.go`.
   mutating func nextRestartDelay(afterRunOf duration: Duration) -> Duration {

@@ -38,8 +38,8 @@ public struct DaemonFlags: Sendable, Equatable {
   public private(set) var resources: [GenericNodeResource] = []
   public private(set) var cpus: Int?
   public private(set) var memoryBytes: UInt64?
-  /// The extra settings that apply when the daemon runs as its own process on the user's machine; nil if it runs on a
-  /// lab node.
+  /// Settings for a daemon that runs as a separate process on the user's machine (`swarmlab dockerd`); nil for a daemon
+  /// on a simulated node.
   public var hosted: DaemonProcessSettings?
 
   public init() {}
@@ -110,7 +110,7 @@ public struct DaemonFlags: Sendable, Equatable {
     return flags
   }
 
-  /// Returns these flags with the settings that SIGHUP reloads taken from `other`.
+  /// Returns a copy of these flags in which the settings that can be reloaded with SIGHUP are taken from `other`.
   public func withReloadableSettings(from other: DaemonFlags) -> DaemonFlags {
     var flags = self
     flags.settings.copyReloadableSettings(from: other.settings)

@@ -33,8 +33,8 @@ extension Engine {
   /// The offset added to simulated PIDs so that they never match a real process on the user's machine.
   var pidOffset: Int { config.daemon.hosted == nil ? 0 : Engine.lastRealPID }
 
-  /// The PID of a real operating system process, held in reserve. The next container that starts reports this PID as
-  /// its own, after which the value is nil.
+  /// The PID of a real operating system process, which the next container to start will report as its own PID. That
+  /// start resets the value to nil.
   public var sparePID: Int? {
     get { memory.sparePID }
     set { memory.sparePID = newValue }

@@ -3,7 +3,8 @@ import SimBase
 import SimSockets
 import Workloads
 
-/// An engine's volatile state for the processes that run on the real Docker engine.
+/// Tracks the processes that this simulated engine runs on the real Docker engine, and the requests queued for them. It
+/// is lost in a crash.
 struct RealDockerProcessTracker: Sendable {
   var owners: SortedMap<RealProcessID, ContainerProcessKey> = [:]
   var actions: [RealDockerEngineRequest] = []
@@ -21,7 +22,8 @@ struct RealDockerProcessTracker: Sendable {
 /// SIGKILL ends the placeholder at once, without waiting for the real engine, so a hung real engine cannot block a
 /// node.
 extension Engine {
-  /// An idle simulated program. It is the placeholder for a process that actually runs on the real Docker engine.
+  /// A simulated program that does nothing. The engine runs it in place of a process that runs on the real Docker
+  /// engine.
   static let standIn = ResolvedCommand.program(Shared(SimulatedProgram(onStop: .none)))
 
   /// Whether any requests for the real Docker engine are waiting to be collected.
@@ -108,8 +110,7 @@ extension Engine {
     return true
   }
 
-  /// Ends a process that runs on the real Docker engine. Any later events that the real engine reports for it are
-  /// ignored.
+  /// Ends a process that runs on the real Docker engine. Later events for that process are ignored.
   mutating func endRealProcess(of owner: ContainerProcessKey) {
     guard let id = memory.real.process(of: owner) else { return }
     memory.real.owners[id] = nil

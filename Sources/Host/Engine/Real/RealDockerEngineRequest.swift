@@ -7,8 +7,9 @@ import Workloads
 /// gets a new random ID on every start.
 public typealias RealProcessID = ExecID
 
-/// A one-time request, such as start or exec, from a simulated engine to the real Docker engine. Persistent settings
-/// (paused state, limits and removal) are conveyed by `RealContainerDesiredState` instead.
+/// A request from a simulated engine to the real Docker engine to do something once, such as start a container. Lasting
+/// state, such as whether a container is paused or removed and what its limits are, is sent as
+/// `RealContainerDesiredState` instead.
 public enum RealDockerEngineRequest: Sendable {
   /// Looks up an image on the real Docker engine, pulling it if needed. The engine replies with `.fetched` or
   /// `.notFetched`.
@@ -60,8 +61,8 @@ public enum RealDockerEngineEvent: Sendable, Equatable {
   case wrote(RealProcessID, OutputStream, [UInt8])
   /// A process has ended.
   case exited(RealProcessID, code: Int32, isOutOfMemory: Bool)
-  /// A container on the real Docker engine performed a network action. For an incoming connection, an action that sends
-  /// zero bytes means "accepted" and a reset means "refused".
+  /// A container on the real Docker engine performed a network action. The container accepts an incoming connection by
+  /// sending zero bytes, and refuses one by resetting it.
   case performedNetworkAction(RealProcessID, NetworkProgramAction)
 }
 
