@@ -14,14 +14,14 @@ public struct FaultStormParameters: Sendable, Equatable, CustomStringConvertible
   public var requestShare: UInt64
   /// The percentage of the non-request steps that heal a fault instead of injecting one.
   public var healShare: UInt64
-  /// Whether updates mostly start new tasks before they stop old ones.
+  /// Whether most service updates use the `start-first` order, which starts a new task before stopping the old one.
   public var startsFirst: Bool
   /// Whether the fault test uses all fault types. If false, it only crashes nodes, cuts links, and changes services and
   /// nodes. If true, nodes also freeze, lose their disks, slow down, lose packets or leave, and the cluster's keys,
   /// certificates and autolock setting change.
   public var isWide: Bool
-  /// The numbers of the steps to run, starting at 1; nil to run all steps. A step that is not listed only lets time
-  /// pass. This list is used to reduce a failing run to fewer steps.
+  /// The 1-based numbers of the steps to run; nil to run all steps. During any other step, only the clock advances.
+  /// This list is used to reduce a failing test to fewer steps.
   public var only: [Int]?
 
   /// Draws a plan from the seed.

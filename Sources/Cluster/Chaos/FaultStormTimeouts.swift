@@ -4,11 +4,11 @@ import SwarmModel
 /// The timeouts, in virtual time, for service updates and for recovery in a randomized fault test. They grow with the
 /// number of nodes, because a rolling update of a global service takes longer on more nodes.
 enum FaultStormTimeouts {
-  /// The default timeouts allow for a rolling update with this many batches. A small cluster never needs more. Each
-  /// additional batch extends the timeouts.
+  /// The number of rolling update batches that fit within the default timeouts, which is enough for a small cluster.
+  /// The timeouts are extended for each batch beyond this number.
   private static let baseBatches: Int = 8
-  /// The number of seconds allowed for one batch of a rolling update. A batch waits up to two seconds and then stops
-  /// and starts a task. This value is twice the time that takes.
+  /// The timeout, in seconds, for one batch of a rolling update. This is twice the time that a batch needs to wait out
+  /// its delay of up to two seconds, stop a task and start another.
   private static let secondsPerBatch: Int64 = 8
 
   /// Returns how long an update may run before users consider it stuck and replace it.

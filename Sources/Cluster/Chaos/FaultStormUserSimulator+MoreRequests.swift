@@ -110,7 +110,7 @@ extension FaultStormUserSimulator {
 
   // MARK: Membership
 
-  /// Makes a random worker leave the swarm.
+  /// Makes a random worker leave the swarm. Returns a description for the log, or nil if no worker is running.
   private mutating func makeRandomWorkerLeave(in lab: inout Simulation, rng: inout SeededRNG) -> String? {
     let workers = lab.world.hosts.filter {
       lab.world[$0].isUp && lab.world[$0].certificateRole == .worker && !lab.world[$0].isManager

@@ -88,8 +88,8 @@ extension FaultStormUserSimulator {
 
   // MARK: Services
 
-  /// Returns the reason why a service cannot reach its desired state. Returns nil if the service can run, is not stuck
-  /// in an update, and restarts tasks that exit.
+  /// Returns the reason why a service cannot reach its desired state, or nil if it can. For example, its update may be
+  /// paused or stuck, or its tasks may not fit in the cluster.
   ///
   /// As in Docker, an update waits forever for a task that was deleted together with its node. Only another change to
   /// the spec ends that wait.

@@ -38,7 +38,8 @@ extension FaultStormUserSimulator {
     return action.map { "\($0) at \(lab.world[host].hostname)" }
   }
 
-  /// Kills, stops or removes a random running container.
+  /// Kills, stops or removes a random running container. Returns a description for the log, or nil if no container is
+  /// running.
   mutating func disruptRandomContainer(in lab: inout Simulation, rng: inout SeededRNG) -> String? {
     let busy = lab.world.hosts.filter { host in
       lab.world[host].isUp && lab.world[host].engine.containers.contains { $0.state.isRunning }
@@ -204,7 +205,8 @@ extension FaultStormUserSimulator {
     return "create \(name)"
   }
 
-  /// Requests the removal of a random network, secret or config, even if it is in use and will be refused.
+  /// Requests the removal of a random network, secret or config. The object may be in use, in which case the swarm
+  /// refuses the request.
   private mutating func removeNetworkSecretOrConfig(at host: HostID, in lab: inout Simulation, rng: inout SeededRNG)
     -> String?
   {

@@ -85,8 +85,8 @@ extension FaultStormUserSimulator {
 
   /// Returns the term and index of a manager's last Raft log entry.
   ///
-  /// The manager with the highest term and index is the best one to recover from. If any manager has every committed
-  /// entry, that manager does.
+  /// The manager with the highest term and index has the most complete log, so it is the best one to recover the swarm
+  /// from.
   private func lastLogPosition(of host: HostID, in world: World) -> (term: UInt64, index: UInt64) {
     guard let status = world[host].raftStatus else { return (0, 0) }
     return (world[host].logEntry(at: status.lastIndex)?.term ?? status.term, status.lastIndex)
@@ -132,12 +132,12 @@ extension FaultStormUserSimulator {
 
   // MARK: Services
 
-  /// Returns whether the service has a slot that the orchestrator counts as filled, although none of the slot's tasks
-  /// is desired to run and its last task would not be restarted.
+  /// Returns whether the service has a slot that the orchestrator counts as filled but that will never run a task. No
+  /// task in such a slot is desired to run, and its last task would not be restarted.
   ///
-  /// This happens when a service with the restart policy `none` is scaled down: the removed slot's old tasks keep it
-  /// counted as filled, even after the policy changes. The service then has enough slots but too few running tasks, and
-  /// each update leaves fewer running.
+  /// This happens when a service with the restart policy `none` is scaled down. The old tasks of the removed slot still
+  /// make it count as filled, even after the policy changes. The service then has enough slots but too few running
+  /// tasks, and each update reduces the number of running tasks further.
   ///
   /// Source: moby/swarmkit `manager/orchestrator/restart/restart.go` (`UpdatableTasksInSlot`).
   func hasOccupiedSlotWithNoRunnableTask(_ service: Service, in store: Store) -> Bool {
@@ -155,9 +155,9 @@ extension FaultStormUserSimulator {
   }
 
   /// Returns whether any slot of a replicated service has two tasks whose actual and desired states are both `running`.
+  /// This can happen because the updater removes only the tasks that existed when it began to update the slot.
   ///
-  /// Source: moby/swarmkit `manager/orchestrator/update/updater.go` (`updateTask`). That function removes only the
-  /// tasks that existed when it began.
+  /// Source: moby/swarmkit `manager/orchestrator/update/updater.go` (`updateTask`).
   func hasSlotWithTwoRunningTasks(_ service: Service, in store: Store) -> Bool {
     guard case .replicated = service.spec.value.mode else { return false }
     let running = store.tasks(of: service.id).map(\.value).filter {

@@ -34,8 +34,8 @@ extension Storm {
     return best
   }
 
-  /// Runs a randomized fault test and returns the name of the first violated invariant. Returns nil if the test passed.
-  /// Returns an empty string if the only failure was that the swarm did not recover.
+  /// Runs a randomized fault test and returns the name of the first violated invariant, or nil if the test passed.
+  /// Returns an empty string if no invariant was violated but the swarm did not recover.
   private static func runAndNameViolatedInvariant(_ plan: FaultStormParameters) throws(SwarmSetupError) -> String? {
     var storm = try Storm(plan)
     let report = storm.run()

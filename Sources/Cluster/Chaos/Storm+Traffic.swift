@@ -25,8 +25,8 @@ extension Storm {
       lab.startCommand(["curl", "-s", "-m", "5", "http://\(name)/"], at: .container(host, container.id)))
   }
 
-  /// Sends a test request to published port 8080 on each running node, and returns a message for each failure. A node
-  /// is skipped unless the tasks behind that port are listening.
+  /// Sends a test request to published port 8080 on each running node, and returns a message for each failure. Skips a
+  /// node if any task behind that port is not listening yet.
   mutating func probePublishedPortAndListFailures() -> [String] {
     var lost: [String] = []
     for host in lab.world.hosts where lab.world[host].isUp && lab.areAllBackendsListening(publishedPort: 8080, at: host)

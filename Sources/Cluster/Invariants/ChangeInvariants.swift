@@ -3,8 +3,8 @@ import SwarmManager
 import SwarmModel
 import SwarmStore
 
-/// Checks the invariants that a single change to the store can violate. Each change is checked against the store as it
-/// is at the end of the change's transaction.
+/// Checks the invariants that a single change to the store can violate. The checks see the store as it is after the
+/// whole transaction has been applied.
 extension SwarmInvariantCheckerState {
   func checkTaskEvent(_ event: StoreEvent, at now: Instant, into findings: inout CheckResults) {
     guard case .task(let old, let new?) = event else { return }
@@ -15,8 +15,10 @@ extension SwarmInvariantCheckerState {
     }
   }
 
-  /// Checks that a task's state transition is legal. The Raft log does not record which component wrote the change, so
-  /// the transition passes if any component may make it. The leader's own transaction checks the actual writer.
+  /// Checks that a task's state transition is legal.
+  ///
+  /// The Raft log does not record which component wrote a change, so a transition passes if any component is allowed to
+  /// make it. The leader checks the actual writer separately, in its store transaction.
   ///
   /// Source: moby/swarmkit `design/tla/Tasks.tla` (`Transitions`).
   private func checkTransition(from old: SwarmTask?, to new: SwarmTask, into findings: inout CheckResults) {
@@ -39,11 +41,12 @@ extension SwarmInvariantCheckerState {
     }
   }
 
-  /// Checks that a slot has at most one task that is desired to run, or no more than it had before the change.
+  /// Checks that a change did not add a surplus task to a slot. Only tasks that are desired to run are counted. A slot
+  /// may have one such task, or as many as it had before the change.
   ///
-  /// The exception is a `start-first` update, which may add one task for each spec version that it rolls out while the
-  /// slot has more than one task. Nothing else may add a task: a restart and a `stop-first` update both shut down the
-  /// task that they replace, and an update creates no task if the slot already has one with the new spec.
+  /// A `start-first` update is the only exception: it may add one task for each spec version that it rolls out while
+  /// the slot has several tasks. A restart or a `stop-first` update adds none, because it shuts down the task that it
+  /// replaces. No update creates a task in a slot that already has one with the new spec.
   mutating func checkSlotOccupancy(
     _ serviceSlot: ServiceSlot, previousTaskCount before: Int, createdTasks made: [TaskID],
     into findings: inout CheckResults
@@ -71,11 +74,12 @@ extension SwarmInvariantCheckerState {
     findings.broken.append((.slots, "\(serviceSlot.text) of \(tasks[0].serviceSpec.value.name): \(listed)"))
   }
 
-  /// Returns whether the updater may have created this task of a global service to replace a task that had ended. Such
-  /// a task may legally exist alongside a second replacement from the orchestrator.
+  /// Returns whether the updater may have created this global service task to replace a task that had ended. If so, the
+  /// node may legally have two tasks of the service for a while.
   ///
-  /// As in Docker, the updater acts on the state at its start. If the node changes before the updater reaches it, the
-  /// orchestrator also creates a task, which runs immediately. The node's next change removes the duplicate.
+  /// As in Docker, the updater works from the state that it read when the update began. If a node changes before the
+  /// updater reaches it, the orchestrator creates a replacement task too, and that task runs immediately. The duplicate
+  /// is removed when the node next changes.
   ///
   /// Source: moby/swarmkit `manager/orchestrator/update/updater.go` (`worker`),
   /// `manager/orchestrator/global/global.go`.
@@ -83,7 +87,7 @@ extension SwarmInvariantCheckerState {
     task.desiredState == .ready && task.serviceSpec.value.mode == .global
   }
 
-  /// Returns whether the update that created a task may have started it before stopping the old task.
+  /// Returns whether this task may have been created by an update or rollback with the `start-first` order.
   private func mayHaveBeenCreatedByStartFirstUpdate(_ task: SwarmTask) -> Bool {
     let spec = task.serviceSpec.value
     let update = spec.update?.order == .startFirst
@@ -98,9 +102,9 @@ extension SwarmInvariantCheckerState {
 
   /// Checks that the node assigned to a task passes the scheduler's filters.
   ///
-  /// The scheduler sees each node as it was when the scheduling pass began, so a recent earlier version of the node may
-  /// pass instead. The pass may have begun before the task's timestamp, because the scheduler first handles preassigned
-  /// tasks and waits for them to be committed.
+  /// The scheduler works from a snapshot of the nodes, so the check also accepts a recent earlier version of the node.
+  /// The snapshot can be older than the task's timestamp, because the scheduler first commits the tasks that already
+  /// have a node.
   ///
   /// Source: moby/swarmkit `manager/scheduler/filter.go`.
   private func checkPlacement(of task: SwarmTask, at now: Instant, into findings: inout CheckResults) {
@@ -118,7 +122,8 @@ extension SwarmInvariantCheckerState {
   }
 }
 
-/// The replicas and resources that a node's tasks use.
+/// The CPU, memory and generic resources that the tasks on one node reserve, and the number of a service's replicas on
+/// that node.
 private struct NodeResourceUsage {
   private var replicas = 0
   private var nanoCPUs: Int64 = 0

@@ -28,8 +28,8 @@ public enum ConvergenceChecker {
     return missing
   }
 
-  /// Describes a node's Raft state if the node is a manager without a leader or is changing roles. Returns nil for a
-  /// worker.
+  /// Describes a manager's Raft role, term, last log index and peers, or says that the manager is not a Raft member.
+  /// Returns nil for a worker.
   private static func raftSummary(of host: HostID, in world: World) -> String? {
     let node = world[host]
     guard let status = node.raftStatus else {
@@ -120,9 +120,10 @@ public enum ConvergenceChecker {
 
   /// Returns whether Docker would leave a task pending forever.
   ///
-  /// The scheduler never retries a task that found no node while its service had a newer version, and the updater does
-  /// not replace it if its task spec is unchanged. A rollback restores the service's version but does not requeue the
-  /// task. (A new leader's scheduler does retry it.)
+  /// This happens if the scheduler finds no node for a task whose spec version is older than its service's. The
+  /// scheduler then never retries the task. The updater does not replace it either, as long as the task spec is
+  /// unchanged. A rollback restores the service's version but does not requeue the task. Only a new leader's scheduler
+  /// retries it.
   ///
   /// Source: moby/swarmkit `manager/scheduler/scheduler.go` (`noSuitableNode`), `manager/orchestrator/task.go`
   /// (`IsTaskDirty`), `manager/orchestrator/update/updater.go` (`rollbackUpdate`).

@@ -64,9 +64,9 @@ public struct InvariantChecker: Sendable {
 
   /// Creates an invariant checker.
   ///
-  /// The checker periodically runs a full check of all nodes, called a sweep. If `sweepsAlways` is true, it sweeps
-  /// after every event, which should find no additional violations. It skips automatic sweeps while the number of nodes
-  /// and slots exceeds `sweepLimit`.
+  /// The checker periodically runs a full check of all nodes, called a sweep. If `sweepsAlways` is true, a sweep runs
+  /// after every event; the extra sweeps should find no additional violations. Automatic sweeps are skipped while the
+  /// swarm has more than `sweepLimit` nodes and service slots.
   public init(
     _ mode: ViolationPolicy = .collects, sweepsAlways: Bool = false, sweepLimit: Int = .max,
     sweepInterval: Duration = .seconds(1)

@@ -19,14 +19,14 @@ public enum Invariant: String, Sendable, CaseIterable {
   case taskMoves = "each move of a task is made by its owner"
   /// A task's node never changes once the task has been assigned.
   case taskNode = "a task's node never changes"
-  /// At most one task in a service slot has the desired state `running`. Each `start-first` update that is replacing
-  /// the task may add one more.
+  /// At most one task in a service slot has the desired state `running`. One more is allowed for each `start-first`
+  /// update in progress on that slot.
   case slots = "no two live tasks share a slot beyond what the update's order allows"
-  /// An address of a network belongs to one service, task or node.
+  /// Within a network, each IP address belongs to at most one service, task or node.
   case addresses = "addresses are unique in their network"
   /// A published port of the routing mesh belongs to one service.
   case publishedPorts = "a published port belongs to one service"
-  /// A host port of a node belongs to one task.
+  /// On each node, a host port is used by at most one task.
   case hostPorts = "no host port is used twice on a node"
   /// The scheduler assigns a task only to a node that is Ready and active, meets the task's constraints, has enough
   /// resources and is below the replica limit.

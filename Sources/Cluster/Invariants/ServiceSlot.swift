@@ -42,8 +42,8 @@ struct ServiceSlotOccupancy: Sendable {
   /// once at most one task in the slot has the desired state `running`.
   var overlaps: [OverlappingUpdate] = []
 
-  /// Identifies a service update that started a new task in a slot before stopping the old one. The new spec's version
-  /// cannot identify the update by itself, because a rollback may reuse a version.
+  /// Identifies a service update that started a new task in a slot before stopping the old one. A rollback may reuse a
+  /// spec version, so the identifier also records whether the update was a rollback.
   struct OverlappingUpdate: Equatable, Sendable {
     var version: UInt64
     var isRollback: Bool

@@ -7,8 +7,8 @@ extension SwarmInvariantCheckerState {
   /// Describes the slots that exceed the task history limit although the task reaper has had time to trim them.
   ///
   /// The reaper examines a slot only after a task is created in it, and forgets its pending work when the leader
-  /// changes. A slot is therefore reported only if its newest task was created under the current leader and the current
-  /// limit, and the leader has committed entries since then.
+  /// changes. A slot is therefore reported only under two conditions. Its newest task was created after the last change
+  /// of leader or limit, and the leader has committed entries since then.
   mutating func taskHistoryViolations(at now: Instant) -> [String] {
     var found: [String] = []
     var present = SortedMap<ServiceSlot, Bool>()
@@ -49,9 +49,10 @@ extension SwarmInvariantCheckerState {
     return max(Int(clamping: limit), 1)
   }
 
-  /// Returns whether the task reaper should already have deleted a slot's excess old tasks. Two conditions must hold.
-  /// The slot got a new task since the leader and the history limit last changed, and at most one of its tasks is
-  /// unfinished.
+  /// Returns whether the task reaper should already have deleted a slot's excess old tasks.
+  ///
+  /// This requires that at most one task in the slot is unfinished. The slot's newest task must also have been created
+  /// after both the last leader change and the last change to the history limit.
   private func shouldTaskHistoryBeTrimmed(in serviceSlot: ServiceSlot) -> Bool {
     let tasks = store.tasks(of: serviceSlot.service).lazy.map(\.value).filter { ServiceSlot(of: $0) == serviceSlot }
     guard let newest = tasks.map(\.meta.createdAt).max(), newest > max(leadingSince, limitSince) else {
@@ -84,7 +85,8 @@ extension SwarmInvariantCheckerState {
   }
 }
 
-/// The time and commit count at which a slot was first seen to exceed the history limit.
+/// The moment at which the checker first saw a service slot exceed the task history limit: the time, and the number of
+/// commits until then.
 struct TaskHistoryOverflowStart: Sendable {
   var since: Instant
   var commits: Int

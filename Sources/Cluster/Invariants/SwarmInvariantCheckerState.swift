@@ -49,8 +49,8 @@ struct SwarmInvariantCheckerState: Sendable {
   /// Recently replaced versions of each node object, with the time at which each was replaced. They are kept because
   /// the scheduler may have placed a task using an outdated version.
   private(set) var nodeVersions = SortedMap<NodeID, [(until: Instant, node: Shared<Node>)]>()
-  /// Counts, for each pair of node and secret, the node's unfinished tasks that use the secret. An entry of 0 is kept
-  /// to show that the node needed the secret earlier.
+  /// For each node and secret, the number of unfinished tasks on that node that use the secret. A count of 0 is kept as
+  /// evidence that the node once needed the secret.
   private var secretUses = SortedMap<NodeSecretIDPair, Int>()
   var needlessSince = SortedMap<NodeSecretIDPair, Instant>()
   private var everMade = SortedMap<SwarmObjectID, Bool>()
@@ -65,11 +65,10 @@ struct SwarmInvariantCheckerState: Sendable {
   static let retainedEntryCount: UInt64 = 20_000
   /// How long a node that can be reached may keep a secret that it no longer needs.
   static let secretGracePeriod = Duration.seconds(60)
-  /// Returns the longest time that the scheduler can spend on tasks that already have a node, at the start of a
-  /// scheduling pass. `commitTime` is the duration of one Raft commit.
+  /// Returns an upper bound on the time that a scheduling pass spends on tasks that already have a node. `commitTime`
+  /// is the duration of one Raft commit.
   ///
-  /// The scheduler first waits for each other component of the leader to commit a write. It then waits for its own
-  /// commit.
+  /// The bound allows for one commit by each of the leader's other components, followed by the scheduler's own commit.
   static func maxTimeForPreassignedTasks(commitTime: Duration) -> Duration { .milliseconds(500) + commitTime * 8 }
   /// How long the checker keeps a replaced version of a node object. A scheduling decision based on that version is
   /// always committed within this time.

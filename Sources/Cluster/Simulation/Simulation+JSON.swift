@@ -35,7 +35,7 @@ extension Simulation {
     JSONResponse(try send(Simulation.makeRequest(method, path, body), to: host, timeout: timeout))
   }
 
-  /// The machine that is the swarm's current Raft leader. If several machines are leading, as with several swarms, this
-  /// is the first of them.
+  /// The machine that is the current Raft leader. If there are several leaders, for example in separate swarms, this is
+  /// the first one.
   public var leader: HostID? { world.hosts.first { world[$0].isLeading } }
 }

@@ -57,8 +57,8 @@ struct UnverifiedWriteRequest: Sendable {
     }
   }
 
-  /// Parses the ID of a swarm object. Returns nil for a node-local network, because such a network is not in the
-  /// swarm's store. Its ID is recognized by being longer than a swarm ID.
+  /// Parses the ID of a swarm object. Returns nil for a node-local network, which is not in the swarm's store. The ID
+  /// of a node-local network is longer than a swarm ID.
   private static func parseObjectID(collection: String, id: String) -> SwarmObjectID? {
     switch collection {
     case "services": ServiceID(id).map(SwarmObjectID.service)

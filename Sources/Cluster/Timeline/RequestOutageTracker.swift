@@ -16,8 +16,8 @@ struct RequestPathAndOutcome: Sendable, Comparable {
   var from = "outside"
   var to = ""
   var network = ""
-  /// The node from which the request was sent. The next two properties are the node whose port was contacted and the
-  /// node that answered.
+  /// The node from which the request was sent. The two properties below name the node that the request was addressed to
+  /// and the node that answered it.
   var fromNode = ""
   var via = ""
   var toNode = ""
@@ -41,7 +41,7 @@ struct RequestPathAndOutcome: Sendable, Comparable {
 struct RequestOutageTracker: Sendable {
   private struct Outage: Sendable {
     var lastFailure: Instant
-    /// The ID of the target service, if the target is a service.
+    /// The ID of the service that the failing requests were sent to. Empty if they were not sent to a service.
     var about: [String]
     var isAnsweredSince: Bool = false
   }

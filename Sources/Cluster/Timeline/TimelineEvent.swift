@@ -4,8 +4,8 @@ import SimBase
 /// An event on the dashboard's timeline. It has a sentence that says what happened, and references to the events that
 /// caused it.
 ///
-/// A cause is referenced by a key, and is the most recent earlier event with that key. A recording that starts in the
-/// middle of a run may therefore refer to causes that it does not contain. Those references resolve once the earlier
+/// Each reference is a key, and points to the most recent earlier event with that key. A recording that starts in the
+/// middle of a run may therefore refer to events that it does not contain. Those references resolve once the earlier
 /// events are prepended.
 struct TimelineEvent: Sendable {
   /// The category of a timeline event. Events of the first four categories get a marker on the dashboard's timeline. An
@@ -71,7 +71,8 @@ extension [TimelineEvent] {
 }
 
 extension [String] {
-  /// The strings as an English list, `a, b and c`. A long list ends with a count of the rest.
+  /// The strings joined as an English list, such as `a, b and c`. A list of more than six shows the first five and then
+  /// the number of remaining items.
   package var englishList: String {
     let named = count > 6 ? prefix(5) + ["\(count - 5) more"] : self
     guard let last = named.last, count > 1 else { return joined() }

@@ -2,15 +2,15 @@ import Engine
 import SimBase
 import SimKernel
 
-/// Tracks which of the lab's machines are containers on the simulated client machine (the "laptop"), and which machines
-/// were added after the lab was created.
+/// Records which container represents each lab machine, and which machines were added after the lab was created.
 ///
-/// The laptop is the first machine added, on the first request to its engine. The lab's initial machines then appear
-/// there as containers that have been running all along.
+/// The containers run on a simulated client machine, called the "laptop". The laptop is created on the first request to
+/// its engine, and is the first added machine. The lab's initial machines then appear on it as containers that are
+/// already running.
 struct LabMachineRoster: Sendable, Equatable {
   /// The machines added after creation, in order of host ID. Their IDs follow those of the plan's nodes.
   var added: [WorldConfiguration.NodePlan] = []
-  /// Maps each node container on the laptop to its machine.
+  /// Maps each container that represents a lab machine to the host ID of that machine.
   var machines = SortedMap<ContainerID, HostID>()
   /// Machines that the user has switched off.
   var off: [HostID] = []

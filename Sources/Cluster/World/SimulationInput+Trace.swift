@@ -13,8 +13,8 @@ extension SimulationInput {
   /// ignore these headers.
   private static let transportHeaders: [String] = ["host", "user-agent"]
 
-  /// Hashes the part of this input that contributes to `World.replayHash`. That hash is saved in lab journals on disk,
-  /// so this algorithm must never change.
+  /// Adds the input's payload, such as a request's path and body, to the hash behind `World.replayHash`. That hash is
+  /// saved in lab journals on disk, so this algorithm must never change.
   func mixPayload(into hasher: inout TraceHasher) {
     switch self {
     case .request(_, _, let request):
@@ -124,7 +124,8 @@ extension RealDockerEngineEvent {
 }
 
 extension NetworkProgramAction {
-  /// Hashes the network actions that a real container's packets can cause.
+  /// Adds this action to the trace hash. Only the kinds of action that a container on a real Docker engine can trigger
+  /// are hashed; the others are ignored.
   fileprivate func mix(into hasher: inout TraceHasher) {
     switch self {
     case .resolve(let question): hasher.mixEnumCase("resolve \(question.name)")

@@ -21,7 +21,7 @@ public enum SimulationInput: Sendable {
   case connect(RequestID, from: TrafficOrigin, to: SocketAddress, over: TransportProtocol = .tcp)
   /// A user runs a network command, such as `curl` or `ping`, directly on a machine.
   case run(RequestID, at: TrafficOrigin, [String])
-  /// A fault or remedy is applied. A fault with a duration is healed automatically when that expires.
+  /// Applies a fault or a remedy. If a duration is given, the fault is healed automatically after that time.
   case fault(Fault, for: Duration? = nil, selectors: [String] = [])
   /// A lifecycle event of a node that runs as a `dockerd` on the user's machine.
   case daemon(HostID, DaemonEvent)
@@ -30,7 +30,8 @@ public enum SimulationInput: Sendable {
   /// A shell command in a lab file or in the dashboard has changed a node's files.
   case files(HostID, FileTreeChanges)
 
-  /// The node that a new API request or a real engine's report is addressed to; nil for other inputs.
+  /// The node that this input is addressed to. Nil unless the input is a new API request or an event from a real Docker
+  /// engine.
   var host: HostID? {
     switch self {
     case .request(_, let node, _), .real(let node, _): node

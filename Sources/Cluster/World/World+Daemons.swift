@@ -6,7 +6,8 @@ import SwarmNode
 
 /// A lifecycle event of a node that runs as a `dockerd` on the user's machine.
 public enum DaemonEvent: Sendable {
-  /// The daemon starts from this disk, either as a new machine or under its previous host ID.
+  /// The daemon has started with these flags and this persisted state. It is either a new machine or one that restarts
+  /// under its previous host ID.
   case started(hostname: String, DaemonFlags, PersistedNodeState)
   /// The daemon receives a notification from the real machine.
   case hostEvent(DockerdHostEvent)

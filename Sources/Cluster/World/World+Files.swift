@@ -6,14 +6,16 @@ import SimBase
 import SimKernel
 import SwarmNode
 
-/// Synchronizes a node's files with their read-only copies, called views. Shells, the editor and the node's container
-/// on the simulated client machine (used by `docker exec` and `docker cp`) each get a view, and send their writes to
-/// `applyFileChanges(_:to:)`. A stale view therefore cannot change the node.
+/// Synchronizes a node's files with read-only copies of them, called views.
 ///
-/// The swarm state and volumes under `/var/lib/docker` are expensive to render, so a container's view includes them
-/// only while a process may read them.
+/// Shells and the editor each get a view. So does the container that represents the node, for `docker exec` and `docker
+/// cp`. All writes go through `applyFileChanges(_:to:)`, so a stale view cannot change the node.
+///
+/// The swarm state and volumes under `/var/lib/docker` are expensive to generate. A container's view includes them only
+/// while a process may read them.
 extension World {
-  /// Returns a view of a node's files, even while the node is down. The view is cached until the files change.
+  /// Returns a node's files as a shell on that node would see them. Works even while the node is down. The result is
+  /// cached until the files change.
   public mutating func files(of host: HostID) -> FileTree {
     let disk = self[host].persistedState
     if let known = shownFiles[host], disk.hasSameVisibleFiles(as: known.disk) { return known.files }
@@ -74,10 +76,10 @@ extension World {
     }
   }
 
-  /// Moves an outdated copy of a node's swarm state out of the way, and records a notice for the user.
+  /// Moves an outdated copy of a node's swarm state to a backup path, and records a notice for the user.
   ///
-  /// Older versions of swarmlab (lab folder format 5) could leave such a copy in the volume of the container that
-  /// represents the node. See `SwarmNode.setAsideStaleSwarmState`.
+  /// Older versions of swarmlab, which wrote lab folder format 5, could leave such a copy in the volume of the node's
+  /// container. See `SwarmNode.setAsideStaleSwarmState`.
   mutating func setAsideStaleSwarmState(of host: HostID, in container: ContainerID) {
     guard let copy = nodeSlots[laptop].node.modifyFilesOnEngineDisk({ $0.extractLegacyDataRootCopy(of: container) }),
       let path = nodeSlots[host].node.setAsideStaleCopyReturningPath(copy, at: now)

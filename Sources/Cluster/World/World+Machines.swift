@@ -65,8 +65,8 @@ extension World {
     }
   }
 
-  /// Starts or stops a machine's container after the machine itself has started or stopped, for example because of a
-  /// fault. That container represents the machine on the simulated client machine.
+  /// Starts or stops the container that represents a machine, so that the container matches the machine's state. Called
+  /// after the machine has started or stopped, for example because of a fault.
   mutating func updateLaptopContainer(of host: HostID, isUp: Bool) {
     guard hasLaptop, let container = fleet.container(of: host) else { return }
     let now = now
@@ -81,8 +81,8 @@ extension World {
     }
   }
 
-  /// Pauses or unpauses a machine's container after the machine was frozen or thawed. That container represents the
-  /// machine on the simulated client machine.
+  /// Pauses the container that represents a machine after the machine was frozen, or unpauses it after the machine was
+  /// thawed.
   mutating func updateLaptopContainer(of host: HostID, isFrozen: Bool) {
     guard hasLaptop, let container = fleet.container(of: host) else { return }
     let now = now
@@ -111,7 +111,7 @@ extension World {
     }
   }
 
-  /// Applies the oldest queued node container event to its machine.
+  /// Takes the oldest queued event of a container that represents a lab machine, and applies the event to that machine.
   mutating func applyNextMachineLifecycleEvent() {
     if machineEvents.isEmpty { return }
     let news = machineEvents.removeFirst()

@@ -8,7 +8,8 @@ import SwarmNode
 
 /// Starts, stops, crashes and freezes machines.
 extension World {
-  /// Restores the faults of a persisted world, and starts the machines that are not meant to stay down.
+  /// Restores the saved faults after a lab restart. Then starts every machine, except those that a fault keeps down or
+  /// that the user has switched off.
   mutating func restoreFaultsAndBoot(_ savedFaults: ActiveFaultTable) {
     faults = savedFaults
     for active in faults.active {
@@ -74,7 +75,7 @@ extension World {
   /// Returns whether a machine is powered on, even if its engine is not running.
   public func isPoweredOn(_ host: HostID) -> Bool { self[host].isUp || nodeSlots[host].runsWithoutEngine }
 
-  /// Powers a machine on. Also marks its container on the simulated client machine as running.
+  /// Powers a machine on, and marks the container that represents the machine as running.
   mutating func boot(_ host: HostID) {
     if nodeSlots[host].isStopping { finishGracefulStop(of: host) }
     if nodeSlots[host].node.isUp { return }
@@ -83,7 +84,8 @@ extension World {
     updateLaptopContainer(of: host, isUp: true)
   }
 
-  /// Starts a machine, or only its engine, from its disk. If the engine fails to start, the machine runs without it.
+  /// Boots a machine from its disk. If the machine is already on, starts only its Docker engine. If the engine fails to
+  /// start, the machine stays on without it.
   mutating func startMachine(_ host: HostID) {
     let flags = plan.nodes[host.index].daemon
     if host != laptop, flags.hosted == nil {

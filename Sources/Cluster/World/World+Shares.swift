@@ -33,8 +33,8 @@ extension World {
     nodeSlots[host].node.modifyFilesOnEngineDisk { $0[mountedShare: volume] = files }
   }
 
-  /// Uploads a node's writes on NFS and SMB volumes to the file servers. Can also download what other nodes have
-  /// written to those volumes.
+  /// Uploads a node's writes on NFS and SMB volumes to the file servers, and fetches the servers' current files. A
+  /// volume without local writes is skipped unless `fetching` is true.
   mutating func uploadShareVolumeWrites(of host: HostID, alsoDownloading fetching: Bool) {
     for index in shareMounts.indices.reversed() where shareMounts[index].host == host {
       var mount = shareMounts[index]

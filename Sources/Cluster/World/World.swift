@@ -9,8 +9,9 @@ import SwarmNode
 
 /// The whole simulated lab as one value: clock, event queue, network, nodes and requests in flight.
 ///
-/// It changes only when it accepts an input, or when the run loop passes the next event to the node that owns it. Equal
-/// seeds, plans and timed inputs give equal runs. A copy is a snapshot that can run independently of the original.
+/// The value changes only when it accepts an input or handles the next queued event. Two runs are identical if they
+/// have the same seed, the same configuration and the same inputs at the same times. A copy is a snapshot that can run
+/// independently of the original.
 public struct World: Sendable {
   /// An entry in the world's event queue.
   enum SimulationEvent: BitwiseCopyable, Sendable {
@@ -23,7 +24,8 @@ public struct World: Sendable {
     case synced(HostID, records: UInt32, boot: UInt32)
     /// A fault's duration expires.
     case faultEnds(FaultID)
-    /// A node takes the next step of its graceful stop, unless it has died since.
+    /// A node takes the next step of its graceful shutdown. The event is ignored if the node has crashed since the
+    /// event was scheduled.
     case stopping(HostID, boot: UInt32)
     /// An application traffic event.
     case traffic(TrafficEvent)
@@ -46,8 +48,8 @@ public struct World: Sendable {
   /// that have not changed.
   struct NodeSlots: Sendable {
     private var places: [CopyOnWriteBox<NodeSlot>] = []
-    /// The nodes modified since `drainModifiedHosts()` was last called, ordered by first modification. The `isTouched`
-    /// array has a flag for each of these nodes.
+    /// The nodes modified since the last call of `drainModifiedHosts()`, in the order of their first modification. A
+    /// node is listed here exactly when its `isTouched` flag is set.
     private var touched: [HostID] = []
     private var isTouched: [Bool] = []
 
@@ -99,11 +101,11 @@ public struct World: Sendable {
     /// Whether the machine stays powered on while its Docker engine is stopped. This is also true while the engine is
     /// still stopping.
     var runsWithoutEngine: Bool = false
-    /// Whether the container that represents this node was connected to or disconnected from a network while the node
-    /// was off.
+    /// Whether `docker network connect` or `disconnect` was run on this node's container while the node was off. The
+    /// node may then need a new IP address when it starts.
     var isRewired: Bool = false
-    /// The node's files at the time when they were last copied into its container. That container represents the node
-    /// on the simulated client machine. Nil if the node has no such container.
+    /// The node's files as they were last copied into the container that represents the node. Nil if the node has no
+    /// such container.
     var filesInView: FileTree?
   }
 
@@ -118,7 +120,7 @@ public struct World: Sendable {
   public internal(set) var forcedClusters: Int = 0
   private var last: SimulationEvent?
 
-  /// The plan that the world was created from, plus the machines added since.
+  /// The configuration that this simulation was created from, extended with the machines that were added later.
   public internal(set) var plan: WorldConfiguration
   /// The existing nodes, in the plan's order.
   public internal(set) var hosts: [HostID]
@@ -129,11 +131,11 @@ public struct World: Sendable {
   /// A counter that changes whenever Docker commands on the simulated client machine add, remove, start or stop a lab
   /// machine.
   public internal(set) var fleetRevision = 0
-  /// Events that have not been handled yet from the containers that represent lab machines. Those containers run on the
-  /// simulated client machine.
+  /// The queue of unhandled lifecycle events, such as start and stop, from the containers that represent lab machines.
   var machineEvents: [MachineLifecycleEvent] = []
   var nodeCommands: SortedMap<Int, NodeAdminCommand> = [:]
-  /// The cached file view of each node, with the disk that it was built from.
+  /// A cache of each node's files as a shell sees them. Each entry also holds the disk state from which the files were
+  /// computed.
   var shownFiles: SortedMap<HostID, (files: FileTree, disk: PersistedNodeState)> = [:]
   /// Messages for the user about how disks written by an earlier version were migrated.
   public internal(set) var migrationNotices: [String] = []
@@ -142,8 +144,9 @@ public struct World: Sendable {
   public internal(set) var faults = ActiveFaultTable()
   /// The number of messages that each active fault has affected.
   ///
-  /// For some faults, the network does the counting. The value is then an offset: the network's count when the fault
-  /// began, negated. Add the network's current count to get the number of affected messages.
+  /// For faults that block or lose packets, the network keeps the count. The value stored here is then the negative of
+  /// the network's count when the fault began. Adding the network's current count gives the number of affected
+  /// messages.
   var faultHits: SortedMap<FaultID, Int> = [:]
   /// The number of faults that had an effect on the cluster before they were healed.
   public internal(set) var effectiveFaults: Int = 0
@@ -164,7 +167,7 @@ public struct World: Sendable {
   private var outputs: [EngineResponsePart] = []
   var realActions: [(host: HostID, order: RealDockerEngineRequest)] = []
   private var hasher = TraceHasher()
-  /// Hashes the parts of each simulation input that the main trace hasher, `hasher`, leaves out.
+  /// A second hash of the simulation's inputs. It covers the input fields that the main trace hash, `hasher`, omits.
   private var inputHasher: TraceHasher = TraceHasher()
 
   /// Creates a world of freshly booted machines: new ones that are in no swarm, or those of a persisted world.
@@ -248,8 +251,8 @@ public struct World: Sendable {
   public var nextEventAt: Instant? { queue.nextInstant }
   /// The hash of the run so far: every input, event and output.
   public var traceHash: UInt64 { wholeHasher.digest }
-  /// A hash that lets a replay detect that it has diverged from the original run. It covers part of the simulation's
-  /// event trace, and the journal stores it with each input.
+  /// A hash of part of the simulation's event trace. The journal stores this hash with each input, so that a replay can
+  /// detect when it diverges from the original run.
   public var replayHash: UInt64 { hasher.digest }
   /// The trace hash as sixteen hexadecimal digits.
   public var traceHex: String { wholeHasher.hex }
@@ -274,7 +277,7 @@ public struct World: Sendable {
   }
   /// Returns a copy of a node.
   public func node(_ host: HostID) -> SwarmNode { nodeSlots[host].node }
-  /// Borrows a node, so that reading one field does not copy the whole node.
+  /// Gives read-only access to a node without copying it.
   public subscript(host: HostID) -> SwarmNode { _read { yield nodeSlots[host].node } }
   /// Returns the node with this name; nil if there is none.
   public func host(named name: String) -> HostID? { hosts.first { plan.nodes[$0.index].name == name } }
@@ -497,7 +500,7 @@ public struct World: Sendable {
     scheduleWakeUp(of: host, cause: cause)
   }
 
-  /// Runs `body` on a node and lets the node queue network operations meanwhile. Then performs the queued operations.
+  /// Runs `body` on a node, and then performs the socket operations that the node queued while `body` ran.
   @discardableResult
   mutating func withNodeAttachedToNetwork<Result>(_ host: HostID, _ body: (inout NodeSlot) -> Result) -> Result {
     network.copyConnectionCounter(to: &nodeSlots[host].node.uplink)
@@ -536,8 +539,8 @@ public struct World: Sendable {
     if output.request.isGuest { forwardResponseToProgram(output) } else { outputs.append(output) }
   }
 
-  /// Queues an output for an external client, such as the output of a network command, that is not a response to an
-  /// Engine API request.
+  /// Queues output for an external client that does not come from the Engine API. An example is the output of a network
+  /// command.
   mutating func emitNonEngineOutput(_ output: EngineResponsePart) {
     output.mix(into: &hasher)
     outputs.append(output)

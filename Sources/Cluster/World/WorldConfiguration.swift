@@ -33,7 +33,7 @@ public struct WorldConfiguration: Sendable {
   public var nodes: [NodePlan]
   /// The one-way latency of a link.
   public var linkLatency = Duration.microseconds(50)
-  /// How much a link's latency varies in either direction.
+  /// The maximum random amount by which a link's latency is above or below `linkLatency`.
   public var linkJitter = Duration.microseconds(10)
   /// How long a disk sync takes.
   public var diskSync = Duration.microseconds(20)

@@ -16,7 +16,8 @@ package enum BuiltInLabs {
       .map { String(decoding: $0.dropFirst(2), as: UTF8.self) } ?? name
   }
 
-  /// Resolves a lesson's file name from `101`, `001.ko`, `101-losing-a-quorum` or `labs/101-losing-a-quorum.lab.md`.
+  /// Returns the file name of the built-in lesson that a user refers to; nil if there is none. Accepted forms include
+  /// `101`, `001.ko`, `101-losing-a-quorum` and `labs/101-losing-a-quorum.lab.md`.
   package static func resolveFileName(of lessonReference: String) -> String? {
     names.first { name in
       guard name.hasSuffix(".lab.md") else { return [name, "labs/" + name].contains(lessonReference) }

@@ -2,11 +2,12 @@ import CEmbeddedFiles
 
 /// The files that are compiled into the binary, by file name.
 public enum EmbeddedFiles {
-  /// The lessons and tutorials of `labs/`, `dind.backend.yml` and `docker-compose.lab.yml`.
+  /// The embedded lab files by name: the lessons and tutorials in the `labs/` folder, plus the files `dind.backend.yml`
+  /// and `docker-compose.lab.yml`.
   public static let labs: [String: String] = loadFiles(embedded_labs())
   /// The dashboard's HTML, styles and scripts.
   public static let dashboard: [String: String] = loadFiles(embedded_dashboard())
-  /// What experiments know of common images, as YAML.
+  /// The YAML catalog that describes common container images for use in experiments.
   public static let imageCatalog: String = String(cString: embedded_image_catalog())
 
   private static func loadFiles(_ list: UnsafePointer<EmbeddedFile>) -> [String: String] {

@@ -7,15 +7,15 @@ import OSSupport
 /// does not fit in the socket and the channel's 1 MB buffer is buffered on disk. A client that leaves more than
 /// `LabServer.unreadLimit` there is disconnected.
 package final class ConnectionOutputQueue {
-  /// The server stops reading from a client while more than this many bytes of output are buffered for it. Reading on
-  /// would make the buffer grow further if the container echoes its input, as `cat` does.
+  /// The number of buffered output bytes above which the server stops reading from a client. Otherwise a container that
+  /// echoes its input, such as `cat`, would make the buffer keep growing.
   private static let readPauseThresholdBytes = 16 << 20
   private static let chunkBytes = 256 << 10
 
   private let channel: any Channel
-  /// The pipeline position from which output is written; nil for the end of the pipeline.
+  /// The handler context through which output is written; nil to write through the whole channel pipeline.
   ///
-  /// An earlier position is used to bypass handlers that do not accept raw bytes, such as a WebSocket encoder.
+  /// Writing through a context bypasses the handlers that do not accept raw bytes, such as a WebSocket encoder.
   var origin: ChannelHandlerContext?
   private let folder: String
   private let limit: Int

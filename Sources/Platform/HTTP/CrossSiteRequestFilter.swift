@@ -2,16 +2,18 @@ import NIOHTTP1
 
 /// Rejects requests that web pages send to a lab's loopback ports.
 ///
-/// A page could otherwise make a browser start a container, in two ways. Each shows in a header that a page cannot
-/// forge. A cross-site request names the site in `Origin`, or has `Sec-Fetch-Site: cross-site` if there is no `Origin`
-/// (images, links). With DNS rebinding, `Host` is the page's own name. So `Host` must be a name that no website can
-/// have, or an IP address, which cannot be rebound.
+/// Without this filter, a web page could make the user's browser start a container. Two attacks are detected, each by a
+/// header that a page cannot forge.
 ///
-/// Other clients are accepted with no `Host`, with any IP address, or with the placeholder names that Docker's clients
-/// use.
+/// A cross-site request names the page's site in `Origin`. Images and links send no `Origin`, but send `Sec-Fetch-Site:
+/// cross-site`.
 ///
-/// Source: RFC 6454 (Origin); W3C Fetch Metadata Request Headers; docker/cli `cli/connhelper` (`docker.example.com`, behind
-/// `ssh://`), moby/moby `client/client.go` (`api.moby.localhost`).
+/// A DNS rebinding request has the page's own name in `Host`. The filter therefore accepts a `Host` only if it is an IP
+/// address or a name that no website can have, such as the placeholder names that Docker's clients use. A request
+/// without `Host` is accepted too.
+///
+/// Source: RFC 6454 (Origin); W3C Fetch Metadata Request Headers; docker/cli `cli/connhelper` (`docker.example.com`,
+/// behind `ssh://`), moby/moby `client/client.go` (`api.moby.localhost`).
 package struct CrossSiteRequestFilter: Sendable {
   /// The names of the lab's nodes. They are accepted as host names, because users may map them to the listeners'
   /// addresses.

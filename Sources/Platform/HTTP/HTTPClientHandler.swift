@@ -22,7 +22,8 @@ package final class HTTPClientHandler: ChannelDuplexHandler {
   private var awaitsHead: Bool = false
   private var isKeepAlive: Bool = false
 
-  /// Adds this handler, with NIO's encoder and decoder, to the channel's pipeline.
+  /// Creates the handler and adds it to the channel's pipeline, together with NIO's HTTP encoder and decoder. They are
+  /// inserted before `reader`, or at the end if `reader` is nil.
   package init(on channel: any Channel, before reader: (any ChannelHandler)? = nil) throws {
     let pipeline = channel.pipeline.syncOperations
     var configuration = HTTPRequestEncoder.Configuration()

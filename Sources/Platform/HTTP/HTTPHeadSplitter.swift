@@ -1,9 +1,11 @@
 import NIOCore
 
-/// A channel handler that separates an HTTP message's head from the raw bytes that follow it in a hijack or tunnel.
+/// A channel handler that separates an HTTP message's head from the raw bytes that follow it on a hijacked or tunnelled
+/// connection.
 ///
-/// The handler sits in front of the HTTP decoder and feeds it line by line, so that the decoder holds nothing past the
-/// head when `bypass` is set. The decoder would drop such bytes if the peer closed right after sending them.
+/// The handler passes input to the HTTP decoder one line at a time. The decoder therefore never buffers bytes that come
+/// after the head, and `bypass` receives all of them. If the decoder buffered those bytes, they would be lost when the
+/// peer closed right after sending them.
 package final class HTTPHeadSplitter: ChannelInboundHandler {
   package typealias InboundIn = ByteBuffer
   package typealias InboundOut = ByteBuffer

@@ -15,7 +15,8 @@ package final class TLSHandler: ChannelDuplexHandler {
   package typealias OutboundOut = ByteBuffer
 
   private let session: Result<TLSSession, TLSError>
-  /// Buffers the first five bytes, which distinguish TLS from plain HTTP; nil afterwards.
+  /// The first five bytes from the client, which show whether it speaks TLS or plain HTTP. Nil once that has been
+  /// decided.
   private var beginning: ByteBuffer? = ByteBuffer()
   /// Whether further input is discarded.
   private var isDiscardingInput = false

@@ -34,7 +34,7 @@ public enum LabError: Error, Sendable, Equatable {
   case laterFormat(String, Int)
   /// The server exited before it was ready; `lastOutput` is the last text that it printed.
   case serverEnded(lab: String, lastOutput: String)
-  /// The server was stopped from outside before it was ready.
+  /// Another process stopped the lab server before the server had finished starting.
   case endedWhileStarting(String)
   /// The user pressed ^C; the message describes the resulting state.
   case interrupted(String)
@@ -115,8 +115,8 @@ extension LabError: CustomStringConvertible {
     }
   }
 
-  /// Converts a path to an absolute one for use in an error message. The lab server's own paths are relative to the
-  /// lab's folder.
+  /// Returns a path as it should appear in an error message. A path that starts with `./` is made absolute, because the
+  /// lab server runs in the lab's folder and not in the user's working directory.
   private func displayPath(_ path: String) -> String { path.hasPrefix("./") ? Files.absolutePath(path) : path }
 
   /// Returns advice for a file system error.

@@ -1,6 +1,7 @@
 /// The default lab name and the rules for valid names.
 public enum LabNameRules {
-  /// The default lab name. Inside `swarmlab shell`, it is that shell's lab.
+  /// The lab name that is used when none is given: the value of `SWARMLAB_LAB`, which `swarmlab shell` sets, or else
+  /// `lab`.
   public static let standard: String = CurrentProcess.environmentVariable(named: "SWARMLAB_LAB") ?? "lab"
 
   /// Throws unless a lab or node name is valid as a folder name, a socket name and a hostname.

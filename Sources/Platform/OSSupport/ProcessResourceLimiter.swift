@@ -16,12 +16,11 @@ package enum ProcessResourceLimiter {
   private static let memoryLimit: Atomic<Int> = Atomic(.max)
   /// The PID of the parent process if this process must exit together with its parent; otherwise 0.
   private static let parent: Atomic<Int32> = Atomic(0)
-  /// The minimum wall-clock time, in nanoseconds, over which the process may use one slice of CPU time. This ratio
-  /// enforces the CPU limit.
+  /// The minimum wall-clock time, in nanoseconds, between two CPU timer signals. If the process uses up its slice of
+  /// CPU time sooner, it sleeps to stay within the CPU limit.
   private static let slicePeriod: Atomic<Int64> = Atomic(0)
   private static let allowedLead: Atomic<Int64> = Atomic(0)
-  /// The time on the monotonic clock until which the process must wait so that its CPU use so far stays within the
-  /// limit.
+  /// The monotonic clock time until which the process must sleep to keep its average CPU use within the limit.
   private static let earnedAt: Atomic<Int64> = Atomic(0)
 
   /// Starts enforcing the memory and CPU limits. The first `burstSeconds` of CPU time may be used at full speed.

@@ -135,10 +135,10 @@ extension Availability {
 }
 
 extension UpdateStatus {
-  /// A reference to the timeline event that reports the task failure that stopped this update. Empty if no task stopped
-  /// the update.
+  /// References the timeline event of the failed task that stopped this update. Empty if the update was not stopped by
+  /// a task.
   ///
-  /// The task is identified by its ID, which is the last word of Docker's status message.
+  /// The task's ID is taken from the last word of Docker's status message.
   fileprivate var failedTaskKeys: [TimelineEvent.CauseKey] {
     message.split(separator: " ").suffix(1).compactMap { TaskID(String($0)) }.map { .init(.end, $0) }
   }

@@ -10,7 +10,7 @@ struct NodeAdminCommand: Sendable {
   let name: String
   let arguments: [String]
   let host: HostID
-  /// The point from which the command resumes after it has paused to wait. Nil if the command has not paused yet.
+  /// The number of the step at which the command continues after waiting. Nil if the command has not had to wait yet.
   var progress: Int?
 
   init(_ tokens: [String], on host: HostID) {
@@ -34,8 +34,8 @@ struct NodeAdminCommandError: Error {
   let code: Int32
 }
 
-/// Runs `systemctl`, `reboot`, `ufw` and similar commands. A user starts them in the container that represents a node
-/// on the simulated client machine, whose engine forwards them here.
+/// Runs node administration commands such as `systemctl`, `reboot` and `ufw`. A user runs such a command in the
+/// container that represents a node, and that container's Docker engine forwards it to these methods.
 extension World {
   /// How long a reboot takes, including the shutdown.
   private static let rebootTime: Duration = .seconds(20)

@@ -5,7 +5,7 @@ import SimSockets
 
 /// The binary encoding of faults in a lab's folder. The `Kind` numbers are persisted and must never change.
 extension Fault: Archivable {
-  /// Creates a placeholder value for an archive to decode into.
+  /// Creates a placeholder fault, which decoding then overwrites.
   public init() { self = .restart(HostID(0)) }
 
   private enum Kind: UInt16 {

@@ -7,7 +7,7 @@ public enum FaultOutcome: Sendable, Equatable {
   case effective
   /// A remedy found nothing to heal; the cluster is already in the requested state.
   case nothingToHeal(String)
-  /// The command had no effect, although the user expected one.
+  /// The fault command had no effect. The associated value explains why.
   case ineffective(String)
 
   /// Predicts the outcome of faults before they are applied.
@@ -30,7 +30,7 @@ public enum FaultOutcome: Sendable, Equatable {
     }
   }
 
-  /// Why nothing changed; nil if the command is effective.
+  /// The reason why the fault command changed nothing; nil if it had an effect.
   public var reason: String? {
     switch self {
     case .effective: nil

@@ -96,7 +96,8 @@ public enum FaultVerb: String, CaseIterable, Sendable {
 }
 
 extension Fault {
-  /// The verb that produces this fault; nil for a firewall, which is enabled by a command on the node.
+  /// The `swarmlab chaos` verb that injects this fault. Nil for a firewall fault, because a firewall is enabled by
+  /// running a command on the node.
   public var verb: FaultVerb? {
     switch self {
     case .kill: .kill

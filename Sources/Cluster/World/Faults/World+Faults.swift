@@ -86,7 +86,7 @@ extension World {
   /// Heals a fault whose duration has expired. Does nothing if it was healed earlier.
   mutating func expireFault(_ id: FaultID) { applyFault(.healFault(id)) }
 
-  /// Removes the task faults on this node whose containers have exited.
+  /// Removes each active fault that targets a container on this node, if that container's main process has exited.
   mutating func endFaultsOfDeadTasks(on host: HostID) {
     let dead = faults.active.filter { active in
       if case .task(_, host, let container, _) = active.fault {

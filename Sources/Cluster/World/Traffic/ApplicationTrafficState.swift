@@ -23,8 +23,8 @@ struct ApplicationTrafficState: Sendable {
   var balancer = RoundRobinBalancer()
   /// The ports that services currently publish on the routing mesh.
   var meshPorts: [RoutingMeshPort] = []
-  /// While a connection attempt is being retried, the container that the load balancer chose for the previous attempt.
-  /// Nil at all other times.
+  /// The container that the load balancer chose for the previous attempt to open a connection. It is set only while
+  /// that connection is being retried.
   var previousBackend: ContainerID?
   /// The open and opening connections.
   var flows = SortedMap<SimulatedConnectionID, SimulatedConnection>()
@@ -70,7 +70,7 @@ enum TrafficEvent: BitwiseCopyable, Sendable {
   case synDue(SimulatedConnectionID)
   /// The caller's SYN reaches the listener.
   case arrive(SimulatedConnectionID)
-  /// The delivery at this index of `ApplicationTrafficState.deliveries` arrives.
+  /// A network event arrives at its recipient. The value is the event's index in `ApplicationTrafficState.deliveries`.
   case deliver(UInt32)
   /// Data that was blocked is retransmitted.
   case resend(SimulatedConnectionID, fromCaller: Bool)
@@ -132,7 +132,7 @@ struct SimulatedConnection: Sendable {
   var listener: ConnectionDestination?
   var path = NetworkPath()
   var isOpen = false
-  /// Whether the connection was offered to a real container, which has not yet accepted or refused it.
+  /// Whether this connection is waiting for a container on a real Docker engine to accept or refuse it.
   var isOffered = false
   /// Whether the peer died without sending a reset.
   var isDead = false
@@ -185,8 +185,8 @@ struct NetworkPath: Sendable, Equatable {
   }
 
   var legs: [PathLink] = []
-  /// The link through which an external client's traffic enters the cluster. The client is not a node, so both ends of
-  /// this link are set to the node that the client connects to.
+  /// The first link of a connection that comes from outside the cluster. The external client has no host ID, so the
+  /// link's `from` and `to` are both the node that the client connects to.
   var entrance: PathLink?
   /// Whether the path goes through a node's load balancer, which drops idle connections.
   var isBalanced: Bool = false

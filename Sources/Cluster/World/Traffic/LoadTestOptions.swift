@@ -22,8 +22,8 @@ public struct LoadTestOptions: Sendable, Equatable {
   public var onlyConnects: Bool = false
   /// Whether to print the number and failure reason of each lost request instead of a report.
   public var listsLosses: Bool = false
-  /// Whether requests with a 3xx or 4xx response are also listed as lost. This is useful behind a proxy, which can send
-  /// such a response while the application is down.
+  /// Whether a request that gets a 3xx or 4xx response also counts as lost. This is useful when the target is behind a
+  /// proxy, because a proxy may send such responses while the application is down.
   public var needsSuccess: Bool = false
   public var thresholds: AvailabilityThresholds = AvailabilityThresholds()
 

@@ -29,8 +29,8 @@ public struct ObservedTrafficRequest: Sendable {
 }
 
 extension World {
-  /// Records the outcome of a connection's pending request if this network event ends the request. The event is one
-  /// that is being delivered to the client side of the connection.
+  /// Inspects a network event that is being delivered to the client side of a connection. If the event ends the
+  /// client's pending request, records the request's outcome.
   mutating func recordOutcomeIfRequestEnded(
     _ event: NetworkProgramEvent, on id: SimulatedConnectionID, flow: SimulatedConnection
   ) {
@@ -45,7 +45,8 @@ extension World {
     }
   }
 
-  /// Records the outcome of the caller's pending request, if it has one.
+  /// Records how the request in progress on a connection ended. Does nothing if the connection is established and is
+  /// not waiting for a response.
   mutating func recordRequestOutcome(
     on id: SimulatedConnectionID, flow: SimulatedConnection, as outcome: ObservedTrafficRequest.Outcome
   ) {

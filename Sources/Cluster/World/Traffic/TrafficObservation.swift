@@ -18,8 +18,8 @@ extension World {
   /// The traffic observations made while handling the last event or input.
   public var trafficObservations: [TrafficObservation] { traffic.observations }
 
-  /// Returns whether `node` should know by now that a container was removed from its service's load balancer. This is
-  /// the case once gossip has had enough time to deliver the removal.
+  /// Returns whether gossip has had enough time to tell `node` that a container was removed from its service's load
+  /// balancer.
   public func isRemovalGossipOverdue(node: HostID, container: ContainerID, containerHost owner: HostID) -> Bool {
     guard traffic.gossip.isGossipHealthy(observer: node, owner: owner),
       let gone = traffic.endpoints.loadBalancerRemovalTime(of: container)
@@ -29,10 +29,10 @@ extension World {
     return now - gone > GossipModel.longestDelay
   }
 
-  /// Returns whether this DNS name has ever pointed to the address.
+  /// Returns whether this DNS name has ever resolved to the address.
   ///
-  /// Name history is not kept for networks that are local to the asking node. For an address on such a network, the
-  /// result is always true.
+  /// Always returns true for an address on one of the asking node's local networks, because no DNS history is kept for
+  /// those networks.
   public func hasNameEverResolvedTo(_ address: IPv4Address, name: String, askedBy node: HostID) -> Bool {
     traffic.endpoints.resolvesOrRecentlyResolved(to: address, forName: name)
       || self[node].engine.networks.contains { !$0.isSwarm && $0.subnet?.contains(address) ?? false }

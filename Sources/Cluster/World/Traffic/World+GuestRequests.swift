@@ -63,8 +63,11 @@ extension World {
     }
   }
 
-  /// Returns a manager that a container's stand-in reaches, and on which the service that the request's `Host` names
-  /// runs with the Docker socket. That service is taken to relay the request.
+  /// Returns the manager that runs the Docker socket proxy to which a container's request is addressed; nil if there is
+  /// none.
+  ///
+  /// The proxy is the service named in the request's `Host` header. It must mount the Docker socket, and its manager
+  /// must be reachable from the container. Proxies are looked up only if stand-in programs are configured for images.
   private func nodeWithSocketProxy(for request: EngineRequest, from origin: TrafficOrigin) -> HostID? {
     guard case .container(let source, _) = originReplacingNodeContainer(origin),
       !self[source].engine.config.library.value.standIns.isEmpty,

@@ -96,7 +96,8 @@ extension World {
     stepHostCommand(id, with: .due)
   }
 
-  /// Removes a host command and closes its sockets, after it exits or its client disconnects.
+  /// Removes a network command that runs directly on a machine, and closes its sockets. Called when the command exits
+  /// or its client disconnects.
   mutating func endHostCommand(_ id: RequestID) {
     if traffic.hostCommands.removeValue(id) != nil { closeSockets(of: .hostCommand(id)) }
   }

@@ -6,7 +6,8 @@ import SwarmNode
 
 /// Applies link faults and latency to traffic on a network path.
 extension World {
-  /// Returns whether every link of the path is open. Counts the blocked message if one is not.
+  /// Returns whether traffic can pass over every link of the path. If a link is blocked, also increments the network's
+  /// count of blocked messages.
   mutating func isPathOpen(_ networkPath: NetworkPath) -> Bool {
     if faults.active.isEmpty { return true }
     if let entrance = networkPath.entrance {

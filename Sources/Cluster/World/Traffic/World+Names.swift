@@ -36,8 +36,8 @@ extension World {
     return resolveExternally(question, from: origin, localLatency: quick, unknownIsServerFailure: !networks.isEmpty)
   }
 
-  /// Resolves a name as the given machine would. The name may belong to another lab machine. It may also belong to a
-  /// container on the simulated client machine, if that container shares a Docker network with the given machine.
+  /// Resolves a host name as the given machine would. The name may belong to another lab machine, or to a container
+  /// that shares a Docker network with the given machine.
   func resolveMachineName(_ name: String, seenFrom host: HostID?) -> IPv4Address? {
     if let node = hosts.first(where: { self[$0].hostname == name }) ?? self.host(named: name) {
       return address(of: node)
@@ -70,7 +70,7 @@ extension World {
   }
 
   /// Resolves a name that is unknown in the lab by asking simulated internet DNS servers. If the name does not resolve,
-  /// the result is "unknown name", or a server failure if the Boolean argument is true.
+  /// the result is "unknown name", or a server failure if `isRefused` is true.
   ///
   /// **Differs from Docker:** every name with a dot resolves, to an address derived from the name.
   private mutating func resolveExternally(
@@ -163,8 +163,9 @@ extension World {
 }
 
 extension World {
-  /// Returns whether this machine shares a Docker network with the given address. The network is one of the simulated
-  /// client machine's, and the address must belong to its gateway or to a container on it.
+  /// Returns whether a lab machine is on the same Docker network as the given address. Only the networks of the
+  /// simulated client machine are considered. The address must belong to the network's gateway or to one of its
+  /// containers.
   private func isOnSharedDockerNetwork(with host: HostID, address: IPv4Address) -> Bool {
     attachedLaptopNetworks(of: host).contains { record in
       record.gateway == address || self[laptop].engine.container(at: address, on: record.id) != nil

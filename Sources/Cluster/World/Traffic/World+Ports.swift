@@ -21,8 +21,8 @@ public struct OpenNodePort: Hashable, Comparable, Sendable {
   }
 }
 
-/// Answers the queries that the lab server needs to expose the lab's ports on the user's machine. The queries are not
-/// recorded in the simulation's trace hash.
+/// Reports which ports are open on the nodes, so that the lab server can expose them on the user's machine. These
+/// queries do not affect the simulation's trace hash.
 extension World {
   /// A revision number that changes whenever a node may have opened or closed a port for a container.
   ///

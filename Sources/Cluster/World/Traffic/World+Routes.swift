@@ -92,8 +92,8 @@ extension World {
     )
   }
 
-  /// Routes a connection from a lab machine to a container on the simulated client machine. The container is not a lab
-  /// machine itself. Both must be attached to the same Docker network.
+  /// Routes a connection from a lab machine to an ordinary container on the simulated client machine. Returns nil
+  /// unless the target address is on a Docker network that the lab machine is attached to.
   private mutating func routeToClientMachineContainer(
     from host: HostID, to target: SocketAddress, over transport: TransportProtocol
   ) -> ConnectionRoutingResult? {
@@ -106,7 +106,8 @@ extension World {
     return nil
   }
 
-  /// Returns the Docker networks of the simulated client machine that this machine is attached to.
+  /// Returns the Docker networks that a lab machine is attached to. The networks belong to the simulated client
+  /// machine, which runs the lab machines as containers.
   func attachedLaptopNetworks(of host: HostID) -> [EngineNetworkState] {
     guard hasLaptop, let id = fleet.container(of: host), let container = self[laptop].engine.container(id) else {
       return []
