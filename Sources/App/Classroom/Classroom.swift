@@ -13,8 +13,8 @@ final class Classroom {
   let loop: any EventLoop
   private(set) var record: PersistedClassroomState
   private(set) var labs: [Int: StudentLab] = [:]
-  /// The students' labs, keyed by the SHA-256 digest of each access key, so that the duration of a lookup reveals
-  /// nothing about the keys.
+  /// The students' labs, keyed by the SHA-256 digest of the access key. Using digests prevents timing attacks on the
+  /// keys.
   private var byKey: [[UInt8]: StudentLab] = [:]
   private var bySiteKey: [[UInt8]: StudentLab] = [:]
 
@@ -29,7 +29,8 @@ final class Classroom {
     for student in record.students { registerStudentLab(student) }
   }
 
-  /// Changes the class record. The change takes effect only after it has been written to disk.
+  /// Modifies the classroom's stored settings and student list. The change takes effect only after it has been written
+  /// to disk.
   @discardableResult
   func updateRecord<Result>(_ change: (inout PersistedClassroomState) -> Result) throws(ClassroomRequestError) -> Result
   {

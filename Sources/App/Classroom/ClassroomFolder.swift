@@ -36,8 +36,8 @@ package struct ClassroomFolder: Sendable {
 
   package func labFolder(ofStudent number: Int) -> LabFolder { labs.labFolder(named: "student\(number)") }
 
-  /// Restores damaged files from their copies and upgrades them to the current format. Returns notices for the teacher.
-  /// The caller must hold the class's lock.
+  /// Restores the class's damaged files from their backups, and upgrades the files to the current format. Returns
+  /// notices for the teacher. The caller must hold the class's lock.
   package func repairFilesReturningNotices(_ record: PersistedClassroomState) throws(LabError) -> [String] {
     let files = [recordFile] + record.students.map { StudentResults.resultsFile(of: labFolder(ofStudent: $0.number)) }
     var damagedPaths: [String] = []

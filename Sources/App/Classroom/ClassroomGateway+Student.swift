@@ -5,8 +5,8 @@ import LabStore
 import Lessons
 import NIOCore
 
-/// The HTTP routes for a student. Most are forwarded to the dashboard of the student's lab. Two others work even when
-/// that lab is not running.
+/// The HTTP routes for a student. Most requests are forwarded to the dashboard of the student's lab. Two routes are not
+/// forwarded, so they work even when that lab is not running.
 extension ClassroomGateway {
   private static let maxConcurrentRequests: Int = 24
   private static let maxOpenPages: Int = 4

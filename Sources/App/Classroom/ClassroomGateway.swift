@@ -65,7 +65,8 @@ final class ClassroomGateway: HTTPService {
     }
   }
 
-  /// Returns the request path without the query, and without the `--url` prefix if the reverse proxy left it on.
+  /// Returns the request's path without its query. Also removes the path prefix of `--url`, unless the reverse proxy
+  /// has already removed it.
   private func pathWithoutPrefixOrQuery(of request: EngineRequest) -> Substring {
     let path = request.target.prefix { $0 != "?" }
     guard let prefix = classroom.record.url?.urlParts.path, path.hasPrefix(prefix) else { return path }

@@ -4,8 +4,8 @@ import LabStore
 import Lessons
 import OSSupport
 
-/// A lesson that a classroom offers, together with the configuration of the restricted lab in which each student works
-/// through that lesson.
+/// A lesson that a classroom offers. It includes the configuration of the sandboxed lab that each student gets for the
+/// lesson.
 package struct ClassroomLesson: Sendable {
   package let lesson: Lesson
   private(set) var plan: LabConfiguration

@@ -28,7 +28,7 @@ package struct ClassroomProgressReport: Sendable {
     return ofRecord + ofStudents + ownerless
   }
 
-  /// Returns the progress report as JSON. `extra` supplies additional fields for a student, and `startFailure` supplies
+  /// Returns the progress report as JSON. `extra` returns additional JSON fields for a student. `startFailure` returns
   /// the reason why a student's lab did not start.
   package func json(
     extra: (PersistedClassroomState.Student) -> JSON = { _ in [:] },
@@ -67,8 +67,8 @@ package struct ClassroomProgressReport: Sendable {
 }
 
 extension StudentResults {
-  /// Returns one JSON string that describes why the lab failed to start and which of the student's files are damaged or
-  /// lost. Returns JSON null if there are no problems.
+  /// Returns a JSON string that lists the student's problems: why the lab failed to start, and which files are damaged
+  /// or lost. Returns JSON null if there are no problems.
   func problemMessagesJSON(including startFailure: String?) -> JSON {
     let messages = (startFailure.map { [$0] } ?? []) + problems
     return messages.isEmpty ? .null : .string(messages.joined(separator: " "))

@@ -14,8 +14,8 @@ package struct PersistedClassroomState: Sendable {
     package var name: String
     var key: String
 
-    /// An access key that grants access only to the student's published ports. A page served on those ports can read
-    /// this key from its URL, so the student's main `key` is not used there.
+    /// An access key for the student's published ports only. It is separate from the student's main `key`, because a
+    /// web page served on those ports can read the key from its own URL.
     var siteKey: String { String(hexText(SHA256.digest(("site " + key).utf8)).prefix(32)) }
   }
 
@@ -44,7 +44,7 @@ package struct PersistedClassroomState: Sendable {
     return String((0..<length).map { _ in alphabet[Int.random(in: alphabet.indices)] })
   }
 
-  /// Returns an unused student number. It also checks the folder on disk, because this record may have been restored
+  /// Returns an unused student number. The numbers in the class's folder are checked too, because this state may come
   /// from an old backup that lacks some students.
   func nextStudentNumber(in folder: ClassroomFolder) -> Int {
     let highest = (students.map(\.number) + folder.storedNumbers).filter { $0 < .max }.max() ?? 0

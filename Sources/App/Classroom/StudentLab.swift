@@ -14,13 +14,14 @@ import OSSupport
 
 /// Manages one student's lab process, starting it on demand and replacing it when asked.
 ///
-/// Starting and replacing a lab block, so these jobs run one at a time on a separate thread. A request waits only for
-/// the jobs of its own lab.
+/// Starting and replacing a lab are blocking operations, so they run one at a time on a separate thread. A request
+/// waits only for the operations on its own lab.
 final class StudentLab {
   let student: PersistedClassroomState.Student
   let folder: LabFolder
   var requestLimit: TokenBucketRateLimiter = TokenBucketRateLimiter(burst: 200, perSecond: 40)
-  /// Limits the rate, in bytes, of the student's request bodies, terminal input and responses from published ports.
+  /// Limits the student's traffic, in bytes per second. Request bodies, terminal input and responses from published
+  /// ports all count.
   var byteLimit: TokenBucketRateLimiter = TokenBucketRateLimiter(burst: Double(32 << 20), perSecond: Double(512 << 10))
   /// The number of this student's requests that are in progress, including open dashboard terminal connections.
   var requestCount: Int = 0
@@ -49,8 +50,8 @@ final class StudentLab {
     lastJob = loop.makeSucceededVoidFuture()
   }
 
-  /// A future that succeeds once all queued operations on the student's lab, such as starting or replacing it, have
-  /// finished.
+  /// A future that succeeds once all queued operations on the student's lab have finished. Examples of operations are
+  /// starting and replacing the lab.
   var idle: EventLoopFuture<Void> { lastJob.recover { _ in } }
 
   // MARK: Requests

@@ -11,7 +11,7 @@ final class StudentLabHTTPExchange: ChannelInboundHandler {
   private var onBytes: ([UInt8]) -> Void = { _ in }
   private var onEnd: ((_ isWhole: Bool) -> Void)?
 
-  /// The maximum size of a response body that `fetch` reads.
+  /// The maximum size, in bytes, of a response body that `fetchCompleteResponse` reads.
   private static let largestBody: Int = 2 << 20
   private static let timeout: TimeAmount = .seconds(20)
 
@@ -57,8 +57,8 @@ final class StudentLabHTTPExchange: ChannelInboundHandler {
     return promise.futureResult
   }
 
-  /// Sends a request and relays the response as it arrives: a document, stream or WebSocket. Calls `done` before the
-  /// client's connection moves on to its next request.
+  /// Sends a request to the lab and relays the response to the client as it arrives. The response may be a document, a
+  /// stream or a WebSocket. `done` is called before the client's next request is handled.
   func proxyRequest(_ request: EngineRequest, to client: HTTPConnection, done: @escaping () -> Void) {
     http.onHead = { head in
       var head = head

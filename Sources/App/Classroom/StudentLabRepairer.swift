@@ -65,8 +65,8 @@ struct StudentLabRepairer {
     }
   }
 
-  /// Repairs the lab's configuration file, `lab.json`. That file has no checksum, so if it differs from its backup, the
-  /// copy that matches the student's lesson is kept.
+  /// Repairs the lab's configuration file, `lab.json`, if it differs from its backup. Neither file has a checksum, so
+  /// the one that matches the student's lesson is assumed to be correct.
   private func repairLabConfigurationFile() throws {
     let paths = [folder.planPath, folder.planPath + ".copy"]
     let readable = paths.compactMap { path in (try? LabConfiguration.read(path)).map { (path: path, plan: $0) } }

@@ -9,12 +9,13 @@ import OSSupport
 
 /// Creates the links to built-in programs in the folder that `swarmlab shell` adds to the PATH.
 enum BuiltInProgramSymlinks {
-  /// The folder that contains the swarmlab executable. It is appended to the PATH, so that `swarmlab` can still be run
-  /// after the lab and its symbolic links are deleted.
+  /// The folder that contains the swarmlab executable. It is appended to the PATH, so that the shell still finds
+  /// `swarmlab` after the lab's symbolic links are deleted.
   static let ownFolder: String = Files.parentFolder(of: CommandLineIO.executable)
 
-  /// Links the built-in docker and docker-compose into the lab's folder if the user lacks them. docker-machine is always linked,
-  /// because the real one would create machines outside the lab.
+  /// Creates symbolic links to the built-in docker and docker-compose in the lab's folder, unless the real programs are
+  /// installed. A link to the built-in docker-machine is always created, because the real one would create machines
+  /// outside the lab.
   static func createLinks(in folder: LabFolder) throws {
     let bin = folder.shellPath + "/bin"
     try Files.makeFolder(bin)

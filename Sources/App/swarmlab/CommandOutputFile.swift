@@ -6,8 +6,8 @@ import OSSupport
   import Glibc
 #endif
 
-/// An output file that a command writes for the user. It is written directly, whereas `Files.write` writes a lab's
-/// internal files through a temporary file.
+/// An output file that a command writes for the user. Unlike a lab's internal files (`Files.write`), it is written in
+/// place, without a temporary file.
 struct CommandOutputFile {
   let path: String
 

@@ -11,8 +11,8 @@ struct LabNodeAdder {
   private let folder: LabFolder
   private let laptop: BlockingEngineClient
   private let status: JSON
-  /// The text of the active `freeze` faults, split into words. It is used to skip frozen nodes, which would never
-  /// respond: their names appear in this list.
+  /// The words in the descriptions of all active `freeze` faults. A node whose name is among these words is frozen.
+  /// Such a node is skipped, because it would never respond.
   private let frozen: [Substring]
   /// An HTTP header that marks all requests for adding nodes as one command, so that `swarmlab clock rewind` undoes
   /// them together.
@@ -36,10 +36,11 @@ struct LabNodeAdder {
     nodes.filter { $0["up"].bool == true }.compactMap { $0["name"].string }.filter { !frozen.contains($0[...]) }
   }
 
-  /// Adds nodes until the lab has this many managers and workers, and returns the names of those that joined.
+  /// Adds nodes until the lab has this many managers and workers, and returns the names of the nodes that joined the
+  /// swarm.
   ///
-  /// Machines that an interrupted earlier call created but did not join are joined too. A newly created machine that
-  /// cannot join is removed again.
+  /// An interrupted earlier call may have created machines without joining them to the swarm; those are joined now. A
+  /// newly created machine that cannot join is removed again.
   func addMissingNodes(managers: Int, workers: Int) throws -> [String] {
     let planned = Set(try folder.readConfiguration().nodes.map(\.name))
     let existing = Set(nodes.compactMap { $0["name"].string })
@@ -89,7 +90,7 @@ struct LabNodeAdder {
     return missing
   }
 
-  /// The address and join tokens of a manager that has a quorum.
+  /// Fetches the swarm's join address and join tokens from a manager that has a quorum.
   private func fetchJoinDetailsFromManager() throws -> (address: JSON, tokens: JSON) {
     for name in responsive {
       guard let swarm = try? sendRequest(using: makeEngineClient(forNode: name), method: "GET", path: "/v1.51/swarm"),

@@ -11,16 +11,16 @@ import Synchronization
   import Glibc
 #endif
 
-/// Tells the user, once per process, that a command is blocked because the lab's virtual clock is paused, and how to
-/// resume the clock.
+/// Tells the user that a command is blocked because the lab's virtual clock is paused, and how to resume the clock. The
+/// notice is printed at most once per process.
 ///
-/// It asks the lab why a client is waiting, so nothing is printed for a command that is merely slow.
+/// The printer first asks the lab why the client is waiting, so a command that is merely slow prints no notice.
 final class PausedClockWarningPrinter {
   private static let printed: Atomic<Bool> = Atomic(false)
 
   private let findLab: () -> LabFolder?
-  /// The cached folder of the observed lab, which is looked up when a client first waits. A mutex protects it, because
-  /// two threads may wait on the same stream.
+  /// The folder of the lab whose clock is checked. It is looked up and cached when a client first waits. A mutex
+  /// protects it, because two threads may wait on the same stream.
   private let lab: Mutex<LabFolder??> = Mutex(nil)
 
   private init(findLab: @escaping () -> LabFolder?) { self.findLab = findLab }
@@ -32,8 +32,8 @@ final class PausedClockWarningPrinter {
     PausedClockWarningPrinter { folder }.printIfClientWaitsOnPausedClock
   }
 
-  /// Returns a callback that prints the notice when a client of this `DOCKER_HOST` is blocked by a paused clock. The
-  /// callback prints nothing if the host is not a lab's node.
+  /// Returns a callback that prints the paused-clock notice when a client is blocked by a paused clock. `host` is the
+  /// client's `DOCKER_HOST`. The callback prints nothing if that address is not a lab's node.
   static func makePausedClockObserver(ofHost host: String) -> WaitObserver {
     PausedClockWarningPrinter { try? LabFolders.current().labOwningDockerHost(host) }.printIfClientWaitsOnPausedClock
   }

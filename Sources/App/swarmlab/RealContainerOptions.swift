@@ -52,7 +52,8 @@ struct RealContainerOptions: ParsableArguments {
     }
   }
 
-  /// Returns the settings for the lab in this folder; nil without real containers. An existing lab keeps its engine.
+  /// Returns the real-container settings for the lab in this folder, or nil if the options do not ask for real
+  /// containers. By default, an existing lab keeps the Docker engine that it already uses.
   func makeRealEngineSettings(for folder: LabFolder) throws -> RealContainerSettings? {
     guard areWanted else { return nil }
     let stored = (try? folder.readConfiguration())?.real

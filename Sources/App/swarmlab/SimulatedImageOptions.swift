@@ -3,8 +3,8 @@ import OSSupport
 import Personas
 import YAML
 
-/// The command-line options that add YAML descriptions of simulated images ("personas"), and that declare servers
-/// outside the lab.
+/// The command-line options that load personas (YAML descriptions of simulated images) and declare servers outside the
+/// lab.
 struct SimulatedImageOptions: ParsableArguments {
   @Option(
     help: ArgumentHelp(
@@ -36,7 +36,8 @@ struct SimulatedImageOptions: ParsableArguments {
     try loadPersonaCatalog(strict: strictImages, additionalPath: nil)
   }
 
-  /// Loads the personas (simulated image descriptions) that these options name, plus those at a path from a lab file.
+  /// Loads the personas (descriptions of simulated images) that these options select. Also loads those at
+  /// `additionalPath`, which comes from a lab file.
   func loadPersonaCatalog(strict: Bool, additionalPath own: String?) throws -> ImagePersonaCatalog {
     let paths = [own, personas ?? CommandLineIO.environmentVariable("SWARMLAB_PERSONAS")].compactMap { $0 }.filter {
       !$0.isEmpty

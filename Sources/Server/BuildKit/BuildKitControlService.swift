@@ -14,7 +14,8 @@ import SwiftProtobuf
 /// `frontend/gateway/pb/gateway.proto`.
 final class BuildKitControlService {
   private let server: BuildKitServer
-  /// The builds by their client-assigned references. The calls for one build may arrive in any order.
+  /// The builds, keyed by the ID that the client assigned to each. The gRPC calls for one build may arrive in any
+  /// order.
   private var jobs: [String: BuildJob] = [:]
 
   init(_ server: BuildKitServer) { self.server = server }

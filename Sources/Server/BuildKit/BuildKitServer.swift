@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// The engine that runs builds for BuildKit. No callback is invoked before the method has returned.
+/// The Docker engine to which BuildKit sends its builds. Its methods never invoke a callback before they return.
 public protocol BuildEngine {
   /// The current date on the engine's clock.
   var date: Timestamp { get }
@@ -92,7 +92,8 @@ public final class BuildKitServer {
     return link
   }
 
-  /// Looks up a session, waiting up to 30 s for it, since a client opens it concurrently with its build request.
+  /// Passes the client's session with this ID to the completion handler. Waits up to 30 s for the session, because a
+  /// client opens it at the same time as it sends the build request.
   func waitForSession(_ id: String, then resume: @escaping (GRPCConnection?) -> Void) {
     if let link = sessions[id] { return resume(link) }
     waiting[id, default: []].append(resume)

@@ -14,7 +14,8 @@ import SwiftProtobuf
 ///
 /// Source: moby/buildkit `session/filesync`, `session/upload`, `session/secrets`.
 final class BuildKitSession {
-  /// Fails the build. The pending completion handler is then never called.
+  /// A callback that fails the build with an error. After it is called, the completion handler of the current fetch is
+  /// never called.
   let fail: (BuildKitError) -> Void
   private(set) var receivedBytes = 0
   private let link: GRPCConnection

@@ -21,20 +21,21 @@ struct BuildRequest {
   let session: String
   /// The Dockerfile's name.
   let filename: String
-  /// The URL path from which the client's session serves a build context that is uploaded as an archive, as in `docker
+  /// The URL path from which the client serves the build context as an archive. It is set for builds such as `docker
   /// build - < context.tar`.
   private(set) var upload: String?
 
-  /// The build options that affect the image. Other options hold paths and random names, and are not journaled.
+  /// The names of the build options that affect the resulting image. The other options contain paths and random names,
+  /// so they are left out of the journal.
   private static let relevantOptions: Set<Substring> = [
     "add-hosts", "build-arg", "context", "force-network-mode", "image-resolve-mode", "label", "no-cache", "platform",
     "target",
   ]
-  /// The metadata key for the image config in a build result. Clients pass the value back without reading it, so
-  /// swarmlab stores the image's ID under this key instead.
+  /// The metadata key under which BuildKit returns the image config in a build result. swarmlab stores the image's ID
+  /// under this key instead. That is safe because clients pass the value back without reading it.
   private static let configKey = "containerimage.config"
 
-  /// Parses a `BuildKitControlService.Solve` request and the options for its frontend.
+  /// Creates a build request from the message of a `Solve` call and the options for the BuildKit frontend.
   init(_ request: PBSolveRequest, frontend: String, options: [String: String]) throws(GRPCError) {
     guard frontend == "dockerfile.v0" || options["source"]?.includes("docker/dockerfile") == true else {
       throw GRPCError(

@@ -19,12 +19,12 @@ final class FolderTransfer {
     static let link = 1 << 27
     /// The file mode bits that mark special files, such as devices, pipes and sockets.
     static let special = 0x0728_0000
-    /// The set-user-ID, set-group-ID and sticky bits, each as a pair of its value in Go and its value in Unix.
+    /// Maps the set-user-ID, set-group-ID and sticky bits from their values in Go's `os.FileMode` to their Unix values.
     static let others: [(go: Int, unix: UInt16)] = [(1 << 23, 0o4000), (1 << 22, 0o2000), (1 << 20, 0o1000)]
   }
 
-  /// The entries that the client has listed, by index. An element is nil for a special file, such as a device, which is
-  /// skipped.
+  /// The directory entries that the client has listed, in order. Special files, such as devices, are skipped and have a
+  /// nil element.
   private var items: [TarArchive.Item?] = []
   /// The content received so far for each incomplete file, by index.
   private var incompleteFiles: [Int: [UInt8]] = [:]

@@ -17,7 +17,7 @@ import SimBase
 package final class DashboardServer: HTTPService {
   /// The dashboard's port and secret key, or nil in a sandboxed classroom lab, which listens on a Unix socket.
   package let address: DashboardAddress?
-  /// Whether the page may replace the lab with a new one, which ends this process.
+  /// Whether the dashboard page may replace the lab with a new one. Replacing the lab ends this server process.
   package var canRenew: Bool = false
   private unowned let server: any DashboardHost
   private let feed: DashboardEventStream

@@ -11,14 +11,16 @@ import SimBase
   import Glibc
 #endif
 
-/// Replaces the lab with a new one for a lesson, by running `swarmlab renew` in a process that outlives this server.
+/// Handles the dashboard's request to replace the lab with a new one for a lesson. It runs `swarmlab renew` in a
+/// separate process, which keeps running after this server exits.
 final class LessonRestartHandler {
   private let loop: any EventLoop
   private var asker: HTTPConnection?
 
   init(loop: any EventLoop) { self.loop = loop }
 
-  /// Starts replacing the lab with the built-in lesson that the request's `id` names, by default the current lesson.
+  /// Starts replacing the lab with a new lab for a built-in lesson. The request's `id` selects the lesson, and defaults
+  /// to the current one.
   func startRestart(for request: EngineRequest, from connection: HTTPConnection) {
     guard let body = try? JSON.parse(request.body), body.fields != nil,
       body["id"].isNull || BuiltInLabs.lessons.contains(body["id"].string ?? "")
@@ -39,7 +41,8 @@ final class LessonRestartHandler {
     }
   }
 
-  /// Answers the pending restart request with success. Call it when `swarmlab renew` has asked this server to stop.
+  /// Sends a success response to the pending request to restart the lesson. Call it when `swarmlab renew` has asked
+  /// this server to stop.
   func respondToPendingRestartRequest() { asker.take()?.respond(json: [:]) }
 
   private static func runAndCaptureStderr(arguments: [String]) throws -> String {

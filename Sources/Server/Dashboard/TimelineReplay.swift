@@ -12,7 +12,8 @@ public struct TimelineReplay {
   /// Notices about the parts of the history that are missing or inexact.
   public let remarks: [String]
 
-  /// Replays the lab in a folder up to an instant, by default the instant in its stored state.
+  /// Reconstructs the timeline of the lab at `path` by replaying its journal up to `instant`. If `instant` is nil, the
+  /// virtual time in the lab's state file is used.
   public init(_ path: String, reaching instant: Instant?, report: @escaping (String) -> Void) throws(LabError) {
     let folder = try LabHistorySinceBoot.findLabFolder(of: path)
     let plan = try LabConfiguration.read(folder + "/lab.json")

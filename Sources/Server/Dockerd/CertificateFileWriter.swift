@@ -18,9 +18,10 @@ struct CertificateFileWriter {
   private static let unit = DER.oid(0x55, 4, 11)
   private static let serverAuthentication = DER.oid(0x2B, 6, 1, 5, 5, 7, 3, 1)
 
-  /// Writes the node's private key and certificates to files. Simulated certificates have no signature, so this method
-  /// signs the node's certificate with the CA key. If no manager is running, no new certificate can have been issued,
-  /// so the certificate file is left unchanged.
+  /// Writes the node's private key and certificates to files.
+  ///
+  /// Simulated certificates have no signature, so this method signs the node's certificate with the CA key. The
+  /// certificate file is left unchanged if no manager is running, because only a manager can issue a new certificate.
   func write(_ credentials: NodeCredentials, in world: World) throws(LabError) {
     guard let key = P256.PrivateKey(credentials.key) else { return }
     var keyFile = DockerCertificateAuthority.encodePrivateKey(key)
@@ -41,8 +42,8 @@ struct CertificateFileWriter {
     try Files.write(Array(text.utf8), to: folder + "/" + name, flushesToDisk: false)
   }
 
-  /// Returns the CA that issued a certificate. During a CA rotation, `chain` is the cross-signed certificate chain that
-  /// links this CA to the root that nodes trust.
+  /// Returns the CA that issued a certificate. During a CA rotation, the result's `chain` holds the cross-signed
+  /// certificates. They link the issuing CA to the root that the nodes trust.
   private func findIssuingCA(of certificate: Certificate, in world: World) -> (RootCA, chain: String)? {
     for cluster in world.hosts.compactMap({ world.node($0).store?.cluster?.value }) {
       if cluster.rootCA.digest == certificate.issuer { return (cluster.rootCA, "") }

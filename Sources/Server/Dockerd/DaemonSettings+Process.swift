@@ -12,8 +12,8 @@ extension DaemonSettings {
   /// The daemon's `--data-root` folder. It is set only in settings that `resolvingDefaults` has returned.
   var dataRoot: String { self["data-root"] ?? "" }
 
-  /// Returns the settings merged with the configuration file, the environment and the defaults, with paths resolved
-  /// against `folder`. A non-root user gets the defaults of rootless Docker.
+  /// Returns these settings merged with the configuration file, the environment and the defaults. Relative paths are
+  /// resolved against `folder`. A non-root user gets the defaults of rootless Docker.
   func resolvingDefaults(in folder: String, isRoot: Bool, environment: (String) -> String?) throws(LabError)
     -> DaemonSettings
   {

@@ -20,7 +20,8 @@ struct DaemonSimulationClient {
   private let folder: String
   private let client: BlockingEngineClient
 
-  /// Changes the working directory to the shared folder, so that the socket's path is short however long `TMPDIR` is.
+  /// Creates the client, and changes the working directory to the folder that the daemons share. The socket can then be
+  /// reached by a short relative path, however long `TMPDIR` is.
   init() throws(LabError) {
     let name =
       "swarmlab-world-"
@@ -40,7 +41,7 @@ struct DaemonSimulationClient {
     .refused("the process that simulates this daemon has ended; \(folder)/log may say why. Start the daemon again.")
   }
 
-  /// Starts a node, which lives as long as the stream of its log stays open.
+  /// Starts a node and returns a stream of the node's log. The node keeps running as long as that stream stays open.
   func startNode(_ settings: DaemonSettings) throws(LabError) -> any EngineStream {
     let turn = try FileLock(waitingFor: folder)
     defer { withExtendedLifetime(turn) {} }

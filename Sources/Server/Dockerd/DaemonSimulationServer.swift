@@ -37,7 +37,7 @@ public final class DaemonSimulationServer {
   /// The path of the socket to which daemons connect, relative to the folder that they share.
   static let socket = "world.sock"
 
-  /// The interval for checking signals and persisting changes that no client waits for.
+  /// How often the server checks for received signals and saves the changes that no client is waiting for.
   private static let pollInterval = TimeAmount.milliseconds(50)
   /// How long the process waits for the first daemon to connect.
   private static let timeout = TimeAmount.seconds(60)
@@ -47,9 +47,10 @@ public final class DaemonSimulationServer {
   private let standIns: PlaceholderProcessPool
   private lazy var server = makeServer()
   private var nodes: [HostID: DockerdProcessNode] = [:]
-  /// The host ID of each data root seen so far, so that a restarted daemon is the same machine to the other nodes.
+  /// The simulated host ID for each data root path seen so far. A restarted daemon reuses its ID, so the other nodes
+  /// see it as the same machine.
   private var hostsByDataRoot: [String: HostID] = [:]
-  /// The deadline until which the process keeps running without any node.
+  /// The deadline before which the process does not exit, even if it has no nodes.
   private var staysUntil = NIODeadline.now() + DaemonSimulationServer.timeout
 
   /// Runs the simulation server in the working directory, and exits when no daemon is left.
@@ -174,8 +175,8 @@ extension DaemonSimulationServer: HTTPService {
   package func backpressureDidChange(on connection: HTTPConnection, isClientBehind isBehind: Bool) {}
 }
 
-/// Connects the simulation to real resources. After each event, it acquires the ports and placeholder processes that
-/// the nodes need. Before each response, it saves the nodes to disk.
+/// Connects the simulation to resources on the real machine. After each event, the server binds the ports and starts
+/// the placeholder processes that the nodes need. Before each response, it saves the nodes to disk.
 extension DaemonSimulationServer: ServedSimulationDelegate {
   package func intercept(_ input: JournalInput, accept: @escaping () -> Void) {
     guard case .request(let id, let number, let request) = input, let node = nodes[HostID(number)] else {

@@ -20,8 +20,8 @@ final class DataRoot {
 
   private let path: String
   private var lock: FileLock?
-  /// The open state file for each section of the node's disk, to which changes are appended. A section without an open
-  /// file is written in full.
+  /// The open state files to which changes are appended, one for each section of the node's disk. If a section has no
+  /// open file, its whole state is written instead.
   private var files: [PersistedNodeState.DiskSection: StateFile] = [:]
   private var credentials: NodeCredentials?
 

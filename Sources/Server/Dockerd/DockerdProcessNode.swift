@@ -33,7 +33,8 @@ final class DockerdProcessNode {
   private var settings: DaemonSettings
   private var endpoints: DaemonListeners?
   private var managerPort: ListeningSocket?
-  /// The IDs of the real processes that stand in for the node's containers, including one that is spawned in advance.
+  /// The IDs of the real placeholder processes that represent the node's containers. The set includes one spare
+  /// process, which is started in advance for the next container.
   private var processes: Set<Int> = []
   /// The instant at which a stopping node gives up waiting for its containers.
   private var stopDeadline: Instant?
@@ -44,7 +45,7 @@ final class DockerdProcessNode {
 
   private var node: SwarmNode { served.world.node(host) }
 
-  /// Boots the node from its data root, or creates a new node if the data root is empty.
+  /// Boots the node from the state in its `--data-root` folder, or creates a new node if that folder is empty.
   init(
     _ settings: DaemonSettings, as host: HostID, in served: LabServerSimulation, standIns: PlaceholderProcessPool,
     on loop: any EventLoop
@@ -138,14 +139,15 @@ final class DockerdProcessNode {
 
   // MARK: Real resources
 
-  /// Acquires the manager port and the spare process that the node may need for its next event.
+  /// Reserves the real resources that the node's next event may need: the manager's port, and a spare placeholder
+  /// process for a container.
   func reserveHostResourcesForNextEvent() {
     bindManagerPortOnHost()
     if node.engine.sparePID == nil { spawnSparePlaceholderProcess() }
   }
 
-  /// Binds the manager's port on the real machine. No traffic uses the port, but binding reserves it and lets a port
-  /// conflict be reported as Docker would report it.
+  /// Binds the manager's port on the real machine, although no traffic uses it. Binding reserves the port, and makes a
+  /// port conflict fail as it would in Docker.
   private func bindManagerPortOnHost() {
     guard let address = node.managerAddress else {
       if let port = managerPort.take() { close(port.file) }

@@ -6,11 +6,11 @@ import OSSupport
   import Glibc
 #endif
 
-/// Real processes that stand in for containers' processes, so that `kill` on a container's `State.Pid` reaches that
-/// container and no unrelated process.
+/// Manages real placeholder processes, one for each simulated container. Running `kill` on a container's `State.Pid`
+/// then signals that container instead of an unrelated process.
 ///
-/// Each is a shell that reports the signals that it receives. It exits when a pipe from this process closes, so it
-/// never outlives this process.
+/// Each placeholder is a shell that reports the signals that it receives. It exits when its pipe from this process
+/// closes, so it never outlives this process.
 final class PlaceholderProcessPool {
   /// The maximum number of placeholder processes. Further containers get process IDs that no real process has.
   private static let limit = 500

@@ -34,7 +34,8 @@ public struct ControlClient {
     try sendJSONRequest(method: "POST", path: path, body: body)
   }
 
-  /// Returns the lab as a saved-lab file, as of `instant` or now, and the instant that was saved.
+  /// Exports the lab's state at `instant`, or its current state if that is nil. Returns the bytes of the saved-lab file
+  /// and the instant that was saved.
   package func exportSavedLab(at instant: Instant?) throws(LabError) -> (file: [UInt8], instant: String) {
     let answer = try send(
       Self.makeRequest(

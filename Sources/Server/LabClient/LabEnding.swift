@@ -9,9 +9,11 @@ import SimBase
 #endif
 
 extension LabFolder {
-  /// How long a server may take to persist the lab before it is killed. A kill loses nothing, but slows the next start.
+  /// How long to wait for a stopping server to save the lab before killing the server. Killing it loses no data, but
+  /// makes the next start slower.
   private static let stopTimeout = Duration.seconds(30)
-  /// How long the server of a lab that is being removed may take to exit. It is short because nothing is persisted.
+  /// How long to wait for the server to exit when its lab is being removed. The timeout is short because the server
+  /// does not need to save anything.
   private static let removeTimeout = Duration.seconds(5)
 
   /// Stops the lab's process, whatever its status, and keeps the lab's files.

@@ -22,8 +22,8 @@ package struct LabInventory {
   private static let kinds: [String] = [
     "node", "service", "task", "fault", "network", "volume", "config", "secret", "swarm",
   ]
-  /// The spec path from which each summary field is derived. It is used to avoid reporting the same difference twice,
-  /// once for the summary field and once for the spec.
+  /// Maps each summary field to the path in the spec from which its value comes. The map prevents one difference from
+  /// being reported twice, as a summary field and as a spec field.
   private static let summarisedPaths: [String: String] = [
     "role": "Spec.Role", "availability": "Spec.Availability", "labels": "Spec.Labels.",
     "replicas": "Spec.Mode.Replicated.Replicas", "image": "Spec.TaskTemplate.ContainerSpec.Image",
@@ -31,7 +31,8 @@ package struct LabInventory {
   private var summaries: [String: [String: Fields]] = [:]
   private var specs: [String: [String: Spec]] = [:]
 
-  /// Builds the inventory from a dashboard snapshot (docs/reference/feed.md) and the swarm objects' specs.
+  /// Builds the inventory from the specs of the swarm's objects and from `scene`, the dashboard's snapshot of the lab.
+  /// docs/reference/feed.md describes the snapshot.
   package init(scene: JSON, objects: [JSON]) {
     func rowsSortedByCreationTime(ofKind kind: String) -> [(id: String, row: JSON)] {
       let all = (scene["rows"][kind].fields ?? []).map { (id: $0.key, row: $0.value) }

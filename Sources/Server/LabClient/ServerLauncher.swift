@@ -26,8 +26,8 @@ public struct ServerLauncher {
       folder, arguments: ["serve", "--name", folder.name] + (allowingOtherUsers ? ["--allow-other-users"] : []))
   }
 
-  /// Creates a launcher for a server that is not a lab, such as the class server. `folder` holds that server's log and
-  /// lock files.
+  /// Creates a launcher for a background server that does not serve a lab, such as the classroom server. `folder` holds
+  /// that server's log and lock files.
   package init(_ folder: LabFolder, arguments: [String]) {
     self.folder = folder
     self.serverArguments = arguments
@@ -93,7 +93,7 @@ public struct ServerLauncher {
       + "`swarmlab down\(name)` ends it."
   }
 
-  /// Reaps the exited server process, and returns whether it was terminated by a signal, such as one sent by `swarmlab
+  /// Reaps the exited server process, and returns whether a signal terminated it. The signal may come from `swarmlab
   /// down`, `swarmlab stop` or the user.
   private func wasTerminatedBySignal(_ child: pid_t) -> Bool {
     var status: Int32 = 0

@@ -18,7 +18,7 @@ import SimBase
 /// not need the user's files.
 /// Nothing is written back. System paths such as `/proc` and `/usr` keep the simulated machine's content.
 final class BindMountUploader {
-  /// For each mount source, the digest of its file metadata at the last upload.
+  /// For each bind-mount source path, a digest of its files' metadata at the time of the last upload.
   private var uploadedDigests: [String: [UInt8]] = [:]
   private let log: (String) -> Void
   private var folder: LabFolder?
@@ -38,7 +38,8 @@ final class BindMountUploader {
 
   init(log: @escaping (String) -> Void) { self.log = log }
 
-  /// Returns the upload requests to submit before `request`. `binds` returns the existing containers' mount sources.
+  /// Returns the file uploads that must be submitted before `request`. The `existingMountSources` closure returns the
+  /// bind-mount source paths of the existing containers.
   func fileUploadRequests(before request: EngineRequest, existingMountSources binds: () -> [String]) -> [EngineRequest]
   {
     guard BindMountUploader.mayReadContainerFiles(request), request.header(EngineRequest.promptHeader) == nil else {
@@ -51,8 +52,9 @@ final class BindMountUploader {
     return sources.sorted().compactMap(makeUploadRequest)
   }
 
-  /// Sets the lab that this uploader serves. The paths of the existing bind mounts are recorded as trusted, unless a
-  /// lesson terminal has ever used the lab and could have created them.
+  /// Associates this uploader with a lab, and marks the source paths of the lab's existing bind mounts as trusted. The
+  /// paths are not trusted if a lesson terminal has ever used the lab, because that terminal could have created the
+  /// mounts.
   func attachToLab(_ folder: LabFolder, existingMountSources binds: [String]) {
     self.folder = folder
     if !hasPrompts { persistTrustedBindMountPaths(Set(binds.filter(BindMountUploader.isNonSystemAbsolutePath))) }
@@ -61,8 +63,8 @@ final class BindMountUploader {
   /// Forgets what was uploaded. Call it after a rewind, since the restored simulation may have other files.
   func clearUploadedDigests() { uploadedDigests = [:] }
 
-  /// Whether a lab file or a dashboard terminal has ever sent requests to the lab. Those sources are untrusted, so the
-  /// bind mounts of existing containers cannot then be trusted.
+  /// Whether a lab file or a dashboard terminal has ever sent requests to the lab. Such requests are untrusted, and
+  /// they may have created the bind mounts of existing containers. Those mounts are then not trusted either.
   private var hasPrompts: Bool { folder.map { Files.exists($0.progressPath) } ?? false }
 
   private func persistTrustedBindMountPaths(_ sources: Set<String>) {

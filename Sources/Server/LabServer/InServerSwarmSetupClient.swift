@@ -20,7 +20,7 @@ struct InServerSwarmSetupClient: SwarmSetupClient {
 }
 
 extension LabServer {
-  /// Forms the swarm described by the plan, unless the plan has no managers.
+  /// Forms the swarm that the lab's configuration describes. Does nothing if the configuration has no managers.
   func formSwarm(_ plan: LabConfiguration) throws(LabError) {
     if plan.isBare { return }
     isForming = true

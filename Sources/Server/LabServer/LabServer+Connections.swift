@@ -42,7 +42,7 @@ extension LabServer: HTTPService {
   }
 
   /// Copies changed host files into the bind mounts of containers on the simulated client machine. For security, call
-  /// it only for requests on the Unix socket that only the lab's user can open.
+  /// this only for requests that arrive on the owner-only Unix socket.
   private func syncBindMountedFiles(before request: EngineRequest, on node: Int) {
     let laptop = plan.nodes.count
     // A node's containers may bind what is mounted into that node, but can name nothing of the laptop themselves.

@@ -213,7 +213,8 @@ extension LabServer: DashboardHost {
 
   // MARK: Time
 
-  /// Persists the lab, then responds with the clock's state, so that the response survives a crash.
+  /// Writes the lab's state to disk, and then responds with the clock's status. The reported status thus still holds
+  /// after a crash.
   func persistAndSendClockStatus(to connection: HTTPConnection) {
     if let failure = persistStateReturningError(synced: true) {
       return sendErrorResponse(to: connection, status: 500, message: "the clock is set, but \(failure)")

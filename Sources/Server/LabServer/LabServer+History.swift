@@ -11,8 +11,8 @@ import Simulation
 import Timeline
 import World
 
-/// Handles the control API requests that work on a copy of the simulation: rewinding, saving, reading the current
-/// timeline frame, exporting specs, and explaining an object's state.
+/// Handles the control API requests that use a copy of the simulation. These requests rewind or save the lab, read the
+/// current timeline frame, export specs, or explain an object's state.
 extension LabServer {
   /// Starts taking snapshots for rewinds, unless the lab has real containers, which cannot be rewound.
   func enableRewind(in folder: LabFolder) {
@@ -109,8 +109,8 @@ extension LabServer {
     return rewinder
   }
 
-  /// Returns the warning for a rewind that succeeded but whose journal could not be saved. It omits the error's advice
-  /// to retry, because retrying would rewind the lab a second time.
+  /// Returns the warning to show when a rewind succeeded but the journal could not be saved. The warning omits the
+  /// error's advice to retry, because a retry would rewind the lab a second time.
   private static func unsavedJournalWarning(for error: LabError) -> String {
     let reason = if case .system(_, _, let code) = error { LabError.systemMessage(of: code) } else { error.description }
     return

@@ -24,8 +24,8 @@ extension LabServer {
     syncListenersWithNodeStates()
   }
 
-  /// Updates the Engine API listeners after a rewind. The restored simulation may have fewer machines, or different
-  /// machines at the same indices.
+  /// Updates the Engine API listeners to match the machines after a rewind. The restored simulation may have fewer
+  /// machines, or different machines at the same indices.
   func syncMachinesAfterRewind() {
     let same = max(plan.machines.count, zip(machines, world.machines()).prefix { $0.name == $1.name }.count)
     for number in machines.indices.dropFirst(same) { _ = endpoints?.setListeners(ofNode: number, isOpen: false) }

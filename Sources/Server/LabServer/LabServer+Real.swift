@@ -22,7 +22,8 @@ extension LabServer {
     real?.reportNewImagesToNodes(timeMapping: epoch) {}
   }
 
-  /// Sends the nodes' pending actions to the runtime, preceded by a snapshot of the nodes if they have changed.
+  /// Sends the nodes' pending container actions to the runtime for real containers. If the nodes have changed, their
+  /// new state is sent first.
   func forwardActionsToRealEngine() {
     guard let real else { return }
     let actions = world.drainRealEngineActions()
@@ -34,8 +35,8 @@ extension LabServer {
     for (node, order) in actions { real.submit(order, of: node) }
   }
 
-  /// Forwards a request to the real engine if that engine must handle it. Otherwise calls `resume` to send the request
-  /// to the simulated node, after any preparation on the real engine.
+  /// Forwards a request to the real Docker engine if only that engine can handle it. Otherwise, does any necessary
+  /// preparation on the real engine, and then calls `forwardToSimulation`.
   func routeRequestThroughRealEngine(
     _ request: EngineRequest, from connection: HTTPConnection, on node: Int,
     forwardToSimulation resume: @escaping () -> Void

@@ -45,8 +45,8 @@ package final class LabServer {
   var dashboard: DashboardServer?
   /// The rewinder that restores earlier states of the lab, or nil if the lab cannot be rewound.
   var rewinder: LabRewinder?
-  /// The unanswered requests that are recorded as undoable changes. A record is removed if its request turns out to
-  /// have no effect.
+  /// The requests that await a response and are provisionally recorded as undoable changes. A request's record is
+  /// removed if the request turns out to have no effect.
   var pendingChanges: [RequestID: CommandLog.TentativeChange] = [:]
   /// Logs a bug in swarmlab itself.
   var logBug: (String) -> Void = { CurrentProcess.log($0) }
@@ -66,7 +66,7 @@ package final class LabServer {
   var jump: ClockAdvanceRequest?
   /// The `wait` requests and their target instants, in order of arrival.
   var waiting: [(until: Instant, connection: HTTPConnection)] = []
-  /// When the server began, by the monotonic clock.
+  /// The monotonic clock's reading when the server started.
   let startedAt: Int64
 
   /// The invariant violations detected since the server started. Each is a bug in swarmlab.
@@ -79,18 +79,20 @@ package final class LabServer {
   private(set) var replies: [RequestID: ReplyTarget] = [:]
   /// Requests that may have changed the lab, so that their response must wait until the state is on disk.
   private var changes: Set<RequestID> = []
-  /// For each modifying request, the number of response parts that are waiting for the state to be written to disk.
+  /// The number of response parts that are held back until the state has been written to disk, for each modifying
+  /// request.
   private var heldOutputCounts: [RequestID: Int] = [:]
-  /// The pending binds of listeners for nodes that have restarted.
+  /// The futures of the listening sockets that are still being bound for restarted nodes.
   private var opening: [EventLoopFuture<any Channel>] = []
   /// The number of clients whose output is queued because they read too slowly.
   package var slowReaderCount = 0
-  /// The clients of published ports from which reading is paused until their data has crossed the simulated network.
+  /// The published-port clients that the server has stopped reading from. Reading resumes once a client's earlier data
+  /// has crossed the simulated network.
   var pausedClients: [RequestID: any PublishedPortClient] = [:]
   /// Whether a call of `processPendingWork` is already scheduled for the queued inputs.
   private var isTurnDue = false
   private var isPumping = false
-  /// Whether virtual time follows the wall clock yet. It is false while the lab is being formed or restored.
+  /// Whether virtual time has started to follow the wall clock. It is false while the lab is being created or restored.
   private var hasBegun = false
   var isForming: Bool = false
   private var wake: Scheduled<Void>?
@@ -171,7 +173,7 @@ package final class LabServer {
 
   // MARK: Inputs
 
-  /// Submits an input, which the simulation accepts after the events that are due before it.
+  /// Submits an input to the simulation. Events that are due earlier run before the input is applied.
   package func submitInput(_ input: JournalInput) {
     inbox.append(input)
     processPendingWork()
@@ -249,8 +251,8 @@ package final class LabServer {
 
   // MARK: Turns
 
-  /// Processes due events and pending inputs for one time slice, and sends the responses. A reentrant call returns
-  /// at once, and the call in progress picks up its input.
+  /// Processes due events and pending inputs for one time slice, and sends the responses. A reentrant call returns at
+  /// once; the outer call then processes any input that was added.
   package func processPendingWork() {
     if isPumping { return }
     isPumping = true
@@ -321,7 +323,8 @@ package final class LabServer {
     }
   }
 
-  /// Sends a response part to its client, if still connected. `failure` is set if the change could not be persisted.
+  /// Sends a response part to its client, if the client is still connected. `persistenceError` is set if the request's
+  /// change could not be written to disk.
   private func sendResponsePart(
     _ output: EngineResponsePart, epoch: VirtualTimeEpoch, persistenceError failure: LabError? = nil
   ) {
@@ -482,8 +485,8 @@ extension LabServer {
     if hasBegun { store?.serverState.isPaused = pace.isPaused }
   }
 
-  /// Rejects a modifying request because writing it to the journal failed, and returns true. Returns false if the input
-  /// is not a modifying request that awaits a response.
+  /// Sends an error response for a modifying request that could not be written to the journal. Returns true if it did
+  /// so. Returns false if the input is not a modifying request with a waiting client.
   private func tryRejectUnjournaledRequest(_ input: JournalInput, because failure: LabError) -> Bool {
     guard case .request(let id, _, _) = input, changes.contains(id), let reply = replies[id] else { return false }
     if let change = pendingChanges[id] { rewinder?.removeIneffectiveChange(change) }

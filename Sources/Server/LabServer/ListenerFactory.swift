@@ -199,7 +199,8 @@ package final class NodeListeners {
     }
   }
 
-  /// Binds a node's recorded port, or any free port if that is taken, and records the bound port.
+  /// Binds the port that the node used before, or any free port if that one is taken. Stores the resulting address for
+  /// the node.
   private func bindPort(
     using bootstrap: ServerBootstrap, addressField field: WritableKeyPath<NodeEndpoints, String>, ofNode node: Int
   ) -> EventLoopFuture<any Channel> {

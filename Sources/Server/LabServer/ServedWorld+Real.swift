@@ -7,7 +7,7 @@ import SimKernel
 import SwarmNode
 import World
 
-/// Gives the runtime for real containers access to the simulated nodes' state.
+/// Exposes the state of the simulated nodes to the runtime that runs real containers.
 extension LabServerSimulation {
   /// A value that changes whenever a node or one of its containers may have changed.
   var realNodesVersion: UInt64 {
@@ -17,7 +17,8 @@ extension LabServerSimulation {
     }
   }
 
-  /// Returns a snapshot of each node, by index. While the clock is paused, all nodes count as halted.
+  /// Returns the state of each node that the real containers depend on, in node-index order. While the clock is paused,
+  /// every node is reported as frozen.
   func realNodeSnapshots(isClockPaused isPaused: Bool) -> [RealNodeSnapshot] {
     world.plan.nodes.enumerated().map { number, plan in
       let host = HostID(number)
@@ -28,7 +29,8 @@ extension LabServerSimulation {
     }
   }
 
-  /// Decides how the real engine takes part in a request to a node. Returns nil if it takes no part.
+  /// Decides how to route a request that may involve the real Docker engine. Returns nil if the simulated node handles
+  /// the request alone.
   func realEngineRouting(for request: EngineRequest, toNode node: Int) -> RealEngineRequest.RequestRouting? {
     let isPlanned = node < world.plan.nodes.count
     if isPlanned, !world[HostID(node)].isUp { return nil }

@@ -21,7 +21,8 @@ public struct ServerProcess: Sendable {
   private let report: @Sendable (String) -> Void
   private let remark: @Sendable (String) -> Void
 
-  /// Creates the server routine. `report` receives startup progress messages, and `remark` notices for the user.
+  /// Creates the entry point of a lab's server. `report` receives startup progress messages. `remark` receives notices
+  /// for the user.
   public init(
     _ folder: LabFolder, report: @escaping @Sendable (String) -> Void, remark: @escaping @Sendable (String) -> Void
   ) {
@@ -30,8 +31,8 @@ public struct ServerProcess: Sendable {
     self.remark = remark
   }
 
-  /// Serves the locked lab until SIGTERM, SIGINT or `stop`. `ready` is called once clients can connect.
-  /// Blocks the calling thread, which must be the process's first and only one so far.
+  /// Runs the lab's server until it receives SIGTERM, SIGINT or a stop request. `ready` is called once clients can
+  /// connect. This method blocks, and must be called before the process starts any other thread.
   public func run(holding labLock: LabLock, allowingOtherUsers: Bool, isForeground: Bool, ready: () -> Void) throws {
     labLock.tryWriteStatus(.starting)
     let plan = try folder.readConfiguration()
@@ -83,8 +84,8 @@ public struct ServerProcess: Sendable {
     withExtendedLifetime(labLock) {}
   }
 
-  /// Binds all sockets. If the lab's loopback addresses are in use, the lab moves to a free address block, which does
-  /// not affect the simulation's events.
+  /// Binds all of the lab's listening sockets. If its loopback addresses are in use, the lab switches to a free block
+  /// of addresses. The switch does not affect the simulation's events.
   private func bindAllSockets(using factory: ListenerFactory, plan: LabConfiguration) throws(LabError)
     -> ListenerFactory.BoundSockets
   {

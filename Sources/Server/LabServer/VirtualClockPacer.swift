@@ -21,8 +21,8 @@ struct VirtualClockPacer: Sendable {
   private var wallAnchor: Int64
   private var virtualAnchor: Instant
   private var zero: Timestamp
-  /// The calendar clock minus the monotonic clock, as last measured. A change in this offset shows that the system has
-  /// slept or its date was set.
+  /// The last measured difference between the system's calendar clock and its monotonic clock. If the difference
+  /// changes, the system has slept or its date was changed.
   private var dateOffset: Int64
 
   private static let lagLimit: Int64 = 250_000_000

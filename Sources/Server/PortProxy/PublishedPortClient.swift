@@ -3,7 +3,8 @@ import HTTP
 import LabStore
 import NIOCore
 
-/// A real program on the user's machine that is connected to a container's port. The lab's server delivers data to it.
+/// A client program on the user's machine that is connected to a container's published port. The lab's server sends the
+/// container's data to the client through this protocol.
 package protocol PublishedPortClient: AnyObject {
   /// Delivers bytes from the container to the client.
   func deliver(_ bytes: [UInt8])
@@ -35,7 +36,8 @@ package protocol PortForwardingHost: AnyObject {
   /// Reports that the client has closed its side for writing.
   func closeWriting(_ id: RequestID)
   func hangUp(_ id: RequestID)
-  /// Calls the client's `resumeSending` once all its data has arrived. A paused clock or a partition delays the call.
+  /// Calls the client's `resumeSending` once all data from that client has reached the container. A paused clock or a
+  /// network partition delays the call.
   func waitForDelivery(from client: any PublishedPortClient, connectionID id: RequestID)
 }
 

@@ -22,7 +22,8 @@ final class PublishedPortConnection: ChannelInboundHandler, PublishedPortClient 
   private let lab: any PortForwardingHost
   private let channel: any Channel
   private let output: ConnectionOutputQueue
-  /// Resolves the target port when the client connects. It is nil for proxy connections, whose request names the port.
+  /// A closure that returns the port to connect to. It is called when the client connects. The closure is nil for a
+  /// proxy connection, because the client's request names the port.
   private let destination: (() -> NodePortEndpoint?)?
   private var port: NodePortEndpoint?
   /// The connection's ID in the lab, or nil before it is connected and after the lab has closed it.
@@ -104,7 +105,8 @@ final class PublishedPortConnection: ChannelInboundHandler, PublishedPortClient 
     }
   }
 
-  /// Pauses reading from the client while its send window or its output queue is full, and resumes it otherwise.
+  /// Pauses reading from the client while too much of its data is in transit, or while its output queue is full.
+  /// Resumes reading otherwise.
   private func updateReadBackpressure() {
     let listens = bytesInFlight < sendWindow && !output.isFull
     if listens == isListening { return }

@@ -19,7 +19,8 @@ import OSSupport
 /// The nodes are rescanned when `publishedPortsRevision` changes. Scans run at most 50 times a second, for 1 ms each,
 /// so that a thousand nodes do not delay clients. A node is also scanned before it responds to a modifying request.
 package final class PublishedPorts {
-  /// Identifies a listener: a port of one node or, if `node` is nil, the port on 127.0.0.1 that all nodes share.
+  /// Identifies a listening socket by port and node. If `node` is nil, the socket listens on 127.0.0.1, which all nodes
+  /// share.
   private struct ListenerKey: Hashable {
     var node: Int?
     var number: UInt16
@@ -45,10 +46,10 @@ package final class PublishedPorts {
   private let folder: String
   /// The ports of each node at the last scan.
   private var ports: [[NodePortEndpoint]]
-  /// The entries of `ports`, indexed by listener key.
+  /// The nodes' open ports from the last scan, keyed by the listener that forwards to each port.
   private var portsByKey: [ListenerKey: NodePortEndpoint] = [:]
   private var listeners: [ListenerKey: Listener] = [:]
-  /// For each port that is forwarded from 127.0.0.1, the number of nodes on which that port is open.
+  /// The number of nodes on which each port is open. Only ports that are forwarded from 127.0.0.1 are included.
   private var holders: [ListenerKey: Int] = [:]
   /// The ports that have already been logged as moved or unavailable.
   private var loggedPorts: Set<ListenerKey> = []
@@ -65,8 +66,8 @@ package final class PublishedPorts {
   package static let scanInterval = TimeAmount.milliseconds(20)
   private static let slice = TimeAmount.milliseconds(1)
 
-  /// Creates the published-port table for a lab. `endpoints` are the TCP addresses of the nodes' Engine APIs. No port
-  /// is opened yet.
+  /// Creates the port forwarder for a lab, without opening any port yet. `endpoints` lists the TCP addresses of the
+  /// nodes' Engine APIs.
   package init(_ lab: any PortForwardingHost, beside endpoints: [String], folder: String) {
     self.lab = lab
     self.folder = folder
@@ -297,8 +298,8 @@ package final class PublishedPorts {
 
   // MARK: Queries
 
-  /// Up to 20 published TCP ports, those with the lowest numbers. A port that is open on several nodes is listed only
-  /// for the first node. `place` is the port's address on the user's machine.
+  /// The 20 lowest-numbered published TCP ports, or all of them if there are fewer. A port that is open on several
+  /// nodes appears once, for the first node. `place` is the port's address on the user's machine.
   package var firstHolders: [(port: NodePortEndpoint, place: String?)] {
     holders.keys.filter { !$0.isUDP }.sorted { $0.number < $1.number }.prefix(20).compactMap { spot in
       destination(of: spot).map { ($0, listeners[spot]?.address) }

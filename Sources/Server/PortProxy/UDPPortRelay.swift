@@ -2,7 +2,8 @@ import EngineTypes
 import LabStore
 import NIOCore
 
-/// Relays a published UDP port. Each sender address gets one flow into the lab, which expires after a minute idle.
+/// Relays a published UDP port. Each sender address gets its own simulated connection into the lab. A connection
+/// expires after one minute without traffic.
 final class UDPPortRelay: ChannelInboundHandler {
   typealias InboundIn = AddressedEnvelope<ByteBuffer>
   typealias OutboundOut = AddressedEnvelope<ByteBuffer>
@@ -57,7 +58,8 @@ final class UDPPortRelay: ChannelInboundHandler {
     lab.sendBytes(bytes, for: connectionID)
   }
 
-  /// Returns a client's flow, creating a new one if there is none or the lab has closed it.
+  /// Returns the simulated connection for a UDP sender. Creates a new connection if the sender has none, or if the lab
+  /// has closed it.
   private func findOrCreateFlow(of client: SocketAddress, _ context: ChannelHandlerContext) -> SenderFlow? {
     if let flow = flows[client], flow.connectionID != nil { return flow }
     if flows.count >= UDPPortRelay.maximumFlows { removeIdleFlows() }

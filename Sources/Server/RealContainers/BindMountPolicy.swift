@@ -17,7 +17,7 @@ public struct BindMountPolicy: Sendable {
   /// The reason why a path may not be bind-mounted into a real container.
   struct Refusal {
     let message: String
-    /// Whether the path would be refused even if the user shared it with `--share`.
+    /// Whether the path is always refused, even if the user allows it with `--share`.
     let isFinal: Bool
   }
 
@@ -60,7 +60,7 @@ public struct BindMountPolicy: Sendable {
       && targets.contains(where: path.resolvingLinks.isPathInside)
   }
 
-  /// Whether a container that binds this path could reach a container engine through it.
+  /// Returns whether a container could reach a container engine if this host path were bind-mounted into it.
   public func pathExposesContainerEngine(_ path: String) -> Bool {
     let target = path.resolvingLinks
     let protected = protectedPaths.flatMap { [$0, $0.resolvingLinks] }

@@ -35,7 +35,7 @@ import SimBase
 
   // MARK: Desired state
 
-  /// Applies a new plan: networks, pause state and resource limits.
+  /// Applies the container's new desired state: its networks, pause state and resource limits.
   func update(_ plan: RealContainerDesiredState) {
     self.plan = plan
     plug?.updateNetworkConfig(plan)
@@ -102,7 +102,7 @@ import SimBase
     isPaused = false
   }
 
-  /// Kills a container or sidecar that is still running on the engine although it is stopped in the lab.
+  /// Kills a container or sidecar on the real engine if the simulation considers that container stopped.
   func killRealContainerIfStoppedInLab(_ id: String) {
     line.add { if !self.isRunning { await self.killContainer(id) } }
   }

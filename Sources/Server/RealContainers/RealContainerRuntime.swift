@@ -4,7 +4,7 @@ import NIOCore
 import SimBase
 import Workloads
 
-/// A snapshot of the parts of a node that the real engine needs.
+/// A copy of the state of a simulated node, limited to what is needed to run its containers on the real Docker engine.
 public struct RealNodeSnapshot: Sendable {
   let name: String
   let address: IPv4Address?
@@ -45,7 +45,7 @@ public struct RealNodeSnapshot: Sendable {
   /// Whether a cleanup is needed, because the real engine may have containers or volumes that no longer exist on any
   /// simulated node.
   var needsSweep = true
-  /// The pending image pulls, by node and call number.
+  /// The image pulls in progress, keyed first by node index and then by the ID of the call that requested the pull.
   private var fetching: [Int: [Int: ImageReference]] = [:]
   private var starting = 0
   private var isClosed = false
@@ -54,7 +54,7 @@ public struct RealNodeSnapshot: Sendable {
   /// The maximum number of concurrent container starts. More would only slow the engine down.
   private static let concurrentStartLimit = 6
 
-  /// Creates a runtime without any nodes. `build` identifies this build of swarmlab, and `labSockets` are the socket
+  /// Creates a runtime that has no nodes yet. `build` identifies this build of swarmlab. `labSockets` lists the socket
   /// folders of all labs.
   public nonisolated init(
     _ engine: RealEngineClient, build: String, labSockets: [String], on loop: any EventLoop,
@@ -73,7 +73,7 @@ public struct RealNodeSnapshot: Sendable {
   /// Enqueues work on the actor, after all work that was posted earlier.
   nonisolated func enqueueWork(_ work: @escaping @RealContainerActor () -> Void) { inbox.continuation.yield(work) }
 
-  /// Replaces the snapshot of the nodes, which are ordered by index.
+  /// Replaces the runtime's copy of the simulated nodes' state. `nodes` is ordered by node index.
   public nonisolated func updateNodes(_ nodes: [RealNodeSnapshot]) {
     enqueueWork { self.reconcileContainers(with: nodes) }
   }

@@ -15,8 +15,8 @@ public struct RealEngineRequest: Sendable {
     case pass(RealEngineRequest)
     /// The simulated node answers the request.
     case simulate
-    /// The simulated node answers the request. Before that, this image is tagged on the real engine to protect it from
-    /// deletion.
+    /// The simulated node answers the request. First, the given image gets an extra tag on the real engine, which
+    /// protects it from deletion.
     case hold(String)
     /// The request is rejected with this message.
     case refuse(String)
@@ -44,12 +44,13 @@ public struct RealEngineRequest: Sendable {
   fileprivate let upgrade: String?
   /// The IDs of the real images that the request may use, keyed by their names on the simulated node.
   fileprivate var idsByName: [String: String] = [:]
-  /// The names of the images that the request creates, or nil if its query names none.
+  /// The names of the images that the request creates. It is nil if the URL's query contains no image names.
   fileprivate var madeNames: [String]?
 
   /// Decides how to handle a request to a node. Returns nil if the real engine is not involved.
   ///
-  /// For a request about images, the result is valid only after `reportNewImagesToNodes` has updated the node.
+  /// For a request about images, call `reportNewImagesToNodes` first, so that the node knows the real engine's current
+  /// images.
   public static func decideRouting(for request: EngineRequest, at engine: Engine) -> RequestRouting? {
     guard let choice = engine.config.real else { return nil }
     let parts = request.pathParts
@@ -155,7 +156,7 @@ extension RealContainerRuntime {
     }
   }
 
-  /// Pins an image on the real engine, then calls the completion handler.
+  /// Adds a tag to an image on the real engine to protect it from deletion, then calls the completion handler.
   public nonisolated func pinImage(_ image: String, then resume: @escaping @Sendable () -> Void) {
     enqueueWork { [self] in
       Task {
@@ -189,8 +190,8 @@ extension RealContainerRuntime {
     }
   }
 
-  /// Reports the image tags that refer to one image in the lab and to another on the real engine. With such a tag, the
-  /// request would use the wrong image.
+  /// Reports conflicting image tags, which would make the request use the wrong image. A tag conflicts if it refers to
+  /// different images in the lab and on the real engine.
   private func reportTagConflicts(_ conflicts: [String], for request: EngineRequest) throws {
     for name in conflicts {
       let message =

@@ -9,7 +9,8 @@ import Workloads
 @RealContainerActor final class RealImageCatalog {
   private let engine: RealEngineClient
   private var known: [String: Image] = [:]
-  /// For each node, the image ID last reported for each name. An untagged image is keyed by its ID.
+  /// For each node, a map from image name to the image ID that was last reported to the node. An untagged image uses
+  /// its ID as the name.
   private var reportedIDs: [Int: [String: String]] = [:]
   private var held: Set<String> = []
   private var aliasUsers: Int = 0
@@ -19,23 +20,23 @@ import Workloads
 
   init(_ engine: RealEngineClient) { self.engine = engine }
 
-  /// Returns an image, pulling it if the engine lacks it. If the reference has no digest, the image's ID serves as the
-  /// digest.
+  /// Returns an image from the real engine, pulling it if necessary. If the reference has no digest, the image's ID is
+  /// used as its digest.
   func fetchImage(_ reference: ImageReference, registryAuth login: String) async throws -> Image {
     let image = try await findOrPullImage(reference, registryAuth: login)
     try await pinImage("sha256:\(image.id)")
     return image
   }
 
-  /// Pins an image on the real engine until `down`, even if its tags are removed.
+  /// Protects an image on the real engine from deletion until `swarmlab down`, even if its other tags are removed.
   func pinImage(_ id: String) async throws {
     if held.contains(id) { return }
     try await engine.pinImage(id)
     held.insert(id)
   }
 
-  /// Forgets that these image names were reported to the node, so that the next report includes them again. This lets a
-  /// build or load restore an image that the node had removed.
+  /// Marks these image names as not yet reported to the node, so that the next report includes them. A build or load
+  /// can then restore an image that the node had removed.
   func includeInNextImageReport(_ names: [String], on node: Int) {
     let names = Set(names.compactMap { try? ImageReference($0).withDefaultTag.familiar })
     reportedIDs[node] = reportedIDs[node]?.filter { names.isEmpty ? $0.key != $0.value : !names.contains($0.key) }

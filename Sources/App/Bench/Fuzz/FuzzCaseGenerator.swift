@@ -41,8 +41,8 @@ struct FuzzCaseGenerator {
 
   var originals: [String] { samples.map { $0.joined() } }
 
-  /// Returns the fuzz input with this number. An even number selects the next systematic case in `sweep`. An odd number
-  /// gives a combination of systematic cases, or a random mutation.
+  /// Returns the fuzz input with this number. Even numbers go through the systematic cases in `sweep` in order. Odd
+  /// numbers give a combination of systematic cases, or a random mutation.
   subscript(number: Int) -> String {
     if number % 2 == 0, number / 2 < sweep.count {
       let (sample, part, value) = sweep[number / 2]

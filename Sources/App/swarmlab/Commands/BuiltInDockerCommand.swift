@@ -17,9 +17,11 @@ struct BuiltInDockerCommand: ParsableCommand {
   @OptionGroup var lab: LabNameOption
   @Argument(parsing: .captureForPassthrough, help: "The arguments for docker.") var arguments: [String] = []
 
-  /// Splits `swarmlab docker …` into docker's arguments and the lab's name. Returns nil for any other command.
+  /// Splits a `swarmlab docker …` command line into docker's arguments and the lab's name. Returns nil for any other
+  /// command.
   ///
-  /// docker must get all its arguments, even `-=` and `--help`, so they bypass swarmlab's argument parser.
+  /// This bypasses swarmlab's argument parser, which would otherwise intercept docker arguments such as `-=` and
+  /// `--help`.
   static func splitCommandLine(_ line: [String]) -> (arguments: [String], lab: String?)? {
     var rest = line.dropFirst()
     guard rest.popFirst() == "docker" else { return nil }
@@ -35,8 +37,8 @@ struct BuiltInDockerCommand: ParsableCommand {
     return (Array(rest), lab)
   }
 
-  /// Runs the built-in docker CLI. Normally `splitCommandLine` intercepts `swarmlab docker …` before argument parsing,
-  /// so this method runs only for command lines that it does not recognise.
+  /// Runs the built-in docker CLI. This method is only a fallback. Normally, `splitCommandLine` recognises `swarmlab
+  /// docker …` before the arguments are parsed.
   func run() throws {
     throw BuiltInDockerCLIRunner.run(
       arguments, dockerHost: try BuiltInDockerCommand.resolveDockerHost(ofLab: lab.name, arguments: arguments))

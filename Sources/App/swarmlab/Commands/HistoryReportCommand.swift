@@ -23,8 +23,8 @@ struct HistoryReportCommand: ParsableCommand {
   @Argument(help: ArgumentHelp("The file to write.", valueName: "file.html")) var file: String?
   @Flag(help: "Print the history as JSON instead.") var json = false
   @Option(help: ArgumentHelp("A lab's folder, instead of its name.", valueName: "folder")) var from: String?
-  /// The lab's current virtual time in nanoseconds. The lab's server passes it, because the files on disk may lag
-  /// behind.
+  /// The lab's current virtual time in nanoseconds. The lab's server passes this option, because the time stored on
+  /// disk may be out of date.
   @Option(help: .private) var reach: Int64?
 
   func validate() throws {

@@ -115,8 +115,8 @@ struct LabUpCommand: ParsableCommand {
     try startLabServer(saved: from.map(SavedLab.init(at:)), then: printLabSummary)
   }
 
-  /// Starts the lab, and calls `ready` once its server responds. If `saved` is given, the lab is created from that
-  /// copy.
+  /// Starts the lab's server, and calls `ready` once the server responds. If `saved` is given, the lab is created from
+  /// that saved lab.
   func startLabServer(
     saved: SavedLab? = nil, original: LabFolder? = nil, then ready: (LabFolder, LabConfiguration, _ isNew: Bool) -> Void
   ) throws {
@@ -234,16 +234,17 @@ struct LabUpCommand: ParsableCommand {
     }
   }
 
-  /// Returns whether the command-line options only ask for at least as many managers and workers as the lab has. If so,
-  /// `up` adds the missing nodes to the existing lab.
+  /// Returns whether the command-line options can be satisfied just by adding nodes. They must set only the numbers of
+  /// managers and workers, and neither may be lower than the lab's. `up` then adds the missing nodes to the existing
+  /// lab.
   private func optionsOnlyAddNodes(to plan: LabConfiguration) -> Bool {
     let asksForMore = (managers ?? plan.managers) >= plan.managers && (workers ?? plan.workers) >= plan.workers
     return !plan.isBare && !bare && !empty && file == nil && subnet == nil && dockerd.isEmpty && !images.areGiven
       && !real.areGiven && lesson == nil && asksForMore
   }
 
-  /// Returns whether the error means that Ctrl+C or another swarmlab command aborted the lab's start. In that case this
-  /// process must not remove the lab.
+  /// Returns whether the error means that the lab's start was aborted, by Ctrl+C or by another swarmlab command. This
+  /// process must not remove the lab after such an error.
   private func isInterruption(_ error: any Error) -> Bool {
     switch error as? LabError {
     case .interrupted, .endedWhileStarting: true

@@ -28,7 +28,7 @@ struct RecreateLabCommand: ParsableCommand {
     try RecreateLabCommand.recreateLab(folder, for: lesson)
   }
 
-  /// Replaces the lab with a new lab that has the nodes that the lesson requires. The dashboard's URL stays the same.
+  /// Replaces the lab with a new one that has the lesson's required nodes. The dashboard's URL stays the same.
   static func recreateLab(_ folder: LabFolder, for lesson: Lesson) throws {
     try folder.folders.createDirectories()
     let old = try? folder.readConfiguration()
@@ -48,7 +48,7 @@ struct RecreateLabCommand: ParsableCommand {
 }
 
 extension LabUpCommand {
-  /// Returns the plan that `up --lab` would create for a lesson.
+  /// Returns the lab configuration that `swarmlab up --lab` would create for a lesson.
   static func makeLabConfiguration(for lesson: Lesson, in folder: LabFolder, addressBlock block: Int) throws
     -> LabConfiguration
   {

@@ -17,8 +17,8 @@ struct ServeDashboardTerminalsCommand: ParsableCommand {
 }
 
 extension LabFolder {
-  /// Returns the lab whose folder is the current working directory. Child processes of a lab server find their lab this
-  /// way, because a relative `SWARMLAB_HOME` would resolve to the wrong folder for them.
+  /// Returns the lab whose folder is the current working directory. Child processes of a lab's server use this method.
+  /// They cannot rely on `SWARMLAB_HOME`, because a relative value would resolve to the wrong folder.
   static func fromCurrentDirectory() throws -> LabFolder {
     let path = CommandLineIO.resolvingSymlinks(".")
     let folders = LabFolders(state: Files.parentFolder(of: path), runtime: try LabFolders.current().runtime)

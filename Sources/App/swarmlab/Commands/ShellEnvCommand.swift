@@ -27,8 +27,8 @@ struct ShellEnvCommand: ParsableCommand {
   @Argument(help: "The node. (default: the lab's simulated laptop, whose containers are the nodes)")
   var node: String?
 
-  /// The name of the environment variable that saves the previous values of the variables that `swarmlab env` changed.
-  /// Its value is Base64-encoded JSON, in which null means that a variable was unset.
+  /// The name of the environment variable in which `swarmlab env` saves the old values of the variables that it
+  /// changes. The value is Base64-encoded JSON, where null means that a variable was unset.
   static let savedVariable: String = "SWARMLAB_SAVED_ENV"
 
   private static let dockerVariables: [String] = ["DOCKER_HOST"] + ShellLaunchSettings.conflictingVariables

@@ -27,8 +27,8 @@ struct RunExperimentShardCommand: ParsableCommand {
     }
   }
 
-  /// Identifies the swarmlab build, because a random seed reproduces a run only with the same build. Unlike
-  /// `BuildInfo.identity`, this value is the same for all copies of one executable.
+  /// Identifies the swarmlab build. A random seed reproduces a run only on the same build, so builds must be compared.
+  /// Unlike `BuildInfo.identity`, this value is the same for all copies of one executable.
   private static let build: String = "\(BuildInfo.version)+\(Files.size(of: CurrentProcess.executable))"
   private static let rounds: Int = 3
 
@@ -49,7 +49,7 @@ struct RunExperimentShardCommand: ParsableCommand {
     }
   }
 
-  /// Runs an experiment's random seeds as jobs on a real Docker swarm, and reruns the seeds that have no result yet.
+  /// Simulates an experiment's random seeds in jobs on a real Docker swarm. Seeds that produce no result are run again.
   static func runSeedsAsSwarmJobs(
     _ whole: ExperimentJobInput, on job: ExperimentShardJob, image: String, shards: Int?, progress: () -> Void
   ) throws(LabError) -> [SeedResult] {

@@ -20,7 +20,8 @@ final class GRPCCall {
   private var unread: ByteBuffer = ByteBuffer()
 
   private static let messageLimit: Int = 16 << 20
-  /// The maximum header size: swift-nio-http2 sends headers in one frame, and peers accept frames of 16 KiB.
+  /// The maximum size of a call's headers, in bytes. swift-nio-http2 sends all headers in one frame, and peers accept
+  /// frames of up to 16 KiB.
   static let headerLimit: Int = 15_000
 
   init(on connection: GRPCConnection, stream: HTTP2StreamID, headers: [HTTPHeader]) {

@@ -43,12 +43,12 @@ public struct LabConfiguration: Sendable, Equatable {
   /// Whether the lab is sandboxed for an untrusted user. A sandboxed lab opens no ports on the host, reads no host
   /// files, and is subject to `StudentLimits`.
   package var isConfined: Bool = false
-  /// The folder format in which the lab was created.
+  /// The version of the folder format that was current when the lab was created.
   var firstFormat = LabFolderFormat.current
   /// The version of the lab folder's format when this configuration was read from it.
   var format: Int = LabFolderFormat.current
-  /// The secret from which the lab's TLS keys are derived. Nil for a lab with a folder format older than 5, whose keys
-  /// are derived from its seed.
+  /// The secret from which the lab's TLS keys are derived. It is nil for labs older than folder format 5, which derive
+  /// their keys from the random seed.
   public var tlsSecret: String? = LabConfiguration.generateTLSSecret()
 
   static func generateTLSSecret() -> String { hexText((0..<32).map { _ in UInt8.random(in: 0...255) }) }
@@ -95,7 +95,7 @@ public struct LabConfiguration: Sendable, Equatable {
 }
 
 extension LabConfiguration {
-  /// The plan encoded for `lab.json`.
+  /// The configuration encoded as JSON, as stored in `lab.json`.
   public var json: [UInt8] {
     var writer = JSONWriter()
     writer.object {
@@ -151,7 +151,7 @@ extension LabConfiguration {
     return writer.bytes + [0x0A]
   }
 
-  /// Reads a lab's `lab.json`, of any format up to this build's.
+  /// Reads a lab's `lab.json`, in the current format or any older one.
   public static func read(_ path: String) throws(LabError) -> LabConfiguration {
     let bytes = try Files.read(path)
     if let format = (try? JSON.parse(bytes))?["format"].int, format > LabFolderFormat.current {

@@ -2,15 +2,15 @@ import OSSupport
 
 /// Atomically creates a lab from a recorded run, for `fork`, `up --from` and `experiment --open`.
 ///
-/// Copying begins by writing the marker file `copied`, and ends by writing the marker file `formed`. If an unlocked
-/// folder has only the first marker, copying was interrupted. The next process that takes the `LabFolders` lock removes
-/// that folder.
+/// The marker file `copied` is written first, and the marker file `formed` last. An unlocked folder that has `copied`
+/// but not `formed` was therefore left by an interrupted copy. The next process that takes the global `LabFolders` lock
+/// removes that folder.
 extension LabFolder {
-  /// The expected content of the marker file `copied`. The content is checked before an abandoned copy is removed, so
-  /// that an unrelated folder is never deleted.
+  /// The expected content of the marker file `copied`. A half-copied lab folder is removed only if its marker has this
+  /// content, so that an unrelated folder is never deleted.
   private static let copyMarker: [UInt8] = Array("swarmlab copy\n".utf8)
 
-  /// Whether the folder holds only the leftovers of a copy whose process was killed.
+  /// Whether the folder holds only a partial copy of a lab, left behind when the copying process was killed.
   public var isAbandonedCopy: Bool {
     guard Files.size(of: copiedPath) == Self.copyMarker.count, (try? Files.read(copiedPath)) == Self.copyMarker else {
       return false

@@ -19,7 +19,8 @@ public enum LabFolderFormat {
   /// Returns the first line for a file of this kind, such as `swarmlab journal 2`.
   static func headerLine(forFileKind kind: String) -> [UInt8] { Array("swarmlab \(kind) \(current)\n".utf8) }
 
-  /// Checks a file's first line for the kind and a known format, and returns the offset of the content.
+  /// Checks that a file's first line names the expected file kind and a supported format version. Returns the offset at
+  /// which the file's content begins.
   static func validateHeaderLine(in bytes: [UInt8], fileKind kind: String, path: String) throws(LabError) -> Int {
     let beginning = Array("swarmlab \(kind) ".utf8)
     guard bytes.starts(with: beginning), let end = bytes.prefix(beginning.count + 8).firstIndex(of: 0x0A),

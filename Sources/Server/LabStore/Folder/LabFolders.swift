@@ -79,9 +79,9 @@ public struct LabFolders: Sendable {
     }
   }
 
-  /// Takes the global lock that is needed to lock, create or remove a lab. Hold it only briefly.
+  /// Acquires the global lock that a process must hold to lock, create or remove any lab. Hold it only briefly.
   ///
-  /// This also removes abandoned copies.
+  /// This method also removes the folders left by interrupted attempts to copy a lab.
   public func acquireGlobalLock() throws(LabError) -> FileLock {
     let lock = try FileLock(waitingFor: state + "/.lock")
     // A leftover that cannot be removed must not block other labs. Creating a lab with its name reports the error.
@@ -89,8 +89,8 @@ public struct LabFolders: Sendable {
     return lock
   }
 
-  /// Returns the first /16 block of loopback addresses, starting at 127.99.0.0/16, that is not in `tried`, is not
-  /// assigned to a lab, and has no listening socket.
+  /// Finds a free /16 block of loopback addresses, searching from 127.99.0.0/16. A block is free if no lab is assigned
+  /// to it and no socket listens in it. Blocks in `tried` are skipped.
   public func findFreeLoopbackBlock(excluding tried: Set<Int> = []) throws(LabError) -> Int {
     let taken = tried.union(labs.compactMap { try? $0.readConfiguration().block })
     for block in 99..<255 where !taken.contains(block) && LoopbackAddresses.isAddressBlockFree(secondOctet: block) {
@@ -118,7 +118,7 @@ public struct LabFolder: Sendable {
   public var absolutePath: String { folders.state + "/" + name }
   /// The file that stores the `LabConfiguration`.
   public var planPath: String { path + "/lab.json" }
-  /// The file that the lab's owning process locks; see `LabLock`.
+  /// The path of the lock file. The process that serves or modifies the lab holds its lock (see `LabLock`).
   public var pidPath: String { path + "/pid" }
   /// The server's log file.
   public var logPath: String { path + "/log" }
@@ -126,10 +126,9 @@ public struct LabFolder: Sendable {
   public var journalPath: String { path + "/journal" }
   /// The folder of request bodies that are too large for the journal, named by digest.
   var bodiesPath: String { path + "/bodies" }
-  /// The path of the folder that holds helper programs and prompt texts for the user's shells that are connected to
-  /// this lab.
+  /// The path of the folder with the helper programs and prompt texts for shells that are connected to this lab.
   public var shellPath: String { path + "/shell" }
-  /// The lab file (lesson) that the user is working through.
+  /// The path of the file that stores the lesson that the user is working through.
   public var lessonPath: String { path + "/book" }
   /// The path of the file that stores the lesson's progress and the state (files and variables) of the dashboard's
   /// terminals.
@@ -143,28 +142,29 @@ public struct LabFolder: Sendable {
   package var unfinishedPath: String { path + "/unfinished" }
   /// The file with one line for each crash of the server since the lab last opened.
   package var crashesPath: String { path + "/crashes" }
-  /// The path of the folder that holds a backup of the lab's files, made before the last recovery from a crash or from
-  /// corruption.
+  /// The path of the folder that holds a backup of the lab's files. The backup was made just before the last recovery
+  /// from a crash or from corruption.
   var recoveryPath: String { path + "/recovery" }
-  /// The path of the folder to which the lab's files are backed up before the server starts, in case it crashes during
-  /// startup.
+  /// The path of a backup of the lab's files. The backup is made before the server starts, in case the server crashes
+  /// during startup.
   package var beforeStartPath: String { recoveryPath + ".new" }
   /// The path of a marker file that identifies a copied lab. It is written when copying begins, and removed when the
   /// new lab first starts.
   package var copiedPath: String { path + "/copied" }
-  /// The path of a temporary folder that older swarmlab versions used during `save`, and left behind if they were
-  /// interrupted.
+  /// The path of a temporary folder that older versions of swarmlab used for `save`. An interrupted save may have left
+  /// this folder behind.
   private var draftPath: String { path + "/draft" }
-  /// A marker that exists once the lab has been created completely.
+  /// The path of the marker file that is written once the lab has been fully created.
   public var formedPath: String { path + "/formed" }
   /// The path of the state file, which stores the nodes' disks, the active faults and the clock's settings.
   package var disksPath: String { path + "/disks" }
   /// The folder of blobs that are too large for the state file, named by digest.
   var blobsPath: String { path + "/blobs" }
-  /// The path of the file that stores the lab's state from when its machines last booted. The file does not exist until
-  /// the lab is restarted for the first time.
+  /// The path of the file that stores the state that the lab had when its machines last booted. The file does not exist
+  /// until the lab's first restart.
   var startPath: String { path + "/start" }
-  /// The path of the file in which labs with the oldest folder format (version 1) stored their current virtual time.
+  /// The path of the file that stores the current virtual time. Only labs in the oldest folder format (version 1) have
+  /// this file.
   private var reachedPath: String { path + "/reached" }
   /// The paths of the files that may be left behind if the creation of a lab is interrupted.
   var historyPaths: [String] { [journalPath, bodiesPath, disksPath, blobsPath, startPath] }
@@ -180,10 +180,12 @@ public struct LabFolder: Sendable {
   /// environment variables, so other processes read this file to find the sockets.
   var socketsPointerPath: String { path + "/sockets" }
 
-  /// The plain files in a lab's folder, in the order in which `down` removes them. It removes no unknown files.
+  /// The regular files in a lab's folder, in the order in which `swarmlab down` removes them. Files that are not listed
+  /// are left in place.
   ///
-  /// An interrupted removal must look like an unfinished lab, which `up` recreates and `down` removes. So `formed` is
-  /// renamed to `unfinished` first, and the files that show that a lab exists are removed last.
+  /// The order ensures that an interrupted removal looks like an unfinished lab, which `up` recreates and `down`
+  /// removes. First, the marker file `formed` is renamed to `unfinished`. The files that identify the folder as a lab
+  /// are removed last.
   private var files: [String] {
     [
       disksPath, disksPath + ".length", crashesPath, startPath, journalPath, reachedPath, logPath, dashboardPath,
@@ -212,7 +214,8 @@ public struct LabFolder: Sendable {
     sockets.dockerHost(forNode: LabSocketFolder.clientMachineName(avoiding: try readConfiguration().nodes.map(\.name)))
   }
 
-  /// The lab's sockets, at the path that its server chose, even if this process's environment selects another.
+  /// The lab's socket folder, at the path that the lab's server chose. This process's environment variables may point
+  /// to a different path, but they are ignored.
   public var sockets: LabSocketFolder {
     if let stored = try? Files.read(socketsPointerPath) {
       return LabSocketFolder(folder: String(decoding: stored, as: UTF8.self))
@@ -220,7 +223,7 @@ public struct LabFolder: Sendable {
     return LabSocketFolder(folder: folders.runtime + "/" + name)
   }
 
-  /// Reads the lab's plan from `lab.json`, or from the backup if that file is damaged.
+  /// Reads the lab's configuration from `lab.json`, or from the backup if that file is damaged.
   public func readConfiguration() throws(LabError) -> LabConfiguration {
     var plan: LabConfiguration
     do { plan = try LabConfiguration.read(planPath) } catch {
@@ -239,7 +242,8 @@ public struct LabFolder: Sendable {
     return try LabLock.acquire(self, under: lock)
   }
 
-  /// Writes the plan of a new lab. Socket paths that are too long are rejected before anything is created.
+  /// Creates a new lab's folder and writes its configuration. If a socket path would be too long, throws before
+  /// creating anything.
   public func create(_ plan: LabConfiguration) throws(LabError) {
     try LabSocketFolder(folder: folders.runtime + "/" + name).checkPathLengths(plan)
     try folders.createDirectories()
@@ -248,7 +252,7 @@ public struct LabFolder: Sendable {
     try saveConfiguration(plan)
   }
 
-  /// Writes the plan to `lab.json` and to its backup copy, unless they already contain this plan.
+  /// Writes the configuration to `lab.json` and to its backup, unless they are already up to date.
   package func saveConfiguration(_ plan: LabConfiguration) throws(LabError) {
     for path in [planPath, planCopyPath] where (try? Files.read(path)) != plan.json {
       try Files.write(plan.json, to: path)
@@ -265,7 +269,7 @@ public struct LabFolder: Sendable {
     return inside
   }
 
-  /// Creates the lab's socket folder in the runtime directory, which is determined by environment variables.
+  /// Creates the lab's socket folder in the runtime directory. Environment variables determine that directory.
   ///
   /// The `listen` closure must open the control socket. Other processes treat the folder as in use while that socket is
   /// open.

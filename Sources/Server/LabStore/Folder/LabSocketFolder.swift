@@ -8,11 +8,11 @@ import OSSupport
 
 /// The folder that holds a lab's Unix sockets.
 ///
-/// It is outside the lab's state folder, so it contains a marker file with the owning lab and the socket names. Cleanup
-/// removes only the sockets with those names, and then the folder if it is empty.
+/// This folder is outside the lab's state folder. A marker file in it therefore records which lab owns it, and the
+/// names of that lab's sockets. Cleanup removes only those sockets, and then the folder if it is empty.
 ///
-/// The file `sockets` in the state folder also points here, but it does not prove ownership, because users may copy or
-/// edit it.
+/// The `sockets` file in the state folder also holds this folder's path. That file does not prove ownership, because
+/// users may copy or edit it.
 public struct LabSocketFolder: Sendable {
   public let folder: String
 
@@ -75,7 +75,7 @@ public struct LabSocketFolder: Sendable {
       lab == folder.absolutePath || FileIdentity(at: folder.path)?.description == identity
     }
 
-    /// Whether the lab that the marker names still exists at the recorded path.
+    /// Whether the lab that owns the socket folder still exists at the path stored in this marker file.
     var ownerExists: Bool { FileIdentity(at: lab)?.description == identity }
   }
 
@@ -99,8 +99,8 @@ public struct LabSocketFolder: Sendable {
 
   /// Claims the socket folder for this lab and removes stale sockets.
   ///
-  /// Returns false if the folder belongs to a lab with the same name in another state directory, or if other files
-  /// already have the sockets' names.
+  /// Returns false if the folder already belongs to a lab of the same name in another state directory. Also returns
+  /// false if unrelated files occupy the socket paths.
   package func tryClaimFolder(for lab: LabFolder, plan: LabConfiguration) throws(LabError) -> Bool {
     let names = LabSocketFolder.socketNames(plan)
     if Files.exists(folder) {
@@ -137,7 +137,7 @@ public struct LabSocketFolder: Sendable {
     return Files.exists(lab.socketsPointerPath) ? UndeletedFolderReport(folder: folder, names: []) : nil
   }
 
-  /// Removes the sockets of this server process.
+  /// Removes the Unix socket files that this server process created.
   package func removeOwnSockets(_ plan: LabConfiguration) throws(LabError) {
     _ = try removeSockets(OwnerMarker(at: markPath)?.names ?? LabSocketFolder.socketNames(plan))
   }
@@ -154,8 +154,7 @@ public struct LabSocketFolder: Sendable {
 }
 
 extension LabFolders {
-  /// The folders that contain lab sockets: the folder of each running lab, and the parent folder in which new labs
-  /// create theirs.
+  /// The socket folder of each running lab, plus the parent folder in which new labs create their socket folders.
   package var socketFolders: [String] { [runtime] + labs.filter(\.isRunning).map(\.sockets.folder) }
 }
 

@@ -2,7 +2,7 @@ import EngineTypes
 import SimBase
 import SimServers
 
-/// The form of a behaviour in the `standIns` list of `lab.json`.
+/// Converts a `StandInBehavior` to and from an entry of the `standIns` list in `lab.json`.
 extension StandInBehavior {
   init(json: JSON) {
     self.init(

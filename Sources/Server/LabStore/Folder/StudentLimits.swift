@@ -7,8 +7,8 @@ package enum StudentLimits {
   package static let tasks: Int = 300
   /// The maximum size of the lab's folder.
   package static let diskBytes: Int = 128 << 20
-  /// The size limit, in bytes, for the files in a lesson terminal. The same limit applies to the files written by each
-  /// node's containers.
+  /// The size limit, in bytes, for the files in a student's lesson terminal. The files written by a node's containers
+  /// have the same limit, on each node.
   package static let fileBytes: Int = 8 << 20
   /// The maximum output buffered for a client that is not reading.
   package static let unreadBytes: Int = 16 << 20

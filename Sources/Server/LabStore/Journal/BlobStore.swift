@@ -4,8 +4,9 @@ import SimBase
 
 /// A content-addressed store: a folder of large byte arrays (blobs), each named by its SHA-256 digest.
 ///
-/// To avoid hashing a blob twice, the store keeps it in memory and recognises it by its address. By default, a blob is
-/// released once it has been written. With `retainsWhileInUse`, it is kept while other code references it.
+/// To avoid hashing a blob twice, the store caches the array and recognises it by its memory address. By default, a
+/// blob leaves the cache once it has been written. With `retainsWhileInUse`, it stays cached while other code
+/// references it.
 package final class BlobStore {
   /// The minimum size, in bytes, of data that is stored as a separate blob. The record that refers to a blob contains
   /// only the blob's digest.
@@ -16,16 +17,17 @@ package final class BlobStore {
   package let folder: String
   private let comeAgain: Bool
   private var known: [UnsafeRawPointer: (bytes: [UInt8], digest: [UInt8])] = [:]
-  /// The memory addresses of the blobs that survived the last cleanup because they were still in use.
+  /// The memory addresses of the cached blobs that other code still referenced when the cache was last cleaned up.
   private var lasting: Set<UnsafeRawPointer> = []
   /// The digests that were read or written since `clearUsedDigests`.
   private(set) var used: Set<[UInt8]> = []
-  /// The digests whose files `get` found damaged or missing. `put` rewrites these files.
+  /// The digests of the blobs whose files were damaged or missing when read. Storing such a blob again rewrites its
+  /// file.
   private var damaged: Set<[UInt8]> = []
   private var codes: [[UInt8]: ErrorCorrectingChecksum] = [:]
   /// The paths that were written but not yet synced to disk.
   private var unsynced: [String] = []
-  /// If not nil, `put` collects blobs in this dictionary, by digest, instead of writing files.
+  /// An in-memory destination for blobs, keyed by digest. If it is not nil, blobs are stored here instead of in files.
   var collected: [[UInt8]: [UInt8]]?
 
   /// Creates a store. The folder is created when the first blob is written.
@@ -85,8 +87,8 @@ package final class BlobStore {
 
   /// Frees the cached blobs that no other code references.
   ///
-  /// Returns the total size of the deleted content, in bytes. A blob counts as deleted content only if it was in use at
-  /// the previous call, which excludes temporary buffers.
+  /// Returns the total size, in bytes, of the freed blobs that were still in use at the previous call. Short-lived
+  /// temporary buffers are therefore not counted.
   @discardableResult
   func releaseBlobsReturningDeletedSize() -> Int {
     var removedBytes = 0
@@ -104,7 +106,8 @@ package final class BlobStore {
     unsynced = []
   }
 
-  /// Returns whether this array, identified by its memory address, is a known blob.
+  /// Returns whether the store already holds this array as a blob. Arrays are compared by memory address, not by
+  /// content.
   package func isKnownBlob(_ bytes: [UInt8]) -> Bool {
     bytes.withUnsafeBytes { $0.baseAddress }.flatMap { known[$0] } != nil
   }
@@ -123,7 +126,7 @@ package final class BlobStore {
     known = known.filter { !digests.contains($0.value.digest) }
   }
 
-  /// Deletes all files that are not in `used`, such as those left by a killed server.
+  /// Deletes every blob file whose digest is not in `used`, such as the files that a killed server left behind.
   package func removeUnusedBlobs() {
     let names = Set(used.map(hexText).flatMap { [$0, $0 + BlobStore.copySuffix] })
     for name in Files.visibleEntryNames(in: folder) where !names.contains(name) {
@@ -134,9 +137,9 @@ package final class BlobStore {
   package func blobPath(forDigest digest: [UInt8]) -> String { folder + "/" + hexText(digest) }
 }
 
-/// A placeholder class for testing whether an array's storage is uniquely referenced. The array's storage pointer is
-/// reinterpreted as this type. `AnyObject` does not work, because an unoptimised build copies the reference before
-/// testing it.
+/// A placeholder class for testing whether an array's storage is uniquely referenced. The test casts the array's
+/// storage pointer to this type. Casting to `AnyObject` would not work, because an unoptimised build copies that
+/// reference before testing it.
 private final class ArrayUniquenessProbe {}
 
 extension [UInt8] {

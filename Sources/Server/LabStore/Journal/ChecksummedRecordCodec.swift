@@ -27,8 +27,8 @@ struct ChecksummedRecordCodec {
   private(set) var repairedCount = 0
 
   private static let headSize = 8
-  /// The maximum size of a record, in bytes, for which repairing a flipped bit is attempted. The search for the bit
-  /// takes up to 0.1 s at this size.
+  /// The size, in bytes, of the largest record in which the reader tries to repair a flipped bit. At this size,
+  /// searching for the bit takes up to 0.1 s.
   private static let repairLimit = 8_192
   /// How many bytes after a bad record are searched for a valid one.
   private static let searchLimit = 262_144
@@ -79,7 +79,8 @@ struct ChecksummedRecordCodec {
     return UInt32(truncatingIfNeeded: FNV.hash(bytes[content])) == readUInt32(at: offset + 4) ? content : nil
   }
 
-  /// Returns the record at the offset if its only defect is one flipped bit in the length, checksum or content.
+  /// Tries to repair the record at the current offset, and returns its content and end offset. The repair succeeds only
+  /// if the sole defect is one flipped bit in the length, checksum or content.
   private func repairedContent() -> (content: [UInt8], end: Int)? {
     let length = readUInt32(at: offset)
     let check = readUInt32(at: offset + 4)
@@ -111,8 +112,8 @@ struct ChecksummedRecordCodec {
     return nil
   }
 
-  /// Whether more data follows the invalid record at the current offset. If so, the file is corrupt, because a crash
-  /// can damage only the last record.
+  /// Whether more data follows the invalid record at the current offset. A crash can damage only the last record, so
+  /// data after an invalid record means that the file is corrupt.
   private var hasRecordLater: Bool {
     let length = Int(readUInt32(at: offset))
     if length < bytes.count - offset - ChecksummedRecordCodec.headSize { return true }

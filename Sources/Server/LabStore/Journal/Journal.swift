@@ -26,8 +26,8 @@ package struct JournalHeader: Sendable, Equatable {
   package var build: String
   /// The lab's random seed.
   package var seed: UInt64
-  /// How many times the lab's machines had rebooted when the journal began. The value is always 0 in labs with folder
-  /// format 4 or older.
+  /// The number of times that the lab's machines had rebooted before this journal began. It is always 0 in labs with
+  /// folder format 4 or older.
   package var epoch: UInt64 = 0
 }
 
@@ -44,7 +44,8 @@ package final class Journal {
     package var records: [JournalRecord] = []
     /// The offset at which the valid records end.
     package var end: Int
-    /// Whether the bytes after `end` are damaged, rather than a record torn by a crash.
+    /// Whether the bytes after `end` are corrupt. It is false if they are only a record that a crash left partly
+    /// written.
     package var isDamaged = false
     /// The number of records in which a flipped bit was corrected.
     var repairedCount = 0
@@ -84,7 +85,7 @@ package final class Journal {
     if file < 0 { throw .system(doing: "write", path, errno) }
   }
 
-  /// Opens an existing journal for appending, and truncates it at `end` to drop a torn record.
+  /// Opens an existing journal for appending. The file is truncated at `end`, which drops any partly written record.
   init(resuming path: String, bodies: BlobStore, at end: Int) throws(LabError) {
     self.path = path
     self.bodies = bodies
@@ -103,7 +104,7 @@ package final class Journal {
     try flush()
   }
 
-  /// Whether a body of this size would still be recorded.
+  /// Returns whether the journal can record a request body of this size without exceeding its size limit.
   package func hasRoom(forBodyOfSize size: Int) -> Bool {
     !isFull && length + buffered.count + bodyBytes + size <= InputLimits.historyBytes
   }
@@ -145,7 +146,8 @@ package final class Journal {
     return bytes
   }
 
-  /// Reads the records in a byte range up to and including `instant`, and returns the offset after the last one.
+  /// Reads the records in a byte range, stopping at the first record later than `instant`. Returns the records and the
+  /// offset at which the last one ends.
   func readRecords(in range: Range<Int>, upTo instant: Instant) throws(LabError) -> ([JournalRecord], end: Int) {
     var frames = ChecksummedRecordCodec(try readBytes(in: range), from: 0)
     var records = [JournalRecord]()
@@ -160,7 +162,7 @@ package final class Journal {
     return (records, end)
   }
 
-  /// Replaces everything from an offset on with these encoded records.
+  /// Replaces the journal's content from the byte offset `start` onward with these encoded records.
   func replaceRecords(from start: Int, with records: [UInt8]) throws(LabError) {
     if ftruncate(file, off_t(start)) != 0 { throw .system(doing: "write", path, errno) }
     length = start
@@ -273,7 +275,7 @@ extension Journal {
   }
 
   /// The maximum size, in bytes, of a stream chunk that is stored in the journal itself. Larger chunks are stored as
-  /// blobs. The limit is the size of one socket read, which is faster to write than to hash.
+  /// blobs. The limit equals one socket read, because writing that much data is faster than hashing it.
   private static let inlineChunkLimit = 64 << 10
 
   private func encode(body: [UInt8], storesAsBlob isApart: Bool, into archive: inout Archive) throws(LabError) {

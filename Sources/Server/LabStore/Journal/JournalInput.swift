@@ -16,13 +16,14 @@ package enum JournalInput: Sendable, Equatable {
   case hangUp(RequestID)
   /// A fault, as its command line: `kill node1`.
   case fault([String])
-  /// An external client connects to a node's port. `bytes`, `closeWriting` and `hangUp` continue the connection.
+  /// An external client connects to a node's port. The inputs `bytes`, `closeWriting` and `hangUp` then refer to this
+  /// connection by its ID.
   case connect(RequestID, NodePortEndpoint)
   /// Runs a network command on a node or, if `node` is nil, on an outside machine.
   case run(RequestID, node: Int?, [String])
   /// An event from the real engine that runs a node's containers.
   case real(node: Int, RealDockerEngineEvent)
-  /// A lab file or dashboard terminal has changed a node's files.
+  /// A change to a node's files, made by a command in a lab file or in a dashboard terminal.
   case files(node: Int, FileTreeChanges)
 
   /// Whether the input may change the lab's persistent state.
@@ -43,7 +44,7 @@ package enum JournalInput: Sendable, Equatable {
   }
 }
 
-/// A node's port, as an external client addresses it.
+/// Identifies a port on a simulated node that a client outside the lab can connect to.
 package struct NodePortEndpoint: Sendable, Hashable {
   /// The node's index.
   package var node = 0

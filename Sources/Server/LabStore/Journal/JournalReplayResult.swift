@@ -1,7 +1,8 @@
 import OSSupport
 import SimBase
 
-/// The stored history since a lab's machines last booted (an *epoch*): the initial state and all later inputs.
+/// A lab's stored history since its machines last booted. It consists of the state at that boot and all later inputs.
+/// The period between two boots is called an *epoch*.
 package struct LabHistorySinceBoot {
   /// The simulation as it was before the first recorded input.
   package let world: LabServerSimulation

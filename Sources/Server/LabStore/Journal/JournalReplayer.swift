@@ -18,7 +18,7 @@ package struct JournalReplayer {
   package struct ReplaySummary: Equatable {
     /// The highest request number among the replayed inputs.
     package var lastRequest: UInt64 = 0
-    /// The requests that were still open.
+    /// The requests that were still in progress when the replay ended.
     package var open: [RequestID] = []
     /// The index of the first input at which the replay no longer matched the journal's hashes, or nil if it always
     /// matched.
@@ -40,8 +40,8 @@ package struct JournalReplayer {
     self.watch = watch
   }
 
-  /// Replays the journal records and discards the simulation's outputs. If the instant `reached` is after the last
-  /// record, the simulation then runs on to that instant.
+  /// Replays the journal records and discards the simulation's outputs. After the last record, the simulation runs on
+  /// until `reached`, if that instant is later.
   ///
   /// `openRequests` lists the requests that are in progress when the replay starts.
   package func replay(

@@ -10,7 +10,7 @@ import SimBase
 /// A change may include a large blob, such as an image layer. Other threads hash and write it while the response
 /// waits. Later changes wait too, because changes are written in order, but read-only requests do not.
 package final class LabStore {
-  /// A pending write: either a state change or the whole state.
+  /// Encoded state that has not been written to disk yet. It holds either the latest changes or the whole state.
   private struct PendingWrite {
     var isWhole: Bool
     var serverState: PersistedLabServerState
@@ -23,9 +23,10 @@ package final class LabStore {
   private let world: LabServerSimulation
   let journal: Journal
   private let state: StateFile
-  /// The digests of the blobs that the lab's boot-time state refers to.
+  /// The digests of the blobs that are referenced by the state saved at the lab's last boot.
   let startBodies: Set<[UInt8]>
-  /// The CPU time, in nanoseconds, that earlier server processes have spent on this lab since its machines last booted.
+  /// The CPU time, in nanoseconds, that previous server processes spent on this lab. Only time since the lab's machines
+  /// last booted is counted.
   private let workBefore: Int64
   private var threadBefore: Int64
   /// Whether the last state write failed. If so, the next write must contain the whole state.
@@ -34,8 +35,8 @@ package final class LabStore {
   private var parts: [PendingWrite] = []
   /// Whether other threads are writing large blobs.
   private(set) var isStoring = false
-  /// The completion handlers of the `persist` calls that are waiting for background blob writes. `synced` is whether
-  /// the caller asked for a sync to disk.
+  /// The `persist` calls that are waiting for blobs to be written in the background. `synced` says whether the caller
+  /// asked for a sync to disk, and `resume` is its completion handler.
   private var waiting: [(synced: Bool, resume: (LabError?) -> Void)] = []
 
   package init(
@@ -64,9 +65,10 @@ package final class LabStore {
     journal.bodies.releaseBlobsReturningDeletedSize()
   }
 
-  /// Journals an input at the simulation's current instant.
+  /// Records an input in the journal at the simulation's current instant.
   ///
-  /// A request is written at once, so that it can be rejected if the write fails. Other inputs wait for `flushJournal`.
+  /// A request is written to disk at once, so that it can be rejected if the write fails. Other inputs are buffered
+  /// until `flushJournal` is called.
   package func recordInput(_ input: JournalInput) throws(LabError) {
     try journal.enqueue(JournalRecord(instant: world.now(), replayHash: world.replayHash(), input: input))
     if journal.isFull { markJournalIncomplete() }
@@ -76,12 +78,12 @@ package final class LabStore {
   /// Writes the buffered journal records.
   package func flushJournal() throws(LabError) { try journal.flush() }
 
-  /// Resets the estimated CPU time of a journal replay. A lab skips the replay at startup if the estimate is too high,
-  /// so this forces a replay at the next start.
+  /// Resets the estimated CPU time of replaying the journal, so that the next start replays it. A lab skips the replay
+  /// at startup if the estimate is too high.
   func resetReplayCPUTimeEstimate() { threadBefore = CurrentProcess.threadTime }
 
-  /// Records that an input which the simulation accepted is missing from the journal. The journal can then no longer be
-  /// replayed.
+  /// Marks the journal as incomplete, because an input that the simulation accepted was not recorded. The journal can
+  /// then no longer be replayed.
   package func markJournalIncomplete() { serverState.hasGap = true }
 
   /// Writes the lab's changed state to the state file. With `synced`, it also survives a power cut.

@@ -17,7 +17,8 @@ extension StateFile {
     package var lost: [(path: String, substitute: [UInt8])] = []
   }
 
-  /// Reads a state file as it was when the journal was `journalEnd` bytes long. Later state records are ignored.
+  /// Reads the state that was current when the journal was `journalEnd` bytes long. Records that were added to the
+  /// state file later are ignored.
   package static func read(_ path: String, bodies: BlobStore, upTo journalEnd: Int = .max) throws(LabError)
     -> DecodedRecords
   {
@@ -78,8 +79,8 @@ private struct StateFileRecordDecoder {
 
   /// Repairs a damaged blob, or creates a placeholder if it cannot be repaired.
   ///
-  /// File content is padded to its original length, which the preceding field records. A damaged blob of encoded fields
-  /// is never decoded.
+  /// If the blob holds a file's content, the placeholder is padded to the original length, which is stored in the
+  /// preceding field. If the blob holds encoded fields, the damaged data is never decoded.
   private mutating func repairOrSubstituteDamagedBlob(
     digest: [UInt8], repairCode code: ErrorCorrectingChecksum, precedingChunks pieces: [[UInt8]]
   )

@@ -9,9 +9,11 @@ import SimBase
 
 /// The lab server's own persistent state, which is stored alongside the simulation's state.
 package struct PersistedLabServerState: Sendable, Equatable {
-  /// The number of times that all machines have rebooted from their disks. Each epoch has its own random seed.
+  /// The number of times that the lab has rebooted all its machines from their disks. Each boot uses a different random
+  /// seed.
   package var epoch: UInt64 = 0
-  /// The journal offset of the first record since the last boot, or 0 if that record follows the header.
+  /// The journal offset of the first record written since the machines last booted. It is 0 if that record is the first
+  /// one after the journal's header.
   var journalStart = 0
   /// The journal's length when this state was written.
   var journalEnd = 0
@@ -74,8 +76,10 @@ package final class StateFile {
 
   deinit { if file >= 0 { close(file) } }
 
-  /// Returns whether the chunk at this index holds encoded fields. An encoded state is a list of byte chunks: even
-  /// indices hold fields, and odd indices hold content such as file data (see `Archive.field(sharing:)`).
+  /// Returns whether the chunk at this index holds encoded fields.
+  ///
+  /// An encoded state is a list of byte chunks. Chunks at even indices hold fields. Chunks at odd indices hold raw
+  /// content, such as file data (see `Archive.field(sharing:)`).
   static func isFieldDataChunk(at index: Int) -> Bool { index % 2 == 0 }
 
   /// Frees the memory of blobs that the simulation has deleted.
@@ -186,8 +190,8 @@ package final class StateFile {
     return ChecksummedRecordCodec.encodeRecord(archive.exactPieces)
   }
 
-  /// Writes the state file's length to a separate `.length` file. A state file that is shorter than this length has
-  /// been truncated, and not merely interrupted during a write.
+  /// Writes the state file's length to a separate `.length` file. This lets a reader tell truncation from an
+  /// interrupted write: only a truncated state file is shorter than the stored length.
   private func writeLengthFile(length: Int, syncToDisk synced: Bool = false) {
     let note = open(path + ".length", O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
     if note < 0 { return }

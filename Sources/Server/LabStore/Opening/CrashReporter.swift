@@ -7,9 +7,10 @@ import OSSupport
   import Glibc
 #endif
 
-/// Records the cause of a server crash in the log and in the lab's file `crashes`, which guides the next start.
+/// Records the cause of a server crash in the log and in the lab's `crashes` file. The next start reads that file to
+/// decide how to recover.
 ///
-/// The signal handler must not allocate, so its texts are prepared in static memory.
+/// The signal handler must not allocate, so its messages are prepared in static memory.
 package enum CrashReporter {
   private static let capacity: Int = 512
   nonisolated(unsafe) private static var path: UnsafeMutablePointer<CChar>?
@@ -97,7 +98,7 @@ package enum CrashReporter {
 }
 
 extension LabFolder {
-  /// One entry for each time that the server has crashed since the lab last opened successfully, oldest first.
+  /// The server's crashes since the lab last opened successfully, with one entry per crash, oldest first.
   package var crashes: [String] {
     ((try? Files.read(crashesPath)) ?? []).split(separator: 0x0A).map { String(decoding: $0, as: UTF8.self) }
   }

@@ -5,8 +5,8 @@ import Simulation
 import World
 
 extension LabOpener {
-  /// Fills a newly created lab folder with the recorded inputs of a simulation that ran in this process. The new lab's
-  /// server replays those inputs, and starts with its clock paused at `end`.
+  /// Writes the recorded inputs of an in-process simulation to a newly created lab folder. The new lab's server replays
+  /// those inputs, and starts with its clock paused at `end`.
   package func importHistory(_ history: [TraceRecorder.RecordedInput], end: Instant, traceHash: UInt64) throws(LabError)
   {
     let lab = try open()

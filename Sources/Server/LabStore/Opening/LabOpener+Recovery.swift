@@ -8,10 +8,11 @@ import World
   import Glibc
 #endif
 
-/// Opens a lab after crashes or file damage. Any loss is reported, and the old files are saved in `recovery`.
+/// Recovers a lab after server crashes or file damage. Any data loss is reported to the user, and the old files are
+/// backed up in the `recovery` folder.
 extension LabOpener {
-  /// How many recent changes to undo after consecutive server crashes: 1 after the second crash, 4 after the third, 16
-  /// after the fourth, and then all.
+  /// The number of recent changes to undo when the server crashes repeatedly. One change is undone after the second
+  /// crash, 4 after the third, 16 after the fourth, and all after that.
   package static let rollbackSteps: [Int] = [1, 4, 16, .max]
 
   private var backupNotice: String { "The earlier files are kept in \(Files.absolutePath(folder.recoveryPath))." }
@@ -43,7 +44,8 @@ extension LabOpener {
     }
   }
 
-  /// Warns if the journal's actual length differs from the length that an intact state file records for it.
+  /// Warns if the journal's actual length differs from the expected length. The expected length comes from an intact
+  /// state file.
   func warnIfJournalLengthDiffers(_ serverState: PersistedLabServerState) {
     let length = Files.size(of: folder.journalPath)
     if length < serverState.journalEnd {
@@ -133,7 +135,8 @@ extension LabOpener {
     return nil
   }
 
-  /// Copies the lab's files into `recovery`, which `swarmlab replay` can read, and returns a message for the user.
+  /// Backs up the lab's files to the `recovery` folder, and returns a message for the user. `swarmlab replay` can read
+  /// the backup.
   private func backUpFilesReturningNotice() -> String {
     do throws(LabError) {
       try Files.remove(folder.recoveryPath)
@@ -147,7 +150,8 @@ extension LabOpener {
     }
   }
 
-  /// Copies the lab's files to another folder. Blobs and bodies are immutable, so they are hard-linked.
+  /// Copies the lab's files to another folder. Stored blobs and request bodies never change, so they are hard-linked
+  /// instead of copied.
   func copyLabFiles(to target: String, using copy: (String, String) throws(LabError) -> Void) throws(LabError) {
     try Files.remove(target)
     for store in ["bodies", "blobs"] {

@@ -47,8 +47,8 @@ package struct LabOpener {
   /// The maximum estimated CPU time, in nanoseconds, for replaying the journal when a lab opens. A journal that would
   /// take longer is discarded.
   private static let replayLimit: Int64 = 500_000_000
-  /// The maximum CPU time, in nanoseconds, for replaying the journal when a forked or saved lab first starts. The limit
-  /// is high because such a lab should continue exactly like the original.
+  /// The maximum CPU time, in nanoseconds, to spend replaying the journal at the first start of a forked or saved lab.
+  /// The limit is high because only a replay lets the copy continue exactly like the original.
   private static let replayLimitOfCopy: Int64 = 60_000_000_000
 
   package init(

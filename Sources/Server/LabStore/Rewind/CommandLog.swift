@@ -18,7 +18,8 @@ package struct CommandLog {
     let start: HistoryPosition
     /// A description of the command's first change, shown to the user.
     let summary: String
-    /// The key that identifies further changes of the same command, or nil if the command can have no further changes.
+    /// The key that later changes must have to be grouped into this command. It is nil if no further change can belong
+    /// to the command.
     let group: CommandGroupingKey?
     var changeCount: Int = 1
   }
@@ -46,8 +47,8 @@ package struct CommandLog {
   }
 
   private(set) var commands: [Command] = []
-  /// The user agent of the last `/_ping` request, and the sequence number of the command that it began. Set to nil when
-  /// a different client changes the lab.
+  /// The most recent `/_ping` request, which marks the start of a docker command. `agent` is the client's user agent,
+  /// and `number` is the command's sequence number. Reset to nil when a different client changes the lab.
   private var ping: (agent: String?, number: Int)?
   private var lastNumber: Int = 0
 
@@ -55,7 +56,8 @@ package struct CommandLog {
 
   /// Records a client's request as an undoable change. Returns nil if the request is read-only.
   ///
-  /// BuildKit sends build requests on a client's behalf, so they are attributed to the client that last sent `/_ping`.
+  /// A request from BuildKit counts as part of the command that last sent `/_ping`, because BuildKit acts on that
+  /// client's behalf.
   mutating func recordIfModifyingRequest(_ request: EngineRequest, isFromBuildKit: Bool, at position: HistoryPosition)
     -> TentativeChange?
   {

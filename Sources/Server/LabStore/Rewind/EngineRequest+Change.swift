@@ -3,16 +3,17 @@ import SimBase
 
 /// Classifies requests as read-only or as changes that `clock rewind` can undo.
 extension EngineRequest {
-  /// A header with the same value in all requests of one command. The server strips it before simulating the request.
+  /// The name of the HTTP header that groups requests into one command. All requests of a command carry the same value.
+  /// The server removes the header before it passes a request to the simulation.
   package static let commandHeader: String = "Swarmlab-Command"
 
-  /// Programs that only read, whatever their arguments.
+  /// The programs that never modify anything, whatever their arguments.
   private static let readingPrograms: Set<Substring> = [
     "cat", "df", "dig", "du", "echo", "free", "getent", "grep", "head", "id", "journalctl", "ls", "netstat", "nslookup",
     "ping", "printenv", "ps", "pwd", "readlink", "sleep", "ss", "stat", "tail", "test", "true", "uname", "uptime", "wc",
     "which", "whoami",
   ]
-  /// For each program, the subcommands that change nothing.
+  /// The read-only subcommands of each program, keyed by program name.
   private static let readingSubcommands: [Substring: Set<String>] = [
     "systemctl": ["cat", "is-active", "is-enabled", "show", "status"], "ufw": ["status"],
   ]

@@ -26,10 +26,11 @@ package final class LabRewinder {
     package let historyError: LabError?
   }
 
-  /// An alternative sequence of inputs that the lab can switch to, such as the inputs that the last rewind discarded.
+  /// A sequence of inputs that can replace part of the lab's current history. An example is the inputs that the last
+  /// rewind discarded.
   private struct AlternativeHistory {
     var tip: LabSnapshot
-    /// The instant at which the branch diverges from the current history.
+    /// The instant at which this alternative history diverges from the current history.
     var instant: Instant
     var journalStart: Int
     /// The encoded journal records of this alternative history, starting at the offset `journalStart`.
@@ -91,7 +92,8 @@ package final class LabRewinder {
     try? progress.recordVersionIfChanged(at: position)
   }
 
-  /// Records a client's request before the simulation accepts it. Returns nil if the request is read-only.
+  /// Records a client's request so that a rewind can undo it. Call this before the simulation accepts the request.
+  /// Returns nil if the request is read-only.
   package func recordUndoableRequest(_ request: EngineRequest, isFromBuildKit: Bool = false) -> CommandLog
     .TentativeChange?
   {
@@ -124,8 +126,8 @@ package final class LabRewinder {
 
   // MARK: Rewinding
 
-  /// Reconstructs the lab's state at a past instant. Inputs at exactly that instant are included if they precede the
-  /// journal offset `journalEnd`.
+  /// Reconstructs the lab's state at a past instant. An input at exactly that instant is included only if it was
+  /// journaled before the offset `journalEnd`.
   package func reconstructSnapshot(at instant: Instant, journalEnd: Int = .max) throws(LabError) -> LabSnapshot {
     let snapshots = try usableSnapshots()
     if instant > served.world.now {

@@ -5,16 +5,17 @@ import SimBase
 /// Keeps every version of a lab's lesson progress file since the lab started, so that a rewind or fork can restore the
 /// matching version.
 ///
-/// Other processes write the file, but they first ask the server for the virtual time, which they store in the file.
-/// The server checks the file on every control request, so it sees every version.
+/// The file is written by other processes. Before each write, the writer sends the server a control request to get the
+/// virtual time, which it stores in the file. The server checks the file on every control request, so it misses no
+/// version.
 package struct LessonProgressFileHistory {
-  /// The key under which the file's leading JSON stores the instant of the write, in nanoseconds.
+  /// The JSON key in the progress file's header whose value is the virtual time of the write, in nanoseconds.
   package static let instantKey: String = "at"
 
   private struct Version {
     let position: CommandLog.HistoryPosition
-    /// The progress file's content: its JSON header, and the files saved from the terminals. To save memory, unchanged
-    /// `files` bytes are shared with the previous version.
+    /// The progress file's content. `head` is its JSON header, and `files` holds the files saved from the terminals. If
+    /// `files` is unchanged, it shares its memory with the previous version.
     var content: (head: [UInt8], files: [UInt8])?
     let sharesFiles: Bool
   }
@@ -69,7 +70,7 @@ package struct LessonProgressFileHistory {
     versions.removeSubrange((versionIndex(at: position).map { $0 + 1 } ?? 0)...)
   }
 
-  /// Overwrites the progress file with the latest remaining version.
+  /// Overwrites the lesson progress file with the newest version that is still in this history.
   mutating func restoreFile() throws(LabError) {
     let bytes = versions.last?.content.map { $0.head + $0.files } ?? []
     // The file is emptied, never deleted: its existence shows `BindMountUploader` that a lab file has run.

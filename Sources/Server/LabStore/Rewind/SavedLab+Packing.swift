@@ -4,9 +4,10 @@ import Simulation
 import World
 
 extension SavedLab {
-  /// Packs a running lab, as of `instant` or now, into a saved-lab file. The journal is included unless it has a gap.
+  /// Packs a running lab into a saved-lab file. The file holds the state at `instant`, or the current state if that is
+  /// nil. The journal is included unless inputs are missing from it.
   ///
-  /// The lab's folder is only read, so its disk may be full.
+  /// Nothing is written to the lab's folder, so this works even if that disk is full.
   package static func packRunningLab(_ rewinder: LabRewinder, at instant: Instant?, plan: LabConfiguration)
     throws(LabError) -> (
       file: [UInt8], instant: Instant

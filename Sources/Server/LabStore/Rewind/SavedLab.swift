@@ -6,7 +6,7 @@ import SimBase
 ///
 /// The file is untrusted, so only known entry names are unpacked, and it cannot refer to host paths or a real engine.
 public struct SavedLab {
-  /// The lab's plan, with a newly generated TLS secret.
+  /// The saved lab's configuration, with a newly generated TLS secret.
   public var plan: LabConfiguration
   private let files: [SavedLabFile.Entry]
 
@@ -67,8 +67,7 @@ public struct SavedLab {
     try folder.markCopyAsComplete()
   }
 
-  /// Returns the stored lesson data with the directory removed from the lesson's path, so that only the file name
-  /// remains.
+  /// Takes the JSON of a stored lesson, and returns it with the lesson's path shortened to the file name.
   static func removingDirectoryFromPath(inLessonJSON lesson: [UInt8]) -> [UInt8] {
     let stored = (try? JSON.parse(lesson)) ?? .null
     let name = stored["path"].string?.split(separator: "/").last ?? "lesson"

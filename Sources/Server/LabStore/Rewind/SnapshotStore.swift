@@ -10,14 +10,15 @@ package struct LabSnapshot {
   var journalEnd: Int
   /// The requests that were in progress.
   package var openRequests: [RequestID]
-  /// The estimated size of the snapshot in bytes, ignoring the memory that copy-on-write saves.
+  /// The estimated size of the snapshot in bytes. Memory that is shared through copy-on-write is counted in full.
   var size: Int = 0
 
   package var now: Instant { simulation.now }
   var events: UInt64 { simulation.world.handledEvents }
 }
 
-/// The snapshots from which rewinds replay the journal. Older ones are thinned out, but the first is always kept.
+/// The snapshots of a lab's state. A rewind restores one of them and replays the journal from there. Some older
+/// snapshots are discarded over time, but the first is always kept.
 struct SnapshotStore {
   /// The snapshots, oldest first. The list is never empty.
   private(set) var all: [LabSnapshot]

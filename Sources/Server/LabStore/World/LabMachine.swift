@@ -14,7 +14,7 @@ package struct LabMachine: Sendable, Equatable {
 }
 
 extension LabConfiguration {
-  /// The machines that a lab begins with: its nodes, followed by the simulated client machine.
+  /// The lab's initial machines: the configured nodes, followed by the simulated client machine.
   package var machines: [LabMachine] {
     nodes.map { LabMachine(name: $0.name, address: $0.address) }
       + [LabMachine(name: LabSocketFolder.clientMachineName(avoiding: nodes.map(\.name)), address: "", isLaptop: true)]

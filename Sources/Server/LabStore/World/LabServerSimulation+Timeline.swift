@@ -21,8 +21,8 @@ extension LabServerSimulation {
     return simulation.timeline?.finishAndTakeFrames(of: world) ?? []
   }
 
-  /// The number of simulation events that must run before the dashboard's timeline next changes. Nil if the timeline
-  /// does not change within one minute of virtual time.
+  /// The number of simulation events that must run before the dashboard's timeline changes. It is nil if no change
+  /// occurs within the next minute of virtual time.
   package var eventsUntilTimelineChange: Int? {
     (simulation.timeline ?? TimelineRecorder(world)).eventsUntilNextTimelineMarker(in: world)
   }

@@ -37,7 +37,7 @@ package protocol ServedSimulationDelegate: AnyObject {
 package class LabServerSimulation {
   package final var simulation: Simulation
   package final weak var delegate: (any ServedSimulationDelegate)?
-  /// The state that has been written to disk already.
+  /// The simulation's state as it was last written to disk.
   private var persisted: PersistedWorld
 
   package final var world: World { _read { yield simulation.world } }
@@ -49,7 +49,8 @@ package class LabServerSimulation {
 
   /// Creates a simulation whose nodes have just booted, either as new machines or from their persisted disks.
   ///
-  /// `epoch` counts the boots of the lab. Each boot uses a different random seed, so that no ID is generated twice.
+  /// `epoch` is the number of times that the lab has rebooted. Each boot uses a different random seed, so that no ID is
+  /// generated twice.
   package init(_ plan: LabConfiguration, from stored: PersistedWorld? = nil, epoch: UInt64 = 0, isFormat1: Bool = false)
   {
     let nodes = plan.nodes.map { WorldConfiguration.NodePlan(name: $0.name, ip: $0.address, daemon: $0.daemon) }
@@ -123,7 +124,7 @@ package class LabServerSimulation {
 
   // MARK: Machines
 
-  /// Returns the machines by index, starting with those of the lab's plan.
+  /// Returns all machines in node-index order. The machines from the lab's initial configuration come first.
   package func machines() -> [LabMachine] {
     let planned = world.plan.nodes.prefix(world.laptop.index).map(\.name)
     return world.plan.nodes.enumerated().map { number, node in
@@ -176,8 +177,8 @@ package class LabServerSimulation {
   /// Returns a value that changes whenever a node may have opened or closed a port for a container.
   package func publishedPortsRevision() -> UInt64 { world.portsRevision }
 
-  /// Returns a function that lists the ports on which a node accepts traffic for containers. Use one such function for
-  /// each scan of the nodes.
+  /// Returns a function that lists the container ports that are open on a given node. Create a new function each time
+  /// that you scan the nodes.
   package func makeNodePortLister() -> (_ node: Int) -> [NodePortEndpoint] {
     var survey = OpenPortLister(of: world)
     return { [self] node in
@@ -251,7 +252,8 @@ extension NodePortEndpoint {
     return SocketAddress(node ?? .loopback, number)
   }
 
-  /// Converts a node's open port. Returns nil if it cannot be reached from outside the lab.
+  /// Creates the endpoint for a port that is open on a node. Returns nil if the port cannot be reached from outside the
+  /// lab.
   fileprivate init?(_ port: OpenNodePort, of node: Int, in world: World) {
     let isOpenToAll = port.address == .any || port.address == IPv4Address(world.plan.nodes[node].ip)
     guard port.transport != .sctp, isOpenToAll || port.address.isLoopback else { return nil }

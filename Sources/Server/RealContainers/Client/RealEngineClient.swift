@@ -17,7 +17,8 @@ public struct RealEngineError: Error, CustomStringConvertible {
   }
 }
 
-/// One lab's client for the real Docker engine. Requests have no API version, so each engine uses its own.
+/// A client through which one lab uses the real Docker engine. Request paths have no API version prefix, so the engine
+/// applies its own API version.
 public struct RealEngineClient: Sendable {
   let settings: RealContainerSettings
   let lab: String

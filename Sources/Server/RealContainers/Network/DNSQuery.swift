@@ -3,9 +3,10 @@ import SimSockets
 
 /// A DNS query from a real program. Source: RFC 1035 §4.1.
 struct DNSQuery {
-  /// The question for the simulated resolver. Types other than A and PTR are treated as AAAA, which has no records.
+  /// The lookup to pass to the simulated DNS resolver. Query types other than A and PTR are treated as AAAA queries,
+  /// which always get an empty answer.
   let question: DNSLookup
-  /// The message up to the end of its question.
+  /// The bytes of the DNS query, from its header to the end of its question section.
   private let queryBytes: [UInt8]
 
   /// Parses a DNS message. Returns nil if it has no valid question.

@@ -43,7 +43,8 @@ import World
     return true
   }
 
-  /// Replaces a simulated DNS answer for an external name with a real lookup. Returns false for all other events.
+  /// Intercepts the simulated DNS answer for a name outside the lab, and resolves the name with real DNS instead.
+  /// Returns false if the event is not such an answer.
   func tryHandleExternalDNSEvent(_ event: NetworkProgramEvent) -> Bool {
     guard case .resolved(let question, .addresses(let found)) = event, found.contains(where: isExternal) else {
       return false

@@ -22,11 +22,11 @@ final class PacketRouter {
   }
 
   static let tickMilliseconds = 250
-  /// The number of timer ticks without a datagram after which a UDP flow expires. The ticks add up to one minute.
+  /// The number of timer ticks after which an idle UDP connection expires. This equals one minute without a datagram.
   private static let idleTickLimit = 60_000 / tickMilliseconds
   private static let pendingPingLimit = 256
 
-  /// The container's addresses. The last one has the default route.
+  /// The container's IP addresses with their subnets. The default route goes through the last one.
   var interfaces: [(address: IPv4Address, subnet: IPv4Subnet)] = []
   private let toPlug: (SidecarFrameKind, [UInt8]) -> Void
   private let order: (NetworkProgramAction) -> Void

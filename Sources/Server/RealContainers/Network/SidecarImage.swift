@@ -37,7 +37,7 @@ import SimBase
     return paths.filter { $0.hasPrefix("/") }
   }()
 
-  /// The `LD_LIBRARY_PATH` setting with which the loader finds those libraries.
+  /// The `LD_LIBRARY_PATH` setting that lets the dynamic loader find the shared libraries in the sidecar image.
   nonisolated static let libraryPath =
     "LD_LIBRARY_PATH=" + libraries.map { $0[..<($0.lastIndex(of: "/") ?? $0.endIndex)] }.joined(separator: ":")
 

@@ -11,7 +11,7 @@ import SimBase
 enum SidecarFrameKind: UInt8 {
   /// An IP packet.
   case packet
-  /// The DNS client's address as a `sockaddr_in`, followed by a DNS message.
+  /// A DNS message, preceded by the DNS client's address as a `sockaddr_in`.
   case name
   /// Configures the container's network. A frame from the lab carries the container's addresses and files. The
   /// sidecar's reply carries an error message, or is empty on success.
@@ -25,7 +25,7 @@ enum SidecarFrameKind: UInt8 {
 ///
 /// Source of the numbers and layouts: Linux `include/uapi/linux/{if,if_tun,route,sockios}.h`.
 public struct SidecarProgram {
-  /// The path under which swarmlab is started to run as the sidecar.
+  /// The executable path that makes swarmlab run as the network sidecar.
   public static let path = "/swarmlab-plug"
   static let device = "/dev/net/tun"
 

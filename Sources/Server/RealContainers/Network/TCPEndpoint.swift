@@ -23,7 +23,7 @@ struct TCPEndpoint {
 
   private let socket: SocketNumber
   private var phase: ConnectionState
-  /// The data for the container that it has not yet acknowledged.
+  /// The data destined for the container that the container has not yet acknowledged.
   private var waiting: ArraySlice<UInt8> = []
   private var first: UInt32 = 1
   private var sent = 0
