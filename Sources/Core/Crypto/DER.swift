@@ -16,7 +16,7 @@ public enum DER {
   public static let authorityKeyIdentifier = oid(0x55, 0x1D, 35)
   /// The OID of the X.509 extension that lists a certificate's purposes.
   public static let extendedKeyUsage = oid(0x55, 0x1D, 37)
-  /// The extended key usage for TLS client authentication.
+  /// The OID of the extended key usage that allows TLS client authentication.
   public static let clientAuthentication = oid(0x2B, 6, 1, 5, 5, 7, 3, 2)
   /// The OID of an elliptic-curve public key.
   public static let ecPublicKey = oid(0x2A, 0x86, 0x48, 0xCE, 0x3D, 2, 1)

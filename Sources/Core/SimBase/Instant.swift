@@ -1,6 +1,6 @@
 /// A point in virtual time: nanoseconds since the simulation started.
 ///
-/// The simulation has no wall-clock dates; the server converts instants to dates using an `Epoch`.
+/// The simulation has no wall-clock dates. The server converts instants to dates using a `VirtualTimeEpoch`.
 public struct Instant: Hashable, Comparable, Sendable, CustomStringConvertible {
   /// Nanoseconds since the simulation started.
   public var nanoseconds: Int64

@@ -84,7 +84,8 @@ extension Disk {
   /// Returns whether the disk is unchanged since an earlier copy.
   public func isUnmodified(since old: Disk) -> Bool { files.sharesStorage(with: old.files) }
 
-  /// Archives the writes since an earlier copy. When reading, applies them as already synced.
+  /// Encodes the writes made since `old`, an earlier copy of this disk. When decoding, applies those writes and treats
+  /// them as synced.
   public mutating func archiveChanges(_ a: inout Archive, since old: Disk) {
     a.archiveMapChanges(
       of: &files, since: old.files, blankKey: "", blankValue: File(edition: 0),

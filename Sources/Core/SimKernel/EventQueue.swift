@@ -2,8 +2,8 @@ import SimBase
 
 /// The simulation's single queue of pending events, ordered by time and then sequence number.
 ///
-/// Events are trivial values with no strings or references; message payloads are stored in a `Slab`. Two events at the
-/// same instant happen in the order in which they were scheduled.
+/// Events are trivial values with no strings or references. Message payloads are stored in a `SlabAllocator`. Two
+/// events at the same instant happen in the order in which they were scheduled.
 public struct EventQueue<Event: BitwiseCopyable & Sendable>: Sendable {
   /// A scheduled event.
   public struct Entry: BitwiseCopyable, Sendable {

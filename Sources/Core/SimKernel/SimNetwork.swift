@@ -9,7 +9,7 @@ import SimBase
 /// network's own RNG. A host may have added latency or packet loss, and lost messages are retransmitted.
 ///
 /// This file has the socket operations, `+Faults` the fault injection and `+Events` the event handling.
-/// `Connectivity` decides what can pass, and `Transport` carries it.
+/// `ReachabilityRules` decides what can pass, and `MessageDeliveryState` carries it.
 ///
 /// **Differs from Docker:** no bytes, no segments, no slow start; a message is the unit.
 public struct SimNetwork<Message: Sendable>: Sendable {

@@ -38,10 +38,11 @@ struct YAMLSourceReader {
 
   // MARK: Lookahead
 
-  /// Returns whether the byte at the offset is a space or tab.
+  /// Returns whether the byte that is `ahead` bytes after the current position is a space or tab.
   func isBlank(ahead: Int = 0) -> Bool { self[ahead] == UInt8(ascii: " ") || self[ahead] == UInt8(ascii: "\t") }
 
-  /// Returns whether a line break is at the offset, including YAML 1.1's Unicode line breaks.
+  /// Returns whether a line break starts `ahead` bytes after the current position. YAML 1.1's Unicode line breaks count
+  /// too.
   func isLineBreak(ahead: Int = 0) -> Bool {
     switch self[ahead] {
     case 0x0A, 0x0D: true
@@ -51,10 +52,11 @@ struct YAMLSourceReader {
     }
   }
 
-  /// Returns whether a line break or the end of the text is at the offset.
+  /// Returns whether the line or the whole text ends `ahead` bytes after the current position.
   func isLineEnd(ahead: Int = 0) -> Bool { self[ahead] == 0 || isLineBreak(ahead: ahead) }
 
-  /// Returns whether whitespace, a line break or the end of the text is at the offset.
+  /// Returns whether the byte that is `ahead` bytes after the current position is a space, a tab, a line break or the
+  /// end of the text.
   func isBlankOrLineEnd(ahead: Int = 0) -> Bool { isBlank(ahead: ahead) || isLineEnd(ahead: ahead) }
 
   /// Whether the current character is a letter, a digit, `_` or `-`.
@@ -67,7 +69,8 @@ struct YAMLSourceReader {
     }
   }
 
-  /// Returns the value of the digit at the offset; nil if it is not a digit in this radix.
+  /// Returns the value of the digit that is `ahead` bytes after the current position; nil if it is not a digit in this
+  /// radix.
   func digitValue(ahead: Int = 0, radix: Int = 10) -> Int? {
     Character(Unicode.Scalar(self[ahead])).hexDigitValue.flatMap { $0 < radix ? $0 : nil }
   }

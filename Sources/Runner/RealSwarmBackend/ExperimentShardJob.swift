@@ -36,7 +36,7 @@ package final class ExperimentShardJob {
     }
   }
 
-  /// How many of the swarm's nodes can take a shard.
+  /// The number of ready, active swarm nodes, each of which can run a shard of the experiment.
   package var nodeCount: Int {
     (try? engine.sendJSONRequest(method: "GET", path: "/nodes"))?.array?.count {
       $0["Status"]["State"] == "ready" && $0["Spec"]["Availability"] == "active"

@@ -4,7 +4,7 @@ import World
 
 /// Tries the remedies of a report, and writes those that helped as an override file.
 extension ExperimentReport {
-  /// The most remedies that one experiment tries, since each trial deploys the stack again.
+  /// The maximum number of remedies that one experiment tests. Each test deploys the stack again.
   private static let trialLimit: Int = 24
 
   /// Tries each remedy that changes a critical service, worst finding first, and drops those that do not help.
@@ -29,8 +29,10 @@ extension ExperimentReport {
     addTestedRecoveries(with: simulate)
   }
 
-  /// For each broken service that no change to the stack helps, repeats its worst run and lets `swarmlab explain` try
-  /// its commands there. Services with data are left out, since a command that restores their tasks may not keep it.
+  /// Looks for commands that restore each broken service for which no stack change is suggested. It repeats the
+  /// service's worst run, and tests the commands that `swarmlab explain` suggests.
+  ///
+  /// Services that hold data are skipped, because a command that restores their tasks may lose the data.
   private mutating func addTestedRecoveries(with simulate: PlanSimulator) {
     for (index, cause) in causes.enumerated().prefix(Self.trialLimit) {
       let section = sections[cause.sectionIndex]
@@ -44,10 +46,10 @@ extension ExperimentReport {
     }
   }
 
-  /// Returns the override file for the first stack of the first variant.
+  /// Returns a Compose override file with the remedies that helped. It covers the first stack of the first variant.
   ///
-  /// Changes that each helped may still block each other. So they are deployed together and updated once, and a change
-  /// with which that fails is left out. A change that needs a manual step is written as a comment.
+  /// Changes that help separately may still conflict. They are therefore deployed together and tested with one rolling
+  /// update. A change that makes this test fail is left out. A change that needs a manual step is written as a comment.
   package func overrideFile(checkedWith simulate: PlanSimulator) -> String {
     let plan = plans[0]
     let stack = plan.spec.stacks[0].name
@@ -87,7 +89,8 @@ extension ExperimentReport {
 }
 
 extension ExperimentPlan {
-  /// Deploys the stack with the findings' changes and updates it. Returns what went wrong, if anything.
+  /// Deploys the stack with the findings' suggested changes, and runs a rolling update. Returns a description of the
+  /// failure, or nil if the update works.
   fileprivate func obstacleToUpdate(with findings: [ExperimentFinding], simulate: PlanSimulator) -> String? {
     let update = FaultScenario(name: "rolling update", steps: [.init(action: .update(nil))])
     guard let changed = try? applying(findings, scenarios: [update]),

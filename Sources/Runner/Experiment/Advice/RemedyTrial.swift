@@ -5,17 +5,21 @@ import World
 /// Simulates plans for some seeds, and returns a result for each seed.
 package typealias PlanSimulator = ([ExperimentPlan], _ seeds: [UInt64]) -> [SeedResult]
 
-/// The result of applying a remedy to a copy of the stack, and running the scenario that showed its finding again.
+/// The result of testing a suggested fix. The fix is applied to a copy of the stack, and the scenario that revealed the
+/// problem runs again.
 enum RemedyTrial {
-  /// `withSecondReplica` is set if the remedy was tried together with one.
+  /// The remedy reduced the harm to users. `withSecondReplica` is true if a second replica was added along with the
+  /// remedy.
   case helped(before: UserHarm, after: UserHarm, withSecondReplica: Bool)
   case didNotHelp(reason: String)
   case notTried(reason: String)
 
-  /// The most seeds with which a remedy is tried. They are those in which the finding did the most harm.
+  /// The maximum number of seeds on which a remedy is tested. The seeds on which the problem did the most harm are
+  /// chosen.
   static let seedLimit: Int = 3
 
-  /// Tries a finding's change. `runs` are the runs of `scenario` that had the finding, worst first.
+  /// Tests whether a finding's suggested stack change helps. `runs` are the runs of `scenario` in which the finding
+  /// occurred, worst first.
   init(
     of finding: ExperimentFinding, in plan: ExperimentPlan, scenario: FaultScenario, runs: [ScenarioResult],
     simulate: PlanSimulator
@@ -75,7 +79,8 @@ enum RemedyTrial {
 }
 
 extension FaultScenario {
-  /// Returns the scenario with the node that it names replaced by the node of a service's first task.
+  /// Returns a copy of a single-node scenario that instead targets the node that runs the service's first task. Other
+  /// scenarios are returned unchanged.
   fileprivate func aimed(at service: String) -> FaultScenario {
     guard namesOneNode, var step = steps.first else { return self }
     let selector = "node-of(\(service).1)"

@@ -6,9 +6,11 @@ import SimBase
 struct StackChange: Sendable, Archivable {
   /// The service's settings in the override file; null if there is no change.
   private(set) var settings: JSON = .null
-  /// Whether tasks may run on other nodes after the change, so that the loss of a named node no longer hits them.
+  /// Whether the change may move tasks to other nodes. If so, a scenario that takes down a specific node may no longer
+  /// affect them.
   private(set) var movesTasks: Bool = false
-  /// The key of a volume that the settings use and the file must declare; empty for none.
+  /// The name of a new volume that this change uses, and that the override file must therefore declare. Empty if there
+  /// is none.
   private(set) var newVolume: String = ""
   /// What the user must do before the change is safe to deploy; nil if it is safe as it is.
   private(set) var manualStep: String?

@@ -1,8 +1,8 @@
 import SimBase
 
-/// A cause of harm, or another observation, in one run of an experiment.
+/// Something that one run of an experiment revealed: the cause of an outage or of data loss, or a harmless observation.
 struct ExperimentFinding: Sendable, Archivable {
-  /// The raw values appear in JSON reports, and docs/reference/experiments.md lists them.
+  /// The category of a finding. The raw values appear in JSON reports, and docs/reference/experiments.md lists them.
   enum Kind: String, Sendable, CaseIterable {
     case lostQuorum = "lost-quorum"
     case singleReplica = "single-replica"
@@ -27,7 +27,8 @@ struct ExperimentFinding: Sendable, Archivable {
     case unbalanced
     case dataFound = "data-found"
 
-    /// Whether the stack or cluster is at fault. The other kinds tell how Swarm behaves with any stack.
+    /// Whether this kind of finding is a defect of the user's stack or cluster. The other kinds describe how Swarm
+    /// behaves with any stack.
     var isWeakness: Bool { ![.deadTaskTraffic, .directEffect, .unbalanced, .dataFound].contains(self) }
   }
 
@@ -37,12 +38,13 @@ struct ExperimentFinding: Sendable, Archivable {
   /// A description of what was observed.
   var evidence: String = ""
   var remedy: String = ""
-  /// The remedy as a change to the stack file, if it is one.
+  /// The stack file change that fixes the problem. Empty if the remedy is not a change to the stack file.
   var change: StackChange = StackChange()
-  /// The failure as the subject of a sentence, such as `Losing the node of db`.
+  /// A phrase that names the failure and can start a sentence, such as `Losing the node of db`.
   var trigger: String = ""
   var harm: UserHarm = UserHarm()
-  /// Why the finding fails any threshold, however short the outage; nil if it does not.
+  /// The reason why this finding fails the experiment whatever its thresholds are, such as an update that never ends.
+  /// Nil for other findings.
   var breach: String?
 
   func hasSameCause(as other: ExperimentFinding) -> Bool { kind == other.kind && service == other.service }

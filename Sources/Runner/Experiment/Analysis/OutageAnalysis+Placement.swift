@@ -2,7 +2,7 @@ import EngineTypes
 import SimBase
 import World
 
-/// The rules about how many tasks a service has, where they run, and why they were not replaced.
+/// Detects problems with a service's replica count and placement, and tasks that were not replaced.
 extension OutageAnalysis {
   func detectSingleReplica(_ service: Measurement) -> ExperimentFinding? {
     guard steady.replicas[service.name] == 1, !service.outages.isEmpty, spec(of: service)["Mode"]["Global"].isNull
@@ -66,7 +66,7 @@ extension OutageAnalysis {
     return detectEndedTasks(service, in: after)
   }
 
-  /// Reports a service that was down until the only nodes that it may use came back.
+  /// Reports a service that stayed down because its placement constraints allowed only the nodes that had failed.
   private func detectWaitForOnlyNode(_ service: Measurement) -> ExperimentFinding? {
     guard !service.outages.isEmpty, !constraints(of: service).isEmpty, let entry = stackEntry(of: service) else {
       return nil
@@ -136,7 +136,8 @@ extension OutageAnalysis {
     return finding(.tasksFail, service, "New tasks of \(name) failed: \(error).", remedy: remedy)
   }
 
-  /// Tells what a node that came back got back: its data, and none of the tasks that had moved away.
+  /// Findings about nodes that failed and then came back. They report that a service found its data again, or that
+  /// tasks that had moved away did not move back.
   var observationsOnReturnedNodes: [ExperimentFinding] {
     guard let after, !impact.events.isDisjoint(with: [.nodeLoss, .maintenance]) else { return [] }
     let returned = impact.lostNodes.intersection(after.readyNodeNames)

@@ -2,7 +2,7 @@ import EngineTypes
 import SimBase
 import World
 
-/// The rules about a service's data and about clustered stores.
+/// Detects lost data and failures of clustered data stores.
 extension OutageAnalysis {
   /// Reports a task that runs without the data that the service had before the fault.
   func detectLostData(_ service: Measurement) -> ExperimentFinding? {
@@ -54,7 +54,8 @@ extension OutageAnalysis {
     return StackChange(.object(settings), movesTasks: true, newVolume: volume, manualStep: step)
   }
 
-  /// Reports a single writer that runs twice: as replicas, or during a `start-first` update.
+  /// Reports a service that must have only one writer, but runs several tasks at once. This happens with several
+  /// replicas, or during a `start-first` update.
   func detectSeveralWriters(_ service: Measurement) -> ExperimentFinding? {
     let description = plan.application[service.name]
     guard description.isSingleWriter, description.state == .data else { return nil }
@@ -95,7 +96,8 @@ extension OutageAnalysis {
         + "\(downtimeText(of: service)).", remedy: remedy)
   }
 
-  /// Reports a clustered store that kept its quorum, but whose clients reach it through one member only.
+  /// Reports a clustered data store that kept its quorum but was unreachable, because clients connect through a single
+  /// member.
   func detectLossOfPublishedMember(_ service: Measurement) -> ExperimentFinding? {
     let ports = plan.measuredPorts(in: result, needing: service.name).filter { $0.probe.service == service.name }
     guard service.outages.isEmpty, steady.replicas[service.name] == 1, !service.shortages.isEmpty,
@@ -112,7 +114,7 @@ extension OutageAnalysis {
 }
 
 extension SteadyState {
-  /// Returns the node of each running task that does not have the data that its service had in the steady state.
+  /// Returns the nodes on which a service's tasks now run without the data that the service had before the faults.
   func nodesWithEmptyState(of service: String, described description: ServiceDescription, after: SwarmStateSnapshot)
     -> [String]
   {
@@ -128,8 +130,8 @@ extension SteadyState {
     return empty.map(\.node)
   }
 
-  /// Returns whether a service came back without its data. A clustered store that kept its quorum is taken to have
-  /// copied the data to its new members.
+  /// Returns whether a service restarted without its data. If a clustered data store kept its quorum, its new members
+  /// are assumed to have received a copy of the data.
   func hasLostData(
     _ service: ScenarioResult.AvailabilityMeasurement, in application: ApplicationDescription, after: SwarmStateSnapshot
   ) -> Bool {

@@ -2,9 +2,9 @@ import EngineTypes
 import SimBase
 import World
 
-/// The rules about requests that were sent to a task that could not answer them.
+/// Detects requests that were sent to a task that could not answer them.
 extension OutageAnalysis {
-  /// How much longer than its start-up a task may wait for its health check before that counts as slow.
+  /// A health check counts as slow if a new task passes it more than this long after the task's server has started.
   private static let healthCheckAllowance: Duration = .seconds(10)
 
   func detectSlowHealthCheck(_ service: Measurement) -> ExperimentFinding? {
@@ -30,7 +30,8 @@ extension OutageAnalysis {
       change: StackChange(["healthcheck": ["interval": "5s", "start_period": startPeriod]]))
   }
 
-  /// Returns a health check for a service that has none. Only the user knows whether the image has curl.
+  /// Returns a stack change that adds a health check to a service that has none. The check uses curl, so the user must
+  /// confirm that the image includes it.
   func healthCheckChange(for service: Measurement, addingReplica: Bool = false) -> StackChange {
     guard let entry = stackEntry(of: service), entry.definition["healthcheck"].isNull,
       !plan.application[service.name].role.isStore
@@ -124,7 +125,7 @@ extension OutageAnalysis {
       remedy: "Publish the port with `mode: ingress`\(orGlobal).")
   }
 
-  /// States a cause for each noticeable outage that no weakness explains.
+  /// Returns a finding for each noticeable outage that the given findings do not already explain.
   func causesOfOtherOutages(besides findings: [ExperimentFinding]) -> [ExperimentFinding] {
     let explained = Set(findings.filter { ![.severalWriters, .updateStuck].contains($0.kind) }.map(\.service))
     var causes: [ExperimentFinding] = []

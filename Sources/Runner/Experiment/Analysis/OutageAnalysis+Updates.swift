@@ -2,7 +2,7 @@ import EngineTypes
 import SimBase
 import World
 
-/// The rules about rolling updates.
+/// Detects problems with rolling updates.
 extension OutageAnalysis {
   func detectUpdateProblem(_ service: Measurement) -> ExperimentFinding? {
     guard let after else { return nil }
@@ -29,7 +29,8 @@ extension OutageAnalysis {
     spec(of: service)["UpdateConfig"]["Order"] == "start-first"
   }
 
-  /// Reports an update that waits for a task that no node will accept, or whose node died before the task ran.
+  /// Reports a rolling update that cannot finish. Either no node can run the new task, or the new task's node went down
+  /// before the task started.
   private func detectStuckUpdate(_ service: Measurement, in after: SwarmStateSnapshot) -> ExperimentFinding? {
     if let lost = after.tasks(of: service.name).first(where: { $0.isBeforeRunning && !$0.isWanted }),
       !lost.node.isEmpty, !after.readyNodeNames.contains(lost.node)

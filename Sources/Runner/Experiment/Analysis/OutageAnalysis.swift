@@ -19,7 +19,7 @@ struct OutageAnalysis {
   /// Returns the reasons why a service lacks replicas at the end, as `swarmlab explain` reports them.
   let explain: (_ service: String) -> [String]
 
-  /// The shortest outage for which a cause must be stated.
+  /// The report must give a cause for every outage that is longer than this.
   static let noticeableOutage: Duration = .seconds(1)
 
   var findings: [ExperimentFinding] {

@@ -30,7 +30,8 @@ struct ScenarioImpact {
     }
   }
 
-  /// Names the failure as the subject of a sentence about a service, which is nil for the whole swarm.
+  /// Returns a phrase for the failure that can start a sentence, such as `Losing the node of db`. Pass nil for
+  /// `service` if the sentence is about the whole swarm.
   func subject(for service: String?, hasOneTask: Bool, inScenario scenario: String) -> String {
     let node = service.map { "\(hasOneTask ? "the" : "a") node of \($0)" } ?? lostNodes.sorted().joined(separator: ", ")
     let nodes = lostNodes.count > 1 ? "\(lostNodes.count) nodes" : node

@@ -1,9 +1,10 @@
 import SimBase
 import World
 
-/// What the failure of one service cost the application's users in one run. A greater value is worse.
+/// The effect of one service's failure on the application's users in one run. A greater value is worse.
 struct UserHarm: Sendable, Archivable, Comparable {
-  /// The entry points that lost requests. If it is empty, `outage` is that of the service itself.
+  /// The names of the published ports and proxy routes that lost requests. If there are none, `outage` is the downtime
+  /// of the failed service itself.
   var entryPoints: [String] = []
   var outage: Duration = .zero
   /// Whether the outage lasted until the end of the run.
@@ -33,13 +34,14 @@ struct UserHarm: Sendable, Archivable, Comparable {
 }
 
 extension ExperimentPlan {
-  /// The share of requests below which an outage counts as partial. Even a full one is measured with gaps.
+  /// An outage counts as partial if less than this fraction of its requests was lost. The value is below 1 because even
+  /// the measurement of a full outage has gaps.
   private static let fullOutageShare: Double = 0.75
 
-  /// Returns the harm that one service's failure did in a run.
+  /// Returns how much one service's failure affected users in a run.
   ///
-  /// An entry point's outage counts in full, unless another service that it needs was hit too. Then only the time in
-  /// which this service was down counts.
+  /// Normally the whole outage of a published port or route is attributed to the service. If the fault also hit another
+  /// service that the port needs, only this service's own downtime is counted.
   func harm(causedBy service: String, in run: ScenarioResult) -> UserHarm {
     guard let own = run.services.first(where: { $0.name == service }) else { return UserHarm() }
     var harm = UserHarm(losesData: own.lostData)
@@ -61,7 +63,7 @@ extension ExperimentPlan {
     return harm
   }
 
-  /// Returns the probes of a run whose requests need a service, each with its measurement.
+  /// Returns the probes whose requests depend on a service, each with its measurement from the run.
   func measuredPorts(in run: ScenarioResult, needing service: String)
     -> [(probe: AvailabilityProbe, port: ScenarioResult.AvailabilityMeasurement)]
   {

@@ -2,7 +2,8 @@ import EngineTypes
 import OSSupport
 import SimBase
 
-/// Writes what `experiment --describe` prints: an experiment file with the evidence for each inference as a comment.
+/// Writes the output of `experiment --describe`. It is an experiment file in which a comment explains each inferred
+/// value.
 extension ExperimentPlan {
   /// Returns the description as YAML. The stacks are deployed once, to see which of the probes work.
   func describeApplication(seed: UInt64, simulate: PlanSimulator) throws(ExperimentError) -> String {

@@ -41,7 +41,8 @@ struct ApplicationDescription: Sendable {
     return facts.values.count { $0.service.shortName == name } == 1 ? name : service
   }
 
-  /// Returns a service and all that it needs, directly or not, including the other members of clustered stores.
+  /// Returns a service and all of its direct and indirect required dependencies. These include the other members of
+  /// clustered data stores.
   func requiredServices(of service: String) -> [String] {
     var found = [service]
     var next = 0
@@ -53,7 +54,8 @@ struct ApplicationDescription: Sendable {
     return found
   }
 
-  /// Resolves a service's name, which may lack its stack's prefix. `origin` begins the error message.
+  /// Returns a service's full name, given a name that may lack the stack prefix. Throws if no service matches, or if
+  /// several do.
   func fullName(of name: String, origin: String) throws(ExperimentError) -> String {
     if facts.contains(name) { return name }
     let matching = facts.values.filter { $0.service.shortName == name }
@@ -116,7 +118,8 @@ struct ApplicationDescription: Sendable {
     }
   }
 
-  /// Gives all members of a cluster that the user described the same members and quorum, by default a majority.
+  /// Copies the member list and quorum that the user gave for a clustered data store to each of its members. The quorum
+  /// defaults to a majority.
   private mutating func completeClusters(correctedBy corrections: [ServiceCorrection], taskCount: (StackService) -> Int)
     throws(ExperimentError)
   {
@@ -148,8 +151,8 @@ struct ApplicationDescription: Sendable {
     }
   }
 
-  /// Turns a need into a plain call if it closes a cycle or points to an ignored service. Services that waited for each
-  /// other on every request could never answer.
+  /// Marks a dependency as optional if it would close a cycle of required dependencies, or if it points to an ignored
+  /// service. Services that waited for each other on every request could never answer.
   private mutating func removeCycles() {
     let inferred = services
     for name in services.keys { services[existing: name].dependencies = [] }
@@ -168,7 +171,8 @@ struct ApplicationDescription: Sendable {
     }
   }
 
-  /// Marks the background services that no critical service needs, and the admin tools beside an app, as not critical.
+  /// Decides which services are not critical to users. Background services are not, and neither are admin tools if the
+  /// stacks also have an app. A service stays critical if a critical service needs it.
   private mutating func inferCriticalServices() {
     let hasApp = services.values.contains { $0.role == .app }
     let primary = services.filter { !$0.value.role.isBackground && !($0.value.role == .tool && hasApp) }.map(\.key)
@@ -191,6 +195,7 @@ extension ExperimentSpec {
 }
 
 extension String {
-  /// A catalogue's pattern as a report quotes it, such as `ZOO_SERVERS` for `ZOO_SERVERS=*`.
+  /// This wildcard pattern without its leading and trailing wildcards, for use in a report. For example,
+  /// `ZOO_SERVERS=*` becomes `ZOO_SERVERS`.
   fileprivate var trimmingWildcards: String { replacing(/^[* ]+|[*=,]+$/, with: "") }
 }

@@ -5,7 +5,7 @@ import SimBase
 
 /// What a service's Dockerfile says about its image: the base image, and the user's files that it copies in.
 struct BuiltImage: Sendable {
-  /// A file or folder of the user's, and its path in the image.
+  /// A `COPY` into the image: the path in the image, and the user's file or folder that is copied there.
   typealias Copy = (target: String, source: String)
 
   private struct Stage {
@@ -22,8 +22,8 @@ struct BuiltImage: Sendable {
 
   private static let sizeLimit: Int = 256 << 10
 
-  /// Reads the Dockerfile that `build:` names, or else one beside the stack file that is named after the service.
-  /// Returns nil if there is none that can be parsed.
+  /// Reads the Dockerfile that the service's `build:` key names. Otherwise, looks beside the stack file for a
+  /// Dockerfile named after the service. Returns nil if no Dockerfile can be parsed.
   init?(of service: StackService, reading input: ExperimentInputReader) {
     for (context, path) in Self.candidatePaths(of: service) {
       guard let bytes = input.readFile(path, atMost: Self.sizeLimit),

@@ -1,10 +1,11 @@
 import EngineTypes
 import SimBase
 
-/// Infers which services each service calls, and which of them it needs for every request.
+/// Infers which services each service calls, and which of those it needs for every request.
 ///
-/// A variable whose value merely equals a service's name, such as `MYSQL_DATABASE=wordpress`, is no evidence: in public
-/// stacks nearly all such matches are false. A name in a command's arguments is a call, but rarely a needed one.
+/// An environment variable whose value merely equals a service's name, such as `MYSQL_DATABASE=wordpress`, is ignored.
+/// In public stacks, nearly all such matches are false. A service name in a command's arguments counts as a call, but
+/// rarely as a required one.
 struct DependencyInference {
   private typealias Dependency = ServiceDescription.Dependency
 
@@ -16,11 +17,13 @@ struct DependencyInference {
     "host", "hosts", "hostname", "server", "servers", "addr", "address", "addresses", "url", "urls", "uri", "endpoint",
     "endpoints", "dsn", "broker", "brokers", "nodes", "upstream", "backend", "connect", "dbhost", "pghost",
   ]
-  /// Words in the names of variables that hold a service's own address, or that of its clients.
+  /// Words in an environment variable's name that show that it holds the address of the service itself or of its
+  /// clients. Such a variable does not name a dependency.
   private static let ownAddressWords: Set<Substring> = [
     "virtual", "allowed", "trusted", "cors", "origin", "letsencrypt",
   ]
-  /// The most apps on a private network that are all taken to need a database that nothing names.
+  /// If no service names a database, the apps on its private network are assumed to require it. This assumption is made
+  /// only for up to this many apps.
   private static let privateNetworkAppLimit: Int = 2
 
   init(
@@ -55,7 +58,8 @@ struct DependencyInference {
     return found.first { $0.service.stackName == caller.service.stackName } ?? found.first
   }
 
-  /// Records a call, unless an earlier and so stronger signal has recorded it.
+  /// Records that one service calls another, unless the call is already recorded. Stronger evidence is recorded first,
+  /// so it takes precedence.
   private mutating func addCall(from caller: ServiceFacts, to callee: ServiceFacts, mayBeNeeded: Bool, evidence: String)
   {
     let own = descriptions[existing: caller.service.name]
@@ -81,7 +85,8 @@ struct DependencyInference {
     return callee.known.isNeededForEveryRequest
   }
 
-  /// A proxy needs the backend of its default route. Each other route needs only its own backend.
+  /// Records that a proxy calls the backend of each of its routes. Only the backend of the default route can be a
+  /// required dependency of the proxy itself.
   private mutating func addRoutes(of proxy: ServiceFacts) {
     let all = routes[proxy.service.name]?.routes ?? []
     let rootRoutes = all.filter { $0.path == "/" && $0.port != nil }
@@ -127,7 +132,8 @@ struct DependencyInference {
     }
   }
 
-  /// A store that no app names is taken to serve the apps on its stack's own networks.
+  /// Guesses the clients of a data store that no app refers to. They are the apps that share one of the stack's private
+  /// networks with the store.
   private mutating func addPrivateNetworkCallers(of store: ServiceFacts) {
     let names = descriptions[existing: store.service.name].members + [store.service.name]
     let isNamed = descriptions.values.contains { caller in
@@ -144,13 +150,15 @@ struct DependencyInference {
     }
   }
 
-  /// An unknown image that publishes both HTTP and HTTPS is usually a web server in front of the apps.
+  /// Guesses whether a service is a reverse proxy. An image that is not in the catalogue and publishes both ports 80
+  /// and 443 usually is one.
   private func looksLikeProxy(_ app: ServiceFacts) -> Bool {
     let targets = app.service.ports.compactMap { $0["target"].int }
     return app.reason == nil && role(of: app) == .app && targets.contains(80) && targets.contains(443)
   }
 
-  /// A proxy whose routes are unknown is taken to need the apps beside it that nothing else calls or publishes.
+  /// Guesses the backends of a proxy whose routes are unknown. They are the apps that share a network with the proxy,
+  /// publish no port, and are not required by any other service.
   private mutating func addLikelyBackends(of proxy: ServiceFacts) {
     if hasRoutes(proxy) || !descriptions[existing: proxy.service.name].needs.isEmpty { return }
     let called = Set(descriptions.values.flatMap(\.needs))

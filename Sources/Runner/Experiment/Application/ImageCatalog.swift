@@ -6,7 +6,7 @@ import YAML
 /// What is known of common images. The data is in `images.yml`, which also documents its keys.
 struct ImageCatalog: Sendable {
   struct Entry: Sendable {
-    /// The share of a cluster's members with which it serves.
+    /// How many members a clustered data store needs in order to serve requests: a majority, or just one.
     enum QuorumRule: String, CaseIterable, Sendable {
       case majority, one
     }
@@ -19,7 +19,8 @@ struct ImageCatalog: Sendable {
     var state: ServiceDescription.State = .stateless
     var durableSettings: [String] = []
     var paths: [String] = []
-    /// Whether the image is a single writer; nil if that follows from its state.
+    /// Whether only one container of this image may write to its data at a time. If nil, this is inferred from whether
+    /// the image keeps data.
     var isSingleWriter: Bool?
     var isNeededForEveryRequest: Bool = true
     var defaultHosts: [String] = []
@@ -60,7 +61,8 @@ struct ImageCatalog: Sendable {
     }
   }
 
-  /// Returns the first entry that a service's name suggests, if it takes precedence over the entry for its image.
+  /// Returns the first catalogue entry whose name patterns match the service's name. Entries that must not override
+  /// `imageEntry`, the entry for the service's image, are skipped.
   func entry(forNameOf service: StackService, imageEntry: Entry?) -> Entry? {
     let name = service.shortName.lowercased()
     return entries.first { entry in

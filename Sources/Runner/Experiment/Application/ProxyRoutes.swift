@@ -18,13 +18,14 @@ struct ProxyRoutes: Sendable {
   }
 
   private(set) var routes: [Route] = []
-  /// Whether the proxy has configuration of its own. Without any, nginx is a plain web server.
+  /// Whether the user has given the proxy a configuration. Without one, nginx is a plain web server.
   private(set) var isConfigured: Bool = false
   /// A persona that gives the proxy's image the configuration that its Dockerfile copies in.
   private(set) var persona: ImagePersonaFile?
 
   private static let fileSizeLimit: Int = 256 << 10
-  /// The most routes of one configuration that are kept, since each one is probed.
+  /// The maximum number of routes that are read from one proxy configuration. It is limited because every route is
+  /// probed.
   private static let routeLimit: Int = 20
 
   init(of proxy: ServiceFacts, among services: [ServiceFacts], reading input: ExperimentInputReader) {
@@ -47,7 +48,8 @@ struct ProxyRoutes: Sendable {
     }
   }
 
-  /// Returns a route for each label or variable of a service that the catalogue names as a proxy's route key.
+  /// Returns a proxy route for each of a service's labels and environment variables whose name matches one of the
+  /// wildcard patterns in `keys`.
   private static func routes(of service: StackService, keys: [String]) -> [Route] {
     let settings = service.labels + service.containerLabels + service.variables
     return settings.filter { setting in keys.contains { setting.key.matches(wildcard: $0) } }.map { key, value in

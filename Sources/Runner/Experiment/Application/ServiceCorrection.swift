@@ -5,7 +5,7 @@ import YAML
 struct ServiceCorrection: Sendable {
   /// The service's name as written: in full, or without its stack's prefix.
   let service: String
-  /// The file and line of the entry.
+  /// The file and line at which the user wrote this correction.
   let origin: String
   private var keys: [ServiceDescription.Key] = []
   private var given: ServiceDescription = ServiceDescription()

@@ -1,9 +1,9 @@
 import SimBase
 
-/// What an experiment believes about one service: what it needs in order to answer, and what it must not lose.
+/// What an experiment assumes about one service, such as which services it depends on and which data it must keep.
 ///
-/// `ApplicationDescription` infers it from the stack's files. The user corrects it under `application:` in an
-/// experiment file, whose keys are the raw values here.
+/// `ApplicationDescription` infers these properties from the stack's files. The user can correct them under
+/// `application:` in an experiment file, whose keys are the raw values here.
 struct ServiceDescription: Sendable {
   enum Key: String, CaseIterable, Comparable, Sendable {
     case role, needs, calls, state, paths, storage, writers, members, quorum, startup, critical
@@ -15,25 +15,25 @@ struct ServiceDescription: Sendable {
     case app, proxy, database, cache, queue, storage, tool, worker, exporter, agent, backup, scheduler, setup
 
     var isStore: Bool { [.database, .cache, .queue, .storage].contains(self) }
-    /// Whether the role is one that users' requests never wait for.
+    /// Whether services with this role work in the background, so that users' requests never wait for them.
     var isBackground: Bool { [.worker, .exporter, .agent, .backup, .scheduler, .setup].contains(self) }
   }
 
   enum State: String, CaseIterable, Sendable {
     case stateless = "none"
-    /// The service may lose its content.
+    /// The service holds only cached content, so losing that content is acceptable.
     case cache
-    /// A service that returns without its content has not recovered.
+    /// The service holds data that must persist. If it restarts without that data, it has not recovered.
     case data
   }
 
-  /// What a service's state is tied to, from the least durable to the most.
+  /// Where a service's state is stored. The cases are ordered from the least durable to the most.
   enum Storage: String, CaseIterable, Sendable {
-    /// The container or an anonymous volume. Every new task starts empty.
+    /// The state is in the container or in an anonymous volume. Every new task starts empty.
     case task
-    /// A local volume or a bind mount. A task on another node starts empty.
+    /// The state is in a local volume or a bind mount. A task on another node starts empty.
     case node
-    /// A file server or a volume plugin, which every node reaches.
+    /// The state is on a file server or in a plugin volume, which every node can reach.
     case shared
   }
 
@@ -55,13 +55,13 @@ struct ServiceDescription: Sendable {
   var isSingleWriter: Bool = false
   /// The services whose tasks form one clustered store, including this one. Empty if it is not clustered.
   var members: [String] = []
-  /// The number of the members' tasks with which the clustered store serves.
+  /// The minimum number of member tasks that a clustered data store needs in order to serve requests.
   var quorum: Int = 1
-  /// The time until its server listens; nil to use that of its image.
+  /// How long the service's server takes to start listening. If nil, the start-up time of its image is used.
   var startup: Duration?
   /// Whether users depend on the service, so that thresholds apply to it.
   var isCritical: Bool = true
-  /// The reason for each value that is not a default.
+  /// For each property that does not have its default value, the reason why it was set.
   var evidence: SortedMap<Key, String> = [:]
 
   /// The services without which this one cannot answer.

@@ -1,16 +1,17 @@
 import EngineTypes
 import SimBase
 
-/// A service of a stack with what its Dockerfile and the image catalogue say about it.
+/// A stack's service, together with what is known about its image from its Dockerfile and from the catalogue of common
+/// images.
 struct ServiceFacts: Sendable {
   let service: StackService
   let builtImage: BuiltImage?
   /// The catalogue's entry for the service. An unknown service has an entry with the defaults.
   let known: ImageCatalog.Entry
-  /// Why that entry applies; nil for an unknown service.
+  /// The reason why the image catalogue's entry matches this service; nil if the service is not in the catalogue.
   let reason: String?
 
-  /// Folders in a container whose content is no application state, even on a writable mount.
+  /// Patterns for the container folders that never hold application state, even if they are on a writable mount.
   private static let statelessFolders: [String] = [
     "/etc/*", "/run*", "/var/run*", "/tmp*", "/sys*", "/proc*", "/dev*", "/host*", "/rootfs*", "/var/lib/docker*",
     "*/log", "*/logs", "*/log/*", "*cache*", "*/tmp", "*/node_modules", "*/vendor", "*/static*", "*/certs", "*/ssl",
@@ -18,7 +19,7 @@ struct ServiceFacts: Sendable {
   ]
   /// Words that mark a bind mount as holding data, rather than code or configuration.
   private static let dataWords: [String] = ["data", "upload", "storage", "media", "files", "db"]
-  /// Words that mark a path on the node as a network file system.
+  /// Words that suggest that a host path is on a network file system.
   private static let sharedWords: [String] = [
     "nfs", "gluster", "ceph", "efs", "cifs", "smb", "nas", "juicefs", "shared",
   ]
@@ -98,7 +99,8 @@ struct ServiceFacts: Sendable {
     description.evidence[.storage] = "nothing is mounted there"
   }
 
-  /// The mounts that hold the service's state: those on the folders that the catalogue lists, or else any that look so.
+  /// The mounts that hold the service's state. These are the writable mounts on the data folders that the image
+  /// catalogue lists. If there are none, they are the mounts that look like data.
   private var stateMounts: [StackService.Mount] {
     let writable = service.mounts.filter(\.isWritable)
     let listed = writable.filter { mount in
@@ -146,7 +148,8 @@ struct ServiceFacts: Sendable {
     return mount.source.isEmpty ? "a \(mount.type) without a name" : "the volume \(mount.source)"
   }
 
-  /// Names what holds the service's state, for a report, such as `volume s_data` or `folder /srv/db`.
+  /// The volume or host folder that holds the service's state, worded for a report: `volume s_data` or `folder
+  /// /srv/db`.
   var stateLocation: String? {
     stateMounts.first { !$0.source.isEmpty }.map { "\($0.type == "bind" ? "folder" : "volume") \($0.source)" }
   }

@@ -12,7 +12,8 @@ final class ExperimentCLIHost: CLIHost {
   private let engine: (any EngineClient)?
   /// File contents that docker reads in place of the user's files, by absolute path.
   var substitutes: SortedMap<String, [UInt8]>
-  /// For each stack, the paths of the files that the experiment has written for it. They are among `substitutes`.
+  /// For each stack, the paths of the stack files that the experiment has generated. Their contents are in
+  /// `substitutes`.
   var generatedFiles: SortedMap<String, [String]> = [:]
   private(set) var missingFiles: [String] = []
   private(set) var unsetVariables: [String] = []

@@ -59,9 +59,9 @@ package struct ExperimentSpec: Sendable {
   package var seeds: Int?
   /// The user's corrections to the inferred description of the application.
   var corrections: [ServiceCorrection] = []
-  /// The services that are neither watched nor probed, by their names as written.
+  /// The services that the experiment neither monitors nor probes, named as the user wrote them.
   var ignoredServices: [String] = []
-  /// For each stack, the changes that the trial of a remedy applies to it.
+  /// The override file of each stack, which holds the changes of the remedy that is being tested.
   var overrides: SortedMap<String, OverrideFile> = [:]
 
   package static let managerCounts: ClosedRange<Int> = 1...9
@@ -75,7 +75,7 @@ package struct ExperimentSpec: Sendable {
   /// The stack that the standard rolling update deploys; nil for a forced update.
   var updateStack: Stack? { updateFiles.isEmpty ? nil : Stack(name: stacks[0].name, files: updateFiles) }
 
-  /// The stacks that scenarios deploy.
+  /// The stacks that the scenarios' update steps deploy after the initial deployment.
   var laterStacks: [Stack] {
     let named = scenarios.flatMap(\.steps).compactMap { if case .update(let stack) = $0.action { stack } else { nil } }
     return named + [updateStack].compactMap { $0 }
@@ -96,7 +96,8 @@ package struct AvailabilityProbe: Sendable {
   package var port: UInt16
   package var path: String = "/"
   package var hostHeader: String?
-  /// Whether the probe only opens a TCP connection; nil until a trial has shown whether the port speaks HTTP.
+  /// Whether the probe only opens TCP connections instead of sending HTTP requests. Nil until a test has shown whether
+  /// the port speaks HTTP.
   package var onlyConnects: Bool?
   /// Whether a 3xx or 4xx response counts as a lost request. This is used behind a reverse proxy, where such a response
   /// comes from the proxy and not from the service.
@@ -113,11 +114,11 @@ package struct AvailabilityProbe: Sendable {
   var targetPort: UInt16 = 0
   /// The file and line that name the probe; empty if it was inferred.
   var origin: String = ""
-  /// Why the probe was inferred.
+  /// The reason why this probe was added automatically.
   var evidence: String = ""
 
   var name: String { "\(hostHeader ?? service):\(port)\(path == "/" ? "" : path)" }
-  /// The entry point as a sentence names it, such as `shop.example.com/api` or `port 8080`.
+  /// The name of the probed port or route in report sentences, such as `shop.example.com/api` or `port 8080`.
   var displayName: String {
     (hostHeader ?? "port \(port)") + (path == "/" ? "" : (hostHeader == nil ? " at " : "") + path)
   }

@@ -14,7 +14,7 @@ package struct FaultScenario: Sendable {
     /// Deploys the given stack files, or if nil, forces an update of every service.
     case update(ExperimentSpec.Stack?)
     case command(String)
-    /// Loses a node for a minute: one that holds data, or else the one with the most tasks.
+    /// Takes one node down for a minute. It picks a node that holds data, or otherwise the node with the most tasks.
     case temporaryNodeLoss
     /// Drains, reboots and activates each node in turn, waiting for the swarm to settle after each step.
     case rollingReboot
@@ -66,19 +66,19 @@ package struct FaultScenario: Sendable {
   var steps: [Step] = []
   var storm: RandomFaultSettings?
   var window: Duration?
-  /// Whether the scenario's only step hits one node that was chosen without regard to any service.
+  /// Whether the scenario has a single step that targets one node, regardless of which services run on that node.
   var namesOneNode: Bool = false
-  /// The service for which the commands of `swarmlab explain` are tried at the end of the run.
+  /// The service to try to restore at the end of the run, using the commands that `swarmlab explain` suggests.
   var serviceToRecover: String?
 
-  /// Whether the scenario is a series of failures, whose outages add up.
+  /// Whether the scenario causes several failures in a row, as a rolling reboot or a storm of random faults does.
   var isSequence: Bool {
     if case .rollingReboot? = steps.first?.action { return true }
     return storm != nil
   }
 
-  /// Returns the outage that `--max-outage` limits. The reboots of several nodes are judged one at a time, or the result
-  /// would depend on the number of nodes.
+  /// Returns the downtime to compare with `--max-outage`. This is normally the total. For a rolling reboot it is the
+  /// longest single outage, because the total would depend on the number of nodes.
   func judgedOutage(of measurement: ScenarioResult.AvailabilityMeasurement) -> Duration {
     guard case .rollingReboot? = steps.first?.action else { return measurement.outages.length }
     return measurement.outages.map { $0.end - $0.start }.max() ?? .zero

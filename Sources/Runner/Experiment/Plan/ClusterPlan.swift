@@ -23,8 +23,8 @@ package struct ClusterPlan: Sendable {
   /// One line for the report about each host name, label or resource that was added to satisfy the stacks.
   private(set) var assumptions: [String] = []
 
-  /// Plans the nodes. `managerServices` names the services that work only on a manager. With `supplies`, nodes may be
-  /// renamed and given resources.
+  /// Plans the experiment's nodes. `managerServices` names the services that work only on a manager. If `supplies` is
+  /// true, nodes may be renamed and given resources to meet the services' requirements.
   init(_ spec: ExperimentSpec, services stackServices: [StackService], managerServices: [String], supplies: Bool)
     throws(ExperimentError)
   {

@@ -54,8 +54,8 @@ struct EntryPoints {
     return found
   }
 
-  /// Returns a probe for each route of a proxy, on each published port that may serve it. A trial in the steady state
-  /// later shows which of them do.
+  /// Returns a probe for each combination of a proxy route and a published port that may serve it. A test before the
+  /// first fault later shows which combinations work.
   private static func routeProbes(in application: ApplicationDescription, through published: [AvailabilityProbe])
     -> [AvailabilityProbe]
   {

@@ -1,7 +1,7 @@
 import SimBase
 import SimServers
 
-/// Turns the application's description into the behaviour of its simulated containers.
+/// Derives the behaviour of the simulated containers from what is known about the application's services.
 extension ExperimentPlan {
   /// Returns the services without which a probe's requests fail.
   func requiredServices(of probe: AvailabilityProbe) -> [String] {
@@ -23,7 +23,8 @@ extension ExperimentPlan {
   static func standIns(for application: ApplicationDescription, probes: [AvailabilityProbe])
     -> SortedMap<String, StandInBehavior>
   {
-    /// A client of a clustered store is taken to fail over to any member.
+    /// Returns a simulated container's dependency on a service. If the service belongs to a clustered data store, any
+    /// member of that store satisfies the dependency.
     func need(_ service: String) -> StandInBehavior.Need {
       let members = application[service].members
       return StandInBehavior.Need(hosts: members.isEmpty ? [service] : members)
@@ -44,7 +45,8 @@ extension ExperimentPlan {
     return behaviors
   }
 
-  /// A line for the report about each need and failover that the description assumes.
+  /// Report lines that state what the experiment assumes about the application: required dependencies, failover of
+  /// clustered data stores, and non-critical services.
   var applicationAssumptions: [String] {
     var lines: [String] = []
     for (name, description) in application.services where name != suppliedProxy?.serviceName {

@@ -3,7 +3,8 @@ import World
 
 /// The scenarios that run if the user names none.
 extension ExperimentPlan {
-  /// The fault by which a node is lost. A real node cannot be expected to have a power switch.
+  /// The fault that removes a node. It is a power cut in the simulator, and a network cut on real nodes, which may have
+  /// no power switch.
   var nodeLossVerb: FaultVerb { isReal ? .cut : .powerCut }
 
   var rollingUpdate: FaultScenario { FaultScenario("rolling update", .update(spec.updateStack)) }

@@ -3,8 +3,8 @@ import EngineTypes
 import SimBase
 import World
 
-/// An experiment that is ready to run: its stacks are parsed, its application is described, and what the stacks need is
-/// planned. A run depends only on this plan and its seed.
+/// An experiment that is ready to run. Its stacks have been parsed and analysed, and the nodes and other resources that
+/// they need have been planned. A run depends only on this plan and its seed.
 package struct ExperimentPlan: Sendable {
   package let spec: ExperimentSpec
   package let cluster: ClusterPlan
@@ -21,7 +21,8 @@ package struct ExperimentPlan: Sendable {
   private(set) var assumptions: [String] = []
   /// The lines of the report's "Not covered" section.
   private(set) var gaps: [String] = []
-  /// A report line for each entry point that is not probed. With a threshold, any of them prevents a pass.
+  /// A report line for each published port or proxy route that is not probed. If there are any, an experiment that has
+  /// thresholds cannot pass.
   let unmeasured: [String]
   /// The Compose file version of each stack.
   private let versions: SortedMap<String, String>
@@ -92,7 +93,8 @@ package struct ExperimentPlan: Sendable {
 
   func emptyOverrideFile(forStack name: String) -> OverrideFile { OverrideFile(version: versions[name] ?? "3") }
 
-  /// Returns a plan with other scenarios, and with the findings' changes applied to its stacks.
+  /// Returns a copy of this plan that runs the given scenarios. The findings' suggested changes are applied to its
+  /// stacks.
   func applying(_ findings: [ExperimentFinding], scenarios: [FaultScenario]) throws(ExperimentError) -> ExperimentPlan {
     var changed = spec
     // The nodes keep their labels. Otherwise a second replica would get a guessed label on a second node.

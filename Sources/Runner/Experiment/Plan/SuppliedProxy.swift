@@ -3,18 +3,18 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-/// The Traefik that an experiment adds to stacks that have Traefik labels but no Traefik.
+/// The Traefik service that an experiment adds when the stacks have Traefik labels but do not run Traefik.
 ///
-/// It runs on every manager with host-mode ports, so that its own failures stay out of the results as far as possible.
+/// It runs on every manager with host-mode ports, so that its own failures affect the results as little as possible.
 struct SuppliedProxy: Sendable {
   static let stackName: String = "swarmlab"
 
-  /// The stack has only a generated file.
+  /// The stack that contains the added Traefik. It lists no files of the user's, because its only file is generated.
   let stack: ExperimentSpec.Stack = ExperimentSpec.Stack(name: stackName, files: [])
   private let fileText: String
   let serviceName: String = stackName + "_traefik"
 
-  /// Returns nil if no service has a router in its labels.
+  /// Generates a Traefik stack for the services. Returns nil if no service defines a Traefik router in its labels.
   init?(for services: [StackService]) {
     let routed = services.filter { !ProxyRoutes.traefikRoutes(of: $0).isEmpty }
     if routed.isEmpty { return nil }
@@ -52,14 +52,15 @@ struct SuppliedProxy: Sendable {
     ])
   }
 
-  /// Gives the host the stack's file, and returns the proxy's service.
+  /// Adds the generated Traefik stack file to `host`, and returns the Traefik service that the file defines.
   func load(in host: ExperimentCLIHost, reading input: ExperimentInputReader) throws(ExperimentError) -> [ServiceFacts]
   {
     host.addGeneratedFile(fileText, toStack: stack.name)
     return try LoadedStack(stack, in: host, reading: input).services.map { ServiceFacts($0, reading: input) }
   }
 
-  /// Gives each entry point the port that its name suggests, or the next one that is free.
+  /// Assigns a port to each Traefik entry point. An entry point gets the port that its name suggests, or the next free
+  /// port if that one is taken.
   private static func assignPorts(to names: [String], besides services: [StackService]) -> [(name: String, port: Int64)]
   {
     var taken = Set(services.flatMap(\.ports).compactMap { $0["published"].int })

@@ -1,7 +1,8 @@
 import OSSupport
 import SimBase
 
-/// The summary as Markdown for a pull request. The table and the assumptions are folded.
+/// Formats the summary as Markdown for a pull request. The results table and the assumptions are in collapsible
+/// sections.
 extension ExperimentReport {
   package var markdown: String {
     func list(_ lines: [String]) -> String { lines.map { "- " + $0.markdownEscaped }.joined(separator: "\n") }

@@ -3,14 +3,15 @@ import OSSupport
 import SimBase
 import World
 
-/// The report for a busy reader: the verdict, what users will notice, and one entry for each cause.
+/// Formats the short summary of a report: the verdict, what users will notice, and one entry for each cause.
 extension ExperimentReport {
   /// Findings that share a kind and a remedy, worst first.
   struct SummaryEntry {
     let title: String
-    /// The effect, the other services with this cause, the remedy and its trial.
+    /// The lines below the title. They give the effect on users, the other affected services, the remedy, and the
+    /// result of testing the remedy.
     let details: [String]
-    /// The worst of the findings.
+    /// The most harmful finding in this group.
     let cause: AggregatedFinding
   }
 
@@ -38,7 +39,8 @@ extension ExperimentReport {
     return noticed.indices.sorted { rank($0).lexicographicallyPrecedes(rank($1)) }.map { noticed[$0] }
   }
 
-  /// At most three sentences: the worst failures, or why the experiment cannot tell.
+  /// The first sentences of the summary, at most three. They describe the worst failures, or say why the experiment is
+  /// inconclusive.
   var openingSentences: [String] {
     var seen: Set<String> = []
     let worst = noticedCauses.map(effectMessage).filter { seen.insert($0).inserted }
@@ -95,7 +97,7 @@ extension ExperimentReport {
     }
   }
 
-  /// What the scenarios in which a node came back have shown.
+  /// Report lines about what happened to critical services after a failed node came back.
   var observationLines: [String] {
     causes.filter { isCritical($0) && [.unbalanced, .dataFound].contains($0.finding.kind) }.map(\.finding.evidence)
   }

@@ -60,7 +60,8 @@ extension ExperimentReport {
     return (parts.joined(separator: "\n\n") + "\n").printable
   }
 
-  /// The result of each trial, under the number of its finding.
+  /// A line with the result of each tested remedy or recovery. It starts with the number of the finding that it belongs
+  /// to.
   private var trialLines: [String] {
     weaknesses.enumerated().compactMap { index, weakness in
       (weakness.trial?.text ?? weakness.recovery).map { "\(index + 1). \($0)" }

@@ -25,7 +25,8 @@ package struct ExperimentReport {
     /// A measurement for each seed that gave a result.
     let samples: [(seed: UInt64, measure: ScenarioResult.AvailabilityMeasurement)]
 
-    /// The measurements of the runs in which the fault hit the service. The others show only where tasks happened to run.
+    /// The measurements of the runs in which the fault affected the service. The other runs are left out, because they
+    /// only show that the tasks happened to run elsewhere.
     var hits: [ScenarioResult.AvailabilityMeasurement] { samples.map(\.measure).filter(\.wasHit) }
     var outage: Percentiles { Percentiles(hits.map(\.outages.length.inSeconds)) }
     var lost: Percentiles { Percentiles(hits.map { Double($0.lost) }) }
@@ -43,7 +44,7 @@ package struct ExperimentReport {
     let services: [MeasurementRow]
     /// The reason why some or all of the scenario's runs were inconclusive; nil if every run gave a result.
     let inconclusiveReason: String?
-    /// For each port or service that exceeded a threshold, a description of its worst run.
+    /// A description and the seed of the worst run, for each port or service that exceeded a threshold.
     let breachesBySeed: [(text: String, seed: UInt64)]
 
     var breaches: [String] { breachesBySeed.map { "\($0.text) (seed \($0.seed))" } }
@@ -94,9 +95,9 @@ package struct ExperimentReport {
     let seed: UInt64
     var runs: Int
     let command: String
-    /// The result of trying the remedy; nil if it is no change to the stack.
+    /// The result of testing the remedy; nil if the remedy does not change the stack file.
     var trial: RemedyTrial?
-    /// The commands that restored the service after the failure, as a report line.
+    /// A report line that lists the commands that restored the service after the failure.
     var recovery: String?
   }
 
@@ -142,7 +143,8 @@ package struct ExperimentReport {
     }
   }
 
-  /// A run of a single failure is a better example than one of a long scenario, and otherwise the more harmful run is.
+  /// Returns whether `cause` illustrates a finding better than `known` does. A run with a single failure is preferred
+  /// to a run with many. Otherwise, the run that did more harm is preferred.
   private func isBetterExample(_ cause: AggregatedFinding, than known: AggregatedFinding) -> Bool {
     let isLong = sections[cause.sectionIndex].scenario.isSequence
     if isLong != sections[known.sectionIndex].scenario.isSequence { return !isLong }
@@ -181,12 +183,13 @@ package struct ExperimentReport {
   /// A line for each entry point that was not measured.
   var unmeasured: [String] { mergedReportLinesOfVariants { $0.unmeasured + runs(of: $0).flatMap(\.unmeasured) } }
 
-  /// What the experiment did not cover, other than entry points.
+  /// Report lines about what the experiment did not test, other than published ports and proxy routes.
   var minorGaps: [String] {
     mergedReportLinesOfVariants { $0.gaps + runs(of: $0).flatMap(\.gaps) } + sections.compactMap(\.skippedStepsSummary)
   }
 
-  /// Returns the runs of a plan's first scenario with any. All scenarios of a seed start from the same steady state.
+  /// Returns the runs of the plan's first scenario that has results. Any scenario will do, because all scenarios of a
+  /// seed start from the same steady state.
   private func runs(of plan: ExperimentPlan) -> [ScenarioResult] {
     sections.first { $0.plan.spec.variant == plan.spec.variant && !$0.runs.isEmpty }?.runs ?? []
   }
@@ -284,7 +287,8 @@ extension ExperimentReport.ScenarioSection {
       inconclusiveReason: undecided, breachesBySeed: breaches)
   }
 
-  /// Returns why thresholds that were not broken still prove nothing, or nil if all that they cover was measured.
+  /// Returns the reason why the experiment cannot pass even though no threshold was exceeded, such as a port that was
+  /// not measured. Returns nil if there is no such reason.
   private static func reasonAgainstPassing(_ plan: ExperimentPlan, runs: [ScenarioResult], hasProbes: Bool) -> String? {
     if let line = (plan.unmeasured + runs.flatMap(\.unmeasured)).first {
       return line + ". Correct that, name the probes in an experiment file, or use --ignore"

@@ -7,15 +7,16 @@ struct ProbeTrial {
   let loss: ProbeFailure?
 }
 
-/// The probes that an experiment can use, given their trials, and what it must say about the others.
+/// The probes that passed their test before the first fault, together with report lines about those that did not.
 struct ProbeSelection {
   private(set) var probes: [AvailabilityProbe]
-  /// A report line for each port that is left out although it is no entry point.
+  /// A report line for each published port that is not probed, and that is not a way for users to reach the
+  /// application.
   private(set) var gaps: [String] = []
   /// A report line for each entry point that is left out, or whose probe does not reach the application.
   private(set) var unmeasured: [String] = []
 
-  /// Throws if a published port fails for a reason that cannot be ignored.
+  /// Keeps the probes that passed their test. Throws if a published port failed for a reason that cannot be ignored.
   init(from trials: [ProbeTrial]) throws(ExperimentError) {
     probes = trials.filter { $0.loss == nil }.map(\.probe)
     for trial in trials {
@@ -28,7 +29,8 @@ struct ProbeSelection {
     }
   }
 
-  /// A route is tried on each port of its proxy, and need work on only one.
+  /// Reports a proxy route as not measured if its probe failed on every port of the proxy. A route needs to work on
+  /// only one port.
   private mutating func dropRoute(_ probe: AvailabilityProbe, loss: ProbeFailure, trials: [ProbeTrial]) {
     let alike = trials.filter {
       $0.probe.needsSuccess && ($0.probe.hostHeader, $0.probe.path) == (probe.hostHeader, probe.path)

@@ -39,10 +39,11 @@ final class ScenarioExecutor {
   private static let stablePeriod: Duration = .seconds(15)
   /// The time within which managers that have a quorum elect a leader, even after a split vote.
   private static let electionTime: Duration = .seconds(60)
-  /// How long a lost node stays away in the scenario in which it comes back. Its tasks have been replaced by then.
+  /// How long a node stays down in the temporary node loss scenario. This is long enough for the swarm to replace the
+  /// node's tasks.
   private static let nodeAbsence: Duration = .seconds(60)
   private static let rebootTime: Duration = .seconds(20)
-  /// The time in which the tasks of a drained node are stopped and their replacements are started.
+  /// The time allowed for the swarm to stop a drained node's tasks and start their replacements.
   private static let drainTime: Duration = .seconds(8)
 
   init(
@@ -286,7 +287,7 @@ final class ScenarioExecutor {
     try injectFaults([plan.nodeLossVerb.word, node, "--for", Self.nodeAbsence.description])
   }
 
-  /// Does what an operator does to patch the nodes: workers first, and one node at a time.
+  /// Drains, reboots and reactivates the nodes one at a time, workers first, as an operator would when patching them.
   private func rebootEachNode() throws(ExperimentError) {
     impact.events.insert(.maintenance)
     for name in backend.firstNodeNames.reversed() {

@@ -22,13 +22,13 @@ final class ScenarioMonitor {
   private(set) var replicaCounts: ReplicaCounts
   /// The lost requests of each probe.
   private(set) var losses: [[LostRequest]]
-  /// For each service, the times in which a task got traffic before it listened.
+  /// For each service, the periods during which a task received traffic before its server was listening.
   private var notListeningTimes: [[Outage]]
   /// The last time at which the cluster was disrupted. A disruption is a lost request, a missing replica, a missing
   /// leader, or a recovery in progress.
   private(set) var lastDisruption: Duration = .zero
   private(set) var lastLoss: Duration?
-  /// For each service, the times in which it was down while a task waited for its health check.
+  /// For each service, the periods during which the service was down while a new task waited to pass its health check.
   private var healthWaits: [[Outage]]
   private let application: ApplicationDescription
   private let backend: any ExperimentBackend
@@ -78,7 +78,8 @@ final class ScenarioMonitor {
     names.firstIndex(of: service).flatMap { healthWaits[$0].map { $0.end - $0.start }.max() } ?? .zero
   }
 
-  /// Returns whether a service has no serving task, or for a member of a clustered store, whether that lacks a quorum.
+  /// Returns whether a service has no task that serves requests. For a member of a clustered data store, returns
+  /// whether the store has lost its quorum.
   private func isDown(_ service: String) -> Bool {
     let description = application[service]
     if description.members.isEmpty { return servingReplicaCount(service) == 0 }

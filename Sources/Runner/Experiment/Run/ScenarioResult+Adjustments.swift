@@ -1,9 +1,10 @@
 import SimBase
 import World
 
-/// Adds to a run's measurements what follows from the application's description.
+/// Adjusts a run's measurements using what is known about the services' dependencies and data.
 extension ScenarioResult {
-  /// Marks the services that the fault touched, and the ports that need one of them.
+  /// Marks the services that the fault affected. Also marks the ports that lost requests or depend on an affected
+  /// service.
   mutating func markHits(of plan: ExperimentPlan, hitsEverything: Bool) {
     for index in services.indices {
       services[index].wasHit = hitsEverything || !services[index].shortages.isEmpty || !services[index].outages.isEmpty
@@ -14,7 +15,8 @@ extension ScenarioResult {
     }
   }
 
-  /// A service that came back without its data has not recovered, so its outage lasts until the end of the run.
+  /// Extends the outage of each service that lost its data to the end of the run. Such a service has not recovered,
+  /// even if its tasks are running.
   mutating func extendOutagesOfEmptyServices() {
     for index in services.indices where services[index].lostData {
       let start = (services[index].outages + services[index].shortages).map(\.start).min() ?? .zero

@@ -33,7 +33,8 @@ package struct ScenarioResult: Sendable, Archivable {
     /// The intervals in which a service had fewer replicas than desired.
     var shortages: [Outage] = []
     var endsShort: Bool = false
-    /// Whether the fault touched the service, or for a port, any service that it needs.
+    /// Whether the fault affected this service. For a port, whether the fault affected any service that the port
+    /// depends on.
     var wasHit: Bool = false
     /// Whether the service came back without its data.
     var lostData: Bool = false

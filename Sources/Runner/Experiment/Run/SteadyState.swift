@@ -13,9 +13,10 @@ struct SteadyState {
   /// The availability probes that passed a test run. The test run also decided whether each probe sends HTTP requests
   /// or only opens connections.
   private(set) var probes: [AvailabilityProbe] = []
-  /// The lines of the report's "Not covered" section that only a deployment can show.
+  /// Additional lines for the report's "Not covered" section, which are only known once the stacks have been deployed.
   private(set) var gaps: [String] = []
-  /// A report line for each entry point that fails before any fault, or of which only a part can be measured.
+  /// A report line for each published port or proxy route that fails before any fault is injected, or that can only be
+  /// measured in part.
   private(set) var unmeasured: [String] = []
   private(set) var nodeNames: SortedMap<String, String> = [:]
   let view: SwarmStateSnapshot
@@ -39,7 +40,8 @@ struct SteadyState {
     gaps += backend.unmodelled.filter { !$0.hasSuffix(UnsimulatedFeature.standIn) }
   }
 
-  /// Returns a delay that differs by seed, so that faults meet every phase of the swarm's timers and of Traefik's poll.
+  /// Returns how long to wait before the first fault. The delay differs by seed, so that faults occur at different
+  /// points in the cycles of Swarm's timers and of Traefik's polling.
   private static func delayBeforeFaults(of plan: ExperimentPlan, seed: UInt64) -> Duration {
     var rng = SeededRNG(seed: seed, label: "experiment/phase")
     guard plan.application.facts.values.contains(where: \.isTraefik) else {

@@ -140,7 +140,7 @@ public struct LabPresenter {
     }
   }
 
-  /// Handles the keys that work at every step. Returns true if the key leaves the current step.
+  /// Handles the keys that work at every step. Returns true if the key makes the presentation leave the current step.
   private mutating func handleKeyAndCheckStepExit(_ key: PresenterKey, stepIndex: Int? = nil) throws -> Bool {
     switch key {
     case .quit: ending = .quit

@@ -6,7 +6,7 @@ struct PlaybackStep {
   enum Kind {
     /// Prose, up to the next item or section.
     case passage([String])
-    /// A command of the transcript.
+    /// A command of the lab file that is not part of a check or a solution.
     case command(LabCommand)
     /// Writes a file. The preceding prose step has already shown the file's contents.
     case file(WriteFileBlock)

@@ -51,8 +51,8 @@ extension LiveLabSession {
     _ = try rewindLab(beforeItemAt: items.firstIndex { $0.firstLine >= line } ?? items.count)
   }
 
-  /// Rewinds the lab to just before the lesson item at `index`. That is the latest time at which an earlier item was
-  /// complete, but neither this item nor any later one was.
+  /// Rewinds the lab to just before the lesson item at `index`, and returns that time. It is the last time at which an
+  /// earlier item was completed before this item or any later one was.
   private func rewindLab(beforeItemAt index: Int) throws(LabError) -> Instant {
     var progress = progress
     let limit = progress.instants.filter { $0.key >= index }.values.min() ?? .distantFuture

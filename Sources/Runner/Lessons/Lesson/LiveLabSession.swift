@@ -24,7 +24,7 @@ package final class LiveLabSession: LessonProgressStore {
   private var openedAt: Instant = .zero
   /// The error of the last attempt to write the progress file; nil if it succeeded.
   private(set) var storeError: LabError?
-  /// Tells the user that progress could not be stored.
+  /// A callback that warns the user when lesson progress could not be saved.
   var warn: (String) -> Void = CurrentProcess.log
 
   package init(_ folder: LabFolder, lesson: Lesson?) throws(LabError) {

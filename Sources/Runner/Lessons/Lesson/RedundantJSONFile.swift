@@ -3,10 +3,10 @@ import EngineTypes
 import OSSupport
 import SimBase
 
-/// A classroom's JSON file, stored with a format number and a checksum, and duplicated in `NAME.copy`.
+/// A JSON file of a classroom, stored with a format number and a checksum. A backup is kept in `NAME.copy`.
 ///
-/// The checksum covers the file's name, so that one student's file cannot pass for another's. Files of format 1 have
-/// neither checksum nor copy.
+/// The checksum covers the file's name, so that one student's file cannot pass for another's. Files in the oldest
+/// format, 1, have neither checksum nor backup.
 package struct RedundantJSONFile: Sendable {
   package struct VerifiedContents: Sendable {
     /// The file's JSON content, or nil if neither the file nor its backup copy can be read.
