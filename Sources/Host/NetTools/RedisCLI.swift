@@ -20,8 +20,8 @@ struct RedisCLI: SimulatedNetworkProgram {
   /// The interval between repetitions of the command (`-i`).
   private var pause: Duration? { isInteractive ? nil : options["i"].flatMap { Duration(seconds: $0) } }
 
-  /// The Redis commands that are waiting to be sent. The options `-a` and `-n` put `AUTH` and `SELECT` at the front of
-  /// the queue. `greetings` counts those setup commands, whose replies are not printed.
+  /// The Redis commands that are waiting to be sent. The `AUTH` and `SELECT` commands for the options `-a` and `-n`
+  /// come first. Their replies are not printed, and `greetings` counts them.
   private var queue: [[[UInt8]]] = []
   private var greetings = 0
   private var isWaiting = false

@@ -16,7 +16,8 @@ public struct ImagePersonaCatalog: Sendable, Equatable {
 
   /// Overrides for the time that a server takes to start listening, by persona name.
   public var startups: SortedMap<String, Duration> = [:]
-  /// How the containers of swarm services behave in an experiment, by service name.
+  /// The dependency and startup settings of the containers that stand in for swarm services in an experiment, by
+  /// service name.
   public var standIns: SortedMap<String, StandInBehavior> = [:]
   /// Additional images that every node has from the start.
   public var preloaded: [String] = []
@@ -39,8 +40,8 @@ public struct ImagePersonaCatalog: Sendable, Equatable {
     entries = try ImagePersonaFile.parseEntries(of: files)
   }
 
-  /// A Docker engine configuration that uses this catalog's images and outside servers. All other settings have their
-  /// defaults.
+  /// A Docker engine configuration that uses this catalog's images and its simulated servers outside the cluster. All
+  /// other settings have their defaults.
   public var engine: EngineConfig {
     var engine = EngineConfig()
     var library = ImagePersonaLibrary(userPersonas: entries.map(\.persona), isStrict: isStrict)

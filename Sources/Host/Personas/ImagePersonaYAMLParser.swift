@@ -61,8 +61,8 @@ struct ImagePersonaYAMLParser {
     }
   }
 
-  /// Returns the built-in image that `from` names. Caddy and HAProxy are known only by name, so a strict library lacks
-  /// them.
+  /// Returns the built-in persona that the `from` key names. Caddy and HAProxy are recognized only by image name, so
+  /// they are looked up in a non-strict library, which accepts unknown images.
   private func basePersona(_ field: YAMLField) throws(YAMLFileError) -> Persona {
     let proxies = ["caddy", "haproxy"]
     let reference = try parseImageReference(field)

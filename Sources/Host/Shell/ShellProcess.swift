@@ -102,7 +102,7 @@ public struct ShellProcess: Sendable {
   var lastExternal = 0
   /// How many times in a row the shell has had to yield because it exhausted its CPU budget.
   var consecutivePreemptions = 0
-  /// How much of its CPU budget the shell has used at one instant of simulated time, namely that of its latest step.
+  /// How much of its CPU budget the shell has used at the simulated instant of its latest step.
   var budgetUsage = CPUBudgetUsage(at: .zero)
   /// The process ID of the task that runs first when the shell resumes after exhausting its CPU budget.
   var nextToRun: Int?

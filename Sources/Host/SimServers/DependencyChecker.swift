@@ -1,21 +1,22 @@
 import SimBase
 import SimSockets
 
-/// Decides whether the needs of a stand-in are met, by asking their hosts on `StandInBehavior.dependencyPort`.
+/// Checks whether a simulated service can reach the services that it depends on. It probes their hosts on
+/// `StandInBehavior.dependencyPort`.
 ///
-/// A check asks all hosts in parallel. It passes once every need has enough answers, and fails once one need cannot get
-/// them or the timeout passes. Requests that arrive shortly after a check's start share its result, so that a service
-/// that is reached on several paths of the dependency graph asks its own needs once.
+/// A check probes all hosts in parallel. It passes once every dependency has enough replies. It fails once one
+/// dependency cannot get enough, or on timeout. Requests that arrive shortly after a check starts share its result. A
+/// service that is reached along several paths of the dependency graph therefore probes only once.
 ///
-/// The checker shares a program with other clients, such as a proxy. It tells its events from theirs by its range of
-/// socket numbers, and by asking for A records where they look up hosts.
+/// Other clients, such as a proxy, run in the same program. The checker recognizes its own events because it uses a
+/// separate range of socket numbers, and queries A records while the others do host lookups.
 struct DependencyChecker: Sendable {
   static let timeout = Duration.seconds(2)
-  /// How long after its start a check also answers for further requests.
+  /// The period after a check starts during which new requests reuse its result instead of starting another check.
   static let sharingWindow = Duration.milliseconds(20)
   private static let socketNumberBase = 1 << 30
 
-  /// The result of a check for one client connection that waited for it.
+  /// The result of a dependency check, for one client connection that was waiting for it.
   struct Verdict {
     var client: SocketNumber
     var isMet: Bool
@@ -23,9 +24,9 @@ struct DependencyChecker: Sendable {
 
   private struct NeedProgress: Sendable {
     var missingAnswers: Int
-    /// The names of a quorum that are still being resolved.
+    /// The host names of quorum members whose DNS lookups have not finished.
     var awaitedNames: [String] = []
-    /// The members of a quorum that have been found. Several names may have the same address.
+    /// The addresses of the quorum members found so far. Several host names may resolve to the same address.
     var members: [IPv4Address] = []
     var calls: [Int] = []
 
@@ -42,13 +43,15 @@ struct DependencyChecker: Sendable {
   }
 
   private var caller = ServiceCallClient(lastCallID: DependencyChecker.socketNumberBase, lookupKind: .a)
-  /// The checks that are running or may still be shared, oldest first.
+  /// The dependency checks that are running, or are recent enough for new requests to reuse; oldest first.
   private var checks: [Check] = []
 
-  /// When the oldest running check times out. No call times out before its check does.
+  /// The time at which the oldest running check times out. The check's probes need no timers of their own, because they
+  /// never time out earlier.
   var nextDeadline: Instant? { checks.first { $0.isMet == nil }.map { $0.startedAt + Self.timeout } }
 
-  /// Returns whether an event answers a lookup or concerns a connection of a checker.
+  /// Returns whether an event belongs to a dependency check: it is the result of an A record query, or it concerns a
+  /// probe's socket.
   static func owns(_ event: NetworkProgramEvent) -> Bool {
     switch event {
     case .resolved(let lookup, _): lookup.kind == .a
@@ -59,8 +62,8 @@ struct DependencyChecker: Sendable {
     }
   }
 
-  /// Returns whether the needs are met, if that is known at once. Otherwise returns nil, and `step` later returns a
-  /// verdict for `client`.
+  /// Starts or joins a check of these dependencies. Returns whether they are reachable, if that is known immediately.
+  /// Otherwise returns nil, and `step` later returns the result for `client`.
   mutating func check(
     _ needs: [StandInBehavior.Need], for client: SocketNumber, context: TemplateRenderingContext,
     into out: inout Outbox<NetworkProgramAction>
@@ -78,7 +81,8 @@ struct DependencyChecker: Sendable {
     return checks[index].isMet
   }
 
-  /// Advances the running checks with a timer event or one that `owns` accepts, and returns the verdicts reached.
+  /// Passes a timer or network event to the running dependency checks. Returns a result for each client whose check has
+  /// now ended.
   mutating func step(
     _ event: NetworkProgramEvent, context: TemplateRenderingContext, into out: inout Outbox<NetworkProgramAction>
   ) -> [Verdict] {
@@ -144,7 +148,8 @@ struct DependencyChecker: Sendable {
     return caller.startCallReturningID(call, templateContext: context, into: &out)
   }
 
-  /// Ends a check whose result is certain, cancels its remaining calls and returns the verdicts for its clients.
+  /// Ends a dependency check if its result is now certain, and cancels its remaining probes. Returns a result for each
+  /// waiting client.
   private mutating func finishIfDecided(
     checkAt index: Int, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) -> [Verdict] {

@@ -16,8 +16,8 @@ public struct OutgoingServiceRequest: Hashable, Sendable {
   public var name: String
   /// The fallback result if the call fails; nil if the whole request should fail instead.
   public var fallbackResult: PlaceholderTemplate?
-  /// A template that wraps a non-empty result of the call in extra text. The placeholder with the call's name stands
-  /// for the result. For a call named `quote`, an example is `, "quote": {quote}`.
+  /// A template for text that surrounds the call's result when the result is not empty. In it, the result is the
+  /// placeholder named after the call. For example, a call named `quote` might use `, "quote": {quote}`.
   public var resultTemplate: PlaceholderTemplate?
   /// The time after which the call fails.
   public var timeout = Duration.seconds(5)
@@ -37,8 +37,8 @@ public struct OutgoingServiceRequest: Hashable, Sendable {
     OutgoingServiceRequest(name, .web(method: method, url: url, body: body), otherwise: fallback)
   }
 
-  /// Creates a Redis call such as `INCR hits`. The command is split, with redis-cli's quoting, before placeholders are
-  /// expanded, so values may contain any bytes.
+  /// Creates a Redis call such as `INCR hits`. The command is split into arguments with redis-cli's quoting rules.
+  /// Placeholders are expanded afterwards, so their values may contain any bytes.
   public static func redisCall(
     named name: String, command: String, at host: PlaceholderTemplate = "redis:6379",
     fallback: PlaceholderTemplate? = nil

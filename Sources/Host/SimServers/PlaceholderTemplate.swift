@@ -1,11 +1,11 @@
 import SimBase
 import SimSockets
 
-/// A text with placeholders: `{hostname} has seen {visits} visits`.
+/// A text with placeholders, such as `{hostname} has seen {visits} visits`.
 ///
-/// A placeholder names a value, or several separated by `?`, of which the first that exists is used. A default follows
-/// `|`: `{cookie:voter_id?id}`, `{env:TITLE|Welcome}`. The prefix `json:` writes a quoted JSON string, and `html:`
-/// escapes the value for HTML. Any other braces are literal, so JSON and CSS need no escaping.
+/// A placeholder names a value. It may list alternatives separated by `?`, as in `{cookie:voter_id?id}`; the first one
+/// that exists is used. A default follows `|`, as in `{env:TITLE|Welcome}`. The prefix `json:` writes a quoted JSON
+/// string, and `html:` escapes the value for HTML. Any other braces are literal, so JSON and CSS need no escaping.
 public struct PlaceholderTemplate: Hashable, Sendable, ExpressibleByStringLiteral {
   /// A value that a placeholder can name.
   enum PlaceholderValue: Hashable, Sendable {

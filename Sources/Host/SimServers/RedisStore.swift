@@ -30,8 +30,8 @@ struct RedisStore: Sendable {
   /// An upper bound on the memory use in bytes. Each write raises this estimate. The real use is computed only when the
   /// estimate exceeds the memory limit.
   private var estimatedMemory = 0
-  /// The time at which the store last found that it had reached its memory limit. It does not recompute its memory use
-  /// until a key is removed or a second has passed.
+  /// When the store last found itself at its memory limit. Until a key is removed or a second has passed, the store
+  /// does not recompute its memory use.
   private var isFullSince: Instant?
 
   var count: Int { entries.count }

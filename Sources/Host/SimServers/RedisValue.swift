@@ -2,8 +2,8 @@ import SimBase
 
 /// A Redis key or collection member: arbitrary bytes, ordered lexicographically.
 struct RedisKey: Hashable, Comparable, Sendable {
-  /// The number of the Redis database that holds the key, from 0 to 15. It is always 0 when this type represents a
-  /// member of a collection instead of a key.
+  /// The number of the Redis database that holds the key, from 0 to 15. It is 0 if this value is a collection member
+  /// instead of a key.
   var database: UInt8 = 0
   var bytes: [UInt8]
 

@@ -34,8 +34,8 @@ struct ServiceCallClient: Sendable {
   private var last: Int
   private let lookupKind: DNSLookup.Kind
 
-  /// Creates a client whose call IDs follow `lastCallID`. Two clients in one program need different IDs and kinds of
-  /// lookup, so that each recognizes its own events.
+  /// Creates a client whose call IDs start after `lastCallID`. If one program has two clients, give them different ID
+  /// ranges and lookup kinds, so that each can recognize its own events.
   init(lastCallID: Int = 0, lookupKind: DNSLookup.Kind = .host) {
     last = lastCallID
     self.lookupKind = lookupKind

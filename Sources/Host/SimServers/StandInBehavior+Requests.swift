@@ -2,20 +2,21 @@ import SimBase
 import SimSockets
 
 extension StandInBehavior {
-  /// The TCP port on which every container with a behaviour tells other stand-ins whether it can answer.
+  /// The TCP port on which a simulated service answers dependency probes from other simulated services.
   public static let dependencyPort: UInt16 = 61_999
-  /// The path on `dependencyPort` at which a member of a quorum answers for itself, without asking what it needs.
+  /// The URL path on `dependencyPort` for quorum probes. A container answers it without checking its own dependencies.
   static let memberPath = "/member"
 
-  /// The server on `dependencyPort`, which answers 200 while `needs` are met and 500 otherwise.
+  /// The server that answers dependency probes on `dependencyPort`. It responds with 200 while this service's own
+  /// dependencies are reachable, and with 500 otherwise.
   public var dependencyServer: SimulatedServerDefinition {
     var site = WebServerDefinition(.go, routes: [HTTPServerRoute(nil, "/*", "ok\n")])
     site.standIn = StandInBehavior(needs: needs)
     return .site(site)
   }
 
-  /// Returns the need of the matching route with the longest path, or else `needs`. Between equal paths, a route for
-  /// the request's host wins over one for any host.
+  /// Returns the dependencies of a request. If any routes match, the one with the longest path supplies the dependency;
+  /// otherwise the result is `needs`. On a tie, a route for the request's host wins over a route for any host.
   func needs(of request: HTTPWireMessage) -> [Need] {
     if routes.isEmpty { return needs }
     let host = request.hostName

@@ -1,13 +1,14 @@
 import SimBase
 
-/// How the containers of one swarm service behave in an experiment: what they need in order to answer, and when they
-/// begin to listen. The experiment derives it from its description of the application.
+/// Settings for the containers that stand in for one swarm service in an experiment: which services they depend on, and
+/// when they start listening. The settings are derived from the experiment's description of the application.
 public struct StandInBehavior: Hashable, Sendable {
-  /// Another service, or a clustered store, without which a request fails.
+  /// A dependency that must be reachable for a request to succeed: another service, or a clustered data store.
   public struct Need: Hashable, Sendable {
-    /// The DNS names to ask. Without a quorum, an answer from any one of them is enough.
+    /// The DNS names of the dependency's hosts. If `quorum` is nil, a reply from any one host is enough.
     public var hosts: [String]
-    /// How many of the addresses behind `hosts` must answer. Each answers for itself, without asking what it needs.
+    /// How many of the addresses that `hosts` resolve to must reply to a probe. Each address replies without checking
+    /// its own dependencies.
     public var quorum: Int?
 
     public init(hosts: [String], quorum: Int? = nil) {
@@ -16,9 +17,10 @@ public struct StandInBehavior: Hashable, Sendable {
     }
   }
 
-  /// A route of a reverse proxy whose configuration is not simulated.
+  /// A route of a reverse proxy whose configuration is not simulated. It maps a host and path prefix to the dependency
+  /// that serves them.
   public struct Route: Hashable, Sendable {
-    /// The host name that a request must have; nil for any.
+    /// The host name that a request must have to match this route; nil to match any host.
     public var host: String?
     /// The prefix that a request's path must have.
     public var path: String
@@ -31,10 +33,10 @@ public struct StandInBehavior: Hashable, Sendable {
     }
   }
 
-  /// What a request needs, unless it matches one of `routes`.
+  /// The dependencies of any request that matches none of `routes`.
   public var needs: [Need]
   public var routes: [Route] = []
-  /// The time until the server listens; nil to use that of its image.
+  /// The time from the container's start until its server listens; nil to use the image's default.
   public var startup: Duration?
 
   public init(needs: [Need] = [], startup: Duration? = nil) {

@@ -2,7 +2,8 @@ import SimBase
 import SimSockets
 
 extension WebServer {
-  /// Upgrades a connection to a WebSocket if the request asks for it. Returns false otherwise.
+  /// Upgrades a connection to a WebSocket if the request asks for an upgrade. Returns whether the connection was
+  /// upgraded.
   mutating func upgradeToWebSocketIfRequested(
     _ request: HTTPWireMessage, on socket: SocketNumber, into out: inout Outbox<NetworkProgramAction>
   )

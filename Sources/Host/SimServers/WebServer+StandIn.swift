@@ -1,10 +1,13 @@
 import SimBase
 import SimSockets
 
-/// Makes a web server with a `StandInBehavior` answer only while what it needs can be reached.
+/// Lets a web server that stands in for a service respond successfully only while that service's dependencies are
+/// reachable.
 extension WebServer {
-  /// Answers a request once its needs have been checked. A proxy answers 200 or 502; any other server gives its usual
-  /// response or 500. Returns false, and does nothing, if the server has no behaviour.
+  /// Checks a request's dependencies and responds when the check ends. If the check passes, a proxy responds with 200
+  /// and any other server as usual. If it fails, they respond with 502 and 500 respectively.
+  ///
+  /// Returns false, and does nothing, if this server does not stand in for a service.
   mutating func answerAsStandIn(
     _ context: TemplateRenderingContext, on socket: SocketNumber, into out: inout Outbox<NetworkProgramAction>
   ) -> Bool {
@@ -20,7 +23,7 @@ extension WebServer {
     return true
   }
 
-  /// Passes an event to the running dependency checks, and answers the requests whose check has ended.
+  /// Passes an event to the running dependency checks. Responds to each request whose check has now ended.
   mutating func handleDependencyEvent(
     _ event: NetworkProgramEvent, in environment: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetworkProgramAction>
@@ -38,7 +41,8 @@ extension WebServer {
     }
   }
 
-  /// Returns whether a request asks about this container alone: it is a quorum's count or a health check.
+  /// Returns whether a request is answered without checking dependencies. That applies to a quorum probe and to a
+  /// request from the container itself, such as a health check.
   private func skipsNeeds(_ context: TemplateRenderingContext, on socket: SocketNumber) -> Bool {
     if connections[existing: socket].port == StandInBehavior.dependencyPort {
       return context.request?.path == StandInBehavior.memberPath
@@ -60,6 +64,6 @@ extension WebServer {
     }
   }
 
-  /// The response in place of a page that only the real image has.
+  /// A placeholder response, sent instead of a page whose real content the simulator does not have.
   static let standInPage: HTTPResponseTemplate = "hello from {hostname}\n"
 }

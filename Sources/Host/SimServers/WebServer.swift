@@ -98,8 +98,8 @@ struct WebServer: Sendable {
     return connections.removeValue(socket) != nil || isSocket
   }
 
-  /// Sets a connection's timer to fire at `instant`. Does nothing if the connection already has an earlier timer; the
-  /// later deadline is scheduled again once that timer fires.
+  /// Sets a connection's timer to fire at `instant`, unless the timer is already set for an earlier time. In that case,
+  /// the later deadline is scheduled again when the timer fires.
   private mutating func scheduleTimer(for socket: SocketNumber, at instant: Instant) {
     if let armed = deadlines[socket], armed <= instant { return }
     deadlines.set(socket, to: instant)

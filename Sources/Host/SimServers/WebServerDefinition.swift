@@ -16,7 +16,7 @@ public struct WebServerDefinition: Hashable, Sendable {
   public var folder: StaticFileDirectory?
   /// The access log format; nil for no log.
   public var log: AccessLogFormat?
-  /// When the server crashes by itself; nil if it never does.
+  /// The rule for crashing the server after a number of requests; nil if it never crashes by itself.
   public var crash: CrashAfterRequests?
   /// Whether the site is an image registry. See `RegistryCatalogEndpoint`.
   public var isRegistry = false
@@ -24,14 +24,14 @@ public struct WebServerDefinition: Hashable, Sendable {
   public var portOption: String?
   /// The maximum request body size in bytes; a larger body gets 413.
   public var bodyLimit = 64 << 20
-  /// The kind of reverse proxy that this web server is; nil for an ordinary web server. Once the proxy's configuration
-  /// is stored in `proxy`, the server ignores `routes` and `folder`.
+  /// The kind of reverse proxy that this web server is; nil for an ordinary web server. A proxy ignores `routes` and
+  /// `folder` once its configuration has been loaded.
   public var proxyKind: ReverseProxyKind?
   public var proxy: ProxyConfig?
-  /// Whether this site was created by reloading the configuration of a running proxy. If so, an invalid configuration
-  /// does not stop the container.
+  /// Whether this server's definition came from reloading the configuration of a running proxy. If so, an invalid
+  /// configuration does not stop the container.
   public var isReloaded: Bool = false
-  /// What the server needs in order to answer, in an experiment; nil for a server that needs nothing.
+  /// The dependency settings of a server that stands in for a service in an experiment; nil for any other server.
   public var standIn: StandInBehavior?
 
   public init(
@@ -45,7 +45,7 @@ public struct WebServerDefinition: Hashable, Sendable {
     self.crash = crash
   }
 
-  /// A crash of the server after a fixed number of requests.
+  /// A rule that makes the server crash after it has answered a fixed number of requests.
   public struct CrashAfterRequests: Hashable, Sendable {
     /// The number of requests that the server answers before it crashes.
     public var requests: Int
@@ -118,7 +118,7 @@ public struct HTTPResponseTemplate: Hashable, Sendable, ExpressibleByStringLiter
   /// Additional response headers.
   public var headers: [Header]
   public var body: PlaceholderTemplate
-  /// A line that is written to standard output when the response is sent.
+  /// The template of a log line that the server prints on standard output when it sends this response.
   public var line: PlaceholderTemplate?
 
   public init(

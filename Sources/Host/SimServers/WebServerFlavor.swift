@@ -68,7 +68,8 @@ public enum WebServerFlavor: UInt8, Hashable, Sendable {
     }
   }
 
-  /// Whether connections are reused. Python's servers speak HTTP/1.0, and busybox closes after a CGI script.
+  /// Whether the server reuses connections. Python's servers do not, because they speak HTTP/1.0. Neither does busybox,
+  /// which closes the connection after a CGI script.
   var keepsAlive: Bool {
     switch self {
     case .nginx, .apache, .go, .spring, .express: true

@@ -49,7 +49,7 @@ public enum WellKnownImageServers {
     return all
   }()
 
-  /// Returns the simulated server for a reverse proxy image that is identified only by its image name. Returns nil for
+  /// Returns the simulated server for an image that is recognized as a reverse proxy by its name alone. Returns nil for
   /// any other image.
   public static func proxyServer(of image: String) -> SimulatedServerDefinition? {
     if image == "caddy" { return makeProxyServer(.caddy) }

@@ -128,7 +128,7 @@ public struct HTTPMessageReader: Sendable {
   /// Whether no bytes have arrived at all.
   public var hasReceivedNothing: Bool { isBetweenMessages && headSize == 0 }
 
-  /// Whether the connection can end now without truncating a response.
+  /// Whether closing the connection now would leave no response truncated.
   public var mayEnd: Bool { stage == .untilEnd || stage == .over || (isBetweenMessages && status > 0 && !isInterim) }
 
   /// The number of body bytes still to arrive; nil unless the reader is in the middle of a body of known length.

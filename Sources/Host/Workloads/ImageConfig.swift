@@ -55,7 +55,7 @@ public struct HealthCheck: Hashable, Sendable {
   public var timeout: Duration
   /// The grace period after the container starts, during which failures do not count.
   public var startPeriod: Duration
-  /// The interval within the start period; default 5 s.
+  /// The time between probes during the start period; default 5 s.
   public var startInterval: Duration
   /// The number of consecutive failures that make the container unhealthy; default 3.
   public var retries: Int

@@ -23,13 +23,14 @@ public struct ImagePersonaLibrary: Sendable {
   public var userPersonas: [Persona]
   /// Whether unknown repositories are rejected, as Docker Hub would reject them.
   public var isStrict: Bool
-  /// Whether images get realistic file owners, modes and configuration files. If false, they get only a minimal set of
-  /// files. It is false only in simulations restored from a save file format older than version 4.
+  /// Whether images get realistic file owners, modes and configuration files instead of a minimal set of files. It is
+  /// false only in simulations restored from a save file older than format version 4.
   public var hasDetailedFiles = true
 
   /// Overrides of the server startup time, by persona name.
   public var startups: SortedMap<String, Duration> = [:]
-  /// How the containers of swarm services behave in an experiment, by service name.
+  /// The dependency and startup settings of the containers that stand in for swarm services in an experiment, by
+  /// service name.
   public var standIns: SortedMap<String, StandInBehavior> = [:]
 
   /// Creates a library of the built-in personas and the given user-defined personas.

@@ -27,7 +27,7 @@ public struct LocallyBuiltImage: Sendable {
     /// Nothing was recognized, so containers print "started" and run a generic server.
     case generic
 
-    /// An explanation for the user.
+    /// A message that tells the user how the behaviour was chosen.
     public var message: String {
       switch self {
       case .command(let name): "Behaves as its command says: \(name)"
@@ -76,11 +76,11 @@ public struct LocallyBuiltImage: Sendable {
 }
 
 extension Persona {
-  /// Adapts this persona, which describes a base image, to an image built on that base. Returns how the simulated
-  /// behaviour was chosen, or nil if the built image has no command.
+  /// Adapts this persona of a base image to an image that was built on that base. Returns how the simulated behaviour
+  /// was chosen, or nil if the built image has no command.
   ///
   /// The image's command is examined first, then the contents of the program file, then the image's name. If the
-  /// command is a script, the last two can still identify the server that the script starts.
+  /// command is a script, the file contents or the image name can still identify the server that the script starts.
   public mutating func inferBehaviour(ofBuiltImage image: LocallyBuiltImage, with library: ImagePersonaLibrary)
     -> LocallyBuiltImage.BehaviourInferenceSource?
   {

@@ -8,8 +8,8 @@ public enum NodeAdminCommands {
     "exportfs", "firewall-cmd", "halt", "journalctl", "poweroff", "reboot", "service", "shutdown", "systemctl", "ufw",
   ]
 
-  /// Returns a node administration command in normalized form, ready to be passed to the lab-wide simulation (`World`).
-  /// Returns nil for any other command.
+  /// Parses a node administration command into the normalized form that the cluster simulation (`World`) runs. Returns
+  /// nil for any other command.
   public static func parseAdminCommand(_ commandLine: [String]) -> [String]? {
     guard let path = commandLine.first else { return nil }
     let name = LocallyBuiltImage.baseName(path)

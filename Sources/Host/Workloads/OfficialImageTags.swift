@@ -38,9 +38,9 @@ enum OfficialImageTags {
     return variants.contains(String(word)) || (word.isEmpty && !text.isEmpty)
   }
 
-  /// The highest version that a tag of each official image may have, by image name. Each limit is somewhat above the
-  /// latest real release, to allow for future releases. A limit with two components leaves a tag's third component
-  /// unchecked.
+  /// The highest plausible version of each official image, by image name. Each limit is somewhat above the latest real
+  /// release, to allow for future releases. If a limit has only a major and a minor number, any patch number is
+  /// accepted.
   private static let newest: SortedMap<String, [Int]> = [
     "alpine": [3, 25], "bash": [5, 4], "busybox": [1, 39], "centos": [8], "debian": [14], "docker": [30],
     "hello-world": [], "httpd": [2, 4], "mariadb": [13], "memcached": [1, 6], "mongo": [9], "mysql": [10],

@@ -1,19 +1,19 @@
 import SimBase
 
 extension Persona {
-  /// Describes an entrypoint script that prepends the image's main program when the command has only arguments for it.
-  /// For example, `docker run redis --appendonly yes` starts `redis-server`.
+  /// Describes an entrypoint script that prepends the image's main program if the container's command consists only of
+  /// arguments. For example, `docker run redis --appendonly yes` starts `redis-server`.
   ///
   /// Source: the entry points of Docker's official images.
   public struct EntryPoint: Equatable, Sendable {
     /// The program that the script prepends.
     public var program: String
-    /// The arguments that make the entrypoint script prepend the main program when they come first in the command. Each
-    /// is a subcommand such as `serve`, or a file suffix such as `.conf`. An option that starts with `-` always has
-    /// this effect, so options are not listed.
+    /// The first arguments that make the entrypoint script prepend the main program. Each is a subcommand such as
+    /// `serve`, or a file suffix such as `.conf`. Options are not listed, because any argument that starts with `-` has
+    /// the same effect.
     public var triggerArguments: [String]
-    /// Whether the entrypoint script prepends the main program to any first argument that is not a command. For
-    /// example, the curl image prepends `curl` to a URL.
+    /// Whether the entrypoint script prepends the main program whenever the first argument is not itself a command. For
+    /// example, the curl image turns `URL` into `curl URL`.
     public var acceptsAnyArgument: Bool
 
     public init(_ program: String, words: [String] = [], takesAnyWord: Bool = false) {

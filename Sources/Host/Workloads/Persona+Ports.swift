@@ -32,9 +32,9 @@ extension Persona {
     return .traefik(major: major)
   }
 
-  /// Returns the services to run for a reverse proxy with this configuration. There is one service for each listening
-  /// port. An extra service has no port; it makes the proxy start without waiting for its first request. All of them
-  /// run the same server.
+  /// Returns the services that run a reverse proxy with this configuration: one for each listening port, and one
+  /// without a port. The portless service makes the proxy start before its first request arrives. All of them run the
+  /// same server.
   public func reverseProxyServices(for config: ProxyConfig, isFromConfigReload isReloaded: Bool)
     -> [PersonaServerOrWorker]
   {

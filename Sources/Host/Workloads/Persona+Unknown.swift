@@ -4,8 +4,8 @@ import SimBase
 // Fallback behaviour for programs that an image has but the lab does not model.
 
 extension Persona {
-  /// Returns whether the container engine can run this command for a shell. It can if the image has the tool. For an
-  /// unknown image, it also can if the command starts a recognized server.
+  /// Returns whether the container engine can run a command on behalf of the shell. That is true if the image has the
+  /// tool. In an unknown image, it is also true for a known server's command line.
   public func canEngineRunCommand(_ commandLine: [String]) -> Bool {
     has(tool: commandLine.first.map(LocallyBuiltImage.baseName) ?? "") || startsRecognizedServer(commandLine)
   }
@@ -30,7 +30,8 @@ extension Persona {
     return name == "npm" ? "package.json" : commandLine[1]
   }
 
-  /// Returns the simulation of a container's main script: a generic server, or an error if the file does not exist.
+  /// Returns the program that simulates a container's main script. It is a generic server if the script exists, and
+  /// otherwise prints an error and exits.
   public func simulatedProgram(ofScript path: String, fileExists: Bool) -> Shared<SimulatedProgram> {
     if fileExists { return fallbackProgram }
     let text = "can't open file '\(path)': [Errno 2] No such file or directory"
@@ -72,8 +73,8 @@ extension Persona {
     return command.isLast ? fallbackProgram : Shared(SimulatedProgram(ending: .exit(0), onStop: .none))
   }
 
-  /// Returns a simulated program for any command in an image that the simulator does not know; nil for a known image.
-  /// The program acts as a server if it is the container's main command, and otherwise exits successfully.
+  /// Returns the program that simulates a command in an image that the simulator does not know; nil for a known image.
+  /// The container's main command acts as a server. Any other command exits successfully.
   func programForUnknownImage(_ commandLine: [String], isMainProcess isMain: Bool) -> Shared<SimulatedProgram>? {
     guard runsAnything, let main = binaries.first, let first = commandLine.first else { return nil }
     let questions = ["--help", "--version", "-h", "help", "version"]

@@ -71,8 +71,8 @@ public struct Persona: Equatable, Sendable {
   public var config = ImageConfig()
   /// Entrypoint scripts that execute their arguments, such as `/docker-entrypoint.sh`.
   public var wrappers: [String] = []
-  /// The rule by which the image's entrypoint script inserts the main program's name before the container's command.
-  /// Nil if the script never inserts it.
+  /// Describes when the image's entrypoint script prepends the main program's name to the container's command; nil if
+  /// it never does.
   public var entryPoint: EntryPoint?
   /// The version number that the image's tag contains, such as `1.27` in `nginx:1.27`; nil if the tag has none.
   public var release: String?
@@ -85,12 +85,13 @@ public struct Persona: Equatable, Sendable {
   public var toolbox = StandardToolSet.debian
   /// The tools that the image has in addition to its standard tool set, such as `curl`.
   public var extraTools: [String] = []
-  /// Whether the image accepts any command and runs its main program (the first of `binaries`) for it. This is true for
-  /// images that the simulator does not know.
+  /// Whether every command runs the image's main program, which is the first of `binaries`. This is true for images
+  /// that the simulator does not know.
   public var runsAnything = false
   /// Whether the persona is used for a build step.
   var isForBuilding: Bool = false
-  /// Whether a generic HTTP server responds on every port that the container declares.
+  /// Whether a fallback HTTP server, which is not specific to this image, responds on every port that the container
+  /// declares.
   public var usesGenericServer = false
   /// Files in addition to the standard ones.
   public var files: [File] = []

@@ -34,7 +34,7 @@ struct PrintAndExitCommand {
       onStop: .none)
   }
 
-  /// Describes one known program: its version, and the invocations that only print information and exit.
+  /// A known program's version number, and its commands that only print information and exit, such as `--version`.
   private struct ProgramVersionInfo {
     /// The name of the official Docker image that provides this program.
     var image: String

@@ -73,8 +73,8 @@ public struct ProcessStartOptions: Sendable {
   /// The container's configured stop signal. The program shuts down on this signal, as well as on SIGTERM, SIGINT and
   /// SIGQUIT.
   public var stopSignal = Signal.terminate
-  /// Whether a signal sent to a shell script is delivered to the server that the script started with `exec`. This is
-  /// true except in simulations restored from version 1 of the save file format, which keep their old behaviour.
+  /// Whether a signal sent to a shell script is delivered to the server that the script started with `exec`. It is
+  /// false only in simulations restored from a version 1 save file, where the server does not get the signal.
   public var signalsSuccessor = true
   /// Whether the process runs directly on a simulated node, instead of in an application container.
   public var isMachine: Bool = false
@@ -184,7 +184,8 @@ public struct SimulatedProcess: Sendable {
   /// Whether the process accesses the file system.
   public var usesFiles: Bool { !commands.isEmpty }
 
-  /// The shell and its subprocesses, with their command lines; empty for a persona's program.
+  /// The process IDs and command lines of the shell and its subprocesses. It is empty if this process runs a simulated
+  /// program without a shell.
   public var processes: [(processID: Int, command: String)] { commands.first?.shell.processes ?? [] }
 
   /// The process's memory use in bytes at the last measurement. Memory is measured again after each large increase. The

@@ -91,7 +91,7 @@ extension SimulatedProgram {
 
 /// The execution state of a running `SimulatedProgram`.
 ///
-/// The program is executing steps (possibly paused), serving with no deadline, stopping with its exit scheduled, or
+/// The program is in one of four states: executing steps (possibly paused), serving indefinitely, stopping, or
 /// finished. A loop iteration without a pause takes one millisecond, because simulated time could not advance
 /// otherwise.
 public struct RunningSimulatedProgram: Sendable {
@@ -150,7 +150,8 @@ public struct RunningSimulatedProgram: Sendable {
     }
   }
 
-  /// Stops the program, or ignores the signal. PID 1 ignores signals that it has no handler for, except SIGKILL.
+  /// Handles a signal by stopping the program or ignoring the signal. As PID 1, the program ignores every signal that
+  /// it has no handler for, except SIGKILL.
   mutating func handleSignal(
     _ signal: Signal, isPID1 isInit: Bool, isStopSignal: Bool, at now: Instant, into out: inout Outbox<ProcessAction>
   ) {

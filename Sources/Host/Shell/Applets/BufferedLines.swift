@@ -31,8 +31,8 @@ struct TailBuffer: Sendable {
   /// When `bytes` grows to this size, the data that is no longer needed is dropped from its front.
   private var limit = TailBuffer.block
 
-  /// The buffer size in bytes below which no input is dropped. This imitates a real program, which buffers its output
-  /// in blocks.
+  /// The minimum number of buffered bytes before any old input is dropped. This imitates a real program, which buffers
+  /// its output in blocks.
   static var block: Int { 65_536 }
 
   init(count: Int, countsBytes: Bool) {

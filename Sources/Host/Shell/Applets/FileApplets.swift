@@ -309,7 +309,8 @@ enum FileApplets {
 
   private typealias TransferAction = (inout Applet.AppletInvocation, String, String) throws(FileError) -> Void
 
-  /// Runs `action` for each source and target of `cp`, `mv` or `ln`. Several sources need a directory as target.
+  /// Runs `action` for each source and target pair of `cp`, `mv` or `ln`. If there are several sources, the target must
+  /// be a directory.
   private static func forEachSourceAndTarget(
     _ operands: [String], invocation: inout Applet.AppletInvocation, keepsSourceUnresolved: Bool = false,
     perform action: TransferAction,

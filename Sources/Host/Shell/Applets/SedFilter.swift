@@ -67,8 +67,8 @@ struct SedFilter: LineFilter {
   /// The most recently read line, which has not been processed yet. `sed` holds it back until the next line arrives or
   /// the input ends. Only then can the address `$` tell whether it is the last line.
   private var lookaheadLine: (bytes: [UInt8], hasEnd: Bool)?
-  /// The state of a `sed` script that is waiting for its `n` or `N` command to read the next line. `at` is the index of
-  /// the command to resume at. For `N`, `space` holds the pattern space, to which the next line will be appended.
+  /// Where a `sed` script resumes once its `n` or `N` command has read the next line. `at` is the index of the command
+  /// to run next. For `N`, `space` is the pattern space to which that line is appended.
   private var resumption: (space: [UInt8]?, at: Int)?
   /// The line that the script is currently processing.
   private var currentLineState: LineState?

@@ -21,9 +21,9 @@ struct AppletOutput: Sendable {
   mutating func writeError(_ text: String) { err += Array((text + "\n").utf8) }
 }
 
-/// Bytes that an applet appends to a file.
+/// Bytes that an applet has produced for a file, and that the shell has yet to write.
 struct PendingFileWrite: Sendable {
-  /// An absolute path.
+  /// The absolute path of the file to write.
   var path: String
   var bytes: [UInt8]
   /// Whether the file is truncated first.

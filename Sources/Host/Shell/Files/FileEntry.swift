@@ -90,11 +90,11 @@ public enum FileError: Error, Sendable, Equatable {
   case exists
   /// The directory is not empty.
   case notEmpty
-  /// The operation is reserved for the owner or root, or is never allowed.
+  /// Only the file's owner or root may perform the operation, or nobody may.
   case notPermitted
   /// The permissions of the entry or of a parent directory deny access.
   case denied
-  /// A directory cannot move into itself.
+  /// The operation is invalid, such as moving a directory into itself.
   case invalid
   /// Symbolic links form a loop.
   case linkLoop

@@ -26,7 +26,8 @@ extension FileTree {
     if (entry.mode >> shift) & access.rawValue == 0 { throw .denied }
   }
 
-  /// Throws if the entry may not be removed. In a sticky directory such as `/tmp`, only an owner may remove it.
+  /// Throws if the entry may not be removed. In a sticky directory such as `/tmp`, removing an entry also requires
+  /// owning the entry or the directory.
   func checkRemovable(_ resolvedPath: String) throws(FileError) {
     if readOnly.contains(resolvedPath) { throw .busy }
     try checkWritable(resolvedPath)

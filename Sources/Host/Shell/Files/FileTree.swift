@@ -9,7 +9,7 @@ import SimBase
 public struct FileTree: Sendable, Equatable {
   /// The entries by absolute path. Invariant: the root exists, and every entry's parent is a directory in this map.
   var entries: SortedMap<String, FileEntry>
-  /// The paths of the read-only mount points. An entry with the prefix `!` is an exception: a writable path below a
+  /// The paths of the read-only mount points. A path prefixed with `!` is writable even though it lies below a
   /// read-only mount point. This property is not archived.
   public var readOnly: [String] = []
   /// The free disk space in bytes; nil if unlimited. Not archived, and ignored by `==`.
@@ -26,7 +26,7 @@ public struct FileTree: Sendable, Equatable {
     entries = SortedMap([("/", FileEntry(.directory, mode: 0o755, modified: .zero))])
   }
 
-  /// An empty tree. It temporarily fills a variable whose real tree has been moved elsewhere.
+  /// An empty tree. It is a temporary placeholder for a variable whose tree has been moved out.
   static let none = FileTree(entries: SortedMap())
 
   private init(entries: SortedMap<String, FileEntry>) { self.entries = entries }

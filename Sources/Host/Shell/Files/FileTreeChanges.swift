@@ -16,7 +16,7 @@ public struct FileTreeChanges: Sendable, Equatable, Archivable {
     }
   }
 
-  /// Computes the changes that add to `tree` the entries that exist only in `other`.
+  /// Creates the changes that copy into `tree` every entry of `other` that `tree` lacks.
   public init(adding other: FileTree, to tree: FileTree) {
     for (path, entry) in other.entries where tree.entries[path] == nil { entries[path] = entry }
   }

@@ -70,8 +70,8 @@ extension ShellProcess {
     task.wait = .external(id)
   }
 
-  /// Returns whether the task's current command is the last one to run. That requires that neither this task nor a
-  /// parent task that is waiting for it has any commands left.
+  /// Returns whether the task's current command is the last one to run. It is if no commands remain in this task, nor
+  /// in any parent task that is waiting for it.
   private func isRunningLastCommand(_ task: ShellTask) -> Bool {
     guard task.frames.allSatisfy(\.isCleanupOnly) else { return false }
     guard let parent = task.parent.flatMap({ tasks[$0] }) else { return true }

@@ -22,7 +22,8 @@ extension ShellProcess {
     let letter: String
     let name: String
     let title: String
-    /// The number of kernel units, such as bytes, in one unit that `ulimit` displays.
+    /// How many of the kernel's units make one unit of `ulimit`. For example, it is 1024 if the kernel counts bytes and
+    /// `ulimit` shows KiB.
     let unit: Int64
     let usual: ProcessResourceLimit
 

@@ -28,8 +28,8 @@ extension ShellProcess {
     var hasKilled = false
   }
 
-  /// The memory use in bytes at the last measurement. Reading this property does not measure again. The value is
-  /// accurate while memory use is low.
+  /// The shell's memory use in bytes at the last measurement, which may be out of date. It is accurate while memory use
+  /// is low. Reading it does not trigger a measurement.
   public var lastMeasuredMemory: Int { memory.measuredBytes }
   /// The current memory use of the shell's processes in bytes, measured on each access.
   public var currentMemory: Int { measureMemory().held }

@@ -97,8 +97,8 @@ extension ShellProcess {
     consecutivePreemptions += 1
   }
 
-  /// Returns the task IDs in the order in which the tasks should run. The order is ascending. If `nextToRun` is set,
-  /// the order starts at that ID and wraps around, and `nextToRun` is cleared.
+  /// Returns the task IDs in the order in which the tasks should run, which is ascending. If `nextToRun` is set, the
+  /// list is rotated to start at that ID, and `nextToRun` is cleared.
   private mutating func takeTaskIDsInRunOrder() -> [Int] {
     let order = tasks.keys
     guard let first = nextToRun else { return order }

@@ -132,7 +132,8 @@ enum ShellStackFrame: Sendable {
   case negate
   /// Runs the right side of `&&` or `||`, depending on the exit status of the left side.
   case then(ParsedShellCommand, onSuccess: Bool)
-  /// Runs after the condition of the first `if` clause in the list, and uses its exit status to choose what runs next.
+  /// Chooses a branch of an `if` command. This frame runs after the first clause's condition, and tests that
+  /// condition's exit status.
   case conditional(ArraySlice<IfClause>, otherwise: ParsedShellCommand?)
   case loopCondition(WhileLoop, status: Int)
   case loopBody(WhileLoop)
@@ -141,8 +142,8 @@ enum ShellStackFrame: Sendable {
   /// Waits for the command that `timeout` started, and sends it `signal` if it is still running at the time `until`.
   case awaitTimeoutChild(child: Int, until: Instant, signal: Int)
   case call(positional: [String], locals: [SavedVariable])
-  /// The frame below the commands of a file that `source` or `.` is running. A `return` in that file pops frames until
-  /// it reaches this one.
+  /// Marks the bottom of the frames of a file that `source` or `.` is running. A `return` in that file pops frames down
+  /// to this marker.
   case sourced(positional: [String]?)
   case restoreDescriptors([SavedFileDescriptor])
   case restoreVariables([SavedVariable])
@@ -169,7 +170,7 @@ enum ShellStackFrame: Sendable {
     }
   }
 
-  /// Whether this stack frame has no more commands to start.
+  /// Whether this stack frame has already started all of its commands.
   var isExhausted: Bool {
     switch self {
     case .leave: true

@@ -20,7 +20,8 @@ struct ShellVariables: Sendable {
       return value.utf8.count - memoryFootprint(atSubshellDepth: generation)
     }
 
-    /// Returns the bytes that the value adds to a process's memory use; an inherited value counts as 0.
+    /// Returns how many bytes the value adds to a process's memory use. A value inherited from the parent process adds
+    /// none.
     fileprivate func memoryFootprint(atSubshellDepth generation: Int32) -> Int {
       self.generation == generation ? value?.utf8.count ?? 0 : 0
     }

@@ -16,9 +16,8 @@ struct WordExpander {
 
   /// Why an expansion stopped.
   enum ExpansionError: Error {
-    /// The expansion cannot continue until the shell supplies a value, such as a command's output. The second
-    /// associated value holds the variables as assigned so far. For example, the command in `${x:=1}$(echo $x)` must
-    /// see the new `x`.
+    /// The expansion needs a value from the shell, such as a command's output, before it can continue. The associated
+    /// variables include the assignments made so far, because the command in `${x:=1}$(echo $x)` must see the new `x`.
     case ask(RequiredShellValue, ShellVariables)
     case failure(String)
     /// The result would exceed the memory limit.
@@ -108,8 +107,8 @@ struct WordExpander {
     }
   }
 
-  /// Splits text into fields at blanks. Most expansions take this fast path, which matters because one expansion may
-  /// produce a million fields.
+  /// Splits text into fields at blanks. This is the fast path that most expansions take. Speed matters because one
+  /// expansion may produce a million fields.
   private mutating func appendSplitFields(
     of text: String, separatedBy blanks: [UInt8], to fields: inout [String]
   ) throws(ExpansionError) {
@@ -127,7 +126,7 @@ struct WordExpander {
     }
   }
 
-  /// Counts a produced string against the memory limit.
+  /// Adds a string's size to the memory that this expansion has used. Throws if that exceeds the limit.
   private mutating func countTowardMemoryLimit(byteCount count: Int) throws(ExpansionError) {
     bytesProduced += count + MemoryLayout<String>.size
     if bytesProduced > surroundings.memory { throw .outOfMemory }

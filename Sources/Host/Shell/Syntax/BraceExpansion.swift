@@ -18,8 +18,8 @@ struct BraceExpansion {
   }
 
   private let elements: [Element]
-  /// The index of the matching `}` for each element of the word. It is nil unless the element is a `{` that has a
-  /// match.
+  /// For each element of the word that is a `{`, the index of its matching `}`. It is nil for all other elements and
+  /// for an unmatched `{`.
   private let ends: [Int?]
   private var bytesLeft: Int
 
@@ -88,7 +88,8 @@ struct BraceExpansion {
     if bytesLeft < 0 { throw TooLargeError() }
   }
 
-  /// Expands the list or sequence between two braces. Returns nil if it is neither.
+  /// Expands the text between two braces, which is a list such as `a,b` or a sequence such as `1..5`. Returns nil for
+  /// any other text.
   private mutating func expandAlternatives(in range: Range<Int>, depth: Int) throws(TooLargeError) -> [ShellWord]? {
     var pieces: [Range<Int>] = []
     var start = range.lowerBound

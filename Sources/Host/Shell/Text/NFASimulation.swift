@@ -8,8 +8,8 @@ struct NFASimulation {
   /// The partial matches in progress, indexed by the regular expression instruction that they have reached. Each value
   /// is the earliest input offset at which such a match began, or `Int.max` if there is none.
   private var activeStarts: [Int]
-  /// The partial matches that are in the middle of a multi-byte character. The index is the instruction at which a
-  /// match continues after that character. The value is the earliest input offset at which such a match began.
+  /// The partial matches that are in the middle of a multi-byte character, indexed by the instruction at which they
+  /// continue. Each value is the earliest input offset at which such a match began.
   private var pendingStarts: [Int]
   private var open: [(step: Int, start: Int)] = []
 

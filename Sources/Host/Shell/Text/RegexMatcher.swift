@@ -70,8 +70,8 @@ struct RegexMatcher {
   }
 
   /// Finds a match that begins at `start`, by backtracking. If `requiredEnd` is given, the match must end there.
-  /// Otherwise the first match found is returned, except that a regular expression with alternatives returns its
-  /// longest match.
+  /// Otherwise returns the longest match if the regular expression has alternatives, and the first match found if it
+  /// has none.
   private mutating func matchByBacktracking(from start: Int, endingAt requiredEnd: Int?) -> MatchResult {
     choices.removeAll(keepingCapacity: true)
     for index in groups.indices { groups[index] = nil }

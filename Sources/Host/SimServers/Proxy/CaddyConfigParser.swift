@@ -14,7 +14,8 @@ struct CaddyConfigParser {
   private static let handlers: [String] = [
     "redir", "handle", "handle_path", "route", "respond", "reverse_proxy", "file_server",
   ]
-  /// The directives that answer in ways that are not modelled even for a valid client.
+  /// The Caddy directives whose responses the simulator cannot reproduce, even if it assumes that clients are
+  /// authorized.
   private static let unmodelledHandlers: [String] = ["metrics", "acme_server", "invoke", "php_server", "php"]
   private static let harmless: [String] = [
     "root", "try_files", "encode", "log", "tls", "header", "request_body", "bind", "skip_log",
@@ -185,7 +186,8 @@ struct CaddyConfigParser {
     return routes + [ProxyRoute(port: port, action: .respond(200))]
   }
 
-  /// Returns a line as it acts on a valid client's request; nil if it lets the request through.
+  /// Simplifies a Caddyfile line on the assumption that the client is authorized. Returns nil if the line would only
+  /// let the request pass.
   private static func lineForValidClient(_ line: CaddyfileLine) -> CaddyfileLine? {
     guard let name = line.tokens.first else { return nil }
     if name == "php_fastcgi" {
@@ -222,7 +224,8 @@ struct CaddyConfigParser {
       }
   }
 
-  /// Returns nil if the matcher is not modelled. With `admitsClient`, tests of the client's address succeed.
+  /// Parses a Caddy request matcher. Returns nil if the simulator does not support it. If `admitsClient` is true, tests
+  /// of the client's IP address always succeed.
   private static func parseMatcher(_ token: String?, in scope: [CaddyfileLine], admitsClient: Bool) -> ProxyRoute.Match?
   {
     guard let token, token != "*" else { return .all([]) }

@@ -13,12 +13,12 @@ struct CaddyfileLoader {
 
   private let context: ProgramEnvironment
   private var snippets: SortedMap<String, [Line]> = [:]
-  /// Bounds the work for imports that form a cycle.
+  /// How many more imports may be expanded. The limit stops imports that form a cycle.
   private var remainingImports: Int = 1_000
 
   init(context: ProgramEnvironment) { self.context = context }
 
-  /// Returns the lines of a file that have tokens, with environment variables filled in.
+  /// Splits a Caddyfile into lines of tokens and substitutes environment variables. Lines without tokens are dropped.
   func lines(of bytes: [UInt8], path: String) throws(SyntaxError) -> [Line] {
     if bytes.isEmpty { throw SyntaxError(text: "EOF") }
     var text = DecodedTextFile(bytes).text
@@ -67,7 +67,8 @@ struct CaddyfileLoader {
     }
   }
 
-  /// Replaces each `import` with its snippet or files, and leaves out the definitions of snippets.
+  /// Replaces each `import` line with the snippet or files that it names. Snippet definitions are removed from the
+  /// result.
   mutating func expandingImports(in lines: [Line], path: String, depth: Int = 0) throws(SyntaxError) -> [Line] {
     var rest = lines[...]
     var result: [Line] = []
@@ -90,7 +91,7 @@ struct CaddyfileLoader {
     return result
   }
 
-  /// Removes the lines of an open block and its closing brace, and returns those lines.
+  /// Consumes lines up to and including the brace that closes the current block. Returns the lines before that brace.
   private static func takeBlock(from rest: inout ArraySlice<Line>) -> [Line] {
     var block: [Line] = []
     var depth = 1

@@ -7,7 +7,8 @@ enum HAProxyConfigCheck {
     "mailers", "http-errors", "log-forward", "log-profile", "fcgi-app", "crt-store", "traces", "acme",
   ]
 
-  /// Returns the first alert, or nil if HAProxy accepts the file. References are checked only if `isOnlyFile`.
+  /// Returns the first error that HAProxy would report for a configuration file, or nil if the file is valid.
+  /// References to backends are checked only if `isOnlyFile` is true.
   static func firstError(in bytes: [UInt8], path: String, isOnlyFile: Bool) -> String? {
     let lines = bytes.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
     var statements: [[String]] = []

@@ -111,7 +111,7 @@ struct HAProxyConfigParser {
     }
   }
 
-  /// Returns the routes that HAProxy answers itself, before choosing a backend server.
+  /// Returns the routes for requests that HAProxy answers itself instead of forwarding, such as `monitor-uri`.
   private func directResponseRoutes(of section: Section, port: UInt16) -> [ProxyRoute] {
     var routes = section.arguments(after: "monitor-uri").map {
       ProxyRoute(port: port, match: .path($0.first ?? ""), action: .respond(200))
@@ -202,7 +202,8 @@ struct HAProxyConfigParser {
     return arguments[start] == "if" ? match : .not(match)
   }
 
-  /// Parses the tests whose result is known only for a valid client, which sends ordinary requests.
+  /// Parses an ACL test, such as `ssl_fc`, whose result is known only if the client is assumed to be authorized and to
+  /// send ordinary requests. Returns nil if the configuration does not assume that.
   private func parseValidClientTest(_ arguments: [String]) -> ProxyRoute.Match? {
     guard config.assumesValidClients else { return nil }
     return switch arguments.first?.lowercased().replacing("req.", with: "") {

@@ -5,7 +5,7 @@ enum NginxConfigCheck {
   typealias Directive = NginxConfigParser.Directive
   typealias SyntaxError = NginxConfigParser.SyntaxError
 
-  /// Common directives that take one argument. A missing semicolon gives them more.
+  /// Common nginx directives that take exactly one argument. Extra arguments usually mean that a semicolon is missing.
   private static let singleArgument: [String] = [
     "root", "alias", "proxy_pass", "fastcgi_pass", "uwsgi_pass", "worker_processes", "worker_connections", "sendfile",
     "default_type", "client_max_body_size", "ssl_certificate", "ssl_certificate_key",
@@ -19,7 +19,7 @@ enum NginxConfigCheck {
     throw SyntaxError(text: "unknown directive \"\(name)\" in \(path):\(line)")
   }
 
-  /// Checks the directives of the main file, with its includes in place.
+  /// Validates the top-level directives of `nginx.conf`, after its `include` directives have been expanded.
   static func checkDirectives(_ top: [Directive]) throws(SyntaxError) {
     try checkBlock(top, named: "main")
     for name in ["events", "http"] {

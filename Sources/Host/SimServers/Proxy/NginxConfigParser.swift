@@ -231,7 +231,8 @@ struct NginxConfigParser {
     return buildLocationRoutes(in: outer, port: port) + [buildRoute(nestedBlocks: outer, prefix: nil, port: port)]
   }
 
-  /// Returns the routes of the locations in the innermost of these nested blocks.
+  /// Returns the routes for the `location` directives of the innermost block. `outer` lists the nested blocks,
+  /// outermost first.
   private mutating func buildLocationRoutes(in outer: [[Directive]], port: UInt16) -> [ProxyRoute] {
     let locations = (outer.last ?? []).filter { $0.name == "location" && $0.arguments.last?.hasPrefix("@") == false }
     func locationPath(_ location: Directive) -> String { location.arguments.last ?? "" }

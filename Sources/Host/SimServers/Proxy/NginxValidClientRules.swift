@@ -1,10 +1,12 @@
 import SimBase
 
-/// Reduces an nginx configuration to what decides the response to a valid client's request.
+/// Simplifies an nginx configuration on the assumption that every client is authorized. The result has what is needed
+/// to choose each request's response.
 enum NginxValidClientRules {
   typealias Directive = NginxConfigParser.Directive
 
-  /// Rewrites a block in terms of `proxy_pass` and `return`, where other directives have the same effect.
+  /// Replaces directives with equivalent `proxy_pass` or `return` directives. For example, `fastcgi_pass` becomes
+  /// `proxy_pass`, and `internal` becomes `return 404`.
   static func simplify(_ block: [Directive], isTLS: Bool) -> [Directive] {
     block.map { directive in
       func replacement(_ name: String, _ arguments: [String], block: [Directive] = []) -> Directive {
@@ -29,8 +31,8 @@ enum NginxValidClientRules {
     }
   }
 
-  /// Returns a `proxy_pass` URL with the scheme `http`. A path with variables does not affect the choice of upstream,
-  /// so `dropsPath` removes it.
+  /// Converts a `proxy_pass` URL from `https` to `http`. If `dropsPath` is true, also removes the path and variables
+  /// such as `$uri`, because they do not affect which upstream is chosen.
   static func plainURL(_ url: String, dropsPath: Bool) -> String {
     let plain = url.replacing("https://", with: "http://", maxReplacements: 1)
     guard dropsPath, plain.hasPrefix("http://") else { return plain }
@@ -62,7 +64,8 @@ enum NginxValidClientRules {
     block.contains { $0.name == "proxy_pass" || $0.name == "return" }
   }
 
-  /// Returns the directive that leaves a block without a clear upstream or files, if there is one.
+  /// Returns the directive that prevents the simulator from determining a block's upstream or static files; nil if
+  /// there is none.
   static func unmodelledDirective(in block: [Directive]) -> String? {
     if answers(block) { return nil }
     let servesFiles = block.contains { ["root", "alias", "try_files", "index", "location"].contains($0.name) }
@@ -81,8 +84,8 @@ enum NginxValidClientRules {
     return nil
   }
 
-  /// Follows `try_files`, `rewrite` and `index` to a named location or a PHP location. Returns the nested blocks of the
-  /// location that answers, starting with `http` and `server`.
+  /// Follows the internal redirects of `try_files`, `rewrite` and `index` to a named location or a PHP location.
+  /// Returns the final location's block, preceded by its enclosing blocks from `http` inwards.
   static func followingFallbacks(from start: [[Directive]], prefix: String?) -> [[Directive]] {
     var levels = start
     // nginx also stops after ten internal redirects.

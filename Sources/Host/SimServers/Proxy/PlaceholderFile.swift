@@ -1,8 +1,8 @@
 import SimBase
 import SimSockets
 
-/// A dummy file that stands in for a missing file that a stack refers to, so that the stack can still be deployed. A
-/// reverse proxy must not parse such a file as its configuration.
+/// A dummy file that replaces a file missing from a stack, so that the stack can still be deployed. A reverse proxy
+/// must not parse such a file as its configuration.
 public enum PlaceholderFile {
   public static let contents: [UInt8] = Array("# supplied by swarmlab experiment\n".utf8)
   /// The name of the only file in a placeholder directory.

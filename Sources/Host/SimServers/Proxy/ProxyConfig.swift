@@ -10,8 +10,8 @@ public enum ReverseProxyKind: Hashable, Sendable {
 
   /// Reads the proxy's configuration from a container. Returns nil for an nginx that only serves its default directory.
   ///
-  /// With `assumesValidClients`, every request counts as one from a client that speaks TLS and is authorized. TLS
-  /// listeners then serve plain HTTP, and directives that do not choose the upstream let the request through.
+  /// If `assumesValidClients` is true, every client is assumed to use TLS and to be authorized. TLS listeners are then
+  /// simulated as plain HTTP. Directives that do not choose the upstream never block a request.
   public func parseConfig(in context: ProgramEnvironment, assumesValidClients: Bool = false) -> ProxyConfig? {
     let named = context.arguments.compactMap { $0.split(separator: "=").last.map(String.init) }.filter {
       $0.hasPrefix("/")
@@ -47,9 +47,10 @@ public struct ProxyConfig: Hashable, Sendable {
   /// The routes in priority order; the first match handles a request.
   var routes: [ProxyRoute] = []
   var upstreams: [UpstreamServerGroup] = []
-  /// The listeners that forward TCP connections. They are reported in `entryRoutes`, but not simulated.
+  /// The listeners that forward raw TCP connections. They are listed in `entryRoutes`, but the forwarding is not
+  /// simulated.
   var tcpEntryRoutes: [ProxyEntryRoute] = []
-  /// Whether every request counts as one from a client that speaks TLS and is authorized.
+  /// Whether every client is assumed to use TLS and to be authorized.
   var assumesValidClients: Bool = false
   /// Traefik's swarm provider, which discovers additional routes from service labels while the proxy runs; nil if it is
   /// not used.
@@ -68,8 +69,8 @@ public struct ProxyConfig: Hashable, Sendable {
     self.assumesValidClients = assumesValidClients
   }
 
-  /// Creates the configuration for a proxy that relies on `feature`, which the simulator does not model. The proxy's
-  /// ports are unknown in that case, so the configuration lists port 0, which stands for every port.
+  /// Creates the configuration of a proxy that relies on a `feature` that the simulator does not support. The proxy's
+  /// ports are then unknown, so the configuration lists port 0, which means every port.
   init(_ kind: ReverseProxyKind, notModelling feature: String) {
     self.init(kind)
     addRoute(ProxyRoute(port: 0, action: .notModelled(feature)))
@@ -132,7 +133,8 @@ struct ProxyRoute: Hashable, Sendable {
 
   enum Action: Hashable, Sendable {
     case forward(UpstreamServerGroup)
-    /// Responds with a status and a text; without a text, with the proxy's own page for that status.
+    /// Responds with a status code and a body text. If the text is nil, the body is the proxy's own page for that
+    /// status.
     case respond(Int, text: String? = nil)
     case redirect(Int, to: String)
     /// Serves the first path in `tries` that exists, like nginx's `try_files`. The last may be a status such as `=404`.
@@ -216,8 +218,8 @@ extension ProgramEnvironment {
   }
 }
 
-/// Splits a line of HAProxy or Caddy configuration into words, honouring quotes and `#` comments.
-/// For HAProxy, quotes may also begin inside a word.
+/// Splits a line of HAProxy or Caddy configuration into words, honouring quotes and `#` comments. HAProxy also allows a
+/// quote to begin inside a word.
 func splitConfigLine(_ line: some StringProtocol, allowsQuotesInsideWords quotingWithinWords: Bool = false) -> [String]
 {
   let tokens = String(line).matches(of: /"((?:[^"\\]|\\.)*)"|'([^']*)'|`([^`]*)`|(\S+)/)
@@ -227,8 +229,8 @@ func splitConfigLine(_ line: some StringProtocol, allowsQuotesInsideWords quotin
 }
 
 extension ProgramEnvironment {
-  /// The texts to search for a program's options. First come the contents of any `.sh` scripts among the container's
-  /// first three arguments, and then all the arguments themselves.
+  /// The texts to search for a program's options. The list starts with the contents of each `.sh` script named in the
+  /// container's first three arguments. The arguments themselves follow.
   var startupScriptsAndArguments: [String] {
     arguments.prefix(3).filter { $0.hasSuffix(".sh") }.compactMap(readTextFile) + arguments
   }

@@ -1,14 +1,14 @@
 import SimBase
 import SimSockets
 
-/// A sample request that a proxy forwards, and the hosts to which it forwards it.
+/// An example of a request that a reverse proxy forwards, together with the upstream hosts that receive it.
 public struct ProxyEntryRoute: Hashable, Sendable {
-  /// The proxy's listening port; nil if any port does.
+  /// The proxy's listening port; nil if the route applies to every port.
   public let port: UInt16?
-  /// The request's `Host` header; nil if any host does.
+  /// The request's `Host` header; nil if the route accepts any host.
   public let host: String?
   public let path: String
-  /// The names of the upstream servers, without IP addresses and `localhost`.
+  /// The host names of the upstream servers. Servers given as an IP address or as `localhost` are omitted.
   public let upstreamHosts: [String]
 
   init(port: UInt16, host: String?, path: String, servers: [UpstreamServerGroup.Server]) {
@@ -21,8 +21,8 @@ public struct ProxyEntryRoute: Hashable, Sendable {
 }
 
 extension ProxyConfig {
-  /// A sample request for each route that forwards, in the order of the routes, followed by the TCP listeners. A route
-  /// is left out if no sample reaches it, which is usual for a regular expression.
+  /// One example request for each forwarding route, in route order, followed by the TCP listeners. A route is omitted
+  /// if no generated example reaches it, which is common for routes with regular expressions.
   public var entryRoutes: [ProxyEntryRoute] {
     let all = (routes.indices.compactMap(sampleRequest) + tcpEntryRoutes).withoutDuplicates
     // A default server is reached both by its names and by any other host.
@@ -57,7 +57,7 @@ extension ProxyConfig {
 }
 
 extension ProxyRoute.Match {
-  /// The single tests in this condition that are not negated.
+  /// The individual tests, such as host or path tests, that this condition combines. Negated tests are omitted.
   fileprivate var positiveTests: [Self] {
     switch self {
     case .all(let parts), .any(let parts): parts.flatMap(\.positiveTests)
@@ -80,7 +80,8 @@ extension ProxyRoute.Match {
     }
   }
 
-  /// Paths that pass this test. A prefix has a second one, in case an exact route takes the first.
+  /// Example paths that match this path test. A prefix test yields two examples, because a route for the exact path may
+  /// capture the first.
   fileprivate var samplePaths: [String] {
     guard case .path(let pattern) = self else { return [] }
     if pattern.hasPrefix("*") { return pattern == "*" ? [] : ["/index" + pattern.dropFirst()] }

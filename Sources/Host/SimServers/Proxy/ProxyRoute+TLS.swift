@@ -2,7 +2,8 @@ import SimBase
 import SimSockets
 
 extension ProxyRoute {
-  /// This route on a TLS listener. The lab serves it as plain HTTP, but its scheme is `https`.
+  /// A copy of this route for a TLS listener. The simulator serves it over plain HTTP, but its headers report the
+  /// scheme `https`.
   var overTLS: ProxyRoute {
     func withScheme(_ text: String) -> String { text.replacing("$scheme", with: "https") }
     var route = self
@@ -20,7 +21,7 @@ extension ProxyRoute {
 }
 
 extension UpstreamServerGroup.Server {
-  /// Returns an upstream's address without its scheme, so that it is reached by plain HTTP on the same port.
+  /// Removes the scheme from an upstream's address. The simulator then connects to the same port with plain HTTP.
   static func plainAddress(_ address: String) -> String {
     guard let separator = address.firstRange(of: "://") else { return address }
     let authority = String(address[separator.upperBound...].prefix { $0 != "/" })

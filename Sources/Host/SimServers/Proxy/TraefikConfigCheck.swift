@@ -1,12 +1,13 @@
 import SimBase
 import YAML
 
-/// Finds the mistakes for which Traefik refuses its static configuration file. A broken file of the file provider does
-/// not stop Traefik; it only yields no routes.
+/// Detects the errors that make Traefik reject its static configuration file. An invalid dynamic configuration file
+/// does not stop Traefik; that file just adds no routes.
 enum TraefikConfigCheck {
   struct FileError: Error { let text: String }
 
-  /// Refuses a file without settings, malformed YAML, and TOML in UTF-16. YAML may be UTF-16 or have a byte-order mark.
+  /// Throws if Traefik would reject the file: it has no settings, is malformed YAML, or is TOML encoded as UTF-16. A
+  /// YAML file may be UTF-16 or have a byte-order mark.
   static func checkStaticFile(_ bytes: [UInt8], path: String) throws(FileError) {
     let text = DecodedTextFile(bytes).text
     if path.hasSuffix(".toml") {

@@ -129,7 +129,8 @@ struct TraefikConfigParser {
       })
   }
 
-  /// Builds the routes for all entry points and routers. `dynamic` holds the settings under `http`.
+  /// Builds the routes for all of Traefik's entry points and routers. `dynamic` is the `http` section of the dynamic
+  /// configuration.
   static func buildConfig(
     _ kind: ReverseProxyKind, staticSettings settings: TraefikSettings, dynamicSettings dynamic: TraefikSettings,
     upstreams: [UpstreamServerGroup], assumesValidClients: Bool
@@ -205,8 +206,9 @@ struct TraefikConfigParser {
 
   private func withoutProviderSuffix(_ name: String) -> String { String(name.lowercased().prefix { $0 != "@" }) }
 
-  /// Returns the settings of each middleware; they are empty for a missing one. For valid clients, a chain is replaced
-  /// by its members, and a chain that contains itself counts as missing.
+  /// Returns the settings of each named middleware, or empty settings if it is not defined. If clients are assumed to
+  /// be authorized, a `chain` middleware is replaced by its members. A chain that contains itself is treated as
+  /// undefined.
   private func middlewareSettings(named names: [String]) -> [TraefikSettings] {
     var pending = names
     var result: [TraefikSettings] = []
@@ -222,7 +224,8 @@ struct TraefikConfigParser {
     return [TraefikSettings()]
   }
 
-  /// Returns a router's routes; none if Traefik would disable it because its service or a middleware is missing.
+  /// Returns the routes of a Traefik router. The result is empty if the router's service or one of its middlewares is
+  /// missing, because Traefik then disables the router.
   private mutating func buildRouterRoutes(of router: TraefikSettings, middlewares: [String], port: UInt16, isTLS: Bool)
     -> [ProxyRoute]
   {
@@ -282,7 +285,8 @@ struct TraefikConfigParser {
     } + [route]
   }
 
-  /// Returns the upstream for a service that the file provider defines, or nil if there is none.
+  /// Returns the upstream servers of a service that is defined in Traefik's dynamic configuration file; nil if it is
+  /// not defined there.
   private func fileProviderUpstream(forService name: String) -> UpstreamServerGroup? {
     let servers = dynamic.section(under: "services.\(name).loadbalancer").entries.filter { $0.key.hasSuffix(".url") }
       .map {

@@ -54,7 +54,8 @@ struct TraefikSwarmProvider: Hashable, Sendable {
     askEngine(for: "/services", into: &out)
   }
 
-  /// A request names a host only if it goes to a remote endpoint, and not to the container's Docker socket.
+  /// Sends a GET request to the Docker API. The request has a `Host` header only if it goes to a remote endpoint
+  /// instead of the container's Docker socket.
   private func askEngine(for path: String, into out: inout Outbox<NetworkProgramAction>) {
     let headers = remoteEndpoint.map { [HTTPHeader("Host", $0.replacing("tcp://", with: ""))] } ?? []
     out.post(.ask(.outgoing(0), EngineRequest("GET", path, headers: headers), streams: false))
@@ -149,7 +150,8 @@ struct TraefikSwarmProvider: Hashable, Sendable {
 }
 
 extension ProxyConfig {
-  /// Returns the configuration after a Docker API response. If the response is unusable, the routes are unchanged.
+  /// Returns a copy of this proxy configuration, updated from the Docker API's list of services or tasks. If the
+  /// response is unusable, the routes are unchanged.
   func applyingSwarmAPIResponse(
     _ response: EngineResponse?, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetworkProgramAction>
