@@ -14,7 +14,8 @@ struct ComposeCommand: Sendable {
   var options: [Option] = []
   /// Whether flag parsing stops at the first positional argument, because the rest is a container's command line.
   var endsFlagsAtArgument = false
-  /// The implementation to use when invoked as `docker-compose`, if version 1.29 printed something different.
+  /// The implementation to run when Compose is invoked as `docker-compose`. It is set only for commands whose output
+  /// was different in docker-compose 1.29.
   var legacy: Implementation?
   var run: Implementation
 

@@ -33,8 +33,8 @@ public protocol CLIHost: AnyObject {
   func isFolder(_ path: String) -> Bool
   /// Removes a file, or a directory with its contents. A `CLIHost` that cannot delete files empties them instead.
   func remove(_ path: String) throws(HostFileError)
-  /// Whether something other than the command has printed a message on the terminal. Progress bars must not overwrite
-  /// that message when they are redrawn.
+  /// Whether a notice from outside the command has been printed on the terminal. If so, progress bars continue below
+  /// the notice so that they do not overwrite it.
   var hasPrintedNotice: Bool { get }
   /// Returns the sorted names in a directory, or an empty array if it does not exist.
   func listDirectory(_ folder: String) -> [String]
@@ -74,8 +74,7 @@ extension CLIHost {
     try writeFile(path, contents: bytes)
   }
 
-  /// Returns `path` unchanged. This default implementation is for hosts that follow symbolic links themselves when they
-  /// write a file.
+  /// Returns `path` unchanged. This default suits hosts whose file writes already follow symbolic links.
   public func resolvingSymlinks(_ path: String) -> String { path }
 
   /// Always returns nil. This default implementation is for hosts that do not distinguish symbolic links from their
@@ -91,8 +90,8 @@ extension CLIHost {
 
   public var hasPrintedNotice: Bool { false }
 
-  /// Empties the file, or every file in the directory, instead of deleting it. This is the default implementation. Code
-  /// that reads these files treats an empty file as missing.
+  /// Empties the file, or every file in the directory, instead of deleting it. This default implementation is for hosts
+  /// that cannot delete files. The CLI treats its empty files as missing.
   public func remove(_ path: String) throws(HostFileError) {
     if isFolder(path) {
       for name in listDirectory(path) { try remove(path + "/" + name) }

@@ -35,7 +35,8 @@ final class MachineSession {
   /// The address of the engine that hosts the machines.
   let address: String?
   private let endpoint: (String) -> String?
-  /// The stream for progress messages. `env` and `config` use standard error, because a shell evaluates their output.
+  /// The stream for progress messages. The `env` and `config` commands use standard error, because a shell evaluates
+  /// their standard output.
   var messages = CLIStandardStream.output
 
   init(
@@ -48,7 +49,7 @@ final class MachineSession {
     store = MachineStorageDirectory(host: host, root: cleanPath(host.absolutePath(storage)))
   }
 
-  /// The lab's machines. The first access pings the engine.
+  /// The object that lists and controls the lab's machines. The first access pings the engine.
   private(set) lazy var inventory = LabMachineController(
     engine: SimpleEngineClient(address: address, host: host), store: store, endpoint: endpoint)
 

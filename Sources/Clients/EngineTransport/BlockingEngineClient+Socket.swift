@@ -19,7 +19,7 @@ extension BlockingEngineClient {
 private final class WallClockWaiter: BlockingWaiter {
   let wakeup: BinarySemaphore = BinarySemaphore()
   private let observer: WaitObserver?
-  /// The time that the client has spent sleeping since its `WaitObserver` was last called.
+  /// How long the client has slept since it last called its `WaitObserver`.
   private var slept: Duration = .zero
 
   init(observer: WaitObserver?) { self.observer = observer }

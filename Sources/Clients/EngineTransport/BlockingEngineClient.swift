@@ -40,7 +40,7 @@ private final class BlockingEngineStream: EngineStream {
   private let exchange: any EngineHTTPExchange
   private let waiter: any BlockingWaiter
 
-  /// Waits for the response's status and headers.
+  /// Creates a stream for a request that has been sent. Blocks until the response's status and headers arrive.
   init(exchange: any EngineHTTPExchange, waiter: any BlockingWaiter) throws(EngineUnreachableError) {
     _ = waiter.waitUnlessInterrupted { exchange.head != nil || exchange.end != nil }
     guard let head = exchange.head else {

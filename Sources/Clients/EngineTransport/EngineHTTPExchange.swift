@@ -1,7 +1,8 @@
 import EngineTypes
 import SimBase
 
-/// An HTTP request and the part of its response received so far. No method blocks.
+/// An HTTP request that has been sent to an engine, with the part of its response received so far. None of its methods
+/// block.
 package protocol EngineHTTPExchange: AnyObject {
   var head: EngineResponse? { get }
   /// Whether `takeBytes()` would return any bytes.
@@ -21,7 +22,7 @@ package protocol EngineHTTPExchange: AnyObject {
 
 /// Blocks a client until a condition holds or a duration has passed, in real time or in a simulation's virtual time.
 package protocol BlockingWaiter: AnyObject {
-  /// The current date and time, from which the CLI computes ages such as "5 minutes ago".
+  /// The current date and time. The CLI uses it to compute ages such as "5 minutes ago".
   var date: Timestamp { get }
   /// Waits until a condition holds. Returns false if the program is interrupted first.
   func waitUnlessInterrupted(until condition: @escaping () -> Bool) -> Bool

@@ -7,7 +7,8 @@ import SimSockets
 /// The `CLIHost` of a command on a simulated machine. It answers the command's requests from a log of recorded replies,
 /// and suspends the command when the log runs out.
 ///
-/// Setting `isAbandoned` makes the command terminate: it gets no further replies, and its actions are discarded.
+/// Set `isAbandoned` to make the command terminate. It then gets no further replies, and its network actions are
+/// discarded.
 final class ReplayingCLIHost: CLIHost {
   /// All replies that the command has received, including the results of non-blocking lookups.
   var replies: [RecordedCLIHostReply]
@@ -15,7 +16,7 @@ final class ReplayingCLIHost: CLIHost {
   private(set) var blockedRequest: BlockingCLIRequest?
   /// The command's exit code, once it has exited.
   var status: Int32?
-  /// Whether the simulation has given up on this command and will send it no further replies.
+  /// Whether the simulation has discarded this command. A discarded command gets no more replies to its requests.
   var isAbandoned = false
   /// Passes control between the command's thread and the simulation.
   var handoff = ThreadControlHandoff()
@@ -63,8 +64,8 @@ final class ReplayingCLIHost: CLIHost {
     return replies[replayPosition - 1]
   }
 
-  /// Returns the result of a non-blocking lookup, such as polling a socket. On the command's first run, it calls
-  /// `lookUp` and records the result. On a replay, it returns the recorded result.
+  /// Returns the result of a non-blocking read, such as polling a socket. The first time, it calls `lookUp` and records
+  /// the result. When the command is replayed, it returns the recorded result instead.
   fileprivate func replayOrPerformLookup(_ lookUp: () -> RecordedCLIHostReply) -> RecordedCLIHostReply? {
     if isAbandoned { return nil }
     if replayPosition == replies.count { replies.append(lookUp()) }

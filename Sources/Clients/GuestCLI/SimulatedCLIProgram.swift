@@ -6,13 +6,13 @@ import SimSockets
 
 /// Runs a blocking CLI, such as `docker`, as a simulated program on one of the lab's machines.
 ///
-/// A CLI blocks on its requests, but a simulated program runs in steps and must not block. The command's state is
-/// therefore stored as the log of replies that it has received. Running the command again with that log brings it to
-/// the same point, skipping the actions that it already performed.
+/// A CLI blocks on its requests, but a simulated program runs in steps and must not block. The program therefore stores
+/// a log of the replies that the command has received. Running the command again with that log brings it to the same
+/// point, without repeating its actions.
 ///
-/// The log is a value, so a copy of the simulation includes it. To avoid replaying from the start at each step, a
-/// `SuspendableCommandThread` keeps the command suspended. That thread is used until another copy of the simulation
-/// advances it.
+/// Copying the simulation also copies the log. To avoid a replay at every step, a `SuspendableCommandThread` keeps the
+/// command suspended between steps. If another copy of the simulation resumes that thread first, this copy replays the
+/// log instead.
 struct SimulatedCLIProgram: SimulatedNetworkProgram {
   /// Runs a command with its arguments and host, and returns its exit code.
   typealias CommandImplementation = @Sendable ([String], any CLIHost) -> Int32
@@ -30,13 +30,13 @@ struct SimulatedCLIProgram: SimulatedNetworkProgram {
   private var streams: [Int: UnreadByteBuffer] = [:]
   private var input = UnreadByteBuffer()
   private var isReadingInput = false
-  /// How many replies to its requests the simulated command had received when the user pressed Ctrl+C; nil if it was
-  /// not pressed.
+  /// The number of replies that the command had received when the user pressed Ctrl+C. Nil if the user has not pressed
+  /// it.
   private var replyCountAtInterrupt: Int?
   /// The time at which the command's current sleep ends.
   private(set) var nextDeadline: Instant?
-  /// The suspended thread that runs the command. When the simulation is copied, all copies share this thread. Another
-  /// copy may therefore have advanced the thread beyond this copy's state.
+  /// The suspended thread that runs the command. All copies of the simulation share this thread, so another copy may
+  /// have run the command further than this one has.
   private var thread: SuspendableCommandThread?
 
   init(_ command: ExternalCommand, hasTerminal: Bool, _ body: @escaping CommandImplementation) {
@@ -83,7 +83,7 @@ struct SimulatedCLIProgram: SimulatedNetworkProgram {
     if replies.count > replyCountWhenBlocked { runCommandAndEmitNetworkActions(in: context, at: now, into: &out) }
   }
 
-  /// How many replies the simulated command had received when it last blocked on a request.
+  /// The number of replies that the command had received when it last blocked on a request.
   private var replyCountWhenBlocked = 0
 
   /// Runs the command until it exits or blocks on a new request. Its earlier requests are answered from the recorded
@@ -178,7 +178,7 @@ struct UnreadByteBuffer: Sendable {
 
 /// A reply to a request of a simulated CLI command, recorded so that the command can be replayed.
 enum RecordedCLIHostReply: Sendable {
-  /// An engine's whole response, or only its status and headers if the body is streamed; nil if the engine is
+  /// An engine's response. For a streamed response, it holds only the status and headers. Nil if the engine is
   /// unreachable.
   case response(EngineResponse?)
   /// Bytes that were read; nil at the end of a stream, or for a missing file.

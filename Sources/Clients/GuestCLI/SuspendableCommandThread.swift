@@ -2,9 +2,10 @@ import OSSupport
 
 /// Runs a command on its own thread, which is suspended whenever the command waits for a reply.
 ///
-/// This is only an optimization: without the thread, the command would be replayed from its start after each reply. The
-/// simulation and the command never run at the same time, so the order is deterministic. On deinit the command gets no
-/// further replies, so it runs to its end.
+/// This is only an optimization. Without the thread, the command would be replayed from its start after each reply. The
+/// simulation and the command never run at the same time, so the order of events is deterministic.
+///
+/// When this object is deallocated, the command stops waiting for replies and runs to its end.
 final class SuspendableCommandThread: @unchecked Sendable {
   let host: ReplayingCLIHost
   private let handoff: ThreadControlHandoff

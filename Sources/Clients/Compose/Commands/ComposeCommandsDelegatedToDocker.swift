@@ -63,7 +63,8 @@ enum ComposeCommandsDelegatedToDocker {
 }
 
 extension ComposeInvocation {
-  /// Returns the given flags that the docker command `command` also accepts, formatted as command-line arguments.
+  /// Returns the flags to pass on to the `docker` command `command`, as command-line arguments. These are the flags
+  /// that the user gave and that `command` also accepts.
   fileprivate func forwardedFlags(for command: CLICommand) -> [String] {
     command.options.filter { flags.isSet($0.name) }.flatMap { option in
       option.isRepeatable

@@ -116,8 +116,8 @@ enum ComposeConfigCommand {
 /// Converts a loaded project back into a Compose document.
 struct ComposeProjectEncoder {
   let project: ComposeProject
-  /// Whether the output is JSON instead of YAML. JSON output sorts the top-level sections by name, and writes `null`
-  /// for fields that YAML omits.
+  /// Whether the output is JSON instead of YAML. In JSON, the top-level sections are sorted by name, and some unset
+  /// fields are written as `null`.
   let isJSON: Bool
 
   func makeComposeDocument() throws(CLIError) -> JSON {

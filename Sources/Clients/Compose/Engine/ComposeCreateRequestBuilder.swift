@@ -100,7 +100,7 @@ struct ComposeCreateRequestBuilder {
 
   // MARK: Ports
 
-  /// The published ports: a key such as `80/tcp` and its host binding.
+  /// The published ports. Each pairs a container port, such as `80/tcp`, with its host address and port.
   private var ports: [(key: String, binding: JSON)] {
     (service["ports"].array ?? []).map { port in
       let binding: JSON = [

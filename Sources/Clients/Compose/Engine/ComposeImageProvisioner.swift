@@ -19,7 +19,8 @@ struct ComposeImageProvisioner {
     self.project = project
   }
 
-  /// Pulls and builds images as needed and returns the IDs of all images by name. `progress` shows the builds.
+  /// Pulls and builds images as needed, and returns the ID of each image by its name. Build progress is reported to
+  /// `progress`.
   mutating func ensureImagesReturningIDs(progress: ComposeProgressDisplay) throws(CLIError) -> SortedMap<String, String>
   {
     try recordLocalImageIDs()

@@ -55,8 +55,8 @@ final class ComposeLogFollower {
     events = try engine.openStream(method: "GET", path: "/events", query: filters.query)
   }
 
-  /// Prints "Attaching to …". When invoked as `docker-compose`, it also registers all container names at once, so that
-  /// the width of the log prefix never changes.
+  /// Prints "Attaching to …" with the containers' names. When Compose runs as `docker-compose`, this also gives all the
+  /// names to the log printer, so that the name column has its final width from the start.
   func printAttachingMessage(_ replicas: [ComposeContainer]) {
     let isLegacy = call.form == .standalone
     let names = replicas.map { isLegacy ? $0.name : $0.shortName }

@@ -292,7 +292,8 @@ extension ComposeProject {
 }
 
 extension DaemonClient {
-  /// Creates and inspects a container. Before API 1.44, additional networks are connected one at a time.
+  /// Creates a container and returns it as the engine describes it. If the API version is below 1.44, the container is
+  /// connected to its additional networks by separate requests.
   func createComposeContainer(
     _ request: ComposeCreateRequestBuilder, named name: String, onWarning warning: (String) -> Void
   ) throws(CLIError) -> ComposeContainer {

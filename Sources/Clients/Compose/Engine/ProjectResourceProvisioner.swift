@@ -27,8 +27,10 @@ struct ProjectResourceProvisioner {
 
   // MARK: Networks
 
-  /// Creates the project's missing networks, and returns all network IDs by their key in the Compose file. A swarm
-  /// network is not visible on a node until a container there uses it; such a network gets the placeholder ID `swarm`.
+  /// Creates the project's missing networks, and returns the ID of each network by its key in the Compose file.
+  ///
+  /// A node cannot see a swarm network until one of its containers uses that network. Until then, the returned ID is
+  /// the placeholder `swarm`.
   func ensureNetworksReturningIDs() throws(CLIError) -> SortedMap<String, String> {
     var result = SortedMap<String, String>()
     for (key, network) in project.networks {

@@ -11,8 +11,8 @@ struct ServiceDependencyWaiter {
   let progress: ComposeProgressDisplay
   var onPoll: () throws(CLIError) -> Void = {}
   var timeout: Duration?
-  /// Whether this waits for all of the project's services (`--wait`) rather than for one service's dependencies. The
-  /// two cases have different timeout messages.
+  /// Whether the wait is for all of the project's services (`--wait`), instead of one service's dependencies. This
+  /// selects the timeout message.
   var isForAll = false
 
   private struct PendingDependency {

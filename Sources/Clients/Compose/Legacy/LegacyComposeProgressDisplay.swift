@@ -3,8 +3,9 @@ import SimBase
 
 /// Shows progress in the format of docker-compose 1.29: `Creating shop_web_1 ... done`.
 ///
-/// Creating and starting a container are one step. In a pipe each line appears twice; on a terminal it is overwritten.
-/// Source: docker/compose 1.29.2 `compose/parallel.py` (`ParallelStreamWriter`).
+/// Creating and starting a container are shown as one step. In a pipe, a step's line is printed when it begins and
+/// again when it ends. On a terminal, the line is updated in place. Source: docker/compose 1.29.2 `compose/parallel.py`
+/// (`ParallelStreamWriter`).
 final class LegacyComposeProgressDisplay: ComposeProgressDisplay {
   private struct ContainerProgressLine {
     var title: String
@@ -40,7 +41,8 @@ final class LegacyComposeProgressDisplay: ComposeProgressDisplay {
     }
   }
 
-  /// Returns the name to display for a container: its service's name for `start`, and its own name for other commands.
+  /// Returns the name to show in a container's progress line. `docker-compose start` shows the service's name, and
+  /// other commands show the container's name.
   private func displayName(_ name: String) -> String {
     guard call.command == "start" else { return name }
     let parts = name.split(separator: "_")

@@ -92,8 +92,8 @@ struct ComposePathResolver {
     }
   }
 
-  /// Returns a volume definition with its `driver_opts.device` path made absolute, if the volume uses the `local`
-  /// driver to bind a host directory.
+  /// Returns a volume definition with an absolute `driver_opts.device` path. Only volumes that bind a host directory
+  /// through the `local` driver are changed.
   private func resolvingVolumePaths(_ json: JSON) -> JSON {
     let options = json["driver_opts"]
     guard json["driver"].string == "local", options["o"].string == "bind", options["device"].string != nil else {

@@ -17,8 +17,8 @@ struct ComposeFileMerger {
   var interpolates = true
   /// Whether to behave as docker-compose 1.29, which accepts `version` without a warning.
   var isLegacy = false
-  /// Whether this file is being loaded because another file refers to it in `extends`. If so, it is not validated on
-  /// its own; the referring file is validated instead.
+  /// Whether this file is being loaded because another Compose file names it in `extends`. Such a file is not validated
+  /// on its own; only the file that extends it is.
   var isExtendedFile = false
   /// The chain of files that include or extend this one, for detecting cycles.
   var including: [String] = []
@@ -65,8 +65,8 @@ struct ComposeFileMerger {
     }
   }
 
-  /// Returns the file's top-level `name`. It is called before the file is fully loaded, so it is the first place that
-  /// throws for a YAML syntax error.
+  /// Returns the project name that a Compose file declares in its top-level `name`. This runs before the rest of the
+  /// file is loaded, so YAML syntax errors are thrown from here.
   static func declaredProjectName(in bytes: [UInt8], filePath path: String) throws(CLIError) -> String? {
     do throws(YAMLError) {
       guard let root = try YAMLDocumentParser.firstDocument(in: bytes) else { return nil }

@@ -67,7 +67,8 @@ struct ComposeNormalizer {
     return service
   }
 
-  /// Returns the dependencies implied by `links`, shared namespaces and `volumes_from`, each with its `restart` flag.
+  /// Returns the services that a service depends on through `links`, shared namespaces or `volumes_from`. `restarts`
+  /// says whether the service restarts when that dependency does.
   private func impliedDependencies(_ service: JSON) -> [(name: String, restarts: Bool)] {
     var result = service["links"].stringElements.map { ($0.splitOnce(":")?.before ?? $0, true) }
     for key in ["network_mode", "ipc", "pid", "uts", "cgroup"] {
@@ -79,8 +80,8 @@ struct ComposeNormalizer {
     return result
   }
 
-  /// Fills in variables that are listed without a value, using the project's environment. If the environment does not
-  /// set such a variable, `keepsEmpty` decides whether it is kept as null or removed.
+  /// Gives each variable that is listed without a value its value from the project's environment. A variable that is
+  /// not set there is kept as null if `keepsUnresolved` is true, and is removed otherwise.
   private func resolveValuelessVariables(_ json: JSON, keepsUnresolved keepsEmpty: Bool) -> JSON {
     var result: [JSON.Field] = []
     for field in ComposeValueNormalizer.keyValuePairsAsObject(json).fields ?? [] {

@@ -66,12 +66,12 @@ struct ComposeProject: Sendable {
     return result
   }
 
-  /// The choice of which related services, such as dependencies, are selected along with the services that the user
-  /// names.
+  /// Which related services are selected along with those that the user names: their dependencies, their dependents or
+  /// none.
   enum SelectionScope { case dependencies, dependents, none }
 
-  /// Returns the service names in `roots`, preceded by the names of the related services that `reach` selects, such as
-  /// dependencies. If `roots` is empty, all services are used.
+  /// Returns the names in `roots`, preceded by the names of their related services. `includingRelated` selects those
+  /// services, such as dependencies. An empty `roots` means all services.
   func serviceNames(startingFrom roots: [String], includingRelated reach: SelectionScope = .dependencies)
     throws(CLIError) -> [String]
   {
@@ -100,8 +100,8 @@ struct ComposeProject: Sendable {
     return order
   }
 
-  /// Returns a copy of the project with only some services enabled: those named in `roots`, and the related services
-  /// that `reach` selects, such as their dependencies.
+  /// Returns a copy of the project in which only the named services and their related services are enabled. `including`
+  /// selects the related services, such as dependencies.
   func selectingServices(_ roots: [String], including reach: SelectionScope = .dependencies) throws(CLIError)
     -> ComposeProject
   {

@@ -1,8 +1,10 @@
 /// The schema of a Compose file, used both to validate files and to write them in canonical form.
 ///
-/// An unindented line begins a structure. Its fields follow with their types, in the order that Compose writes them.
-/// `?` keeps an explicit zero value (`false`, 0), and `!` writes the field in JSON even when it is unset.
-/// `[]kind` is a list, `{}kind` is a mapping, and a capitalised type names another structure.
+/// The schema is declared as text. An unindented line begins a structure. Its fields follow with their types, in the
+/// order that Compose writes them.
+///
+/// A field marked `?` is written even if it is explicitly `false` or 0. A field marked `!` is written in JSON even if
+/// it is unset. `[]kind` is a list, `{}kind` is a mapping, and a capitalised type names another structure.
 ///
 /// Source: compose-spec/compose-go `schema/compose-spec.json`, `types/types.go`.
 struct ComposeSpecSchema: Sendable {
@@ -42,7 +44,7 @@ struct ComposeSpecSchema: Sendable {
     }
   }
 
-  /// The file format of Compose v2.40.
+  /// The schema of the files that Compose v2.40 accepts.
   static let compose = ComposeSpecSchema(
     """
     Project

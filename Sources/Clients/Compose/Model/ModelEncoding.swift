@@ -30,8 +30,8 @@ struct CanonicalComposeEncoder {
     return .object(result)
   }
 
-  /// Returns whether Go's JSON encoder would write this value for a field tagged `omitempty`. Zero values are omitted,
-  /// except in fields that are pointers in Go.
+  /// Returns whether Go's JSON encoder would write this value in a field tagged `omitempty`. The encoder omits a zero
+  /// value unless the Go field is a pointer.
   private func isEncodedDespiteOmitEmpty(_ value: JSON, field: ComposeSpecSchema.Field) -> Bool {
     switch value {
     case .null: return false
@@ -67,8 +67,8 @@ struct CanonicalComposeEncoder {
     }
   }
 
-  /// Returns a mapping of `fields`, which must already be sorted bytewise by key. JSON output keeps that order. YAML
-  /// output sorts the keys again, in the go-yaml library's order.
+  /// Returns a mapping with its keys in output order. `fields` must already be sorted bytewise by key, which is the
+  /// order for JSON. For YAML, they are sorted again as the go-yaml library sorts them.
   private func makeOrderedMapping(_ fields: [JSON.Field]) -> JSON {
     isJSON ? .object(fields) : YAMLWriter.sortedMapping(fields)
   }

@@ -46,7 +46,7 @@ class ComposeProgressDisplay {
   private var entries: [ResourceProgressRow] = []
   /// The number of lines drawn below the title; nil before the first draw.
   private var drawnLineCount: Int?
-  /// Lines to print after the final draw.
+  /// The messages that are held back until the progress rows have been drawn for the last time.
   private var deferredLines: [String] = []
 
   init(session: CLISession, mode: OutputMode, title: String) {

@@ -10,7 +10,7 @@ struct BuildContextArchive {
   let bytes: [UInt8]
   let dockerfile: String
 
-  /// Reads standard input, which holds either a context archive or just a Dockerfile.
+  /// Creates the build context from standard input, which holds either a tar archive or a single Dockerfile.
   init(standardInputOf session: CLISession, dockerfile named: String) throws(CLIError) {
     if named == "-" { throw CLIError("invalid argument: can't use stdin for both build context and dockerfile") }
     let input = session.readAllInput()

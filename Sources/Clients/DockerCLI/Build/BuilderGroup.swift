@@ -5,8 +5,8 @@ extension DockerCommandTree {
   static let builder = CLICommand.group(
     name: "builder", summary: "Manage builds", subcommands: [ImageBuildCommand.command, BuilderPruneCommand.command])
 
-  /// Returns the legacy-builder deprecation warning that `build` and `builder` print when the buildx plugin is missing,
-  /// or nil for other commands.
+  /// Returns the warning that the legacy builder is deprecated. `docker build` and `docker builder` print it when the
+  /// buildx plugin is missing. Returns nil for other commands.
   ///
   /// Source: docker/cli `cmd/docker/builder.go`.
   static func legacyBuilderWarning(for arguments: [String], host: any CLIHost) throws(CLIError) -> String? {

@@ -180,8 +180,8 @@ package enum ContainerCopyCommand {
     }
   }
 
-  /// Returns the path as Docker shows it in an `lstat` error. Docker joins the parent directory and the name with a
-  /// slash, so `/a` is shown as `//a`.
+  /// Returns the path as Docker shows it in an `lstat` error. Docker joins the parent directory and the file name with
+  /// an extra slash, so `/a` is shown as `//a`.
   ///
   /// Source: moby/go-archive `copy.go` (`CopyInfoSourcePath`).
   private static func pathForLstatErrorMessage(_ path: String) -> String {

@@ -22,10 +22,11 @@ struct TarOutputDestination {
   private let path: String
   private let refusal: String
 
-  /// Creates the destination from `--output`.
+  /// Creates the destination from the `--output` flag.
   ///
-  /// Throws if the output would go to a terminal; `verb` names the action in that error. Also throws if the file's
-  /// directory does not exist; that error begins with `errorPrefix`.
+  /// Throws if the archive would be written to a terminal, with the message "cowardly refusing to `verb` to a
+  /// terminal". Also throws if the output file's directory does not exist, with a message that begins with
+  /// `errorPrefix`.
   init(_ invocation: CommandInvocation, errorPrefix refusal: String, verb: String) throws(CLIError) {
     session = invocation.session
     path = invocation.flags.stringValue("output")

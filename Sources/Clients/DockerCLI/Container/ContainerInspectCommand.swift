@@ -19,8 +19,8 @@ enum ContainerInspectCommand {
 }
 
 extension InspectOutputPrinter.InspectedObject {
-  /// Creates the object from an engine's JSON response, keeping the order of its fields. A `--format` template is first
-  /// run on the response converted to a Go value. If that fails, it is run on the raw JSON.
+  /// Creates the object from an engine's JSON response, keeping the order of its fields. A `--format` template runs on
+  /// the response converted to a Go value, or on the raw JSON if that fails.
   init(ordered document: [UInt8], named name: String) {
     self.init(
       typed: (try? JSON.parse(document)).map { InspectResponseConverter.makeGoValue($0, named: name) }, raw: document)

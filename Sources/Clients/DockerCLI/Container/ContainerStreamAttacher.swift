@@ -23,7 +23,8 @@ package struct ContainerStreamAttacher {
     self.isTerminal = isTerminal
   }
 
-  /// Attaches, opens a wait request, calls `start`, copies the streams until they end, and returns the exit status.
+  /// Runs a container with the CLI attached, and returns its exit status. It attaches and begins waiting for the
+  /// container before it calls `start`. It then copies the container's streams until they end.
   package func runAttachedReturningExitStatus(
     waitingFor condition: String, in session: CLISession, start: () throws(CLIError) -> Void
   ) throws(CLIError) -> Int32 {

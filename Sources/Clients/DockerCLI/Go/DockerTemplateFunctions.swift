@@ -68,8 +68,8 @@ extension Template {
     try self.init(text, name: name, functions: DockerTemplateFunctions.rows)
   }
 
-  /// Renders a `--format` template as a table's header line. In a header, the template's string functions return their
-  /// argument unchanged.
+  /// Renders a `--format` template as a table's header line. Template functions such as `upper` leave the column titles
+  /// unchanged.
   ///
   /// If the template fails, the text rendered before the error is returned, because the real CLI ignores that error.
   func renderAsTableHeader(on value: GoValue) -> String {

@@ -1,8 +1,10 @@
-/// Go struct types of the Engine API, parsed from a compact text declaration.
+/// The Go struct types of the Engine API, parsed from a compact text format.
 ///
-/// A line `pkg.Name` begins a struct; an indented line declares fields: names, then the type. `+pkg.Name` embeds,
-/// `Name=key` gives another JSON key, a `?` after the type is `omitempty`. A line `string pkg.A pkg.B` declares named
-/// types with the underlying type `string`.
+/// An unindented line `pkg.Name` begins a struct. Each indented line lists field names, followed by their type.
+/// `+pkg.Name` embeds another struct. `Name=key` gives a field a different JSON key. A `?` after the type means
+/// `omitempty`.
+///
+/// An unindented line `string pkg.A pkg.B` declares named types whose underlying type is `string`.
 struct GoStructDeclarations: Sendable {
   private var structs: [String: GoStruct] = [:]
   private var names: [String: GoType] = [:]

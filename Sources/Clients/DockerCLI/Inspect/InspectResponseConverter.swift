@@ -4,16 +4,16 @@ import SimBase
 /// Converts the engine's JSON for a container or image into a Go value for `--format` templates, keeping the field
 /// order.
 ///
-/// The engine writes struct fields in declaration order and map entries sorted by key. Keeping that order therefore
-/// gives the same output as decoding into the real Go struct. A field's name determines whether its value is a map or a
-/// struct.
+/// The engine already writes fields in the order that Go prints them, so the output matches that of the real Go struct.
+/// JSON does not distinguish Go maps from structs, so the converter decides this by the field's name.
 enum InspectResponseConverter {
   /// The names of the response fields that hold Go maps rather than structs.
   private static let maps: Set<String> = [
     "Labels", "Networks", "Ports", "PortBindings", "ExposedPorts", "Volumes", "Sysctls", "Annotations", "StorageOpt",
     "Tmpfs", "DriverOpts", "Options", "Data", "Details",
   ]
-  /// Fields of type `[]string`, which keep that type when they are empty or `null`.
+  /// The names of the response fields whose Go type is `[]string`. They are converted to that type even when they are
+  /// empty or `null`.
   private static let textLists: Set<String> = [
     "Args", "Cmd", "Entrypoint", "Env", "OnBuild", "Shell", "Test", "ExecIDs", "Binds", "VolumesFrom", "CapAdd",
     "CapDrop",
@@ -21,13 +21,14 @@ enum InspectResponseConverter {
     "MaskedPaths", "ReadonlyPaths", "Aliases", "DNSNames", "RepoTags", "RepoDigests", "Layers", "Warnings", "Mirrors",
     "SecurityOptions", "Authorization", "CDISpecDirs",
   ]
-  /// The names of the list fields that may be `null` and whose type is not `[]string`.
+  /// The names of the response fields that hold lists of something other than strings. A `null` in one of them is
+  /// converted to a nil Go slice.
   private static let otherLists: Set<String> = [
     "Ulimits", "Devices", "DeviceRequests", "Mounts", "Log", "RemoteManagers", "GenericResources",
     "SecondaryIPAddresses",
   ]
-  /// The fields that the engine omits from a response when they are empty. Each has the zero value that a `--format`
-  /// template sees in its place.
+  /// For each Go struct, the fields that the engine omits when they are empty. Each field is paired with the zero value
+  /// that a `--format` template gets when the field is missing.
   private static let optional: [String: [(key: String, zero: GoValue)]] = [
     "State": [("Health", nothing)],
     "Config": [
@@ -46,8 +47,8 @@ enum InspectResponseConverter {
     "system.dockerInfo": [("ProductLicense", .string("")), ("ServerErrors", .stringSlice([String]?.none))],
   ]
   private static let nothing = GoValue.pointer(.any, nil)
-  /// Maps a field's name to the Go type name that template errors show for it. Only fields whose type name differs from
-  /// the field name are listed.
+  /// The Go type names that template errors show, keyed by field name. A field is listed only if its type's name
+  /// differs from its own.
   private static let types = ["Client": "system.clientVersion", "Server": "*types.Version"]
   /// Go field names that differ from their JSON keys.
   private static let names = [

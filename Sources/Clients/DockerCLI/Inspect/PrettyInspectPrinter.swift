@@ -2,8 +2,8 @@
 ///
 /// Source: docker/cli `cli/command/node/inspect.go`, `cli/command/service/inspect.go`.
 enum PrettyInspectPrinter {
-  /// Prints the objects named on the command line. The format `pretty` prints them in human-readable form, or prints
-  /// none if any object is not found. `InspectOutputPrinter` handles all other formats.
+  /// Prints the objects named on the command line. If the format is `pretty`, they are printed in human-readable form,
+  /// and nothing is printed unless all are found. Other formats are passed to `InspectOutputPrinter`.
   static func printObjects(
     _ call: CommandInvocation, format: String, find: (String) throws(CLIError) -> InspectOutputPrinter.InspectedObject,
     pretty: (GoValue) throws(CLIError) -> String

@@ -31,7 +31,8 @@ enum NodeUpdateCommand {
     call.session.print(name)
   }
 
-  /// Updates a node's spec, passing the version at which the node was read.
+  /// Sends the node's modified spec to the engine. The request includes the version number that the node had when it
+  /// was read.
   static func sendNodeUpdate(_ node: GoValue, to engine: DaemonClient) throws(CLIError) {
     let version = String(node["Version"]["Index"].integer ?? 0)
     try engine.post("/nodes/\(node["ID"].string ?? "")/update", query: ["version": version], body: node["Spec"].json)

@@ -30,8 +30,8 @@ package struct ProgressPrinter {
   private(set) var builtID: String?
   /// The text buffered so far, if this printer buffers its output. Nil if it prints immediately.
   private(set) var bufferedOutput: String?
-  /// Maps each message ID to the terminal line on which its progress is redrawn. A message without an ID or without
-  /// progress ends the redrawing of these lines, and later progress starts below them.
+  /// The terminal line on which each message ID's progress is redrawn. The map is cleared when a message has no ID or
+  /// no progress, so that later progress is drawn on new lines.
   private var lines: [String: Int] = [:]
   private var isBelowNotice: Bool = false
 
@@ -60,8 +60,7 @@ package struct ProgressPrinter {
   /// Prints a message on a new line, without progress.
   package mutating func printLine(id: String, status: String) { showMessage(id: id, status: status, detail: nil) }
 
-  /// Prints one message. If `detail` is nil, the message has no progress, and the progress lines above it are no longer
-  /// redrawn.
+  /// Prints one progress message. If `detail` is nil, it has no progress bar, and the bars above it stop being redrawn.
   package mutating func showMessage(id: String, status: String, detail: ProgressAmounts?) {
     if isQuiet { return }
     if session.host.hasPrintedNotice, !isBelowNotice {

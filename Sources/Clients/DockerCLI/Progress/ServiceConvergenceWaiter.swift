@@ -10,7 +10,7 @@ import SimBase
 struct ServiceConvergenceWaiter {
   private let session: CLISession
   private let engine: DaemonClient
-  /// The service's name or ID as the user gave it, which the final message repeats.
+  /// The service's name or ID as the user typed it. It is shown in the message that ends the wait.
   private let service: String
   private var printer: ProgressPrinter
   private var updater: (any TaskProgressDisplay)?
@@ -60,8 +60,8 @@ struct ServiceConvergenceWaiter {
     }
   }
 
-  /// Reads the service's `UpdateStatus` and tracks rollbacks. Returns true if the update has completed and the wait
-  /// should end; throws if the update or rollback is paused.
+  /// Records whether the service is rolling back, according to its `UpdateStatus`. Returns true if the update has
+  /// completed and the wait should end. Throws if the update or rollback is paused.
   private mutating func checkUpdateHasCompleted(_ status: JSON) throws(CLIError) -> Bool {
     let message = status["Message"].string ?? ""
     switch status["State"].string ?? "" {

@@ -39,7 +39,8 @@ struct TaskProgressSnapshot {
     iteration = task["JobIteration"].isNull ? nil : task["JobIteration"]["Index"].int ?? 0
   }
 
-  /// Creates a placeholder for a replicated job's slot that has no task yet. The real CLI counts such a slot as a task.
+  /// Creates a placeholder task for a replicated job's slot that has no task yet. The real Docker CLI includes such
+  /// empty slots when it counts tasks.
   init(missingSlot slot: Int64) {
     self.slot = slot
     node = ""
@@ -62,8 +63,9 @@ struct TaskProgressSnapshot {
   var isMeantToEnd: Bool { Self.lifecyclePosition(ofState: desired) > 9 }
   var isRunning: Bool { !isMeantToEnd && state == "running" }
 
-  /// Returns whether the progress display should show this task instead of `other`, a task in the same slot. The task
-  /// with the earlier desired state in the lifecycle is shown. Ties go to the task with the earlier current state.
+  /// Returns whether the progress display should show this task instead of `other`, a task in the same slot. It shows
+  /// the task whose desired state comes earlier in the task lifecycle. If those are equal, the current states are
+  /// compared in the same way.
   func shouldBeShown(insteadOf other: TaskProgressSnapshot) -> Bool {
     let mine = Self.lifecyclePosition(ofState: desired)
     let theirs = Self.lifecyclePosition(ofState: other.desired)
@@ -77,7 +79,8 @@ struct TaskProgressSnapshot {
     return line.count > 75 ? String(decoding: line[..<74], as: UTF8.self) + "…" : String(decoding: line, as: UTF8.self)
   }
 
-  /// Shows the task's error, or else a progress bar that is full when the task's state reaches `finalStateRank`.
+  /// Shows the task's error if it has one, and otherwise a progress bar. The bar is full when the task's state reaches
+  /// `finalLifecyclePosition`.
   func showProgress(id: String, finalStateRank end: Int, printer: inout ProgressPrinter) {
     if !error.isEmpty { return printer.showStatus(id: id, status: shortError) }
     printer.showStatus(

@@ -7,7 +7,7 @@ import SimBase
 struct SecretOrConfigCommands: Sendable {
   /// The object type that the commands act on: `secret` or `config`.
   var kind: String
-  /// The name of the Go struct that templates see.
+  /// The name of the Go struct type that `--format` templates receive for a secret or a config.
   var type: String
 
   static let secrets = SecretOrConfigCommands(kind: "secret", type: "swarm.Secret")

@@ -45,7 +45,8 @@ enum ServicePsCommand {
     try failures.throwIfAny()
   }
 
-  /// Finds a service's ID by full ID, then by name, then by ID prefix. Returns nil if nothing matches.
+  /// Returns the ID of the service that `name` identifies, or nil if there is none. `name` is tried as a full ID, then
+  /// as a service name, then as an ID prefix.
   private static func findServiceID(_ name: String, byID: [JSON], byName: [JSON]) throws(CLIError) -> String? {
     if let exact = byID.first(where: { $0["ID"].string == name }) { return exact["ID"].string }
     if let exact = byName.first(where: { $0["Spec"]["Name"].string == name }) { return exact["ID"].string }

@@ -79,7 +79,7 @@ enum ServiceSpecFieldBuilder {
     if flags.isSet("health-retries") { health["Retries"] = .int(flags.intValue("health-retries")) }
   }
 
-  /// Returns whether at least one of the health check flags that affect `service update` was given.
+  /// Returns whether any health check flag that `service update` applies was given.
   static func hasHealthFlags(_ flags: ParsedFlags) -> Bool {
     flags.isSet("no-healthcheck") || healthFlags.contains { $0 != "health-start-interval" && flags.isSet($0) }
   }
@@ -135,7 +135,7 @@ enum ServiceSpecFieldBuilder {
     return reference
   }
 
-  /// Parses `kind=amount` pairs into the generic resources of a request.
+  /// Parses `kind=amount` pairs, such as `gpu=2`, into the generic resources that a service reserves.
   static func parseGenericResources(_ texts: [String]) throws(CLIError) -> GoValue {
     let type = GoType.structure(engineStructs["swarm.GenericResource"])
     var resources: [GoValue] = []
@@ -180,7 +180,8 @@ enum ServiceSpecFieldBuilder {
     try session.engine().get("/networks/\(pathEscaped(name))", query: ["scope": "swarm"])["Id"].string ?? ""
   }
 
-  /// Parses `--secret` or `--config` values (`kind`) into references, looking up their IDs on the engine.
+  /// Parses the values of `--secret` or `--config` into references, looking up their IDs on the engine. `kind` is
+  /// `secret` or `config`.
   static func parseSecretOrConfigReferences(_ texts: [String], kind: String, in session: CLISession) throws(CLIError)
     -> [GoValue]
   {
@@ -222,7 +223,7 @@ enum ServiceSpecFieldBuilder {
     return references
   }
 
-  /// Wraps secret or config references in a Go slice of pointers, the type that a container spec uses for them.
+  /// Returns secret or config references as a Go slice of pointers, which is their type in a container spec.
   static func makeReferenceSlice(_ references: [GoValue], kind: String) -> GoValue {
     let type = GoType.structure(engineStructs[kind == "secret" ? "swarm.SecretReference" : "swarm.ConfigReference"])
     return .slice(.pointer(type), references.isEmpty ? nil : references.map { .pointer(type, $0.target ?? $0) })

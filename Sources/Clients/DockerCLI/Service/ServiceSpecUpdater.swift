@@ -220,8 +220,8 @@ struct ServiceSpecUpdater {
   /// Applies `--cap-add` and `--cap-drop`. A capability given to both flags is added. The value `RESET` first empties
   /// that flag's list.
   ///
-  /// If the service currently adds a capability, dropping it only removes it from the added list. A second update is
-  /// needed to put it in the dropped list. Adding a dropped capability works the same way.
+  /// Dropping a capability that is in the service's added list only removes it from that list. It takes a second update
+  /// to put it in the dropped list. Likewise, adding a dropped capability only removes it from the dropped list.
   private func updateCapabilities(_ spec: inout GoValue) {
     var adds = Set(spec["CapabilityAdd"].texts)
     var drops = Set(spec["CapabilityDrop"].texts)

@@ -45,7 +45,8 @@ enum ServiceUpdateCommand {
     try progress.waitUntilConverged()
   }
 
-  /// Updates a service's spec, passing the version at which the service was read.
+  /// Sends the service's modified spec to the engine. The request includes the version number that the service had when
+  /// it was read.
   @discardableResult
   static func sendServiceUpdate(
     _ service: GoValue, to engine: DaemonClient, query: URLQueryParameters = URLQueryParameters(),

@@ -1,8 +1,8 @@
 import EngineTypes
 import SimBase
 
-/// Converts the services of a stack's Compose file into Engine API specs. This file handles service-level fields,
-/// `+Container` the container spec, and `+Mounts` the mounts.
+/// Converts the services of a stack's Compose file into Engine API specs. This file converts the service-level fields.
+/// Extensions in other files convert the container spec and the mounts.
 ///
 /// Source: docker/cli `cli/compose/convert` (`service.go`, `compose.go`, `volume.go`).
 struct StackServiceConverter {

@@ -37,7 +37,8 @@ extension JSON {
     }
   }
 
-  /// Returns a mapping key as a string. Throws for other keys, such as numbers and booleans, which Docker rejects.
+  /// Returns a YAML mapping key as a string. Throws if the key is not a string, such as a number or a boolean, because
+  /// Docker rejects such keys.
   private static func decodeMappingKey(_ node: YAMLNode) throws(YAMLError) -> String {
     guard let scalar = try node.resolvedScalar() else {
       // This is usually an unrendered template placeholder, such as `{{ NAME }}`.
@@ -51,7 +52,7 @@ extension JSON {
       line: node.line)
   }
 
-  /// The value as Go's `%#v` writes it.
+  /// The value in Go syntax, as the format verb `%#v` prints it.
   private var goSyntax: String {
     switch self {
     case .null: "interface {}(nil)"

@@ -6,13 +6,14 @@ package struct MergedStackDefinition: Sendable {
   package let name: String
   /// The Compose file version, such as `3.8`.
   package let version: String
-  /// The services in long syntax, keyed by their full names in the swarm. The other sections are keyed the same way.
+  /// The services in long syntax, keyed by their full names in the swarm.
   package let services: SortedMap<String, JSON>
   package let networks: SortedMap<String, JSON>
   package let volumes: SortedMap<String, JSON>
   package let secrets: SortedMap<String, JSON>
   package let configs: SortedMap<String, JSON>
-  /// For each section other than `services`, the full name of each of its keys.
+  /// The full swarm name of each network, volume, secret and config. The outer key is the file's section, and the inner
+  /// key is the object's key in that section.
   private var fullNames: SortedMap<String, SortedMap<String, String>> = [:]
 
   /// Loads the files as `docker stack deploy` does, and throws the same errors.

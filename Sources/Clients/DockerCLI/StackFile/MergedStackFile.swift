@@ -16,7 +16,7 @@ struct MergedStackFile {
   )
 
   let version: String
-  /// The services, keyed by name. The properties for the file's other sections are keyed the same way.
+  /// The merged service definitions, keyed by service name.
   private(set) var services = SortedMap<String, JSON>()
   private(set) var networks = SortedMap<String, JSON>()
   private(set) var volumes = SortedMap<String, JSON>()

@@ -42,7 +42,8 @@ struct StackFileInterpolator {
 
   private enum CastTargetType { case integer, number, truth }
 
-  /// The paths at which an interpolated string is cast to another type; `*` is any key, `[]` any list element.
+  /// The paths in a stack file whose values are converted from strings to numbers or booleans after interpolation. In a
+  /// path, `*` matches any key and `[]` matches any list element.
   private static let kinds: [(path: [String], kind: CastTargetType)] = {
     let services: [(String, CastTargetType)] = [
       ("configs.[].mode", .integer), ("secrets.[].mode", .integer), ("healthcheck.retries", .integer),
@@ -117,8 +118,8 @@ struct StackFileInterpolator {
     return result + rest
   }
 
-  /// The interpolation operators, in search order. The order matters: in `${A:?no-go}`, `-` is found before `:?`, so
-  /// `go` is taken as a default value.
+  /// The interpolation operators, in the order in which a variable reference is searched for them. For example,
+  /// `${A:?no-go}` is split at `-` rather than at `:?`, so `go` becomes the default value.
   private static let operators = [":-", "-", ":?", "?"]
 
   /// Consumes the variable reference that follows a `$`, such as `NAME` or `{NAME:-default}`, and returns it without

@@ -3,12 +3,14 @@ import SimBase
 
 /// Validates a stack file against its schema, and picks the one error that Docker prints.
 ///
-/// All errors are collected; the deepest wins, and among those a type mismatch. If a value matches none of its `oneOf`
-/// alternatives, the errors come from the closest alternative by gojsonschema's score. So one mapping in a list of
-/// variables "must be a string", while a list of three of them "must be a mapping".
+/// The most deeply nested error is picked. At equal depth, a type mismatch is preferred.
 ///
-/// **Differs from Docker:** among errors of equal rank, the first in the file is reported, not a random one.
-/// Source: docker/cli `cli/compose/schema/schema.go`; xeipuuv/gojsonschema `validation.go`, `locales.go`.
+/// If a value matches none of its `oneOf` alternatives, only the errors of the closest alternative count. Closeness is
+/// scored as in the gojsonschema library. For example, a list of variables that contains one mapping gives "must be a
+/// string". A list that contains three mappings gives "must be a mapping".
+///
+/// **Differs from Docker:** among errors of equal rank, the first in the file is reported, not a random one. Source:
+/// docker/cli `cli/compose/schema/schema.go`; xeipuuv/gojsonschema `validation.go`, `locales.go`.
 struct StackFileValidator {
   private let minor: Int
   private var errors: [(text: String, rank: Int)] = []
@@ -16,7 +18,8 @@ struct StackFileValidator {
 
   private static let root = "(root)"
 
-  /// Validates a document against the schema of format version `3.<minorVersion>`, and throws its highest-ranked error.
+  /// Validates a stack file against the schema of format version `3.<minorVersion>`. If there are several errors,
+  /// throws the most deeply nested one.
   static func validateDocument(_ document: JSON, minorVersion minor: Int) throws(CLIError) {
     var check = StackFileValidator(minor: minor)
     check.validate(document, against: .file, at: root)

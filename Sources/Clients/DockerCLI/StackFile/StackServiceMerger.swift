@@ -1,11 +1,11 @@
 import EngineTypes
 import SimBase
 
-/// Merges a service from a later stack file over its earlier definition. Both are in long syntax.
+/// Merges a service's definition from a later stack file over its earlier definition. Both are in long syntax.
 ///
-/// Empty values change nothing, plain lists are appended, and ports, mounts, secrets and configs are deduplicated and
-/// sorted by their key. `docker compose` has different merge rules.
-/// Source: docker/cli `cli/compose/loader/merge.go`; darccio/mergo `merge.go`.
+/// An empty value changes nothing. Ports, mounts, secrets and configs are deduplicated and sorted by their key. Other
+/// lists are appended. `docker compose` has different merge rules. Source: docker/cli `cli/compose/loader/merge.go`;
+/// darccio/mergo `merge.go`.
 enum StackServiceMerger {
   /// Returns the service definition `override` merged over `base`.
   static func mergeServices(base old: JSON, override new: JSON) -> JSON {
@@ -43,7 +43,8 @@ enum StackServiceMerger {
     }
   }
 
-  /// Merges a network attachment: `aliases` always come from the later file, `driver_opts` from the earlier one.
+  /// Merges two definitions of a service's attachment to one network. The result always takes `aliases` from the later
+  /// file and `driver_opts` from the earlier file.
   private static func mergeNetworkAttachments(base old: JSON, override new: JSON) -> JSON {
     if old.isNull || new.isNull { return old.isNull ? new : old }
     var result = mergeMappings(base: old, override: new) { $1 }
@@ -52,8 +53,8 @@ enum StackServiceMerger {
     return result
   }
 
-  /// Merges two `logging` sections. If the drivers differ, the later section replaces the earlier one. As in Docker,
-  /// the later options are dropped if the earlier section had none.
+  /// Merges the `logging` sections of two stack files. If their drivers differ, the later section replaces the earlier
+  /// one. If the earlier section has no `options`, the later section's `options` are dropped, as in Docker.
   private static func mergeLogging(base old: JSON, override new: JSON) -> JSON {
     if let driver = old["driver"].string, let other = new["driver"].string, driver != other { return new }
     var result = mergeMappings(base: old, override: new) { $1 }

@@ -16,8 +16,8 @@ struct StackValidationRule: Sendable {
     /// if `refusesOthers` is true, and are otherwise ignored.
     case entries(KeyPattern, StackValidationRule, refusesOthers: Bool)
     case oneOf([StackValidationRule])
-    /// A choice between two rules by stack file version. The first rule applies from format `3.N` on, where N is the
-    /// integer. The rule `before` applies to older formats.
+    /// Selects one of two rules by the stack file's minor version. The first rule applies from the given minor version
+    /// on, and `before` applies to older files.
     case since(Int, StackValidationRule, before: StackValidationRule)
   }
 

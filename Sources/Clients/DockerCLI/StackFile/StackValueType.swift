@@ -86,7 +86,7 @@ struct StackSchemaField: Sendable {
   let since: Int
   /// A validation rule that overrides the default rule of the field's type.
   let rule: StackValidationRule?
-  /// The field's name in Docker's decoding errors.
+  /// The name by which Docker's decoding errors refer to this field.
   let title: String
 
   init(

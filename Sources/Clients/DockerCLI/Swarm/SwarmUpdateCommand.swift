@@ -31,7 +31,8 @@ enum SwarmUpdateCommand {
     }
   }
 
-  /// Updates the cluster's spec, passing the version at which it was read.
+  /// Sends the swarm's modified spec to the engine. The request includes the version number that the swarm had when it
+  /// was read.
   static func sendSwarmUpdate(_ cluster: GoValue, to engine: DaemonClient, rotatingUnlockKey: Bool = false)
     throws(CLIError)
   {

@@ -28,7 +28,7 @@ struct DockerContextStore {
     return try? JSON.parse(bytes)
   }
 
-  /// The `meta.json` contents of all Docker contexts. Callers that need them in name order must sort them.
+  /// The contents of each Docker context's `meta.json`. They are not sorted by context name.
   var records: [JSON] {
     let folder = session.configFolder + "/contexts/meta"
     return session.host.listDirectory(folder).compactMap { id in

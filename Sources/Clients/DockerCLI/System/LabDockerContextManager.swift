@@ -1,7 +1,7 @@
 import EngineTypes
 
-/// Creates and removes the Docker contexts of one lab. It marks each context that it creates with the lab's identity in
-/// a metadata field, and never changes a context without that field.
+/// Creates and removes the Docker contexts of one lab. Each context that it creates has a metadata field that
+/// identifies the lab. Contexts without that field are never changed.
 package struct LabDockerContextManager {
   private static let ownerField: String = "swarmlab.lab"
   private let owner: String

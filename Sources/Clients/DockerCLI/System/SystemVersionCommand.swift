@@ -89,7 +89,8 @@ enum SystemVersionCommand {
     return out
   }
 
-  /// Reformats each component's `BuildTime` for display. The older top-level `BuildTime` is left unchanged.
+  /// Returns the engine's version response with the `BuildTime` of each component formatted for display. The top-level
+  /// `BuildTime` field is left unchanged.
   private static func formatBuildTimesOfComponents(_ server: JSON) -> JSON {
     func transformField(of json: JSON, key: String, using body: (JSON) -> JSON) -> JSON {
       .object((json.fields ?? []).map { $0.key == key ? .init(key, body($0.value)) : $0 })

@@ -74,8 +74,8 @@ package func decodedBase64(_ text: String) -> [UInt8] {
   return result
 }
 
-/// Splits a command line as a shell would, honouring quotes and backslashes. `#` begins a comment if `hasComments`,
-/// which Compose turns off. Throws shlex's error messages.
+/// Splits a command line into words as a shell would, honouring quotes and backslashes. If `hasComments` is true, `#`
+/// begins a comment; Compose passes false. Errors have the same text as those of Go's shlex library.
 ///
 /// Source: google/shlex as docker/cli uses it (`--entrypoint`, `--args`).
 package func splitShellWords(_ text: String, hasComments: Bool = true) throws(FlagError) -> [String] {

@@ -64,8 +64,8 @@ package struct CLICommand: Sendable {
     children.first { $0.name == name || $0.otherNames.contains(name) }
   }
 
-  /// Returns the subcommand that the arguments name, and the remaining arguments. The subcommand inherits this group's
-  /// flags. Those flags and `--help` may appear before the subcommand's name.
+  /// Returns the subcommand that the arguments name, together with the remaining arguments. The subcommand inherits the
+  /// flags of this command group. These inherited flags, and `--help`, may come before the subcommand's name.
   func selectSubcommand(from arguments: [String]) -> (command: CLICommand, words: [String])? {
     var index = 0
     while index < arguments.count, arguments[index].hasPrefix("-") {

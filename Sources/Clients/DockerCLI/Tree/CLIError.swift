@@ -17,12 +17,13 @@ package struct CLIError: Error, Sendable, Equatable {
   package var isNotFound: Bool { httpStatus == 404 }
 }
 
-/// An error for an invalid flag value. It holds the REASON of `invalid argument "V" for "--x" flag: REASON`.
+/// An error for an invalid flag value. It holds only the reason, which the CLI prints after `invalid argument "V" for
+/// "--x" flag:`.
 package struct FlagError: Error, Sendable, Equatable {
   package var reason: String
   package init(_ reason: String) { self.reason = reason }
 
-  /// This flag error as a `CLIError`, whose message is the reason alone, without the `invalid argument` prefix.
+  /// This error converted to a `CLIError`. The message is only the reason, without the `invalid argument` prefix.
   package var failure: CLIError { CLIError(reason) }
 }
 

@@ -102,7 +102,8 @@ package final class CLISession {
     return usesTLS ? EngineAddressParser.standardTLS : nil
   }
 
-  /// Whether flags or environment variables enable TLS. They apply only to the default context.
+  /// Whether flags or environment variables enable TLS. Always false if a Docker context other than `default` is
+  /// selected.
   private var usesTLS: Bool { globals.tls != nil && contextName == "default" }
 
   /// The width of the help text, in columns.
@@ -134,7 +135,7 @@ package final class CLISession {
     return DockerContextStore(session: self).currentContext ?? "default"
   }
 
-  /// The name of the selected Docker context, if no context with that name exists. Otherwise nil.
+  /// The name of the selected Docker context if that context does not exist; nil if it exists.
   package var missingContext: String? {
     let name = contextName
     if name == "default" || globals.host != nil { return nil }

@@ -7,7 +7,7 @@ package struct CommandParser {
   /// The result of parsing a command line.
   package enum ParseResult {
     case parsed(ParsedFlags, arguments: [String])
-    /// Help was requested, possibly with the deprecated `-h`.
+    /// The user asked for help. `byShorthand` is true for the deprecated `-h`, and false for `--help`.
     case help(byShorthand: Bool, arguments: [String])
   }
 
@@ -53,8 +53,8 @@ package struct CommandParser {
 
   private enum HelpFlagForm { case byName, byShorthand }
 
-  /// Parses `--name`, `--name=value` or `--name value`. If the flag is `--help`, returns its boolean value; otherwise
-  /// returns nil.
+  /// Parses one long flag: `--name`, `--name=value` or `--name value`. For `--help`, returns whether help is requested
+  /// (false for `--help=false`). Returns nil for any other flag.
   private func parseLongFlag(
     _ text: String, remainingArguments rest: inout ArraySlice<String>, into flags: inout ParsedFlags
   )
@@ -130,10 +130,12 @@ package struct CommandParser {
 }
 
 extension CLICommand.Arity {
-  /// Returns the error message for a wrong number of arguments, or nil if the number is valid. `hint` is the first word
-  /// of the sentence that suggests `--help`, usually `Run`.
+  /// Returns the error message for a wrong number of arguments, or nil if the number is valid.
   ///
-  /// Source: docker/cli `cli/required.go`, which inconsistently also uses `See` and the typo `SRun`.
+  /// The CLI follows the message with a sentence such as "Run 'docker ps --help' for more information". `hint` is that
+  /// sentence's first word. Docker uses `Run`, `See` or the typo `SRun`, depending on the arity.
+  ///
+  /// Source: docker/cli `cli/required.go`.
   package func errorMessage(forArgumentCount count: Int) -> (text: String, hint: String)? {
     func pluralizeArguments(count n: Int) -> String { n == 1 ? "1 argument" : "\(n) arguments" }
     switch self {

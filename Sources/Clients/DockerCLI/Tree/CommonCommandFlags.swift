@@ -23,8 +23,8 @@ package enum CommonCommandFlags {
 }
 
 extension CommandInvocation {
-  /// Returns the output format of a list command. This is the value of `--format` if given. If neither `--format` nor
-  /// `--quiet` is given, it is the value of `configKey` in `config.json`.
+  /// Returns the output format of a list command: the value of `--format`, if given. If neither `--format` nor
+  /// `--quiet` is given, the format is read from `config.json` under the key `configKey`.
   package func listOutputFormat(configKey setting: String) -> String {
     let given = flags.stringValue("format")
     if !given.isEmpty || flags.isOn("quiet") { return given }

@@ -4,8 +4,8 @@ import SimBase
 package enum DockerShellCompletion: Equatable {
   /// A fixed list of candidates: command names or flags.
   case words([String])
-  /// The word should be completed with the name of an object. The value is the object's type as a usage line writes it:
-  /// `SERVICE`, `NODE` or `FILE`.
+  /// The word being typed should be completed with the name of an existing object. The associated value is the kind of
+  /// object, such as `SERVICE`, `NODE` or `FILE`.
   case names(of: String)
 
   /// Computes the completions for the arguments typed after `docker`. `plugins` are additional commands.

@@ -80,8 +80,8 @@ package struct HelpTextFormatter {
     return result
   }
 
-  /// Splits text into a first line of at most `width` columns, and the remainder. Text that exceeds `width` by at most
-  /// `tolerance` columns is not split.
+  /// Splits text into a first line of at most `maxWidth` columns, and the remainder. Text that exceeds `maxWidth` by
+  /// less than `allowedOverflow` columns is not split.
   private static func splitFirstLine(_ text: String, width room: Int, tolerance slop: Int) -> (String, String) {
     if room + slop > text.count { return (text, "") }
     let window = text.prefix(room)

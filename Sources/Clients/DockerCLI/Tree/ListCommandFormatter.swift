@@ -13,8 +13,8 @@ package struct TableRow: GoObject {
   package var fields: [Field]
   /// The labels that `.Label "key"` looks up; nil if the row type has no labels.
   package var labels: SortedMap<String, String>?
-  /// Whether this is the table's header row. In the header row, the template call `.Label "a.b"` returns a column title
-  /// made from the last part of the key. An unknown field has no value there.
+  /// Whether this is the table's header row. In a header, `.Label "a.b"` returns a column title made from `b`, the last
+  /// part of the label's key. An unknown field gives no value.
   package var isHeader = false
 
   package init(_ type: String, _ fields: [(String, GoValue)], labels: SortedMap<String, String>? = nil) {
@@ -51,7 +51,7 @@ package struct ListCommandFormatter {
   package var quiet = "{{.ID}}"
   /// The row template for `--format raw`, or nil if the command has none.
   package var raw: String?
-  /// The layout of `--format raw -q`.
+  /// The row template used when `--format raw` and `--quiet` are both given.
   package var rawQuiet = "id: {{.ID}}"
 
   package init(

@@ -69,14 +69,14 @@ package struct Option: Sendable {
     return option
   }
 
-  /// Returns the flag marked as deprecated, with `advice` in its notice.
+  /// Returns a deprecated copy of this flag. Its deprecation notice includes `advice`.
   func markingDeprecated(_ advice: String) -> Option {
     var option = self
     option.deprecation = "Flag --\(name) has been deprecated, \(advice)"
     return option
   }
 
-  /// Returns the flag, shown in the help only if the engine has the required swarm role.
+  /// Returns a copy of this flag that the help shows only if the engine has the given swarm role.
   package func requiringRole(_ role: EngineSwarmStatus.RoleRequirement) -> Option {
     var option = self
     option.requiredRole = role

@@ -67,8 +67,10 @@ enum MachineEnvCommand {
 
   private static let names = ["DOCKER_TLS_VERIFY", "DOCKER_HOST", "DOCKER_CERT_PATH", "DOCKER_MACHINE_NAME"]
 
-  /// Returns the shell statements that `env --unset` prints. Inside `swarmlab shell`, they set `DOCKER_HOST` to the
-  /// lab's simulated client machine instead of unsetting it. Unsetting it would select the user's real Docker.
+  /// Returns the shell statements that `docker-machine env --unset` prints.
+  ///
+  /// Inside `swarmlab shell`, unsetting `DOCKER_HOST` would select the user's real Docker. There, the statements point
+  /// it at the lab's simulated client machine instead.
   private static func makeUnsetStatements(for invocation: MachineInvocation, syntax: ShellSyntax) -> [String] {
     let names = names + (invocation.flags.isOn("no-proxy") ? [noProxyVariable(in: invocation).name] : [])
     guard invocation.session.host.environmentVariable("SWARMLAB_LAB") != nil, let laptop = invocation.session.address

@@ -35,8 +35,8 @@ struct MachineListRow {
     ])
   }
 
-  /// The column headers of `docker-machine ls`, keyed by field name. The `--format` template is run on this Go map to
-  /// produce the header line.
+  /// The column titles of `docker-machine ls`, keyed by field name. Running the `--format` template on this map
+  /// produces the header line.
   static let headers = GoValue.goStringMap(
     SortedMap([
       ("Name", "NAME"), ("Active", "ACTIVE"), ("ActiveHost", "ACTIVE_HOST"), ("ActiveSwarm", "ACTIVE_SWARM"),
@@ -57,8 +57,8 @@ struct MachineListRow {
     return .pointer(.structure(type), .record(type, fields.map { GoValue(untyped: $0.value) }))
   }
 
-  /// Returns the name of the master of this machine's standalone Swarm cluster (the Swarm that preceded swarm mode).
-  /// That is the master machine with the same discovery URL.
+  /// Returns the name of the master machine that has the same discovery URL as `machine`. This concerns standalone
+  /// Swarm, the predecessor of swarm mode.
   private static func swarmMasterName(of machine: Machine, among all: [Machine]) -> String {
     let discovery = machine.flags.stringValue("swarm-discovery")
     if discovery.isEmpty { return "" }

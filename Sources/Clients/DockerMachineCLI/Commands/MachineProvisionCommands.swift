@@ -3,9 +3,9 @@ import SimBase
 
 /// `docker-machine provision`, `regenerate-certs` and `upgrade`, which set up an existing machine's engine again.
 ///
-/// **Differs from Docker:** a machine generates its certificates once, so they are fetched again rather than
-/// regenerated. There is no newer engine to upgrade to.
-/// Source: docker/machine v0.16.2 `libmachine/provision/utils.go` (`ConfigureAuth`), `libmachine/host/host.go`.
+/// **Differs from Docker:** a machine generates its certificates only once, so `regenerate-certs` downloads the same
+/// ones again. `upgrade` has no newer engine to install. Source: docker/machine v0.16.2 `libmachine/provision/utils.go`
+/// (`ConfigureAuth`), `libmachine/host/host.go`.
 enum MachineProvisionCommands {
   static let provision = MachineCommand(name: "provision", usage: "Re-provision existing machines") {
     (call) throws(CLIError) in
@@ -46,8 +46,8 @@ enum MachineProvisionCommands {
     }
   }
 
-  /// Waits for a machine's engine to respond and saves its certificates. For a newly created machine, pass its driver,
-  /// so that the driver's provisioning messages are printed.
+  /// Waits for a machine's engine to respond, and saves its certificates. If `driverIfNewMachine` is given, that
+  /// driver's provisioning messages are printed too.
   static func provisionMachine(
     _ machine: Machine, in invocation: MachineInvocation, driverIfNewMachine driver: MachineDriver? = nil
   ) throws(CLIError) {

@@ -15,8 +15,8 @@ enum SCPLocation {
     }
   }
 
-  /// The name to give the copy, which is the last component of this path. It is `.` if the path refers to the contents
-  /// of a directory.
+  /// The name that a copy of this file or directory gets: the last component of the path. The name `.` means that only
+  /// the directory's contents are copied.
   var name: String {
     let last = path.split(separator: "/").last ?? "."
     return last == ".." ? "." : String(last)
@@ -53,8 +53,7 @@ enum SCPLocation {
     }
   }
 
-  /// Returns where a file or directory called `name` ends up when it is copied to this location: its parent directory
-  /// and its new name.
+  /// Returns the parent directory and the name that a file or directory will have after it is copied to this location.
   func destinationForCopy(ofItemNamed name: String, isFolder isCopyFolder: Bool) throws(CLIError) -> (
     folder: String, name: String
   ) {

@@ -40,10 +40,12 @@ enum ShellSyntax {
     }
   }
 
-  /// Ends a bash line with `;` so that another command can follow: an unquoted `eval $(…)` joins all lines into one.
+  /// Appends `;` to a line of bash, and leaves lines for other shells unchanged. The `;` is needed because an unquoted
+  /// `eval $(…)` joins all lines into one.
   func terminatedWithSemicolon(_ line: String) -> String { self == .bash ? line.dropLast() + ";\n" : line }
 
-  /// Returns the closing comment that shows how to evaluate the output of the given command line.
+  /// Returns the comment that ends the output of `docker-machine env`. It tells the user how to evaluate that output in
+  /// this shell.
   func evalHintComment(for commandLine: [String]) -> String {
     let program = commandLine[0].contains(where: { $0 == " " || $0 == "\\" }) ? "\"\(commandLine[0])\"" : commandLine[0]
     let line = ([program] + commandLine.dropFirst()).joined(separator: " ")

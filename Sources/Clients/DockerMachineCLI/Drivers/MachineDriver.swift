@@ -12,20 +12,20 @@ struct MachineDriver: Sendable {
   var system = "ubuntu(systemd)"
   /// The messages printed during the pre-create checks.
   var preCreateMessages: [String] = []
-  /// The messages printed while a machine is created. `fillPlaceholders` fills in their placeholders.
+  /// The templates of the messages that are printed while a machine is created. See `fillPlaceholders`.
   var createMessages: [String] = []
   /// The messages printed while a machine starts.
   var startMessages: [String] = []
   /// The messages printed while a machine stops.
   var stopMessages: [String] = []
-  /// The groups of flags that the driver requires. Each group has the error message to report if one of its flags is
-  /// missing.
+  /// The flags that the driver requires, in groups. Each group has an error message, which is reported if any flag of
+  /// the group is missing.
   var requiredFlags: [(flags: [String], complaint: String)] = []
-  /// Returns the error message for a power operation, such as `start`, that the driver does not support. The closure is
-  /// nil if the driver supports power operations.
+  /// A closure that returns the error message for an unsupported power operation, such as `start`. Nil if the driver
+  /// supports power operations.
   var unsupportedMessage: (@Sendable (_ verb: String) -> String)?
 
-  /// Whether the machine boots from the boot2docker image that docker-machine caches.
+  /// Whether the driver's machines boot from the boot2docker ISO image, which docker-machine caches.
   var hasImage: Bool { system == "boot2docker" }
 
   init(_ name: String, _ flags: String) {

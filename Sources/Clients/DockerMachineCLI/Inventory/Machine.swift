@@ -74,14 +74,14 @@ extension Machine {
     url = Machine.engineURL(address: address, portBinding: document["NetworkSettings"]["Ports"]["2376/tcp"][0])
   }
 
-  /// Maps the status of a machine's container to the machine's power state.
+  /// The machine's power state for each container status, such as `running` or `exited`.
   private static let states: [String: PowerState] = [
     "running": .running, "paused": .paused, "restarting": .starting, "removing": .stopping, "created": .stopped,
     "exited": .stopped, "dead": .stopped,
   ]
 
-  /// Returns the URL of a machine's engine. A published port is preferred, because the machines' own network may exist
-  /// only in the simulation.
+  /// Returns the URL of a machine's engine. It uses the engine's published host port if there is one, because the
+  /// machine's own IP address may be reachable only inside the simulation.
   private static func engineURL(address: String, portBinding binding: JSON) -> String {
     guard let port = binding["HostPort"].string, !port.isEmpty else {
       return address.isEmpty ? "" : "tcp://\(address):2376"

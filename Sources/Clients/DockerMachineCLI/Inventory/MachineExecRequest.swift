@@ -15,7 +15,8 @@ struct MachineExecRequest {
 
   init(_ arguments: [String]) { self.arguments = arguments }
 
-  /// Runs the command and returns its exit status. `handleStream` handles the command's streams until they end.
+  /// Runs the command in the machine and returns its exit status. The caller's `handleStream` must relay the command's
+  /// input and output until they end.
   func run(
     in machine: Machine, of inventory: LabMachineController, handleStream: (any EngineStream) throws(CLIError) -> Void
   ) throws(CLIError) -> Int {

@@ -5,8 +5,8 @@ import SimBase
 
 /// docker-machine's storage directory, from which scripts and `docker` read certificates and configurations.
 ///
-/// For the lab's nodes it holds only copies, which are written again whenever a command needs them.
-/// Source: docker/machine v0.16.2 `libmachine/persist/filestore.go`.
+/// The files of a lab's nodes are only copies. They are rewritten whenever a command needs them. Source: docker/machine
+/// v0.16.2 `libmachine/persist/filestore.go`.
 struct MachineStorageDirectory {
   let host: any CLIHost
   /// The storage path, by default `~/.docker/machine`.

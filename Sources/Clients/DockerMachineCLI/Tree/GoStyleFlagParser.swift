@@ -9,8 +9,8 @@ struct GoStyleFlagParser {
   /// An invalid command line. The help is shown together with the reason.
   struct UsageError: Error {
     var reason: String
-    /// Whether the user gave the same flag under two of its names. If so, the error's reason is printed above the help
-    /// in place of the usual `Incorrect Usage.` line.
+    /// Whether the user gave one flag under two names, such as its short and its long name. If so, the help is preceded
+    /// by the error's reason instead of `Incorrect Usage.`.
     var isDuplicateFlag = false
   }
 

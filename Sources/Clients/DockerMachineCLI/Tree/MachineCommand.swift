@@ -51,7 +51,8 @@ struct MachineInvocation {
     throw CLIError("Error: No machine name(s) specified and no \"default\" machine exists")
   }
 
-  /// Returns the machine for a command that accepts at most one name.
+  /// Returns the machine named by the only argument, or the machine called `default` if there is no argument. Throws if
+  /// there are several arguments.
   func singleTargetMachineOrDefault() throws(CLIError) -> Machine {
     if arguments.count > 1 { throw CLIError("Error: Expected one machine name as an argument") }
     return try targetMachine()
@@ -87,6 +88,7 @@ extension MachineCommand {
     return all.first { $0.name == name }
   }
 
-  /// A placeholder that only supplies help text; `help` itself is handled before commands are dispatched.
+  /// The `help` command's entry in the command list. Its body is empty, because `help` is handled before any command is
+  /// dispatched.
   private static let help = MachineCommand(name: "help", usage: MachineHelpFormatter.helpUsage) { _ in }
 }
