@@ -14,8 +14,8 @@ public struct RaftConfig: Sendable {
   public var electionTicks = 10
   /// Ticks between a leader's heartbeats.
   public var heartbeatTicks = 1
-  /// The maximum total size of the entries in one append message, and of those applied per `RaftReady`. An entry that
-  /// is larger than this is sent in a message of its own.
+  /// The size limit, in bytes, for the entries in one append message, and for the committed entries in one `RaftReady`.
+  /// A larger entry is sent in a message of its own.
   public var maxBytesPerMessage = 65_535
   /// The maximum number of unacknowledged append messages to one follower.
   public var maxInflightMessages = 256

@@ -23,7 +23,7 @@ public struct RaftEntry<Payload: Sendable>: Sendable {
     self.payload = payload
   }
 
-  /// The size in bytes of the entry in etcd's protobuf encoding, used to split entries across messages.
+  /// The entry's size in bytes in etcd's protobuf encoding. It determines how many entries fit into one message.
   ///
   /// Source: etcd-io/raft `raftpb/raft.proto` (`Entry`), `util.go` (`limitSize`).
   var encodedSize: Int {
@@ -36,7 +36,8 @@ public struct RaftEntry<Payload: Sendable>: Sendable {
 public enum RaftEntryKind: Hashable, Sendable {
   /// An ordinary command for the state machine.
   case normal
-  /// A no-op: a new leader's first entry, or the replacement for a membership change proposed too early.
+  /// An entry without a command. A new leader appends one first. One also replaces a membership change that is proposed
+  /// while another is still unapplied.
   case empty
   /// A membership change, which takes effect when the entry is applied.
   case change(RaftMembershipChange)

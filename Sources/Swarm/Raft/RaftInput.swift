@@ -20,7 +20,7 @@ public enum RaftInput<Payload: Sendable>: Sendable {
   case snapshotSent(to: RaftID, succeeded: Bool)
 }
 
-/// The immediate result of passing a `RaftInput` to `RaftNode.step`.
+/// The immediate result of passing an input to `RaftNode.step`, such as whether a proposal was appended or dropped.
 public enum RaftStepResult: Hashable, Sendable {
   /// The input was accepted; its effects arrive in a `RaftReady`.
   case accepted

@@ -3,8 +3,9 @@ import SimBase
 /// A Raft member's in-memory log, with the indexes up to which it is persisted, committed and applied. It holds all
 /// entries after the latest snapshot, and some entries before it.
 ///
-/// Entries are kept in chunks, so that the first write after the simulation's state is copied copies one chunk and not
-/// ten thousand entries. etcd's separate "stable" and "unstable" entries are one list here, split at `firstUnsaved`.
+/// Entries are kept in copy-on-write chunks. After the simulation's state is copied, the next write therefore copies
+/// one chunk instead of ten thousand entries. etcd's separate "stable" and "unstable" entries are one list here, split
+/// at `firstUnsaved`.
 ///
 /// Invariants: `firstIndex - 1 <= applied <= committed <= lastIndex`; a committed entry never changes.
 ///
@@ -74,7 +75,8 @@ struct RaftLog<Payload: Sendable>: Sendable {
     (lastTerm, candidateLastIndex) >= (self.lastTerm, lastIndex)
   }
 
-  /// Returns entries `start...end`, limited to `maxBytes` but at least one. Returns nil if `start` was compacted.
+  /// Returns the entries `start...end`, cut off at a total size of `maxBytes`. The first entry is returned even if it
+  /// is larger. Returns nil if the entry at `start` was compacted.
   func entries(from start: UInt64, through end: UInt64, maxBytes: Int) -> [RaftEntry<Payload>]? {
     if start < firstIndex { return nil }
     var found: [RaftEntry<Payload>] = []
@@ -92,9 +94,10 @@ struct RaftLog<Payload: Sendable>: Sendable {
     return found
   }
 
-  /// Finds the last entry that could match another member's log, given that the other log has term `term` at `index`.
-  /// That is the last entry up to `index` whose term is at most `term`. Returns its index and term. The term is 0 if
-  /// the entry was compacted.
+  /// Finds the last entry that could match a log whose entry at `index` has the given term. This is the last entry at
+  /// or before `index` whose term is at most `term`.
+  ///
+  /// Returns the entry's index and term. The term is 0 if the entry was compacted.
   func findLastPossibleMatch(upTo index: UInt64, termAtMost term: UInt64) -> (index: UInt64, term: UInt64) {
     var index = index
     while index > 0 {
@@ -105,7 +108,7 @@ struct RaftLog<Payload: Sendable>: Sendable {
     return (0, 0)
   }
 
-  /// Whether a membership change is committed and not applied.
+  /// Whether the log holds a membership change that is committed but not yet applied.
   var hasUnappliedChange: Bool {
     if applied >= committed { return false }
     return (applied + 1...committed).contains { index in

@@ -19,8 +19,8 @@ public struct RaftMessage<Payload: Sendable>: Sendable {
     case voteReply(isGranted: Bool)
     /// AppendEntries: the entries that follow `previousIndex`, and the leader's commit index.
     case append(previousIndex: UInt64, previousTerm: UInt64, entries: [RaftEntry<Payload>], commit: UInt64)
-    /// A follower's confirmation that its log matches the leader's up to `index`. Sent with index 0 to a leader from an
-    /// earlier term, it makes that leader step down.
+    /// A follower's confirmation that its log matches the leader's up to `index`. A member also sends this reply, with
+    /// index 0, to make a leader from an earlier term step down.
     case appendReply(index: UInt64)
     /// Rejects the append at `index`, and suggests retrying at `hintIndex`, whose term is `hintTerm` (0 if unknown).
     case appendRejection(index: UInt64, hintIndex: UInt64, hintTerm: UInt64)

@@ -56,8 +56,10 @@ extension RaftNode {
 
   // MARK: Campaigning
 
-  /// Starts an election, unless this member is already the leader or is not eligible. No election starts while a
-  /// membership change is unapplied either, because the member would count votes against an outdated set of voters.
+  /// Starts an election, unless this member is the leader or may not become the leader.
+  ///
+  /// It also does nothing while a membership change is unapplied, because the votes would be counted against an
+  /// outdated set of voters.
   mutating func startElectionIfAllowed(isLeadershipTransfer isTransfer: Bool, rng: inout SeededRNG) {
     if role == .leader || !isPromotable || log.hasUnappliedChange { return }
     becomeCandidate(rng: &rng)

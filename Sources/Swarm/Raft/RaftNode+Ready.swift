@@ -81,10 +81,10 @@ extension RaftNode {
     startElectionIfOnlyMember(rng: &rng)
   }
 
-  /// Starts an election immediately if this member starts or restarts as the cluster's only member.
+  /// Starts an election immediately if this member is the cluster's only member when it starts or restarts.
   ///
-  /// As in swarmkit, the check is made once, after the first `RaftReady` that lists any member. If a membership change
-  /// is still unapplied at that point, the member waits for its election timeout instead.
+  /// As in swarmkit, this is checked only once, as soon as the member list is not empty after a `RaftReady`. If a
+  /// membership change is still unapplied then, the member waits for its election timeout instead.
   private mutating func startElectionIfOnlyMember(rng: inout SeededRNG) {
     if !campaignsIfAlone || membership.members.isEmpty { return }
     campaignsIfAlone = false
@@ -131,10 +131,10 @@ extension RaftNode {
     interval > 0 && log.applied - min(log.applied, log.snapshot?.index ?? 0) >= interval
   }
 
-  /// Returns a snapshot of `payload`, the state machine's data at the last applied index. Returns nil if no entry has
-  /// been applied yet.
+  /// Wraps `payload` in a snapshot at the last applied index. `payload` is the state machine's data at that index.
+  /// Returns nil if no entry has been applied yet.
   ///
-  /// The node is not changed. The caller persists the snapshot and then calls `compactLogIfSnapshotIsNewer(to:)`.
+  /// This does not change the node. The caller persists the snapshot and then calls `compactLogIfSnapshotIsNewer(to:)`.
   public func makeSnapshot(_ payload: Shared<Payload>?, size: Int) -> RaftSnapshot<Payload>? {
     guard log.applied > 0, let term = log.term(at: log.applied) else { return nil }
     return RaftSnapshot(

@@ -7,7 +7,8 @@ import SimBase
 extension RaftNode {
   // MARK: Proposing
 
-  /// Appends an entry to the leader's log and returns its index. It counts towards the quorum once it is persisted.
+  /// Appends an entry to the leader's log and returns its index. The leader's own copy counts towards the quorum only
+  /// once it is persisted.
   @discardableResult
   mutating func appendEntry(kind: RaftEntryKind, payload: Shared<Payload>?, size: Int) -> UInt64 {
     let entry = RaftEntry(term: term, index: log.lastIndex + 1, kind: kind, size: size, payload: payload)

@@ -14,7 +14,7 @@ extension RaftNode {
   /// Whether this member is the leader and may make proposals.
   ///
   /// A new leader must first apply all entries that were in its log when it was elected. The value becomes true when
-  /// the caller acknowledges the last of them. It becomes false with the `RaftReady` that reports the loss of
+  /// the caller calls `advance` after applying them. It becomes false when a `RaftReady` reports the loss of
   /// leadership. It is also false during a leadership transfer, and after this member has been removed.
   ///
   /// Source: moby/swarmkit `manager/state/raft/raft.go` (`signalledLeadership`, `caughtUp`).
@@ -76,7 +76,7 @@ public enum RaftMessageHandlingDecision: Hashable, Sendable {
   case misaddressed
   /// Drop the message, because it is a vote request from a non-member.
   case unknownCandidate
-  /// Process the vote request only if the candidate is reachable, because voting for an unreachable candidate would
-  /// prolong the election.
+  /// Check that the candidate is reachable, and process its vote request only if so. A vote for an unreachable
+  /// candidate would prolong the election.
   case checkCandidateFirst
 }

@@ -42,7 +42,8 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   var peers: [VotingPeer] = []
   /// The responses to this candidate's vote request. Only each voter's first response counts.
   var votes: [(voter: RaftID, isGranted: Bool)] = []
-  /// The ticks since the last leader message or granted vote; for a leader, since its last quorum check.
+  /// For a follower or candidate, the number of ticks since it last heard from a leader or granted a vote. For a
+  /// leader, the number of ticks since its last quorum check.
   var electionElapsedTicks = 0
   var heartbeatElapsedTicks = 0
   var electionTimeoutTicks = 0
@@ -53,14 +54,15 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   var membership: RaftMembership<Payload>
   var ticksWithoutLeader = 0
   var nextTick: Instant
-  /// Whether to start an election immediately if this turns out to be the only member.
+  /// Whether this member starts an election immediately once it finds that it is the cluster's only member.
   var campaignsIfAlone = false
 
   // What the next `RaftReady` is made of.
   var messages: [RaftMessage<Payload>] = []
   /// Votes and acknowledgements for other members, which may be sent only after the state is persisted.
   var messagesAfterPersist: [RaftMessage<Payload>] = []
-  /// This member's votes and acknowledgements for itself, which count only after the state is persisted.
+  /// The votes and append acknowledgements that this member gives to itself. They count only after its state is
+  /// persisted.
   var selfAcknowledgements: [OwnVoteOrAppendAck] = []
   var savedHardState = RaftHardState()
   var reportedSoftState = RaftSoftState(role: .follower, leader: nil)
@@ -79,8 +81,8 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     let index: UInt64?
   }
 
-  /// The parts of a `RaftReady` that the node remembers after the caller has taken it, until the caller calls
-  /// `advance`.
+  /// The parts of a `RaftReady` that the node keeps while the caller processes it. The node needs them when the caller
+  /// calls `advance`.
   struct UnacknowledgedReadyBatch: Sendable {
     let ownPromises: [OwnVoteOrAppendAck]
     let lastIndex: UInt64
@@ -88,12 +90,12 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     let committed: [RaftEntry<Payload>]
   }
 
-  /// Restarts a member from its persisted state. It waits for its election timeout before it campaigns, unless it is
-  /// the only member.
+  /// Restarts a member from its persisted state. Unless it is the only member, it waits for its election timeout before
+  /// it starts an election.
   ///
-  /// `rejoined` is the member list that the member received if it joined the cluster again. This matters if it crashed
-  /// after being added but before the leader's first message. Such a member knows no peers, so it cannot vote until the
-  /// leader contacts it or it joins again.
+  /// `rejoined` is the member list from a repeated join request, if there was one. A member needs that list if it
+  /// crashed after it was added but before it heard from the leader. Such a member knows no peers. It cannot vote until
+  /// the leader contacts it or it joins again.
   public init(
     restarting durable: RaftPersistedState<Payload>, rejoined: [RaftMember<Payload>]? = nil,
     config: RaftConfig = RaftConfig(), at now: Instant, rng: inout SeededRNG
@@ -244,8 +246,9 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   private var isInLease: Bool { leader != nil && electionElapsedTicks < config.electionTicks }
 
   /// Replies to an append or heartbeat from an earlier term, so that the old leader learns the current term and steps
-  /// down. Vote requests would not tell it, because CheckQuorum makes it ignore them. Other messages from earlier terms
-  /// are dropped.
+  /// down. Other messages from earlier terms are dropped.
+  ///
+  /// The old leader cannot learn the term from vote requests, because it ignores them under CheckQuorum.
   private mutating func replyToStaleLeader(_ message: RaftMessage<Payload>) {
     switch message.kind {
     case .append, .heartbeat: enqueueMessage(.appendReply(index: 0), to: message.from)

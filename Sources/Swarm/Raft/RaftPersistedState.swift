@@ -29,8 +29,8 @@ public enum RaftWALRecord<Payload: Sendable>: Sendable {
   case hardState(RaftHardState)
   /// A log entry, which replaces the entry at its index and discards all later entries.
   case entry(RaftEntry<Payload>)
-  /// A snapshot of the state machine, which replaces the entries up to its index. Later entries are kept only if the
-  /// log agrees with the snapshot.
+  /// A snapshot of the state machine, which replaces the log entries up to its index. Later entries are kept only if
+  /// the log's entry at that index has the snapshot's term.
   case snapshot(RaftSnapshot<Payload>)
   /// Discards all log entries after this index.
   case truncation(after: UInt64)

@@ -103,8 +103,8 @@ public struct RaftProgress: Hashable, Sendable {
     inflight.removeFirst(inflight.firstIndex { $0 > index } ?? inflight.count)
   }
 
-  /// Handles a follower's rejection of the append at `index`, by moving the next index to send back to at most `hint +
-  /// 1`. Returns false if the rejection is outdated.
+  /// Handles a follower's rejection of the append at `index`. The next append then starts no later than `hint + 1`.
+  /// Returns false if the rejection is outdated.
   mutating func recordRejectionUnlessStale(at index: UInt64, hint: UInt64) -> Bool {
     if state == .replicate {
       if index <= match { return false }

@@ -14,7 +14,8 @@ public struct RaftReady<Payload: Sendable>: Sendable {
   public let snapshot: RaftSnapshot<Payload>?
   /// The term, vote and commit index, if they changed. The caller persists them after `snapshot`.
   public let hardState: RaftHardState?
-  /// The entries to persist after `hardState`. They replace any existing entries from their first index on.
+  /// The log entries to persist after `hardState`. They replace every stored entry at or after the index of the first
+  /// one.
   public let entries: [RaftEntry<Payload>]
   /// Whether the caller must wait for the disk sync. A changed commit index alone does not require a sync.
   public let mustSync: Bool
@@ -31,9 +32,10 @@ public struct RaftReady<Payload: Sendable>: Sendable {
   /// Whether the committed entries remove this follower's current leader from the cluster.
   ///
   /// Swarmkit then asks the follower to start an election at once. Raft refuses, because the membership change is not
-  /// applied yet, so the followers wait for their election timeouts. An election would start if it were requested after
-  /// the change is applied. Even then, the other members would ignore its vote requests until their leader leases
-  /// expire.
+  /// applied yet. The followers therefore wait for their election timeouts.
+  ///
+  /// Asking after the change is applied would start an election. But the other members would ignore the vote requests
+  /// until their leader leases expire.
   public let removesLeader: Bool
   /// Whether the committed entries remove this member itself. The caller must then stop it and erase its Raft data.
   public let removesSelf: Bool

@@ -27,7 +27,7 @@ public enum RaftWAL {
     case notAWAL
     /// The record at this byte offset fails its integrity check.
     case corrupt(offset: Int)
-    /// The record at this byte cannot follow the ones before it.
+    /// The record at this byte offset is not a valid successor of the earlier records.
     case outOfOrder(offset: Int)
   }
 

@@ -2,9 +2,10 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// The objects that the first leader of a new swarm creates: the cluster, the predefined networks and its own node.
+/// The objects that the first leader of a new swarm creates: the cluster, the predefined networks and the leader's own
+/// node.
 ///
-/// On a swarm that exists already it writes nothing. Source: moby/swarmkit `manager/manager.go` (`becomeLeader`).
+/// A leader of an existing swarm creates none of them. Source: moby/swarmkit `manager/manager.go` (`becomeLeader`).
 public struct InitialSwarmObjects: Sendable {
   /// The cluster object that `swarm init` requested; nil on a manager that joined an existing swarm.
   public var cluster: Cluster?

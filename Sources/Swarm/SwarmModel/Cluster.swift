@@ -38,7 +38,8 @@ public struct RootCA: Sendable, Equatable, Archivable {
   }
 }
 
-/// The user's settings for the cluster. Zero and nil are distinguished as in the Engine API.
+/// The user's settings for the cluster. A field is optional where the Engine API distinguishes an absent value from
+/// zero.
 ///
 /// Source: moby/swarmkit `api/specs.proto` (`ClusterSpec`).
 public struct ClusterSpec: Sendable, Equatable, Archivable {

@@ -62,7 +62,7 @@ public struct AssignmentsMessage: Sendable {
   public var isComplete: Bool
   /// The changes: secrets, then configs, then tasks, each in ID order.
   public var changes: [AssignmentChange]
-  /// The sequence number of the message that this message builds on.
+  /// The sequence number of the earlier message to which these changes apply.
   public var appliesTo: UInt64
   /// This message's sequence number.
   public var resultsIn: UInt64

@@ -45,9 +45,10 @@ public struct ConfigReference: Sendable, Equatable, Archivable {
   public var configID = ""
   /// The config's name, which must match the ID.
   public var configName = ""
-  /// The file in which the config is mounted; nil for a runtime target.
+  /// The file at which the config is mounted; nil if the container runtime uses the config as a credential spec
+  /// instead.
   public var file: SecretOrConfigFileTarget?
-  /// Whether the runtime uses the config (as a credential spec) instead of mounting it as a file.
+  /// Whether the container runtime uses the config as a credential spec. If so, the config is not mounted as a file.
   public var isRuntime = false
 
   public init() {}

@@ -14,9 +14,9 @@ public enum IDPhantomTypes {
   public enum Session {}
 }
 
-/// A cluster's ID; also the organisation in its certificates.
+/// A cluster's ID, which is also the organisation (O) in the cluster's certificates.
 public typealias ClusterID = ID<IDPhantomTypes.Cluster>
-/// A node's ID; also the common name in its certificate.
+/// A node's ID, which is also the common name (CN) in the node's certificate.
 public typealias NodeID = ID<IDPhantomTypes.Node>
 /// A service's ID.
 public typealias ServiceID = ID<IDPhantomTypes.Service>
@@ -40,8 +40,8 @@ public typealias Labels = SortedMap<String, String>
 ///
 /// Source: moby/swarmkit `api/objects.proto` (`Meta`).
 public struct ObjectMeta: Sendable, Equatable, Archivable {
-  /// The object's version: the store's Raft index when the last transaction that wrote it began. An update request must
-  /// include this version, so that concurrent updates are detected.
+  /// The object's version, which is the Raft index at the start of the last transaction that wrote the object. An
+  /// update request must include this version, so that concurrent updates are detected.
   public var version: UInt64 = 0
   /// The time at which the object was created, by the leader's clock.
   public var createdAt = Instant.zero

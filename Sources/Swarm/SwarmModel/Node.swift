@@ -163,7 +163,8 @@ public struct Node: StoreObject {
   /// The node's status, as the dispatcher determines it.
   public var status = NodeStatus()
   public var certificate = NodeCertificate()
-  /// The node's current role, which the role manager moves towards the desired role.
+  /// The node's current role. After a promotion or demotion, the role manager changes it to the desired role in the
+  /// node's spec.
   public var role = NodeRole.worker
   /// The address of the node's load balancer on each overlay network.
   public var attachments: [NetworkAttachment] = []

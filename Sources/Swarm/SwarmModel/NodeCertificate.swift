@@ -50,7 +50,7 @@ public enum CertificateIssuanceState: UInt8, Sendable {
 public struct NodeCertificate: Sendable, Equatable, Archivable {
   /// The role that the certificate grants.
   public var role = NodeRole.worker
-  /// The certificate signing request. A node accepts only a certificate for its own request.
+  /// The node's certificate signing request (CSR). A node accepts a certificate only if it was issued for this request.
   public var csr: [UInt8] = []
   public var state = CertificateIssuanceState.unknown
   /// The reason why the request failed.

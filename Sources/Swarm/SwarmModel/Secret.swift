@@ -10,7 +10,7 @@ public struct Secret: StoreObject {
   public var data: [UInt8] = []
   /// The template engine that expands the data; nil for none.
   public var templating: DriverSpec?
-  /// The plugin that holds the data; nil for the swarm itself.
+  /// The plugin that stores the secret's data; nil if the swarm stores it.
   public var driver: DriverSpec?
   /// Whether the swarm created the secret itself and hides it from lists.
   public var isInternal = false

@@ -123,7 +123,7 @@ public struct Service: StoreObject {
   public var meta = ObjectMeta()
   /// The service's spec, which is shared with every task created from it.
   public var spec = Shared(ServiceSpec())
-  /// The version of the service's current spec, copied from the version number in the last update request. It is 0 if
+  /// The version of the service's current spec. It is the object version that the last update request carried, or 0 if
   /// the service was never updated.
   public var specVersion: UInt64 = 0
   /// The previous spec, for a rollback.

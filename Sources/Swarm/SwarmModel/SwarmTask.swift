@@ -89,7 +89,8 @@ public struct SwarmTask: StoreObject {
   public var assignedGenericResources: [GenericResource] = []
   /// The job iteration that the task belongs to; nil if it is not part of a job.
   public var jobIteration: UInt64?
-  /// The task spec of a standalone container's network attachment, which has no service spec; nil for other tasks.
+  /// The task's spec if the task attaches a standalone container to a network; nil otherwise. Such a task has no
+  /// service to take a spec from.
   public var attachmentSpec: Shared<TaskSpec>?
 
   /// The empty spec that all default-initialized tasks share.
@@ -102,8 +103,8 @@ public struct SwarmTask: StoreObject {
     _read { if let attachmentSpec { yield attachmentSpec.value } else { yield serviceSpec.value.task } }
   }
 
-  /// The time at which the task's status was last stored. The task reaper uses this time to find the oldest tasks, and
-  /// restart policies use it to count attempts within their window.
+  /// The time at which the task's status was last stored. The task reaper sorts tasks by this time. Restart policies
+  /// use it to decide which attempts fall within their window.
   ///
   /// Source: moby/swarmkit `manager/orchestrator/task.go` (`TaskTimestamp`).
   public var timestamp: Instant { status.appliedAt ?? status.timestamp }

@@ -117,8 +117,8 @@ public struct TaskTemplateContext: Sendable {
         on: .pointer(.structure(Self.context), makeTemplateRootValue(ofType: Self.context)), missingKeyIsError: true)
   }
 
-  /// Expands the templates in a secret's or config's data, which may also read the task's secrets, configs and
-  /// variables.
+  /// Expands the templates in a secret's or config's data. These templates may also read the task's secrets, configs
+  /// and environment variables.
   public func expand(_ data: [UInt8], functions payload: SecretTemplateFunctions) throws(TemplateError) -> [UInt8] {
     let text = String(decoding: data, as: UTF8.self)
     let template = try Template(text, name: "expansion", functions: payload)

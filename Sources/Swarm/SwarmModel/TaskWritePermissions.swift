@@ -10,7 +10,8 @@ public enum TaskWritingComponent: UInt8, Sendable, CaseIterable {
   case allocator
   /// The scheduler.
   case scheduler
-  /// The dispatcher, on an agent's behalf or when a node has been down for a day.
+  /// The dispatcher, which writes the statuses that agents report, and orphans the tasks of a node that has been down
+  /// for a day.
   case dispatcher
   /// The constraint enforcer.
   case enforcer

@@ -128,7 +128,7 @@ public struct Store: Sendable {
     }
   }
 
-  /// All objects, as the changes that would create them. A snapshot consists of these.
+  /// The store's contents as a list of changes, one to create each object. Snapshots hold the store in this form.
   public var contents: [StoreChange] {
     var changes: [StoreChange] = []
     if let cluster { changes.append(.putCluster(cluster)) }

@@ -120,7 +120,8 @@ public enum StoreChange: Sendable, Archivable {
   }
 }
 
-/// A committed change as watchers see it: the object before and after. A creation has no `old`, a removal no `new`.
+/// A committed change of a store object, with the object before and after the change. `old` is nil for a creation, and
+/// `new` is nil for a removal.
 public enum StoreEvent: Sendable {
   /// The cluster object changed.
   case cluster(old: Shared<Cluster>?, new: Shared<Cluster>?)

@@ -3,13 +3,13 @@ import SwarmModel
 
 /// A set of writes that are proposed together. Reads see the transaction's own writes.
 ///
-/// A transaction works on a copy of the store. Its writes are invisible elsewhere until the entry that carries them is
-/// applied; then every manager applies the same changes. All objects written get the same version: the commit index at
-/// its start.
+/// A transaction works on a copy of the store. Its writes take effect on each manager when that manager applies the
+/// Raft entry that carries them. All written objects get the same version, which is the commit index at the start of
+/// the transaction.
 ///
 /// Source: moby/swarmkit `manager/state/store/memory.go`.
 public struct Transaction: Sendable {
-  /// The store with this transaction's writes.
+  /// The store as it would be after this transaction's writes so far.
   public private(set) var store: Store
   /// The writes so far, in order.
   public private(set) var changes: [StoreChange] = []

@@ -121,10 +121,11 @@ extension Agent {
     return result
   }
 
-  /// Returns a task's secrets and configs as files for its container; they never reach the node's disk. A missing one
-  /// (after a rollback to a spec whose secret was removed, say) is detected only here, when the container starts.
+  /// Returns a task's secrets and configs as files for its container. The files are never written to the node's disk.
   ///
-  /// Their templates can see the task but not the node, because Docker passes them no node description.
+  /// A missing secret or config is detected only here, when the container starts. This can happen after a rollback to a
+  /// spec whose secret was removed. Templates in the files can read the task's fields but not the node's, because
+  /// Docker passes them no node description.
   ///
   /// Source: moby/moby `daemon/container_operations_unix.go` (`setupSecretDir`), `daemon/cluster/convert/container.go`,
   /// `daemon/cluster/executor/container/executor.go` (`Controller`); moby/swarmkit `template/getter.go`, `expand.go`.
@@ -222,8 +223,8 @@ extension Agent {
 }
 
 extension SecretOrConfigFile {
-  /// Creates the file that holds a secret or config in a container. A relative target path is resolved below `folder`,
-  /// and the file's owner and mode are taken from `permissionsTarget`.
+  /// Creates the file that holds a secret or config in a container. A relative target path is resolved against
+  /// `folder`. The file's owner and mode come from `permissionsTarget`.
   init(
     target: SecretOrConfigFileTarget, in folder: String, contents bytes: [UInt8],
     ownerAndModeFrom permissionsTarget: SecretOrConfigFileTarget

@@ -44,7 +44,7 @@ extension Agent {
     }
   }
 
-  /// Marks a task as REJECTED (before the start) or FAILED (after it), and keeps its status message.
+  /// Marks a task as REJECTED if it has not started, or as FAILED if it has. The task's status message is kept.
   mutating func failTask(
     _ id: TaskID, error: String, at now: Instant, engine: Engine, into out: inout Outbox<AgentAction>
   ) {

@@ -34,7 +34,7 @@ public struct Agent: Sendable {
   static let gossipDelay = Duration.seconds(2)
   static let networkTimeout = Duration.seconds(30)
   static let networkPoll = Duration.milliseconds(100)
-  /// The delay before a task's next lifecycle step, after a new desired state interrupted the previous step. Source:
+  /// How long the agent waits before it resumes a task whose step was interrupted by a new desired state. Source:
   /// moby/swarmkit `agent/task.go`.
   static let retryDelay = Duration.seconds(1)
 
@@ -123,7 +123,7 @@ public struct Agent: Sendable {
     session.handleDispatcherReply(to: callKind, reply: reply, at: now, rng: &rng, into: &actions)
   }
 
-  /// Performs the session's actions that resulted from a dispatcher's reply.
+  /// Performs the actions that the session requested while it handled a reply from the dispatcher.
   public mutating func performSessionActions(
     _ actions: inout Outbox<AgentSession.Action>, at now: Instant, engine: inout Engine,
     into out: inout Outbox<AgentAction>
@@ -197,7 +197,8 @@ public struct Agent: Sendable {
     }
   }
 
-  /// Runs the session's backoff, timeout or heartbeat if its deadline has passed.
+  /// Performs the session's next timed action if it is due: reconnecting after a backoff, timing out a call, or sending
+  /// a heartbeat.
   public mutating func handleSessionDeadline(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentAction>)
   {
     if let due = session.nextDeadline, due <= now {

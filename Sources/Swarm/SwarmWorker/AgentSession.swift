@@ -67,7 +67,7 @@ public struct AgentSession: Sendable {
   private var phase = SessionPhase.idle
   private var session: SessionID?
   public private(set) var backoff = Duration.zero
-  /// The end of the backoff, or the timeout for connecting or registering.
+  /// The time at which the current backoff ends, or at which the current attempt to connect or register times out.
   private var phaseDeadline: Instant?
   private var nextHeartbeat: Instant?
   private var heartbeatTimeout: Instant?

@@ -45,8 +45,8 @@ extension Allocator {
     unallocatedNetworks[network.id] = nil
   }
 
-  /// Retries the next network after `id` whose allocation failed. The other failed networks are queued to be retried
-  /// afterwards.
+  /// Retries the allocation of one failed network: the first whose ID is greater than `id`. The remaining failed
+  /// networks are queued to be retried afterwards.
   mutating func retryFailedNetworkAllocations(after id: NetworkID?, in tx: inout Transaction) {
     for (candidate, _) in unallocatedNetworks.entries(from: id ?? NetworkID(raw: 0)) where candidate != id {
       if !networks.isAllocated(candidate) { tryAllocateNetwork(candidate, in: &tx) }

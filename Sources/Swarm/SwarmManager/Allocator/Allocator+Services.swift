@@ -38,8 +38,8 @@ extension Allocator {
     allocateService(service, existingOnly: existingOnly, in: &tx)
   }
 
-  /// Frees a removed service's ports and virtual IPs. A service that this leader never restored is skipped, because
-  /// the values in its endpoint may belong to another service by now.
+  /// Frees a removed service's ports and virtual IPs. It does nothing if this leader never reserved them, because they
+  /// may belong to another service by now.
   mutating func handleServiceRemoved(_ service: Service) {
     unallocatedServices[service.id] = nil
     somethingWasFreed = true
@@ -49,8 +49,8 @@ extension Allocator {
     ports.releasePorts(of: &service)
   }
 
-  /// Retries the next service after `id` whose allocation failed. The other failed services are queued to be retried
-  /// afterwards.
+  /// Retries the allocation of one failed service: the first whose ID is greater than `id`. The remaining failed
+  /// services are queued to be retried afterwards.
   mutating func retryFailedServiceAllocations(after id: ServiceID?, in tx: inout Transaction) {
     for (candidate, failed) in unallocatedServices.entries(from: id ?? ServiceID(raw: 0)) where candidate != id {
       if !isAllocated(failed.service) { allocateService(failed.service, existingOnly: false, in: &tx) }

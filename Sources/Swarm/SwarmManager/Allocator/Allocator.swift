@@ -73,7 +73,8 @@ public struct Allocator: LeaderComponent {
     case settle(retried: Bool)
   }
 
-  /// The first allocation failures since the last `takeAllocationFailures()`, for the manager's log.
+  /// The allocation failures since the last call of `takeAllocationFailures()`, for the manager to log. Only the first
+  /// 20 are kept.
   var failures: [LoggedError] = []
   var networks = NetworkAllocator(pools: DefaultAddressPool.swarm)
   var ports = PortAllocator()
@@ -85,16 +86,17 @@ public struct Allocator: LeaderComponent {
   /// The tasks whose allocation failed earlier and will be retried.
   var unallocated = TaskAllocationQueue()
   var unallocatedNetworks = SortedMap<NetworkID, AllocationError>()
-  /// The services whose allocation failed, with their errors. Each is a copy from after the failed attempt, which may
-  /// have released some of the service's ports or addresses.
+  /// The services whose allocation failed, with their errors. Each service is stored as the failed attempt left it,
+  /// because that attempt may have released some of its ports or addresses.
   var unallocatedServices = SortedMap<ServiceID, (service: Service, reason: AllocationError)>()
   var lastRetry = Instant.zero
   var somethingWasFreed = false
 
   /// How many live tasks a node has on each overlay network.
   private var taskCountsByNodeAndNetwork = SortedMap<NodeNetworkIDPair, Int>()
-  /// The nodes whose network addresses may be missing or no longer needed. Such a node is checked again as soon as any
-  /// of its tasks changes. Any other node is checked only when it changes itself or needs different networks.
+  /// The nodes that may lack a network address, or hold one that they no longer need. Any change of a task on such a
+  /// node triggers a check of its addresses. Other nodes are checked only when the node changes or needs different
+  /// networks.
   var nodesToCheck = SortedMap<NodeID, SetMembershipMarker>()
   private var queue: [AllocationWork] = []
   private var queueHead = 0
@@ -268,7 +270,8 @@ public struct Allocator: LeaderComponent {
     for (id, _) in store.nodes { nodesToCheck[id] = SetMembershipMarker() }
   }
 
-  /// Returns whether a node has an address on exactly the networks that its known tasks require.
+  /// Returns whether a node has an allocated address on the ingress network and on each overlay network of its tasks,
+  /// and on no other network.
   func hasRequiredAddresses(_ node: Node) -> Bool {
     var wanted: [NetworkID] = []
     for (key, _) in taskCountsByNodeAndNetwork.entries(from: NodeNetworkIDPair(node.id, NetworkID(raw: 0))) {

@@ -187,11 +187,11 @@ struct NetworkAllocator: Sendable {
     service.endpoint = endpoint
   }
 
-  /// Reserves a service's existing virtual IPs if it has only some of those that it needs. Returns whether that was the
-  /// case.
+  /// Reserves the virtual IPs that a service already has, if the service still needs more. Returns false, and does
+  /// nothing, if none is missing.
   ///
-  /// A new leader does not allocate the missing addresses yet. They could collide with those of a service that it has
-  /// not restored.
+  /// A new leader calls this while it restores allocations. It does not allocate the missing addresses yet, because
+  /// they could belong to a service that is restored later.
   mutating func tryRestorePartialVirtualIPs(of service: Service) -> Bool {
     let held = service.endpoint?.virtualIPs ?? []
     let spec = service.spec.value
@@ -342,8 +342,8 @@ struct NetworkAllocator: Sendable {
     return nil
   }
 
-  /// Frees an address if it was reserved for a task, service or node. The gateway's address is never freed, even if one
-  /// of them requested it by mistake.
+  /// Frees an address that was reserved for a task, service or node. The gateway's address is never freed, even if a
+  /// task, service or node requested it by mistake.
   private mutating func releaseAddress(_ interface: IPv4AddressWithPrefix, on network: NetworkID) {
     // The entry must not be held while it changes: a second reference would copy its table.
     guard let index = entries.update(network, { $0.endpoints.removeValue(interface.key) }) ?? nil else { return }
@@ -351,7 +351,7 @@ struct NetworkAllocator: Sendable {
   }
 }
 
-/// A placeholder value with no content, for using a `SortedMap` as a set of its keys.
+/// An empty value, stored in a `SortedMap` that is used only as a set of keys.
 struct SetMembershipMarker: Sendable, Equatable {}
 
 /// A pair of a node ID and a network ID, used as a dictionary key.

@@ -121,8 +121,8 @@ private struct AllocatedPortSet {
     }
   }
 
-  /// Removes and returns the allocated port that matches `request`. A request with a published port number matches only
-  /// that number. For any other request, the match with the lowest number is chosen.
+  /// Removes and returns the allocated port that matches `request`. If the request has a published port number, only
+  /// that number matches. Otherwise the matching port with the lowest number is chosen.
   mutating func removePort(matching request: PortConfig) -> PortConfig? {
     let ports = portsByTarget[request.targetPort] ?? []
     let fits = ports.indices.filter { index in

@@ -20,7 +20,8 @@ public enum CAReply: Sendable {
   case root(RootCA)
   /// The CA has stored the certificate request under this node ID. The certificate may not be signed yet.
   case issued(NodeID)
-  /// The finished certificate request, with the trust root and the issuer.
+  /// The result of a finished certificate request, with the root certificate to trust and the CA that issued the
+  /// certificate.
   case status(NodeCertificate, NodeTLSInfo)
   /// The request was rejected.
   case refused(ControlError)
@@ -57,12 +58,12 @@ public struct CAServer: LeaderComponent {
 
   private var requests: [IssueCertificateRequest] = []
   private var answered: [(ref: ManagerCallID, node: NodeID)] = []
-  /// The certificate requests being signed, each with the time at which signing completes, earliest first. If a node
-  /// object changes during signing, its request is signed again.
+  /// The certificate requests that are being signed, with their completion times, earliest first. If a node changes in
+  /// the store while its request is being signed, the request is signed again.
   private var signing: [(node: NodeID, done: Instant)] = []
   private var waiting: [(ref: ManagerCallID, node: NodeID)] = []
-  /// Whether the oldest certificate request in progress is ready to be issued, because its simulated signing delay has
-  /// passed.
+  /// Whether the simulated signing delay of the oldest certificate request has passed, so that its certificate can be
+  /// issued.
   private var hasSigned = false
   /// The nodes whose certificate requests stay pending because only an external CA may sign them.
   private var unsigned = SortedMap<NodeID, Bool>()
@@ -225,8 +226,8 @@ public struct CAServer: LeaderComponent {
     }
   }
 
-  /// Tells each node whose certificate request was just committed that the request is stored. The node can then ask for
-  /// the request's status.
+  /// Replies to each node whose certificate request has just been committed to the store. The node can then ask for the
+  /// request's status.
   public mutating func didCommitWrite(in store: Store, at now: Instant) {
     for call in answered { replies.append((call.ref, .issued(call.node))) }
     answered = []
@@ -296,7 +297,7 @@ extension Certificate {
 }
 
 extension Cluster {
-  /// Whether an external CA is configured for the current signing root.
+  /// Whether an external CA is configured for the root CA that currently signs certificates.
   fileprivate var hasExternalSigner: Bool {
     spec.externalCACerts.contains { given in
       (given.isEmpty ? rootCA.certificate : PEM.normalized(given)) == signingCA.certificate

@@ -12,7 +12,8 @@ struct ParsedCACertificate {
   let publicKeyInfo: [UInt8]
   let notAfter: Timestamp
   let mayIssue: Bool
-  /// The signed fields, in order: version, serial number, algorithm, issuer, validity, subject, key, extensions.
+  /// The certificate's fields that its signature covers, in order: version, serial number, algorithm, issuer, validity,
+  /// subject, public key and extensions.
   private let signed: [[UInt8]]
 
   /// Parses a DER certificate; fails unless it is a valid X.509 version 3 certificate.
@@ -40,7 +41,8 @@ struct ParsedCACertificate {
     return found
   }
 
-  /// The name of the signature's algorithm, if it is not ECDSA or RSA with SHA-2.
+  /// The name of the certificate's signature algorithm if the swarm does not support it; otherwise nil. The supported
+  /// algorithms are ECDSA and RSA, each with SHA-2.
   ///
   /// Source: moby/swarmkit `ca/certificates.go` (`validateSignatureAlgorithm`).
   var unsupportedAlgorithm: String? {

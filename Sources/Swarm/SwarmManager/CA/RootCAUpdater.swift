@@ -3,14 +3,14 @@ import EngineTypes
 import SimBase
 import SwarmModel
 
-/// Applies a cluster spec update to the root CA: keeps it, replaces its key, or starts a root rotation.
+/// Applies a cluster spec update to the root CA: keeps the CA, replaces its key, or starts a root rotation.
 ///
-/// A rotation begins when `forceRotate` has changed, or when a certificate is given that is not the root's. The next
-/// root signs from then on, with a certificate that the current root has signed too, so that nodes can change over one
-/// by one. A later request replaces a rotation in progress; giving the current root's own certificate cancels it.
+/// A rotation begins when `forceRotate` changes, or when the spec gives a different root certificate. From then on, the
+/// new root signs node certificates. The current root cross-signs the new root, so that nodes can switch one by one. A
+/// later request replaces a rotation in progress. A request with the current root's certificate cancels the rotation.
 ///
-/// **Differs from Docker:** there is no external authority that could be reached, so a certificate without its key is
-/// refused as if none answered.
+/// **Differs from Docker:** external CAs are never reachable, so a certificate without its key is refused as if no
+/// external CA had answered.
 ///
 /// Source: moby/swarmkit `manager/controlapi/ca_rotation.go`.
 enum RootCAUpdater {
@@ -102,7 +102,8 @@ extension ControlError {
   /// The current root CA cannot cross-sign the new root certificate.
   static let notCrossSigned = ControlError(
     .internal, "unable to generate a cross-signed certificate for root rotation")
-  /// Returns the error for a root certificate that has no key and no reachable external CA to sign with it.
+  /// Returns the error for a root certificate that was given without its key, when no external CA for that certificate
+  /// is reachable.
   static func noReachableExternalCA(certificateName: String) -> ControlError {
     invalidArgumentError(
       "there must be at least one valid, reachable external CA corresponding to the \(certificateName) CA certificate")

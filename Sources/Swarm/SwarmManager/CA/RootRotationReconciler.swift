@@ -12,7 +12,7 @@ struct RootRotationReconciler: Sendable {
   static let interval = Duration.seconds(3)
   static let batchSize = 30
 
-  /// The CA that must have issued every node's certificate for the rotation to finish.
+  /// The new root CA. The rotation finishes once every node has a certificate that this CA issued.
   private var issuer: RootCA?
   private var unconverged = SortedMap<NodeID, Bool>()
   private var nextCheck: Instant?

@@ -27,8 +27,8 @@ public struct ControlAPI: LeaderComponent {
 
   /// The queued writes, oldest first.
   private var queue: [QueuedCall] = []
-  /// The response that will be sent once the write in progress is committed. There is at most one, because the store
-  /// accepts only one proposal at a time.
+  /// The response to send once the write in progress is committed. The store accepts one proposal at a time, so at most
+  /// one response is waiting.
   private var written: ControlAPICallResult?
   private var answers: [ControlAPICallResult] = []
   /// Whether `docker info` and cluster inspection show the default address pool when no pools are configured.
@@ -75,7 +75,7 @@ public struct ControlAPI: LeaderComponent {
   /// Does nothing, because every call reads the current store.
   public mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {}
 
-  /// Whether a write is queued and no other write is being committed.
+  /// Whether a write request is queued, and no earlier request is waiting for its commit.
   public var wantsToWrite: Bool { !queue.isEmpty && written == nil }
 
   /// Performs the oldest queued write request. A request that fails or changes nothing is answered immediately, and the

@@ -70,9 +70,9 @@ public enum ControlAPIRequest: Sendable {
   case getVolume(String)
   /// Lists all cluster volumes.
   case listVolumes
-  /// Changes a cluster volume's availability; nil leaves it.
+  /// Changes a cluster volume's availability. A nil availability keeps the current one.
   case updateVolume(String, version: UInt64, Availability?)
-  /// Removes a cluster volume; `force` skips its CSI plugin.
+  /// Removes a cluster volume. With `force`, the volume is removed without waiting for its CSI plugin to delete it.
   case removeVolume(String, force: Bool)
 
   /// Inspects the cluster object.
@@ -93,8 +93,10 @@ public enum ControlAPIRequest: Sendable {
 }
 
 extension ControlAPIRequest {
-  /// Returns this service create or update request with the local networks of the engine that received it. The leader
-  /// needs them to resolve network names that the swarm does not know, so call this before forwarding the request.
+  /// Returns this request with the receiving engine's local networks added, if it creates or updates a service.
+  ///
+  /// Call this before forwarding the request. The leader needs those networks to resolve names that are not swarm
+  /// networks.
   public func withLocalNetworks(_ networks: [ServiceSpecWithLocalNetworks.EngineLocalNetwork]) -> ControlAPIRequest {
     if case .createService(var submission) = self {
       submission.localNetworks = networks
@@ -141,8 +143,8 @@ public struct ServiceUpdate: Sendable, Equatable {
   public var version: UInt64
   /// The submitted service spec. It is validated even if the request is a rollback, which does not use it.
   public var submission: ServiceSpecWithLocalNetworks
-  /// The spec from which registry credentials are copied if the request has none: `spec` (or empty) for the current
-  /// spec, or `previous-spec`.
+  /// Selects the spec that supplies the registry credentials if the request has none. `spec` or an empty string selects
+  /// the current spec, and `previous-spec` selects the previous one.
   public var registryAuthFrom = ""
   /// The `rollback` parameter of the update request: `previous` to restore the previous spec, or else empty or `none`.
   public var rollback = ""
@@ -190,8 +192,8 @@ public struct ClusterSpecPatch: Sendable, Equatable {
   public var heartbeatPeriod = Duration.zero
   /// The validity period of node certificates; zero if absent.
   public var nodeCertExpiry = Duration.zero
-  /// A counter that forces a rotation of the root CA when it changes. Unlike in other fields, zero does not mean
-  /// "absent": it is stored like any other value.
+  /// A counter whose change forces a rotation of the root CA. Zero is stored like any other value, whereas in other
+  /// fields it means "absent".
   public var forceRotate: UInt64 = 0
   /// External authorities as compact JSON; empty if absent.
   public var externalCAs = ""
@@ -201,8 +203,8 @@ public struct ClusterSpecPatch: Sendable, Equatable {
   public var signingCACert = ""
   /// The PEM key for `signingCACert`; empty if absent.
   public var signingCAKey = ""
-  /// Whether managers need the unlock key after a restart. Unlike a zero value in other fields, `false` does not mean
-  /// "absent": it turns autolock off.
+  /// Whether managers need the unlock key after a restart. `false` turns autolock off, whereas a zero value in other
+  /// fields means "absent".
   public var autoLockManagers = false
 
   public init() {}
@@ -230,8 +232,8 @@ public struct ClusterSpecPatch: Sendable, Equatable {
     return spec
   }
 
-  /// The complete cluster spec that an update request with these settings would store. An update replaces the whole
-  /// spec, so absent fields become zero.
+  /// The complete cluster spec that results from these settings alone. An update request replaces the whole spec, so
+  /// absent fields become zero.
   var replacement: ClusterSpec {
     var blank = ClusterSpec()
     blank.taskHistoryRetentionLimit = 0

@@ -108,7 +108,8 @@ public struct NetworkFilter: Sendable, Equatable {
   }
 }
 
-/// The filters of a request to list secrets or configs. Any name or ID may match, and all labels must match.
+/// The filters of a request to list secrets or configs. An object must match any one of the names or IDs, and all of
+/// the labels.
 ///
 /// Source: moby/swarmkit `manager/controlapi/secret.go` (`ListSecrets`).
 public struct SecretOrConfigFilter: Sendable, Equatable {

@@ -30,10 +30,10 @@ public struct RaftMembershipView: Sendable, Equatable {
   /// Returns the Raft member on a node, or nil if the node is not a member.
   public func member(on node: NodeID) -> Member? { members.first { $0.node == node } }
 
-  /// Returns whether the remaining reachable members would still form a quorum after this node's removal.
+  /// Returns whether the other reachable members would still form a quorum after this node's removal.
   ///
-  /// The quorum is computed for a group with one member fewer. So either of two managers may be removed, but the last
-  /// manager may not.
+  /// The quorum is that of the smaller group. Either of two managers may therefore be removed, but the last manager may
+  /// not.
   public func canRemove(_ node: NodeID) -> Bool {
     let others = members.count { $0.isReachable && $0.node != node }
     return others >= (members.count - 1) / 2 + 1

@@ -91,7 +91,7 @@ enum SecretWriteHandler {
   }
 }
 
-/// The interface shared by secrets and configs, which differ only in their limits.
+/// The interface that secrets and configs share, so that the same code can create, update and remove both.
 protocol SecretOrConfig: StoreObject {
   /// The name of the object type in error messages.
   static var kindName: String { get }

@@ -114,8 +114,8 @@ enum ServiceSpecValidator {
     if health.retries < 0 { throw .healthRetriesNegative }
   }
 
-  /// Rejects a service mode with a replica, concurrency or completion count that is negative when read as a signed
-  /// integer. Such a count results from unsigned wraparound in a client.
+  /// Rejects a service mode whose replica, concurrency or completion count is negative when read as a signed integer. A
+  /// client sends such a count when a negative number wraps around.
   private static func validateMode(_ mode: ServiceMode) throws(ControlError) {
     switch mode {
     case .replicated(let replicas): if Int64(bitPattern: replicas) < 0 { throw .replicasNegative }
@@ -143,8 +143,8 @@ enum ServiceSpecValidator {
 }
 
 extension ContainerSpec {
-  /// The config that holds the Windows credential spec, or nil if there is none. It is parsed from the first field of
-  /// the JSON in `privileges`.
+  /// The ID of the config that holds the container's Windows credential spec, or nil if there is none. It is read from
+  /// the `CredentialSpec` field at the start of the `privileges` JSON.
   fileprivate var credentialSpecConfig: String? {
     let opening = "{\"CredentialSpec\":{\"Config\":\""
     guard privileges.hasPrefix(opening) else { return nil }

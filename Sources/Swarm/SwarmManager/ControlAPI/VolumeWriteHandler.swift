@@ -5,8 +5,8 @@ import SwarmStore
 
 /// Creates, updates and removes cluster volumes. Only labels and availability can be updated.
 ///
-/// A removal marks the volume for its CSI plugin to delete. The plugin must first create a volume that it has not
-/// created yet, so without a plugin the volume stays until it is removed by force.
+/// Removing a volume only marks it for deletion by its CSI plugin. The plugin must create the volume before it can
+/// delete it. Without a plugin, the volume therefore stays until it is removed by force.
 ///
 /// Source: moby/swarmkit `manager/controlapi/volume.go`, `manager/csi/manager.go` (`handleVolume`).
 enum VolumeWriteHandler {

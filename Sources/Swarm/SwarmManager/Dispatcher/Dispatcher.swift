@@ -22,7 +22,7 @@ public struct Dispatcher: LeaderComponent {
   static let periodJitter = Duration.milliseconds(500)
   static let graceMultiplier: Int64 = 3
   static let unknownGraceMultiplier: Int64 = 6
-  /// Assignment changes are sent once a node has had no further change for this long.
+  /// How long a node's assignments must stay unchanged before the dispatcher sends the pending changes to its agent.
   static let assignmentDebounce = Duration.milliseconds(100)
   static let downPeriod = Duration.hours(24)
 
@@ -243,8 +243,7 @@ public struct Dispatcher: LeaderComponent {
     }
   }
 
-  /// Sends a session message to each agent that this commit affects, either by changing its node or by storing its
-  /// registration.
+  /// Sends a session message to each agent whose node was changed, or whose registration was stored, by this commit.
   public mutating func didObserveCommit(in store: Store, at now: Instant, rng: inout SeededRNG) {
     for registration in batch.takeWrittenRegistrations() {
       sessionsToNotify[registration.node] = nil

@@ -85,8 +85,8 @@ struct NodeAssignmentTracker: Sendable {
     return AssignmentsMessage(isComplete: false, changes: changes, appliesTo: number - 1, resultsIn: number)
   }
 
-  /// Appends the changes that bring the agent's secrets and configs up to date. Those that its unfinished tasks need
-  /// are added if it lacks them. Those that it no longer needs are removed.
+  /// Appends the changes that bring the agent's secrets and configs up to date. The changes add what the agent's
+  /// unfinished tasks need, and remove what they no longer need.
   private mutating func appendSecretAndConfigChanges(in store: Store, to changes: inout [AssignmentChange]) {
     var neededSecrets = SortedMap<SecretID, Bool>()
     var neededConfigs = SortedMap<ConfigID, Bool>()

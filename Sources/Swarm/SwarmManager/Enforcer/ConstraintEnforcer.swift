@@ -108,7 +108,7 @@ private func isResourceStillAvailable(_ assignedResource: GenericResource, in re
   return false
 }
 
-/// Subtracts a task's generic resources from the node's resources, and removes those that reach zero.
+/// Subtracts a task's generic resources from the node's resources. A resource whose count reaches zero is removed.
 ///
 /// Source: moby/swarmkit `api/genericresource/helpers.go` (`ConsumeNodeResources`).
 private func subtractAssignedResources(_ assignedResources: [GenericResource], from resources: inout [GenericResource])

@@ -36,14 +36,15 @@ struct DelayedTaskStartQueue: Sendable {
 
   init() {}
 
-  /// The time at which the next delay or old-task timeout expires.
+  /// The next time at which a replacement task's start delay expires, or its wait for the old task times out.
   var nextDeadline: Instant? { deadlines.first?.instant }
   /// Whether any replacement task is ready to be started.
   var hasDue: Bool { !due.isEmpty }
   /// Returns whether this replacement task is still waiting to be started.
   func contains(_ replacement: TaskID) -> Bool { starts.contains(replacement) }
 
-  /// Delays the start of a replacement task. It also waits for `old`, unless that is nil or has already stopped.
+  /// Delays the start of a replacement task. After the delay, the replacement also waits for the task `old` to stop, if
+  /// one is given and is still running.
   mutating func addDelayedStart(
     _ replacement: TaskID, of service: ServiceID?, after delay: Duration, waitingFor old: SwarmTask?, at now: Instant
   ) {
@@ -69,7 +70,7 @@ struct DelayedTaskStartQueue: Sendable {
     if let old = start.old { stopWaiting(forOldTask: old, replacement: replacement) }
   }
 
-  /// Handles the delays and old-task timeouts that have expired.
+  /// Advances the replacement tasks whose start delay has expired, or whose wait for the old task has timed out.
   mutating func handleDeadline(at now: Instant) {
     while let replacement = deadlines.popFirst(upTo: now)?.key {
       if starts[replacement]?.isDelayOver == true {
@@ -129,9 +130,8 @@ struct DelayedTaskStartQueue: Sendable {
     due.append(replacement)
   }
 
-  /// Stops a replacement task from waiting for the task `old`.
-  ///
-  /// Invariant: a replacement is listed in `awaiting` exactly when it is waiting for an old task to stop.
+  /// Lets a replacement task stop waiting for the task `old` to shut down, and removes it from `awaiting`. That map
+  /// lists exactly the replacements that are still waiting for an old task.
   private mutating func stopWaiting(forOldTask old: TaskID, replacement: TaskID) {
     let isEmpty = awaiting.update(old) { replacements in
       replacements.removeAll { $0 == replacement }

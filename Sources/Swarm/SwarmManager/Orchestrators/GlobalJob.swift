@@ -2,11 +2,12 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Queues the task writes that reconcile a global job. They create a task of the current iteration on each candidate
-/// node that has none, restart failed tasks, remove older iterations, and stop tasks on down or drained nodes.
+/// Queues the task writes that reconcile a global job. Each candidate node without a task of the current iteration gets
+/// one. Failed tasks are restarted, tasks of older iterations are removed, and tasks on down or drained nodes are
+/// stopped.
 ///
-/// A candidate node is ready and active, and meets the placement constraints. A node that no longer meets them keeps
-/// its task here, because the constraint enforcer rejects such tasks.
+/// A candidate node is ready and active, and meets the placement constraints. If a node stops meeting them, its task is
+/// left for the constraint enforcer to reject.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/jobs/global/reconciler.go`.
 func planGlobalJob(_ service: Shared<Service>, in store: Store, into writes: inout PlannedTaskWriteQueue) {

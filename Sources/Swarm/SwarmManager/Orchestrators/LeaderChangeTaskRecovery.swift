@@ -4,10 +4,11 @@ import SwarmStore
 
 /// Repairs the task state that the previous leader left unfinished, before a new leader's orchestrator starts.
 ///
-/// Tasks whose service no longer exists are deleted. Tasks that are desired READY were waiting to start: they wait
-/// again for the rest of the restart delay, counted from their last status, but no longer for the task that they
-/// replace. The restart history is rebuilt from the remaining tasks: in each slot, every task of the newest spec
-/// version except the oldest counts as a restart.
+/// Tasks whose service no longer exists are deleted. A task that is desired READY waits for the rest of its restart
+/// delay, counted from its last status. It no longer waits for the task that it replaces.
+///
+/// The restart history is rebuilt from each slot's tasks of the newest spec version. All but the oldest of them count
+/// as restarts.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/taskinit/init.go`.
 enum LeaderChangeTaskRecovery {

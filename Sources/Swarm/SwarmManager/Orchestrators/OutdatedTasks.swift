@@ -3,10 +3,12 @@ import SwarmModel
 
 /// Returns whether a task is out of date with its service's spec and must be replaced.
 ///
-/// A task is up to date if it was created from the service's current spec version; or if only its placement differs
-/// and its node meets the new constraints; or if its task spec and endpoint spec equal the service's. Registry
-/// credentials are ignored once the image is on the node. So changing service labels, replicas or update settings
-/// replaces no task, while changing `forceUpdate` replaces all tasks.
+/// A task is up to date in three cases. It was created from the service's current spec version. Or only its placement
+/// differs, and its node meets the new constraints. Or its task spec and endpoint spec equal the service's. Registry
+/// credentials are ignored once the image is on the node.
+///
+/// Changing a service's labels, replicas or update settings therefore replaces no task. Changing `forceUpdate` replaces
+/// all tasks.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/task.go` (`IsTaskDirty`).
 func isTaskOutdated(_ task: SwarmTask, of service: Service, on node: Node?) -> Bool {

@@ -37,8 +37,10 @@ struct RestartSupervisor: Sendable {
 
   // MARK: Restarting
 
-  /// Shuts a task down and, if its restart policy allows, creates a replacement. Does nothing if the task or its
-  /// service no longer exists, if the task is already shut down, or while its own start is delayed.
+  /// Shuts a task down and, if its restart policy allows, creates a replacement.
+  ///
+  /// Does nothing if the task or its service no longer exists, or if the task is already shut down. It also does
+  /// nothing while the task's start is being delayed.
   mutating func restartTask(_ id: TaskID, in tx: inout Transaction, rng: inout SeededRNG) {
     guard !starts.contains(id), var old = tx.store.tasks[id]?.value, old.desiredState <= .complete,
       let serviceID = old.serviceID, let service = tx.store.services[serviceID]?.value
@@ -72,8 +74,8 @@ struct RestartSupervisor: Sendable {
     starts.addDelayedStart(task.id, of: task.serviceID, after: delay, waitingFor: old, at: now)
   }
 
-  /// Starts the replacement tasks whose delay has expired, until the transaction is full. Returns every task that it
-  /// took from the queue, even one that no longer had to be started.
+  /// Starts the replacement tasks whose delay has expired, until the transaction is full. Returns all tasks that were
+  /// dequeued, including those that were already started or deleted.
   mutating func startTasksWhoseDelayExpired(in tx: inout Transaction) -> [(replacement: TaskID, service: ServiceID?)] {
     var ended: [(replacement: TaskID, service: ServiceID?)] = []
     while !tx.isFull, let (replacement, service) = starts.popDueTask() {
@@ -132,9 +134,9 @@ struct RestartSupervisor: Sendable {
   /// Returns the tasks in a slot that a rolling update may replace. An empty result means that the slot no longer
   /// counts as a replica.
   ///
-  /// Normally these are the tasks that are desired to run. If there are none and the restart policy will not replace
-  /// the newest task, that task is returned, so the slot stays occupied. This exception does not apply during a
-  /// rollback, which must end with a live task in every slot.
+  /// Normally these are the tasks that are desired to run. A slot may have none because the restart policy does not
+  /// replace its newest task. That task is then returned, so that the slot stays occupied. A rollback makes no such
+  /// exception, because it must end with a live task in every slot.
   mutating func tasksEligibleForUpdate(in slot: SlotTasks, of service: Service) -> SlotTasks {
     let wanted = slot.filter { $0.value.desiredState <= .running }
     if !wanted.isEmpty || service.updateStatus?.state == .rollbackStarted { return wanted }

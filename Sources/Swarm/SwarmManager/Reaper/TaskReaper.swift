@@ -29,9 +29,10 @@ public struct TaskReaper: LeaderComponent {
   private var stopped = SortedWorkQueue<TaskID>()
   var tasksToDelete = SortedWorkQueue<TaskID>()
 
-  /// The time of the next check; nil until the next event.
+  /// The time at which the reaper next checks the queued slots and tasks. It is nil until a task event schedules a
+  /// check.
   public private(set) var nextDeadline: Instant?
-  /// Whether tasks are to be deleted.
+  /// Whether any task is waiting to be deleted.
   public var wantsToWrite: Bool { !tasksToDelete.isEmpty }
 
   public init() {}

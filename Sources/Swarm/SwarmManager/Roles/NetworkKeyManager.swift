@@ -2,8 +2,8 @@ import SimBase
 import SwarmModel
 import SwarmStore
 
-/// Rotates the overlay network's encryption keys. The first leader creates three per subsystem, and one more per
-/// subsystem follows every 12 h of uninterrupted leadership.
+/// Rotates the encryption keys of overlay networks. The first leader creates three keys for each subsystem that needs
+/// them. Each subsystem gets one more key after every 12 h without a leader change.
 ///
 /// Only the keys' logical clock is stored. The keys are derived from the cluster's secret and that clock, and the
 /// simulation never decrypts with them.

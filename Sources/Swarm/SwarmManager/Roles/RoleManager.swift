@@ -23,8 +23,8 @@ public struct RoleManager: LeaderComponent {
 
   static let reconcileInterval = Duration.seconds(5)
 
-  /// The nodes whose current role differs from their desired role. A value is true if this component has already asked,
-  /// since its last retry, to remove the node from the Raft group.
+  /// The nodes whose current role differs from their desired role. The value is true if the node's removal from the
+  /// Raft group has been requested since the last retry.
   private var pending = SortedMap<NodeID, Bool>()
   private var removed = SortedMap<NodeID, Bool>()
   private var toWrite = SortedMap<NodeID, NodeRole>()

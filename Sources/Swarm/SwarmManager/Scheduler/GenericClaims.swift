@@ -77,8 +77,8 @@ extension [GenericResource] {
     resyncResourceKinds(withAdvertised: node)
   }
 
-  /// Corrects this list of free generic resources against what the node advertises. If a kind of resource no longer
-  /// matches, its entries are replaced with the advertised ones.
+  /// Corrects this list of free generic resources against those that the node advertises. If the entries of one kind
+  /// contradict what the node advertises, they are replaced with the advertised ones.
   private mutating func resyncResourceKinds(withAdvertised advertisedResources: [GenericResource]) {
     var kept: [GenericResource] = []
     var reset: [GenericResource] = []
@@ -112,8 +112,10 @@ extension GenericResource {
     }
   }
 
-  /// Returns whether this is a named resource and the node still advertises its kind by name. Call it only after
-  /// `isConsistent(with:)` has returned false: a true result then means that only this name is gone.
+  /// Returns whether this is a named resource, and the node still advertises named resources of the same kind.
+  ///
+  /// Call this only after `isConsistent(with:)` has returned false. A true result then means that the node has dropped
+  /// just this one name.
   fileprivate func isNamedUnitMissing(from advertisedResources: [GenericResource]) -> Bool {
     guard case .named = self, !advertisedResources.isEmpty else { return false }
     return advertisedResources.allSatisfy { if case .named = $0 { true } else { false } }

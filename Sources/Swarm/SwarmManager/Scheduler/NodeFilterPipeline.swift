@@ -31,8 +31,8 @@ struct NodeFilterPipeline: Sendable {
     nodeRequirements = TaskPlacementRequirements(of: task, spec: spec)
   }
 
-  /// Returns whether a node passes all filters; if not, counts the failure for the explanation. `serviceTaskCount` is
-  /// the number of the service's active tasks on the node.
+  /// Returns whether a node passes all scheduling filters. A failure is counted for the "no suitable node" message.
+  /// `serviceTaskCount` is the number of the service's active tasks on the node.
   mutating func tryPassFilters(nodeSet nodes: SchedulerNodeSet, nodeIndex position: Int, serviceTaskCount: Int32)
     -> Bool
   {

@@ -38,7 +38,7 @@ public struct Scheduler: LeaderComponent {
   /// The scheduler's decision for one task.
   struct TaskPlacementDecision: Sendable {
     enum TaskStatusAction: Sendable {
-      /// The task is assigned to the record's node, with these generic resources.
+      /// Assigns the task to the chosen node, and gives it these generic resources.
       case assign([GenericResource])
       /// The task stays pending, with this error message.
       case explain(String)
@@ -65,7 +65,8 @@ public struct Scheduler: LeaderComponent {
   var queue = SortedMap<TaskID, Shared<SwarmTask>>()
   /// Tasks that were created with a node, such as global tasks. The scheduler has yet to check that they fit there.
   private var pendingPreassigned = SortedMap<TaskID, Shared<SwarmTask>>()
-  /// The tasks that were created with a node. Their failures do not count against that node.
+  /// The tasks that already had a node when they were created, such as global tasks. When one of them fails, the
+  /// scheduler does not count the failure against its node.
   private var preassigned = SortedMap<TaskID, SetMembershipMarker>()
 
   private var stage = SchedulingStage.idle
@@ -81,7 +82,8 @@ public struct Scheduler: LeaderComponent {
   private var hasRelevantChange = false
   private var debounceStart = Instant.zero
   private var timer: Instant?
-  /// The stream from which the order of spread branches is drawn. `start` derives it from the seed.
+  /// The random number generator that breaks ties between the label values of a spread preference. `start` derives it
+  /// from the simulation's seed.
   private var spreadRNG = SeededRNG(seed: 0, label: "spread ties")
 
   public init() {}
@@ -112,7 +114,8 @@ public struct Scheduler: LeaderComponent {
     beginSchedulingPass(in: store, at: now)
   }
 
-  /// Handles a task or node event, or defers it while a pass is being written.
+  /// Handles a change of a task or node. While a scheduling pass is writing its decisions, the event is deferred until
+  /// the pass ends.
   public mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
     switch event {
     case .task, .node: if stage == .idle { applyStoreEvent(event, at: now) } else { deferredEvents.append(event) }
@@ -167,8 +170,9 @@ public struct Scheduler: LeaderComponent {
     }
   }
 
-  /// Continues the scheduling pass once all decisions of its current stage are committed. The first stage checks tasks
-  /// that already have a node. The second stage places the queued tasks, and then the pass ends.
+  /// Continues the scheduling pass once all decisions of its current stage are committed.
+  ///
+  /// A pass has two stages. The first checks the tasks that already have a node. The second places the queued tasks.
   public mutating func didCommitWrite(in store: Store, at now: Instant) {
     if stage != .idle && written == decisions.count { finishSchedulingStage(in: store, at: now) }
   }
@@ -339,8 +343,8 @@ public struct Scheduler: LeaderComponent {
       of: task.serviceID ?? ServiceID(raw: 0), specVersion: task.specVersion ?? 0, onNodeAt: position, at: now)
   }
 
-  /// Removes a task from the scheduler's record of its node, and returns whether the task was recorded there. A task in
-  /// the scheduling queue stays queued until the next scheduling pass.
+  /// Removes a task from the tasks that the scheduler tracks for its node. Returns whether the task was tracked there.
+  /// A task that is waiting to be scheduled stays queued until the next scheduling pass.
   @discardableResult
   private mutating func removeTaskFromNodeIfPresent(_ sharedTask: Shared<SwarmTask>) -> Bool {
     removeTaskFromNodeIfPresent(sharedTask.value.id, on: sharedTask.value.nodeID)

@@ -135,8 +135,8 @@ struct SchedulerNodeSet: Sendable {
 }
 
 extension SortedMap<NodeID, Int32> {
-  /// Adds `delta` to a node's task count, and removes the node's entry if the count reaches zero. Returns true if the
-  /// map's last entry was removed.
+  /// Adds `delta` to a node's task count, and removes the node's entry if the count reaches zero. Returns true if that
+  /// left the map empty.
   fileprivate mutating func adjustTaskCountReportingIfEmpty(by delta: Int32, for node: NodeID) -> Bool {
     self[node, default: 0] += delta
     if delta < 0 && self[node] == 0 {

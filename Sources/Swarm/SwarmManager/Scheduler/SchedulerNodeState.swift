@@ -69,7 +69,7 @@ struct SchedulerNodeState: Sendable {
 struct TaskFailureHistory: Sendable {
   /// How long a failure counts against a node. Source: `monitorFailures`.
   static let window = Duration.minutes(5)
-  /// The number of recent failures at which a node is avoided. Source: `maxFailures`.
+  /// The number of recent task failures from which the scheduler prefers other nodes. Source: swarmkit's `maxFailures`.
   static let limit = 5
 
   private struct ServiceFailureTimes: Sendable {

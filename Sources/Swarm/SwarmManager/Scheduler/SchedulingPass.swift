@@ -14,8 +14,8 @@ struct SchedulingPass {
   private struct TaskGroup {
     var service: ServiceID
     var specVersion: UInt64
-    /// The indexes of this group's tasks in the scheduling pass's task list, in ascending order. Tasks are given nodes
-    /// in this order, and `placed` counts those that have one.
+    /// The indexes of this group's tasks in the scheduling pass's task list, in ascending order. The tasks are placed
+    /// in this order.
     var members: [Int] = []
     var placed = 0
   }
@@ -48,8 +48,8 @@ struct SchedulingPass {
     decisions = Array(repeating: nil, count: tasks.count)
   }
 
-  /// Places all task groups, ordered by service and spec version. Then places the tasks without a spec version, one by
-  /// one.
+  /// Places all task groups, in order of service and spec version. Tasks without a spec version belong to no group, and
+  /// are placed one by one afterwards.
   mutating func placeAllTasks() {
     for next in makeTaskGroups() {
       group = next
@@ -153,8 +153,10 @@ struct SchedulingPass {
     return placed
   }
 
-  /// Returns a subtree's branches in the order that decides ties between them, which in swarmkit is that of a Go map.
-  /// The order depends only on the seed and the next task to place, so no other decision moves it.
+  /// Returns a subtree's branches in a pseudo-random order, which breaks ties between them. Swarmkit uses the iteration
+  /// order of a Go map.
+  ///
+  /// The order depends only on the seed and on the next task to place. Other scheduling decisions do not affect it.
   private func branchesInRandomOrder(ofSubtree subtreeIndex: Int) -> [Int] {
     let branches = tree.subtrees[subtreeIndex].branches
     guard branches.count > 1, group.placed < group.members.count else { return branches.values }
@@ -215,8 +217,10 @@ struct SchedulingPass {
     return placed
   }
 
-  /// Removes the candidate nodes that no longer pass the scheduling filters. As in swarmkit, each gap is filled with
-  /// the last candidate. The order matters because it affects the rejection counts that users see.
+  /// Removes the candidate nodes that no longer pass the scheduling filters.
+  ///
+  /// As in swarmkit, the last candidate moves into the place of each removed one. The resulting order affects the
+  /// counts in the "no suitable node" message.
   private mutating func removeUnsuitableNodes(_ candidates: inout [RankedPlacementCandidate]) {
     var index = 0
     while index < candidates.count {

@@ -3,9 +3,8 @@ import SwarmModel
 
 /// A node with its rank for one group of tasks. A lower rank is better; ties go to the lower node ID.
 struct RankedPlacementCandidate: Comparable, Sendable {
-  /// The node's rank; lower is better. Three counts are packed into it. The high bits hold the recent task failures, if
-  /// there are at least five. The middle bits hold the service's tasks on the node. The low bits hold all tasks on the
-  /// node.
+  /// The node's rank; lower is better. Three counts are packed into this number. From most to least significant, they
+  /// are the recent task failures (if at least five), the service's tasks on the node, and all tasks on the node.
   var rank: UInt64
   /// The node's position in the node set.
   var position: Int32

@@ -130,8 +130,8 @@ struct RollingUpdate: Sendable {
 
   // MARK: Events
 
-  /// Handles a task that reached RUNNING or a later state. Checks whether the task counts as a failure of the update,
-  /// and continues the slot update that was waiting for it.
+  /// Handles a task that reached RUNNING or a later state. Counts the task as a failure of the update if applicable,
+  /// and continues the slot update that was waiting for the task.
   mutating func handleTaskChanged(_ task: SwarmTask, at now: Instant) {
     let state = task.status.state
     if state > .running && config.failureAction != .continue {
@@ -289,8 +289,8 @@ struct RollingUpdate: Sendable {
     }
   }
 
-  /// Returns a task in the slot that already matches the target spec. The first such task with the desired state
-  /// RUNNING is preferred. Otherwise the last one with an earlier desired state is returned.
+  /// Returns a task in the slot that already matches the target spec, if any. The first such task that is desired
+  /// RUNNING is preferred. Otherwise the result is the last such task that is still waiting to start.
   private func findUpToDateTask(in slot: SlotTasks, store: Store) -> Shared<SwarmTask>? {
     var found: Shared<SwarmTask>?
     for task in slot where task.value.desiredState <= .running {
@@ -343,7 +343,8 @@ struct RollingUpdate: Sendable {
     restarts.delayStart(of: task, after: .zero, waitingFor: old, at: tx.now)
   }
 
-  /// Sets the desired state SHUTDOWN on the tasks that were desired to run when the update began.
+  /// Sets the desired state of a slot's old tasks to SHUTDOWN. Only tasks that were desired to run when the update
+  /// began are affected.
   private func shutDownOldTasks(_ tasks: SlotTasks, in tx: inout Transaction) -> OldTaskShutdownResult {
     var (last, isTooLate): (SwarmTask?, Bool) = (nil, false)
     for task in tasks where task.value.desiredState <= .running {

@@ -4,16 +4,16 @@ import SwarmStore
 
 /// A change of a service's update status, written by a rolling update.
 ///
-/// Each write checks the current service. If it has no update status any more, it was changed meanwhile and the write
-/// is skipped.
+/// The write is skipped if the service no longer has an update status, because that means that the service was updated
+/// again meanwhile.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/update/updater.go` (`startUpdate` … `completeUpdate`).
 enum UpdateStatusChange: Sendable {
-  /// The update is under way.
+  /// Marks the service's update as in progress.
   case begin
   /// The update or rollback is paused, with this status message.
   case pause(String)
-  /// The service gets its previous spec back. If it has no previous spec, nothing is written and the update never
+  /// Restores the service's previous spec. If there is no previous spec, nothing is written and the update never
   /// completes.
   case rollBack(String)
   /// The update, or the rollback, is complete.
