@@ -28,7 +28,7 @@ public struct DockerfileInstruction: Sendable, Hashable {
     case from(image: String, stage: String?, platform: String?)
     /// `RUN`: runs a command.
     case run(Command)
-    /// `COPY`, or `ADD` if `isAddition` is set, which also downloads and unpacks.
+    /// `COPY`, or `ADD` if `isAddition` is set. `ADD` also downloads URLs and unpacks archives.
     case copy(sources: [String], target: String, from: String?, owner: String?, isAddition: Bool)
     /// `ENV`: sets environment variables.
     case env([NameValuePair])
@@ -64,7 +64,8 @@ public struct DockerfileInstruction: Sendable, Hashable {
   public let kind: Kind
   /// The instruction as written.
   public let text: String
-  /// The first BuildKit-only flag, which the classic builder rejects.
+  /// The first flag of this instruction that only BuildKit supports and the classic builder rejects; nil if there is
+  /// none.
   public private(set) var buildKitOnlyFlag: String?
   /// The Dockerfile's escape character.
   let escape: Character

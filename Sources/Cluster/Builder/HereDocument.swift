@@ -41,7 +41,7 @@ public struct HereDocument: Sendable, Hashable {
 }
 
 extension TokenizedInstruction {
-  /// The here-documents that the instruction opens, in order.
+  /// The here-documents that this instruction starts with markers such as `<<EOF`, in order.
   var announcedDocuments: [HereDocument] {
     if name == "ONBUILD" { return (try? TokenizedInstruction(rest, escape: escape))?.announcedDocuments ?? [] }
     guard ["RUN", "COPY", "ADD"].contains(name), !isList, text.includes("<<") else { return [] }

@@ -18,7 +18,8 @@ public struct ImageConfigEditor: Sendable {
   public var config: ImageConfig
   /// The image's author, from `MAINTAINER` or the base image; empty if there is none.
   public var author = ""
-  /// Whether this stage has a `CMD` of its own. An `ENTRYPOINT` clears only a `CMD` inherited from the base image.
+  /// Whether this stage has set `CMD` itself. If it has not, `ENTRYPOINT` clears the `CMD` inherited from the base
+  /// image.
   public var hasCommand = false
   /// The declared build arguments, with their values.
   public var arguments: [DockerfileInstruction.NameValuePair] = []

@@ -4,18 +4,21 @@ import SimBase
 import SwarmManager
 import SwarmModel
 
-/// Obtains a node's TLS certificate: the first with a join token, and renewals with the current certificate.
+/// Obtains a node's TLS certificate. The first request is authorised by a join token, and a renewal by the current
+/// certificate.
 ///
-/// A join first downloads the root CA, whose digest must match the token. It then submits the signing request and polls
-/// its status. Each call times out after 5 s. A failed attempt is retried after 2 s (at once for a renewal), up to five
-/// attempts in all. Status polling backs off and continues until the certificate is issued.
+/// A joining node first downloads the root CA certificate, whose digest must match the token. It then submits the
+/// signing request. It polls the request's status, with backoff, until the certificate is issued.
+///
+/// Each call times out after 5 s. There are at most five attempts. A failed join is retried after 2 s, and a failed
+/// renewal immediately.
 ///
 /// Source: moby/swarmkit `ca/certificates.go` (`GetRemoteSignedCertificate`, `DownloadRootCA`), `ca/config.go`.
 struct CertificateRequester: Sendable {
   /// The reason for requesting a certificate: joining a swarm, or renewal.
   enum Purpose: Sendable {
-    /// The certificate is requested in order to join a swarm. Without a valid join token, the node cannot verify the
-    /// root CA certificate; it continues anyway, and the CA rejects the request.
+    /// The node needs a certificate to join a swarm. If the join token is invalid, the node cannot verify the root CA
+    /// certificate. It sends its request anyway, and the CA rejects it.
     case join(JoinToken?, text: String, availability: Availability)
     case renew(NodeID)
   }
@@ -52,7 +55,7 @@ struct CertificateRequester: Sendable {
   let purpose: Purpose
   /// The private key for the requested certificate.
   private let key: [UInt8]
-  /// A stand-in for the certificate signing request: the digest of the key.
+  /// The digest of the key, which the simulation sends in place of a real certificate signing request (CSR).
   private let csr: [UInt8]
   private var phase = Phase.connecting
   private var round = 1
@@ -87,7 +90,8 @@ struct CertificateRequester: Sendable {
     }
   }
 
-  /// Reconnects or fails the current attempt after the connection to the manager has failed or closed.
+  /// Handles a connection to the manager that has failed or closed, by either reconnecting or failing the current
+  /// attempt.
   mutating func handleDisconnected(_ error: APIError, at now: Instant, into out: inout Outbox<Action>) {
     switch phase {
     case .pausing, .done: break

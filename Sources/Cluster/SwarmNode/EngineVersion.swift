@@ -14,8 +14,8 @@ public enum EngineVersion {
     drivers.count == 1 ? plugins : plugins.dropLast() + drivers.map { EnginePlugin(type: "Volume", name: $0) }
   }
 
-  /// The built-in plugins, which are all that an engine reports until others are installed. Most nodes share this
-  /// array.
+  /// The built-in plugins. An engine with no installed plugins reports exactly this list, so most nodes can use the
+  /// same array.
   public static let plugins: [EnginePlugin] =
     Engine.logDrivers.map { EnginePlugin(type: "Log", name: $0) }
     + networkDrivers.map { EnginePlugin(type: "Network", name: $0) }

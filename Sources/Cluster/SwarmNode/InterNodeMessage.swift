@@ -65,8 +65,8 @@ public enum ManagerRPCReply: Sendable {
   /// The manager refused the call, because it cannot forward it to a leader or the caller is not allowed to make it.
   case refused(ControlError)
 
-  /// Whether this is the last reply to its call. Sessions, assignments and subscriptions are streams, which only an
-  /// error ends.
+  /// Whether this is the last reply to its call. It is false for the messages of a stream, such as a session,
+  /// assignments or a log subscription, because more may follow.
   public var isLast: Bool {
     switch self {
     case .dispatcher(.session), .dispatcher(.assignments), .dispatcher(.subscription), .dispatcher(.unsubscription):

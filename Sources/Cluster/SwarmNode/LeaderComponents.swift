@@ -91,7 +91,7 @@ struct LeaderComponents: Sendable {
   }
 }
 
-/// An action applied to each leader component, whatever its type.
+/// An action that can be applied to any leader component, such as the scheduler or the allocator.
 protocol LeaderComponentVisitor {
   mutating func visit(_ component: inout some LeaderComponent, at index: Int)
 }

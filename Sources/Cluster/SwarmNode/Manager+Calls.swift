@@ -111,8 +111,8 @@ extension Manager {
 
   /// Serves a call, forwards it to the leader, queues it until there is a leader, or rejects it.
   ///
-  /// Only a new call is rejected because quorum is lost. A call that is already queued keeps waiting until its
-  /// deadline.
+  /// If the swarm has lost quorum, new calls are rejected. Calls that are already queued keep waiting until their
+  /// deadlines.
   private mutating func dispatchCall(
     _ callID: ManagerCallID, isRetry isWaiting: Bool = false, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>

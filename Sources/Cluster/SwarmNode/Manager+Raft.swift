@@ -29,18 +29,19 @@ struct RaftPeer: Sendable {
   var openConnection: ConnectionID? { isConnected ? connection : nil }
 }
 
-/// The manager's Raft integration: the ready loop, log persistence, the transport and membership changes.
+/// Connects the manager to Raft: processes Raft's output, persists the log, exchanges messages with peers and changes
+/// the membership.
 ///
 /// Source: moby/swarmkit `manager/state/raft/raft.go`, `manager/state/raft/transport`.
 extension Manager {
   static let sendTimeout = Duration.seconds(2)
   static let probeTimeout = Duration.seconds(5)
   static let heldLimit = 256
-  /// The Raft log size in bytes above which a restarting manager takes a snapshot.
+  /// A restarting manager takes a snapshot if its Raft log is larger than this many bytes.
   static let longLogBytes: Int = 64 << 10
 
-  /// Processes Raft's `Ready` batches, and lets the leader components propose writes. The loop ends when no work
-  /// remains, or when it must wait for log records to reach the disk.
+  /// Processes Raft's pending output (its `Ready` batches), and lets the leader components propose writes. Returns when
+  /// no work remains, or when log records must first be written to disk.
   mutating func processRaftReadyBatches(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
     flushLeaderComponentOutput(at: now, rng: &rng, into: &out)
     while unpersisted == nil, !isRemoved {
@@ -119,8 +120,8 @@ extension Manager {
     }
   }
 
-  /// Passes the current Raft membership to the role manager, if any of the store events changed a node. The role
-  /// manager reads the membership only after such a change.
+  /// Passes the current Raft membership to the role manager if any of `events` changed a node. The role manager reads
+  /// the membership only after a node changes, so other events need no update.
   private mutating func updateRoleManagerMembership(after events: [StoreEvent]) {
     guard events.contains(where: { if case .node = $0 { true } else { false } }) else { return }
     let view = view
@@ -133,12 +134,12 @@ extension Manager {
     store = Store(contents: changes)
   }
 
-  /// Compacts the Raft log into a snapshot. This happens at the cluster's snapshot interval, and also after the manager
-  /// restarts with a long log.
+  /// Compacts the Raft log into a snapshot if one is due. A snapshot is due at the cluster's snapshot interval, and
+  /// after the manager restarts with a long log.
   ///
-  /// **Differs from Docker**, which uses only the interval. Restarting a lab replaces all tasks, which adds a few very
-  /// large log entries. The interval counts entries, so it would take hundreds of restarts to reach it. Meanwhile the
-  /// saved lab would keep growing and take longer to load.
+  /// **Differs from Docker**, which uses only the interval. Each restart of a lab replaces all tasks, which adds a few
+  /// very large log entries. The interval counts entries, not bytes, so reaching it would take hundreds of restarts.
+  /// Meanwhile the saved lab would keep growing and take longer to load.
   private mutating func compactLogIfDue(into out: inout Outbox<ManagerAction>) {
     guard let spec = store.cluster?.value.spec else { return }
     let hasReplayedLog = compactionIndex.map { raft.status.applied >= $0 } ?? false
@@ -203,8 +204,8 @@ extension Manager {
     peerConnections[connection] = id
   }
 
-  /// Handles an established connection to a Raft peer: sends the messages queued for the peer, and processes the peer's
-  /// vote requests that were deferred until it proved reachable.
+  /// Handles a newly established connection to a Raft peer. Sends the messages that were queued for the peer. Also
+  /// processes the peer's vote requests, which were held back until the peer was known to be reachable.
   public mutating func handlePeerConnected(
     _ connection: ConnectionID, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
   ) {
@@ -312,10 +313,10 @@ extension Manager {
   /// Handles a node's request to join Raft. The leader first checks that it can connect to the node, and then proposes
   /// adding the node as a member.
   ///
-  /// The node may already be a member with replicated entries. In that case it must have lost its log when it was
-  /// demoted, so its old membership is removed first.
+  /// If the node is already a member and has replicated entries, it must have lost its log when it was demoted. The
+  /// leader then removes the old membership first.
   ///
-  /// **Differs from Docker**, which reuses the old membership, so that the node's daemon panics.
+  /// **Differs from Docker:** Docker reuses the old membership, which makes the joining node's daemon panic.
   mutating func handleRaftJoinRequest(
     _ callID: ManagerCallID, node: NodeID, addr: String, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
@@ -342,8 +343,8 @@ extension Manager {
     out.post(.probe(callID, addr: addr))
   }
 
-  /// Handles the result of the leader's test connection to a joining manager. If `refusal` is nil, the node was
-  /// reachable and is proposed as a Raft member; otherwise the join is rejected.
+  /// Handles the result of the leader's test connection to a joining manager. If there was no error, the leader
+  /// proposes the node as a Raft member. Otherwise it rejects the join.
   public mutating func handleJoinProbeResult(
     for callID: ManagerCallID, refusal: APIError?, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>

@@ -29,11 +29,12 @@ public struct Manager: Sendable {
   var raft: RaftNode<ManagerLogEntry>
   /// A copy of the Raft state on disk, used to rewrite the log during compaction.
   var durable: RaftPersistedState<ManagerLogEntry>
-  /// The batch of Raft output (a `Ready`) whose log records are still being written to disk.
+  /// The batch of Raft output that is waiting for its log records to be written to disk. Raft calls such a batch a
+  /// `Ready`.
   var unpersisted: RaftReady<ManagerLogEntry>?
   var components: CopyOnWriteBox<LeaderComponents>?
-  /// Whether this manager has been elected and has proposed its initial (bootstrap) entry, which is not committed yet.
-  /// The leader components start when it commits.
+  /// Whether this manager is a newly elected leader whose first log entry has been proposed but not committed. The
+  /// leader components start once that entry is committed.
   var isBootstrapping = false
   var bootstrap: InitialSwarmObjects
   var pendingProposal: PendingProposal?
@@ -43,8 +44,8 @@ public struct Manager: Sendable {
   public internal(set) var rejectedTaskWrites: [RejectedTaskWrite] = []
   var peers = SortedMap<RaftID, RaftPeer>()
   var peerConnections = SortedMap<ConnectionID, RaftID>()
-  /// The inbound connections from Raft members that this manager does not know yet. Replies to those members must use
-  /// these connections, because their addresses are unknown.
+  /// The inbound connections from Raft members whose addresses this manager does not know yet. The manager cannot dial
+  /// those members, so it replies on these connections.
   var unknownMemberConnections = SortedMap<RaftID, ConnectionID>()
   var calls = SortedMap<ManagerCallID, PendingManagerCall>()
   /// The pending calls that arrived over connections.
@@ -53,8 +54,8 @@ public struct Manager: Sendable {
   var lastNumber: UInt64 = 0
   var waitingForLeader: [ManagerCallID] = []
   var leaderPoll: Instant?
-  /// The earliest timeout of the control API requests that were forwarded to the leader. It is not updated when a
-  /// request is answered, so it may be too early.
+  /// When the first control API request that was forwarded to the leader times out. The value is not updated when a
+  /// request is answered, so it may be earlier than any remaining timeout.
   var forwardDeadline: Instant?
   var joinsInFlight = SortedMap<UInt64, ManagerCallID>()
   var probes = SortedMap<ManagerCallID, Instant>()
@@ -62,22 +63,21 @@ public struct Manager: Sendable {
   var removedNodes = SortedMap<RaftID, NodeID>()
   /// Whether this member has been removed from Raft and is waiting to be stopped.
   public internal(set) var isRemoved = false
-  /// Which variant of the rolling update algorithm this manager runs while it is the leader.
+  /// The variant of the rolling update algorithm that this manager runs while it is the leader.
   var updateBehavior = RollingUpdateRealismLevel.lifelike
   var taskLimit: Int = InputLimits.tasks
-  /// The Raft log index that triggers a snapshot once it has been applied. It is set only when the manager restarts
-  /// with a long log.
+  /// The Raft log index after which the manager takes a snapshot. Nil unless the manager restarted with a long log.
   var compactionIndex: UInt64?
 
-  /// The approximate maximum length of `rejectedTaskWrites`.
+  /// The approximate maximum number of illegal task state transitions that `rejectedTaskWrites` records.
   static let rejectedTaskWriteLimit = 100
 
   /// A Raft proposal that has not been committed yet.
   struct PendingProposal: Sendable {
     var index: UInt64
     var term: UInt64
-    /// The index of the leader component that made the proposal; nil for the initial entry that a newly elected leader
-    /// proposes.
+    /// The index of the leader component, such as the scheduler, that made the proposal. Nil for the first log entry of
+    /// a newly elected leader.
     var componentIndex: Int?
   }
 
@@ -135,7 +135,7 @@ public struct Manager: Sendable {
   public var members: [ManagerPeer] { raft.members.members.compactMap { $0.payload?.value.member } }
   /// Returns the Raft log entry at an index, for invariant checkers; nil if it was compacted or does not exist yet.
   public func logEntry(at index: UInt64) -> RaftEntry<ManagerLogEntry>? { raft.entry(at: index) }
-  /// Whether the swarm has been without a leader for so long that requests are refused at once.
+  /// Whether the swarm has had no leader for so long that this manager rejects new requests immediately.
   public var hasLostQuorum: Bool { raft.hasLostQuorum }
 
   /// Whether a leader is available: this manager leads, or has an open connection to the leader.
@@ -172,9 +172,9 @@ public struct Manager: Sendable {
     }
   }
 
-  /// Returns the next time at which the manager must be woken.
+  /// Returns the time at which the manager's next timer is due.
   ///
-  /// The method is `mutating`, although it changes nothing, so that the optional components are read in place. A getter
+  /// The method changes nothing. It is `mutating` only so that Swift reads the leader components in place; a getter
   /// would copy them on every event.
   public mutating func findNextDeadline() -> Instant? {
     if isRemoved { return nil }

@@ -4,7 +4,8 @@ import SwarmStore
 
 /// The payload of an entry in the managers' Raft log.
 ///
-/// The leader creates and encodes it once; every manager's log, disk and store share that value.
+/// The leader encodes the payload once. The logs, disks and stores of all managers then refer to that one value instead
+/// of copying it.
 public struct ManagerLogEntry: Sendable, Archivable {
   /// The decoded content of an entry.
   public enum Body: Sendable {
@@ -49,7 +50,8 @@ public struct ManagerLogEntry: Sendable, Archivable {
   /// The member that the entry describes, if any.
   public var member: ManagerPeer? { if case .member(let peer) = body { peer } else { nil } }
 
-  /// Archives the encoded bytes and, when reading, decodes `body` from them.
+  /// Writes the entry's encoded bytes to the archive, or reads them from it. After reading, it decodes `body` from
+  /// those bytes.
   public mutating func archive(_ a: inout Archive) {
     a.field(sharing: &bytes)
     if !a.isReading { return }

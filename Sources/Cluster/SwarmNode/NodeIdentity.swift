@@ -3,7 +3,8 @@ import SwarmManager
 import SwarmModel
 import SwarmWorker
 
-/// The persistent, non-secret part of a node's swarm membership, which lets it rejoin after a restart.
+/// The part of a node's swarm membership that is saved to disk and is not secret. The node uses it to rejoin the swarm
+/// after a restart.
 struct NodeIdentity: Sendable, Archivable {
   /// The version of the archive format.
   static let version: UInt64 = 3

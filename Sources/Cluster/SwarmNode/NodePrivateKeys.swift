@@ -4,18 +4,21 @@ import SimBase
 import SimKernel
 import SwarmManager
 
-/// A node's private keys: the key of its TLS certificate, and the key that encrypts its Raft log.
+/// A node's two private keys: the key of its TLS certificate, and the data key that encrypts its Raft log.
 ///
-/// Both are stored in one file. With autolock, the unlock key encrypts that file and the data key encrypts the Raft
-/// log, so a restarted manager can read neither until it is unlocked. Rotating the unlock key re-encrypts only the
-/// file. Enabling autolock generates a new data key, because the old one was stored unencrypted.
+/// Both keys are stored in one file. With autolock, that file is encrypted with the swarm's unlock key. A restarted
+/// manager can then read neither the file nor the log until it is unlocked.
+///
+/// Rotating the unlock key re-encrypts only the file. Enabling autolock generates a new data key, because the old one
+/// was stored unencrypted.
 ///
 /// **Differs from Docker:** without autolock the log is not encrypted, whereas Docker encrypts it with a key stored
 /// next to it. Enabling autolock keeps the certificate's key, whereas Docker requests a new certificate.
 ///
 /// Source: moby/swarmkit `ca/keyreadwriter.go`, `manager/deks.go`.
 struct NodePrivateKeys: Sendable, Archivable {
-  /// The contents of the secrets file: plain, or encrypted with the unlock key.
+  /// The contents of the file that stores a node's private keys. They are either unencrypted or encrypted with the
+  /// swarm's unlock key.
   enum KeyFileContents {
     case open(NodePrivateKeys)
     case sealed([UInt8])

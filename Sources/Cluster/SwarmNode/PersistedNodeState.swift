@@ -27,16 +27,16 @@ public struct PersistedNodeState: Sendable {
     engine.isDefinitelyUnchanged(since: old.engine) && files.isUnmodified(since: old.files)
   }
 
-  /// Saves or loads the changes since the earlier copy `old`. If the archive is writing, the changes are encoded into
-  /// it; if it is reading, they are applied to this state.
+  /// Encodes or applies the changes made since `old`, an earlier copy of this state. A writing archive receives the
+  /// encoded changes. A reading archive supplies changes, which are applied to this state.
   public mutating func archiveChanges(_ a: inout Archive, since old: PersistedNodeState) {
     engine.archiveChanges(&a, since: old.engine)
     files.archiveChanges(&a, since: old.files)
   }
 }
 
-/// Reads and writes the two sections of a node's disk: engine data and swarm state. As in Docker's data root, they are
-/// stored separately, so either can be removed or restored from a copy.
+/// Reads and writes the two sections of a node's disk: engine data and swarm state. Docker stores them separately too,
+/// so a user can remove or restore one without the other.
 extension PersistedNodeState {
   /// One of the two separately stored parts of a node's disk.
   public enum DiskSection: CaseIterable, Sendable {
@@ -59,8 +59,8 @@ extension PersistedNodeState {
     section == .engine ? engine.isDefinitelyUnchanged(since: old.engine) : files.isUnmodified(since: old.files)
   }
 
-  /// Encodes the changes made to one section of the disk since the earlier copy `old`, which may be an empty disk.
-  /// `tryRestoreFromChanges` applies the result.
+  /// Encodes the changes to one section of the disk since `old`, an earlier copy. Pass an empty disk as `old` to encode
+  /// the whole section. `tryRestoreFromChanges` applies the encoded changes.
   public func encodeChanges(in section: DiskSection, since old: PersistedNodeState) -> [[UInt8]] {
     var a = Archive()
     var disk = self

@@ -25,7 +25,8 @@ struct SwarmMembership: Sendable {
     var connection: ConnectionID?
     /// When to retry joining the Raft cluster, or when the current attempt times out.
     var deadline: Instant?
-    /// The messages that other managers sent before Raft started; they are delivered once it has.
+    /// The messages that arrived from other managers before this node started Raft. They are delivered once Raft is
+    /// running.
     var early: [(connection: ConnectionID, wire: InterNodeMessage)] = []
   }
 
@@ -33,7 +34,7 @@ struct SwarmMembership: Sendable {
   static let renewalBackoff = Duration.seconds(5)
   static let maxRenewalBackoff = Duration.hours(1)
   static let joinTimeout = Duration.seconds(20)
-  /// How long store changes are omitted from the event stream after a node has created a swarm and become active.
+  /// The node that creates a swarm leaves store changes out of its event stream for this long after it becomes active.
   static let foundingEventDelay = Duration.milliseconds(1)
   static let raftJoinTimeout = Duration.seconds(25)
   static let raftJoinPause = Duration.seconds(1)
@@ -48,13 +49,13 @@ struct SwarmMembership: Sendable {
   var raftJoin: RaftJoinAttempt?
 
   var agentChannel: AgentChannel?
-  /// The error to log when the agent's dispatcher session ends; nil if no error has occurred, as when the session times
-  /// out.
+  /// The error to log when the agent's session with the dispatcher ends. Nil if there was no error, for example if the
+  /// session timed out.
   var sessionError: String?
   /// The number of times that the agent has tried to connect since the node started.
   var agentAttempts = 0
-  /// Whether the agent should connect to a manager on another node. Set if the local manager did not grant the agent a
-  /// session at startup, which happens when the node was demoted while it was down.
+  /// Whether the agent should connect to another node's manager instead of this node's own. Set if the local manager
+  /// refused the agent a session at startup. That happens if the node was demoted while it was down.
   var triesOtherManager = false
   var agentCalls = SortedMap<UInt64, AgentSession.CallKind>()
   /// The agent's queued task status reports. The first element is the report that is being sent.
@@ -68,8 +69,8 @@ struct SwarmMembership: Sendable {
   /// When the node will next renew its certificate.
   var renewAt: Instant?
   var renewalFailures: Int64 = 0
-  /// When a manager that was removed from Raft stops waiting to be issued a worker certificate. Halfway through the
-  /// wait, the node requests that certificate itself.
+  /// When a demoted manager that has left Raft stops waiting for a worker certificate. If none has been issued halfway
+  /// through the wait, the node requests one itself.
   ///
   /// Source: moby/swarmkit `node/node.go` (`superviseManager`).
   var demotionDeadline: Instant?
@@ -77,18 +78,18 @@ struct SwarmMembership: Sendable {
   /// The role that the node's spec asks for, according to the dispatcher's last session message.
   var desiredRole: NodeRole?
 
-  /// The node that created the swarm omits store changes from its event stream until this time. This imitates Docker,
-  /// which starts watching the store only once the node is active.
+  /// Until this time, the node that created the swarm leaves store changes out of its event stream. Docker does not
+  /// report those changes either, because it starts watching the store only once the node is active.
   var ignoresStoreEventsUntil: Instant?
 
-  /// The deadline for a restarted engine to rejoin its swarm. Until then, the engine holds back API requests while it
-  /// rejoins. Nil once the wait is over.
+  /// When a restarted engine stops waiting to rejoin its swarm. API requests are queued during the wait. Nil once the
+  /// wait is over.
   ///
   /// Source: moby/moby `daemon/cluster/cluster.go` (`Start`), `cmd/dockerd/daemon.go` (`createAndStartCluster`).
   var startupDeadline: Instant?
 
-  /// The Engine API request (`init`, `join` or `unlock`) that is waiting for the node to become active. It times out at
-  /// `waitDeadline`.
+  /// The `init`, `join` or `unlock` request that will be answered when the node becomes active. The request times out
+  /// at `waitDeadline`.
   var waiting: RequestID?
   var waitDeadline: Instant?
   var joinAddr: String?
@@ -110,7 +111,8 @@ struct SwarmMembership: Sendable {
   /// Whether the node accepts connections as a manager.
   var isServing: Bool { manager != nil || raftJoin != nil }
 
-  /// Returns the next time at which a timer is due. It is `mutating` to avoid copying the optional manager.
+  /// Returns the time at which the next timer is due. The method changes nothing; it is `mutating` only so that Swift
+  /// does not copy the manager to read it.
   mutating func findNextDeadline() -> Instant? {
     var next = earliest(agent?.nextDeadline, manager?.value.findNextDeadline())
     next = earliest(next, earliest(certificate?.nextDeadline, raftJoin?.deadline))

@@ -2,10 +2,10 @@ import Engine
 import SimBase
 import SimKernel
 
-/// Manages the addresses on which a manager listens, and changes of the machine's IP address.
+/// Manages the addresses on which a manager listens, and handles changes to the machine's IP address.
 extension SwarmNode {
   /// The name of the file on the simulated disk that stores the machine's IP address. The file is written when the
-  /// address changes, or when another machine's swarm directory is copied to this one.
+  /// address changes. It is also written when a user copies another machine's swarm directory to this machine.
   static let addressFile: String = "address"
 
   mutating func startListeningOnManagerPort() { for address in listenAddresses { uplink.listen(at: address) } }
@@ -49,7 +49,7 @@ extension PersistedNodeState {
     files.records(inFile: SwarmNode.addressFile).first.map { String(decoding: $0, as: UTF8.self) }
   }
 
-  /// Returns whether a shell on the machine would see the same files on this disk as on the earlier copy `old`.
+  /// Returns whether a shell on the machine sees the same files in this state as in `old`, an earlier copy of it.
   public func hasSameVisibleFiles(as old: PersistedNodeState) -> Bool {
     files.isUnmodified(since: old.files) && engine.hasSameVisibleFiles(as: old.engine)
   }

@@ -183,7 +183,8 @@ extension SwarmNode {
     }
   }
 
-  /// Marks the node active, completing `init` or `join`, once its agent is registered and, on a manager, Raft is up.
+  /// Marks the node active if it is ready, which completes a pending `init` or `join`. A node is ready once its agent
+  /// has registered with a manager. A manager must also have started Raft.
   mutating func markNodeActiveIfReady(at now: Instant) {
     guard let member = swarm, member.agent?.session.isActive == true, member.state != .active,
       let node = member.identity?.node

@@ -66,7 +66,8 @@ extension SwarmNode {
     }
   }
 
-  /// Releases the attachments of containers that stopped before the node became active.
+  /// Releases the swarm network attachments of standalone containers that stopped before the node became an active
+  /// swarm member.
   mutating func releaseStaleNetworkAttachments(at now: Instant) {
     let left = standaloneAttachments.filter { attachment in
       guard let container = engine.container(attachment.container) else { return true }

@@ -111,9 +111,11 @@ extension SwarmNode {
     performCertificateActions(&actions, at: now)
   }
 
-  /// Returns whether the node's clock is outside the root CA's validity period, which is assumed to start at time zero.
+  /// Returns whether the root CA certificate appears expired or not yet valid on this node's clock. The certificate is
+  /// assumed to have been issued at time zero.
   ///
-  /// Source: moby/swarmkit `ca/certificates.go` (`RootCAExpiration`); cfssl backdates a root by five minutes.
+  /// Source: moby/swarmkit `ca/certificates.go` (`RootCAExpiration`); cfssl backdates a root certificate by five
+  /// minutes.
   private func isRootCAOutsideValidity(at now: Instant) -> Bool {
     let skew = engine.condition.clockSkew
     return skew != .zero && !(Duration.minutes(-5)...Duration.seconds(630_720_000)).contains(now + skew - .zero)
@@ -159,8 +161,9 @@ extension SwarmNode {
     if !engine.config.behavesAsInFormat1 { markNodeActiveIfReady(at: now) }
   }
 
-  /// Handles a timeout while a demoted manager, already removed from Raft, waits for its worker certificate. At the
-  /// first timeout, the node requests the certificate. At the second, it rejoins Raft.
+  /// Handles a timeout on a demoted manager that has left Raft and is waiting for a worker certificate.
+  ///
+  /// At the first timeout, the node requests the certificate itself. At the second timeout, it rejoins Raft.
   mutating func handleDemotionTimeout(at now: Instant) {
     if swarm?.hasAskedForDemotion == false {
       swarm?.hasAskedForDemotion = true

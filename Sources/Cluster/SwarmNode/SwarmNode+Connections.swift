@@ -57,7 +57,8 @@ extension SwarmNode {
     }
   }
 
-  /// Notifies the component that owns a connection that it has closed, or could not be made because of `failure`.
+  /// Tells the component that uses a connection that the connection has closed or could not be established. `failure`
+  /// is the reason that dialling failed.
   mutating func handleConnectionLost(
     _ connection: ConnectionID, because failure: DialFailure?, at now: Instant
   ) {

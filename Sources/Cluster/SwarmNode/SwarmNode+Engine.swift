@@ -27,11 +27,11 @@ extension SwarmNode {
   /// Removes and returns the actions that this simulated engine has queued for the real Docker engine to perform.
   public mutating func drainRealDockerEngineRequests() -> [RealDockerEngineRequest] { engine.drainRealDockerRequests() }
 
-  /// The node's own network attachments, as last reported to its agent.
+  /// The swarm network attachments of the node itself, not of its containers, as last reported to its agent.
   public var ownAttachments: [NetworkAttachment] { swarm?.agent?.attachments ?? [] }
 
-  /// Sends a control API request on behalf of a standalone container. On a worker, the request travels over the agent's
-  /// connection. The reply is queued later as a `SwarmRequestResult`.
+  /// Sends a control API request for a standalone container, from either a manager or a worker. A worker sends it over
+  /// its agent's connection to a manager. The reply is queued later as a `SwarmRequestResult`.
   ///
   /// Source: moby/swarmkit `agent/resource.go`, `manager/resourceapi/allocator.go`.
   public mutating func sendControlRequestAsNode(

@@ -11,8 +11,8 @@ public enum DockerdHostEvent: Sendable {
   case reloaded(DaemonFlags)
   /// The manager's port could not be bound, for this reason.
   case cannotListen(String)
-  /// The host has started an idle process with this PID. The next container to start will report that process as its
-  /// main process.
+  /// The host has started an idle placeholder process with this PID. The next container that starts will report this
+  /// PID as its main process.
   case spareProcess(Int)
   /// A container's process has received the named signal.
   case signal(String, process: Int)

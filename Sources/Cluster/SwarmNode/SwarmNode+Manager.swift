@@ -142,7 +142,8 @@ extension SwarmNode {
     stopManager(at: now, keepingLog: true)
   }
 
-  /// Stops the manager, leaving the node a worker or about to become one. The Raft log is deleted unless `keepingLog`.
+  /// Stops the node's manager, after which the node is a worker or is about to become one. Deletes the Raft log unless
+  /// `keepingLog` is true.
   mutating func stopManager(at now: Instant, keepingLog: Bool = false) {
     guard swarm?.manager != nil || swarm?.raftJoin != nil else { return }
     if !keepingLog { failPendingManagerRequests(status: .worker) }

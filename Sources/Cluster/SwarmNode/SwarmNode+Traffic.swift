@@ -5,7 +5,7 @@ import SimKernel
 import SwarmModel
 import SwarmWorker
 
-/// The node's own addresses and ports on the networks that its containers use.
+/// Exposes the node's load balancer addresses, its listening ports and its containers' network requests.
 extension SwarmNode {
   /// Returns the address of the node's load balancer on a swarm network; nil if it has none. When the load balancer
   /// forwards a connection, the receiving container sees this address as the source.

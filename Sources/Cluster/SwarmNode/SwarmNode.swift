@@ -10,12 +10,13 @@ import SwarmStore
 import SwarmWorker
 import Workloads
 
-/// One simulated machine: a Docker engine, a disk, a network link, and optionally swarm membership as worker or
-/// manager.
+/// One simulated machine. It has a Docker engine, a disk and a network link, and may be a swarm worker or manager.
 ///
-/// The node drives the state machines inside it: it passes them messages and time, and performs their network, disk
-/// and engine actions. A crash loses `swarm` and the engine's memory. Durable state is stored in encoded form on the
-/// disk and is read back at the next boot.
+/// The node passes messages and the time to its components, such as the agent and the manager. It also performs the
+/// network, disk and engine actions that they request.
+///
+/// A crash loses the in-memory state of the swarm membership and the engine. Durable state is encoded on the disk and
+/// read back at the next boot.
 ///
 /// Source: moby/moby `daemon/cluster`; moby/swarmkit `node/node.go`.
 public struct SwarmNode: Sendable {
@@ -41,8 +42,8 @@ public struct SwarmNode: Sendable {
   public let hostname: String
   /// The machine's IP address.
   public internal(set) var ip: String
-  /// The node's Docker engine. It is stored copy-on-write, because most simulation events do not modify it and copies
-  /// of the node can then share it.
+  /// The storage of the node's Docker engine. It is copy-on-write because most simulation events leave the engine
+  /// unchanged, so copying a node need not copy its engine.
   var docker: CopyOnWriteBox<Engine>
   /// Whether the machine is running; false after it has been killed.
   public internal(set) var isUp = true
@@ -51,7 +52,8 @@ public struct SwarmNode: Sendable {
 
   public var journal: EngineJournal = EngineJournal.ofFirstStart
 
-  /// The node's queued network operations, which the simulated network (`World`) has yet to perform.
+  /// The node's outgoing socket operations, such as connecting and sending, queued for the simulated network to
+  /// perform.
   public var uplink = HostSocketOperationQueue<InterNodeMessage>()
 
   /// The node's swarm membership; nil if it is not in a swarm.
@@ -60,8 +62,8 @@ public struct SwarmNode: Sendable {
   var pendingLeave: PendingLeave?
   var connectionPurposes = SortedMap<ConnectionID, ConnectionPurpose>()
   var rng: SeededRNG
-  /// The number of unused bytes in the space preallocated for the Raft log. While the disk is full, log writes consume
-  /// this space.
+  /// The number of bytes still free in the disk space that was preallocated for the Raft log. When the disk is full,
+  /// the log can still grow by this much.
   var raftReserve: Int = SwarmNode.raftSegmentSize
   /// The results of swarm operations that this node's Engine API requests are waiting for. They stay queued here until
   /// the Engine API collects them.
@@ -71,7 +73,8 @@ public struct SwarmNode: Sendable {
   /// The cluster store changes for this node's event stream, while it is a manager.
   public internal(set) var storeEvents: [StoreEvent] = []
 
-  /// A pending leave: the node's former ID, and the request to answer once its last task container is gone.
+  /// A `swarm leave` that is waiting for the node's last task container to be removed. Holds the node's former ID and
+  /// the request to answer.
   struct PendingLeave: Sendable {
     var request: RequestID?
     var node: NodeID
@@ -144,7 +147,7 @@ public struct SwarmNode: Sendable {
   public var remoteManagers: [ManagerPeer] { swarm?.knownManagers ?? [] }
   /// The IP address that the node advertises to other nodes.
   public var advertisedIP: String { swarm?.advertisedIP ?? "" }
-  /// The addresses that the node tries when it needs a manager.
+  /// The addresses of the managers that this node knows and may connect to.
   public var knownManagerAddresses: [String] { swarm?.remotes.peers.map(\.addr) ?? [] }
   /// The node's agent; nil outside a swarm.
   public var agent: Agent? { swarm?.agent }
@@ -187,7 +190,8 @@ public struct SwarmNode: Sendable {
   /// Returns the container of a task that the agent knows; nil if there is none.
   public func containerID(of task: TaskID) -> ContainerID? { swarm?.agent?.container(of: task) }
 
-  /// Returns the next time at which a timer is due. It is `mutating` to avoid copying the optional swarm state.
+  /// Returns the time at which the next timer is due. The method changes nothing; it is `mutating` only so that Swift
+  /// does not copy the swarm state to read it.
   public mutating func findNextDeadline() -> Instant? {
     if !isUp { return nil }
     return earliest(engine.nextDeadline, swarm?.findNextDeadline())
@@ -203,7 +207,8 @@ public struct SwarmNode: Sendable {
     advanceEngineClock(to: now)
   }
 
-  /// Routes a connection event (accepted, connected, failed, closed or a message) to the connection's owner.
+  /// Passes a connection event to the component that uses the connection, such as the agent or the manager. The event
+  /// is a message, or a notice that the connection was accepted, established, refused or closed.
   public mutating func handleNetworkEvent(
     _ notice: ConnectionNotification<InterNodeMessage>, at now: Instant, ipOfHost ips: (HostID) -> String
   ) {
@@ -234,8 +239,8 @@ public struct SwarmNode: Sendable {
     advanceEngineClock(to: now)
   }
 
-  /// Takes the pending request to sync the Raft log to disk, and returns the number of records to sync. Returns nil if
-  /// no sync is pending.
+  /// Returns how many Raft log records are waiting to be synced to disk, and clears the pending sync request. Returns
+  /// nil if no sync has been requested.
   public mutating func takePendingSyncRecordCount() -> Int? {
     guard swarm?.wantsSync == true else { return nil }
     swarm?.wantsSync = false
@@ -260,8 +265,8 @@ public struct SwarmNode: Sendable {
     return notices
   }
 
-  /// Whether the engine has restarted and is still waiting for its swarm component to come up. It serves no requests
-  /// until then.
+  /// Whether the engine has restarted and is still waiting to rejoin its swarm. It serves no API requests while it
+  /// waits.
   public var isStarting: Bool { swarm?.startupDeadline != nil }
 
   /// Removes and returns the pending cluster store changes, oldest first.
@@ -272,8 +277,8 @@ public struct SwarmNode: Sendable {
 
   // MARK: Faults
 
-  /// Crashes the machine: its processes end and its disk survives. With `losingPower`, unsynced writes are lost too,
-  /// and peers are not notified that their connections have closed.
+  /// Crashes the machine: its processes end, and its disk survives. A power loss also discards unsynced writes, and
+  /// leaves peers unaware that their connections have closed.
   public mutating func crash(isPowerLoss losingPower: Bool, at now: Instant) {
     if !isUp { return }
     isUp = false

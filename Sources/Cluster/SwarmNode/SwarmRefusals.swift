@@ -16,7 +16,8 @@ public enum NodeSwarmStatus: Sendable, Equatable {
   /// A manager that serves the control API.
   case manager
 
-  /// The error for a control API request on a node with this status; nil for a serving manager.
+  /// The "not a manager" error that a node with this status returns for a control API request; nil for an active
+  /// manager.
   ///
   /// Source: moby/moby `daemon/cluster/cluster.go` (`errNoManager`), `daemon/cluster/errors.go`.
   public var notManagerError: APIError? {

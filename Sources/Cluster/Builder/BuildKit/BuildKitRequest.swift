@@ -2,9 +2,10 @@ import Archives
 import EngineTypes
 import SimBase
 
-/// A BuildKit client's build request, together with all files and secrets fetched from the client for it.
+/// A BuildKit build request, together with all the files and secrets that the build needs from the client.
 ///
-/// The whole build is one HTTP request, so a lab records it as one input. The response is a stream of ``BuildKitProgressEvent``.
+/// Everything is sent in one HTTP request, so that a lab can record the build as a single input. The response is a
+/// stream of ``BuildKitProgressEvent``.
 public struct BuildKitRequest: Sendable {
   /// The options of BuildKit's Dockerfile frontend: `target`, `build-arg:NAME`, `context:NAME`.
   public var options: SortedMap<String, String>
@@ -14,7 +15,7 @@ public struct BuildKitRequest: Sendable {
   public var dockerfile = ""
   /// The size in bytes of the `.dockerignore` file. The client has already left out the files that it excludes.
   public var ignoreFileBytes = 0
-  /// Whether the context contains only the paths that the Dockerfile names.
+  /// Whether the client sent only the paths that the Dockerfile names, instead of the whole build context.
   public var isPartial = false
   /// The main build context and those of `--build-context`, by name.
   public var folders = SortedMap<String, TarArchive>()

@@ -16,8 +16,8 @@ public struct BuildStageGraph: Sendable {
     case image(ImageReference)
     /// A build context from the client, by name.
     case folder(String)
-    /// An image produced by another build, identified by its image ID. `docker buildx bake` uses this when one target
-    /// is based on another target.
+    /// The image with this ID, which another build produced. `docker buildx bake` uses this case when one bake target
+    /// is based on another.
     case result(String)
   }
 
@@ -42,7 +42,7 @@ public struct BuildStageGraph: Sendable {
   public private(set) var stages: [Stage] = []
   /// The indices of the stages to build, in order; the last is the target.
   public private(set) var needed: [Int] = []
-  /// The build arguments as they are before the first stage.
+  /// The build arguments (`ARG` values) in effect before the first `FROM`.
   public private(set) var arguments: BuildArguments
   /// The images that the build needs, each with the line numbers that refer to it.
   public private(set) var images: [(reference: ImageReference, lines: [Int])] = []
@@ -50,15 +50,15 @@ public struct BuildStageGraph: Sendable {
   public private(set) var paths = SortedMap<String, [String]>()
   /// The names of the secrets that are mounted.
   public private(set) var secrets: [String] = []
-  /// Whether step titles include the stage name, which they do if the build has several stages. BuildKit also counts
-  /// each source of a mount or of `--from` as a stage here.
+  /// Whether step titles include the stage's name. They do if the build has more than one stage. As in BuildKit, the
+  /// source of a mount or of `--from` counts as a stage for this purpose.
   public private(set) var showsNames = false
   private let contexts: SortedMap<String, String>
 
   /// The platform of a lab's machines.
   public static let platform = "linux/amd64"
 
-  /// Parses a request's Dockerfile and finds what its target needs.
+  /// Parses the request's Dockerfile, and finds the stages, images and files that the target stage depends on.
   public init(_ request: BuildKitRequest) throws(BuildKitError) {
     arguments = BuildArguments(clientValues: request.options(withPrefix: "build-arg"))
     contexts = request.options(withPrefix: "context")

@@ -26,13 +26,13 @@ public struct DockerfileRunMount: Sendable {
   public private(set) var from: String?
   /// The path of the files within `from`.
   public private(set) var source = ""
-  /// The name of a cache or a secret.
+  /// The mount's `id` option, which identifies the cache or the secret to mount.
   public private(set) var id = ""
   /// The environment variable that receives a secret.
   public private(set) var variable: String?
   /// Whether the build fails without the secret.
   public private(set) var isRequired = false
-  /// The user and group that own a cache or secret.
+  /// The numeric user and group IDs that own the mounted cache directory or secret file.
   public private(set) var owner: (user: UInt32, group: UInt32) = (0, 0)
   /// The permission bits from the `mode` option; nil if the option is absent.
   public private(set) var mode: UInt16?

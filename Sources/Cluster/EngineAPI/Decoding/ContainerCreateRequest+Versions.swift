@@ -92,8 +92,8 @@ extension ContainerCreateRequest {
 
   private static let noMatch = "HostConfig.NetworkMode must match the identity of a network in NetworkSettings.Networks"
 
-  /// Returns the index, among the requested networks, of the one that `HostConfig.NetworkMode` names; nil if it is not
-  /// among them.
+  /// Returns the index of the requested network that `HostConfig.NetworkMode` names; nil if no requested network has
+  /// that name.
   private mutating func indexOfNetworkNamedByMode(for version: APIVersion) -> Int? {
     let requested = spec.host.value.networkMode
     let mode = requested.isEmpty ? "default" : requested
@@ -105,8 +105,8 @@ extension ContainerCreateRequest {
 }
 
 extension HostConfig {
-  /// Returns a warning if the container sets a volume driver and also has `--mount` volumes, which ignore that driver;
-  /// otherwise nil.
+  /// Returns a warning if the container has both a volume driver and volumes from `--mount`, because those volumes do
+  /// not use the driver. Returns nil otherwise.
   func volumeDriverWarning(for version: APIVersion) -> String? {
     let isIgnored = (mounts ?? []).contains { $0.kind == .volume && $0.driver.isEmpty }
     guard !volumeDriver.isEmpty, version >= APIVersion("1.48"), isIgnored else { return nil }

@@ -135,7 +135,8 @@ extension Mount {
   ]
   private static let propagations = ["rprivate", "private", "rshared", "shared", "rslave", "slave"]
 
-  /// Decodes a mount. As in Docker, a service does not create a missing bind source, and `Consistency` is dropped.
+  /// Decodes a mount in a service spec. As in Docker, the mount does not create a missing bind source, and its
+  /// `Consistency` field is ignored.
   fileprivate init(_ fields: JSONObjectDecoder) throws(JSONDecodingError) {
     self.init()
     let word = try fields.decodeString("Type")
@@ -180,7 +181,8 @@ extension Mount.VolumeOptions {
   }
 }
 
-/// Normalises a service's `Privileges` object, which the model stores as the JSON text that Docker would write.
+/// Normalises a service's `Privileges` object into the JSON text that Docker would return. The service spec stores that
+/// text.
 private enum ServicePrivilegesNormalizer {
   static func normalizedJSONText(_ fields: JSONObjectDecoder, version: APIVersion) throws(JSONDecodingError) -> String {
     let credential = try fields.nestedObject("CredentialSpec", goType: "CredentialSpec").map {

@@ -53,8 +53,8 @@ extension EngineMount {
     return isInside ? nil : "subpath must be a relative path within the volume"
   }
 
-  /// Checks a mount's fields against its type. The mount must have a target, must have a source if its type needs one,
-  /// and must not have the options of another type.
+  /// Checks that a mount's fields are valid for its type. Every mount needs a target, and some types also need a
+  /// source. Options that belong to another mount type are rejected.
   ///
   /// Source: moby/moby `daemon/server/router/container/container_routes.go` (`postContainersCreate`),
   /// `volume/mounts/linux_parser.go` (`validateMountConfigImpl`).

@@ -59,7 +59,7 @@ extension ImageConfig {
   /// Decodes the settings from a real engine's image inspect output; nil if they are invalid.
   public init?(inspectOutput json: JSON) { try? self.init(json) }
 
-  /// Copies the container settings that an image inherits.
+  /// Creates an image config from a container's config, copying the settings that both have.
   init(_ config: ContainerConfig) {
     self.init()
     user = config.user

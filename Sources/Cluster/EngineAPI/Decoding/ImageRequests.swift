@@ -90,8 +90,10 @@ public struct ImageBuildRequest: Sendable, Equatable {
     context = request.body
   }
 
-  /// Decodes a query parameter that holds a JSON map of strings. Entries whose value is `null` are skipped: they stand
-  /// for a variable in the client's environment, which the daemon cannot read.
+  /// Decodes a query parameter that holds a JSON map of strings.
+  ///
+  /// Entries with a `null` value are skipped. Such an entry refers to a variable in the client's environment, which the
+  /// daemon cannot read.
   private static func decodeStringMap(from query: URLQuery, parameter name: String, nameInErrors noun: String)
     throws(APIError) -> Labels
   {
@@ -160,7 +162,7 @@ public enum DiskUsageKind: String, Sendable, CaseIterable {
 
 /// The query parameters of `GET /events`.
 public struct EventsQuery: Sendable, Equatable {
-  /// The time of the earliest event to report; nil for now.
+  /// The time of the earliest event to report; nil to report only new events.
   public var since: Instant?
   /// The time at which the stream ends; nil for never.
   public var until: Instant?

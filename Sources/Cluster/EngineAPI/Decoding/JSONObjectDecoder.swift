@@ -4,7 +4,8 @@ import SwarmModel
 
 /// An error in a request's JSON body. Some cases are reported by every node, and others only by a manager.
 enum JSONDecodingError: Error, Equatable {
-  /// The JSON type does not match the field. Rejected before any other check.
+  /// The body is malformed, for example because a value has the wrong JSON type. This error is reported before any
+  /// other.
   case malformed(String)
   /// A field has an invalid value. Only a manager reports this error; other nodes reply that they are not managers.
   case conversion(String)
@@ -16,10 +17,11 @@ enum JSONDecodingError: Error, Equatable {
 /// counts as absent.
 struct JSONObjectDecoder {
   private let json: JSON
-  /// The Go root struct and the field path, for error messages: `ServiceSpec.TaskTemplate`.
+  /// The path of this object in error messages: the top-level Go struct, then the field names, as in
+  /// `ServiceSpec.TaskTemplate`.
   private let path: String
-  /// The Go package name used in error messages, such as `swarm`. It qualifies the top-level struct and any field type
-  /// that is given without a package.
+  /// The name of the Go package, such as `swarm`, that error messages put before type names. It is added to the
+  /// top-level struct's name, and to any field type that has no package of its own.
   private let package: String
 
   /// Wraps a JSON document. `type` is the name of the Go struct that Docker decodes it into.
@@ -43,8 +45,8 @@ struct JSONObjectDecoder {
     self.package = package
   }
 
-  /// A decoder for the same JSON object, for reading the fields of an embedded Go struct. As in Go, its error messages
-  /// omit the name of the top-level struct.
+  /// A decoder for the fields of an embedded Go struct, which are in this same JSON object. As in Go, its error
+  /// messages omit the name of the top-level struct.
   var embedded: JSONObjectDecoder { JSONObjectDecoder(json: json, path: "", package: package) }
 
   /// Returns whether a field is present, even if it is `null`.
@@ -213,8 +215,8 @@ struct JSONObjectDecoder {
   /// Returns a field's raw JSON value; `null` if absent.
   func rawJSON(forKey key: String) -> JSON { json.field(key) }
 
-  /// Returns the error that Go's JSON decoder gives for a value of the wrong type. If the value is an array element,
-  /// the message includes its index and, as in Go, omits the words "struct field".
+  /// Returns the error that Go's JSON decoder reports for a value of the wrong type. For an array element, the message
+  /// includes the index and omits the words "struct field", as Go's does.
   private func typeMismatchError(
     key: String, at index: Int? = nil, value: JSON, expectedGoType type: String
   ) -> JSONDecodingError {
@@ -224,8 +226,8 @@ struct JSONObjectDecoder {
     )
   }
 
-  /// Returns the name that Go's error messages use for a JSON value's type. For a number, the name includes the value
-  /// itself if the target Go type is numeric.
+  /// Returns the name of a JSON value's type as it appears in Go's error messages. If a number was to be decoded into a
+  /// numeric Go type, the name includes the number: `number 1.5`.
   private static func goTypeName(of value: JSON, targetGoType type: String = "") -> String {
     let isNumeric = ["int", "uint", "float", "time.Duration"].contains { type.hasPrefix($0) }
     return switch value {

@@ -3,8 +3,8 @@ import SimBase
 import SwarmModel
 
 extension ServiceSpec {
-  /// Decodes a service spec and normalises it as Docker does. An omitted field gets its default value, unless `docker
-  /// service inspect` shows it as omitted. Networks keep the names that the client gave.
+  /// Decodes a service spec and normalises it as Docker does. An omitted field gets its default value, except for
+  /// fields that `docker service inspect` also omits. Network names are kept as the client gave them.
   ///
   /// **Differs from Docker:** plugin services are not supported.
   ///

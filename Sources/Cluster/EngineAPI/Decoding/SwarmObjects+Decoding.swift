@@ -61,7 +61,8 @@ extension ClusterSpecPatch {
   /// Source: moby/moby `daemon/cluster/convert/swarm.go`.
   init(_ json: JSON) throws(JSONDecodingError) { try self.init(JSONObjectDecoder(json, goType: "swarm.Spec")) }
 
-  /// Decodes a cluster spec nested in a larger request. The name is checked first: it must be `default` or empty.
+  /// Decodes a cluster spec that is part of a larger request. Throws unless the spec's name is `default` or empty; this
+  /// is checked before the other settings.
   init(_ fields: JSONObjectDecoder) throws(JSONDecodingError) {
     self.init()
     let annotations = try Annotations(fields)

@@ -48,8 +48,8 @@ public struct SwarmJoinParameters: Sendable, Equatable {
 }
 
 extension SwarmInitParameters {
-  /// Decodes the body of `POST /swarm/init`. If a value is invalid and the node is already in a swarm, the client is
-  /// told only that the node is already in a swarm.
+  /// Decodes the body of `POST /swarm/init`. Throws if a value is invalid. A node that is already in a swarm reports
+  /// that fact instead of the decoding error.
   init(_ json: JSON, version: APIVersion) throws(JSONDecodingError) {
     let fields = try JSONObjectDecoder(json, goType: "swarm.InitRequest")
     let listen = try fields.decodeString("ListenAddr")

@@ -3,12 +3,12 @@ import EngineTypes
 import SimBase
 import Workloads
 
-/// Encodes and decodes an image's config: the JSON document whose SHA-256 is the image ID.
+/// Encodes and decodes an image's config, which is the JSON document whose SHA-256 is the image ID.
 ///
-/// An extra field, which real engines preserve but ignore, names the persona that gives the image its behaviour. An
-/// image saved in one lab therefore behaves the same when loaded in another.
+/// swarmlab adds a field that names the image's simulated behaviour (its persona). Real engines preserve this field but
+/// ignore it. An image saved in one lab therefore behaves the same in another.
 ///
-/// **Differs from Docker:** dates are written as if the simulation began in 2026, because the digest covers them.
+/// **Differs from Docker:** dates are written as if the simulation began in 2026, because they affect the image ID.
 ///
 /// Source: OCI image specification `config.md`; moby/moby `image/image.go`.
 enum ImageConfigCodec {

@@ -42,8 +42,8 @@ struct ImageResponseModel {
 }
 
 extension Image {
-  /// The creation date recorded in the config of an image that a real Docker engine built; nil for other images. The
-  /// date is independent of the simulated clock.
+  /// The creation date in the image's config if a real Docker engine built the image; otherwise nil. It is a real date,
+  /// unrelated to the simulated clock.
   fileprivate var foreignDate: String? {
     guard parent == nil, let bytes = document?.value, let json = try? JSON.parse(bytes),
       ImageConfigCodec.PersonaMetadata(json) == nil

@@ -43,7 +43,7 @@ extension JSONWriter {
   mutating func writeObjectArrayOrNull<T>(_ key: StaticString, _ values: [T]?, _ write: (inout JSONWriter, T) -> Void) {
     if let values { writeObjectArray(key, values, write) } else { writeNullField(key) }
   }
-  /// Writes an object field whose contents `write` provides.
+  /// Writes a field whose value is a JSON object. The closure `write` writes the object's fields.
   mutating func object(_ key: StaticString, _ write: (inout JSONWriter) -> Void) { field(key) { $0.object(write) } }
   /// Writes a `Float` field in the shortest form that parses back to the same value.
   mutating func field(_ key: StaticString, _ value: Float) {

@@ -2,10 +2,10 @@ import EngineTypes
 import SimBase
 import SwarmModel
 
-/// A swarm or local network as the `/networks` routes present it.
+/// A swarm or local network as the `/networks` routes return it.
 ///
-/// Lists show the same fields without peers. `Containers` is then an empty object for a local network, and `null` for a
-/// swarm network that is not in use on this node.
+/// A network list has the same fields, except the peers. In a list, `Containers` is an empty object for a local
+/// network. It is `null` for a swarm network that this node does not use.
 ///
 /// Source: moby/moby `api/types/network/network.go`, `daemon/cluster/convert/network.go`.
 public struct NetworkResponseModel: Sendable, Equatable {

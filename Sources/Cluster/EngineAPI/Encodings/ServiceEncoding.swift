@@ -70,8 +70,8 @@ extension JSONWriter {
     writeUnlessEmpty("Ports", spec.ports) { $0.writePort($1) }
   }
 
-  /// Writes a service's `Endpoint` object. A service that needs no addresses has no endpoint; its `Endpoint.Spec` is
-  /// then written as an empty object.
+  /// Writes a service's `Endpoint` object. If `endpoint` is nil, because the service needs no addresses,
+  /// `Endpoint.Spec` is written as an empty object.
   private mutating func writeServiceEndpoint(_ endpoint: ServiceEndpoint?) {
     object("Spec") { writer in
       if let spec = endpoint?.spec { writer.writeEndpointSpec(spec) }

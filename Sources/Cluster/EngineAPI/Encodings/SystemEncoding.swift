@@ -32,13 +32,15 @@ public struct EngineInfo: Sendable, Equatable {
   public var architecture = "x86_64"
   /// The engine's labels.
   public var labels: [String] = []
-  /// The address of the lab's registry, which replaces Docker Hub and so is reported as a registry mirror.
+  /// The address of the lab's registry. That registry stands in for Docker Hub, so `docker info` lists it as a registry
+  /// mirror.
   public var registry = ""
   /// The resources other than CPU and memory that tasks can reserve.
   public var genericResources: [GenericResource] = []
   /// The available volume drivers.
   public var volumeDrivers = ["local"]
-  /// The daemon's command-line flags. `daemon.hosted` is set if it runs as a real process instead of inside a lab.
+  /// The daemon's command-line flags. Their `hosted` property is set if the daemon runs as a real process on the user's
+  /// machine.
   public var daemon: DaemonFlags = DaemonFlags()
   public var hosted: DaemonProcessSettings? { daemon.hosted }
   /// The number of clients subscribed to events.
@@ -173,8 +175,8 @@ extension SimulatedAPIResponse {
     }
   }
 
-  /// Returns the `GET /info` response. For API versions before 1.50 the JSON keys are sorted, because Docker adds the
-  /// legacy fields through a Go map.
+  /// Returns the `GET /info` response. Before API 1.50, the JSON keys are sorted. Docker adds legacy fields for those
+  /// versions by converting the response to a Go map, whose keys Go sorts.
   public static func infoResponse(_ info: EngineInfo, for version: APIVersion = .newest) -> SimulatedAPIResponse {
     .jsonResponse(sortingKeys: version < APIVersion("1.50")) { $0.writeEngineInfo(info, for: version) }
   }

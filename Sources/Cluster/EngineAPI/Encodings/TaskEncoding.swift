@@ -37,7 +37,8 @@ extension JSONWriter {
     object("PortStatus") { $0.writeUnlessEmpty("Ports", status.hostPorts) { $0.writePort($1) } }
   }
 
-  /// Writes the fields of a task spec. `Runtime` appears in a service's template, but not in a container task.
+  /// Writes the fields of a task spec. Docker includes the `Runtime` field in a service's task template, but omits it
+  /// from the spec of a container task.
   mutating func writeTaskSpec(_ spec: TaskSpec, includesRuntimeField withRuntime: Bool) {
     switch spec.runtime {
     case .container(let container): object("ContainerSpec") { $0.writeContainerSpec(container) }

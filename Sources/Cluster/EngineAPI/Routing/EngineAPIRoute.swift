@@ -102,8 +102,8 @@ struct RouteMatchedRequest {
     }
   }
 
-  /// Decodes the JSON request body. An invalid field value is returned as a failure instead of being thrown, so that
-  /// the caller can report other errors first.
+  /// Decodes the JSON request body. If a field has an invalid value, returns a failure instead of throwing. This lets
+  /// the caller report other errors first.
   func decodeBodyReturningValueErrors<Value>(
     _ decode: (JSON) throws(JSONDecodingError) -> Value
   ) throws(RouteError) -> Result<Value, APIError> {

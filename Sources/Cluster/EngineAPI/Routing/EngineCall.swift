@@ -3,10 +3,10 @@ import SimBase
 import SwarmManager
 import SwarmModel
 
-/// A routed Engine API request with its parameters decoded. This is the interface between the router and a node.
+/// An Engine API request with its parameters decoded. The router produces it and a node executes it.
 ///
-/// For a `control` call, the node passes the request to the leader, forwarding it if necessary, and encodes the reply.
-/// It executes all other calls itself.
+/// The node passes a `control` call to the swarm's leader and encodes the leader's reply. It executes all other calls
+/// itself.
 public enum EngineCall: Sendable {
   /// The router has already produced the response.
   case answered(SimulatedAPIResponse)
@@ -235,7 +235,7 @@ public enum EngineSystemCall: Sendable {
   case login(user: String, password: String, server: String)
   /// Prunes the build cache.
   case pruneBuilds(FilterArguments)
-  /// Uploads an archive of files from a path on the user's real machine, so that simulated containers can bind-mount
-  /// them.
+  /// Uploads an archive of the files at a path on the user's real machine. Simulated containers can then bind-mount
+  /// those files.
   case uploadHostFiles(String, archive: [UInt8])
 }

@@ -35,7 +35,7 @@ public struct FilterArguments: Sendable, Equatable {
     }
   }
 
-  /// Whether nothing is filtered.
+  /// Whether no filter is set.
   public var isEmpty: Bool { fields.isEmpty }
   /// The filter names in use, sorted.
   public var names: [String] { fields.keys }

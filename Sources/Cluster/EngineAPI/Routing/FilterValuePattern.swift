@@ -13,7 +13,8 @@ struct FilterValuePattern: Sendable {
 }
 
 extension FilterArguments {
-  /// Returns true if the filter is unused, or one of its values equals `text` or matches it as a regular expression.
+  /// Returns whether `text` passes the named filter. It passes if a filter value equals it or matches it as a regular
+  /// expression, or if the filter is not used.
   func matchesExactlyOrByRegex(filter name: String, text: String) -> Bool {
     let values = self[name]
     return values.isEmpty || values.contains { $0 == text || FilterValuePattern($0).isFound(in: text) }

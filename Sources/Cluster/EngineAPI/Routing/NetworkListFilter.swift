@@ -29,7 +29,8 @@ public struct NetworkListFilter: Sendable, Equatable {
     }
   }
 
-  /// The control API request that lists swarm networks. Its name filter matches whole names only.
+  /// The control API request that lists the swarm networks for this filter. The control API matches only whole names,
+  /// not substrings.
   public var control: ControlAPIRequest {
     var filter = NetworkFilter()
     filter.names = filters["name"]

@@ -125,8 +125,8 @@ extension RouteMatchedRequest {
     query.allValues(ofParameter: "changes").flatMap { $0.split(separator: "\n").map(String.init) }
   }
 
-  /// Returns the error for a request to a BuildKit route, whose protocol the simulated engine does not support. If the
-  /// request has no `Upgrade` header, returns the given error instead.
+  /// Returns the error for a request to a BuildKit route. A request with an `Upgrade` header is told that BuildKit's
+  /// protocol is not supported. Any other request gets the fallback error.
   fileprivate func buildKitUnsupportedError(ifNotUpgradeRequest plain: APIError) -> APIError {
     request.header("Upgrade") == nil
       ? plain : APIError(.notImplemented, "building with BuildKit is not supported by this engine")

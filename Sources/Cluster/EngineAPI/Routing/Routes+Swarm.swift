@@ -217,8 +217,8 @@ extension RouteMatchedRequest {
 }
 
 extension URLQuery {
-  /// Parses the `version` parameter of a secret or config update. Unlike for other objects, the error message omits the
-  /// invalid value.
+  /// Parses the `version` parameter of a secret or config update. The error message does not quote an invalid value,
+  /// although the messages for other object types do.
   fileprivate func parseSecretOrConfigVersion(objectType kind: String) throws(APIError) -> UInt64 {
     if case .success(let number) = GoNumberParser.parseUInt(self["version"]) { return number }
     throw APIError(.invalidParameter, "invalid \(kind) version")

@@ -50,8 +50,8 @@ public struct SimulatedAPIResponse: Sendable, Equatable {
     return answer
   }()
 
-  /// Returns the response to an unsupported API version. It has no `Docker-Experimental` header, and is plain text for
-  /// clients that are too old.
+  /// Returns the response to a request with an unsupported API version. The response lacks the `Docker-Experimental`
+  /// header. If the client's version is too old, the body is plain text.
   static func unsupportedVersionResponse(for version: APIVersion, error: APIError) -> SimulatedAPIResponse {
     var answer = version < .oldest ? plainTextResponse(status: error.status, text: error.message) : errorResponse(error)
     answer.headers.removeAll { $0.name == "Docker-Experimental" }

@@ -32,8 +32,10 @@ public struct EngineAPIRequestServer: Sendable {
   /// Returns whether requests are queued and the engine has now started.
   public func canServeQueuedRequests(on node: SwarmNode) -> Bool { !queuedRequests.isEmpty && !node.isStarting }
 
-  /// Routes a new request and responds or starts an operation. The request is queued while the engine is starting.
-  /// A caller that has routed the request already passes the result as `routed`.
+  /// Routes a new request, and either responds or starts an operation. While the engine is starting, the request is
+  /// queued instead.
+  ///
+  /// Pass `routed` if the request has been routed already.
   public mutating func beginRequest(
     _ id: RequestID, _ request: EngineRequest, routed: RoutedRequest? = nil, on node: inout SwarmNode, at now: Instant,
     into out: inout Outbox<EngineResponsePart>

@@ -38,7 +38,7 @@ extension EngineInfo {
 }
 
 extension EngineSwarmInfo {
-  /// Builds the swarm section of `docker info` from the node's local state. A locked node reports little else.
+  /// Builds the swarm section of `docker info` from the node's local state. For a locked node, most fields stay empty.
   init(_ node: SwarmNode) {
     self.init()
     switch node.localState {

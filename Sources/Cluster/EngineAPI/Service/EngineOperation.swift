@@ -22,7 +22,8 @@ protocol EngineOperation: Sendable {
 }
 
 extension EngineOperation {
-  /// Does nothing when the client disconnects, because most operations hold no resources.
+  /// The default implementation, which does nothing. Most operations hold no resources to release when their client
+  /// disconnects.
   mutating func releaseResources(at now: Instant, on node: inout SwarmNode) {}
   /// Returns nil by default, because most operations wait only for events and have no deadline.
   var nextDeadline: Instant? { nil }
@@ -73,7 +74,8 @@ struct EngineOperationContext {
     out.post(.head(id, EngineResponse(status: head.status, headers: head.headers)))
   }
 
-  /// Starts a hijacked stream with exactly these headers; the common headers are not added.
+  /// Sends the status and headers that turn the HTTP connection into a raw stream. The headers that other responses
+  /// have by default are not added.
   mutating func hijackConnection(status: Int, headers: [HTTPHeader]) {
     out.post(.head(id, EngineResponse(status: status, headers: headers)))
   }

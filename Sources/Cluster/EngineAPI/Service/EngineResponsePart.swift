@@ -40,7 +40,8 @@ public enum EngineResponsePart: Sendable {
     }
   }
 
-  /// Adds this output to the trace hash. Dates are hashed as simulated instants.
+  /// Adds this response part to the hash of the simulation's trace. Dates are hashed as simulated times, not as
+  /// calendar dates.
   public func mix(into hasher: inout TraceHasher) {
     hasher.mix(request.number)
     switch self {

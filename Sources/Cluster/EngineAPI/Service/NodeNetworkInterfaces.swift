@@ -4,7 +4,8 @@ import SimBase
 import SimKernel
 import SwarmNode
 
-/// A node's network interfaces: `eth0` and loopback on a simulated machine, or the host's own for a hosted `dockerd`.
+/// A node's network interfaces. A simulated machine has `eth0` and loopback. A node that runs as a real `dockerd`
+/// process has the interfaces of its host.
 ///
 /// Source: moby/moby `daemon/cluster/listen_addr.go` (`resolveListenAddr`, `resolveAdvertiseAddr`,
 /// `resolveDataPathAddr`).

@@ -2,7 +2,8 @@ import EngineTypes
 import SimBase
 import SwarmModel
 
-/// The daemon log that `journalctl -u docker` shows. It survives engine restarts, but not a restart of the lab server.
+/// The daemon log that `journalctl -u docker` shows. The log is kept when the simulated engine restarts, but lost when
+/// swarmlab's own server restarts.
 public struct EngineJournal: Sendable {
   public enum Event: Sendable, Equatable {
     case started, stopped, killed, reloaded
@@ -23,7 +24,7 @@ public struct EngineJournal: Sendable {
   public private(set) var lastChange: Entry?
 
   private static let limit: Int = 1_000
-  /// The journal of a node that started at time zero. It is created once and shared by all new nodes.
+  /// The initial journal of a new node, which records a start at time zero. All new nodes use this one instance.
   static let ofFirstStart: EngineJournal = EngineJournal(startedAt: .zero)
 
   init() {}

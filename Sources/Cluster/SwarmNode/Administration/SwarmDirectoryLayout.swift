@@ -7,7 +7,8 @@ import SwarmManager
 import SwarmModel
 import SwarmWorker
 
-/// The paths in `/var/lib/docker/swarm`. The names are Docker's, but record files use swarmlab's own format.
+/// The paths of the files in `/var/lib/docker/swarm`. The file names are the same as Docker's, but files that hold
+/// encoded records use swarmlab's own format.
 enum SwarmDirectoryLayout {
   static let root: String = "/var/lib/docker/swarm"
   static let log: String = root + "/raft/wal-v3-encrypted/0000000000000000-0000000000000000.wal"
@@ -15,7 +16,8 @@ enum SwarmDirectoryLayout {
   static let managers: String = root + "/state.json"
   static let rootCertificate: String = root + "/certificates/swarm-root-ca.crt"
 
-  /// Maps the path of each record file in `/var/lib/docker/swarm` to the name under which the simulated disk stores it.
+  /// The files in `/var/lib/docker/swarm` that hold encoded records. Each key is the path that a shell sees, and its
+  /// value is the file's name on the simulated disk.
   static let recordFiles: SortedMap<String, String> = [
     root + "/certificates/swarm-node.crt": SwarmNode.identityFile,
     root + "/certificates/swarm-node.key": SwarmNode.secretsFile, log: SwarmNode.walFile,
@@ -48,12 +50,13 @@ enum SwarmDirectoryLayout {
   }
 }
 
-/// Exposes the node's swarm state as files in `/var/lib/docker/swarm`. If a shell writes or removes one of these files,
-/// the edit is kept with the machine's ordinary files. The edit replaces the stored swarm state when the engine next
-/// starts.
+/// Exposes the node's swarm state as files in `/var/lib/docker/swarm`.
+///
+/// A user can write or remove these files from a shell. Such an edit is first stored among the machine's ordinary
+/// files. It replaces the stored swarm state when the engine next starts.
 extension SwarmNode {
-  /// The name of the file on the simulated disk that lists the paths in `/var/lib/docker/swarm` that a user has written
-  /// or removed.
+  /// The name of a file on the simulated disk. The file lists the paths in `/var/lib/docker/swarm` that a user has
+  /// written or removed.
   private static let editsFile: String = "folder-edits"
 
   var editedPaths: [String] { disk.records(inFile: Self.editsFile).map { String(decoding: $0, as: UTF8.self) } }

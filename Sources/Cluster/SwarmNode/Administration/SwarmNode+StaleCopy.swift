@@ -2,14 +2,14 @@ import Engine
 import Shell
 import SimBase
 
-/// Repairs a node loaded from a lab file in save format 5. Because of a bug in that format, an outdated copy of
+/// Repairs a node that was loaded from an old lab file (save format 5). That format had a bug: an outdated copy of
 /// Docker's data root could be mistaken for the user's edits to `/var/lib/docker/swarm`.
 extension SwarmNode {
-  /// Discards the pending edits to `/var/lib/docker/swarm` if they are identical to the files in `dataRoot`, an
-  /// outdated copy of Docker's data root.
+  /// Discards the pending edits to `/var/lib/docker/swarm` if they came from `dataRoot`, an outdated copy of Docker's
+  /// data root. The edits came from it if the files are identical.
   ///
-  /// The copy is saved to a separate directory, because it may be a backup that the user meant to restore. Returns the
-  /// path of that directory.
+  /// The copy may be a backup that the user meant to restore, so it is saved to a separate directory. Returns the path
+  /// of that directory, or nil if nothing was discarded.
   public mutating func setAsideStaleCopyReturningPath(_ dataRoot: FileTree, at now: Instant) -> String? {
     guard hasFolderEdits, let identity = storedIdentity else { return nil }
     let edited = editedPaths

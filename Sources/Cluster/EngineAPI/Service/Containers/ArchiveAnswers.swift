@@ -135,7 +135,7 @@ extension SimulatedAPIResponse {
   }
 }
 
-/// A resolved path in a container, as named in an archive request.
+/// A path inside a container that a `docker cp` request names, together with the file found there.
 private struct ResolvedContainerPath {
   let path: String
   let name: String

@@ -6,9 +6,11 @@ import Workloads
 
 /// Handles `docker attach`: relays a container's input and output over a hijacked connection until the container exits.
 ///
-/// A container can be attached to before it starts, as `docker run` does. Even errors are sent as plain text on the
-/// hijacked connection. Clients that cannot hijack, such as browsers, use a WebSocket instead: output is then not
-/// labelled by stream, and errors are ordinary HTTP responses.
+/// A client may attach before the container starts, as `docker run` does. Errors are sent as plain text on the hijacked
+/// connection.
+///
+/// Clients that cannot hijack a connection, such as browsers, use a WebSocket instead. Over a WebSocket, standard
+/// output and standard error are not distinguished, and errors are ordinary HTTP responses.
 ///
 /// Source: moby/moby `daemon/attach.go`, `daemon/server/router/container/container_routes.go` (`postContainersAttach`,
 /// `wsContainersAttach`).

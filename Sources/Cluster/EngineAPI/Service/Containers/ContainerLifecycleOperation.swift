@@ -106,7 +106,8 @@ struct ContainerLifecycleOperation: EngineOperation {
 }
 
 extension ContainerLifecycleOperation {
-  /// Returns whether the container is running and has swarm network attachments, which it loses when it stops.
+  /// Returns whether a restart must attach the container to its swarm networks again. This is true for a running
+  /// container with such attachments, because stopping releases them.
   private func needsNetworkReattachment(on node: SwarmNode) throws(APIError) -> Bool {
     guard let known = container.flatMap({ node.engine.container($0) }), known.task == nil else { return false }
     return known.state.isRunning && !known.host.value.autoRemove

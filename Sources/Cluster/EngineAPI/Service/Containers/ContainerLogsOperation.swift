@@ -15,7 +15,7 @@ struct ContainerLogsOperation: EngineOperation {
   private let name: String
   private let options: LogOptions
   private let version: APIVersion
-  /// The container whose log is being sent, while more lines may follow.
+  /// The container whose log is being sent; nil if no more lines will follow.
   private var container: ContainerID?
   private var isFollowing = false
   private var framing = ContainerOutputFrameEncoder(isRaw: false)

@@ -30,7 +30,8 @@ struct ContainerOutputFrameEncoder: Sendable {
     encodeFrame(DatePlaceholderBuffer(bytes), stream: stream)
   }
 
-  /// Returns the status and headers for a hijacked connection: 101 if the client asked for an upgrade.
+  /// Returns the HTTP status and headers for a hijacked connection. The status is 101 if the client asked for an
+  /// upgrade, and 200 otherwise.
   func hijackResponseHead(isUpgradeRequested upgrades: Bool, for version: APIVersion) -> (
     status: Int, headers: [HTTPHeader]
   ) {

@@ -3,10 +3,12 @@ import EngineTypes
 import SimBase
 import SwarmNode
 
-/// Handles `docker wait`: sends the response headers immediately, and the exit code when the condition is met.
+/// Handles `docker wait`. Sends the response headers immediately, and the exit code once the container meets the wait
+/// condition.
 ///
-/// `docker run` sends this request before starting the container and relies on the headers. Source: moby/moby
-/// `daemon/server/router/container/container_routes.go` (`postContainersWait`).
+/// `docker run` sends this request first, and waits for the headers before it starts the container.
+///
+/// Source: moby/moby `daemon/server/router/container/container_routes.go` (`postContainersWait`).
 struct ContainerWaitOperation: EngineOperation {
   private let name: String
   private let condition: WaitCondition

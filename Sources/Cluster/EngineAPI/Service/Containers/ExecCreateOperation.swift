@@ -3,8 +3,10 @@ import EngineTypes
 import SimBase
 import SwarmNode
 
-/// Handles `POST /containers/{id}/exec`. Docker holds a container's lock while it starts, so the request waits instead
-/// of failing. Clients rely on this when they exec into a task's container as soon as the task is STARTING.
+/// Handles `POST /containers/{id}/exec`.
+///
+/// If the container is still starting, the request waits instead of failing, because Docker locks a container while it
+/// starts. Clients rely on this when they exec into a task's container as soon as the task is STARTING.
 ///
 /// Source: moby/moby `daemon/exec.go` (`getActiveContainer`), `daemon/start.go` (`containerStart`).
 struct ExecCreateOperation: EngineOperation {

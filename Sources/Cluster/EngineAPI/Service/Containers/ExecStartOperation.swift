@@ -86,8 +86,8 @@ struct ExecStartOperation: EngineOperation {
     }
   }
 
-  /// Hijacks the connection. The response has the stream headers followed by the engine's common headers, which `docker
-  /// attach` responses omit.
+  /// Turns the HTTP connection into a raw stream. The response has the stream headers and then the headers of an
+  /// ordinary API response. `docker attach` sends only the stream headers.
   private func hijackConnection(_ context: inout EngineOperationContext) {
     let head = framing.hijackResponseHead(isUpgradeRequested: upgrades, for: version)
     context.hijackConnection(

@@ -48,8 +48,8 @@ struct DistributionInspectOperation: EngineOperation {
     }
   }
 
-  /// Converts an engine error to an API error that quotes the registry's message. `docker pull` words the same errors
-  /// differently.
+  /// Converts an engine error to an API error that quotes the registry's message. The wording differs from the errors
+  /// of `docker pull`.
   private static func registryError(_ error: EngineError) -> APIError {
     switch error {
     case .pullDenied:

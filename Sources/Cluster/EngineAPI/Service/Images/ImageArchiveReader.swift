@@ -5,11 +5,11 @@ import Shell
 import SimBase
 import Workloads
 
-/// Reads the images in a `docker load` archive, saved by swarmlab or by a real engine.
+/// Reads the images in a `docker load` archive that was saved by swarmlab or by a real engine.
 ///
-/// **Differs from Docker:** the programs in a loaded image are not run. Instead, an image from a real engine is given a
-/// simulated behaviour (a persona). The persona is chosen by the image's name if that is known, and otherwise by its
-/// files: Alpine, busybox or Debian.
+/// **Differs from Docker:** the programs in a loaded image are not run. Instead, an image from a real engine gets a
+/// simulated behaviour, called a persona. If swarmlab knows the image's name, the name selects the persona. Otherwise
+/// the image's files select it: Alpine, busybox or Debian.
 ///
 /// Source: moby/moby `image/tarexport/load.go`.
 struct ImageArchiveReader {

@@ -5,10 +5,11 @@ import EngineTypes
 import SimBase
 import Workloads
 
-/// Writes the archive of `docker save`, in both the OCI layout and Docker's own, which share their blobs.
+/// Writes the archive that `docker save` produces. The archive has both the OCI layout and Docker's own layout, and
+/// both refer to the same blobs.
 ///
-/// **Differs from Docker:** the layers of a pulled image contain only the few files that its containers see, and have
-/// the digests of that content.
+/// **Differs from Docker:** the layers of a pulled image contain only the few files that its containers see. The layer
+/// digests are computed from those files.
 ///
 /// Source: moby/moby `image/tarexport/save.go`; OCI image specification `image-layout.md`.
 struct ImageArchiveWriter {
@@ -19,8 +20,8 @@ struct ImageArchiveWriter {
 
     /// The path of the image's config file within the archive. Clients derive the image ID from this path.
     ///
-    /// The ID of a pulled image is not the digest of its config. Such a config is therefore stored as `ID.json` instead
-    /// of as a blob.
+    /// A locally built image's config is stored as a blob named by its digest. A pulled image's ID is not the digest of
+    /// its config, so that config is stored as `ID.json`.
     var documentPath: String { image.isLocallyCreated ? "blobs/sha256/\(image.id)" : "\(image.id).json" }
   }
 
@@ -62,8 +63,8 @@ struct ImageArchiveWriter {
     throw APIError(.notFound, hasTag ? "reference does not exist" : "No such image: \(name)")
   }
 
-  /// Returns the image names to write to a `docker save` archive. If `name` is a repository without a tag, the result
-  /// has all of its tags. If `name` is an image ID, the result is empty.
+  /// Returns the reference under which `docker save` records an image that was requested as `name`. A name without a
+  /// tag gets the default tag. The result is empty if `name` is an image ID or has a digest.
   private static func savedReferences(forName name: String, image: Image, on engine: Engine) -> [ImageReference] {
     let bare = name.hasPrefix("sha256:") ? String(name.dropFirst(7)) : name
     guard let reference = try? ImageReference(name), reference.digest == nil else { return [] }

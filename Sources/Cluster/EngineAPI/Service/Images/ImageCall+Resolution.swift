@@ -58,7 +58,7 @@ extension ImageCall {
 }
 
 extension ImageReference {
-  /// Parses a name with a separate tag or digest. An empty `tag` leaves the name unchanged.
+  /// Parses an image name together with `tag`, which is a tag or a digest. If `tag` is empty, only `name` is parsed.
   init(_ name: String, tag: String) throws(APIError) {
     let text = tag.isEmpty ? name : name + (tag.hasPrefix("sha256:") ? "@" : ":") + tag
     do { self = try ImageReference(text) } catch {

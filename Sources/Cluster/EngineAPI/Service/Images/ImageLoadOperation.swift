@@ -3,7 +3,8 @@ import EngineTypes
 import SimBase
 import SwarmNode
 
-/// Handles `docker load`: streams the loaded images' names, or an error. Clients treat each chunk as one line.
+/// Handles `docker load`: streams the names of the loaded images, or an error. Clients treat each HTTP chunk of the
+/// response as one line.
 struct ImageLoadOperation: EngineOperation {
   let archive: [UInt8]
 

@@ -56,7 +56,7 @@ enum ImagePlatformParser {
     }
   }
 
-  /// Returns whether a platform is that of the simulated engines.
+  /// Returns whether `platform` names `linux/amd64`, the platform of the simulated engines.
   static func isEnginePlatform(_ platform: String) -> Bool {
     ["linux/amd64", "linux/x86_64", "linux/x86-64"].contains(platform)
   }

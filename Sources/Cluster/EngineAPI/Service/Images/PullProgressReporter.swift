@@ -31,10 +31,10 @@ struct PullProgressReporter: Sendable {
     ]
   }
 
-  /// Returns whether the pulled image differs from the one that had this name before, if any.
+  /// Returns whether the pull changed which image has this name. This is also true if no image had the name before.
   func differsFromPreviousImage(_ image: Image) -> Bool { known != image.id }
 
-  /// Returns the final `Status:` line of a pull. It is used both for a single tag and for all tags of a repository.
+  /// Returns the final `Status:` line of a pull, whether the pull was of one tag or of all tags in a repository.
   static func statusLine(for reference: ImageReference, didDownloadNewImage isNew: Bool) -> DatePlaceholderBuffer {
     ImageTransferProgressMessage(
       status: "Status: \(isNew ? "Downloaded newer image" : "Image is up to date") for \(reference.familiar)"
@@ -83,8 +83,8 @@ private struct LayerProgressReporter: Sendable {
 
   init(_ layer: Image.Layer) { self.layer = layer }
 
-  /// Returns the progress lines for a layer's new state. There is one line for each phase that the layer has passed
-  /// since the last call, and one for its current phase.
+  /// Records a layer's new download state and returns the progress lines to print. Each phase that the layer has passed
+  /// since the last call gets one line, and so does its current phase.
   mutating func progressLines(_ state: ActiveImagePull.LayerState) -> [ImageTransferProgressMessage] {
     let id = String(layer.digest.prefix(12))
     func makeProgressLine(status: String) -> ImageTransferProgressMessage {

@@ -6,8 +6,8 @@ import SwarmModel
 import SwarmNode
 
 extension NetworkCall {
-  /// Returns the operation that executes this network call. On a manager, the operation queries the swarm's networks
-  /// first, even if the call concerns a local network.
+  /// Returns the pending operation that executes this network call. A manager queries the swarm's networks first, even
+  /// if the call concerns a local network.
   func makePendingOutcome(for version: APIVersion) -> APICallOutcome {
     switch self {
     case .list(let filter): .operation(NetworkListOperation(filter, for: version))
@@ -56,7 +56,8 @@ extension NetworkFilter {
 }
 
 extension SwarmNode.SwarmRequestResult {
-  /// The networks in the reply. Empty if the request failed, because the engine then continues with its local networks.
+  /// The networks that the control API returned. Empty if the request failed, so that the caller continues with local
+  /// networks only.
   var networks: [Shared<Network>] {
     if case .success(.networks(let networks)) = controlResult { networks } else { [] }
   }

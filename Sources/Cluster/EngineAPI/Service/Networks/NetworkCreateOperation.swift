@@ -68,8 +68,8 @@ struct NetworkCreateOperation: EngineOperation {
     }
   }
 
-  /// Throws if this node cannot create the swarm network. The error has a different HTTP status than the equivalent
-  /// error for other swarm objects.
+  /// Throws if this node is not a manager, or if the request disables IPv4. A non-manager responds with "forbidden",
+  /// unlike for other swarm objects.
   private func checkCanCreateSwarmNetwork(_ node: SwarmNode) throws(APIError) {
     if node.swarmStatus == .manager {
       if creation.hasIPv4 { return }

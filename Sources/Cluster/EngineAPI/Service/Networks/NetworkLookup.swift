@@ -2,10 +2,10 @@ import EngineTypes
 import SimBase
 import SwarmModel
 
-/// Resolves a network name or ID among the local and swarm networks.
+/// Finds a network by name or ID among the local and swarm networks.
 ///
-/// A full ID wins, then a full name, then an ID prefix. For a network that is both on the engine and in the swarm, the
-/// engine's record is used, because it has the endpoints.
+/// It tries a full ID first, then a full name, then an ID prefix. If both the engine and the swarm have the network,
+/// the engine's record is used, because only that record has the endpoints.
 ///
 /// Source: moby/moby `daemon/server/router/network/network_routes.go` (`getNetwork`, `findUniqueNetwork`).
 public struct NetworkLookup {
@@ -40,7 +40,8 @@ public struct NetworkLookup {
     return try findUniqueNetwork(nameOrID, among: all)
   }
 
-  /// Returns the network that a control API lookup would find, including predefined networks.
+  /// Returns the swarm network with this ID, name or unique ID prefix, as the control API would. Predefined networks
+  /// are included.
   private func findSwarmNetwork(_ nameOrID: String) -> Network? {
     if let hit = swarm.first(where: { $0.id.description == nameOrID }) { return hit }
     if let hit = swarm.first(where: { $0.spec.annotations.name == nameOrID }) { return hit }

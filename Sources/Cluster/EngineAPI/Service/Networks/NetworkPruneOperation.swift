@@ -5,7 +5,8 @@ import SwarmManager
 import SwarmModel
 import SwarmNode
 
-/// Handles `docker network prune`: removes unused networks. A manager first removes the swarm's, one at a time.
+/// Handles `docker network prune`: removes unused networks. A manager first removes the unused swarm networks, one at a
+/// time, and then the local ones.
 ///
 /// Source: moby/moby `daemon/prune.go` (`clusterNetworksPrune`, `localNetworksPrune`).
 struct NetworkPruneOperation: EngineOperation {

@@ -36,8 +36,8 @@ extension NetworkResponseModel {
     labels = record.labels
   }
 
-  /// Creates the API model of a network, including its endpoints on `node`. These belong to containers, the ingress
-  /// sandbox and the load balancer sandbox.
+  /// Creates the API model of a network, including its endpoints on `node`. An endpoint belongs to a container, to the
+  /// ingress sandbox or to the load balancer sandbox.
   init(_ record: EngineNetworkState, inUseOn node: SwarmNode) {
     self.init(record)
     let length = record.subnet?.prefixLength ?? 0
@@ -80,8 +80,8 @@ extension NetworkResponseModel {
 
   /// Fills in the peers of a swarm network, which are the nodes connected to it.
   ///
-  /// **Differs from Docker:** a node counts as a peer if it has an address allocated on the network. A worker lists
-  /// only itself, plus the managers if this is the ingress network.
+  /// **Differs from Docker:** a node counts as a peer if it has been allocated an address on the network. A worker
+  /// lists only itself as a peer, except that it also lists the managers on the ingress network.
   mutating func addPeers(_ nodes: [NodeWithManagerStatus], on node: SwarmNode) {
     var found: [Peer] = []
     if nodes.isEmpty {

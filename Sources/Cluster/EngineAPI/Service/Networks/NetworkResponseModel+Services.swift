@@ -34,9 +34,9 @@ struct NetworkServiceResponseModel: Sendable, Equatable {
 extension NetworkResponseModel {
   /// Fills in the services on this network from the tasks of the whole cluster.
   ///
-  /// **Differs from Docker:** firewall marks are assigned to the existing services in order of age. Docker keeps a
-  /// counter over all services that it has ever seen. Also, the names of standalone containers on other nodes are made
-  /// up.
+  /// **Differs from Docker:** the existing services get their firewall marks in order of age. Docker instead uses a
+  /// counter that includes removed services. Also, standalone containers on other nodes are listed under invented
+  /// names.
   mutating func addServices(_ tasks: [Shared<SwarmTask>], nodes: [NodeWithManagerStatus], on node: SwarmNode) {
     let own = EngineNetworkID(id).map { node.engine.networkMembers(of: $0) } ?? []
     var found = SortedMap<String, NetworkServiceResponseModel>()

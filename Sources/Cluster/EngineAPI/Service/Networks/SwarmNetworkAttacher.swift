@@ -42,7 +42,7 @@ struct SwarmNetworkAttacher: Sendable {
   }
 
   /// Returns the first swarm network that a starting container is not yet attached to; nil if there is none. A network
-  /// name that this node does not know is also returned, because it may name a swarm network.
+  /// that is unknown on this node counts too, because it may be a swarm network.
   static func firstUnattachedNetwork(
     of container: Container, on node: SwarmNode, alreadyAttached settled: [EngineNetworkID]
   ) -> (name: String, address: IPv4Address?)? {
@@ -115,8 +115,8 @@ struct SwarmNetworkAttacher: Sendable {
       StandaloneNetworkAttachment(container: container, network: record.id, attachment: task.id), address)
   }
 
-  /// Gives up on an attachment that has timed out, and returns the failed status. If an attachment task was created but
-  /// never got an address, the task is released.
+  /// Abandons an attachment that has timed out, and returns the `failed` status. If the swarm created an attachment
+  /// task but never gave it an address, that task is released.
   private func abandonTimedOutAttachment(
     _ context: EngineOperationContext, on node: inout SwarmNode
   ) -> AttachmentStatus {

@@ -5,8 +5,8 @@ import SwarmManager
 import SwarmModel
 import SwarmNode
 
-/// Handles a volume request that a manager forwards to the swarm's control API. A manager forwards every list request,
-/// and any request for a volume that its local engine does not have.
+/// Handles a volume request that a manager forwards to the swarm's control API. A manager forwards all list requests.
+/// It forwards other requests only if its local engine does not have the volume.
 ///
 /// Most operations send one control API request. Creating a volume sends a second one to fetch the new volume.
 ///

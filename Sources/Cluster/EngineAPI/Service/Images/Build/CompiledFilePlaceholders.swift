@@ -2,11 +2,10 @@ import Engine
 import Shell
 import SimBase
 
-/// Creates placeholder files for the output of compilers in a build stage. Compilers do nothing in the simulation, but
-/// later stages still copy their output.
+/// Creates placeholder files for the output of compilers in a build stage. Simulated compilers produce no files, but
+/// later stages still need files to copy.
 ///
-/// Placeholders are also created for programs that a published image contains but the simulation does not model, such
-/// as `composer`.
+/// Placeholders also stand in for programs, such as `composer`, that the real image contains but the simulation lacks.
 struct CompiledFilePlaceholders {
   /// Whether the compiler's output is a directory, as with npm and dotnet, instead of a single executable.
   private let isFolder: Bool

@@ -309,7 +309,7 @@ extension EngineOperationContext {
 }
 
 extension DockerfileInstruction {
-  /// Whether the instruction can change files, and so is shown as a numbered step.
+  /// Whether the instruction can change files. Only such instructions appear as numbered steps in the build output.
   fileprivate var changesFiles: Bool {
     switch kind {
     case .run, .copy, .workdir: true

@@ -2,8 +2,8 @@ import Builder
 import Shell
 import SimBase
 
-/// A `COPY` or `ADD` step with BuildKit's semantics: here-documents, `--chmod`, `--exclude` and `--parents`. Files from
-/// another stage keep their owners, and a pattern may match nothing.
+/// A `COPY` or `ADD` step of a BuildKit build. It supports here-documents, `--chmod`, `--exclude` and `--parents`.
+/// Files copied from another stage keep their owners. A pattern that matches no files is not an error.
 ///
 /// Source: moby/buildkit `frontend/dockerfile/dockerfile2llb/convert.go` (`dispatchCopy`).
 struct BuildKitCopyStep {

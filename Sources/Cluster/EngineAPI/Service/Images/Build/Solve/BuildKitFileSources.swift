@@ -6,7 +6,8 @@ import Shell
 import SimBase
 import SwarmNode
 
-/// The sources that build steps read files from: images (some still being pulled), stages and the client's directories.
+/// Provides the files that BuildKit steps read. They come from images, earlier stages and the client's build contexts.
+/// Also tracks the image pulls that are in progress.
 struct BuildKitFileSources: Sendable {
   /// The completed stages, by index.
   var stages = SortedMap<Int, BuildKitStageState>()
@@ -82,8 +83,8 @@ struct BuildKitFileSources: Sendable {
     }
   }
 
-  /// Returns the file tree of an image, stage or build context. Any of `paths` that a compiler would have produced is
-  /// filled in with a placeholder file.
+  /// Returns the file tree of an image, stage or build context. Compilers do not run in the simulation, so a
+  /// placeholder file is added at each of `paths` that a compiler would have produced.
   func sourceFiles(of source: BuildStageGraph.StageInput, readingPaths paths: [String], on engine: Engine)
     throws(BuildKitError)
     -> FileTree

@@ -9,8 +9,8 @@ import Workloads
 struct BuildKitStageState: Sendable {
   /// The stage's image config.
   var configEditor: ImageConfigEditor
-  /// The stage's cache key: a digest of every input that has affected the stage's files. A config setting is included
-  /// only if a step depends on it.
+  /// The stage's cache key, which is a digest of every input that has affected the stage's files. An image config
+  /// setting counts as an input only if a step depends on it.
   private(set) var key: String
   private let base: Image
   private var layers: [Image.Layer]
@@ -34,7 +34,8 @@ struct BuildKitStageState: Sendable {
 
   var files: FileTree { FileTree(layers) }
 
-  /// Returns the stage's file tree, with a placeholder file at each of `paths` that a compiler would have produced.
+  /// Returns the stage's file tree. Compilers do not run in the simulation, so a placeholder file is added at each of
+  /// `paths` that a compiler would have produced.
   func fileTreeAddingCompilerOutputs(at paths: [String]) -> FileTree {
     var files = files
     CompiledFilePlaceholders(of: layers == base.layers && !base.isLocallyCreated && !hasRun ? base : image)?
