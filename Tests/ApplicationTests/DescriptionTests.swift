@@ -100,13 +100,13 @@ import Testing
     throws
   {
     let stack = "services:\n  web: {image: me/web, ports: ['80:80'], depends_on: [db]}\n  db: {image: mysql}"
-    let text = try TestExperiment(stack).plan.describeApplication(seed: 1, simulate: TestExperiment.simulate)
+    let text = try TestExperiment(stack).plan.applicationDescriptionYAML(seed: 1, simulate: TestExperiment.simulate)
     #expect(text.includes("      - s_db  # depends_on\n"))
     func values(_ text: String) -> [String] {
       text.split(separator: "\n").map { String($0.prefix { $0 != "#" }).trimmed() }
     }
     let again = try TestExperiment(stack, ["x.yml"], files: ["x.yml": text]).plan
-    #expect(values(try again.describeApplication(seed: 1, simulate: TestExperiment.simulate)) == values(text))
+    #expect(values(try again.applicationDescriptionYAML(seed: 1, simulate: TestExperiment.simulate)) == values(text))
     let edited = text.replacing("    needs:\n      - s_db", with: "    needs: []\n    calls:\n      - db")
     #expect(try TestExperiment(stack, ["x.yml"], files: ["x.yml": edited]).plan.application["s_web"].needs.isEmpty)
   }

@@ -16,7 +16,7 @@ struct TestExperiment {
       let parts = ["", "app"] + path.split(separator: "/").map(String.init)
       for end in 2..<parts.count { input.folders[parts[..<end].joined(separator: "/"), default: []].append(parts[end]) }
     }
-    let options = try ExperimentOptions.parse(["-c", "stack.yml", "--rate", "5"] + arguments)
+    let options = try ExperimentDefinitionOptions.parse(["-c", "stack.yml", "--rate", "5"] + arguments)
     plan = try options.makePlans(reading: ExperimentInputReader(input))[0]
   }
 
@@ -26,9 +26,10 @@ struct TestExperiment {
 
   /// Runs one seed of the plan's scenarios, or of the one with this name.
   func run(only scenario: String? = nil, tryingRemedies: Bool = false) throws -> ExperimentReport {
-    let chosen = try plan.applying([], scenarios: plan.scenarios.filter { scenario == nil || $0.name == scenario })
+    let chosen = try plan.applyingRemedies(
+      of: [], scenarios: plan.scenarios.filter { scenario == nil || $0.name == scenario })
     var report = ExperimentReport(plans: [chosen], results: Self.simulate([chosen], seeds: [1])) { _, _ in "" }
-    if tryingRemedies { report.tryRemedies(with: Self.simulate) }
+    if tryingRemedies { report.testRemedies(with: Self.simulate) }
     return report
   }
 }

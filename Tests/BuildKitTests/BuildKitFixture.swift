@@ -11,7 +11,7 @@ import World
 /// An engine in process, its BuildKit, and a client that makes the calls that buildx makes.
 final class BuildKitFixture: BuildEngine {
   var lab = Simulation(
-    WorldConfiguration(seed: 5, nodes: [WorldConfiguration.NodePlan(name: "node1", ip: "10.0.0.11")]))
+    WorldConfiguration(seed: 5, nodes: [WorldConfiguration.NodeConfiguration(name: "node1", ip: "10.0.0.11")]))
   /// The files in the client's single context directory, and its secrets.
   var files = SortedMap<String, String>()
   var secrets = SortedMap<String, String>()
@@ -92,7 +92,7 @@ final class BuildKitFixture: BuildEngine {
   private func serve(_ call: GRPCCall) {
     if call.method.hasSuffix("GetSecret") {
       call.onMessage(PBSecretRequest.self) { [self] request in
-        guard let secret = secrets[request.id] else { return call.finish(GRPCError("not found")) }
+        guard let secret = secrets[request.id] else { return call.finishWithStatus(GRPCError("not found")) }
         call.finish(with: PBChunk.with { $0.data = Data(secret.utf8) })
       }
       return
@@ -125,7 +125,7 @@ final class BuildKitFixture: BuildEngine {
     -> Void
   {
     requests.append(request)
-    let (id, limit) = (lab.openRequest(request, at: HostID(0)), lab.now + .seconds(60))
+    let (id, limit) = (lab.startStreamingRequest(request, at: HostID(0)), lab.now + .seconds(60))
     var isWanted = true
     due.append { [self] in
       while isWanted, let bytes = lab.readResponseBody(id, deadline: limit) { hear(bytes) }

@@ -51,7 +51,7 @@ import Testing
     ] {
       #expect(build.fault?.message.includes(words) == true, "\(words)")
     }
-    func verdict(_ target: String) -> BuildKitServer.RequestRouting? {
+    func verdict(_ target: String) -> BuildKitServer.RoutingDecision? {
       BuildKitServer.decideRouting(for: EngineRequest("POST", target))
     }
     #expect("\(verdict("/v1.51/containers/create?name=buildx_buildkit_b0") as Any)".includes("buildx use default"))

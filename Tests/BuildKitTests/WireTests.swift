@@ -28,7 +28,7 @@ import Testing
     let server = GRPCConnection(write: { back += $0 }, hangUp: {}) { call in
       call.onMessage(PBChunk.self) {
         call.send($0)
-        call.finish(GRPCError(long))
+        call.finishWithStatus(GRPCError(long))
       }
     }
     let client = GRPCConnection(write: { there += $0 }, hangUp: {})

@@ -12,10 +12,10 @@ import Testing
       host.compose("config --hash *").output
         == "a 2afd7866203dca40993313263173003833e9de9c3ad83f2f59484e32a5605234\n")
     #expect(
-      ProjectResourceProvisioner.networkHash(["name": "shop_default", "ipam": .object([])])
+      NetworkAndVolumeProvisioner.networkHash(["name": "shop_default", "ipam": .object([])])
         == "cf68f29b281a26ea487d2f198485cc165808337181dfb0f69a28e1186000dcfa")
     #expect(
-      ProjectResourceProvisioner.volumeHash(["name": "shop_pages"])
+      NetworkAndVolumeProvisioner.volumeHash(["name": "shop_pages"])
         == "bf15788aa39680a18b0d6a7b872d98f72c3c6b8b943e7cdbc81fd442e762ab18")
   }
 

@@ -6,8 +6,8 @@ import Testing
 
 /// Source: moby/moby `daemon/cluster/helpers.go`, `daemon/cluster/filters.go`.
 @Suite struct LookupTests {
-  private func tasks(_ leader: Leader, _ change: (inout TaskFilter) -> Void) -> [TaskID] {
-    var filter = TaskFilter()
+  private func tasks(_ leader: Leader, _ change: (inout TaskListFilter) -> Void) -> [TaskID] {
+    var filter = TaskListFilter()
     change(&filter)
     guard case .success(.tasks(let tasks)) = leader.ask(.listTasks(filter)) else { return [] }
     return tasks.map(\.value.id)
@@ -92,8 +92,8 @@ import Testing
       node.description?.engineLabels = ["disk": "ssd"]
       node.spec.membership = .accepted
     }
-    func names(_ change: (inout NodeFilter) -> Void) -> [String] {
-      var filter = NodeFilter()
+    func names(_ change: (inout NodeListFilter) -> Void) -> [String] {
+      var filter = NodeListFilter()
       change(&filter)
       guard case .success(.nodes(let reports)) = leader.ask(.listNodes(filter)) else { return [] }
       return reports.map(\.node.value.hostname).sorted()
@@ -112,8 +112,8 @@ import Testing
     let leader = Leader()
     #expect(leader.make(creation("web") { $0.annotations.labels = ["stack": "one", "tier": "x"] }) != nil)
     #expect(leader.make(creation("worker") { $0.mode = .global }) != nil)
-    func names(_ change: (inout ServiceFilter) -> Void) -> [String] {
-      var filter = ServiceFilter()
+    func names(_ change: (inout ServiceListFilter) -> Void) -> [String] {
+      var filter = ServiceListFilter()
       change(&filter)
       guard case .success(.services(let reports)) = leader.ask(.listServices(filter, withStatus: false)) else {
         return []
@@ -147,7 +147,7 @@ import Testing
     #expect(tasks(leader) { $0.namePrefixes = ["web.1"] } == [web.id])
     #expect(tasks(leader) { $0.idPrefixes = [String(db.id.description.prefix(9))] } == [db.id])
     #expect(tasks(leader) { $0.runtimes = ["attachment"] } == [plain.id])
-    var gone = TaskFilter()
+    var gone = TaskListFilter()
     gone.services = ["nope"]
     #expect(leader.refusal(.listTasks(gone))?.message == "service nope not found")
     gone.services = []
@@ -174,8 +174,8 @@ import Testing
       bridge.spec.annotations = Annotations(name: "bridge", labels: [Network.predefinedLabel: "true"])
       tx.put(bridge)
     }
-    func names(_ change: (inout NetworkFilter) -> Void) -> [String] {
-      var filter = NetworkFilter()
+    func names(_ change: (inout SwarmNetworkListFilter) -> Void) -> [String] {
+      var filter = SwarmNetworkListFilter()
       change(&filter)
       guard case .success(.networks(let networks)) = leader.ask(.listNetworks(filter)) else { return [] }
       return networks.map(\.value.spec.annotations.name).sorted()

@@ -124,7 +124,7 @@ import Testing
     let manager = leader.addNode("m1", role: .manager)
     leader.addNode("w1")
     leader.raft = RaftMembershipView([member(manager, isLeader: true)])
-    guard case .success(.nodes(let reports)) = leader.ask(.listNodes(NodeFilter())) else {
+    guard case .success(.nodes(let reports)) = leader.ask(.listNodes(NodeListFilter())) else {
       Issue.record("no list")
       return
     }

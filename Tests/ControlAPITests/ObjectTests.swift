@@ -241,8 +241,8 @@ import Testing
       hidden.isInternal = true
       tx.put(hidden)
     }
-    func names(_ change: (inout SecretOrConfigFilter) -> Void) -> [String] {
-      var filter = SecretOrConfigFilter()
+    func names(_ change: (inout SecretOrConfigListFilter) -> Void) -> [String] {
+      var filter = SecretOrConfigListFilter()
       change(&filter)
       guard case .success(.secrets(let secrets)) = leader.ask(.listSecrets(filter)) else { return [] }
       return secrets.map(\.value.annotations.name).sorted()
@@ -251,7 +251,7 @@ import Testing
     #expect(names { $0.namePrefixes = ["DB_P"] } == ["db_pass"])
     #expect(names { $0.names = ["db_user"] } == ["db_user"])
     #expect(names { $0.names = ["db"] } == [])
-    let mixed: (inout SecretOrConfigFilter) -> Void = { filter in
+    let mixed: (inout SecretOrConfigListFilter) -> Void = { filter in
       filter.namePrefixes = ["db"]
       filter.labels = ["a": ""]
     }

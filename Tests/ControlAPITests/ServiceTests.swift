@@ -240,7 +240,8 @@ import Testing
     let second = spec("web") { $0.container { $0.registryAuth = "second" } }
     #expect(leader.refusal(update("web", leader.service("web").meta.version, second)) == nil)
     #expect(auth() == "second")
-    var previous = ServiceUpdate(version: leader.service("web").meta.version, ServiceSpecWithLocalNetworks(spec("web")))
+    var previous = ServiceUpdateRequest(
+      version: leader.service("web").meta.version, ServiceSpecWithLocalNetworks(spec("web")))
     previous.registryAuthFrom = "previous-spec"
     #expect(leader.refusal(.updateService("web", previous)) == nil)
     #expect(auth() == "first")
@@ -290,7 +291,8 @@ import Testing
     leader.addTask(of: job, on: node, state: .running, desired: .complete) { $0.jobIteration = 0 }
     leader.addTask(of: job, on: node, state: .complete, desired: .complete) { $0.jobIteration = 9 }
     leader.addTask(of: once, on: node, state: .running, desired: .complete) { $0.jobIteration = 0 }
-    guard case .success(.services(let reports)) = leader.ask(.listServices(ServiceFilter(), withStatus: true)) else {
+    guard case .success(.services(let reports)) = leader.ask(.listServices(ServiceListFilter(), withStatus: true))
+    else {
       Issue.record("no list")
       return
     }
@@ -325,7 +327,7 @@ func attachment(_ target: String) -> NetworkAttachmentConfig {
 }
 
 func update(_ name: String, _ version: UInt64, _ spec: ServiceSpec, rollback: String = "") -> ControlAPIRequest {
-  var update = ServiceUpdate(version: version, ServiceSpecWithLocalNetworks(spec))
+  var update = ServiceUpdateRequest(version: version, ServiceSpecWithLocalNetworks(spec))
   update.rollback = rollback
   return .updateService(name, update)
 }

@@ -17,7 +17,7 @@ import Testing
   private func expanded(_ text: String, labels: Labels = [:], on node: NodeDescription? = nil) throws -> String {
     var container = ContainerSpec()
     container.hostname = text
-    return try TaskTemplateContext(task(labels: labels), on: node).expand(container).hostname
+    return try TaskTemplateVariables(task(labels: labels), on: node).expand(container).hostname
   }
 
   @Test("a template can read its service, node and task")
@@ -47,11 +47,11 @@ import Testing
 
   @Test("a templated secret can read only the secrets and configs given to its own task")
   func payload() throws {
-    var payload = SecretTemplateFunctions(environment: ["A=1", "B"])
+    var payload = SecretDataTemplateFunctions(environment: ["A=1", "B"])
     payload.secrets = [("pw", Array("hush".utf8))]
     payload.configs = [("/etc/site", Array("listen".utf8))]
     func expanded(_ text: String) throws -> String {
-      let bytes = try TaskTemplateContext(task(), on: nil).expand(Array(text.utf8), functions: payload)
+      let bytes = try TaskTemplateVariables(task(), on: nil).expand(Array(text.utf8), functions: payload)
       return String(decoding: bytes, as: UTF8.self)
     }
     #expect(

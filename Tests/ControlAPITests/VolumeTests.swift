@@ -74,7 +74,7 @@ struct VolumeTests {
     let request = spec("v") { spec in
       spec.group = "g"
       spec.topology = ClusterVolumeSpec.TopologyRequirements()
-      var place = ClusterVolumeSpec.TopologySegments()
+      var place = ClusterVolumeSpec.CSITopology()
       place.segments["zone"] = "a"
       spec.topology?.requisite = [place]
       spec.capacity = ClusterVolumeSpec.Capacity()

@@ -16,7 +16,7 @@ struct GossipTests {
     var gossip = GossipModel(rng: SeededRNG(seed: seed, label: "gossip"))
     gossip.updateConnectivity(hosts, at: .zero, reach: reach)
     return (0..<600).map { Int64($0) * 100 }.first { time in
-      !gossip.considersAlive(observer: HostID(observer), owner: HostID(owner), at: .zero + .milliseconds(time))
+      !gossip.isPeerConsideredAlive(by: HostID(observer), peer: HostID(owner), at: .zero + .milliseconds(time))
     }
   }
 
@@ -34,8 +34,8 @@ struct GossipTests {
     var gossip = GossipModel(rng: SeededRNG(seed: 1, label: "gossip"))
     for death in [Instant.zero, .zero + .minutes(5)] {
       gossip.updateConnectivity(hosts, at: death) { $0 == HostID(3) || $1 == HostID(3) ? .none : .udpAndTCP }
-      #expect(gossip.considersAlive(observer: HostID(0), owner: HostID(3), at: death + .seconds(4)))
-      #expect(!gossip.considersAlive(observer: HostID(0), owner: HostID(3), at: death + .seconds(8)))
+      #expect(gossip.isPeerConsideredAlive(by: HostID(0), peer: HostID(3), at: death + .seconds(4)))
+      #expect(!gossip.isPeerConsideredAlive(by: HostID(0), peer: HostID(3), at: death + .seconds(8)))
       gossip.updateConnectivity(hosts, at: death + .minutes(1)) { _, _ in .udpAndTCP }
     }
   }
@@ -74,8 +74,8 @@ struct GossipTests {
     }
     gossip.updateConnectivity(hosts, at: .zero, reach: cut)
     gossip.updateConnectivity(hosts, at: .zero + .seconds(20)) { _, _ in .udpAndTCP }
-    #expect(!gossip.considersAlive(observer: HostID(0), owner: HostID(3), at: .zero + .seconds(20)))
-    #expect(gossip.considersAlive(observer: HostID(0), owner: HostID(3), at: .zero + .seconds(21)))
-    #expect(gossip.considersAlive(observer: HostID(3), owner: HostID(0), at: .zero + .seconds(20)))
+    #expect(!gossip.isPeerConsideredAlive(by: HostID(0), peer: HostID(3), at: .zero + .seconds(20)))
+    #expect(gossip.isPeerConsideredAlive(by: HostID(0), peer: HostID(3), at: .zero + .seconds(21)))
+    #expect(gossip.isPeerConsideredAlive(by: HostID(3), peer: HostID(0), at: .zero + .seconds(20)))
   }
 }

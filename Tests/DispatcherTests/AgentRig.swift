@@ -10,7 +10,7 @@ import Testing
 struct AgentRig {
   var rig = Rig(Dispatcher(leader: nodeID(99)))
   private var lastCall: UInt64 = 0
-  private var mail = SortedMap<ManagerCallID, [DispatcherReply]>()
+  private var mail = SortedMap<ManagerRPCID, [DispatcherReply]>()
 
   init(nodes: [NodeState]) {
     rig.commit(
@@ -32,9 +32,9 @@ struct AgentRig {
 
   // MARK: Asking
 
-  mutating func call(_ call: DispatcherCall, from node: Int) -> ManagerCallID {
+  mutating func call(_ call: DispatcherRequest, from node: Int) -> ManagerRPCID {
     lastCall += 1
-    let ref = ManagerCallID(lastCall)
+    let ref = ManagerRPCID(lastCall)
     rig.component.handleAgentCall(
       call, from: nodeID(node), address: "10.0.0.\(node)", callID: ref, in: rig.store, at: rig.now, rng: &rig.rng)
     return ref
@@ -46,12 +46,12 @@ struct AgentRig {
     return description
   }
 
-  mutating func register(_ node: Int, _ hostname: String) -> ManagerCallID {
+  mutating func register(_ node: Int, _ hostname: String) -> ManagerRPCID {
     call(.session(description(hostname), resuming: nil), from: node)
   }
 
   /// Registers and waits for the batch.
-  mutating func join(_ node: Int) throws -> (session: SessionID, stream: ManagerCallID) {
+  mutating func join(_ node: Int) throws -> (session: SessionID, stream: ManagerRPCID) {
     let stream = register(node, "")
     pass(.milliseconds(100))
     let message = session(of: stream)
@@ -61,22 +61,22 @@ struct AgentRig {
   // MARK: Answers
 
   /// Returns the replies to a call that have arrived since the last check.
-  mutating func replies(to ref: ManagerCallID) -> [DispatcherReply] {
+  mutating func replies(to ref: ManagerRPCID) -> [DispatcherReply] {
     for (ref, reply) in rig.component.drainReplies() { mail[ref, default: []].append(reply) }
     return mail.removeValue(ref) ?? []
   }
 
   /// The last session message on a stream.
-  mutating func session(of ref: ManagerCallID) -> SessionMessage? {
+  mutating func session(of ref: ManagerRPCID) -> AgentSessionMessage? {
     replies(to: ref).compactMap { if case .session(let message) = $0 { message } else { nil } }.last
   }
 
-  mutating func assignments(of ref: ManagerCallID) -> [AssignmentsMessage] {
+  mutating func assignments(of ref: ManagerRPCID) -> [AssignmentsMessage] {
     replies(to: ref).compactMap { if case .assignments(let message) = $0 { message } else { nil } }
   }
 
   /// Returns the error message of a rejected call.
-  mutating func refusal(of ref: ManagerCallID) -> String? {
+  mutating func refusal(of ref: ManagerRPCID) -> String? {
     replies(to: ref).compactMap { if case .refused(let error) = $0 { error.text } else { nil } }.last
   }
 

@@ -44,7 +44,7 @@ import Testing
   @Test("every request from an unregistered node fails as not registered") func unregistered() {
     var swarm = AgentRig(nodes: [.unknown])
     let nobody = SessionID(drawnFrom: &swarm.rig.rng)
-    for call in [DispatcherCall.heartbeat(nobody), .assignments(nobody), .updateStatus(nobody, [])] {
+    for call in [DispatcherRequest.heartbeat(nobody), .assignments(nobody), .updateStatus(nobody, [])] {
       #expect(swarm.refusal(of: swarm.call(call, from: 1)) == "node not registered")
     }
     #expect(swarm.refusal(of: swarm.register(2, "stranger")) == "node not found")
@@ -71,7 +71,7 @@ import Testing
   @Test("a changed list of managers is sent to every session") func managers() throws {
     var swarm = AgentRig(nodes: [.unknown, .unknown])
     let streams = try [1, 2].map { try swarm.join($0).stream }
-    swarm.rig.component.updateManagers([ManagerPeer(node: nodeID(1), addr: "10.0.0.1:2377")], at: swarm.rig.now)
+    swarm.rig.component.updateManagers([ManagerAddress(node: nodeID(1), addr: "10.0.0.1:2377")], at: swarm.rig.now)
     swarm.rig.commit([])
     for stream in streams { #expect(swarm.session(of: stream)?.managers.map(\.addr) == ["10.0.0.1:2377"]) }
   }

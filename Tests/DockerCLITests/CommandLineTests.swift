@@ -45,16 +45,18 @@ struct CommandLineTests {
 
   @Test("flags may appear anywhere, combined, with or without an equals sign, and end at --")
   func flagForms() throws {
-    let parser = CommandParser(options: ContainerListCommand.command.options, endsAtArgument: false, host: FakeHost())
+    let parser = CommandLineParser(
+      options: ContainerListCommand.command.options, endsAtArgument: false, host: FakeHost())
     guard
       case .parsed(let flags, let arguments) = try parser.parse([
         "x", "-aqn3", "--filter=a=b", "-f", "c=d", "--no-trunc=false", "--size", "--", "-l",
       ])
     else { return #expect(Bool(false)) }
     #expect(arguments == ["x", "-l"])
-    #expect(flags.isOn("all") && flags.isOn("quiet") && flags.isOn("size") && !flags.isOn("no-trunc"))
+    #expect(
+      flags.boolValue("all") && flags.boolValue("quiet") && flags.boolValue("size") && !flags.boolValue("no-trunc"))
     #expect(flags.intValue("last") == 3 && flags.allValues("filter") == ["a=b", "c=d"])
-    #expect(!flags.isOn("latest"))
+    #expect(!flags.boolValue("latest"))
   }
 
   @Test("the engine address comes from -H, then the environment, then the context, then the default")

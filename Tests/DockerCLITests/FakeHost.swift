@@ -66,7 +66,7 @@ final class FakeHost: CLIHost {
   }
 
   func makeEngineClient(
-    for host: String?, credentials: DockerTLSCredentials, verifying: Bool
+    for host: String?, credentials: DockerTLSCredentials, verifyingServerCertificate verifying: Bool
   ) throws(EngineUnreachableError) -> any EngineClient {
     (shown, shownTo) = (credentials, host)
     return try makeEngineClient(for: host)

@@ -69,13 +69,13 @@ struct TextTests {
 
   @Test("a column is as wide as its widest cell among consecutive lines that have it; last cells are not padded")
   func tabStops() {
-    let text = TabWriter().alignColumns("ID\tNAME\tX\nabcdefghijkl\tb\t\nplain line\n1\t2\n")
+    let text = TabWriter().alignTabSeparatedColumns("ID\tNAME\tX\nabcdefghijkl\tb\t\nplain line\n1\t2\n")
     #expect(text == "ID             NAME      X\nabcdefghijkl   b         \nplain line\n1         2\n")
   }
 
   @Test("wide characters take two columns, in tables and in truncated text")
   func wideCharacters() {
-    #expect(TabWriter().alignColumns("日本語日本語\tx\n") == "日本語日本語   x\n")
+    #expect(TabWriter().alignTabSeparatedColumns("日本語日本語\tx\n") == "日本語日本語   x\n")
     #expect(truncateWithEllipsis("日本語", toColumns: 5) == "日本…")
     #expect(truncateWithEllipsis("sh -c 'echo out; echo err'", toColumns: 20) == "sh -c 'echo out; ec…")
   }

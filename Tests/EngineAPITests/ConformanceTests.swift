@@ -66,9 +66,9 @@ import Testing
     return answer.result
   }
 
-  private func answer(to call: NetworkCall) -> SimulatedAPIResponse {
+  private func answer(to call: NetworkAPICall) -> SimulatedAPIResponse {
     let swarm = RecordedSwarm.whole
-    let resolution = NetworkLookup(local: swarm.local, swarm: swarm.store.networks.values)
+    let resolution = NetworkNameResolver(local: swarm.local, swarm: swarm.store.networks.values)
     do throws(APIError) {
       switch call {
       case .list(let filter):
@@ -99,13 +99,13 @@ import Testing
     #expect(version["Components"].array?.map(keys) == RecordedSwarm.answer("/version")["Components"].array?.map(keys))
     #expect(
       keys(version["Components"][0]["Details"]) == keys(RecordedSwarm.answer("/version")["Components"][0]["Details"]))
-    var info = EngineInfo()
+    var info = DockerInfoResponse()
     info.swarm.state = .active
     info.swarm.isManager = true
     let swarm = RecordedSwarm.whole
     info.swarm.nodeID = swarm.raft.members[0].node
     info.swarm.remoteManagers = swarm.raft.members.map { .init(node: $0.node, address: $0.address) }
-    info.swarm.summary = SwarmInfoSummary(
+    info.swarm.summary = DockerInfoSwarmSummary(
       cluster: try #require(swarm.store.cluster), nodes: 3, managers: swarm.raft.members.count)
     let ours = try JSON.parse(SimulatedAPIResponse.infoResponse(info).responseWithCalendarDates(using: .fixed).body)
     let theirs = RecordedSwarm.answer("/info")

@@ -20,7 +20,8 @@ import Testing
   @Test("a manager that tries to leave is warned of the consequences") func leave() {
     func text(_ isActive: Bool, _ counts: (Int, Int)?) -> String {
       APIError.managerLeaveError(
-        isActive: isActive, isReachable: true, counts: counts.map { (reachable: $0.0, unreachable: $0.1) }
+        isServingControlAPI: isActive, isReachable: true,
+        managerCounts: counts.map { (reachable: $0.0, unreachable: $0.1) }
       ).message
     }
     let opening = "You are attempting to leave the swarm on a node that is participating as a manager. "
@@ -41,20 +42,20 @@ import Testing
   }
 
   @Test("control API errors have the gRPC prefix, and the engine's own errors do not") func words() {
-    let noLeader = APIError(ControlError.noLeader)
+    let noLeader = APIError(SwarmControlAPIError.noLeader)
     #expect(noLeader.message.hasPrefix("rpc error: code = Unknown desc = The swarm does not have a leader."))
     #expect(noLeader.status == 500)
     #expect(APIError.alreadyInSwarm.status == 503)
     for (code, status) in [
-      (ControlError.Code.invalidArgument, 400), (.failedPrecondition, 400), (.outOfRange, 400),
+      (SwarmControlAPIError.Code.invalidArgument, 400), (.failedPrecondition, 400), (.outOfRange, 400),
       (.unauthenticated, 401), (.permissionDenied, 403), (.notFound, 404), (.alreadyExists, 409),
       (.unimplemented, 501), (.unavailable, 503), (.unknown, 500), (.aborted, 500), (.internal, 500),
-    ] { #expect(APIError(ControlError(code, "x")).status == status) }
+    ] { #expect(APIError(SwarmControlAPIError(code, "x")).status == status) }
   }
 }
 
 @Suite struct ReplyTests {
-  private func body(_ reply: ControlAPIReply, _ shape: ControlReplyHTTPEncoding) -> String {
+  private func body(_ reply: ControlAPIReply, _ shape: ControlReplyHTTPFormat) -> String {
     String(
       decoding: SimulatedAPIResponse(.success(reply), as: shape).responseWithCalendarDates(using: .fixed).body,
       as: UTF8.self)
@@ -126,16 +127,16 @@ import Testing
   @Test("a swarm network in use on this node is shown with the local engine's details") func engineFirst() throws {
     let there = swarm("net", 5)
     let here = local("net", there.value.id.description, scope: "swarm")
-    let both = NetworkLookup(local: [here], swarm: [there])
+    let both = NetworkNameResolver(local: [here], swarm: [there])
     #expect(try both.findNetworkToInspect("net", scope: "").containers == [])
     #expect(try both.findNetworkToInspect("net", scope: "swarm").containers == [])
-    #expect(try NetworkLookup(local: [], swarm: [there]).findNetworkToInspect("net", scope: "").containers == nil)
+    #expect(try NetworkNameResolver(local: [], swarm: [there]).findNetworkToInspect("net", scope: "").containers == nil)
   }
 
   @Test("a network name in both the local and swarm scopes is ambiguous unless a scope is given") func ambiguous()
     throws
   {
-    let both = NetworkLookup(local: [local("net", "abc")], swarm: [swarm("net", 5)])
+    let both = NetworkNameResolver(local: [local("net", "abc")], swarm: [swarm("net", 5)])
     #expect(throws: APIError(.invalidParameter, "2 matches found based on name: network net is ambiguous")) {
       try both.findNetworkToInspect("net", scope: "")
     }
@@ -147,7 +148,7 @@ import Testing
   }
 
   @Test("the swarm's copy of a predefined network is shown only in the swarm scope") func predefined() throws {
-    let networks = NetworkLookup(
+    let networks = NetworkNameResolver(
       local: [local("bridge", "abc")], swarm: [swarm("bridge", 5, isPredefined: true)])
     #expect(try networks.findNetworkToInspect("bridge", scope: "").id == "abc")
     #expect(try networks.findUniqueNetwork("bridge").id == "abc")

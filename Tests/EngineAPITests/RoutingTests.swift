@@ -131,7 +131,7 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
         HTTPHeader("Docker-Experimental", "false"), HTTPHeader("Ostype", "linux"),
         HTTPHeader("Server", "Docker/28.5.2 (linux)"),
       ])
-    var info = EngineSwarmInfo()
+    var info = DockerInfoSwarmSection()
     #expect(info.pingHeaderValue == "inactive")
     info.state = .active
     #expect(info.pingHeaderValue == "active/worker")

@@ -14,7 +14,7 @@ struct EngineAPIFixture {
 
   /// Returns a lab of standalone engines.
   static func plain(_ count: Int = 1) -> EngineAPIFixture {
-    let nodes = (0..<count).map { WorldConfiguration.NodePlan(name: "node\($0 + 1)", ip: "10.0.0.\($0 + 11)") }
+    let nodes = (0..<count).map { WorldConfiguration.NodeConfiguration(name: "node\($0 + 1)", ip: "10.0.0.\($0 + 11)") }
     return EngineAPIFixture(lab: Simulation(WorldConfiguration(seed: 5, nodes: nodes)))
   }
 
@@ -74,7 +74,7 @@ struct EngineAPIFixture {
   mutating func open(_ method: String, _ target: String, _ body: JSON = .null, upgrades: Bool = false) -> RequestID {
     var request = EngineAPIFixture.request(method, target, body)
     if upgrades { request.headers += [HTTPHeader("Connection", "Upgrade"), HTTPHeader("Upgrade", "tcp")] }
-    return lab.openRequest(request, at: HostID(0))
+    return lab.startStreamingRequest(request, at: HostID(0))
   }
 
   /// Opens a web socket, with the handshake of RFC 6455's example.
@@ -85,7 +85,7 @@ struct EngineAPIFixture {
       HTTPHeader("Sec-WebSocket-Version", "13"),
       HTTPHeader("Sec-WebSocket-Key", "dGhlIHNhbXBsZSBub25jZQ=="),
     ]
-    return lab.openRequest(request, at: HostID(0))
+    return lab.startStreamingRequest(request, at: HostID(0))
   }
 
   /// Returns the bytes that a stream delivers within the given duration.

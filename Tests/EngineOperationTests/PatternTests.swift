@@ -12,7 +12,7 @@ import Testing
       ("a**", "a**b", true), ("x{2}", "xx", true),
     ])
   func patterns(pattern: String, text: String, isFound: Bool) {
-    #expect(FilterValuePattern(pattern).isFound(in: text) == isFound)
+    #expect(FilterRegex(pattern).isFound(in: text) == isFound)
   }
 
   @Test(

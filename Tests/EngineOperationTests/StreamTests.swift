@@ -40,7 +40,7 @@ import Testing
     let id = try exec(&bench, ["AttachStdin": true, "AttachStdout": true, "Cmd": ["cat"]])
     let stream = bench.open("POST", "/exec/\(id)/start", ["Detach": false], upgrades: true)
     _ = bench.read(stream, for: .milliseconds(200))
-    bench.lab.write(Array("hello\n".utf8), to: stream)
+    bench.lab.sendHijackedBytes(Array("hello\n".utf8), on: stream)
     #expect(frames(bench.read(stream, for: .milliseconds(200))).joined() == "1 hello\n")
     #expect(!bench.lab.hasResponseEnded(stream))
     bench.lab.closeWriteSide(stream)
@@ -98,9 +98,9 @@ import Testing
       bench.lab.waitForResponseHead(of: stream, deadline: bench.lab.now)?.header("Content-Type")?.hasSuffix(
         "raw-stream")
         == true)
-    bench.lab.write(Array("echo $((6*7))\n".utf8), to: stream)
+    bench.lab.sendHijackedBytes(Array("echo $((6*7))\n".utf8), on: stream)
     #expect(String(decoding: bench.read(stream, for: .seconds(1)), as: UTF8.self).contains("42\r\n"))
-    bench.lab.write([16, 17], to: stream)
+    bench.lab.sendHijackedBytes([16, 17], on: stream)
     _ = bench.read(stream, for: .milliseconds(10))
     #expect(bench.lab.hasResponseEnded(stream))
     #expect(try bench.get("/containers/c1/json")["State"]["Running"] == true)
@@ -112,7 +112,7 @@ import Testing
     for (keys, answer) in [
       ("echo $((6*7))\r", "42"), ("\u{1B}[A\u{1B}[D\u{1B}[D\u{7F}9\r", "54"), ("cho a\u{1}e\r", "a"),
     ] {
-      bench.lab.write(Array(keys.utf8), to: stream)
+      bench.lab.sendHijackedBytes(Array(keys.utf8), on: stream)
       #expect(String(decoding: bench.read(stream, for: .seconds(1)), as: UTF8.self).contains("\r\n\(answer)\r\n"))
     }
   }
@@ -120,7 +120,7 @@ import Testing
   @Test("a client's close frame is answered with one") func webSocketClose() throws {
     var bench = try box(["Image": "busybox", "Cmd": ["cat"], "OpenStdin": true])
     let socket = bench.openWebSocket("/containers/c1/attach/ws?stream=1&stdin=1&stdout=1")
-    bench.lab.write([0x88, 0x82, 0, 0, 0, 0, 0x03, 0xE8], to: socket)
+    bench.lab.sendHijackedBytes([0x88, 0x82, 0, 0, 0, 0, 0x03, 0xE8], on: socket)
     #expect(bench.read(socket, for: .seconds(1)) == [0x88, 2, 0x03, 0xE8])
   }
 
@@ -131,8 +131,9 @@ import Testing
     let head = bench.lab.waitForResponseHead(of: socket, deadline: bench.lab.now)
     #expect(head?.status == 101 && head?.header("Sec-WebSocket-Accept") == "s3pPLMBiTxaQ9kYGzzhZRbK+xOo=")
     // A ping, then `hi` and a line's end in two frames, the second cut in two; all masked with 01 02 03 04.
-    bench.lab.write([0x89, 0x81, 1, 2, 3, 4, UInt8(ascii: "p") ^ 1, 0x02, 0x82, 1, 2, 3, 4], to: socket)
-    bench.lab.write([UInt8(ascii: "h") ^ 1, UInt8(ascii: "i") ^ 2, 0x80, 0x81, 1, 2, 3, 4, 0x0A ^ 1], to: socket)
+    bench.lab.sendHijackedBytes([0x89, 0x81, 1, 2, 3, 4, UInt8(ascii: "p") ^ 1, 0x02, 0x82, 1, 2, 3, 4], on: socket)
+    bench.lab.sendHijackedBytes(
+      [UInt8(ascii: "h") ^ 1, UInt8(ascii: "i") ^ 2, 0x80, 0x81, 1, 2, 3, 4, 0x0A ^ 1], on: socket)
     let expected = [0x8A, 1] + Array("p".utf8) + [0x82, 7] + Array("got hi\n".utf8) + [0x88, 2, 0x03, 0xE8]
     #expect(bench.read(socket, for: .seconds(2)) == expected)
     #expect(bench.lab.hasResponseEnded(socket))

@@ -30,7 +30,7 @@ import Workloads
     let id = try rig.create(ContainerSpec(name: "c1", config: config))
     try rig.start(id)
     rig.run(for: .seconds(5))
-    let die = try #require(rig.engine.events(from: 0).last)
+    let die = try #require(rig.engine.events(fromSequenceNumber: 0).last)
     #expect(die.action == "die" && die.actor == id.description && die.from == "busybox")
     #expect(die.attributes == ["execDuration": "3", "exitCode": "0", "image": "busybox", "l": "1", "name": "c1"])
     #expect(die.instant == .zero + .seconds(3))
@@ -42,7 +42,7 @@ import Workloads
     let volume = try #require(rig.engine.volumes.first)
     try rig.stop(id)
     rig.run(for: .seconds(1))
-    let events = rig.engine.events(from: 0).filter { $0.actor == volume.name }
+    let events = rig.engine.events(fromSequenceNumber: 0).filter { $0.actor == volume.name }
     #expect(events.map(\.action) == ["create", "mount", "unmount"])
     #expect(events[1].attributes["destination"] == "/data" && events[1].attributes["read/write"] == "true")
   }
@@ -53,14 +53,14 @@ import Workloads
     var rig = Rig()
     for _ in 0..<400 { _ = try rig.engine.createVolume("", at: rig.now, into: &rig.out) }
     #expect(rig.engine.eventEnd == 400)
-    #expect(rig.engine.events(from: 0).count >= 256)
-    let last = try #require(rig.engine.events(from: 399).first)
+    #expect(rig.engine.events(fromSequenceNumber: 0).count >= 256)
+    let last = try #require(rig.engine.events(fromSequenceNumber: 399).first)
     rig.engine.addEventSubscriber()
     rig.run(for: .seconds(7))
     try rig.engine.removeVolume(last.actor, at: rig.now, into: &rig.out)
     rig.collect()
     #expect(rig.notices.map(\.1) == [.eventsAdded])
-    #expect(rig.engine.events(from: 400).map(\.action) == ["destroy"])
+    #expect(rig.engine.events(fromSequenceNumber: 400).map(\.action) == ["destroy"])
     #expect(rig.engine.firstEventNumber(since: .zero + .seconds(1)) == 400)
   }
 

@@ -40,7 +40,7 @@ import Workloads
     let before = rig.notices.count { $0.1 == .logged(id) }
     rig.run(for: .seconds(3))
     #expect(rig.notices.count { $0.1 == .logged(id) } == before + 3)
-    #expect(rig.engine.logLines(of: id, from: next).map(\.text) == ["line 4", "line 5", "line 6"])
+    #expect(rig.engine.logLines(of: id, fromLineNumber: next).map(\.text) == ["line 4", "line 5", "line 6"])
     rig.engine.removeLogFollower(of: id)
     rig.run(for: .seconds(3))
     #expect(rig.notices.count { $0.1 == .logged(id) } == before + 3)
@@ -61,7 +61,7 @@ import Workloads
     var rig = Rig()
     let id = try rig.start("alpine", ["sh", "-c", "seq 3000; echo ü >&2; seq 3001 5000; printf end"])
     rig.run(for: .seconds(1))
-    let lines = rig.engine.logLines(of: id, from: 0)
+    let lines = rig.engine.logLines(of: id, fromLineNumber: 0)
     var expected = (1...5_000).map { "\($0)" } + ["end"]
     expected.insert("ü", at: 3_000)
     #expect(lines.map(\.text) == expected)
@@ -79,7 +79,7 @@ import Workloads
     let id = try rig.start(
       "alpine", ["sh", "-c", "printf x; head -c 20000 /dev/zero | tr '\\0' a | sed 's/a/ü/g'; echo"])
     rig.run(for: .seconds(1))
-    let lines = rig.engine.logLines(of: id, from: 0)
+    let lines = rig.engine.logLines(of: id, fromLineNumber: 0)
     #expect(lines.map(\.isWhole) == [false, false, true])
     #expect(lines.map(\.text).joined() == "x" + String(repeating: "ü", count: 20_000))
   }
@@ -96,7 +96,7 @@ import Workloads
     #expect(log.next == 200_004)
     #expect(log.lines.count > 50_000 && log.lines.count < 200_004)
     #expect(log.lines.last?.text == "150000")
-    #expect(rig.engine.logLines(of: long, from: 200_002).map(\.text) == ["149999", "150000"])
+    #expect(rig.engine.logLines(of: long, fromLineNumber: 200_002).map(\.text) == ["149999", "150000"])
   }
 
   @Test(

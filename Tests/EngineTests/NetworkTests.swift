@@ -11,7 +11,7 @@ import Workloads
     return nil
   }
 
-  private func network(_ rig: inout Rig, _ name: String, subnet: SubnetConfig? = nil) throws -> EngineNetworkState {
+  private func network(_ rig: inout Rig, _ name: String, subnet: SubnetConfig? = nil) throws -> EngineNetwork {
     var spec = NetworkSpec(name)
     if let subnet { spec.subnets = [subnet] }
     let id = try rig.engine.createNetwork(spec, at: rig.now, into: &rig.out)
@@ -226,7 +226,7 @@ import Workloads
       refusal { try rig.engine.connectContainer("c1", to: "host", at: rig.now, into: &rig.out) }?.message
         == "cannot connect container to host network - container must be created in host network mode")
     #expect(rig.actions.suffix(2) == ["network connect", "network disconnect"])
-    let event = try #require(rig.engine.events(from: 0).last)
+    let event = try #require(rig.engine.events(fromSequenceNumber: 0).last)
     #expect(event.attributes == ["container": id.description, "name": "n1", "type": "bridge"])
   }
 
@@ -276,7 +276,7 @@ import Workloads
   func overlay() throws {
     var rig = Rig()
     let id = try #require(EngineNetworkID("uz401kltwj392nht7gor8osex") ?? EngineNetworkID("0000000000000000000000000"))
-    var record = EngineNetworkState(id, name: "ov1", driver: "overlay", created: rig.now)
+    var record = EngineNetwork(id, name: "ov1", driver: "overlay", created: rig.now)
     record.subnets = [SubnetConfig(subnet: "10.0.1.0/24", gateway: "10.0.1.1")]
     var notices = Outbox<EngineClientNotification>()
     try rig.engine.addSwarmNetwork(record, at: .zero, into: &notices)
@@ -285,7 +285,7 @@ import Workloads
     var settings = EndpointSettings()
     settings.address = IPv4Address(10, 0, 1, 4)
     var spec = ContainerSpec(name: "web.1.x", config: config)
-    spec.networks = [ContainerSpec.NetworkRequest("ov1", settings: settings)]
+    spec.networks = [ContainerSpec.RequestedNetwork("ov1", settings: settings)]
     spec.task = TaskIdentity(nodeID: "n", serviceID: "s", serviceName: "web", taskID: "t", taskName: "web.1.t")
     let container = try rig.create(spec)
     try rig.start(container)

@@ -216,7 +216,7 @@ import Workloads
     let layer = try rig.engine.makeLayerFromChanges(of: .id(id), at: rig.now)
     var image = base.makeChildImage(
       layer: layer, config: base.config, step: [], author: "", dockerVersion: "", at: rig.now)
-    image.setConfigDocument(with: [1])
+    image.setConfigJSON([1])
     rig.engine.storeImage(image)
     rig.engine.assignTag(to: image.id, reference: name, at: rig.now)
     #expect(throws: EngineError.self) { try rig.pull("app:1") }

@@ -191,6 +191,6 @@ import Workloads
     try rig.engine.renameContainer("old", to: "new", at: rig.now, into: &rig.out)
     #expect(try rig.engine.container("new").id == id)
     #expect(refusal { _ = try rig.engine.container("old") } == .noSuchContainer("old"))
-    #expect(rig.engine.events(from: 0).last?.attributes["oldName"] == "/old")
+    #expect(rig.engine.events(fromSequenceNumber: 0).last?.attributes["oldName"] == "/old")
   }
 }

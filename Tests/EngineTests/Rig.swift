@@ -75,10 +75,10 @@ struct Rig {
 
   func state(_ id: ContainerID) -> ContainerState? { engine.container(id)?.state }
 
-  func lines(_ id: ContainerID) -> [String] { engine.logLines(of: id, from: 0).map(\.text) }
+  func lines(_ id: ContainerID) -> [String] { engine.logLines(of: id, fromLineNumber: 0).map(\.text) }
 
   /// Returns the time of the first matching notice.
   func time(_ isWanted: (EngineClientNotification) -> Bool) -> Instant? { notices.first { isWanted($0.1) }?.0 }
 
-  var actions: [String] { engine.events(from: 0).map { "\($0.kind.text) \($0.action)" } }
+  var actions: [String] { engine.events(fromSequenceNumber: 0).map { "\($0.kind.text) \($0.action)" } }
 }

@@ -36,7 +36,7 @@ import Workloads
     var rig = Rig()
     let id = try rig.start("busybox", ["sh", "-c", "echo out; echo err >&2; printf end; exit 3"])
     #expect(rig.state(id)?.exitCode == 3)
-    let log = rig.engine.logLines(of: id, from: 0)
+    let log = rig.engine.logLines(of: id, fromLineNumber: 0)
     #expect(log.map(\.text) == ["out", "err", "end"])
     #expect(log.map(\.stream) == [.output, .error, .output])
     #expect(log.map(\.isWhole) == [true, true, false])
@@ -85,7 +85,7 @@ import Workloads
       config.domainname = "dd.com"
       host.extraHosts = ["db:10.1.2.3"]
     }
-    rig.engine.injectFiles([SecretOrConfigFile("/run/secrets/db_password", Array("s3cret".utf8))], into: id)
+    rig.engine.mountSecretsAndConfigs([SecretOrConfigFile("/run/secrets/db_password", Array("s3cret".utf8))], into: id)
     try rig.start(id)
     #expect(
       try exec(&rig, in: "web", "echo $GREETING; cat /etc/hostname; cat /run/secrets/db_password").output

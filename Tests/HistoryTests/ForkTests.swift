@@ -13,7 +13,7 @@ import World
   @Test("a world copied at a random instant of a storm evolves identically to its copy") func fork() throws {
     for seed in Self.seeds {
       var rng = SeededRNG(seed: seed, label: "test/fork")
-      var storm = try Storm(FaultStormParameters(seed: seed))
+      var storm = try FaultStorm(FaultStormParameters(seed: seed))
       for _ in 0..<rng.int(in: 1..<12) { _ = storm.tryRunNextStep() }
       var copies = [storm.lab.world, storm.lab.world]
       let durations = (0..<20).map { _ in rng.duration(in: .zero ..< .seconds(4)) }
@@ -42,7 +42,7 @@ import World
 
   @Test("replaying recorded inputs at their original times reproduces the history") func replay() throws {
     for seed in Self.seeds {
-      let lab = try DeterminismScenario.run(seed: seed, recorder: TraceRecorder(keepsLines: false))
+      let lab = try DeterminismTestScenario.run(seed: seed, recorder: TraceRecorder(keepsLines: false))
       let recorder = try #require(lab.recorder)
       #expect(recorder.inputs.count > 8)
       var world = World(lab.world.plan)
@@ -55,9 +55,9 @@ import World
   @Test("a diverging history is detected at the first event that differs") func difference()
     throws
   {
-    let mine = try #require(DeterminismScenario.run(seed: 1, recorder: TraceRecorder()).recorder)
-    let same = try #require(DeterminismScenario.run(seed: 1, recorder: TraceRecorder()).recorder)
-    let other = try #require(DeterminismScenario.run(seed: 2, recorder: TraceRecorder()).recorder)
+    let mine = try #require(DeterminismTestScenario.run(seed: 1, recorder: TraceRecorder()).recorder)
+    let same = try #require(DeterminismTestScenario.run(seed: 1, recorder: TraceRecorder()).recorder)
+    let other = try #require(DeterminismTestScenario.run(seed: 2, recorder: TraceRecorder()).recorder)
     #expect(mine.lines == same.lines && mine.firstDifference(from: same) == nil)
     let first = try #require(mine.firstDifference(from: other))
     #expect(first.mine.number == first.theirs.number && first.mine.number < 50)

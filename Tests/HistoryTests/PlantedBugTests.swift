@@ -20,7 +20,7 @@ import Testing
   struct Bug: Sendable, CustomTestStringConvertible {
     let testDescription: String
     let invariant: Invariant
-    let harm: @Sendable (inout Storm, BugContext) -> Void
+    let harm: @Sendable (inout FaultStorm, BugContext) -> Void
   }
 
   /// The context that a planted bug acts on: the leader and its state.
@@ -78,7 +78,7 @@ import Testing
 
   @Test("a storm detects a load balancer that is not notified of stopping tasks") func deafBalancer() throws {
     for seed in UInt64(1)...20 {
-      var storm = try Storm(FaultStormParameters(seed: seed))
+      var storm = try FaultStorm(FaultStormParameters(seed: seed))
       let report = storm.run { storm in
         // What it knows is taken for news, however old it is.
         let (endpoints, gossip) = (storm.lab.world.traffic.endpoints.revision, storm.lab.world.traffic.gossip.revision)
@@ -96,7 +96,7 @@ import Testing
   @Test("a storm finds each planted bug within twenty seeds, and names the violated invariant", arguments: bugs)
   func found(bug: Bug) throws {
     for seed in UInt64(1)...20 {
-      var storm = try Storm(FaultStormParameters(seed: seed))
+      var storm = try FaultStorm(FaultStormParameters(seed: seed))
       let report = storm.run { storm in
         let world = storm.lab.world
         guard let leader = world.hosts.first(where: { world[$0].isLeading }), let store = world[leader].store else {
@@ -113,7 +113,7 @@ import Testing
   }
 }
 
-extension Storm {
+extension FaultStorm {
   /// Modifies the leader's control-plane components.
   fileprivate mutating func change(_ leader: HostID, _ body: (inout LeaderComponents) -> Void) {
     guard var parts = lab.world.nodeSlots[leader].node.swarm?.manager?.value.components?.value else { return }

@@ -15,14 +15,14 @@ import World
   @Test("restarting all machines during a storm violates no invariant, and the swarm converges afterwards")
   func storms() throws {
     for seed in Self.seeds {
-      var storm = try Storm(FaultStormParameters(seed: seed))
+      var storm = try FaultStorm(FaultStormParameters(seed: seed))
       var kept = PersistedWorld(nodeCount: storm.lab.world.hosts.count)
       var rng = SeededRNG(seed: seed, label: "restarts")
       var restarts = 0
       let report = storm.run { storm in
         if restarts > 6 || !rng.randomBool(numerator: 1, denominator: 4) { return }
         restarts += 1
-        storm.lab.restart(from: &kept, gracefully: rng.randomBool(numerator: 1, denominator: 2))
+        storm.lab.restartReturningSavedByteCount(from: &kept, gracefully: rng.randomBool(numerator: 1, denominator: 2))
       }
       #expect(report.isClean, "\(report)\n\(Seeds.replay(seed, "RestartTests"))")
       #expect(restarts > 0)

@@ -10,7 +10,7 @@ import Testing
     var plan = FaultStormParameters(seed: seed)
     plan.managers = managers
     plan.workers = workers
-    var storm = try Storm(plan)
+    var storm = try FaultStorm(plan)
     return storm.run()
   }
 

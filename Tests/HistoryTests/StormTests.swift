@@ -13,7 +13,7 @@ import World
   @Test("a storm over a single node, which cannot be partitioned, takes all its steps") func singleNode() throws {
     var plan = FaultStormParameters(seed: 1_000)
     (plan.managers, plan.workers) = (1, 0)
-    var (storm, steps) = (try Storm(plan), 0)
+    var (storm, steps) = (try FaultStorm(plan), 0)
     while storm.tryRunNextStep() { steps += 1 }
     #expect(steps == plan.steps)
   }
@@ -21,7 +21,7 @@ import World
   @Test("a scheduler pass may place a task on a node that was removed after the pass began") func removedNode() throws {
     var plan = FaultStormParameters(seed: 1_061)
     (plan.managers, plan.workers) = (2, 1)
-    var storm = try Storm(plan)
+    var storm = try FaultStorm(plan)
     let report = storm.run()
     #expect(report.isClean, "\(report)")
   }
@@ -30,7 +30,7 @@ import World
   {
     var (kills, cuts, done, elections, placements) = (0, 0, 0, 0, 0)
     for seed in Self.seeds {
-      var storm = try Storm(FaultStormParameters(seed: seed))
+      var storm = try FaultStorm(FaultStormParameters(seed: seed))
       let report = storm.run()
       #expect(report.isClean, "\(report)")
       kills += report.kills
@@ -73,17 +73,17 @@ import World
   private func expectClean(_ seed: UInt64, isWide: Bool) throws {
     var plan = FaultStormParameters(seed: seed)
     plan.isWide = isWide  // As it was when it found something.
-    var storm = try Storm(plan)
+    var storm = try FaultStorm(plan)
     let report = storm.run()
     #expect(report.isClean, "\(report)")
   }
 
   @Test("the same seed gives the same storm, and a copy made midway evolves identically")
   func sameSeed() throws {
-    var storm = try Storm(FaultStormParameters(seed: 4))
+    var storm = try FaultStorm(FaultStormParameters(seed: 4))
     for _ in 0..<10 { _ = storm.tryRunNextStep() }
     var copy = storm
-    var again = try Storm(FaultStormParameters(seed: 4))
+    var again = try FaultStorm(FaultStormParameters(seed: 4))
     let reports = [storm.run(), copy.run(), again.run()]
     #expect(Set(reports.map(\.traceHex)).count == 1)
     #expect(reports[0].log == reports[2].log && reports[0].log.count > 5)
@@ -93,7 +93,7 @@ import World
   func sweeps() throws {
     for seed in Seeds.sweep(debug: 1, release: 200) {
       let reports = try [InvariantChecker(), InvariantChecker(.collects, sweepsAlways: true)].map { checker in
-        var storm = try Storm(FaultStormParameters(seed: seed), checker: checker)
+        var storm = try FaultStorm(FaultStormParameters(seed: seed), checker: checker)
         return storm.run()
       }
       #expect(reports[1].violations.isEmpty, "\(reports[1])\n\(Seeds.replay(seed, "StormTests"))")
@@ -108,16 +108,16 @@ import World
   {
     let clean = FaultStormParameters(seed: 4)
     #expect(clean.command == "swarmlab chaos storm --seed 4")
-    #expect(try Storm.shrinkToMinimalFailingPlan(clean) == nil)
+    #expect(try FaultStorm.shrinkToMinimalFailingPlan(clean) == nil)
     var part = clean
     part.only = [2, 5]
     #expect(part.command == "swarmlab chaos storm --seed 4 --only 2,5")
-    var storm = try Storm(part)
+    var storm = try FaultStorm(part)
     let report = storm.run()
     #expect(report.isClean && !report.log.contains { $0.contains("step 3:") })
     // What did nothing has shown nothing.
     part.only = []
-    var calm = try Storm(part)
+    var calm = try FaultStorm(part)
     #expect(!calm.run().hadEffect)
   }
 }

@@ -11,7 +11,7 @@ import Testing
 @Suite struct InvariantTests {
   /// A swarm's record and the log that is fed to it.
   struct Rig {
-    var record = SwarmInvariantCheckerState.empty
+    var record = ObservedSwarmHistory.empty
     private var index: UInt64 = 0
 
     init(_ changes: [StoreChange] = []) { _ = commit(changes) }

@@ -141,8 +141,8 @@ import Testing
         + "```solution up\n$ a\n```\n"
         + "```wrong up\n$ b\n```\n```yaml\n$ no\n```\n````console\n$ cat f\n```\n````\n")
     #expect(lab.items.count == 6)
-    #expect(lab.items[0] == .file(WriteFileBlock(line: 1, machine: .laptop, path: "a/b.yml", text: "x: 1\n")))
-    #expect(lab.items[1] == .file(WriteFileBlock(line: 4, machine: .node("node1"), path: "/etc/c", text: "")))
+    #expect(lab.items[0] == .file(FileCodeBlock(line: 1, machine: .laptop, path: "a/b.yml", text: "x: 1\n")))
+    #expect(lab.items[1] == .file(FileCodeBlock(line: 4, machine: .node("node1"), path: "/etc/c", text: "")))
     let check = try #require(lab.checks.first)
     #expect(check.line == 6)
     #expect(check.goals.map(\.message) == ["Get up."])

@@ -20,7 +20,7 @@ import Testing
     #expect(!lab.title.isEmpty)
     #expect(lab.seed != nil)
     #expect(lab.commands.count > 5)
-    for command in lab.commands { #expect(ShellLanguageInfo.isComplete(command.script), "\(name):\(command.line)") }
+    for command in lab.commands { #expect(ShellLanguage.isComplete(command.script), "\(name):\(command.line)") }
     for check in lab.checks {
       #expect(lab.solution(of: check) != nil, "\(name): check \(check.name)")
       #expect(!lab.wrongSolutions(of: check).isEmpty, "\(name): check \(check.name)")

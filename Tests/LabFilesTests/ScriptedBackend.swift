@@ -10,13 +10,13 @@ final class ScriptedBackend: ClusterBackend {
   struct Call {
     let place: CommandLocation
     let words: [String]
-    let program: any CLIHost & BlockingWaiter
+    let program: any CLIHost & InterruptibleWaiter
   }
 
   lazy var scheduler = CooperativeScheduler(self)
   var now = Instant.zero
   let firstNodeNames: [String]
-  var summary: ClusterRunSummary
+  var summary: ClusterRunDiagnostics
   /// The commands that ran, each with its location, arguments and input.
   var calls: [(place: String, words: [String], input: String)] = []
   var controls: [ControlCommand] = []
@@ -24,7 +24,7 @@ final class ScriptedBackend: ClusterBackend {
 
   init(nodes: [String], seed: UInt64 = 7, answer: @escaping (ScriptedBackend, Call) -> Int = { _, _ in 0 }) {
     (firstNodeNames, summary, self.answer) = (
-      nodes, ClusterRunSummary(seed: seed, traceHash: "00000000deadbeef"), answer
+      nodes, ClusterRunDiagnostics(seed: seed, traceHash: "00000000deadbeef"), answer
     )
   }
 
@@ -38,12 +38,12 @@ final class ScriptedBackend: ClusterBackend {
   func isInClusterCommand(_ arguments: [String]) -> Bool { ["docker", "curl"].contains(arguments[0]) }
 
   func startEngineRequest(_ request: EngineRequest, at location: CommandLocation) throws(EngineUnreachableError)
-    -> any EngineHTTPExchange
+    -> any InFlightHTTPRequest
   {
     throw EngineUnreachableError(reason: "no engine")
   }
 
-  func perform(_ command: ControlCommand, for program: any CLIHost & BlockingWaiter) -> ControlReply {
+  func perform(_ command: ControlCommand, for program: any CLIHost & InterruptibleWaiter) -> ControlReply {
     switch command {
     case .tool(let words, let place):
       var input: [UInt8] = []

@@ -11,7 +11,7 @@ import World
   @Test("a failing storm's lab file describes the violation and replays the same storm") func file() throws {
     var plan = FaultStormParameters(seed: 3)
     plan.only = [2, 5]
-    var storm = try Storm(plan)
+    var storm = try FaultStorm(plan)
     // In the place of a bug: managers that never come back.
     let report = storm.run { harmed in for number in 0..<2 { harmed.lab.applyFault(.kill(HostID(number))) } }
     #expect(!report.isClean && report.labFile.contains("\nUNMET "))

@@ -52,13 +52,13 @@ import Testing
     for (token, role) in [("worker-token", NodeRole.worker), ("manager-token", .manager)] {
       var rig = Self.leader()
       rig.component.handleRequest(
-        .issue(csr: [1], token: token, availability: .drain, renewing: nil), callID: ManagerCallID(1), in: rig.store)
+        .issue(csr: [1], token: token, availability: .drain, renewing: nil), callID: ManagerRPCID(1), in: rig.store)
       rig.run(for: .zero)
       let node = try #require(rig.store.nodes.values.first).value
       #expect(node.role == role && node.spec.desiredRole == role && node.spec.availability == .drain)
       #expect(node.spec.membership == .accepted && node.certificate.state == .pending)
-      rig.component.handleRequest(.status(node.id), callID: ManagerCallID(2), in: rig.store)
-      #expect(rig.component.drainReplies().map(\.ref) == [ManagerCallID(1)])
+      rig.component.handleRequest(.status(node.id), callID: ManagerRPCID(2), in: rig.store)
+      #expect(rig.component.drainReplies().map(\.ref) == [ManagerRPCID(1)])
       rig.run(for: .seconds(1))
       guard case .status(let certificate, _)? = rig.component.drainReplies().first?.reply else {
         Issue.record("no status")
@@ -72,7 +72,7 @@ import Testing
   @Test("no certificate is signed without a valid token, for a removed node, or before the cluster exists")
   func refusals() {
     func refusal(_ rig: inout Rig<CAServer>, _ call: CARequest) -> String {
-      rig.component.handleRequest(call, callID: ManagerCallID(1), in: rig.store)
+      rig.component.handleRequest(call, callID: ManagerRPCID(1), in: rig.store)
       rig.run(for: .seconds(1))
       if case .refused(let error)? = rig.component.drainReplies().first?.reply { return error.text }
       return "none"
@@ -100,7 +100,7 @@ import Testing
     promoted.role = .manager
     rig.commit([.put(promoted)])
     rig.component.handleRequest(
-      .issue(csr: [5], token: "", availability: .active, renewing: nodeID(1)), callID: ManagerCallID(1), in: rig.store)
+      .issue(csr: [5], token: "", availability: .active, renewing: nodeID(1)), callID: ManagerRPCID(1), in: rig.store)
     rig.run(for: .zero)
     #expect(Self.states(rig) == [.renew])
     rig.run(for: .seconds(1))
@@ -162,7 +162,7 @@ import Testing
     rig.run(for: .seconds(4))
     let cluster = try #require(rig.store.cluster).value
     #expect(cluster.rootCA == Self.next && cluster.nextRootCA == nil && cluster.crossSigned == "")
-    #expect(JoinToken(cluster.joinTokens.worker)?.digest == JoinToken.digest(of: Self.next.certificate))
+    #expect(JoinToken(cluster.joinTokens.worker)?.digest == JoinToken.certificateDigest(of: Self.next.certificate))
     #expect(cluster.joinTokens.worker != cluster.joinTokens.manager)
     #expect(rig.component.nextDeadline == nil)
   }

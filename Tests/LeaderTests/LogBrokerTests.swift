@@ -13,7 +13,7 @@ import Testing
     rig.commit((1...3).map { .put(task($0, on: $0 == 3 ? nil : $0, state: $0 == 3 ? .pending : .running)) })
     rig.start()
     for node in listening {
-      rig.component.registerListener(for: nodeID(node), callID: ManagerCallID(100 + UInt64(node)))
+      rig.component.registerListener(for: nodeID(node), callID: ManagerRPCID(100 + UInt64(node)))
     }
     return rig
   }
@@ -66,7 +66,7 @@ import Testing
   @Test("logs are requested from the nodes of a service's running tasks, and the stream ends when the last finishes")
   func service() {
     var rig = Self.swarm()
-    rig.component.subscribe(to: Self.selector(), callID: ManagerCallID(7), in: rig.store)
+    rig.component.subscribe(to: Self.selector(), callID: ManagerRPCID(7), in: rig.store)
     #expect(Self.told(&rig) == ["1+7", "2+7"])
     rig.component.publish([Self.line(1, "a")], isDone: true, subscriptionID: 7, from: nodeID(1))
     #expect(Self.heard(&rig) == ["a"])
@@ -79,44 +79,44 @@ import Testing
 
   @Test("a log request's error lists nodes that are not listening, then tasks without a node") func incomplete() {
     var rig = Self.swarm(listening: [2])
-    rig.component.subscribe(to: Self.selector(tasks: [3, 1]), callID: ManagerCallID(7), in: rig.store)
+    rig.component.subscribe(to: Self.selector(tasks: [3, 1]), callID: ManagerRPCID(7), in: rig.store)
     let reasons = "node \(nodeID(1)) is not available, task \(taskID(3)) has not been scheduled"
     #expect(Self.heard(&rig) == [Self.incomplete + reasons])
-    rig.component.subscribe(to: Self.selector(tasks: [9]), callID: ManagerCallID(8), in: rig.store)
+    rig.component.subscribe(to: Self.selector(tasks: [9]), callID: ManagerRPCID(8), in: rig.store)
     #expect(Self.heard(&rig) == ["end: "], "a task that is not there is nobody's")
   }
 
   @Test("a node that disconnects before it has sent its logs is reported, and one that had finished is not")
   func disconnected() {
     var rig = Self.swarm()
-    rig.component.subscribe(to: Self.selector(), callID: ManagerCallID(7), in: rig.store)
+    rig.component.subscribe(to: Self.selector(), callID: ManagerRPCID(7), in: rig.store)
     rig.component.publish([], isDone: true, subscriptionID: 7, from: nodeID(1))
-    rig.component.handleDisconnect(of: ManagerCallID(101))
-    rig.component.handleDisconnect(of: ManagerCallID(102))
+    rig.component.handleDisconnect(of: ManagerRPCID(101))
+    rig.component.handleDisconnect(of: ManagerRPCID(102))
     #expect(Self.heard(&rig) == [Self.incomplete + "node \(nodeID(2)) disconnected unexpectedly"])
   }
 
   @Test("following logs includes tasks scheduled later and nodes that connect later, and never ends") func follow() {
     var rig = Self.swarm(listening: [1])
-    rig.component.subscribe(to: Self.selector(follow: true), callID: ManagerCallID(7), in: rig.store)
+    rig.component.subscribe(to: Self.selector(follow: true), callID: ManagerRPCID(7), in: rig.store)
     #expect(Self.told(&rig) == ["1+7"])
-    rig.component.registerListener(for: nodeID(2), callID: ManagerCallID(102))
+    rig.component.registerListener(for: nodeID(2), callID: ManagerRPCID(102))
     #expect(Self.told(&rig) == ["2+7"])
-    rig.component.registerListener(for: nodeID(3), callID: ManagerCallID(103))
+    rig.component.registerListener(for: nodeID(3), callID: ManagerRPCID(103))
     rig.commit([.put(Self.task(3, on: 3, state: .assigned))])
     #expect(Self.told(&rig) == ["3+7"])
     rig.commit([.put(Self.task(4, on: 3, state: .assigned))])
     #expect(Self.told(&rig) == [], "node 3 knows already")
     for node in 1...3 { rig.component.publish([], isDone: true, subscriptionID: 7, from: nodeID(node)) }
-    rig.component.handleDisconnect(of: ManagerCallID(101))
+    rig.component.handleDisconnect(of: ManagerRPCID(101))
     #expect(Self.heard(&rig) == [])
   }
 
   @Test("a client disconnect cancels its log subscription on all nodes") func hangUp() {
     var rig = Self.swarm()
-    rig.component.subscribe(to: Self.selector(follow: true), callID: ManagerCallID(7), in: rig.store)
+    rig.component.subscribe(to: Self.selector(follow: true), callID: ManagerRPCID(7), in: rig.store)
     _ = Self.told(&rig)
-    rig.component.handleDisconnect(of: ManagerCallID(7))
+    rig.component.handleDisconnect(of: ManagerRPCID(7))
     #expect(Self.told(&rig) == ["1-7", "2-7"])
     rig.component.publish([Self.line(1, "late")], isDone: false, subscriptionID: 7, from: nodeID(1))
     #expect(Self.heard(&rig) == [])

@@ -89,7 +89,7 @@ import Testing
   }
 
   @Test("a leader being demoted transfers leadership, and its successor completes the demotion") func leader() {
-    for (leader, order) in [(1, RoleManager.RaftAction.transferLeadership), (3, .removeMember(nodeID(1)))] {
+    for (leader, order) in [(1, RoleManager.RaftMembershipRequest.transferLeadership), (3, .removeMember(nodeID(1)))] {
       var rig = Roles(RoleManager(leader: nodeID(leader)))
       rig.commit(
         [.put(Self.node(1, is: .manager, wanted: .worker))] + [2, 3].map { .put(Self.node($0, is: .manager)) })

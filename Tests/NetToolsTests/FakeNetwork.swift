@@ -58,7 +58,7 @@ struct FakeNetwork {
 
   /// Runs a command until it ends, or for ten virtual minutes. `events` are what happens to it from outside.
   func run(
-    _ line: String, flavor: NetTool.Flavor = .busybox, isTerminal: Bool = false,
+    _ line: String, flavor: NetTool.ToolImplementation = .busybox, isTerminal: Bool = false,
     _ events: [(Duration, NetworkProgramEvent)] = []
   ) -> Outcome {
     var outcome = Outcome()
@@ -166,7 +166,7 @@ struct FakeNetwork {
 /// The pending events, ordered by time and then by insertion.
 private struct Queue {
   var now = Instant.zero
-  var peers: [SocketNumber: String] = [:]
+  var peers: [SocketID: String] = [:]
   /// How many things were sent so far.
   var sends = 0
   private var events: [(at: Instant, event: NetworkProgramEvent)] = []
@@ -181,7 +181,7 @@ private struct Queue {
   mutating func take() -> NetworkProgramEvent { events.removeFirst().event }
 
   /// Drops the pending events of a closed connection.
-  mutating func forget(_ number: SocketNumber) {
+  mutating func forget(_ number: SocketID) {
     events.removeAll { entry in
       switch entry.event {
       case .received(number, _), .finished(number), .reset(number), .connected(number), .failed(number, _): true

@@ -6,7 +6,7 @@ import Testing
 @Suite struct NetToolTests {
   @Test(arguments: NetTool.names)
   func everyNameStartsATool(name: String) {
-    for flavor in [NetTool.Flavor.busybox, .debian] {
+    for flavor in [NetTool.ToolImplementation.busybox, .debian] {
       #expect(NetTool.makeProgram(for: [name], flavor: flavor, isTerminal: false) != nil)
       // Without words none of them has anything to do.
       #expect(FakeNetwork().run(name, flavor: flavor, [(.zero, .inputEnded)]).code != nil)

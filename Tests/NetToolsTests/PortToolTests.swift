@@ -46,7 +46,7 @@ import Testing
 
   @Test func inputIsCarriedThereAndAnswersBack() {
     let input: [(Duration, NetworkProgramEvent)] = [(.zero, .input(Array("hi\n".utf8))), (.zero, .inputEnded)]
-    for flavor in [NetTool.Flavor.busybox, .debian] {
+    for flavor in [NetTool.ToolImplementation.busybox, .debian] {
       let outcome = network.run("nc who 80", flavor: flavor, input)
       #expect(outcome.text == "you said hi\n")
       #expect(outcome.code == 0)

@@ -7,7 +7,7 @@ import Testing
 struct ConstraintTests {
   private func read(_ text: String) -> String {
     do {
-      let constraint = try Constraint(text)
+      let constraint = try PlacementConstraint(text)
       return "\(constraint.key)|\(constraint.op == .equal ? "==" : "!=")|\(constraint.value)"
     } catch {
       return error.description
@@ -45,8 +45,10 @@ struct ConstraintTests {
 
   @Test("the first invalid constraint in a list determines the error")
   func list() {
-    #expect(throws: ConstraintError.badKey("")) { try Constraint.parse(["node.role==worker", "==x", "nothing"]) }
-    #expect((try? Constraint.parse([]))?.isEmpty == true)
+    #expect(throws: ConstraintSyntaxError.badKey("")) {
+      try PlacementConstraint.parse(["node.role==worker", "==x", "nothing"])
+    }
+    #expect((try? PlacementConstraint.parse([]))?.isEmpty == true)
   }
 
   private func node() -> Node {
@@ -82,22 +84,22 @@ struct ConstraintTests {
       ("node.ip==10.8.4.0/33", false), ("node.ip!=010.8.4.17", false),
     ])
   func matching(text: String, expected: Bool) throws {
-    #expect(try Constraint(text).isSatisfiedByNode(node()) == expected)
+    #expect(try PlacementConstraint(text).isSatisfiedByNode(node()) == expected)
   }
 
   @Test("a node ID constraint matches like any other constraint")
   func id() throws {
-    #expect(try Constraint("node.id==\(node().id)").isSatisfiedByNode(node()))
-    #expect(try !Constraint("node.id!=\(node().id)").isSatisfiedByNode(node()))
+    #expect(try PlacementConstraint("node.id==\(node().id)").isSatisfiedByNode(node()))
+    #expect(try !PlacementConstraint("node.id!=\(node().id)").isSatisfiedByNode(node()))
   }
 
   @Test("a node without a description matches as having empty names and no address")
   func blank() throws {
     let blank = Node()
     for text in ["node.hostname!=x", "node.platform.os!=x", "engine.labels.a!=x", "node.ip!=10.0.0.0/8"] {
-      #expect(try Constraint(text).isSatisfiedByNode(blank), "\(text)")
+      #expect(try PlacementConstraint(text).isSatisfiedByNode(blank), "\(text)")
     }
-    #expect(try !Constraint("node.ip==0.0.0.0/0").isSatisfiedByNode(blank))
+    #expect(try !PlacementConstraint("node.ip==0.0.0.0/0").isSatisfiedByNode(blank))
   }
 
   @Test(
@@ -112,16 +114,16 @@ struct ConstraintTests {
   func six(address: String, value: String, expected: Bool) throws {
     var node = Node()
     node.status.addr = address
-    #expect(try Constraint("node.ip==\(value)").isSatisfiedByNode(node) == expected)
+    #expect(try PlacementConstraint("node.ip==\(value)").isSatisfiedByNode(node) == expected)
   }
 
   @Test("all constraints in a list must match, and a list that cannot be parsed is ignored")
   func all() throws {
-    let good = try Constraint.parse(["node.role==manager", "node.labels.disk==ssd"])
+    let good = try PlacementConstraint.parse(["node.role==manager", "node.labels.disk==ssd"])
     #expect(good.areAllSatisfied(by: node()))
-    #expect(try !(good + Constraint.parse(["node.role==worker"])).areAllSatisfied(by: node()))
+    #expect(try !(good + PlacementConstraint.parse(["node.role==worker"])).areAllSatisfied(by: node()))
     var placement = Placement()
     placement.constraints = ["node.role==worker", "nonsense"]
-    #expect(Constraint.parseIgnoringErrors(placement).isEmpty)
+    #expect(PlacementConstraint.parseIgnoringErrors(placement).isEmpty)
   }
 }

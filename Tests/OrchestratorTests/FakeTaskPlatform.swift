@@ -16,7 +16,7 @@ struct Behaviour {
 }
 
 /// A stand-in for the allocator, the scheduler and the agents, which advances each task one state at a time.
-struct FakeTaskPlatform: LeaderComponent {
+struct FakeTaskPlatform: LeaderOnlyComponent {
   /// The behaviour of each image. Other images run forever.
   var behaviours: [String: Behaviour] = [
     "crashes": Behaviour(run: .seconds(1), end: .failed), "finishes": Behaviour(run: .seconds(1)),
@@ -135,7 +135,7 @@ struct FakeTaskPlatform: LeaderComponent {
 
   /// Returns the eligible node with the fewest tasks of the service.
   private func place(_ task: SwarmTask, in store: Store) -> NodeID? {
-    let constraints = Constraint.parseIgnoringErrors(task.spec.placement)
+    let constraints = PlacementConstraint.parseIgnoringErrors(task.spec.placement)
     let fit = store.nodes.values.filter { $0.value.takesTasks && constraints.areAllSatisfied(by: $0.value) }
     var load: [NodeID: Int] = [:]
     for other in task.serviceID.map({ store.tasks(of: $0) }) ?? [] where other.value.desiredState <= .complete {

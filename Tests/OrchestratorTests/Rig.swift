@@ -20,7 +20,7 @@ struct Rig {
   /// An invariant check that runs after each commit.
   var invariant: ((Store, Instant) -> Void)?
 
-  private var leaders: [any LeaderComponent] = []
+  private var leaders: [any LeaderOnlyComponent] = []
   private var version: UInt64 = 10
   private var proposal: (author: Int?, changes: [StoreChange], due: Instant)?
   private var nextWriter = 0

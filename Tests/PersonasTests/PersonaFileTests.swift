@@ -11,11 +11,13 @@ import YAML
 @Suite("Images that a user describes")
 struct PersonaFileTests {
   private func entry(_ text: String) throws -> ImagePersonaFile.ImageDefinition {
-    try #require(try ImagePersonaFile(name: "web.yml", text: text).parseEntries().first)
+    try #require(try ImagePersonaFile(name: "web.yml", text: text).parseImageDefinitions().first)
   }
 
   private func failure(_ text: String) -> String? {
-    do { _ = try ImagePersonaFile(name: "web.yml", text: text).parseEntries() } catch { return error.description }
+    do { _ = try ImagePersonaFile(name: "web.yml", text: text).parseImageDefinitions() } catch {
+      return error.description
+    }
     return nil
   }
 
@@ -76,7 +78,7 @@ struct PersonaFileTests {
       try persona.resolveCommand(["probe"]) == .program(Shared(SimulatedProgram(ending: .exit(0), onStop: .none))))
     #expect(
       persona.services == [
-        PersonaServerOrWorker(8080, page("hello from {hostname}")), PersonaServerOrWorker(9, .opaque),
+        ContainerServiceDefinition(8080, page("hello from {hostname}")), ContainerServiceDefinition(9, .opaque),
       ])
     #expect(entry.preloadedReferences.isEmpty)
   }
@@ -166,7 +168,7 @@ struct PersonaFileTests {
   func twice() {
     let files = ["a.yml", "b.yml"].map { ImagePersonaFile(name: $0, text: "image: web:1\n") }
     #expect(throws: YAMLFileError("b.yml", line: nil, "web:1 is described in a.yml already.")) {
-      try ImagePersonaFile.parseEntries(of: files)
+      try ImagePersonaFile.parseImageDefinitions(of: files)
     }
   }
 

@@ -9,8 +9,9 @@ import YAML
 
 @Suite("Services that a user describes")
 struct ServiceFileTests {
-  private func services(_ text: String) throws -> [PersonaServerOrWorker] {
-    try #require(try ImagePersonaFile(name: "web.yml", text: "image: a\n" + text).parseEntries().first).persona.services
+  private func services(_ text: String) throws -> [ContainerServiceDefinition] {
+    try #require(try ImagePersonaFile(name: "web.yml", text: "image: a\n" + text).parseImageDefinitions().first).persona
+      .services
   }
 
   private func site(_ text: String) throws -> WebServerDefinition {
@@ -20,7 +21,7 @@ struct ServiceFileTests {
   }
 
   private func failure(_ text: String) -> String? {
-    do { _ = try ImagePersonaFile(name: "web.yml", text: "image: a\n" + text).parseEntries() } catch {
+    do { _ = try ImagePersonaFile(name: "web.yml", text: "image: a\n" + text).parseImageDefinitions() } catch {
       return error.description
     }
     return nil
@@ -44,7 +45,8 @@ struct ServiceFileTests {
       .singlePageServer("<p>hi", contentType: "text/html"),
       .visitCounter(redisHost: "store"), .httpEcho, .whoami, .redis, .registry, .opaque,
     ]
-    #expect(try services(text) == servers.enumerated().map { PersonaServerOrWorker(UInt16($0.offset + 1), $0.element) })
+    #expect(
+      try services(text) == servers.enumerated().map { ContainerServiceDefinition(UInt16($0.offset + 1), $0.element) })
   }
 
   @Test("a persona's HTTP service can define routes, files, logging and exit behaviour")
@@ -137,7 +139,7 @@ struct ServiceFileTests {
     let work = OutgoingServiceRequest.databaseCall(
       named: "saved", line: "PUT votes {job.voter_id} {job.vote}", at: "store:5432")
     let worker = QueueWorkerDefinition(job: job, work: [work], line: "Processing {job.vote}")
-    #expect(try services(text) == [PersonaServerOrWorker(nil, .worker(worker))])
+    #expect(try services(text) == [ContainerServiceDefinition(nil, .worker(worker))])
   }
 
   @Test("the manual's example personas are valid") func manual() throws {
@@ -146,14 +148,15 @@ struct ServiceFileTests {
     let examples = text.components(separatedBy: "```yaml\n").dropFirst().map { $0.components(separatedBy: "```")[0] }
     #expect(examples.count > 1)
     for example in examples {
-      #expect(try !ImagePersonaFile(name: "PERSONAS.md", text: example).parseEntries().isEmpty)
+      #expect(try !ImagePersonaFile(name: "PERSONAS.md", text: example).parseImageDefinitions().isEmpty)
     }
   }
 
   @Test("a persona with a service gets a default command, and overrides its base image's responses")
   func program() throws {
     func persona(_ text: String) throws -> Persona {
-      try #require(try ImagePersonaFile(name: "web.yml", text: "image: a\n" + text).parseEntries().first).persona
+      try #require(try ImagePersonaFile(name: "web.yml", text: "image: a\n" + text).parseImageDefinitions().first)
+        .persona
     }
     for base in ["", "from: alpine\n"] {
       let served = try persona(base + "serves: {80: {page: hi}}")
@@ -163,7 +166,9 @@ struct ServiceFileTests {
     let mine = try persona("from: nginx\nserves: {80: {page: hi}}")
     #expect(mine.config.command == ["nginx", "-g", "daemon off;"])
     #expect(
-      mine.services == [PersonaServerOrWorker(80, .singlePageServer("hi", contentType: "text/plain; charset=utf-8"))])
+      mine.services == [
+        ContainerServiceDefinition(80, .singlePageServer("hi", contentType: "text/plain; charset=utf-8"))
+      ])
     #expect(try persona("command: [x]\nserves: {80: rows}").files.map(\.path) == ["/var/lib/postgresql/data/rows"])
   }
 

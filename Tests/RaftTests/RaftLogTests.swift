@@ -49,7 +49,7 @@ import Testing
         guard let atTerm = log.term(at: at) else { continue }
         let isNew = at > log.snapshot?.index ?? 0
         let snapshot = Snapshot(index: at, term: atTerm, voters: [1], membership: RaftMembership())
-        let isAdopted = log.compactIfSnapshotIsNewer(to: snapshot, keepingEntries: kept)
+        let isAdopted = log.tryCompact(to: snapshot, keepingEntries: kept)
         #expect(isAdopted == isNew)
         if isNew && at > kept { twin.first = max(twin.first, at - kept + 1) }
       case 4 where rng.randomBool(numerator: 1, denominator: 4):

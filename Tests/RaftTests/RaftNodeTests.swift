@@ -85,7 +85,7 @@ import Testing
     var member = SingleMemberRig(of: 3)
     member.node.membership = RaftMembership(members: [RaftMember(id: 2, payload: nil)], removed: [8])
     let vote = Message.Kind.vote(lastIndex: 1, lastTerm: 1, isTransfer: false)
-    func reception(_ from: RaftID, _ to: RaftID, _ kind: Message.Kind) -> RaftMessageHandlingDecision {
+    func reception(_ from: RaftID, _ to: RaftID, _ kind: Message.Kind) -> IncomingRaftMessageAction {
       member.node.handlingDecision(for: Message(from: from, to: to, term: 5, kind: kind))
     }
     #expect(reception(8, 1, .heartbeatReply) == .senderIsRemoved)
@@ -222,7 +222,7 @@ import Testing
     let snapshot = try #require(member.node.makeSnapshot(Shared(TextPayload("state")), size: 5))
     #expect(snapshot.index == 1_200 && snapshot.term == 1 && snapshot.voters == [1] && member.node.firstIndex == 1)
     let results = [
-      member.node.compactLogIfSnapshotIsNewer(to: snapshot), member.node.compactLogIfSnapshotIsNewer(to: snapshot),
+      member.node.tryCompactLog(to: snapshot), member.node.tryCompactLog(to: snapshot),
     ]
     #expect(results == [true, false])
     #expect(member.node.firstIndex == 701 && member.node.term(at: 700) == 1 && member.node.term(at: 699) == nil)
@@ -238,9 +238,9 @@ import Testing
     let own = try #require(member.node.makeSnapshot(nil, size: 0))
     let theirs = Snapshot(index: 9, term: 1, voters: [1, 2, 3], membership: RaftMembership())
     member.step(.message(Message(from: 2, to: 1, term: 1, kind: .snapshot(theirs))))
-    let whileItArrives = member.node.compactLogIfSnapshotIsNewer(to: own)
+    let whileItArrives = member.node.tryCompactLog(to: own)
     member.drain()
-    let afterwards = member.node.compactLogIfSnapshotIsNewer(to: own)
+    let afterwards = member.node.tryCompactLog(to: own)
     #expect(!whileItArrives && !afterwards && member.node.status.applied == 9 && member.node.log.snapshot?.index == 9)
   }
 

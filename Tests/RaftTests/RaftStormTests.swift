@@ -56,8 +56,8 @@ import Testing
     #expect(Storm(seed: seed + 1).trace.hex != storm.trace.hex && storm.trace.count > 100)
   }
 
-  @Test("the storms detect each planted Raft bug", arguments: RaftDeliberateBug.allCases)
-  func plantedBug(bug: RaftDeliberateBug) {
+  @Test("the storms detect each planted Raft bug", arguments: InjectedRaftBug.allCases)
+  func plantedBug(bug: InjectedRaftBug) {
     for seed in UInt64(1)...200 {
       var storm = Storm(seed: seed, plantedBug: bug)
       storm.run(until: .zero + .seconds(120))

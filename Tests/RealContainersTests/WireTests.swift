@@ -65,7 +65,7 @@ import Workloads
       .wrote(id, .error, [9]), .exited(id, code: -1, isOutOfMemory: true),
     ]
     for report in reports + actions.map({ .performedNetworkAction(id, $0) }) {
-      #expect(RealEngineReportRecord(archived: RealEngineReportRecord(report).archived())?.report == report)
+      #expect(JournaledRealEngineEvent(archived: JournaledRealEngineEvent(report).archived())?.report == report)
     }
   }
 }

@@ -4,22 +4,23 @@ import Testing
 @testable import Experiment
 
 @Suite struct ProbeOutcomeTests {
-  private func trial(port: UInt16, loss: ProbeFailure?) -> ProbeTrial {
-    ProbeTrial(probe: AvailabilityProbe(port: port, rate: 10, timeout: .seconds(1), service: "web"), loss: loss)
+  private func trial(port: UInt16, loss: ProbeFailure?) -> ProbePreflightResult {
+    ProbePreflightResult(
+      probe: AvailabilityProbe(port: port, rate: 10, timeout: .seconds(1), service: "web"), loss: loss)
   }
 
   @Test(
     "a service's unused second port is left out, on simulated and on real engines",
     arguments: [ProbeFailure.refused, .noConnection])
   func unusedPort(loss: ProbeFailure) throws {
-    let selection = try ProbeSelection(from: [trial(port: 80, loss: nil), trial(port: 443, loss: loss)])
+    let selection = try UsableProbes(from: [trial(port: 80, loss: nil), trial(port: 443, loss: loss)])
     #expect(selection.probes.map(\.port) == [80])
     #expect(selection.gaps == ["web:443 is not probed: \(loss)"])
   }
 
   @Test("a service whose only port is closed has no steady state", arguments: [ProbeFailure.refused, .noConnection])
   func onlyPortClosed(loss: ProbeFailure) {
-    #expect(throws: ExperimentError.self) { _ = try ProbeSelection(from: [trial(port: 80, loss: loss)]) }
+    #expect(throws: ExperimentError.self) { _ = try UsableProbes(from: [trial(port: 80, loss: loss)]) }
   }
 
   @Test("the outcomes that load prints are parsed, and reported with the same text")

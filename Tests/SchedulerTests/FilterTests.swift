@@ -8,7 +8,7 @@ import Testing
 
 /// A task that a filter keeps off one kind of node.
 struct FilterCase: Sendable, CustomTestStringConvertible {
-  var filter: NodePlacementFilterKind
+  var filter: SchedulingFilter
   var one: String
   var many: String
 
@@ -130,9 +130,9 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
     nodes.addOrUpdateNode(Shared(node(1) { $0.spec.availability = .drain }))
     nodes.addOrUpdateNode(Shared(node(2) { $0.status.state = .unknown }))
     nodes.addOrUpdateNode(Shared(node(3)))
-    var pipeline = NodeFilterPipeline(for: task(1, of: service(1)))
+    var pipeline = SchedulingFilterPipeline(for: task(1, of: service(1)))
     let explanations = [0, 1, 2, 0].map { position in
-      _ = pipeline.tryPassFilters(nodeSet: nodes, nodeIndex: position, serviceTaskCount: 0)
+      _ = pipeline.passesFiltersCountingRejections(nodeSet: nodes, nodeIndex: position, serviceTaskCount: 0)
       return pipeline.explanation
     }
     let (one, two) = ("1 node not available for new tasks", "2 nodes not available for new tasks")
@@ -274,7 +274,7 @@ struct FilterCase: Sendable, CustomTestStringConvertible {
     let task = try #require(rig.task(1))
     #expect(rig.component.firstFailedFilterPerNode(for: task).map(\.failed) == [filter.filter, filter.filter])
     let plain = SwarmTask()
-    let expected: NodePlacementFilterKind? = filter.filter == .ready ? .ready : nil
+    let expected: SchedulingFilter? = filter.filter == .ready ? .ready : nil
     #expect(rig.component.firstFailedFilterPerNode(for: plain).map(\.failed) == [expected, expected])
   }
 }

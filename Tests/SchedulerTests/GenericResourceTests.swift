@@ -16,10 +16,10 @@ private func discrete(_ kind: String, _ value: Int64) -> GenericResource { .disc
   @Test("a generic resource request is met up to the available amount or name count, and never for a missing kind")
   func suffices() {
     let free = [discrete("apple", 5)] + named("gpu", "one", "two")
-    #expect([4, 5, 6].map { free.canSatisfyReservation(for: discrete("apple", $0)) } == [true, true, false])
-    #expect([2, 3].map { free.canSatisfyReservation(for: discrete("gpu", $0)) } == [true, false])
-    #expect(!free.canSatisfyReservation(for: discrete("pear", 0)))
-    #expect(!free.canSatisfyReservation(for: .named(kind: "gpu", value: "one")))
+    #expect([4, 5, 6].map { free.hasEnoughResources(for: discrete("apple", $0)) } == [true, true, false])
+    #expect([2, 3].map { free.hasEnoughResources(for: discrete("gpu", $0)) } == [true, false])
+    #expect(!free.hasEnoughResources(for: discrete("pear", 0)))
+    #expect(!free.hasEnoughResources(for: .named(kind: "gpu", value: "one")))
   }
 
   @Test("a claim subtracts discrete amounts and takes the first free names; an exhausted kind is removed") func claims()

@@ -161,7 +161,7 @@ struct NaiveScheduler {
       if !logs.isEmpty && !logs.contains(where: { $0.name == name }) { return "2plugin" }
     }
     for text in task.spec.placement?.constraints ?? [] {
-      if let constraint = try? Constraint(text), !constraint.isSatisfiedByNode(node) { return "3constraint" }
+      if let constraint = try? PlacementConstraint(text), !constraint.isSatisfiedByNode(node) { return "3constraint" }
     }
     if let platforms = task.spec.placement?.platforms, !platforms.isEmpty {
       if !platforms.contains(where: { $0.os == node.description?.os }) { return "4platform" }

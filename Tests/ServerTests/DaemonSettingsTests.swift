@@ -7,9 +7,11 @@ import Testing
 @testable import OSSupport
 
 @Suite struct DaemonSettingsTests {
-  private func settings(_ line: String) throws(LabError) -> DaemonSettings {
-    try DaemonSettings(commandLine: line.split(separator: " ").map(String.init))
-      .resolvingDefaults(in: "/job", isRoot: false) { ["HOME": "/home/ci", "XDG_RUNTIME_DIR": "/run/ci"][$0] }
+  private func settings(_ line: String) throws(LabError) -> DaemonOptionValues {
+    try DaemonOptionValues(commandLine: line.split(separator: " ").map(String.init))
+      .resolvingDefaults(relativeTo: "/job", isRootUser: false) {
+        ["HOME": "/home/ci", "XDG_RUNTIME_DIR": "/run/ci"][$0]
+      }
   }
 
   @Test("paths are made absolute, ports stay on the loopback interface, and the defaults are those of rootless Docker")
@@ -17,7 +19,7 @@ import Testing
     let given = try settings("-Hunix://a.sock -H=tcp://0.0.0.0 --host 127.0.0.2:9 --data-root=a/ --init=false -D")
     #expect(
       try given.listenAddresses() == [.unix("/job/a.sock"), .tcp("127.0.0.1", port: 2375), .tcp("127.0.0.2", port: 9)])
-    #expect(given.dataRoot == "/job/a" && given.isEnabled("debug") && !given.isEnabled("init"))
+    #expect(given.dataRoot == "/job/a" && given.isFlagEnabled("debug") && !given.isFlagEnabled("init"))
     #expect(try settings("").listenAddresses() == [.unix("/run/ci/docker.sock")])
     #expect(try settings("").dataRoot == "/home/ci/.local/share/docker")
   }

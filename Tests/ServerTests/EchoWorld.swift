@@ -182,7 +182,7 @@ final class ServedEchoWorld: LabServerSimulation {
   override func replayHash() -> UInt64 { echo.traceHash }
   override func invariantViolations() -> [String] { echo.refusedMoves }
 
-  override func machines() -> [LabMachine] { [] }
+  override func machines() -> [SimulatedLabMachine] { [] }
   override func isEngineRunning(onNode node: Int) -> Bool { !echo.dead.contains(node) }
   override func isPoweredOn(node: Int) -> Bool { false }
   override func files(ofNode node: Int) -> FileTree { FileTree() }
@@ -196,7 +196,7 @@ final class ServedEchoWorld: LabServerSimulation {
   override func makeNodePortLister() -> (_ node: Int) -> [NodePortEndpoint] {
     { [self] node in echo.dead.contains(node) ? [] : echo.published.filter { $0.node == node } }
   }
-  override func serviceOrContainerName(behind port: NodePortEndpoint) -> String? { "echo" }
+  override func serviceOrContainerName(serving port: NodePortEndpoint) -> String? { "echo" }
   override func hasDataInFlight(from id: RequestID) -> Bool { echo.isCut }
 
   override func encodeStateChanges() -> [[UInt8]] {

@@ -48,7 +48,7 @@ import Testing
     past.records[0].input = .fault(["kill", "node1"])
     let world = ServedEchoWorld()
     let error = #expect(throws: LabError.self) {
-      try JournalReplayer(world: world, build: "older", report: { _ in }).replay(past.records, to: .zero)
+      try JournalReplayer(world: world, build: "older", report: { _ in }).replay(past.records, until: .zero)
     }
     #expect(error?.description.includes("before input 2 of 3") == true)
     #expect(error?.description.includes("another build (older") == true)
@@ -62,7 +62,7 @@ import Testing
     past.records[1].replayHash ^= 1
     let world = ServedEchoWorld()
     let outcome = try JournalReplayer(world: world, build: "older", report: { _ in }).replay(
-      past.records, to: .zero, onDivergence: .accepted)
+      past.records, until: .zero, onDivergence: .accepted)
     #expect(outcome.divergedAt == 1 && outcome.lastRequest == 3)
     #expect(try lab.replayedHash() == world.eventTraceHash())
   }
@@ -74,7 +74,7 @@ import Testing
     let record = JournalRecord(
       instant: .zero, replayHash: hash, input: .request(RequestID(5), node: 0, EngineRequest("GET", "/events")))
     let outcome = try JournalReplayer(world: world, build: "b", report: { _ in }).replay(
-      [record], to: .zero + .seconds(9))
+      [record], until: .zero + .seconds(9))
     #expect(outcome == JournalReplayer.ReplaySummary(lastRequest: 5, open: [RequestID(5)], divergedAt: nil))
     #expect(world.now() == .zero + .seconds(9))
   }

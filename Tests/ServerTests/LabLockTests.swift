@@ -15,7 +15,7 @@ import Testing
 
   /// Creates a lab on disk that has no server.
   func lab(_ name: String = "lab") throws -> LabFolder {
-    let folder = LabFolders(state: root + "/s", runtime: root + "/r").labFolder(named: name)
+    let folder = LabFolderLocator(state: root + "/s", runtime: root + "/r").labFolder(named: name)
     try folder.create(LabPlanTests.plan(1))
     return folder
   }
@@ -25,10 +25,10 @@ import Testing
     defer { try? Files.remove(root) }
     let folder = try lab()
     #expect(folder.holder == nil && folder.status == .stopped)
-    var hold = try folder.acquireLock(under: folder.folders.acquireGlobalLock())
+    var hold = try folder.acquireLock(holdingGlobalLock: folder.folders.acquireGlobalLock())
     #expect(folder.holder == LabLockOwner(pid: CurrentProcess.pid, status: .starting))
     #expect(folder.isLockHeld(byProcess: CurrentProcess.pid) && !folder.isLockHeld(byProcess: 1))
-    #expect(try folder.acquireLock(under: folder.folders.acquireGlobalLock()) == nil)
+    #expect(try folder.acquireLock(holdingGlobalLock: folder.folders.acquireGlobalLock()) == nil)
     hold?.tryWriteStatus(.running)
     #expect(folder.isRunning)
     // Scripts read the process ID.
@@ -69,7 +69,7 @@ import Testing
   let root = "/tmp/sls\(CurrentProcess.pid)-\(UInt32.random(in: 0 ... .max))"
 
   func lab(_ name: String = "lab", home: String = "s") throws -> LabFolder {
-    let folder = LabFolders(state: root + "/" + home, runtime: root + "/r").labFolder(named: name)
+    let folder = LabFolderLocator(state: root + "/" + home, runtime: root + "/r").labFolder(named: name)
     try folder.create(LabPlanTests.plan(2))
     return folder
   }
@@ -108,7 +108,7 @@ import Testing
     #expect(!Files.exists(sockets.folder))
     try Files.makeFolder(sockets.folder)
     #expect(
-      try folder.sockets.removeStaleSockets(for: folder) == UndeletedFolderReport(folder: sockets.folder, names: []))
+      try folder.sockets.removeStaleSockets(for: folder) == UndeletedFolder(folder: sockets.folder, names: []))
     #expect(Files.exists(sockets.folder))
   }
 

@@ -88,7 +88,7 @@ import Testing
 }
 
 @Suite struct LabFoldersTests {
-  func folders(_ variables: [String: String]) throws -> LabFolders { try LabFolders { variables[$0] } }
+  func folders(_ variables: [String: String]) throws -> LabFolderLocator { try LabFolderLocator { variables[$0] } }
 
   @Test("state goes to SWARMLAB_HOME, else XDG_STATE_HOME, else the home folder")
   func state() throws {
@@ -108,7 +108,7 @@ import Testing
   @Test("a socket path over 100 bytes is rejected with a remedy before anything is created")
   func longPath() throws {
     let root = "/tmp/" + String(repeating: "x", count: 90)
-    let folder = LabFolders(state: root, runtime: root).labFolder(named: "lab")
+    let folder = LabFolderLocator(state: root, runtime: root).labFolder(named: "lab")
     let error = #expect(throws: LabError.self) { try folder.create(LabPlanTests.plan(1)) }
     #expect(error == .pathTooLong(root + "/lab/.control.sock"))
     #expect(error?.description.includes("XDG_RUNTIME_DIR") == true)

@@ -44,7 +44,7 @@ import Testing
     let state = StateFile(path, bodies: blobs)
     try state.writeFullState(serverState: serverState, simulationState: pieces)
     try state.writeFullState(
-      serverState: serverState, simulationState: [pieces[2]], keepingBlobs: [SHA256.digest(pieces[0])])
+      serverState: serverState, simulationState: [pieces[2]], keepingBlobsWithDigests: [SHA256.digest(pieces[0])])
     let left = Files.visibleEntryNames(in: folder + "/blobs")
     #expect(Set(left.map { String($0.prefix(64)) }) == Set([pieces[0], pieces[2]].map { hexText(SHA256.digest($0)) }))
   }

@@ -12,18 +12,18 @@ import Testing
   func speed() {
     let pace = VirtualClockPacer(speed: 10, at: .zero, clock.wall)
     clock.pass(.seconds(1))
-    #expect(pace.virtualTimeDueNow(clock: clock.wall) == .zero + .seconds(10))
+    #expect(pace.virtualTimeForCurrentWallClock(clock: clock.wall) == .zero + .seconds(10))
   }
 
   @Test("the wall time of an instant is when that instant becomes due", arguments: [0.5, 1, 7, 100_000])
   func wallTime(speed: Double) throws {
     let pace = VirtualClockPacer(speed: speed, at: .zero, clock.wall)
     let instant = Instant.zero + .seconds(90)
-    let wait = try #require(pace.monotonicTimeWhenDue(of: instant)) - clock.wall.monotonic()
+    let wait = try #require(pace.monotonicDeadline(for: instant)) - clock.wall.monotonic()
     clock.pass(.nanoseconds(wait - 1_000))
-    #expect(pace.virtualTimeDueNow(clock: clock.wall) < instant)
+    #expect(pace.virtualTimeForCurrentWallClock(clock: clock.wall) < instant)
     clock.pass(.nanoseconds(1_000))
-    #expect(pace.virtualTimeDueNow(clock: clock.wall) >= instant)
+    #expect(pace.virtualTimeForCurrentWallClock(clock: clock.wall) >= instant)
   }
 
   @Test("a world that lags a little catches up, and one that lags far behind drops the backlog")
@@ -32,11 +32,11 @@ import Testing
     clock.pass(.milliseconds(200))
     pace.recordSimulatedTime(reached: .zero, clock: clock.wall)
     #expect(pace.slipped == 0)
-    #expect(pace.virtualTimeDueNow(clock: clock.wall) == .zero + .milliseconds(200))
+    #expect(pace.virtualTimeForCurrentWallClock(clock: clock.wall) == .zero + .milliseconds(200))
     clock.pass(.milliseconds(800))
     pace.recordSimulatedTime(reached: .zero, clock: clock.wall)
     #expect(pace.slipped == 1_000_000_000)
-    #expect(pace.virtualTimeDueNow(clock: clock.wall) == .zero)
+    #expect(pace.virtualTimeForCurrentWallClock(clock: clock.wall) == .zero)
   }
 
   @Test("nothing is due while the clock is paused, and the paused time is not caught up afterwards")
@@ -45,11 +45,11 @@ import Testing
     clock.pass(.seconds(2))
     pace.pause(at: .zero + .seconds(2), clock: clock.wall)
     clock.pass(.seconds(50))
-    #expect(pace.virtualTimeDueNow(clock: clock.wall) == .zero + .seconds(2))
-    #expect(pace.monotonicTimeWhenDue(of: .zero + .seconds(3)) == nil)
+    #expect(pace.virtualTimeForCurrentWallClock(clock: clock.wall) == .zero + .seconds(2))
+    #expect(pace.monotonicDeadline(for: .zero + .seconds(3)) == nil)
     pace.resume(at: .zero + .seconds(2), clock: clock.wall)
     clock.pass(.seconds(1))
-    #expect(pace.virtualTimeDueNow(clock: clock.wall) == .zero + .seconds(3))
+    #expect(pace.virtualTimeForCurrentWallClock(clock: clock.wall) == .zero + .seconds(3))
   }
 
   @Test("at speed 1 an object's timestamp never changes, so two inspects agree")
@@ -75,7 +75,7 @@ import Testing
     clock.pass(.seconds(10))
     let ten = Instant.zero + .seconds(10)
     clock.sleep(.hours(8))
-    #expect(pace.virtualTimeDueNow(clock: clock.wall) == ten)
+    #expect(pace.virtualTimeForCurrentWallClock(clock: clock.wall) == ten)
     #expect(clock.date - pace.currentEpoch(at: ten, clock: clock.wall).date(at: .zero) == .seconds(10))
   }
 

@@ -61,7 +61,7 @@ import Testing
     _ = try send(
       lab, "POST", "/containers/create?name=store", ["Image": "redis:7", "HostConfig": ["PortBindings": bindings]])
     _ = try send(lab, "POST", "/containers/store/start")
-    let open = try lab.onLoop { server in server.ports?.listeningAddresses(of: 0).map(\.places) ?? [] }
+    let open = try lab.onLoop { server in server.ports?.listeningAddresses(ofNode: 0).map(\.places) ?? [] }
     #expect(open.map(\.count).sorted() == [1, 2], "no look at them was needed: \(open)")
     _ = try lab.control("POST", "/clock/advance", ["for": "5s"])
     for place in open.joined() {

@@ -100,7 +100,7 @@ extension TestLab {
     while case let now = try onLoop({ $0.world.now() }), now < end {
       try pass(min(.milliseconds(50), end - now))
       try eventually("the world catches up") {
-        try onLoop { $0.world.now() >= $0.pace.virtualTimeDueNow(clock: $0.clock) }
+        try onLoop { $0.world.now() >= $0.pace.virtualTimeForCurrentWallClock(clock: $0.clock) }
       }
     }
   }

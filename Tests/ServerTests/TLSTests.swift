@@ -22,9 +22,9 @@ private struct Pair {
   /// Transfers bytes in both directions until none are pending.
   func transfer() {
     while server.outgoingCount + client.outgoingCount > 0 {
-      client.takeEncryptedOutput().withUnsafeBytes { server.receive($0) }
+      client.takeEncryptedOutput().withUnsafeBytes { server.receiveEncryptedBytes($0) }
       _ = TLSTests.readText(from: server)
-      server.takeEncryptedOutput().withUnsafeBytes { client.receive($0) }
+      server.takeEncryptedOutput().withUnsafeBytes { client.receiveEncryptedBytes($0) }
       _ = TLSTests.readText(from: client)
     }
   }
@@ -38,7 +38,7 @@ private struct Pair {
     var text = ""
     while true {
       let piece = [UInt8](unsafeUninitializedCapacity: 100) { room, count in
-        count = session.read(into: UnsafeMutableRawBufferPointer(room))
+        count = session.readDecryptedBytes(into: UnsafeMutableRawBufferPointer(room))
       }
       if piece.isEmpty { return text }
       text += String(decoding: piece, as: UTF8.self)
@@ -46,11 +46,11 @@ private struct Pair {
   }
 
   private static func write(_ text: String, _ session: TLSSession) {
-    Array(text.utf8).withUnsafeBytes { session.write($0) }
+    Array(text.utf8).withUnsafeBytes { session.encryptForSending($0) }
   }
 
   private static func pass(_ from: TLSSession, _ to: TLSSession) {
-    from.takeEncryptedOutput().withUnsafeBytes { to.receive($0) }
+    from.takeEncryptedOutput().withUnsafeBytes { to.receiveEncryptedBytes($0) }
   }
 
   @Test("peers with the same CA complete a handshake, and one that has closed its side still receives") func halfClose()
@@ -96,7 +96,7 @@ private struct Pair {
   func plainServer(words: String) throws {
     let client = try TLSSession(
       TLSContext(role: .client(verifies: true), credentials: TLSTests.authority.client), peer: "node1")
-    Array(words.utf8).withUnsafeBytes { client.receive($0) }
+    Array(words.utf8).withUnsafeBytes { client.receiveEncryptedBytes($0) }
     #expect(
       client.failure?.reason
         == (words.hasPrefix("HTTP")

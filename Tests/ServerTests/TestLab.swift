@@ -36,7 +36,7 @@ final class TestLab {
       return $0
     }
     let root = "/tmp/slt\(CurrentProcess.pid)-\(number)"
-    folder = LabFolders(state: root + "/s", runtime: root + "/r").labFolder(named: "lab")
+    folder = LabFolderLocator(state: root + "/s", runtime: root + "/r").labFolder(named: "lab")
     plan = LabConfiguration(
       name: "lab", seed: 7,
       nodes: (1...nodes).map { LabConfiguration.Node(name: "node\($0)", address: "10.99.0.\(10 + $0)") },
@@ -62,11 +62,11 @@ final class TestLab {
       let server = LabServer(plan: plan, world: world, loop: loop, clock: wall, store: journaled ? store : nil)
       return NIOLoopBound(server, eventLoop: loop)
     }.wait()
-    let listeners = ListenerFactory(loop: loop, server: server)
+    let listeners = ListeningSocketBinder(loop: loop, server: server)
     let bound = try bind(listeners)
     try onLoop {
-      $0.endpoints = NodeListeners(bound, listeners)
-      $0.ports = PublishedPorts($0, beside: bound.endpoints.map(\.tcp), folder: folder.path)
+      $0.endpoints = NodeListeningSockets(bound, listeners)
+      $0.ports = PublishedPortForwarder($0, beside: bound.endpoints.map(\.tcp), folder: folder.path)
       $0.ports?.openHTTPProxy()
       try $0.formSwarm(plan)
       $0.startClock()
@@ -74,10 +74,10 @@ final class TestLab {
   }
 
   /// Binds the lab's sockets, and retries with other addresses if another test or process has taken them.
-  private func bind(_ listeners: ListenerFactory) throws -> ListenerFactory.BoundSockets {
+  private func bind(_ listeners: ListeningSocketBinder) throws -> ListeningSocketBinder.BoundSockets {
     for _ in 0..<50 {
       do {
-        return try listeners.bindAll(in: folder, plan: plan)
+        return try listeners.bindAllSockets(in: folder, configuration: plan)
       } catch LabError.addressInUse {
         plan.block = Int.random(in: 130...254)
       }
@@ -134,7 +134,8 @@ final class TestLab {
   func replayedHash() throws -> UInt64 {
     let past = try past()
     let world = ServedEchoWorld()
-    _ = try JournalReplayer(world: world, build: BuildInfo.identity, report: { _ in }).replay(past.records, to: .zero)
+    _ = try JournalReplayer(world: world, build: BuildVersion.identity, report: { _ in }).replay(
+      past.records, until: .zero)
     return world.eventTraceHash()
   }
 }

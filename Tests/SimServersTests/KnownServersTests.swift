@@ -150,7 +150,7 @@ import Testing
   @Test func `every known image has a server that starts`() {
     #expect(WellKnownImageServers.names.count > 30)
     for name in WellKnownImageServers.names {
-      #expect(!WellKnownImageServers.servers(of: name).isEmpty, "\(name)")
+      #expect(!WellKnownImageServers.servers(ofImage: name).isEmpty, "\(name)")
       var town = ServerNetworkRig()
       town.add(image: name, as: "it")
       for house in town.houses where house.port != nil {
@@ -160,6 +160,6 @@ import Testing
         break
       }
     }
-    #expect(WellKnownImageServers.servers(of: "nobody/knows").isEmpty)
+    #expect(WellKnownImageServers.servers(ofImage: "nobody/knows").isEmpty)
   }
 }

@@ -20,7 +20,7 @@ struct ServerNetworkRig {
   /// One end of a connection: the client's, or that of a server identified by its index.
   private struct End: Hashable, Comparable {
     var house: Int
-    var socket: SocketNumber
+    var socket: SocketID
     static func < (a: End, b: End) -> Bool { (a.house, a.socket) < (b.house, b.socket) }
   }
 
@@ -47,7 +47,7 @@ struct ServerNetworkRig {
 
   /// Adds the server that an image runs.
   mutating func add(image: String, as name: String, files: SortedMap<String, [UInt8]> = [:]) {
-    for known in WellKnownImageServers.servers(of: image) { add(name, known.port, known.server, files: files) }
+    for known in WellKnownImageServers.servers(ofImage: image) { add(name, known.port, known.server, files: files) }
   }
 
   /// Connects the client to a server; the number names the connection.

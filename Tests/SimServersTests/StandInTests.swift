@@ -6,7 +6,7 @@ import Testing
 @Suite struct StandInTests {
   private var rig = ServerNetworkRig()
 
-  private mutating func addDependency(_ name: String, needs: [StandInBehavior.Need] = []) {
+  private mutating func addDependency(_ name: String, needs: [StandInBehavior.RequiredService] = []) {
     rig.add(name, StandInBehavior.dependencyPort, StandInBehavior(needs: needs).dependencyServer)
   }
 

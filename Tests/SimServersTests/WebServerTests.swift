@@ -133,7 +133,7 @@ import Testing
       calls: [try OutgoingServiceRequest("quote", "GET http://quotes:8080/api/{name}")], delay: .milliseconds(300))
     route.failure = HTTPResponseTemplate(503, "no quotes today\n")
     var town = ServerNetworkRig()
-    let crash = WebServerDefinition.CrashAfterRequests(after: 3, code: 7)
+    let crash = WebServerDefinition.CrashRule(after: 3, code: 7)
     town.add("web", 80, .site(WebServerDefinition(.go, routes: [route], crash: crash)))
     let connection = town.connect("web")
     #expect(town.say("GET /hello/ann HTTP/1.1\r\n\r\n", on: connection) == "")

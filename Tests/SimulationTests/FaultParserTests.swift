@@ -95,9 +95,11 @@ import Testing
     try apply("partition worker1 | manager1", to: &lab)
     #expect(lab.world.faults.active.map(\.id.description) == ["f1", "f2"])
     try apply("heal f1", to: &lab)
-    #expect(!lab.world.canReach(from: manager, to: worker) && lab.world.canReach(from: worker, to: HostID(2)))
+    #expect(
+      !lab.world.canExchangePackets(between: manager, and: worker)
+        && lab.world.canExchangePackets(between: worker, and: HostID(2)))
     try apply("heal worker1", to: &lab)
-    #expect(lab.world.canReach(from: manager, to: worker) && lab.world.faults.active.isEmpty)
+    #expect(lab.world.canExchangePackets(between: manager, and: worker) && lab.world.faults.active.isEmpty)
   }
 
   @Test("a fault with a duration heals automatically, and not before it expires") func timed() throws {
@@ -107,7 +109,7 @@ import Testing
     lab.advance(by: .milliseconds(4_999))
     #expect(lab.world.faults.active.count == 2)
     lab.advance(by: .milliseconds(2))
-    #expect(lab.world.faults.active.count == 1 && lab.world.canReach(from: HostID(0), to: HostID(1)))
+    #expect(lab.world.faults.active.count == 1 && lab.world.canExchangePackets(between: HostID(0), and: HostID(1)))
     #expect(!lab.world[HostID(0)].isUp)
     lab.advance(by: .seconds(3))
     #expect(lab.world.faults.active.isEmpty && lab.world[HostID(0)].isUp)
@@ -122,7 +124,7 @@ import Testing
     #expect(lab.world.faults.active.count == 1)
     lab.advance(by: .seconds(30))
     #expect(state(lab) == "down" && lab.world[HostID(1)].isUp)
-    #expect(lab.world.describeFaultImpact(of: try #require(lab.world.faults.active.first)).isAny)
+    #expect(lab.world.describeImpactSoFar(of: try #require(lab.world.faults.active.first)).isAny)
     try apply("thaw worker1", to: &lab)
     lab.advance(by: .seconds(15))
     #expect(state(lab) == "ready" && lab.world.faults.active.isEmpty)
@@ -133,8 +135,8 @@ import Testing
     try apply("block-port leader 2377", to: &lab)
     lab.advance(by: .seconds(40))
     let states = lab.world[HostID(0)].store?.nodes.values.map(\.value.status.state.apiName).sorted()
-    #expect(states == ["down", "down", "ready"] && lab.world.canReach(from: HostID(0), to: HostID(1)))
-    let effect = lab.world.describeFaultImpact(of: try #require(lab.world.faults.active.first))
+    #expect(states == ["down", "down", "ready"] && lab.world.canExchangePackets(between: HostID(0), and: HostID(1)))
+    let effect = lab.world.describeImpactSoFar(of: try #require(lab.world.faults.active.first))
     #expect(effect.isAny && effect.text.hasSuffix("messages were held up"))
     try apply("heal all", to: &lab)
     lab.advance(by: .seconds(40))
@@ -146,7 +148,7 @@ import Testing
     var lab = try Simulation.makeSwarm(managers: 1, workers: 1, seed: 3)
     try apply("slow worker1 300ms", to: &lab)
     let slow = try #require(lab.world.faults.active.first)
-    #expect(lab.world.describeFaultImpact(of: slow).text == "all takes 300ms longer each way")
+    #expect(lab.world.describeImpactSoFar(of: slow).text == "all takes 300ms longer each way")
     lab.advance(by: .seconds(20))
     let worker = try #require(lab.world[HostID(1)].nodeID)
     #expect(lab.world[HostID(0)].store?.nodes[worker]?.value.status.state == .ready)
@@ -155,8 +157,8 @@ import Testing
     lab.advance(by: .seconds(20))
     let lossy = try #require(lab.world.faults.active.first)
     #expect(
-      lab.world.describeFaultImpact(of: lossy).isAny
-        && lab.world.describeFaultImpact(of: lossy).text.hasSuffix("messages were lost and sent again"))
+      lab.world.describeImpactSoFar(of: lossy).isAny
+        && lab.world.describeImpactSoFar(of: lossy).text.hasSuffix("messages were lost and sent again"))
     try apply("heal all", to: &lab)
     lab.advance(by: .seconds(20))
     #expect(lab.world.faults.active.isEmpty)

@@ -31,7 +31,7 @@ struct Worker {
   }
 
   private mutating func begin() {
-    var out = Outbox<AgentAction>()
+    var out = Outbox<AgentRequestToNode>()
     agent.start(at: now, engine: &engine, rng: &rng, into: &out)
     perform(&out)
     run(for: .seconds(1))
@@ -45,7 +45,7 @@ struct Worker {
 
   /// The connection to the manager breaks; the agent finds another one by itself.
   mutating func disconnect() {
-    var out = Outbox<AgentAction>()
+    var out = Outbox<AgentRequestToNode>()
     agent.handleDisconnected(at: now, rng: &rng, into: &out)
     perform(&out)
   }
@@ -100,7 +100,7 @@ struct Worker {
       now = max(now, due)
       var notices = Outbox<EngineClientNotification>()
       engine.advance(to: now, into: &notices)
-      var out = Outbox<AgentAction>()
+      var out = Outbox<AgentRequestToNode>()
       for notice in notices.drain() {
         agent.handleEngineNotice(notice, at: now, engine: &engine, rng: &rng, into: &out)
       }
@@ -111,12 +111,12 @@ struct Worker {
     now = end
   }
 
-  private mutating func perform(_ out: inout Outbox<AgentAction>) {
+  private mutating func perform(_ out: inout Outbox<AgentRequestToNode>) {
     for action in out.drain() {
       switch action {
       case .connect:
         if !isManagerUp { continue }
-        var next = Outbox<AgentAction>()
+        var next = Outbox<AgentRequestToNode>()
         agent.handleConnected(at: now, into: &next)
         perform(&next)
       case .call(let activity, let call): if isManagerUp { serve(activity, call) }
@@ -127,7 +127,7 @@ struct Worker {
     }
   }
 
-  private mutating func serve(_ activity: AgentSession.CallKind, _ call: DispatcherCall) {
+  private mutating func serve(_ activity: AgentSession.DispatcherRPCKind, _ call: DispatcherRequest) {
     switch call {
     case .session:
       registrations += 1
@@ -137,7 +137,8 @@ struct Worker {
       node.id = NodeID(raw: 1)
       answer(
         activity,
-        .session(SessionMessage(session: SessionID(raw: session), node: Shared(node), managers: [], trustRoot: "")))
+        .session(AgentSessionMessage(session: SessionID(raw: session), node: Shared(node), managers: [], trustRoot: ""))
+      )
     case .heartbeat: answer(activity, .heartbeat(period: .seconds(5)))
     case .assignments: listings += 1
     case .updateStatus(_, let statuses):
@@ -151,10 +152,10 @@ struct Worker {
     }
   }
 
-  private mutating func answer(_ activity: AgentSession.CallKind, _ reply: DispatcherReply) {
-    var actions = Outbox<AgentSession.Action>()
+  private mutating func answer(_ activity: AgentSession.DispatcherRPCKind, _ reply: DispatcherReply) {
+    var actions = Outbox<AgentSession.RequestToAgent>()
     agent.handleDispatcherReply(to: activity, reply: reply, at: now, rng: &rng, into: &actions)
-    var out = Outbox<AgentAction>()
+    var out = Outbox<AgentRequestToNode>()
     agent.performSessionActions(&actions, at: now, engine: &engine, into: &out)
     perform(&out)
   }

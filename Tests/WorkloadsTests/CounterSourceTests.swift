@@ -19,16 +19,17 @@ import Testing
       ),
     ])
   func page(view: String, page: String) throws {
-    let counter = try #require(ParsedHitCounterApp(source(view)))
+    let counter = try #require(VisitCounterAppSettings(source(view)))
     #expect([counter.page, counter.key, counter.host] == [page, "seen", "db"])
   }
 
   @Test("a hit counter app's Redis host may come from an environment variable") func host() {
-    #expect(ParsedHitCounterApp(source("return f'{n}'", redis: "host=os.getenv('KV', 'kv')"))?.host == "{env:KV|kv}")
+    #expect(
+      VisitCounterAppSettings(source("return f'{n}'", redis: "host=os.getenv('KV', 'kv')"))?.host == "{env:KV|kv}")
   }
 
   @Test("a program with extra routes or values is not recognised as a hit counter app") func others() {
-    #expect(ParsedHitCounterApp(source("return f'{n}'\n@app.route('/health')")) == nil)
-    #expect(ParsedHitCounterApp(source("return f'{n} of {total}'")) == nil)
+    #expect(VisitCounterAppSettings(source("return f'{n}'\n@app.route('/health')")) == nil)
+    #expect(VisitCounterAppSettings(source("return f'{n} of {total}'")) == nil)
   }
 }

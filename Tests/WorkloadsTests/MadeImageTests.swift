@@ -13,7 +13,7 @@ struct MadeImageTests {
   private func made(
     on base: String, _ words: [String], named names: [String] = [], _ files: [(String, String)] = [],
     directory: String = "/", exposing ports: [UInt16] = []
-  ) throws -> (persona: Persona, behaviour: LocallyBuiltImage.BehaviourInferenceSource?) {
+  ) throws -> (persona: Persona, behaviour: LocallyBuiltImage.BehaviorOrigin?) {
     var persona = try library.persona(for: ImageReference(base))
     var config = persona.config
     config.command = words
@@ -23,7 +23,7 @@ struct MadeImageTests {
     try tree.makeDirectory(directory, createsParents: true, at: .zero)
     for (path, text) in files { try tree.write(path, contents: Array(text.utf8), mode: 0o755, at: .zero) }
     let image = LocallyBuiltImage(config: config, names: try names.map { try ImageReference($0) }, files: tree)
-    let behaviour = persona.inferBehaviour(ofBuiltImage: image, with: library)
+    let behaviour = persona.inferBehaviour(ofBuiltImage: image, using: library)
     return (persona, behaviour)
   }
 
@@ -56,8 +56,8 @@ struct MadeImageTests {
     var config = persona.config
     config.command = ["redis-server"]
     let image = LocallyBuiltImage(config: config, names: [], files: persona.initialFileTree())
-    #expect(persona.inferBehaviour(ofBuiltImage: image, with: library) == .command("redis-server"))
-    #expect(persona.services == [PersonaServerOrWorker(6_379, .redis)])
+    #expect(persona.inferBehaviour(ofBuiltImage: image, using: library) == .command("redis-server"))
+    #expect(persona.services == [ContainerServiceDefinition(6_379, .redis)])
   }
 
   private static let counter = """
@@ -71,7 +71,7 @@ struct MadeImageTests {
     let files = [("/code/app.py", Self.counter)]
     let made = try made(on: "python:3.4-alpine", ["python", "app.py"], named: ["me/web"], files, directory: "/code")
     #expect(made.behaviour == .program("app.py", like: "stackdemo"))
-    #expect(made.persona.services == [PersonaServerOrWorker(5_000, .visitCounter(redisHost: "store"))])
+    #expect(made.persona.services == [ContainerServiceDefinition(5_000, .visitCounter(redisHost: "store"))])
     let hello = [
       ("/app/app.py", "import redis\nvisits = '<i>cannot connect to Redis, counter disabled</i>'\napp.run(port=80)")
     ]
@@ -103,7 +103,7 @@ struct MadeImageTests {
   @Test("a user's persona takes precedence over the detected program")
   func own() throws {
     var persona = Persona("web", layers: [])
-    persona.services = [PersonaServerOrWorker(9, .redis)]
+    persona.services = [ContainerServiceDefinition(9, .redis)]
     let mine = ImagePersonaLibrary(userPersonas: [persona])
     let names = [try ImageReference("registry.lab:5000/web:2")]
     var made = try library.persona(for: ImageReference("python"))
@@ -112,7 +112,7 @@ struct MadeImageTests {
     var files = made.initialFileTree()
     try files.write("/app.py", contents: Array(Self.counter.utf8), at: .zero)
     let image = LocallyBuiltImage(config: config, names: names, files: files)
-    #expect(made.inferBehaviour(ofBuiltImage: image, with: mine) == .name(like: "web"))
+    #expect(made.inferBehaviour(ofBuiltImage: image, using: mine) == .name(like: "web"))
     #expect(made.services == persona.services)
   }
 

@@ -163,7 +163,7 @@ import Workloads
     #expect(typed == [.echo(Array("lx\u{8} \u{8}s\r\n".utf8)), .input(Array("ls\n".utf8))])
     #expect(terminal.processKeyboardInput([97, 3]) == [.echo(Array("a^C\r\n".utf8)), .signal(.interrupt)])
     #expect(terminal.processKeyboardInput([4]) == [.endOfInput])
-    #expect(SimulatedTerminal.translateOutput(Array("a\nb\n".utf8)) == Array("a\r\nb\r\n".utf8))
+    #expect(SimulatedTerminal.convertingLineFeedsToCRLF(Array("a\nb\n".utf8)) == Array("a\r\nb\r\n".utf8))
   }
 
   @Test(
@@ -261,7 +261,7 @@ import Workloads
     ])
   func commandServers(command: String, port: UInt16, folder: String) throws {
     let server = try #require(
-      RecognizedServerCommand.recognizeServer(command.split(separator: " ").map(String.init), in: "/srv"))
+      KnownServerCommandLine.recognizeServer(command.split(separator: " ").map(String.init), in: "/srv"))
     #expect(server.service.port == ContainerPort(port))
     guard case .site(let site) = server.service.server else { throw CommandLaunchError.notOnPath("") }
     #expect(site.folder?.path == folder)

@@ -58,7 +58,7 @@ enum BenchmarkRunner {
     for (name, rows) in tables {
       let chosen = rows.filter { keys.isEmpty || keys.contains(name) || keys.contains($0.key) }
       let lines = try chosen.map { row in
-        let line = try measureAndFormatTableRow(of: row, hasInstructions: name == "simulation")
+        let line = try measureAndFormatTableRow(of: row, countsInstructions: name == "simulation")
         print(line)
         return line
       }
@@ -66,7 +66,9 @@ enum BenchmarkRunner {
     }
   }
 
-  private static func measureAndFormatTableRow(of row: Benchmark, hasInstructions: Bool) throws -> String {
+  private static func measureAndFormatTableRow(of row: Benchmark, countsInstructions hasInstructions: Bool) throws
+    -> String
+  {
     let own = "'\(CommandLine.arguments[0])' \(row.key)"
     guard let fields = try ShellCommandRunner.firstOutputLine(of: own)?.split(separator: " ", maxSplits: 1),
       fields.count == 2

@@ -50,21 +50,21 @@ import World
 
   private static func printSimulationTraceHashes(seedCount count: UInt64) throws {
     for seed in 1...max(1, count) {
-      let world = try DeterminismScenario.run(seed: seed).world
+      let world = try DeterminismTestScenario.run(seed: seed).world
       print("\(seed) \(world.traceHex) \(world.handledEvents)")
     }
   }
 
   private static func printSimulationEvents(seed: UInt64) throws {
-    let lab = try DeterminismScenario.run(seed: seed, recorder: TraceRecorder())
+    let lab = try DeterminismTestScenario.run(seed: seed, recorder: TraceRecorder())
     for line in lab.recorder?.lines ?? [] { print(line) }
   }
 
   private static func printSmallestFailingFaultRun(seed: UInt64) throws {
-    guard let plan = try Storm.shrinkToMinimalFailingPlan(FaultStormParameters(seed: seed)) else {
+    guard let plan = try FaultStorm.shrinkToMinimalFailingPlan(FaultStormParameters(seed: seed)) else {
       return print("the storm of seed \(seed) is clean")
     }
-    var storm = try Storm(plan)
+    var storm = try FaultStorm(plan)
     print(storm.run())
   }
 
@@ -75,7 +75,7 @@ import World
     var seconds = Int64(0)
     let took = try BenchmarkClock.time {
       for seed in seeds {
-        var storm = try Storm(FaultStormParameters(seed: seed))
+        var storm = try FaultStorm(FaultStormParameters(seed: seed))
         let report = storm.run()
         events += report.events
         recovery = max(recovery, report.recovery)

@@ -39,7 +39,7 @@ extension Benchmarks {
   }
 
   /// Measures the seconds taken by 2,000 requests, each on a new connection.
-  static func measureMeshRequests(workers: Int) throws -> Double {
+  static func measureRoutingMeshSeconds(workers: Int) throws -> Double {
     var lab = try Simulation.makeSwarm(managers: 1, workers: workers, seed: 1, checker: nil)
     let service: JSON = [
       "Name": "web", "TaskTemplate": ["ContainerSpec": ["Image": "nginx"]],

@@ -67,21 +67,21 @@ enum Benchmarks {
         key: "scheduler", summary: "the scheduler alone, 1,000 nodes and 10,000 tasks: decide and commit"
       ) { try scheduler },
       makeTimedBenchmark(key: "idle", summary: "an hour of an idle 4-node swarm") {
-        try measureIdleSwarm(.hours(1), managers: 1, workers: 3)
+        try measureIdleSwarm(simulatedDuration: .hours(1), managers: 1, workers: 3)
       },
       makeTimedBenchmark(key: "idle1000", summary: "a minute of 1,000 idle nodes") {
-        try measureIdleSwarm(.minutes(1), managers: 3, workers: 997)
+        try measureIdleSwarm(simulatedDuration: .minutes(1), managers: 3, workers: 997)
       },
       makeTimedBenchmark(key: "failover", summary: "leader failover, 3 managers") { try failover },
-      makeTimedBenchmark(key: "tasks200", summary: "GET /tasks, 200 tasks") { try measureTaskListing(200) },
+      makeTimedBenchmark(key: "tasks200", summary: "GET /tasks, 200 tasks") { try measureTaskListing(taskCount: 200) },
       makeTimedBenchmark(key: "create", summary: "POST /services/create, 1 + 3 nodes") { try creation },
       makeTimedBenchmark(
         key: "mesh4", summary: "a request to nginx through the routing mesh, 4 nodes", operationCount: 2_000
       ) {
-        try measureMeshRequests(workers: 3)
+        try measureRoutingMeshSeconds(workers: 3)
       },
       makeTimedBenchmark(key: "mesh100", summary: "the same, 100 nodes with a task each", operationCount: 2_000) {
-        try measureMeshRequests(workers: 99)
+        try measureRoutingMeshSeconds(workers: 99)
       },
       makeTimedBenchmark(key: "storm6", summary: "a storm over 3 + 3 nodes, all invariants on", operationCount: 3) {
         try storms
@@ -192,7 +192,9 @@ enum Benchmarks {
     }
   }
 
-  private static func measureIdleSwarm(_ duration: Duration, managers: Int, workers: Int) throws -> Double {
+  private static func measureIdleSwarm(simulatedDuration duration: Duration, managers: Int, workers: Int) throws
+    -> Double
+  {
     var lab = try Simulation.makeSwarm(managers: managers, workers: workers, seed: 1, checker: nil)
     return try BenchmarkClock.time { lab.advance(by: duration) }.wall
   }
@@ -211,7 +213,7 @@ enum Benchmarks {
     }
   }
 
-  private static func measureTaskListing(_ count: Int) throws -> Double {
+  private static func measureTaskListing(taskCount count: Int) throws -> Double {
     var lab = try makeSwarmWithReplicas(count, workers: 3)
     return try median(
       (0..<50).map { _ in
@@ -236,7 +238,7 @@ enum Benchmarks {
     get throws {
       try BenchmarkClock.time {
         for seed in UInt64(1)...3 {
-          var storm = try Storm(FaultStormParameters(seed: seed))
+          var storm = try FaultStorm(FaultStormParameters(seed: seed))
           _ = storm.run()
         }
       }.wall

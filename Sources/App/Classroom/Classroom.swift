@@ -32,7 +32,8 @@ final class Classroom {
   /// Modifies the classroom's stored settings and student list. The change takes effect only after it has been written
   /// to disk.
   @discardableResult
-  func updateRecord<Result>(_ change: (inout PersistedClassroomState) -> Result) throws(ClassroomRequestError) -> Result
+  func updateAndPersistState<Result>(_ change: (inout PersistedClassroomState) -> Result) throws(ClassroomRequestError)
+    -> Result
   {
     var changed = record
     let result = change(&changed)
@@ -80,13 +81,13 @@ final class Classroom {
     }
     let number = record.nextStudentNumber(in: folder)
     try performStorageWrite { try StudentResults.createEmptyResultsFile(for: folder.labFolder(ofStudent: number)) }
-    let student = try updateRecord { $0.addStudent(named: name, number: number) }
+    let student = try updateAndPersistState { $0.addStudent(named: name, number: number) }
     registerStudentLab(student).start()
     return student
   }
 
   func removeStudent(_ lab: StudentLab) throws(ClassroomRequestError) -> EventLoopFuture<Void> {
-    try updateRecord { $0.students.removeAll { $0.number == lab.student.number } }
+    try updateAndPersistState { $0.students.removeAll { $0.number == lab.student.number } }
     labs[lab.student.number] = nil
     byKey = byKey.filter { $0.value !== lab }
     bySiteKey = bySiteKey.filter { $0.value !== lab }

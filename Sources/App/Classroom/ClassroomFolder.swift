@@ -13,14 +13,14 @@ import OSSupport
 package struct ClassroomFolder: Sendable {
   /// The folder that holds the class server's lock file and log. It has the same layout as a lab's folder.
   package let server: LabFolder
-  let labs: LabFolders
+  let labs: LabFolderLocator
 
-  package init(name: String, among folders: LabFolders) {
-    server = LabFolders(state: folders.state + "/.classes", runtime: folders.runtime).labFolder(named: name)
-    labs = LabFolders(state: server.absolutePath + "/labs", runtime: folders.runtime)
+  package init(name: String, among folders: LabFolderLocator) {
+    server = LabFolderLocator(state: folders.state + "/.classes", runtime: folders.runtime).labFolder(named: name)
+    labs = LabFolderLocator(state: server.absolutePath + "/labs", runtime: folders.runtime)
   }
 
-  var recordFile: RedundantJSONFile { RedundantJSONFile(path: server.absolutePath + "/class.json") }
+  var recordFile: JSONFileWithBackup { JSONFileWithBackup(path: server.absolutePath + "/class.json") }
   /// Whether the classroom exists on disk. It is also true if `class.json` is missing but student labs or results
   /// remain.
   package var exists: Bool { recordFile.exists || !storedNumbers.isEmpty }

@@ -24,7 +24,7 @@ extension ClassroomGateway {
       guard let isOpen = try request.object["open"].bool else {
         throw ClassroomRequestError(400, "send `open`: true or false")
       }
-      try classroom.updateRecord { $0.isOpen = isOpen }
+      try classroom.updateAndPersistState { $0.isOpen = isOpen }
       client.respond(json: [:])
     case ("POST", "lesson"): try assignToAllStudents(requestedLesson(in: request), respondingTo: client)
     case ("POST", "fault"): try injectFaultInAllLabs(arguments: request.object["words"].strings, respondingTo: client)
@@ -70,7 +70,7 @@ extension ClassroomGateway {
   private func assignToAllStudents(_ lesson: ClassroomLesson, respondingTo client: HTTPConnection)
     throws(ClassroomRequestError)
   {
-    try classroom.updateRecord { $0.lesson = lesson.lesson.id }
+    try classroom.updateAndPersistState { $0.lesson = lesson.lesson.id }
     runOnAllStudentLabs(respondingTo: client) { [classroom] lab in
       if StudentResults(of: lab.folder).lesson == lesson.lesson.name {
         return classroom.loop.makeFailedFuture(ClassroomRequestError(409, "has this lesson already"))

@@ -20,7 +20,7 @@ import SimBase
 final class ClassroomGateway: HTTPService {
   let classroom: Classroom
   /// The request being relayed for each client connection.
-  var relays: [ObjectIdentifier: (call: StudentLabHTTPExchange, lab: StudentLab)] = [:]
+  var relays: [ObjectIdentifier: (call: StudentLabHTTPConnection, lab: StudentLab)] = [:]
   private var joinLimits: [String: TokenBucketRateLimiter] = [:]
 
   init(_ classroom: Classroom) { self.classroom = classroom }
@@ -112,13 +112,13 @@ final class ClassroomGateway: HTTPService {
 
   // MARK: Streams
 
-  private func activeProxyRequest(of client: HTTPConnection) -> (call: StudentLabHTTPExchange, lab: StudentLab)? {
+  private func activeProxyRequest(of client: HTTPConnection) -> (call: StudentLabHTTPConnection, lab: StudentLab)? {
     relays[ObjectIdentifier(client)]
   }
 
   func handleHijackedBytes(_ bytes: [UInt8], from client: HTTPConnection) {
     guard let (call, lab) = activeProxyRequest(of: client) else { return }
-    if !lab.byteLimit.tryConsume(bytes.count + 64) || !call.sendReturningIsWritable(bytes) { call.cancel() }
+    if !lab.byteLimit.tryConsume(bytes.count + 64) || !call.sendAndCheckWritable(bytes) { call.cancel() }
   }
 
   func clientDidCloseWriteSide(of client: HTTPConnection) { clientDidDisconnect(from: client) }

@@ -61,7 +61,7 @@ final class ClassroomListener {
       }
       .flatMapThrowing { [self] channel in
         socket = channel
-        try classroom.updateRecord { $0.listen.port = channel.localAddress?.port ?? 0 }
+        try classroom.updateAndPersistState { $0.listen.port = channel.localAddress?.port ?? 0 }
       }.nonisolated()
   }
 
@@ -91,6 +91,6 @@ final class ClassroomListener {
     var policy = ListenerAccessPolicy(node: nil, pages: nil, folder: classroom.folder.server.absolutePath)
     policy.bodyLimit = 1 << 20
     policy.idleLimit = .seconds(60)
-    try HTTPConnection.install(on: channel, endpoint: policy, service: gateway)
+    try HTTPConnection.addHandlers(to: channel, accessPolicy: policy, service: gateway)
   }
 }

@@ -57,7 +57,8 @@ final class StudentLab {
   // MARK: Requests
 
   /// Connects to one of the lab's sockets, starting the lab first if it is not running.
-  func openConnection(to socket: KeyPath<LabSocketFolder, String>) -> EventLoopFuture<StudentLabHTTPExchange>.Isolated {
+  func openConnection(to socket: KeyPath<LabSocketFolder, String>) -> EventLoopFuture<StudentLabHTTPConnection>.Isolated
+  {
     func connect() -> EventLoopFuture<any Channel> {
       let sockets = folder.sockets
       // The lab's recorded socket folder may now belong to another class's lab, or the record may be corrupt.
@@ -73,7 +74,7 @@ final class StudentLab {
       .flatMapErrorThrowing {
         throw $0 as? ClassroomRequestError ?? ClassroomRequestError(503, "the lab is starting; try again")
       }
-      .flatMapThrowing { try StudentLabHTTPExchange(on: $0) }
+      .flatMapThrowing { try StudentLabHTTPConnection(on: $0) }
   }
 
   // MARK: Jobs
@@ -128,7 +129,7 @@ final class StudentLab {
     folder.waitUntilStopped()
     // Restarting the lab records its socket folder again.
     if folder.isRunning, !folder.sockets.isOwned(by: folder) { try folder.stop() }
-    guard let hold = try folder.acquireLock(under: folder.folders.acquireGlobalLock()) else { return }
+    guard let hold = try folder.acquireLock(holdingGlobalLock: folder.folders.acquireGlobalLock()) else { return }
     let repair = StudentLabRepairer(folder: folder, lesson: lesson)
     try repair.validateAndRepairLab()
     try ServerLauncher(folder).launch(holding: hold, onProgress: { _ in }, onNotice: repair.logAndStoreRepairNotice)

@@ -31,19 +31,19 @@ struct CommandOutputFile {
       if !Files.tryWriteAll(toDescriptor: stream, bytes: bytes) { throw lastError }
       return
     }
-    try writeAndClose(openFile(extraFlags: O_TRUNC), bytes)
+    try writeAndClose(openFileDescriptor(extraFlags: O_TRUNC), bytes)
   }
 
   /// Creates a file that must not exist yet. If writing fails, the partial file is removed.
   func create(with bytes: [UInt8]) throws(OutputFileError) {
-    let file = try openFile(extraFlags: O_EXCL)
+    let file = try openFileDescriptor(extraFlags: O_EXCL)
     do { try writeAndClose(file, bytes) } catch {
       unlink(path)
       throw error
     }
   }
 
-  private func openFile(extraFlags flag: Int32) throws(OutputFileError) -> Int32 {
+  private func openFileDescriptor(extraFlags flag: Int32) throws(OutputFileError) -> Int32 {
     let file = open(path, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOCTTY | flag, 0o666)
     if file < 0 { throw lastError }
     return file

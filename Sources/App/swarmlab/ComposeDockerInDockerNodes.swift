@@ -13,7 +13,7 @@ struct ComposeDockerInDockerNodes {
   let others: [String]
 
   init(at path: String) throws {
-    let host = RealTerminalCLIHost(variables: [:])
+    let host = CurrentProcessCLIHost(variables: [:])
     // The path may name the built-in file. Text that is not Unicode is rejected here, with its line number.
     host.substitutes[host.absolutePath(path)] = Array(try UserEditedFile(path: path).readYAML().utf8)
     let services: [JSON.Field]

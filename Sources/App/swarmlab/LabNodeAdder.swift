@@ -22,7 +22,7 @@ struct LabNodeAdder {
     self.folder = folder
     laptop = try BlockingEngineClient(
       host: folder.clientMachineDockerHost(), observer: PausedClockWarningPrinter.makePausedClockObserver(of: folder))
-    let control = try ControlClient(folder)
+    let control = try LabControlSocketClient(folder)
     status = try control.get("/status")
     let faults = try control.get("/chaos")["rows"].array ?? []
     frozen = faults.flatMap { $0.array ?? [] }.compactMap(\.string).filter { $0.hasPrefix("freeze ") }
@@ -71,7 +71,7 @@ struct LabNodeAdder {
         "JoinToken": tokens[name.hasPrefix("manager") ? "Manager" : "Worker"],
       ]
       do {
-        if isNew { try startNodeContainer(name) }
+        if isNew { try startNodeContainer(named: name) }
         _ = try sendRequest(
           using: makeEngineClient(forNode: name), method: "POST", path: "/v1.51/swarm/join", body: request)
       } catch {
@@ -126,7 +126,7 @@ struct LabNodeAdder {
       ])
   }
 
-  private func startNodeContainer(_ name: String) throws {
+  private func startNodeContainer(named name: String) throws {
     _ = try sendRequest(using: laptop, method: "POST", path: "/v1.51/containers/\(name)/start")
     // Its socket listens a moment after its engine is up.
     for _ in 0..<1_500 {

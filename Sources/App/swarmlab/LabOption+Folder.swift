@@ -8,13 +8,13 @@ extension LabNameOption {
   /// Returns the lab's folder, whether or not the lab exists.
   func labFolder() throws -> LabFolder {
     try LabNameRules.validate(name, objectKind: "lab")
-    return try LabFolders.current().labFolder(named: name)
+    return try LabFolderLocator.current().labFolder(named: name)
   }
 
   /// Returns the lab's folder, and throws if the lab does not exist.
   func existingLabFolder() throws -> LabFolder {
     try LabNameRules.validate(name, objectKind: "lab")
-    return try LabFolders.current().existingLab(named: name)
+    return try LabFolderLocator.current().existingLab(named: name)
   }
 
   /// Returns the folder of a running lab. Creates an empty lab if none has this name.
@@ -31,8 +31,8 @@ extension LabNameOption {
   }
 
   /// Connects to the lab's control socket, and throws if the lab is not running.
-  func makeControlClient() throws -> ControlClient {
+  func makeControlClient() throws -> LabControlSocketClient {
     let folder = try existingLabFolder()
-    return try ControlClient(folder, observer: PausedClockWarningPrinter.makePausedClockObserver(of: folder))
+    return try LabControlSocketClient(folder, observer: PausedClockWarningPrinter.makePausedClockObserver(of: folder))
   }
 }

@@ -35,7 +35,8 @@ final class PausedClockWarningPrinter {
   /// Returns a callback that prints the paused-clock notice when a client is blocked by a paused clock. `host` is the
   /// client's `DOCKER_HOST`. The callback prints nothing if that address is not a lab's node.
   static func makePausedClockObserver(ofHost host: String) -> WaitObserver {
-    PausedClockWarningPrinter { try? LabFolders.current().labOwningDockerHost(host) }.printIfClientWaitsOnPausedClock
+    PausedClockWarningPrinter { try? LabFolderLocator.current().labOwningDockerHost(host) }
+      .printIfClientWaitsOnPausedClock
   }
 
   /// Prints the paused-clock notice if the lab's clock is paused now. Call it before a session whose commands may
@@ -59,7 +60,7 @@ final class PausedClockWarningPrinter {
     return "\(CommandLineIO.program) clock resume" + (isImplied ? "" : " --name \(folder.name)")
   }
 
-  private func printIfClientWaitsOnPausedClock(_ wait: ClientWaitReason) {
+  private func printIfClientWaitsOnPausedClock(_ wait: EngineClientWaitReason) {
     guard !Self.isPrinted, let folder = cachedLabFolder() else { return }
     let clock = Self.fetchClockStatus(of: folder)
     guard clock["paused"].bool == true, clock["advancingTo"].isNull else { return }
@@ -76,7 +77,7 @@ final class PausedClockWarningPrinter {
   }
 
   private static func fetchClockStatus(of folder: LabFolder) -> JSON {
-    (try? ControlClient(folder).get("/clock")) ?? .null
+    (try? LabControlSocketClient(folder).get("/clock")) ?? .null
   }
 
   private static func printNoticeOnce(for folder: LabFolder) {

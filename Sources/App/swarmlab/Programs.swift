@@ -10,7 +10,7 @@ import LabStore
 import OSSupport
 
 /// The other programs that this binary emulates when it is invoked under their names, such as through a symbolic link.
-enum EmulatedProgram: String, CaseIterable {
+enum BuiltInProgramAlias: String, CaseIterable {
   case docker
   case dockerd
   case dockerCompose = "docker-compose"
@@ -48,13 +48,13 @@ enum BuiltInDockerMachineRunner {
     let creates = arguments.contains("create") && !arguments.contains { ["help", "--help", "-h"].contains($0) }
     let folder = try creates ? lab.findOrCreateRunningLab() : lab.existingLabFolder()
     InterruptHandler.installOneShotSignalHandler()
-    let control = try ControlClient(folder)
+    let control = try LabControlSocketClient(folder)
     let status = MachineCommandLine.run(
       arguments, calledAs: name, engine: try folder.clientMachineDockerHost(),
       endpoint: { machine in
         let answer = try? control.post("/tls", .object([JSON.Field("node", .string(machine))]))
         return answer?["tls"].string.map { "tcp://" + $0 }
-      }, in: RealTerminalCLIHost(variables: [:]))
+      }, in: CurrentProcessCLIHost(variables: [:]))
     return ExitCode(status)
   }
 }

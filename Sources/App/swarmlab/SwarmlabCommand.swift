@@ -22,7 +22,7 @@ struct SwarmlabCommand: ParsableCommand {
         eval "$(swarmlab env manager1)"
         docker node ls
       """,
-    version: BuildInfo.version
+    version: BuildVersion.version
       + (DebugBuildWarning.isThisBuild ? "\nquick build; `make build` makes the optimised one" : ""),
     subcommands: [
       ServeLabCommand.self, ServeDashboardTerminalsCommand.self, RecreateLabCommand.self,
@@ -59,11 +59,11 @@ struct SwarmlabCommand: ParsableCommand {
   static func main() {
     do {
       let arguments = Array(CommandLine.arguments.dropFirst())
-      if let program = EmulatedProgram(calledAs: CommandLine.arguments.first) {
+      if let program = BuiltInProgramAlias(calledAs: CommandLine.arguments.first) {
         throw try program.run(arguments, calledAs: CommandLine.arguments[0])
       }
-      if CommandLine.arguments.first == SidecarProgram.path { SidecarProgram.run() }
-      if CommandLine.arguments.first == DaemonSimulationServer.programName { try DaemonSimulationServer.run() }
+      if CommandLine.arguments.first == NetworkSidecarProgram.path { NetworkSidecarProgram.run() }
+      if CommandLine.arguments.first == SharedSimulationServer.programName { try SharedSimulationServer.run() }
       // dockerd parses its own arguments, including `--help` and `--version`.
       if arguments.first == DockerdCommand._commandName {
         throw ExitCode(DaemonProcess.run(arguments: Array(arguments.dropFirst())))
@@ -103,7 +103,7 @@ struct SwarmlabCommand: ParsableCommand {
       DebugBuildWarning.printOptimisedBuildHint()
     }
     CommandLineIO.printWithReadableVirtualTimes(
-      try subcommand.outputText(of: client.perform(subcommand.command, for: RealTerminalCLIHost(variables: [:]))))
+      try subcommand.outputText(of: client.perform(subcommand.command, for: CurrentProcessCLIHost(variables: [:]))))
   }
 }
 

@@ -30,7 +30,7 @@ struct UserEditedFile {
     let file = open(path, O_WRONLY | O_CLOEXEC)
     if file < 0 { throw LabError.system(doing: "write", path, errno) }
     defer { close(file) }
-    func tryWriteBytesAtTheirOffset(_ part: ArraySlice<UInt8>) -> Bool {
+    func tryWriteSliceAtStartIndex(_ part: ArraySlice<UInt8>) -> Bool {
       var rest = part
       while !rest.isEmpty {
         let count = rest.withUnsafeBytes { pwrite(file, $0.baseAddress, $0.count, off_t(rest.startIndex)) }
@@ -41,7 +41,7 @@ struct UserEditedFile {
     }
     // The bytes beyond the old end are written first, so that a full disk fails while the old text is still intact.
     let size = max(0, lseek(file, 0, SEEK_END))
-    if tryWriteBytesAtTheirOffset(bytes.dropFirst(Int(size))), tryWriteBytesAtTheirOffset(bytes.prefix(Int(size))),
+    if tryWriteSliceAtStartIndex(bytes.dropFirst(Int(size))), tryWriteSliceAtStartIndex(bytes.prefix(Int(size))),
       ftruncate(file, off_t(bytes.count)) == 0
     {
       return

@@ -11,7 +11,7 @@ struct ComposeCommand: Sendable {
   var short: String
   /// The minimum number of arguments.
   var minimumArgumentCount = 0
-  var options: [Option] = []
+  var options: [CLIOption] = []
   /// Whether flag parsing stops at the first positional argument, because the rest is a container's command line.
   var endsFlagsAtArgument = false
   /// The implementation to run when Compose is invoked as `docker-compose`. It is set only for commands whose output
@@ -22,8 +22,8 @@ struct ComposeCommand: Sendable {
   var name: String { use.splitOnce(" ")?.before ?? use }
 
   /// Returns the command's own flags and those that every command has.
-  func allOptions(for session: CLISession) -> [Option] {
-    options + [Option("dry-run", nil, .bool, "Execute command in dry run mode")]
+  func allOptions(for session: CLISession) -> [CLIOption] {
+    options + [CLIOption("dry-run", nil, .bool, "Execute command in dry run mode")]
   }
 
   /// Returns the text that `--help` prints.
@@ -33,9 +33,9 @@ struct ComposeCommand: Sendable {
   }
 }
 
-extension Option.ValueKind {
+extension CLIOption.ValueKind {
   /// A string flag that may be repeated; its value is not split at commas.
-  static let texts = Option.ValueKind.custom("stringArray", .many) { (_, _) throws(FlagError) in }
+  static let texts = CLIOption.ValueKind.custom("stringArray", .many) { (_, _) throws(FlagError) in }
 }
 
 /// One invocation of a Compose command, with its flags, arguments, session and project options.
@@ -78,12 +78,12 @@ struct ComposeInvocation {
     if options.environmentFiles.isEmpty, let list = session.host.environmentVariable("COMPOSE_ENV_FILES") {
       options.environmentFiles = list.split(separator: ",").map(String.init)
     }
-    options.isCompatible = globals.isOn("compatibility")
-    options.keepsUnused = globals.isOn("all-resources")
+    options.isCompatible = globals.boolValue("compatibility")
+    options.keepsUnused = globals.boolValue("all-resources")
     options.isLegacy = form == .standalone
   }
 
-  var engine: DaemonClient { session.engine() }
+  var engine: DaemonClient { session.daemonClient() }
 
   /// Loads the project, enables the profiles of the named services, and disables the services that they do not need.
   func loadProject(services: [String] = [], options: ComposeProjectOptions? = nil) throws(CLIError) -> ComposeProject {
@@ -94,8 +94,7 @@ struct ComposeInvocation {
   }
 
   /// Returns the project and its name. With `-p` and no `-f`, no file is read and only the name is returned.
-  func loadProjectUnlessOnlyNamed(services: [String] = []) throws(CLIError) -> (project: ComposeProject?, name: String)
-  {
+  func loadProjectOrJustItsName(services: [String] = []) throws(CLIError) -> (project: ComposeProject?, name: String) {
     if options.files.isEmpty, let name = options.name, !name.isEmpty { return (nil, name) }
     do throws(CLIError) {
       let project = try loadProject(services: services)

@@ -24,7 +24,7 @@ public enum ComposeCommandLine {
   }
 
   /// Compose as a plugin of the `docker` CLI.
-  public static let plugin = DockerPlugin(name: "compose", summary: "Docker Compose", version: "v" + version) {
+  public static let plugin = DockerCLIPlugin(name: "compose", summary: "Docker Compose", version: "v" + version) {
     run($0, as: .plugin, in: $1)
   }
 
@@ -38,7 +38,7 @@ public enum ComposeCommandLine {
       try dispatchSubcommand(arguments, style: form, in: session)
       return 0
     } catch {
-      if !error.message.isEmpty { session.warn(error.message) }
+      if !error.message.isEmpty { session.printError(error.message) }
       return error.status
     }
   }
@@ -46,11 +46,11 @@ public enum ComposeCommandLine {
   private static func dispatchSubcommand(_ commandLine: [String], style form: InvocationStyle, in session: CLISession)
     throws(CLIError)
   {
-    let parser = CommandParser(options: ComposeCommandTree.globalOptions, endsAtArgument: true, host: session.host)
+    let parser = CommandLineParser(options: ComposeCommandTree.globalOptions, endsAtArgument: true, host: session.host)
     guard case .parsed(let flags, let rest) = try parseArguments(commandLine, using: parser) else {
       return session.write(ComposeCommandTree.helpText(in: session))
     }
-    if flags.isOn("version") {
+    if flags.boolValue("version") {
       if form == .standalone { return session.print("docker-compose version 1.29.2, build 5becea4c") }
       return session.print("Docker Compose version v\(version)")
     }
@@ -71,11 +71,11 @@ public enum ComposeCommandLine {
     style form: InvocationStyle, in session: CLISession
   ) throws(CLIError) {
     let options = command.allOptions(for: session)
-    let parser = CommandParser(options: options, endsAtArgument: command.endsFlagsAtArgument, host: session.host)
+    let parser = CommandLineParser(options: options, endsAtArgument: command.endsFlagsAtArgument, host: session.host)
     guard case .parsed(let flags, let arguments) = try parseArguments(commandLine, using: parser) else {
       return session.write(command.helpText(in: session))
     }
-    if flags.isOn("dry-run") { throw CLIError("the built-in docker compose has no dry run") }
+    if flags.boolValue("dry-run") { throw CLIError("the built-in docker compose has no dry run") }
     if arguments.count < command.minimumArgumentCount {
       throw CLIError("requires at least \(command.minimumArgumentCount) arg(s), only received \(arguments.count)")
     }
@@ -84,8 +84,8 @@ public enum ComposeCommandLine {
     try command.run(call)
   }
 
-  private static func parseArguments(_ commandLine: [String], using parser: CommandParser) throws(CLIError)
-    -> CommandParser.ParseResult
+  private static func parseArguments(_ commandLine: [String], using parser: CommandLineParser) throws(CLIError)
+    -> CommandLineParser.ParseResult
   {
     do throws(FlagError) { return try parser.parse(commandLine) } catch { throw error.failure }
   }

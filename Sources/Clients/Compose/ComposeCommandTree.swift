@@ -21,24 +21,24 @@ enum ComposeCommandTree {
   ]
 
   /// The flags that precede the subcommand.
-  static let globalOptions: [Option] = [
-    Option("all-resources", nil, .bool, "Include all resources, even those not used by services"),
-    Option(
+  static let globalOptions: [CLIOption] = [
+    CLIOption("all-resources", nil, .bool, "Include all resources, even those not used by services"),
+    CLIOption(
       "ansi", nil, default: "auto", "Control when to print ANSI control characters (\"never\"|\"always\"|\"auto\")"),
-    Option("compatibility", nil, .bool, "Run compose in backward compatibility mode"),
-    Option("dry-run", nil, .bool, "Execute command in dry run mode"),
-    Option("env-file", nil, .texts, "Specify an alternate environment file"),
-    Option("file", "f", .texts, "Compose configuration files"),
-    Option("parallel", nil, .int, default: "-1", "Control max parallelism, -1 for unlimited"),
-    Option("profile", nil, .texts, "Specify a profile to enable"),
-    Option("progress", nil, "Set type of progress output (auto, tty, plain, json, quiet)"),
-    Option(
+    CLIOption("compatibility", nil, .bool, "Run compose in backward compatibility mode"),
+    CLIOption("dry-run", nil, .bool, "Execute command in dry run mode"),
+    CLIOption("env-file", nil, .texts, "Specify an alternate environment file"),
+    CLIOption("file", "f", .texts, "Compose configuration files"),
+    CLIOption("parallel", nil, .int, default: "-1", "Control max parallelism, -1 for unlimited"),
+    CLIOption("profile", nil, .texts, "Specify a profile to enable"),
+    CLIOption("progress", nil, "Set type of progress output (auto, tty, plain, json, quiet)"),
+    CLIOption(
       "project-directory", nil,
       "Specify an alternate working directory\n(default: the path of the, first specified, Compose file)"),
-    Option("project-name", "p", "Project name"),
-    Option("workdir", nil, hidden: true, "Specify an alternate working directory"),
-    Option("version", "v", .bool, hidden: true, "Show the Docker Compose version information"),
-    Option("verbose", nil, .bool, hidden: true, "Show more output"),
+    CLIOption("project-name", "p", "Project name"),
+    CLIOption("workdir", nil, hidden: true, "Specify an alternate working directory"),
+    CLIOption("version", "v", .bool, hidden: true, "Show the Docker Compose version information"),
+    CLIOption("verbose", nil, .bool, hidden: true, "Show more output"),
   ]
 
   /// Returns the text that `docker compose --help` prints.

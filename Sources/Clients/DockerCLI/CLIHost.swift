@@ -3,7 +3,7 @@ import SimBase
 
 /// The environment that a CLI command runs in: its terminal, files, environment variables and engine connection.
 ///
-/// `RealTerminalCLIHost` implements it with the operating system. A lab implements it with a node's simulated files and
+/// `CurrentProcessCLIHost` implements it with the operating system. A lab implements it with a node's simulated files and
 /// virtual time.
 public protocol CLIHost: AnyObject {
   /// Writes to the standard output or error.
@@ -51,7 +51,7 @@ public protocol CLIHost: AnyObject {
   /// Returns a TLS client for the engine at an address. The server's certificate is checked only if `verifying`.
   /// Throws if the credentials are invalid; does not connect yet.
   func makeEngineClient(
-    for host: String?, credentials: DockerTLSCredentials, verifying: Bool
+    for host: String?, credentials: DockerTLSCredentials, verifyingServerCertificate verifying: Bool
   ) throws(EngineUnreachableError) -> any EngineClient
   /// Connects the terminal to a remote TTY until the stream closes, sending keystrokes and printing output.
   /// A host that cannot do both concurrently sends all of its input first.
@@ -66,7 +66,7 @@ extension CLIHost {
   /// Returns an engine client that ignores the TLS credentials. This is the default implementation, because a simulated
   /// network needs no TLS.
   public func makeEngineClient(
-    for host: String?, credentials: DockerTLSCredentials, verifying: Bool
+    for host: String?, credentials: DockerTLSCredentials, verifyingServerCertificate verifying: Bool
   ) throws(EngineUnreachableError) -> any EngineClient { try makeEngineClient(for: host) }
 
   /// Overwrites the file directly. This default implementation is for hosts on which a write cannot fail halfway.
@@ -82,7 +82,7 @@ extension CLIHost {
   public func linkTarget(_ path: String) -> String? { nil }
 
   /// Reads a file that the user named. Errors use the wording of Go's `os.ReadFile`.
-  package func contents(of path: String) throws(CLIError) -> [UInt8] {
+  package func readFileOrThrowCLIError(at path: String) throws(CLIError) -> [UInt8] {
     do throws(HostFileError) { return try readFile(absolutePath(path)) } catch {
       throw CLIError("\(isFolder(absolutePath(path)) ? "read" : "open") \(path): \(error.reason)")
     }

@@ -14,7 +14,7 @@ public enum DockerCommandLine {
 
   /// Runs a command line, given without the program name, and returns its exit status. `plugins` adds commands such as
   /// `compose`.
-  public static func run(_ arguments: [String], in host: any CLIHost, plugins: [DockerPlugin] = []) -> Int32 {
+  public static func run(_ arguments: [String], in host: any CLIHost, plugins: [DockerCLIPlugin] = []) -> Int32 {
     do throws(CLIError) {
       try parseAndRunCommand(arguments, in: host, plugins: plugins)
       return 0
@@ -25,12 +25,12 @@ public enum DockerCommandLine {
   }
 
   private static func parseAndRunCommand(
-    _ commandLine: [String], in host: any CLIHost, plugins: [DockerPlugin]
+    _ commandLine: [String], in host: any CLIHost, plugins: [DockerCLIPlugin]
   ) throws(CLIError) {
     let root = DockerCommandTree.root
-    let parser = CommandParser(
+    let parser = CommandLineParser(
       options: DockerCommandTree.globalOptions(in: host), endsAtArgument: true, host: host)
-    let outcome: CommandParser.ParseResult
+    let outcome: CommandLineParser.ParseResult
     do throws(FlagError) {
       outcome = try parser.parse(commandLine)
     } catch {
@@ -41,7 +41,7 @@ public enum DockerCommandLine {
     guard case .parsed(let flags, let rest) = outcome else {
       return try printRootHelp(outcome, host: host, plugins: plugins)
     }
-    if flags.isOn("version"), rest.isEmpty {
+    if flags.boolValue("version"), rest.isEmpty {
       return write("Docker version \(version), build ecc6942\n", to: .output, host: host)
     }
     let level = flags.stringValue("log-level")
@@ -57,12 +57,12 @@ public enum DockerCommandLine {
     let globals = GlobalOptions(
       host: flags.allValues("host").first, context: flags.valueIfGiven("context"),
       configFolder: flags.valueIfGiven("config"),
-      isDebug: flags.isOn("debug"), tls: TLSOptions(flags, in: host))
+      isDebug: flags.boolValue("debug"), tls: TLSOptions(flags, in: host))
     let session = CLISession(host: host, globals: globals, plugins: plugins)
     guard let first = rest.first else {
       return write(DockerCommandTree.rootHelpText(in: session), to: .error, host: host)
     }
-    if let notice = try DockerCommandTree.legacyBuilderWarning(for: rest, host: host) { session.warn(notice) }
+    if let notice = try DockerCommandTree.legacyBuilderWarning(for: rest, host: host) { session.printError(notice) }
     if first == "help" { return try printHelp(forCommandPath: Array(rest.dropFirst()), in: session) }
     let plugin = plugins.first { $0.name == first }
     guard let command = root.subcommand(first) ?? plugin.map({ CLICommand(use: $0.name, short: $0.summary) }) else {
@@ -82,7 +82,7 @@ public enum DockerCommandLine {
 
   /// Prints the top-level help for `docker --help`, or a subcommand's help for a call such as `docker --help ps`.
   private static func printRootHelp(
-    _ parseResult: CommandParser.ParseResult, host: any CLIHost, plugins: [DockerPlugin]
+    _ parseResult: CommandLineParser.ParseResult, host: any CLIHost, plugins: [DockerCLIPlugin]
   ) throws(CLIError) {
     guard case .help(let isShort, let arguments) = parseResult else { return }
     let session = CLISession(host: host, globals: GlobalOptions(), plugins: plugins)
@@ -97,7 +97,8 @@ public enum DockerCommandLine {
     if isShort { write("Flag shorthand -h has been deprecated, use --help\n", to: .error, host: host) }
   }
 
-  private static func runPlugin(_ plugin: DockerPlugin, arguments: [String], in session: CLISession) throws(CLIError) {
+  private static func runPlugin(_ plugin: DockerCLIPlugin, arguments: [String], in session: CLISession) throws(CLIError)
+  {
     let status = plugin.run(arguments, session)
     if status != 0 { throw CLIError("", status: status) }
   }
@@ -112,9 +113,9 @@ public enum DockerCommandLine {
       return try runSubcommand(child, path: "\(path) \(child.name)", arguments: rest, in: session)
     }
     let usage = "Usage:  \(command.usageLine(path: path))"
-    let parser = CommandParser(
+    let parser = CommandLineParser(
       options: command.options, endsAtArgument: command.endsFlagsAtArgument, host: session.host)
-    let outcome: CommandParser.ParseResult
+    let outcome: CommandLineParser.ParseResult
     do throws(FlagError) {
       outcome = try parser.parse(commandLine)
     } catch {

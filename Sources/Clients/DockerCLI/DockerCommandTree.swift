@@ -10,7 +10,7 @@ enum DockerCommandTree {
   private static let settings = "/root/.docker"
 
   /// Returns the global flags, with defaults taken from the user's config directory and the TLS environment variables.
-  static func globalOptions(in host: any CLIHost) -> [Option] {
+  static func globalOptions(in host: any CLIHost) -> [CLIOption] {
     let folder = CLISession(host: host, globals: GlobalOptions()).configFolder
     func nonEmptyEnvironmentVariable(_ name: String) -> String? {
       host.environmentVariable(name).flatMap { $0.isEmpty ? nil : $0 }
@@ -31,21 +31,21 @@ enum DockerCommandTree {
   }
 
   private static let globalOptions = [
-    Option("config", nil, default: settings, "Location of client config files"),
-    Option(
+    CLIOption("config", nil, default: settings, "Location of client config files"),
+    CLIOption(
       "context", "c",
       "Name of the context to use to connect to the daemon (overrides DOCKER_HOST env var and default context set"
         + " with \"docker context use\")"),
-    Option("debug", "D", .bool, "Enable debug mode"),
-    Option("host", "H", .list, "Daemon socket to connect to"),
-    Option(
+    CLIOption("debug", "D", .bool, "Enable debug mode"),
+    CLIOption("host", "H", .list, "Daemon socket to connect to"),
+    CLIOption(
       "log-level", "l", default: "info", "Set the logging level (\"debug\", \"info\", \"warn\", \"error\", \"fatal\")"),
-    Option("tls", nil, .bool, "Use TLS; implied by --tlsverify"),
-    Option("tlscacert", nil, default: settings + "/ca.pem", "Trust certs signed only by this CA"),
-    Option("tlscert", nil, default: settings + "/cert.pem", "Path to TLS certificate file"),
-    Option("tlskey", nil, default: settings + "/key.pem", "Path to TLS key file"),
-    Option("tlsverify", nil, .bool, "Use TLS and verify the remote"),
-    Option("version", "v", .bool, "Print version information and quit"),
+    CLIOption("tls", nil, .bool, "Use TLS; implied by --tlsverify"),
+    CLIOption("tlscacert", nil, default: settings + "/ca.pem", "Trust certs signed only by this CA"),
+    CLIOption("tlscert", nil, default: settings + "/cert.pem", "Path to TLS certificate file"),
+    CLIOption("tlskey", nil, default: settings + "/key.pem", "Path to TLS key file"),
+    CLIOption("tlsverify", nil, .bool, "Use TLS and verify the remote"),
+    CLIOption("version", "v", .bool, "Print version information and quit"),
   ]
 
   private static let common = [
@@ -82,7 +82,7 @@ enum DockerCommandTree {
 
   /// Returns the text of `docker --help`, with the commands grouped into sections.
   static func rootHelpText(in session: CLISession) -> String {
-    let standing = session.engine().swarmStatus
+    let standing = session.daemonClient().swarmStatus
     let column = max(11, root.children.map { $0.name.count + 1 }.max() ?? 0)
     // An asterisk marks a plugin command.
     let plugins = session.plugins.map { CLICommand(use: $0.name + "*", short: $0.summary) }

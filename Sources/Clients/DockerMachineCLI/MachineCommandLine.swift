@@ -41,7 +41,7 @@ public enum MachineCommandLine {
     let name = program.split(separator: "/").last.map(String.init) ?? program
     func write(_ text: String) { host.write(Array(text.utf8), to: .output) }
     let help = MachineHelpFormatter.rootHelpText(program: name, in: host)
-    let flags: MachineFlags
+    let flags: ParsedMachineFlags
     let rest: [String]
     do throws(GoStyleFlagParser.UsageError) {
       (flags, rest) = try GoStyleFlagParser(
@@ -52,9 +52,9 @@ public enum MachineCommandLine {
       write((error.isDuplicateFlag ? error.reason + "\n" : "Incorrect Usage.\n\n") + help)
       throw CLIError(error.reason, status: 0)
     }
-    if flags.isOn("help") { return write(help) }
+    if flags.boolValue("help") { return write(help) }
     let version = "\(name) version \(MachineHelpFormatter.version)\n"
-    if flags.isOn("version") { return write(version) }
+    if flags.boolValue("version") { return write(version) }
     guard let verb = rest.first else { return write(help) }
     let unknown = { (word: String) in
       CLIError("\(name): '\(word)' is not a \(name) command. See '\(program) --help'.")
@@ -77,9 +77,9 @@ public enum MachineCommandLine {
   {
     if command.skipsFlagParsing {
       return try command.run(
-        MachineInvocation(session: session, command: command, flags: MachineFlags(), arguments: commandLine))
+        MachineInvocation(session: session, command: command, flags: ParsedMachineFlags(), arguments: commandLine))
     }
-    let flags: MachineFlags
+    let flags: ParsedMachineFlags
     let arguments: [String]
     do throws(GoStyleFlagParser.UsageError) {
       let reader = GoStyleFlagParser(
@@ -92,7 +92,7 @@ public enum MachineCommandLine {
       // The real docker-machine exits with status 0 after a flag error.
       throw CLIError(error.reason, status: 0)
     }
-    if flags.isOn("help") { return session.write(MachineHelpFormatter.commandHelpText(of: command)) }
+    if flags.boolValue("help") { return session.write(MachineHelpFormatter.commandHelpText(of: command)) }
     try command.run(MachineInvocation(session: session, command: command, flags: flags, arguments: arguments))
   }
 }

@@ -4,29 +4,32 @@ import SimBase
 /// The state of one run of docker-machine: the user's files and terminal, and the engine that hosts the machines.
 final class MachineSession {
   /// Returns the global flags, with the default storage path under the user's home directory.
-  static func globalFlags(in host: any CLIHost) -> [MachineFlag] {
+  static func globalFlags(in host: any CLIHost) -> [MachineFlagDefinition] {
     [
-      MachineFlag(.bool, "debug", "D", usage: "Enable debug mode"),
-      MachineFlag(
+      MachineFlagDefinition(.bool, "debug", "D", usage: "Enable debug mode"),
+      MachineFlagDefinition(
         .text, "storage-path", "s", standard: (host.environmentVariable("HOME") ?? "/root") + "/.docker/machine",
         variable: "MACHINE_STORAGE_PATH", usage: "Configures storage path"),
-      MachineFlag(.text, "tls-ca-cert", variable: "MACHINE_TLS_CA_CERT", usage: "CA to verify remotes against"),
-      MachineFlag(.text, "tls-ca-key", variable: "MACHINE_TLS_CA_KEY", usage: "Private key to generate certificates"),
-      MachineFlag(.text, "tls-client-cert", variable: "MACHINE_TLS_CLIENT_CERT", usage: "Client cert to use for TLS"),
-      MachineFlag(
+      MachineFlagDefinition(
+        .text, "tls-ca-cert", variable: "MACHINE_TLS_CA_CERT", usage: "CA to verify remotes against"),
+      MachineFlagDefinition(
+        .text, "tls-ca-key", variable: "MACHINE_TLS_CA_KEY", usage: "Private key to generate certificates"),
+      MachineFlagDefinition(
+        .text, "tls-client-cert", variable: "MACHINE_TLS_CLIENT_CERT", usage: "Client cert to use for TLS"),
+      MachineFlagDefinition(
         .text, "tls-client-key", variable: "MACHINE_TLS_CLIENT_KEY", usage: "Private key used in client TLS auth"),
-      MachineFlag(
+      MachineFlagDefinition(
         .text, "github-api-token", variable: "MACHINE_GITHUB_API_TOKEN",
         usage: "Token to use for requests to the Github API"),
-      MachineFlag(
+      MachineFlagDefinition(
         .bool, "native-ssh", variable: "MACHINE_NATIVE_SSH", usage: "Use the native (Go-based) SSH implementation."),
-      MachineFlag(
+      MachineFlagDefinition(
         .text, "bugsnag-api-token", variable: "MACHINE_BUGSNAG_API_TOKEN",
         usage: "BugSnag API token for crash reporting"),
-      help, MachineFlag(.bool, "version", "v", usage: "print the version"),
+      help, MachineFlagDefinition(.bool, "version", "v", usage: "print the version"),
     ]
   }
-  static let help = MachineFlag(.bool, "help", "h", usage: "show help")
+  static let help = MachineFlagDefinition(.bool, "help", "h", usage: "show help")
 
   let host: any CLIHost
   /// The full command line as typed, including the program name.
@@ -50,8 +53,8 @@ final class MachineSession {
   }
 
   /// The object that lists and controls the lab's machines. The first access pings the engine.
-  private(set) lazy var inventory = LabMachineController(
-    engine: SimpleEngineClient(address: address, host: host), store: store, endpoint: endpoint)
+  private(set) lazy var inventory = DockerMachineManager(
+    engine: SimplifiedDaemonClient(address: address, host: host), store: store, endpoint: endpoint)
 
   /// The name under which the program was invoked, for use in suggested commands.
   var program: String { line[0] }
@@ -65,7 +68,7 @@ final class MachineSession {
   /// Writes a driver's progress messages, each prefixed with the machine's name.
   func log(_ lines: [String], ofMachine machine: String) { for line in lines { log("(\(machine)) \(line)") } }
   /// Writes a line to standard error.
-  func writeError(_ line: String) { host.write(Array((line + "\n").utf8), to: .error) }
+  func printError(_ line: String) { host.write(Array((line + "\n").utf8), to: .error) }
 
   /// Prompts on standard output and returns true if the answer begins with `y`.
   ///

@@ -16,7 +16,7 @@ extension BlockingEngineClient {
   }
 }
 
-private final class WallClockWaiter: BlockingWaiter {
+private final class WallClockWaiter: InterruptibleWaiter {
   let wakeup: BinarySemaphore = BinarySemaphore()
   private let observer: WaitObserver?
   /// How long the client has slept since it last called its `WaitObserver`.
@@ -33,7 +33,7 @@ private final class WallClockWaiter: BlockingWaiter {
     var waited = Duration.zero
     while !condition() {
       if InterruptHandler.isRaised, !wasInterrupted { return false }
-      if waited >= ClientWaitReason.reportInterval {
+      if waited >= EngineClientWaitReason.reportInterval {
         waited = .zero
         observer?(.response { !condition() })
       }
@@ -45,7 +45,7 @@ private final class WallClockWaiter: BlockingWaiter {
   func sleep(_ duration: Duration) {
     BinarySemaphore().waitUntilSignaled(atMost: duration)
     slept += duration
-    if slept < ClientWaitReason.reportInterval { return }
+    if slept < EngineClientWaitReason.reportInterval { return }
     slept = .zero
     observer?(.sleep)
   }

@@ -1,14 +1,14 @@
 import EngineTypes
 import SimBase
 
-/// A blocking `EngineClient` built on non-blocking `EngineHTTPExchange`s.
+/// A blocking `EngineClient` built on non-blocking `InFlightHTTPRequest`s.
 package final class BlockingEngineClient: EngineClient {
-  package typealias ExchangeFactory = (EngineRequest) throws(EngineUnreachableError) -> any EngineHTTPExchange
+  package typealias ExchangeFactory = (EngineRequest) throws(EngineUnreachableError) -> any InFlightHTTPRequest
 
-  private let waiter: any BlockingWaiter
+  private let waiter: any InterruptibleWaiter
   private let begin: ExchangeFactory
 
-  package init(_ waiter: any BlockingWaiter, open: @escaping ExchangeFactory) {
+  package init(_ waiter: any InterruptibleWaiter, open: @escaping ExchangeFactory) {
     self.waiter = waiter
     begin = open
   }
@@ -37,11 +37,11 @@ package final class BlockingEngineClient: EngineClient {
 
 private final class BlockingEngineStream: EngineStream {
   let head: EngineResponse
-  private let exchange: any EngineHTTPExchange
-  private let waiter: any BlockingWaiter
+  private let exchange: any InFlightHTTPRequest
+  private let waiter: any InterruptibleWaiter
 
   /// Creates a stream for a request that has been sent. Blocks until the response's status and headers arrive.
-  init(exchange: any EngineHTTPExchange, waiter: any BlockingWaiter) throws(EngineUnreachableError) {
+  init(exchange: any InFlightHTTPRequest, waiter: any InterruptibleWaiter) throws(EngineUnreachableError) {
     _ = waiter.waitUnlessInterrupted { exchange.head != nil || exchange.end != nil }
     guard let head = exchange.head else {
       defer { exchange.close() }

@@ -50,7 +50,7 @@ package final class EngineSocketConnector: @unchecked Sendable {
   /// arrives.
   package func startExchange(_ request: EngineRequest, signalling wakeup: BinarySemaphore)
     throws(EngineUnreachableError)
-    -> any EngineHTTPExchange
+    -> any InFlightHTTPRequest
   {
     let texts = [request.method, request.target] + request.headers.flatMap { [$0.name, $0.value] }
     if texts.contains(where: { $0.utf8.contains { $0 == 0x0A || $0 == 0x0D } })
@@ -58,7 +58,7 @@ package final class EngineSocketConnector: @unchecked Sendable {
     {
       throw EngineUnreachableError(reason: "net/http: invalid header field value")
     }
-    return SocketHTTPExchange(request, to: self, waking: wakeup)
+    return SocketHTTPRequest(request, to: self, waking: wakeup)
   }
 
   func takeIdleConnection() -> EngineConnectionHandler? { idle.take().flatMap { $0.channel.isActive ? $0 : nil } }
@@ -68,11 +68,11 @@ package final class EngineSocketConnector: @unchecked Sendable {
     idle = connection
   }
 
-  func connect(then use: @escaping (Result<EngineConnectionHandler, EngineUnreachableError>) -> Void) {
+  func connect(completion use: @escaping (Result<EngineConnectionHandler, EngineUnreachableError>) -> Void) {
     dial().assumeIsolated().flatMap { [self] in startTLSIfNeeded($0) }.flatMapThrowing {
       try EngineConnectionHandler($0)
     }
-    .whenComplete { [self] in use($0.mapError(unreachableError)) }
+    .whenComplete { [self] in use($0.mapError(makeUnreachableError)) }
   }
 
   private func dial() -> EventLoopFuture<any Channel> {
@@ -86,7 +86,7 @@ package final class EngineSocketConnector: @unchecked Sendable {
       do {
         let (socket, errors, child) = try ChildProcess.spawnConnectedToSocket(commandLine: commandLine)
         let connecting = bootstrap.withConnectedSocket(socket).flatMapThrowing { channel in
-          try channel.pipeline.syncOperations.addHandler(SubprocessStderrErrorHandler(errors: errors))
+          try channel.pipeline.syncOperations.addHandler(SubprocessFailureHandler(errors: errors))
           return channel
         }
         connecting.flatMap(\.closeFuture).whenComplete { _ in
@@ -108,7 +108,7 @@ package final class EngineSocketConnector: @unchecked Sendable {
     return handshake.futureResult.map { channel }
   }
 
-  private func unreachableError(_ error: any Error) -> EngineUnreachableError {
+  private func makeUnreachableError(from error: any Error) -> EngineUnreachableError {
     if let error = error as? TLSError { return EngineUnreachableError(reason: error.reason) }
     let cause = (error as? NIOConnectionError)?.connectionErrors.first?.error ?? error
     let message: String =
@@ -125,7 +125,7 @@ package final class EngineSocketConnector: @unchecked Sendable {
 
 /// A channel handler for a connection made through a subprocess such as `ssh`. When the connection closes, it reports
 /// an error with the last line of the subprocess's standard error, such as `Permission denied`.
-private final class SubprocessStderrErrorHandler: ChannelInboundHandler {
+private final class SubprocessFailureHandler: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
 
   private let errors: Int32
@@ -133,17 +133,17 @@ private final class SubprocessStderrErrorHandler: ChannelInboundHandler {
   init(errors: Int32) { self.errors = errors }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-    if case .inputClosed? = event as? ChannelEvent, let message = lastStandardErrorLine() {
+    if case .inputClosed? = event as? ChannelEvent, let message = errorFromLastStderrLine() {
       context.fireErrorCaught(message)
     }
     context.fireUserInboundEventTriggered(event)
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
-    context.fireErrorCaught(lastStandardErrorLine() ?? error)
+    context.fireErrorCaught(errorFromLastStderrLine() ?? error)
   }
 
-  private func lastStandardErrorLine() -> EngineUnreachableError? {
+  private func errorFromLastStderrLine() -> EngineUnreachableError? {
     let text = String(decoding: (try? Files.readChunk(fromDescriptor: errors)) ?? [], as: UTF8.self)
     return text.split(whereSeparator: \.isNewline).last.map { EngineUnreachableError(reason: String($0)) }
   }

@@ -1,7 +1,7 @@
 import SimBase
 
 /// The reason that a client is blocked.
-package enum ClientWaitReason {
+package enum EngineClientWaitReason {
   /// The client waits for a response, or for more of one. `isPending` returns whether it is still waiting.
   case response(isPending: () -> Bool)
   /// The client sleeps, usually between two polls.
@@ -12,4 +12,4 @@ package enum ClientWaitReason {
 }
 
 /// A callback that is invoked repeatedly, on the waiting thread, for as long as a client waits.
-package typealias WaitObserver = (ClientWaitReason) -> Void
+package typealias WaitObserver = (EngineClientWaitReason) -> Void

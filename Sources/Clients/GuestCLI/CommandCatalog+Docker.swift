@@ -3,9 +3,9 @@ import DockerCLI
 import Engine
 import Shell
 
-extension ExtraContainerCommands {
+extension ContainerCommandProvider {
   /// The `docker` and `docker-compose` commands that are available on simulated machines.
-  public static let docker = ExtraContainerCommands { command, hasTerminal in
+  public static let docker = ContainerCommandProvider { command, hasTerminal in
     switch command.arguments.first?.split(separator: "/").last {
     case "docker":
       SimulatedCLIProgram(command, hasTerminal: hasTerminal) {

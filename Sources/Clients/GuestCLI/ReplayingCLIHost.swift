@@ -11,20 +11,20 @@ import SimSockets
 /// discarded.
 final class ReplayingCLIHost: CLIHost {
   /// All replies that the command has received, including the results of non-blocking lookups.
-  var replies: [RecordedCLIHostReply]
+  var replies: [RecordedIOResult]
   /// The request that the command is blocked on; nil while it runs and after it exits.
-  private(set) var blockedRequest: BlockingCLIRequest?
+  private(set) var blockedRequest: BlockingIORequest?
   /// The command's exit code, once it has exited.
   var status: Int32?
   /// Whether the simulation has discarded this command. A discarded command gets no more replies to its requests.
   var isAbandoned = false
   /// Passes control between the command's thread and the simulation.
-  var handoff = ThreadControlHandoff()
+  var handoff = ThreadTurnCoordinator()
   /// The network actions that the command has requested from the simulation, in order.
   private(set) var actions: [NetworkProgramAction] = []
 
   /// Bytes received on each socket that the command has not read yet.
-  var streams: [Int: UnreadByteBuffer]
+  var streams: [Int: ReceiveBuffer]
   /// The simulated machine's resources that the command can access, such as files.
   var programEnvironment: ProgramEnvironment
   var date: Timestamp
@@ -36,9 +36,9 @@ final class ReplayingCLIHost: CLIHost {
   private var lastSocket = 0
 
   init(
-    _ command: ExternalCommand, _ context: ProgramEnvironment, replies: [RecordedCLIHostReply], interruption: Int?,
+    _ command: ExternalCommand, _ context: ProgramEnvironment, replies: [RecordedIOResult], interruption: Int?,
     hasTerminal: Bool,
-    date: Timestamp, streams: [Int: UnreadByteBuffer]
+    date: Timestamp, streams: [Int: ReceiveBuffer]
   ) {
     self.streams = streams
     self.command = command
@@ -52,7 +52,7 @@ final class ReplayingCLIHost: CLIHost {
   // MARK: Replies
 
   /// Returns the next reply, suspending the command until one arrives. Returns nil if the command is abandoned.
-  fileprivate func awaitReply(to request: @autoclosure () -> BlockingCLIRequest) -> RecordedCLIHostReply? {
+  fileprivate func awaitRecordedReply(to request: @autoclosure () -> BlockingIORequest) -> RecordedIOResult? {
     while replayPosition == replies.count && !isAbandoned {
       blockedRequest = request()
       handoff.passControl(to: .world)
@@ -66,7 +66,7 @@ final class ReplayingCLIHost: CLIHost {
 
   /// Returns the result of a non-blocking read, such as polling a socket. The first time, it calls `lookUp` and records
   /// the result. When the command is replayed, it returns the recorded result instead.
-  fileprivate func replayOrPerformLookup(_ lookUp: () -> RecordedCLIHostReply) -> RecordedCLIHostReply? {
+  fileprivate func replayOrRecordResult(_ lookUp: () -> RecordedIOResult) -> RecordedIOResult? {
     if isAbandoned { return nil }
     if replayPosition == replies.count { replies.append(lookUp()) }
     replayPosition += 1
@@ -75,12 +75,12 @@ final class ReplayingCLIHost: CLIHost {
 
   /// Returns the bytes received on a socket so far, without blocking.
   fileprivate func readBytesWithoutBlocking(fromSocket socket: Int) -> [UInt8]? {
-    let found = replayOrPerformLookup { .bytes(streams[socket, default: UnreadByteBuffer()].takeAll()) }
+    let found = replayOrRecordResult { .bytes(streams[socket, default: ReceiveBuffer()].takeAll()) }
     if case .bytes(let bytes)? = found { return bytes }
     return nil
   }
 
-  fileprivate func recordAction(_ action: NetworkProgramAction) { if !isAbandoned { actions.append(action) } }
+  fileprivate func recordNetworkAction(_ action: NetworkProgramAction) { if !isAbandoned { actions.append(action) } }
 
   fileprivate func allocateSocketNumber() -> Int {
     lastSocket += 1
@@ -90,10 +90,10 @@ final class ReplayingCLIHost: CLIHost {
   // MARK: CLIHost
 
   func write(_ bytes: [UInt8], to stream: CLIStandardStream) {
-    recordAction(.write(stream == .error ? .error : .output, bytes))
+    recordNetworkAction(.write(stream == .error ? .error : .output, bytes))
   }
 
-  func readInput() -> [UInt8]? { if case .bytes(let bytes)? = awaitReply(to: .input) { bytes } else { nil } }
+  func readInput() -> [UInt8]? { if case .bytes(let bytes)? = awaitRecordedReply(to: .input) { bytes } else { nil } }
 
   func isTerminal(_ stream: CLIStandardStream) -> Bool { hasTerminal }
   var terminalSize: (columns: Int, rows: Int)? { hasTerminal ? (80, 24) : nil }
@@ -103,8 +103,8 @@ final class ReplayingCLIHost: CLIHost {
 
   func readFile(_ path: String) throws(HostFileError) -> [UInt8] {
     guard
-      case .bytes(let bytes?)? = replayOrPerformLookup({
-        .bytes(programEnvironment.read(pathFromWorkingDirectory(path)))
+      case .bytes(let bytes?)? = replayOrRecordResult({
+        .bytes(programEnvironment.read(resolveAgainstWorkingDirectory(path)))
       })
     else {
       throw HostFileError(reason: isFolder(path) ? "is a directory" : "no such file or directory")
@@ -113,7 +113,7 @@ final class ReplayingCLIHost: CLIHost {
   }
 
   func writeFile(_ path: String, contents bytes: [UInt8]) throws(HostFileError) {
-    recordAction(.save(path: pathFromWorkingDirectory(path), bytes))
+    recordNetworkAction(.save(path: resolveAgainstWorkingDirectory(path), bytes))
   }
   func makeFolder(_ path: String) throws(HostFileError) {}
   func fileMode(_ path: String) -> UInt16? {
@@ -124,7 +124,8 @@ final class ReplayingCLIHost: CLIHost {
 
   func fileExists(_ path: String) -> Bool {
     if isFolder(path) { return true }
-    if case .bytes(_?)? = replayOrPerformLookup({ .bytes(programEnvironment.read(pathFromWorkingDirectory(path))) }) {
+    if case .bytes(_?)? = replayOrRecordResult({ .bytes(programEnvironment.read(resolveAgainstWorkingDirectory(path))) }
+    ) {
       return true
     }
     return false
@@ -134,8 +135,8 @@ final class ReplayingCLIHost: CLIHost {
   func listDirectory(_ folder: String) -> [String] { directoryEntries(in: folder) ?? [] }
 
   private func directoryEntries(in folder: String) -> [String]? {
-    if case .names(let names)? = replayOrPerformLookup({
-      .names(programEnvironment.list(pathFromWorkingDirectory(folder)))
+    if case .names(let names)? = replayOrRecordResult({
+      .names(programEnvironment.list(resolveAgainstWorkingDirectory(folder)))
     }) {
       names
     } else {
@@ -143,7 +144,7 @@ final class ReplayingCLIHost: CLIHost {
     }
   }
 
-  private func pathFromWorkingDirectory(_ path: String) -> String {
+  private func resolveAgainstWorkingDirectory(_ path: String) -> String {
     FileTree.absolutePath(path, from: command.directory)
   }
 
@@ -155,7 +156,7 @@ final class ReplayingCLIHost: CLIHost {
   }
 
   fileprivate var now: Timestamp {
-    if case .date(let date)? = replayOrPerformLookup({ .date(date) }) { date } else { date }
+    if case .date(let date)? = replayOrRecordResult({ .date(date) }) { date } else { date }
   }
 }
 
@@ -168,7 +169,7 @@ private final class ReplayingEngineClient: EngineClient {
 
   func send(_ request: EngineRequest) throws(EngineUnreachableError) -> EngineResponse {
     let socket = host.allocateSocketNumber()
-    guard case .response(let response?)? = host.awaitReply(to: .answer(request, socket)) else {
+    guard case .response(let response?)? = host.awaitRecordedReply(to: .answer(request, socket)) else {
       throw EngineUnreachableError(reason: ReplayingEngineClient.unreachableReason)
     }
     return response
@@ -176,13 +177,13 @@ private final class ReplayingEngineClient: EngineClient {
 
   func open(_ request: EngineRequest) throws(EngineUnreachableError) -> any EngineStream {
     let socket = host.allocateSocketNumber()
-    guard case .response(let head?)? = host.awaitReply(to: .head(request, socket)) else {
+    guard case .response(let head?)? = host.awaitRecordedReply(to: .head(request, socket)) else {
       throw EngineUnreachableError(reason: ReplayingEngineClient.unreachableReason)
     }
     return ReplayingEngineStream(host, socket, head)
   }
 
-  func sleep(_ duration: Duration) { _ = host.awaitReply(to: .time(duration)) }
+  func sleep(_ duration: Duration) { _ = host.awaitRecordedReply(to: .time(duration)) }
   var now: Timestamp { host.now }
 }
 
@@ -197,9 +198,11 @@ private final class ReplayingEngineStream: EngineStream {
     self.head = head
   }
 
-  func read() -> [UInt8]? { if case .bytes(let bytes)? = host.awaitReply(to: .bytes(socket)) { bytes } else { nil } }
+  func read() -> [UInt8]? {
+    if case .bytes(let bytes)? = host.awaitRecordedReply(to: .bytes(socket)) { bytes } else { nil }
+  }
   func readWithoutBlocking() -> [UInt8]? { host.readBytesWithoutBlocking(fromSocket: socket) }
-  func write(_ bytes: [UInt8]) { host.recordAction(.send(.outgoing(socket), bytes)) }
-  func closeWriting() { host.recordAction(.finish(.outgoing(socket))) }
-  func close() { host.recordAction(.close(.outgoing(socket))) }
+  func write(_ bytes: [UInt8]) { host.recordNetworkAction(.send(.outgoing(socket), bytes)) }
+  func closeWriting() { host.recordNetworkAction(.finish(.outgoing(socket))) }
+  func close() { host.recordNetworkAction(.close(.outgoing(socket))) }
 }

@@ -21,14 +21,14 @@ struct SimulatedCLIProgram: SimulatedNetworkProgram {
   private let command: ExternalCommand
   private let hasTerminal: Bool
   /// The replies that the command has received so far, in the order of its requests.
-  private var replies: [RecordedCLIHostReply] = []
+  private var replies: [RecordedIOResult] = []
   /// The request that the command is blocked on.
-  private var blockedRequest: BlockingCLIRequest?
+  private var blockedRequest: BlockingIORequest?
   /// How many of the command's network actions have already been handed to the simulation.
   private var postedActionCount = 0
   /// Bytes received on each socket that the command has not read yet.
-  private var streams: [Int: UnreadByteBuffer] = [:]
-  private var input = UnreadByteBuffer()
+  private var streams: [Int: ReceiveBuffer] = [:]
+  private var input = ReceiveBuffer()
   private var isReadingInput = false
   /// The number of replies that the command had received when the user pressed Ctrl+C. Nil if the user has not pressed
   /// it.
@@ -59,8 +59,8 @@ struct SimulatedCLIProgram: SimulatedNetworkProgram {
       case .answer?, .head?: replies.append(.response(response))
       default: return
       }
-    case .received(let socket, let bytes): streams[socket.number, default: UnreadByteBuffer()].append(bytes)
-    case .finished(let socket), .reset(let socket): streams[socket.number, default: UnreadByteBuffer()].hasEnded = true
+    case .received(let socket, let bytes): streams[socket.number, default: ReceiveBuffer()].append(bytes)
+    case .finished(let socket), .reset(let socket): streams[socket.number, default: ReceiveBuffer()].hasEnded = true
     case .input(let bytes): input.append(bytes)
     case .inputEnded: input.hasEnded = true
     case .signal:
@@ -74,10 +74,10 @@ struct SimulatedCLIProgram: SimulatedNetworkProgram {
     case .resolved, .connected, .failed, .accepted, .echoed: return
     }
     if case .bytes(let stream)? = blockedRequest, replies.count == replyCountWhenBlocked {
-      guard let more = streams[stream]?.takeReadReplyIfAvailable() else { return }
+      guard let more = streams[stream]?.takeBytesAsReadResult() else { return }
       replies.append(more)
     } else if case .input? = blockedRequest, replies.count == replyCountWhenBlocked {
-      guard let more = input.takeReadReplyIfAvailable() else { return }
+      guard let more = input.takeBytesAsReadResult() else { return }
       replies.append(more)
     }
     if replies.count > replyCountWhenBlocked { runCommandAndEmitNetworkActions(in: context, at: now, into: &out) }
@@ -133,19 +133,19 @@ struct SimulatedCLIProgram: SimulatedNetworkProgram {
         nextDeadline = now + duration
         return
       case .bytes(let stream):
-        guard let more = streams[stream]?.takeReadReplyIfAvailable() else { return }
+        guard let more = streams[stream]?.takeBytesAsReadResult() else { return }
         replies.append(more)
       case .input:
         if !isReadingInput { out.post(.readInput) }
         isReadingInput = true
-        guard let more = input.takeReadReplyIfAvailable() else { return }
+        guard let more = input.takeBytesAsReadResult() else { return }
         replies.append(more)
       }
     }
   }
 }
 
-extension SocketNumber {
+extension SocketID {
   fileprivate var number: Int {
     switch self {
     case .outgoing(let number), .accepted(let number): number
@@ -154,7 +154,7 @@ extension SocketNumber {
 }
 
 /// A buffer of received bytes that have not been read yet.
-struct UnreadByteBuffer: Sendable {
+struct ReceiveBuffer: Sendable {
   private var bytes: [UInt8] = []
   var hasEnded = false
 
@@ -169,7 +169,7 @@ struct UnreadByteBuffer: Sendable {
 
   /// Removes the buffered bytes and returns them as the reply to a blocking read. Returns nil if the reader must wait
   /// for more bytes.
-  mutating func takeReadReplyIfAvailable() -> RecordedCLIHostReply? {
+  mutating func takeBytesAsReadResult() -> RecordedIOResult? {
     if bytes.isEmpty { return hasEnded ? .bytes(nil) : nil }
     defer { bytes = [] }
     return .bytes(bytes)
@@ -177,7 +177,7 @@ struct UnreadByteBuffer: Sendable {
 }
 
 /// A reply to a request of a simulated CLI command, recorded so that the command can be replayed.
-enum RecordedCLIHostReply: Sendable {
+enum RecordedIOResult: Sendable {
   /// An engine's response. For a streamed response, it holds only the status and headers. Nil if the engine is
   /// unreachable.
   case response(EngineResponse?)
@@ -192,7 +192,7 @@ enum RecordedCLIHostReply: Sendable {
 }
 
 /// A request that a command is blocked on.
-enum BlockingCLIRequest: Sendable {
+enum BlockingIORequest: Sendable {
   case answer(EngineRequest, Int)
   case head(EngineRequest, Int)
   case bytes(Int)

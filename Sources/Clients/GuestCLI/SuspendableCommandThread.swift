@@ -8,12 +8,12 @@ import OSSupport
 /// When this object is deallocated, the command stops waiting for replies and runs to its end.
 final class SuspendableCommandThread: @unchecked Sendable {
   let host: ReplayingCLIHost
-  private let handoff: ThreadControlHandoff
+  private let handoff: ThreadTurnCoordinator
 
   /// Starts the command's thread, suspended until the first `resume()`.
   init(_ host: ReplayingCLIHost, _ body: @escaping () -> Int32) {
     self.host = host
-    let handoff = ThreadControlHandoff()
+    let handoff = ThreadTurnCoordinator()
     self.handoff = handoff
     host.handoff = handoff
     startThread { [unowned host] in
@@ -38,7 +38,7 @@ final class SuspendableCommandThread: @unchecked Sendable {
 }
 
 /// Hands control back and forth between the simulation and a command's thread, so that only one runs at a time.
-final class ThreadControlHandoff: Sendable {
+final class ThreadTurnCoordinator: Sendable {
   enum ActiveThread {
     case world
     case command

@@ -29,7 +29,7 @@ public struct BuildArguments: Sendable {
   }
 
   /// The values of the arguments declared before the first stage.
-  public var globals: [DockerfileInstruction.NameValuePair] { resolveValues(ofDeclarations: global) }
+  public var globals: [DockerfileInstruction.NameValuePair] { resolveArgumentValues(declaredDefaults: global) }
 
   /// The values of the arguments that the current stage can use.
   public var locals: [DockerfileInstruction.NameValuePair] {
@@ -37,7 +37,7 @@ public struct BuildArguments: Sendable {
     for (name, _) in given where BuildArguments.predeclared.contains(name) && table[name] == nil {
       table[name] = .some(nil)
     }
-    return resolveValues(ofDeclarations: table)
+    return resolveArgumentValues(declaredDefaults: table)
   }
 
   /// Returns the build arguments that affect the build cache. Proxy variables such as `HTTP_PROXY` are included only if
@@ -53,7 +53,8 @@ public struct BuildArguments: Sendable {
     given.keys.filter { !used.contains($0) && !BuildArguments.predeclared.contains($0) }
   }
 
-  private func resolveValues(ofDeclarations table: SortedMap<String, String?>) -> [DockerfileInstruction.NameValuePair]
+  private func resolveArgumentValues(declaredDefaults table: SortedMap<String, String?>) -> [DockerfileInstruction
+    .NameValuePair]
   {
     table.compactMap { name, value in
       guard let value = given[name] ?? value else { return nil }

@@ -63,7 +63,8 @@ public struct BuildFileCopier: Sendable {
       }
       do throws(FileError) {
         try copyEntry(
-          path, unpacking: archive, to: destination, isDirectory: saysDirectory || tree.isDirectory(destination),
+          path, unpacking: archive, to: destination,
+          destinationIsDirectory: saysDirectory || tree.isDirectory(destination),
           into: &tree,
           at: now)
       } catch {
@@ -87,7 +88,8 @@ public struct BuildFileCopier: Sendable {
     }
     do throws(FileError) {
       try copyEntry(
-        path, unpacking: archive, to: destination, isDirectory: target.hasSuffix("/") || tree.isDirectory(destination),
+        path, unpacking: archive, to: destination,
+        destinationIsDirectory: target.hasSuffix("/") || tree.isDirectory(destination),
         into: &tree,
         at: now)
     } catch {
@@ -132,7 +134,7 @@ public struct BuildFileCopier: Sendable {
   }
 
   private func copyEntry(
-    _ path: String, unpacking archive: TarArchive?, to destination: String, isDirectory: Bool,
+    _ path: String, unpacking archive: TarArchive?, to destination: String, destinationIsDirectory isDirectory: Bool,
     into tree: inout FileTree,
     at now: Instant
   ) throws(FileError) {
@@ -191,7 +193,7 @@ public struct BuildFileCopier: Sendable {
     _ entry: FileEntry?, to path: String, in tree: inout FileTree, at now: Instant
   ) throws(FileError) {
     guard var entry else { return }
-    if let mode { entry.mode = FileEntry.parseChmodMode(mode, from: entry.mode) ?? entry.mode }
+    if let mode { entry.mode = FileEntry.applyChmodMode(mode, to: entry.mode) ?? entry.mode }
     let parent = "/" + path.split(separator: "/").dropLast().joined(separator: "/")
     if !tree.isDirectory(parent) { try makeDirectories(parent, in: &tree, at: now) }
     switch entry.content {

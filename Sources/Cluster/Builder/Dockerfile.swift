@@ -11,7 +11,7 @@ import SimBase
 /// Source: moby/buildkit `frontend/dockerfile/parser/parser.go`.
 public struct Dockerfile: Sendable {
   /// The text and line numbers of one Dockerfile instruction, before parsing.
-  public struct Line: Sendable, Hashable {
+  public struct UnparsedInstruction: Sendable, Hashable {
     /// The number of the instruction's first line.
     public var number: Int
     /// The number of the instruction's last line, including its here-documents.
@@ -21,7 +21,7 @@ public struct Dockerfile: Sendable {
   }
 
   /// The instructions as written.
-  public private(set) var lines: [Line] = []
+  public private(set) var lines: [UnparsedInstruction] = []
   /// The parsed instructions, in the same order as `lines`.
   public private(set) var instructions: [DockerfileInstruction] = []
   /// The BuildKit frontend image that the `# syntax=` directive names.
@@ -71,7 +71,7 @@ public struct Dockerfile: Sendable {
     while let first = readNextLine() {
       let number = count - rest.count
       let bare = String(first.drop(while: \.isWhitespace))
-      try directives.parseLine(bare)
+      try directives.consumeLineIfDirective(bare)
       if bare.isEmpty || bare.hasPrefix("#") { continue }
       var (whole, isContinued) = directives.splitContinuation(bare)
       var hasEmptyContinuation = false
@@ -92,11 +92,11 @@ public struct Dockerfile: Sendable {
       var tokens = try TokenizedInstruction(whole, escape: directives.escape)
       for var document in tokens.announcedDocuments {
         var isOpen = true
-        while isOpen, let line = readNextLine() { isOpen = document.tryAppendBodyLine(line) }
+        while isOpen, let line = readNextLine() { isOpen = document.appendLineUnlessDelimiter(line) }
         if isOpen { throw DockerfileError("unterminated heredoc") }
         tokens.documents.append(document)
       }
-      lines.append(Line(number: number, lastNumber: count - rest.count, text: whole))
+      lines.append(UnparsedInstruction(number: number, lastNumber: count - rest.count, text: whole))
       found.append(tokens)
     }
     if lines.isEmpty { throw DockerfileError("file with no instructions") }

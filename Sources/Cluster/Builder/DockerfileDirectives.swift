@@ -12,7 +12,7 @@ struct DockerfileDirectives {
   private var isOver = false
 
   /// Parses one Dockerfile line, given without leading whitespace. The first non-directive line ends the directives.
-  mutating func parseLine(_ line: String) throws(DockerfileError) {
+  mutating func consumeLineIfDirective(_ line: String) throws(DockerfileError) {
     if isOver { return }
     guard let (name, value) = DockerfileDirectives.parseDirective(line), ["syntax", "check", "escape"].contains(name)
     else {

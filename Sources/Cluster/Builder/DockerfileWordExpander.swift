@@ -16,7 +16,7 @@ struct DockerfileWordExpander {
   }
 
   /// Options that leave quotes, escapes or unset variables unexpanded.
-  struct Options {
+  struct ExpansionOptions {
     /// Whether quotes are kept in the result.
     var keepsQuotes = false
     /// Whether escape characters are kept in the result.
@@ -51,13 +51,15 @@ struct DockerfileWordExpander {
 
   private let variables: SortedMap<String, String>
   private let escape: Unicode.Scalar
-  private let behavior: Options
+  private let behavior: ExpansionOptions
   private var depth: Int = 0
   /// The total size in bytes of the variable values that have been substituted so far.
   private var expandedBytes: Int = 0
   private var rest: ArraySlice<Unicode.Scalar>
 
-  private init(_ word: String, _ variables: SortedMap<String, String>, _ escape: Character, _ behavior: Options) {
+  private init(
+    _ word: String, _ variables: SortedMap<String, String>, _ escape: Character, _ behavior: ExpansionOptions
+  ) {
     self.variables = variables
     self.escape = escape.unicodeScalars.first ?? "\\"
     self.behavior = behavior
@@ -66,20 +68,22 @@ struct DockerfileWordExpander {
 
   /// Expands the variables, quotes and escapes in a Dockerfile word, and returns the result as a single string.
   static func expandToString(
-    _ word: String, variables: SortedMap<String, String>, escape: Character, options behavior: Options = Options()
+    _ word: String, variables: SortedMap<String, String>, escape: Character,
+    options behavior: ExpansionOptions = ExpansionOptions()
   ) throws(ExpansionError) -> String {
     String(try expandWord(word, variables: variables, escape: escape, options: behavior).text)
   }
 
   /// Expands a Dockerfile word and splits the result at whitespace, including whitespace from variable values.
   static func expandToWords(
-    _ word: String, variables: SortedMap<String, String>, escape: Character, options behavior: Options = Options()
+    _ word: String, variables: SortedMap<String, String>, escape: Character,
+    options behavior: ExpansionOptions = ExpansionOptions()
   ) throws(ExpansionError) -> [String] {
     try expandWord(word, variables: variables, escape: escape, options: behavior).words
   }
 
   private static func expandWord(
-    _ word: String, variables: SortedMap<String, String>, escape: Character, options behavior: Options
+    _ word: String, variables: SortedMap<String, String>, escape: Character, options behavior: ExpansionOptions
   ) throws(ExpansionError) -> ExpandedText {
     var expansion = DockerfileWordExpander(word, variables, escape, behavior)
     do throws(ExpansionError) {
@@ -102,7 +106,7 @@ struct DockerfileWordExpander {
       case "'" where !behavior.ignoresQuotes: reading.appendText(try readSingleQuoted(), isLiteral: true)
       case "\"" where !behavior.ignoresQuotes:
         reading.appendText(try readDoubleQuoted(keepsEscapes: keepsEscapes), isLiteral: true)
-      case "$": reading.appendText(try readVariable(), isLiteral: false)
+      case "$": reading.appendText(try expandVariableWithinLimits(), isLiteral: false)
       case "<" where rest.first == "<":
         // Whitespace may separate `<<` from the here-document's delimiter.
         rest = rest.dropFirst()
@@ -135,7 +139,7 @@ struct DockerfileWordExpander {
     while let next = rest.popFirst() {
       switch next {
       case "\"": return behavior.keepsQuotes ? "\"\(String(text))\"" : String(text)
-      case "$": text += try readVariable().unicodeScalars
+      case "$": text += try expandVariableWithinLimits().unicodeScalars
       case escape:
         if keepsEscapes { text.append(next) }
         // Within double quotes, only `"`, `$` and the escape character itself can be escaped.
@@ -153,17 +157,17 @@ struct DockerfileWordExpander {
 
   // MARK: Variables
 
-  private mutating func readVariable() throws(ExpansionError) -> String {
+  private mutating func expandVariableWithinLimits() throws(ExpansionError) -> String {
     depth += 1
     defer { depth -= 1 }
     if depth > InputLimits.nesting { throw ExpansionError(reason: InputLimits.tooDeep) }
-    let value = try readSubstitution()
+    let value = try expandVariableReference()
     expandedBytes += value.utf8.count
     if expandedBytes > InputLimits.expandedBytes { throw ExpansionError(reason: InputLimits.tooLong) }
     return value
   }
 
-  private mutating func readSubstitution() throws(ExpansionError) -> String {
+  private mutating func expandVariableReference() throws(ExpansionError) -> String {
     guard rest.first == "{" else {
       let name = readVariableName()
       if name.isEmpty { return "$" }
@@ -181,8 +185,8 @@ struct DockerfileWordExpander {
       if second == "#" || second == "%" { throw ExpansionError(modifier: ":\(second)") }
       return try expandConditional(variable: name, modifier: second, treatsEmptyAsUnset: true)
     case "-", "+", "?": return try expandConditional(variable: name, modifier: modifier, treatsEmptyAsUnset: false)
-    case "#", "%": return try expandTrimModifier(variable: name, modifier: modifier)
-    case "/": return try expandReplacement(variable: name)
+    case "#", "%": return try expandPrefixOrSuffixRemoval(variable: name, modifier: modifier)
+    case "/": return try expandPatternReplacement(variable: name)
     default: throw ExpansionError(modifier: "\(modifier)")
     }
   }
@@ -216,7 +220,8 @@ struct DockerfileWordExpander {
   }
 
   /// Expands the `#` and `%` modifiers, which remove a prefix or suffix. A doubled modifier removes the longest match.
-  private mutating func expandTrimModifier(variable name: String, modifier: Unicode.Scalar) throws(ExpansionError)
+  private mutating func expandPrefixOrSuffixRemoval(variable name: String, modifier: Unicode.Scalar)
+    throws(ExpansionError)
     -> String
   {
     var pattern = try readUntilDelimiter("}", keepsEscapes: true)
@@ -231,7 +236,7 @@ struct DockerfileWordExpander {
   }
 
   /// Expands the `/` modifier, which replaces the first match of a pattern; `//` replaces all matches.
-  private mutating func expandReplacement(variable name: String) throws(ExpansionError) -> String {
+  private mutating func expandPatternReplacement(variable name: String) throws(ExpansionError) -> String {
     let everywhere = rest.first == "/"
     if everywhere { rest = rest.dropFirst() }
     let pattern = try readUntilDelimiter("/", keepsEscapes: true, errorIfMissing: "missing '/' in ${}")
@@ -241,8 +246,8 @@ struct DockerfileWordExpander {
       in: variables[name] ?? "", with: other, replacesAll: everywhere)
   }
 
-  private func compilePattern(_ text: String) throws(ExpansionError) -> VariableSubstitutionGlob {
-    do throws(VariableSubstitutionGlob.PatternError) { return try VariableSubstitutionGlob(text) } catch {
+  private func compilePattern(_ text: String) throws(ExpansionError) -> ShellSubstitutionGlob {
+    do throws(ShellSubstitutionGlob.PatternError) { return try ShellSubstitutionGlob(text) } catch {
       throw ExpansionError(reason: "invalid pattern (\(text)) in substitution: \(error.reason)")
     }
   }

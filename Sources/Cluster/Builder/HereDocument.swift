@@ -33,7 +33,7 @@ public struct HereDocument: Sendable, Hashable {
   }
 
   /// Appends the next line. Returns false if the line is the delimiter, which ends the document.
-  mutating func tryAppendBodyLine(_ line: String) -> Bool {
+  mutating func appendLineUnlessDelimiter(_ line: String) -> Bool {
     let line = line.drop { isIndented && $0 == "\t" }
     if line != name { content += line + "\n" }
     return line != name
@@ -45,7 +45,7 @@ extension TokenizedInstruction {
   var announcedDocuments: [HereDocument] {
     if name == "ONBUILD" { return (try? TokenizedInstruction(rest, escape: escape))?.announcedDocuments ?? [] }
     guard ["RUN", "COPY", "ADD"].contains(name), !isList, text.includes("<<") else { return [] }
-    let behavior = DockerfileWordExpander.Options(keepsQuotes: true, keepsEscapes: true, keepsUnset: true)
+    let behavior = DockerfileWordExpander.ExpansionOptions(keepsQuotes: true, keepsEscapes: true, keepsUnset: true)
     let words = (try? DockerfileWordExpander.expandToWords(text, variables: [:], escape: "\\", options: behavior)) ?? []
     return words.compactMap(HereDocument.init)
   }

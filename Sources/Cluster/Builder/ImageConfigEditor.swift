@@ -117,7 +117,7 @@ public struct ImageConfigEditor: Sendable {
 
   /// Applies a `LABEL` instruction without expanding variables, as is done for labels that the client passes with
   /// `--label`.
-  public mutating func applyLiteralLabelReturningHistory(_ instruction: DockerfileInstruction) -> String? {
+  public mutating func applyUnexpandedLabelInstruction(_ instruction: DockerfileInstruction) -> String? {
     guard case .label(let pairs) = instruction.kind else { return nil }
     return "LABEL " + joinWithSpaces(pairs.map { setLabelReturningHistoryText($0.name, to: $0.value ?? "") })
   }

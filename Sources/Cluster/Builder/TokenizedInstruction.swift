@@ -30,7 +30,7 @@ struct TokenizedInstruction: Hashable {
     writtenName = String(text.prefix { !$0.isDockerfileBlank })
     name = writtenName.uppercased()
     rest = text.dropFirst(writtenName.count).trimmed()
-    parseFlags()
+    extractLeadingFlags()
     switch name {
     case "ENV", "LABEL": arguments = try parseNameValuePairs()
     case "ARG": arguments = splitIntoWords(rest)
@@ -57,7 +57,7 @@ struct TokenizedInstruction: Hashable {
   private var plainWords: [String] { rest.split(whereSeparator: \.isDockerfileBlank).map(String.init) }
 
   /// Moves the leading arguments that start with `--` into `flags`, whether or not the instruction accepts flags.
-  private mutating func parseFlags() {
+  private mutating func extractLeadingFlags() {
     var left = rest[...]
     while left.hasPrefix("--") {
       var flag = ""

@@ -33,10 +33,10 @@ public struct FaultStormParameters: Sendable, Equatable, CustomStringConvertible
     requestShare = 20 + rng.nextBelow(50)
     healShare = 35 + rng.nextBelow(30)
     startsFirst = rng.randomBool(numerator: 1, denominator: 2)
-    isWide = FaultStormParameters.usesAllFaultTypesByDefault(seed: seed)
+    isWide = FaultStormParameters.shouldUseAllFaultTypes(forSeed: seed)
   }
 
-  private static func usesAllFaultTypesByDefault(seed: UInt64) -> Bool {
+  private static func shouldUseAllFaultTypes(forSeed seed: UInt64) -> Bool {
     var rng = SeededRNG(seed: seed, label: "storm/breadth")
     return rng.randomBool(numerator: 1, denominator: 2)
   }
@@ -52,7 +52,7 @@ public struct FaultStormParameters: Sendable, Equatable, CustomStringConvertible
     var arguments = ["swarmlab", "chaos", "storm", "--seed", "\(seed)"]
     if managers != 3 { arguments += ["--managers", "\(managers)"] }
     if workers != 3 { arguments += ["--workers", "\(workers)"] }
-    if isWide != FaultStormParameters.usesAllFaultTypesByDefault(seed: seed) {
+    if isWide != FaultStormParameters.shouldUseAllFaultTypes(forSeed: seed) {
       arguments.append(isWide ? "--wide" : "--narrow")
     }
     if let only { arguments += ["--only", only.map(String.init).joined(separator: ",")] }

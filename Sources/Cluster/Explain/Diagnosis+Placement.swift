@@ -26,14 +26,16 @@ extension Diagnosis {
       let nodes = obstacle.nodes.sorted { ($0.role.rawValue, $0.hostname) < ($1.role.rawValue, $1.hostname) }
       switch obstacle.filter {
       case .ready:
-        let fitting = nodes.filter(Constraint.parseIgnoringErrors(placement).areAllSatisfied)
+        let fitting = nodes.filter(PlacementConstraint.parseIgnoringErrors(placement).areAllSatisfied)
         diagnoseMachines(fitting.compactMap { swarm.host(of: $0.id) }.filter(world.machineExists))
         for node in fitting.filter({ $0.spec.availability != .active }).prefix(2) {
           suggestUpdate(of: node, flags: "--availability", "active", in: swarm)
         }
       case .constraint:
         for text in placement?.constraints ?? [] {
-          guard let constraint = try? Constraint(text), !constraint.isSatisfiedByNode(nodes[0]) else { continue }
+          guard let constraint = try? PlacementConstraint(text), !constraint.isSatisfiedByNode(nodes[0]) else {
+            continue
+          }
           let prefix = "node.labels."
           if constraint.key.hasPrefix(prefix), constraint.op == .equal {
             let label = "\(constraint.key.dropFirst(prefix.count))=\(constraint.value)"
@@ -64,7 +66,7 @@ extension Diagnosis {
     let free = swarm.store.nodes.values.map(\.value)
       .filter {
         !$0.isDownOrDrained && $0.spec.availability == .active
-          && Constraint.parseIgnoringErrors(task.placement).areAllSatisfied(by: $0)
+          && PlacementConstraint.parseIgnoringErrors(task.placement).areAllSatisfied(by: $0)
       }
       .map { swarm.unreservedResources(on: $0, excludingService: service.id) }
     func largestReservationThatFitsAllTasks(forResource field: KeyPath<Resources, Int64>, minimum least: Int64)

@@ -133,7 +133,8 @@ extension Diagnosis {
     let task = service.spec.value.task
     let paths = (task.container?.mounts ?? []).filter { $0.kind == .bind && error.includes($0.source) }
     let nodes = swarm.store.nodes.values.map(\.value)
-      .filter { !$0.isDownOrDrained && Constraint.parseIgnoringErrors(task.placement).areAllSatisfied(by: $0) }.map {
+      .filter { !$0.isDownOrDrained && PlacementConstraint.parseIgnoringErrors(task.placement).areAllSatisfied(by: $0) }
+      .map {
         swarm.nodeName(of: $0.id)
       }
       .sorted()

@@ -14,7 +14,7 @@ struct Diagnosis {
   var name: String = ""
   var state: String = ""
   private(set) var causes: [String] = []
-  private(set) var remedies: [[RemedyCommandStep]] = []
+  private(set) var remedies: [[SuggestedFixStep]] = []
   let world: World
   /// The name of the manager node on which the suggested `docker` commands should be run.
   private var manager: String?
@@ -35,7 +35,7 @@ struct Diagnosis {
   }
 
   mutating func addCause(_ cause: String) { if !causes.contains(cause) { causes.append(cause) } }
-  mutating func suggestRemedy(_ steps: [RemedyCommandStep]) { if !remedies.contains(steps) { remedies.append(steps) } }
+  mutating func suggestRemedy(_ steps: [SuggestedFixStep]) { if !remedies.contains(steps) { remedies.append(steps) } }
 
   /// Adds a remedy that runs `docker` with these arguments on the leader. Does nothing if there is no leader.
   mutating func suggestDockerCommand(_ arguments: [String]) {

@@ -9,7 +9,7 @@ public struct Explanation {
   private let diagnosis: Diagnosis
   private var isHealthy: Bool = false
   private var outlook: String
-  private var steps: [RemedyCommandStep] = []
+  private var steps: [SuggestedFixStep] = []
 
   /// Explains the service, task or node with this name or ID. The simulation is not changed.
   public init(of name: String, in simulation: Simulation) throws(UnknownExplanationSubjectError) {

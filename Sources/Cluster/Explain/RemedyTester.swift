@@ -4,7 +4,7 @@ import Simulation
 import World
 
 /// One command in a fix that `swarmlab explain` suggests.
-enum RemedyCommandStep: Equatable {
+enum SuggestedFixStep: Equatable {
   case chaos([String])
   case command(on: String, [String])
   case wait(Duration)
@@ -46,8 +46,8 @@ struct RemedyTester {
   ///
   /// A fix may fail but reveal another cause of the problem. That fix is then tested again in combination with each fix
   /// for the new cause.
-  mutating func findWorkingRemedy(among remedies: [[RemedyCommandStep]]) -> (
-    steps: [RemedyCommandStep], recovery: Duration
+  mutating func findWorkingRemedy(among remedies: [[SuggestedFixStep]]) -> (
+    steps: [SuggestedFixStep], recovery: Duration
   )? {
     var queue = remedies
     var seen = remedies
@@ -60,7 +60,7 @@ struct RemedyTester {
       let uncovered = Diagnosis(of: subject, in: world).remedies.filter { !seen.contains($0) }
       seen += uncovered
       // Managers that come back need time to elect a leader.
-      let pause: [RemedyCommandStep] = if case .chaos? = steps.last { [.wait(.minutes(1))] } else { [] }
+      let pause: [SuggestedFixStep] = if case .chaos? = steps.last { [.wait(.minutes(1))] } else { [] }
       queue += uncovered.map { steps + pause + $0 }
     }
     return nil
@@ -70,15 +70,15 @@ struct RemedyTester {
   ///
   /// In the result, `recovery` is how long the service or node took to become healthy, or nil if it did not. `world` is
   /// the final state of the copy, or nil if a step failed.
-  mutating func simulateRemedy(_ steps: [RemedyCommandStep]) -> (recovery: Duration?, world: World?) {
+  mutating func simulateRemedy(_ steps: [SuggestedFixStep]) -> (recovery: Duration?, world: World?) {
     var copy = start
-    func simulationEventsHandled() -> Int { Int(copy.world.handledEvents - start.world.handledEvents) }
-    defer { eventsLeft -= simulationEventsHandled() }
+    func countHandledSimulationEvents() -> Int { Int(copy.world.handledEvents - start.world.handledEvents) }
+    defer { eventsLeft -= countHandledSimulationEvents() }
     for step in steps where !copy.tryPerformRemedyStep(step) { return (nil, nil) }
     let began = copy.now
     var health = subject.runningTaskIDsIfHealthy(in: copy.world)
     var since = began
-    while simulationEventsHandled() < eventsLeft, (health == nil ? copy.now : since) - began < Self.timeout {
+    while countHandledSimulationEvents() < eventsLeft, (health == nil ? copy.now : since) - began < Self.timeout {
       if health != nil, copy.now - since >= Self.steadyTime { return (since - began, copy.world) }
       copy.advance(by: .seconds(1))
       let present = subject.runningTaskIDsIfHealthy(in: copy.world)
@@ -93,7 +93,7 @@ struct RemedyTester {
 
 extension Simulation {
   /// Performs one step of a remedy and returns whether it succeeded. A command runs on its node, as with `docker exec`.
-  fileprivate mutating func tryPerformRemedyStep(_ step: RemedyCommandStep) -> Bool {
+  fileprivate mutating func tryPerformRemedyStep(_ step: SuggestedFixStep) -> Bool {
     switch step {
     case .chaos(let arguments): return (try? injectFault(arguments)) != nil
     case .wait(let duration):

@@ -5,7 +5,7 @@ import SwarmStore
 
 /// Checks the invariants that a single change to the store can violate. The checks see the store as it is after the
 /// whole transaction has been applied.
-extension SwarmInvariantCheckerState {
+extension ObservedSwarmHistory {
   func checkTaskEvent(_ event: StoreEvent, at now: Instant, into findings: inout CheckResults) {
     guard case .task(let old, let new?) = event else { return }
     checkTransition(from: old?.value, to: new.value, into: &findings)
@@ -59,7 +59,7 @@ extension SwarmInvariantCheckerState {
     for id in occupancy.tasks where excess > 0 && made.contains(id) {
       guard let task = store.tasks[id]?.value, let version = task.specVersion else { continue }
       let state = task.serviceID.flatMap { store.services[$0]?.value.updateStatus?.state }
-      let overlap = ServiceSlotOccupancy.OverlappingUpdate(version: version, isRollback: state == .rollbackStarted)
+      let overlap = ServiceSlotOccupancy.StartFirstUpdateID(version: version, isRollback: state == .rollbackStarted)
       guard !occupancy.overlaps.contains(overlap),
         mayHaveBeenCreatedByStartFirstUpdate(task) || mayBeReplacementForEndedGlobalTask(task)
       else { continue }
@@ -114,7 +114,7 @@ extension SwarmInvariantCheckerState {
     let load = NodeResourceUsage(on: id, relevantTo: task, in: store)
     let objections = node.map { load.reasonsPlacementIsInvalid(of: task, on: $0) } ?? ["its node does not exist"]
     if objections.isEmpty { return }
-    let halfPass = SwarmInvariantCheckerState.maxTimeForPreassignedTasks(commitTime: now - task.status.timestamp)
+    let halfPass = ObservedSwarmHistory.maxPreassignedTaskSchedulingTime(commitTime: now - task.status.timestamp)
     let earlier = nodeVersions[id]?.filter { $0.until + halfPass >= task.status.timestamp } ?? []
     if earlier.contains(where: { load.reasonsPlacementIsInvalid(of: task, on: $0.node.value).isEmpty }) { return }
     let location = node.map { " on \($0.hostname)" } ?? ""
@@ -157,7 +157,7 @@ private struct NodeResourceUsage {
     if node.status.state != .ready { found.append("the node is \(node.status.state.apiName)") }
     if node.spec.availability != .active { found.append("the node is on \(node.spec.availability.apiName)") }
     let placement = task.spec.placement
-    if !Constraint.parseIgnoringErrors(placement).areAllSatisfied(by: node) {
+    if !PlacementConstraint.parseIgnoringErrors(placement).areAllSatisfied(by: node) {
       found.append("its constraints do not allow the node")
     }
     if let limit = placement?.maxReplicas, limit > 0, replicas > limit {

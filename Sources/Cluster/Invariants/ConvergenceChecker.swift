@@ -90,7 +90,7 @@ public enum ConvergenceChecker {
       let wanted = tasks.filter { $0.desiredState <= .running }.map(describeTaskState)
       return ["service \(spec.name) runs \(running.count) of \(replicas) replicas: \(wanted)"]
     case .global:
-      let constraints = Constraint.parseIgnoringErrors(spec.task.placement)
+      let constraints = PlacementConstraint.parseIgnoringErrors(spec.task.placement)
       let wanted = store.nodes.values.filter { box in
         box.value.status.state == .ready && box.value.spec.availability == .active
           && constraints.areAllSatisfied(by: box.value)
@@ -108,7 +108,7 @@ public enum ConvergenceChecker {
           task.status.state != .complete, let node = task.nodeID.flatMap({ store.nodes[$0]?.value })
         else { return false }
         return node.status.state == .ready && node.spec.availability == .active
-          && Constraint.parseIgnoringErrors(spec.task.placement).areAllSatisfied(by: node)
+          && PlacementConstraint.parseIgnoringErrors(spec.task.placement).areAllSatisfied(by: node)
       }
       return open.map { "job \(spec.name) has not completed: \($0.name) is \($0.status.state.apiName)" }
     }

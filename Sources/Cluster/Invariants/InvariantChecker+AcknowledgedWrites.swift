@@ -28,10 +28,10 @@ extension InvariantChecker {
     case .created(let object):
       wasEverCommitted(object, in: cluster) ? nil : "\(object) was acknowledged and never committed"
     case .changed(let object, let version):
-      isVersion(committedStore(of: cluster)?.version(of: object), noNewerThan: version)
+      isVersion(committedStore(of: cluster)?.version(of: object), presentAndAtMost: version)
         ? "a change of \(object) from version \(version) was acknowledged and is not there" : nil
     case .changedNode(let node, let version):
-      isVersion(committedStore(of: cluster)?.nodes[node]?.value.meta.version, noNewerThan: version)
+      isVersion(committedStore(of: cluster)?.nodes[node]?.value.meta.version, presentAndAtMost: version)
         ? "a change of node \(node) from version \(version) was acknowledged and is not there" : nil
     case .removed(let object):
       committedStore(of: cluster)?.version(of: object) == nil
@@ -39,7 +39,7 @@ extension InvariantChecker {
     }
   }
 
-  private func isVersion(_ version: UInt64?, noNewerThan known: UInt64) -> Bool {
+  private func isVersion(_ version: UInt64?, presentAndAtMost known: UInt64) -> Bool {
     version.map { $0 <= known } ?? false
   }
 }

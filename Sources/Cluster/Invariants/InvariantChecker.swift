@@ -51,7 +51,7 @@ public struct InvariantChecker: Sendable {
   private var refused = SortedMap<HostID, Int>()
   /// For each manager, the Raft log index at which its whole store was last compared with the checker's store.
   private var compared = SortedMap<HostID, UInt64>()
-  private var swarms = SortedMap<ClusterID, SwarmInvariantCheckerState>()
+  private var swarms = SortedMap<ClusterID, ObservedSwarmHistory>()
   private var nextSweep = Instant.zero
 
   /// Whether the checker collects invariant violations or traps at the first one.
@@ -99,7 +99,7 @@ public struct InvariantChecker: Sendable {
   public mutating func checkAfterEvent(in world: World) {
     if forcedClusters != world.forcedClusters {
       discardRecordedSwarmStates()
-      recordForcedClusterSplit(in: world)
+      recordSplitByForceNewCluster(in: world)
     }
     forcedClusters = world.forcedClusters
     if let host = world.touchedHost { checkNode(at: host, in: world) }
@@ -127,7 +127,7 @@ public struct InvariantChecker: Sendable {
     }
   }
 
-  private mutating func recordForcedClusterSplit(in world: World) {
+  private mutating func recordSplitByForceNewCluster(in world: World) {
     guard let host = world.touchedHost, let cluster = world[host].clusterID,
       world.hosts.contains(where: { $0 != host && world[$0].clusterID == cluster && world[$0].raftStatus != nil })
     else { return }
@@ -138,12 +138,12 @@ public struct InvariantChecker: Sendable {
     for sighting in world.trafficObservations {
       switch sighting {
       case .loadBalanced(let node, let container, let owner):
-        if !world.isRemovalGossipOverdue(node: node, container: container, containerHost: owner) { continue }
+        if !world.shouldHaveLearnedOfRemoval(node: node, container: container, containerHost: owner) { continue }
         reportViolation(
           of: .rotation, at: node, in: world, details: "container \(container.short) on \(world[owner].hostname)")
       case .requestEnded: break
       case .nameResolved(let name, let addresses, let node):
-        for address in addresses where !world.hasNameEverResolvedTo(address, name: name, askedBy: node) {
+        for address in addresses where !world.hasEverResolved(to: address, fromName: name, askedBy: node) {
           reportViolation(of: .names, at: node, in: world, details: "\(name) is said to be \(address)")
         }
       }
@@ -190,7 +190,7 @@ public struct InvariantChecker: Sendable {
     seen[host] = status
     counts.managerChecks += 1
     if !swarms.contains(cluster) {
-      swarms[cluster] = SwarmInvariantCheckerState(startingFrom: world[host])
+      swarms[cluster] = ObservedSwarmHistory(startingFrom: world[host])
     }
     if status.role == .leader && (last?.role != .leader || last?.term != status.term) {
       checkNewLeader(host, status: status, cluster: cluster, in: world)
@@ -264,7 +264,7 @@ public struct InvariantChecker: Sendable {
       }
       if index != swarms[existing: cluster].committed + 1 {
         // The entries in between were compacted everywhere, so checking continues from this manager's state.
-        swarms[cluster] = SwarmInvariantCheckerState(startingFrom: world[host])
+        swarms[cluster] = ObservedSwarmHistory(startingFrom: world[host])
         return
       }
       counts.entries += 1
@@ -276,7 +276,7 @@ public struct InvariantChecker: Sendable {
     }
   }
 
-  private mutating func compareStores(at host: HostID, with record: SwarmInvariantCheckerState, in world: World) {
+  private mutating func compareStores(at host: HostID, with record: ObservedSwarmHistory, in world: World) {
     guard let status = world[host].raftStatus, status.applied == record.committed, compared[host] != status.applied,
       let store = world[host].store
     else { return }

@@ -40,11 +40,11 @@ struct ServiceSlotOccupancy: Sendable {
   var tasks: [TaskID] = []
   /// The service updates that started a new task in this slot while the old task was still wanted. The list is cleared
   /// once at most one task in the slot has the desired state `running`.
-  var overlaps: [OverlappingUpdate] = []
+  var overlaps: [StartFirstUpdateID] = []
 
   /// Identifies a service update that started a new task in a slot before stopping the old one. A rollback may reuse a
   /// spec version, so the identifier also records whether the update was a rollback.
-  struct OverlappingUpdate: Equatable, Sendable {
+  struct StartFirstUpdateID: Equatable, Sendable {
     var version: UInt64
     var isRollback: Bool
   }

@@ -7,13 +7,13 @@ extension Store {
   /// stores share by reference are not compared.
   func describeFirstDifference(from other: Store) -> String? {
     if cluster != other.cluster { return "the cluster object differs" }
-    return describeFirstMismatch(between: nodes, and: other.nodes, objectType: "node") ?? describeFirstMismatch(
-      between: services, and: other.services, objectType: "service")
-      ?? describeFirstMismatch(between: tasks, and: other.tasks, objectType: "task") ?? describeFirstMismatch(
-        between: networks, and: other.networks, objectType: "network")
-      ?? describeFirstMismatch(between: secrets, and: other.secrets, objectType: "secret") ?? describeFirstMismatch(
-        between: configs, and: other.configs, objectType: "config")
-      ?? describeFirstMismatch(between: volumes, and: other.volumes, objectType: "volume")
+    return describeFirstMismatch(between: nodes, and: other.nodes, objectTypeName: "node") ?? describeFirstMismatch(
+      between: services, and: other.services, objectTypeName: "service")
+      ?? describeFirstMismatch(between: tasks, and: other.tasks, objectTypeName: "task") ?? describeFirstMismatch(
+        between: networks, and: other.networks, objectTypeName: "network")
+      ?? describeFirstMismatch(between: secrets, and: other.secrets, objectTypeName: "secret") ?? describeFirstMismatch(
+        between: configs, and: other.configs, objectTypeName: "config")
+      ?? describeFirstMismatch(between: volumes, and: other.volumes, objectTypeName: "volume")
   }
 
   /// Returns whether this store and `other` hold the same version of one object: the object that `change` modified.
@@ -38,7 +38,8 @@ extension Store {
   }
 
   private func describeFirstMismatch<Tag, Object: Equatable>(
-    between a: SortedMap<ID<Tag>, Shared<Object>>, and b: SortedMap<ID<Tag>, Shared<Object>>, objectType kind: String
+    between a: SortedMap<ID<Tag>, Shared<Object>>, and b: SortedMap<ID<Tag>, Shared<Object>>,
+    objectTypeName kind: String
   ) -> String? {
     var left = a.makeIterator()
     var right = b.makeIterator()

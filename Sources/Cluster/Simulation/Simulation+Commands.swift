@@ -30,7 +30,7 @@ extension Simulation {
     _ commandLine: [String], at origin: TrafficOrigin, input: [UInt8] = [], deadline limit: Instant? = nil
   ) -> NetworkCommandResult {
     let id = beginRequest(.run(nextRequestID(), at: origin, commandLine))
-    if !input.isEmpty { write(input, to: id) }
+    if !input.isEmpty { sendHijackedBytes(input, on: id) }
     closeWriteSide(id)
     return waitForCommand(id, deadline: limit ?? now + Simulation.timeout)
   }

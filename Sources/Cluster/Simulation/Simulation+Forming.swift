@@ -19,7 +19,7 @@ extension Simulation {
     let first = firstIP ?? IPv4Address("192.168.99.100") ?? .any
     let names = (1...managers).map { "manager\($0)" } + (0..<workers).map { "worker\($0 + 1)" }
     let nodes = names.enumerated().map { index, name in
-      WorldConfiguration.NodePlan(
+      WorldConfiguration.NodeConfiguration(
         name: name, ip: IPv4Address(raw: first.raw + UInt32(index)).description,
         daemon: daemons[name] ?? DaemonFlags())
     }
@@ -45,7 +45,7 @@ extension Simulation: SwarmSetupClient {
 
   /// Sends several requests concurrently, and runs the simulation until all responses arrive.
   public mutating func sendAllAndWait(_ requests: [(node: Int, request: EngineRequest)]) -> [EngineResponse?] {
-    let open = requests.map { self.openRequest($0.request, at: HostID($0.node)) }
+    let open = requests.map { self.startStreamingRequest($0.request, at: HostID($0.node)) }
     return open.map { request in
       defer { closeRequest(request) }
       return waitForResponseHead(of: request, deadline: now + Simulation.timeout)

@@ -14,7 +14,9 @@ extension Simulation {
   /// `persisted` is the state that was last saved, and is updated with the disk changes made since. Returns the size of
   /// those changes in bytes.
   @discardableResult
-  public mutating func restart(from persisted: inout PersistedWorld, gracefully inGoodOrder: Bool = false) -> Int {
+  public mutating func restartReturningSavedByteCount(
+    from persisted: inout PersistedWorld, gracefully inGoodOrder: Bool = false
+  ) -> Int {
     if inGoodOrder { world.shutDown() }
     var read = persisted
     let changes = encodeDiskChanges(since: &persisted)

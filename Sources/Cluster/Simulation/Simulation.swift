@@ -29,7 +29,7 @@ public struct Simulation: Sendable {
   /// The unread parts of the responses to open requests.
   private var streams = SortedMap<RequestID, EngineResponseBuffer>()
   /// The write requests in flight, whose responses the checker will verify.
-  private var pendingWrites = SortedMap<RequestID, UnverifiedWriteRequest>()
+  private var pendingWrites = SortedMap<RequestID, PendingSwarmWriteRequest>()
 
   /// How long a request may go unanswered before it is considered hung. No Docker command should take longer than this.
   public static let timeout = Duration.seconds(120)
@@ -119,7 +119,7 @@ public struct Simulation: Sendable {
   /// time alone.
   public mutating func acceptInput(_ input: SimulationInput) {
     if world.nextEventAt == now { run(until: now) }
-    recorder?.recordInput(input, into: world)
+    recorder?.recordInput(input, beforeApplyingTo: world)
     if checker != nil, case .request(let id, let host, let request) = input {
       trackWriteForVerification(id, at: host, request: request)
     }
@@ -137,7 +137,7 @@ public struct Simulation: Sendable {
   public mutating func send(
     _ request: EngineRequest, to host: HostID, timeout: Duration = Simulation.timeout
   ) throws(EngineUnreachableError) -> EngineResponse {
-    let id = openRequest(request, at: host)
+    let id = startStreamingRequest(request, at: host)
     let limit = world.now + timeout
     while streams[id]?.isEnded == false {
       if !tryHandleNextEvent(dueBy: limit) { break }
@@ -152,7 +152,7 @@ public struct Simulation: Sendable {
   }
 
   /// Sends a request with a streaming response, without advancing time.
-  public mutating func openRequest(_ request: EngineRequest, at host: HostID) -> RequestID {
+  public mutating func startStreamingRequest(_ request: EngineRequest, at host: HostID) -> RequestID {
     beginRequest(.request(nextRequestID(), node: host, request))
   }
 
@@ -209,7 +209,7 @@ public struct Simulation: Sendable {
   public func hasResponseEnded(_ id: RequestID) -> Bool { streams[id]?.isEnded ?? true }
 
   /// Sends bytes on a hijacked connection.
-  public mutating func write(_ bytes: [UInt8], to id: RequestID) {
+  public mutating func sendHijackedBytes(_ bytes: [UInt8], on id: RequestID) {
     acceptInput(.bytes(id, bytes))
     tryBufferPendingResponseParts()
   }
@@ -268,7 +268,7 @@ public struct Simulation: Sendable {
   private mutating func trackWriteForVerification(_ id: RequestID, at host: HostID, request: EngineRequest) {
     if request.method == "GET" || (host == world.laptop && !world.hasLaptop) { return }
     guard let cluster = world[host].clusterID, let store = checker?.committedStore(of: cluster) else { return }
-    pendingWrites[id] = UnverifiedWriteRequest(request, in: cluster, store: store)
+    pendingWrites[id] = PendingSwarmWriteRequest(request, in: cluster, store: store)
   }
 
   /// If the response reports a successful write, asks the invariant checker to verify that the write was committed.
@@ -283,7 +283,7 @@ public struct Simulation: Sendable {
 
   /// Removes and returns the pending response parts, for a server that sends them to its clients itself.
   public mutating func drainResponseParts() -> [EngineResponsePart] {
-    let outputs = world.drainOutputs()
+    let outputs = world.drainResponseParts()
     for output in outputs where !pendingWrites.isEmpty { verifyWriteWasCommitted(output) }
     return outputs
   }

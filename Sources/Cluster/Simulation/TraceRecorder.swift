@@ -39,7 +39,7 @@ public struct TraceRecorder: Sendable {
   public init(keepsLines: Bool = true) { self.keepsLines = keepsLines }
 
   /// Records an input to the simulation. Call this before passing the input to `world`.
-  public mutating func recordInput(_ input: SimulationInput, into world: World) {
+  public mutating func recordInput(_ input: SimulationInput, beforeApplyingTo world: World) {
     inputs.append(RecordedInput(number: world.handledEvents, instant: world.now, input: input))
   }
 

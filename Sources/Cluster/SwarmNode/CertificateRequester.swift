@@ -16,14 +16,14 @@ import SwarmModel
 /// Source: moby/swarmkit `ca/certificates.go` (`GetRemoteSignedCertificate`, `DownloadRootCA`), `ca/config.go`.
 struct CertificateRequester: Sendable {
   /// The reason for requesting a certificate: joining a swarm, or renewal.
-  enum Purpose: Sendable {
+  enum RequestReason: Sendable {
     /// The node needs a certificate to join a swarm. If the join token is invalid, the node cannot verify the root CA
     /// certificate. It sends its request anyway, and the CA rejects it.
     case join(JoinToken?, text: String, availability: Availability)
     case renew(NodeID)
   }
 
-  enum Action: Sendable {
+  enum OutputAction: Sendable {
     /// Connect to a manager. A joining node connects to the address that it was given; a node that renews its
     /// certificate picks a known manager.
     case connect
@@ -52,7 +52,7 @@ struct CertificateRequester: Sendable {
   static let callTimeout = Duration.seconds(5)
   static let maxStatusPause = Duration.seconds(30)
 
-  let purpose: Purpose
+  let purpose: RequestReason
   /// The private key for the requested certificate.
   private let key: [UInt8]
   /// The digest of the key, which the simulation sends in place of a real certificate signing request (CSR).
@@ -65,7 +65,7 @@ struct CertificateRequester: Sendable {
   /// When the current call times out or, between calls, when the next one is due.
   private(set) var nextDeadline: Instant?
 
-  init(_ purpose: Purpose, rng: inout SeededRNG) {
+  init(_ purpose: RequestReason, rng: inout SeededRNG) {
     self.purpose = purpose
     key = rng.bytes(32)
     csr = SHA256.digest(key)
@@ -73,13 +73,13 @@ struct CertificateRequester: Sendable {
 
   private var isJoin: Bool { if case .join = purpose { true } else { false } }
 
-  mutating func startRequest(at now: Instant, into out: inout Outbox<Action>) {
+  mutating func startRequest(at now: Instant, into out: inout Outbox<OutputAction>) {
     phase = .connecting
     nextDeadline = now + CertificateRequester.callTimeout
     out.post(.connect)
   }
 
-  mutating func handleConnected(at now: Instant, into out: inout Outbox<Action>) {
+  mutating func handleConnected(at now: Instant, into out: inout Outbox<OutputAction>) {
     guard case .connecting = phase else { return }
     nextDeadline = now + CertificateRequester.callTimeout
     if isJoin && !hasRoot {
@@ -92,7 +92,7 @@ struct CertificateRequester: Sendable {
 
   /// Handles a connection to the manager that has failed or closed, by either reconnecting or failing the current
   /// attempt.
-  mutating func handleDisconnected(_ error: APIError, at now: Instant, into out: inout Outbox<Action>) {
+  mutating func handleDisconnected(_ error: APIError, at now: Instant, into out: inout Outbox<OutputAction>) {
     switch phase {
     case .pausing, .done: break
     case .status, .betweenStatus:
@@ -104,13 +104,15 @@ struct CertificateRequester: Sendable {
     }
   }
 
-  mutating func handleReply(_ reply: CAReply, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<Action>) {
+  mutating func handleReply(
+    _ reply: CAReply, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<OutputAction>
+  ) {
     switch (reply, phase) {
     case (.refused(let error), .root), (.refused(let error), .issuing):
       retryOrFail(APIError(error), at: now, into: &out)
     case (.refused, .status): delayNextStatusPoll(at: now, rng: &rng)
     case (.root(let root), .root):
-      if case .join(let token?, _, _) = purpose, JoinToken.digest(of: root.certificate) != token.digest {
+      if case .join(let token?, _, _) = purpose, JoinToken.certificateDigest(of: root.certificate) != token.digest {
         let expected = token.hexDigest ?? token.digest
         retryOrFail(
           APIError(.system, "remote CA does not match fingerprint. Expected: \(expected)"), at: now, into: &out)
@@ -134,7 +136,7 @@ struct CertificateRequester: Sendable {
     }
   }
 
-  mutating func handleDeadline(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<Action>) {
+  mutating func handleDeadline(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<OutputAction>) {
     guard let due = nextDeadline, due <= now else { return }
     nextDeadline = nil
     switch phase {
@@ -143,11 +145,11 @@ struct CertificateRequester: Sendable {
     case .betweenStatus: requestIssuanceStatus(at: now, into: &out)
     case .status: delayNextStatusPoll(at: now, rng: &rng)
     case .connecting, .root, .issuing:
-      retryOrFail(APIError(ControlError(.deadlineExceeded, "context deadline exceeded")), at: now, into: &out)
+      retryOrFail(APIError(SwarmControlAPIError(.deadlineExceeded, "context deadline exceeded")), at: now, into: &out)
     }
   }
 
-  private mutating func requestCertificateIssuance(at now: Instant, into out: inout Outbox<Action>) {
+  private mutating func requestCertificateIssuance(at now: Instant, into out: inout Outbox<OutputAction>) {
     if node != nil {
       requestIssuanceStatus(at: now, into: &out)
       return
@@ -161,7 +163,7 @@ struct CertificateRequester: Sendable {
     }
   }
 
-  private mutating func requestIssuanceStatus(at now: Instant, into out: inout Outbox<Action>) {
+  private mutating func requestIssuanceStatus(at now: Instant, into out: inout Outbox<OutputAction>) {
     guard let node else { return }
     phase = .status
     nextDeadline = now + CertificateRequester.callTimeout
@@ -178,7 +180,7 @@ struct CertificateRequester: Sendable {
     nextDeadline = now + rng.duration(in: .zero..<bound)
   }
 
-  private mutating func retryOrFail(_ error: APIError, at now: Instant, into out: inout Outbox<Action>) {
+  private mutating func retryOrFail(_ error: APIError, at now: Instant, into out: inout Outbox<OutputAction>) {
     out.post(.disconnect)
     if round == CertificateRequester.attempts {
       phase = .done
@@ -198,5 +200,5 @@ struct CertificateRequester: Sendable {
 
 extension APIError {
   /// The error for a lost connection to the CA, such as when this node's own manager has stopped.
-  static let managerGone = APIError(ControlError(.unavailable, "error reading from server: EOF"))
+  static let managerGone = APIError(SwarmControlAPIError(.unavailable, "error reading from server: EOF"))
 }

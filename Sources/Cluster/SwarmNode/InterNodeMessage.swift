@@ -39,7 +39,7 @@ public struct RPCCallerIdentity: Sendable {
 /// A remote procedure call to a manager.
 public enum ManagerRPCRequest: Sendable {
   /// An agent's call to the dispatcher.
-  case dispatcher(DispatcherCall)
+  case dispatcher(DispatcherRequest)
   /// A node's call to the certificate authority.
   case ca(CARequest)
   /// A new manager's request to join Raft.
@@ -63,7 +63,7 @@ public enum ManagerRPCReply: Sendable {
   /// One part of a log stream.
   case logs(LogStreamMessage)
   /// The manager refused the call, because it cannot forward it to a leader or the caller is not allowed to make it.
-  case refused(ControlError)
+  case refused(SwarmControlAPIError)
 
   /// Whether this is the last reply to its call. It is false for the messages of a stream, such as a session,
   /// assignments or a log subscription, because more may follow.

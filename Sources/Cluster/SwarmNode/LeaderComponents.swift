@@ -23,7 +23,7 @@ struct LeaderComponents: Sendable {
 
   static let count = 13
 
-  init(leader: NodeID, updating behavior: RollingUpdateRealismLevel) {
+  init(leader: NodeID, updating behavior: RollingUpdateFidelity) {
     replicated = ReplicatedOrchestrator(updating: behavior)
     global = GlobalOrchestrator(updating: behavior)
     dispatcher = Dispatcher(leader: leader)
@@ -93,7 +93,7 @@ struct LeaderComponents: Sendable {
 
 /// An action that can be applied to any leader component, such as the scheduler or the allocator.
 protocol LeaderComponentVisitor {
-  mutating func visit(_ component: inout some LeaderComponent, at index: Int)
+  mutating func visit(_ component: inout some LeaderOnlyComponent, at index: Int)
 }
 
 /// Starts a new leader's components, each of which scans the whole store.
@@ -101,7 +101,7 @@ struct LeaderComponentStarter: LeaderComponentVisitor {
   let store: Store
   let now: Instant
   var rng: SeededRNG
-  mutating func visit(_ component: inout some LeaderComponent, at index: Int) {
+  mutating func visit(_ component: inout some LeaderOnlyComponent, at index: Int) {
     component.start(with: store, at: now, rng: &rng)
   }
 }
@@ -110,13 +110,13 @@ struct LeaderComponentStarter: LeaderComponentVisitor {
 ///
 /// First, the component that proposed the transaction gets a confirmation. Then every component receives each change,
 /// followed by an end-of-commit notification.
-struct ComponentCommitNotifier: LeaderComponentVisitor {
+struct LeaderCommitNotifier: LeaderComponentVisitor {
   let store: Store
   let events: [StoreEvent]
   let writer: Int?
   let now: Instant
   var rng: SeededRNG
-  mutating func visit(_ component: inout some LeaderComponent, at index: Int) {
+  mutating func visit(_ component: inout some LeaderOnlyComponent, at index: Int) {
     if index == writer { component.didCommitWrite(in: store, at: now) }
     for event in events { component.handleStoreEvent(event, in: store, at: now, rng: &rng) }
     component.didObserveCommit(in: store, at: now, rng: &rng)
@@ -124,21 +124,21 @@ struct ComponentCommitNotifier: LeaderComponentVisitor {
 }
 
 /// Wakes each leader component whose deadline has passed.
-struct DueLeaderComponentWaker: LeaderComponentVisitor {
+struct LeaderComponentTimerRunner: LeaderComponentVisitor {
   let store: Store
   let now: Instant
   var rng: SeededRNG
-  mutating func visit(_ component: inout some LeaderComponent, at index: Int) {
+  mutating func visit(_ component: inout some LeaderOnlyComponent, at index: Int) {
     if let due = component.nextDeadline, due <= now { component.handleDeadline(in: store, at: now, rng: &rng) }
   }
 }
 
 /// Lets a leader component, such as the scheduler, write its pending changes to a store transaction.
-struct ComponentWriteCollector: LeaderComponentVisitor {
+struct LeaderWriteCollector: LeaderComponentVisitor {
   var transaction: Transaction
   var rng: SeededRNG
   var hasWritten = false
-  mutating func visit(_ component: inout some LeaderComponent, at index: Int) {
+  mutating func visit(_ component: inout some LeaderOnlyComponent, at index: Int) {
     if !component.wantsToWrite { return }
     component.writeChanges(&transaction, rng: &rng)
     hasWritten = !transaction.changes.isEmpty

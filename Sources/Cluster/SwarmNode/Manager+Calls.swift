@@ -22,7 +22,7 @@ struct PendingManagerCall: Sendable {
   /// Where the call's replies are sent.
   enum ReplyDestination: Sendable {
     case remote(RemoteManagerCallID)
-    case local(LocalManagerCallID)
+    case local(LocalCallerRequestID)
   }
 
   var origin: ReplyDestination
@@ -44,11 +44,11 @@ extension Manager {
 
   /// Serves a call from this node's own engine, agent or certificate renewer.
   public mutating func serveLocalCall(
-    _ call: ManagerRPCRequest, from caller: RPCCallerIdentity, id local: LocalManagerCallID, at now: Instant,
+    _ call: ManagerRPCRequest, from caller: RPCCallerIdentity, id local: LocalCallerRequestID, at now: Instant,
     rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
-    acceptCall(call, from: caller, origin: .local(local), at: now, rng: &rng, into: &out)
+    registerAndDispatchCall(call, from: caller, origin: .local(local), at: now, rng: &rng, into: &out)
   }
 
   /// Processes a message from another node: a Raft message, a call, a reply or a cancellation.
@@ -65,7 +65,7 @@ extension Manager {
       if !caller.isForwarded { caller.ip = ip }
       let origin = PendingManagerCall.ReplyDestination.remote(
         RemoteManagerCallID(connection: connection, number: number))
-      acceptCall(call, from: caller, origin: origin, at: now, rng: &rng, into: &out)
+      registerAndDispatchCall(call, from: caller, origin: origin, at: now, rng: &rng, into: &out)
     case .reply(let number, let reply): relayLeaderReply(reply, callNumber: number, into: &out)
     case .cancel(let number):
       if let ref = remoteCalls[RemoteManagerCallID(connection: connection, number: number)] {
@@ -84,20 +84,20 @@ extension Manager {
   }
 
   /// Cancels a call from this node.
-  public mutating func cancelLocalCall(_ local: LocalManagerCallID, into out: inout Outbox<ManagerAction>) {
+  public mutating func cancelLocalCall(_ local: LocalCallerRequestID, into out: inout Outbox<ManagerAction>) {
     for (ref, call) in calls {
       if case .local(let known) = call.origin, known == local { cancelCall(ref, into: &out) }
     }
   }
 
-  private mutating func acceptCall(
+  private mutating func registerAndDispatchCall(
     _ call: ManagerRPCRequest, from caller: RPCCallerIdentity, origin: PendingManagerCall.ReplyDestination,
     at now: Instant,
     rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
     lastNumber += 1
-    let ref = ManagerCallID(lastNumber)
+    let ref = ManagerRPCID(lastNumber)
     let timeout =
       switch call {
       case .control, .logs: Manager.engineTimeout
@@ -114,7 +114,7 @@ extension Manager {
   /// If the swarm has lost quorum, new calls are rejected. Calls that are already queued keep waiting until their
   /// deadlines.
   private mutating func dispatchCall(
-    _ callID: ManagerCallID, isRetry isWaiting: Bool = false, at now: Instant, rng: inout SeededRNG,
+    _ callID: ManagerRPCID, isRetry isWaiting: Bool = false, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
     guard let pending = calls[callID] else { return }
@@ -124,7 +124,7 @@ extension Manager {
     }
     if pending.caller.isForwarded {
       let text = "more than one redirect to leader from: [\(pending.caller.ip)]"
-      sendReply(to: callID, reply: .refused(ControlError(.resourceExhausted, text)), into: &out)
+      sendReply(to: callID, reply: .refused(SwarmControlAPIError(.resourceExhausted, text)), into: &out)
       return
     }
     if let leader = raft.status.leader, let connection = peers[leader]?.openConnection {
@@ -147,22 +147,22 @@ extension Manager {
   }
 
   private mutating func serveCallAsLeader(
-    _ callID: ManagerCallID, pendingCall pending: PendingManagerCall, at now: Instant, rng: inout SeededRNG,
+    _ callID: ManagerRPCID, pendingCall pending: PendingManagerCall, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
     if let node = pending.caller.node, store.cluster?.value.blacklist.contains(where: { $0.node == node }) == true {
       let text = "Permission denied: node \(node) was removed from swarm"
-      sendReply(to: callID, reply: .refused(ControlError(.permissionDenied, text)), into: &out)
+      sendReply(to: callID, reply: .refused(SwarmControlAPIError(.permissionDenied, text)), into: &out)
       return
     }
     switch pending.call {
     case .dispatcher(let call):
       guard let node = pending.caller.node else {
         let text = "Permission denied: no peer info"
-        sendReply(to: callID, reply: .refused(ControlError(.permissionDenied, text)), into: &out)
+        sendReply(to: callID, reply: .refused(SwarmControlAPIError(.permissionDenied, text)), into: &out)
         return
       }
-      if tryServeLogBrokerCall(call, from: node, callID: callID, into: &out) { break }
+      if serveIfLogBrokerCall(call, from: node, callID: callID, into: &out) { break }
       components?.value.dispatcher.handleAgentCall(
         call, from: node, address: pending.caller.ip, callID: callID, in: store, at: now, rng: &rng)
     case .ca(let call): components?.value.ca.handleRequest(call, callID: callID, in: store)
@@ -178,8 +178,8 @@ extension Manager {
   }
 
   /// Serves an agent's call to the log broker. Returns false for any other call.
-  private mutating func tryServeLogBrokerCall(
-    _ call: DispatcherCall, from node: NodeID, callID: ManagerCallID, into out: inout Outbox<ManagerAction>
+  private mutating func serveIfLogBrokerCall(
+    _ call: DispatcherRequest, from node: NodeID, callID: ManagerRPCID, into out: inout Outbox<ManagerAction>
   ) -> Bool {
     let session: SessionID
     switch call {
@@ -207,7 +207,8 @@ extension Manager {
     for ref in waiting {
       guard let call = calls[ref] else { continue }
       if call.deadline <= now {
-        sendReply(to: ref, reply: .refused(ControlError(.deadlineExceeded, "context deadline exceeded")), into: &out)
+        sendReply(
+          to: ref, reply: .refused(SwarmControlAPIError(.deadlineExceeded, "context deadline exceeded")), into: &out)
       } else {
         dispatchCall(ref, isRetry: true, at: now, rng: &rng, into: &out)
       }
@@ -224,12 +225,13 @@ extension Manager {
         continue
       }
       out.post(.send(connection, .cancel(number)))
-      sendReply(to: ref, reply: .refused(ControlError(.deadlineExceeded, "context deadline exceeded")), into: &out)
+      sendReply(
+        to: ref, reply: .refused(SwarmControlAPIError(.deadlineExceeded, "context deadline exceeded")), into: &out)
     }
   }
 
   /// Sends a reply to the caller that made the call, whether it is on this node or another.
-  mutating func sendReply(to callID: ManagerCallID, reply: ManagerRPCReply, into out: inout Outbox<ManagerAction>) {
+  mutating func sendReply(to callID: ManagerRPCID, reply: ManagerRPCReply, into out: inout Outbox<ManagerAction>) {
     guard let pending = calls[callID] else { return }
     switch pending.origin {
     case .remote(let remote):
@@ -249,7 +251,7 @@ extension Manager {
     if let ref = forwards[number] { sendReply(to: ref, reply: reply, into: &out) }
   }
 
-  private mutating func cancelCall(_ callID: ManagerCallID, into out: inout Outbox<ManagerAction>) {
+  private mutating func cancelCall(_ callID: ManagerRPCID, into out: inout Outbox<ManagerAction>) {
     guard let pending = calls.removeValue(callID) else { return }
     waitingForLeader.removeAll { $0 == callID }
     if case .remote(let remote) = pending.origin { remoteCalls[remote] = nil }
@@ -270,7 +272,8 @@ extension Manager {
   mutating func failForwardedCalls(over connection: ConnectionID, into out: inout Outbox<ManagerAction>) {
     for (ref, call) in calls where call.forwardedAs?.connection == connection {
       sendReply(
-        to: ref, reply: .refused(ControlError(.unavailable, "connection error: desc = \"transport is closing\"")),
+        to: ref,
+        reply: .refused(SwarmControlAPIError(.unavailable, "connection error: desc = \"transport is closing\"")),
         into: &out)
     }
   }
@@ -278,18 +281,18 @@ extension Manager {
 
 extension ManagerRPCRequest {
   /// The error returned for this call if the leader loses leadership while serving it.
-  var lostLeadershipError: ControlError {
+  var lostLeadershipError: SwarmControlAPIError {
     switch self {
-    case .dispatcher: ControlError(.aborted, "node must disconnect")
-    case .ca: ControlError(.aborted, "CA signer is stopped")
+    case .dispatcher: SwarmControlAPIError(.aborted, "node must disconnect")
+    case .ca: SwarmControlAPIError(.aborted, "CA signer is stopped")
     case .join, .control, .logs: .unknownCodeError("raft: failed to process the request: node lost leader status")
     }
   }
 }
 
-extension ControlError {
+extension SwarmControlAPIError {
   /// The error that a manager returns once the swarm has had no leader for more than ten Raft ticks.
-  public static let noLeader = ControlError.unknownCodeError(
+  public static let noLeader = SwarmControlAPIError.unknownCodeError(
     "The swarm does not have a leader. It's possible that too few managers are online. "
       + "Make sure more than half of the managers are online.")
 }

@@ -76,7 +76,8 @@ extension Manager {
   }
 
   private mutating func processPersistedRaftBatch(
-    _ ready: RaftReady<ManagerLogEntry>, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
+    _ ready: RaftReadyBatch<ManagerLogEntry>, at now: Instant, rng: inout SeededRNG,
+    into out: inout Outbox<ManagerAction>
   ) {
     for message in ready.messages { sendRaftMessage(message, at: now, rng: &rng, into: &out) }
     if let snapshot = ready.snapshot {
@@ -100,7 +101,7 @@ extension Manager {
     _ entry: RaftEntry<ManagerLogEntry>, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
   ) {
     if case .change = entry.kind {
-      completeRaftJoin(entry, into: &out)
+      replyToCommittedRaftJoin(entry, into: &out)
       return
     }
     guard case .changes(let changes)? = entry.payload?.value.body else { return }
@@ -110,8 +111,8 @@ extension Manager {
     let writer = isOurs ? pendingProposal?.componentIndex : nil
     if isOurs { pendingProposal = nil }
     if components != nil {
-      updateRoleManagerMembership(after: events)
-      var visitor = ComponentCommitNotifier(store: store, events: events, writer: writer, now: now, rng: rng)
+      sendMembershipToRoleManager(after: events)
+      var visitor = LeaderCommitNotifier(store: store, events: events, writer: writer, now: now, rng: rng)
       components?.value.visitAllComponents(with: &visitor)
       rng = visitor.rng
       flushLeaderComponentOutput(at: now, rng: &rng, into: &out)
@@ -122,7 +123,7 @@ extension Manager {
 
   /// Passes the current Raft membership to the role manager if any of `events` changed a node. The role manager reads
   /// the membership only after a node changes, so other events need no update.
-  private mutating func updateRoleManagerMembership(after events: [StoreEvent]) {
+  private mutating func sendMembershipToRoleManager(after events: [StoreEvent]) {
     guard events.contains(where: { if case .node = $0 { true } else { false } }) else { return }
     let view = view
     components?.value.roles.view = view
@@ -148,7 +149,7 @@ extension Manager {
     let payload = ManagerLogEntry(changes: store.contents)
     guard let snapshot = raft.makeSnapshot(Shared(payload), size: payload.size) else { return }
     _ = durable.tryApplyRecord(.snapshot(snapshot))
-    raft.compactLogIfSnapshotIsNewer(to: snapshot)
+    raft.tryCompactLog(to: snapshot)
     out.post(.rewriteLog(RaftWAL.encodeFile(durable.records)))
   }
 
@@ -318,7 +319,7 @@ extension Manager {
   ///
   /// **Differs from Docker:** Docker reuses the old membership, which makes the joining node's daemon panic.
   mutating func handleRaftJoinRequest(
-    _ callID: ManagerCallID, node: NodeID, addr: String, at now: Instant, rng: inout SeededRNG,
+    _ callID: ManagerRPCID, node: NodeID, addr: String, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
     if let known = raftID(of: node) {
@@ -346,13 +347,13 @@ extension Manager {
   /// Handles the result of the leader's test connection to a joining manager. If there was no error, the leader
   /// proposes the node as a Raft member. Otherwise it rejects the join.
   public mutating func handleJoinProbeResult(
-    for callID: ManagerCallID, refusal: APIError?, at now: Instant, rng: inout SeededRNG,
+    for callID: ManagerRPCID, connectionError refusal: APIError?, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
     guard probes.removeValue(callID) != nil, case .join(let node, let addr)? = calls[callID]?.call else { return }
     if let refusal {
       let text = "could not connect to prospective new cluster member using its advertised address: "
-      sendReply(to: callID, reply: .refused(ControlError(.unavailable, text + refusal.message)), into: &out)
+      sendReply(to: callID, reply: .refused(SwarmControlAPIError(.unavailable, text + refusal.message)), into: &out)
       return
     }
     var id = RaftID(drawnFrom: &rng)
@@ -363,11 +364,11 @@ extension Manager {
   }
 
   private mutating func proposeMembershipChange(
-    for callID: ManagerCallID, change: RaftMembershipChange, node: NodeID, address addr: String, at now: Instant,
+    for callID: ManagerRPCID, change: RaftMembershipChange, node: NodeID, address addr: String, at now: Instant,
     rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
-    let entry = ManagerLogEntry(member: ManagerPeer(node: node, addr: addr))
+    let entry = ManagerLogEntry(member: ManagerAddress(node: node, addr: addr))
     switch raft.step(.proposeChange(change, Shared(entry), size: entry.size), at: now, rng: &rng) {
     case .appended(let index, _): joinsInFlight[index] = callID
     case .replaced:
@@ -381,7 +382,9 @@ extension Manager {
     }
   }
 
-  private mutating func completeRaftJoin(_ entry: RaftEntry<ManagerLogEntry>, into out: inout Outbox<ManagerAction>) {
+  private mutating func replyToCommittedRaftJoin(
+    _ entry: RaftEntry<ManagerLogEntry>, into out: inout Outbox<ManagerAction>
+  ) {
     guard case .change(let change) = entry.kind, let ref = joinsInFlight.removeValue(entry.index) else { return }
     var members = raft.members.members.filter { $0.id != change.member }
     members.append(RaftMember(id: change.member, payload: entry.payload))
@@ -397,7 +400,7 @@ extension Manager {
   }
 }
 
-extension RaftReady {
+extension RaftReadyBatch {
   /// Whether applying this batch may change the Raft membership.
   fileprivate var changesMembers: Bool {
     snapshot != nil || committed.contains { if case .change = $0.kind { true } else { false } }

@@ -31,7 +31,7 @@ public struct Manager: Sendable {
   var durable: RaftPersistedState<ManagerLogEntry>
   /// The batch of Raft output that is waiting for its log records to be written to disk. Raft calls such a batch a
   /// `Ready`.
-  var unpersisted: RaftReady<ManagerLogEntry>?
+  var unpersisted: RaftReadyBatch<ManagerLogEntry>?
   var components: CopyOnWriteBox<LeaderComponents>?
   /// Whether this manager is a newly elected leader whose first log entry has been proposed but not committed. The
   /// leader components start once that entry is committed.
@@ -47,24 +47,24 @@ public struct Manager: Sendable {
   /// The inbound connections from Raft members whose addresses this manager does not know yet. The manager cannot dial
   /// those members, so it replies on these connections.
   var unknownMemberConnections = SortedMap<RaftID, ConnectionID>()
-  var calls = SortedMap<ManagerCallID, PendingManagerCall>()
+  var calls = SortedMap<ManagerRPCID, PendingManagerCall>()
   /// The pending calls that arrived over connections.
-  var remoteCalls = SortedMap<RemoteManagerCallID, ManagerCallID>()
-  var forwards = SortedMap<UInt64, ManagerCallID>()
+  var remoteCalls = SortedMap<RemoteManagerCallID, ManagerRPCID>()
+  var forwards = SortedMap<UInt64, ManagerRPCID>()
   var lastNumber: UInt64 = 0
-  var waitingForLeader: [ManagerCallID] = []
+  var waitingForLeader: [ManagerRPCID] = []
   var leaderPoll: Instant?
   /// When the first control API request that was forwarded to the leader times out. The value is not updated when a
   /// request is answered, so it may be earlier than any remaining timeout.
   var forwardDeadline: Instant?
-  var joinsInFlight = SortedMap<UInt64, ManagerCallID>()
-  var probes = SortedMap<ManagerCallID, Instant>()
+  var joinsInFlight = SortedMap<UInt64, ManagerRPCID>()
+  var probes = SortedMap<ManagerRPCID, Instant>()
   /// The node IDs of the members whose removal this manager has observed.
   var removedNodes = SortedMap<RaftID, NodeID>()
   /// Whether this member has been removed from Raft and is waiting to be stopped.
   public internal(set) var isRemoved = false
   /// The variant of the rolling update algorithm that this manager runs while it is the leader.
-  var updateBehavior = RollingUpdateRealismLevel.lifelike
+  var updateBehavior = RollingUpdateFidelity.lifelike
   var taskLimit: Int = InputLimits.tasks
   /// The Raft log index after which the manager takes a snapshot. Nil unless the manager restarted with a long log.
   var compactionIndex: UInt64?
@@ -85,7 +85,7 @@ public struct Manager: Sendable {
   public static func makeForNewSwarm(
     node: NodeID, addr: String, bootstrap: InitialSwarmObjects, at now: Instant, rng: inout SeededRNG
   ) -> Manager {
-    let member = ManagerLogEntry(member: ManagerPeer(node: node, addr: addr))
+    let member = ManagerLogEntry(member: ManagerAddress(node: node, addr: addr))
     let id = RaftID(drawnFrom: &rng)
     let raft = RaftNode.bootstrap(id, payload: Shared(member), size: member.size, at: now, rng: &rng)
     return Manager(node: node, addr: addr, raft: raft, durable: RaftPersistedState(owner: id), bootstrap: bootstrap)
@@ -132,7 +132,7 @@ public struct Manager: Sendable {
   /// Whether this manager is the leader and its leader components are running.
   public var isLeading: Bool { components != nil }
   /// The Raft members and their addresses.
-  public var members: [ManagerPeer] { raft.members.members.compactMap { $0.payload?.value.member } }
+  public var members: [ManagerAddress] { raft.members.members.compactMap { $0.payload?.value.member } }
   /// Returns the Raft log entry at an index, for invariant checkers; nil if it was compacted or does not exist yet.
   public func logEntry(at index: UInt64) -> RaftEntry<ManagerLogEntry>? { raft.entry(at: index) }
   /// Whether the swarm has had no leader for so long that this manager rejects new requests immediately.
@@ -205,7 +205,7 @@ public struct Manager: Sendable {
         let view = view
         components?.value.roles.view = view
       }
-      var visitor = DueLeaderComponentWaker(store: store, now: now, rng: rng)
+      var visitor = LeaderComponentTimerRunner(store: store, now: now, rng: rng)
       components?.value.visitAllComponents(with: &visitor)
       rng = visitor.rng
     }
@@ -219,14 +219,14 @@ public struct Manager: Sendable {
   {
     guard pendingProposal == nil, raft.isReadyForProposals else { return }
     if components == nil {
-      if !isBootstrapping { proposeLeaderBootstrapEntry(at: now, rng: &rng, into: &out) }
+      if !isBootstrapping { proposeInitialObjectsOrStartLeading(at: now, rng: &rng, into: &out) }
       return
     }
     for step in 1...LeaderComponents.count {
       let index = (lastPart + step) % LeaderComponents.count
       guard components?.value.hasPendingWrites(componentAt: index) == true else { continue }
       let transaction = Transaction(store, version: raft.status.committed, at: now)
-      var visitor = ComponentWriteCollector(transaction: transaction, rng: rng)
+      var visitor = LeaderWriteCollector(transaction: transaction, rng: rng)
       components?.value.visitComponent(at: index, with: &visitor)
       rng = visitor.rng
       for error in components?.value.allocator.takeAllocationFailures() ?? [] { out.post(.log(error)) }
@@ -241,7 +241,7 @@ public struct Manager: Sendable {
     flushLeaderComponentOutput(at: now, rng: &rng, into: &out)
   }
 
-  private mutating func proposeLeaderBootstrapEntry(
+  private mutating func proposeInitialObjectsOrStartLeading(
     at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
   ) {
     isBootstrapping = true
@@ -309,15 +309,15 @@ public struct Manager: Sendable {
       sendReply(to: ref, reply: .logs(reply), into: &out)
     }
     for reply in components?.value.control.takeResponses() ?? [] {
-      sendReply(to: ManagerCallID(reply.id.raw), reply: .control(reply.result), into: &out)
+      sendReply(to: ManagerRPCID(reply.id.raw), reply: .control(reply.result), into: &out)
     }
     for order in components?.value.roles.drainActions() ?? [] {
-      performRoleManagerRaftAction(order, at: now, rng: &rng)
+      removeMemberOrTransferLeadership(order, at: now, rng: &rng)
     }
   }
 
-  private mutating func performRoleManagerRaftAction(
-    _ action: RoleManager.RaftAction, at now: Instant, rng: inout SeededRNG
+  private mutating func removeMemberOrTransferLeadership(
+    _ action: RoleManager.RaftMembershipRequest, at now: Instant, rng: inout SeededRNG
   ) {
     switch action {
     case .removeMember(let node):
@@ -341,7 +341,7 @@ public enum ManagerAction: Sendable {
   case dialPeer(RaftID, addr: String)
   /// Connect to a joining manager to check that it is reachable. The node reports the result by calling
   /// `handleJoinProbeResult`.
-  case probe(ManagerCallID, addr: String)
+  case probe(ManagerRPCID, addr: String)
   /// Close a connection.
   case close(ConnectionID)
   /// Append these records to the log on disk, in order, and call `resumeRaftAfterLogPersisted` once they are durable.
@@ -351,13 +351,13 @@ public enum ManagerAction: Sendable {
   /// Replace the log on disk with these bytes.
   case rewriteLog([UInt8])
   /// Deliver a reply to a call from this node.
-  indirect case answer(LocalManagerCallID, ManagerRPCReply)
+  indirect case answer(LocalCallerRequestID, ManagerRPCReply)
   /// The cluster store has changed; the node may report the change in its event stream.
   case changed(StoreEvent)
   /// This manager has gained or lost leadership.
   case leadershipChanged(isLeading: Bool)
   /// Write an error to the engine's log.
-  indirect case log(LoggedError)
+  indirect case log(DaemonLogError)
   /// Raft has failed for this reason. The manager stays down until the engine is restarted.
   case failed(String)
   /// This manager was removed from Raft: it stops and its disk is wiped.
@@ -365,7 +365,7 @@ public enum ManagerAction: Sendable {
 }
 
 /// Identifies a call that comes from the manager's own node.
-public enum LocalManagerCallID: Hashable, Sendable {
+public enum LocalCallerRequestID: Hashable, Sendable {
   /// A call from the agent, by call number.
   case agent(UInt64)
   /// A call from the certificate renewer, by call number.

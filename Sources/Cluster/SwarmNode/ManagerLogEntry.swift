@@ -8,15 +8,15 @@ import SwarmStore
 /// of copying it.
 public struct ManagerLogEntry: Sendable, Archivable {
   /// The decoded content of an entry.
-  public enum Body: Sendable {
+  public enum DecodedPayload: Sendable {
     /// Store changes, in order. A snapshot holds the changes that rebuild the whole store.
     case changes([StoreChange])
     /// A Raft member's node ID and address.
-    case member(ManagerPeer)
+    case member(ManagerAddress)
   }
 
   /// The entry's decoded content.
-  public private(set) var body: Body
+  public private(set) var body: DecodedPayload
   private var bytes: [UInt8]
 
   /// Creates an entry with store changes.
@@ -31,7 +31,7 @@ public struct ManagerLogEntry: Sendable, Archivable {
   }
 
   /// Creates an entry that describes a Raft member.
-  public init(member: ManagerPeer) {
+  public init(member: ManagerAddress) {
     body = .member(member)
     var archive = Archive()
     var kind = UInt64(1)
@@ -48,7 +48,7 @@ public struct ManagerLogEntry: Sendable, Archivable {
   public var size: Int { bytes.count }
 
   /// The member that the entry describes, if any.
-  public var member: ManagerPeer? { if case .member(let peer) = body { peer } else { nil } }
+  public var member: ManagerAddress? { if case .member(let peer) = body { peer } else { nil } }
 
   /// Writes the entry's encoded bytes to the archive, or reads them from it. After reading, it decodes `body` from
   /// those bytes.
@@ -63,7 +63,7 @@ public struct ManagerLogEntry: Sendable, Archivable {
       inner.field(&changes)
       body = .changes(changes)
     } else {
-      var peer = ManagerPeer()
+      var peer = ManagerAddress()
       inner.field(&peer)
       body = .member(peer)
     }

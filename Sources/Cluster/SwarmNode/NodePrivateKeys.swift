@@ -113,11 +113,11 @@ extension SwarmNode {
   mutating func createWAL() {
     guard let id = swarm?.manager?.value.raftID else { return }
     let first: [RaftWALRecord<ManagerLogEntry>] = [.owner(id)]
-    writeWAL(RaftWAL.encodeFile(first))
+    replaceWALContents(with: RaftWAL.encodeFile(first))
   }
 
   /// Replaces the whole Raft log on disk.
-  mutating func writeWAL(_ bytes: [UInt8]) {
+  mutating func replaceWALContents(with bytes: [UInt8]) {
     disk.replaceFileContents(SwarmNode.walFile, with: [encryptRecord(bytes)])
     disk.sync(SwarmNode.walFile)
   }

@@ -17,8 +17,8 @@ public struct PersistedNodeState: Sendable {
 
   /// Returns the names of the stored objects that contain these bytes. A corruption report uses the names to say which
   /// data is damaged.
-  public func namesOfStoredObjects(containing bytes: [UInt8]) -> [String] {
-    engine.describeFilesAndImages(withContent: bytes)
+  public func describeStoredData(containing bytes: [UInt8]) -> [String] {
+    engine.locationsOfFilesAndImages(withContent: bytes)
       + (files.hasRecord(bytes) ? ["the swarm's state (its Raft log)"] : [])
   }
 
@@ -29,7 +29,7 @@ public struct PersistedNodeState: Sendable {
 
   /// Encodes or applies the changes made since `old`, an earlier copy of this state. A writing archive receives the
   /// encoded changes. A reading archive supplies changes, which are applied to this state.
-  public mutating func archiveChanges(_ a: inout Archive, since old: PersistedNodeState) {
+  public mutating func encodeOrApplyChanges(_ a: inout Archive, since old: PersistedNodeState) {
     engine.archiveChanges(&a, since: old.engine)
     files.archiveChanges(&a, since: old.files)
   }
@@ -64,7 +64,7 @@ extension PersistedNodeState {
   public func encodeChanges(in section: DiskSection, since old: PersistedNodeState) -> [[UInt8]] {
     var a = Archive()
     var disk = self
-    disk.archiveSectionChanges(section, in: &a, since: old)
+    disk.encodeOrApplySectionChanges(section, in: &a, since: old)
     return a.exactPieces
   }
 
@@ -73,12 +73,12 @@ extension PersistedNodeState {
     if section == .engine { engine = .blank }
     return changes.allSatisfy { pieces in
       var a = Archive(readingPieces: pieces)
-      archiveSectionChanges(section, in: &a, since: PersistedNodeState())
+      encodeOrApplySectionChanges(section, in: &a, since: PersistedNodeState())
       return a.isValid && a.isAtEnd
     }
   }
 
-  private mutating func archiveSectionChanges(
+  private mutating func encodeOrApplySectionChanges(
     _ section: DiskSection, in a: inout Archive, since old: PersistedNodeState
   ) {
     switch section {

@@ -9,13 +9,13 @@ import SwarmWorker
 /// A running node's swarm state: its identity, its agent, its manager if any, and pending role changes.
 struct SwarmMembership: Sendable {
   /// How the agent reaches a manager.
-  enum AgentChannel: Sendable, Equatable {
+  enum AgentRouteToManager: Sendable, Equatable {
     case local
-    case remote(ConnectionID, ManagerPeer)
+    case remote(ConnectionID, ManagerAddress)
   }
 
   /// How a certificate request reaches a manager.
-  enum CertificateChannel: Sendable, Equatable {
+  enum RouteToCertificateAuthority: Sendable, Equatable {
     case local
     case remote(ConnectionID)
   }
@@ -41,14 +41,14 @@ struct SwarmMembership: Sendable {
   static let demotionTimeout = Duration.seconds(16)
 
   var state = LocalNodeState.pending
-  var identity: NodeIdentity?
+  var identity: StoredNodeIdentity?
   var remotes = ManagerPicker()
   var agent: Agent?
   /// The node's manager, if any. It is boxed because it is larger than all other fields and most nodes have none.
   var manager: CopyOnWriteBox<Manager>?
   var raftJoin: RaftJoinAttempt?
 
-  var agentChannel: AgentChannel?
+  var agentChannel: AgentRouteToManager?
   /// The error to log when the agent's session with the dispatcher ends. Nil if there was no error, for example if the
   /// session timed out.
   var sessionError: String?
@@ -57,13 +57,13 @@ struct SwarmMembership: Sendable {
   /// Whether the agent should connect to another node's manager instead of this node's own. Set if the local manager
   /// refused the agent a session at startup. That happens if the node was demoted while it was down.
   var triesOtherManager = false
-  var agentCalls = SortedMap<UInt64, AgentSession.CallKind>()
+  var agentCalls = SortedMap<UInt64, AgentSession.DispatcherRPCKind>()
   /// The agent's queued task status reports. The first element is the report that is being sent.
-  var statusReports: [DispatcherCall] = []
+  var statusReports: [DispatcherRequest] = []
   /// The Engine API requests that await a manager's reply over the agent's connection, by call number.
   var requestCalls = SortedMap<UInt64, RequestID>()
   var certificate: CertificateRequester?
-  var certificateChannel: CertificateChannel?
+  var certificateChannel: RouteToCertificateAuthority?
   var lastCall: UInt64 = 0
 
   /// When the node will next renew its certificate.
@@ -104,7 +104,7 @@ struct SwarmMembership: Sendable {
   var secrets = NodePrivateKeys()
   /// The unlock key that encrypts the secrets on disk; nil without autolock.
   var lockKey: UnlockKey?
-  var knownManagers: [ManagerPeer] = []
+  var knownManagers: [ManagerAddress] = []
   /// The attachments of standalone containers to swarm networks.
   var standaloneAttachments: [StandaloneNetworkAttachment] = []
 

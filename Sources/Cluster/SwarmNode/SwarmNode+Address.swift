@@ -50,7 +50,7 @@ extension PersistedNodeState {
   }
 
   /// Returns whether a shell on the machine sees the same files in this state as in `old`, an earlier copy of it.
-  public func hasSameVisibleFiles(as old: PersistedNodeState) -> Bool {
-    files.isUnmodified(since: old.files) && engine.hasSameVisibleFiles(as: old.engine)
+  public func hasSameShellVisibleFiles(as old: PersistedNodeState) -> Bool {
+    files.isUnmodified(since: old.files) && engine.hasSameHostFilesAndVolumes(as: old.engine)
   }
 }

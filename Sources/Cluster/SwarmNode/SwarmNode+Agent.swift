@@ -13,7 +13,7 @@ import SwarmWorker
 extension SwarmNode {
   mutating func startAgent(at now: Instant) {
     guard let identity = swarm?.identity else { return }
-    var actions = Outbox<AgentAction>()
+    var actions = Outbox<AgentRequestToNode>()
     var agent = Agent(
       node: identity.node, description: makeNodeDescription(), records: disk.records(inFile: SwarmNode.tasksFile),
       engine: engine)
@@ -25,19 +25,19 @@ extension SwarmNode {
   /// Sends the node's changed description to the agent, which reports it to the dispatcher.
   mutating func reportNodeDescriptionToAgent(at now: Instant) {
     let description = makeNodeDescription()
-    var actions = Outbox<AgentAction>()
+    var actions = Outbox<AgentRequestToNode>()
     swarm?.agent?.updateDescription(description, at: now, rng: &rng, into: &actions)
     performAgentActions(&actions, at: now)
   }
 
-  mutating func performAgentActions(_ actions: inout Outbox<AgentAction>, at now: Instant) {
+  mutating func performAgentActions(_ actions: inout Outbox<AgentRequestToNode>, at now: Instant) {
     while !actions.isEmpty {
       for action in actions.drain() { performAgentAction(action, at: now, into: &actions) }
     }
   }
 
   private mutating func performAgentAction(
-    _ action: AgentAction, at now: Instant, into actions: inout Outbox<AgentAction>
+    _ action: AgentRequestToNode, at now: Instant, into actions: inout Outbox<AgentRequestToNode>
   ) {
     switch action {
     case .connect: connectAgent(at: now, into: &actions)
@@ -60,7 +60,7 @@ extension SwarmNode {
   }
 
   private mutating func connectAgent(
-    at now: Instant, into actions: inout Outbox<AgentAction>
+    at now: Instant, into actions: inout Outbox<AgentRequestToNode>
   ) {
     swarm?.agentAttempts += 1
     let asksAround =
@@ -74,7 +74,7 @@ extension SwarmNode {
       return
     }
     let chosen =
-      other ?? swarm?.remotes.pickManager(rng: &rng) ?? swarm?.joinAddr.map { ManagerPeer(node: nil, addr: $0) }
+      other ?? swarm?.remotes.pickManager(rng: &rng) ?? swarm?.joinAddr.map { ManagerAddress(node: nil, addr: $0) }
     guard let peer = chosen, let address = NetAddress(peer.addr, defaultPort: SwarmNode.managerPort) else {
       swarm?.agent?.handleDisconnected(at: now, rng: &rng, into: &actions)
       return
@@ -88,7 +88,7 @@ extension SwarmNode {
   ///
   /// A manager on the same node replies immediately, and each reply triggers the next report. Reports are therefore
   /// queued and sent in a loop, because recursion would overflow the stack with a few hundred tasks.
-  private mutating func sendStatusReport(_ call: DispatcherCall, at now: Instant) {
+  private mutating func sendStatusReport(_ call: DispatcherRequest, at now: Instant) {
     swarm?.statusReports.append(call)
     guard swarm?.statusReports.count == 1 else { return }
     while let next = swarm?.statusReports.first {
@@ -98,7 +98,7 @@ extension SwarmNode {
   }
 
   private mutating func callDispatcher(
-    kind callKind: AgentSession.CallKind, call: DispatcherCall, at now: Instant
+    kind callKind: AgentSession.DispatcherRPCKind, call: DispatcherRequest, at now: Instant
   ) {
     guard let channel = swarm?.agentChannel else { return }
     swarm?.lastCall += 1
@@ -119,13 +119,13 @@ extension SwarmNode {
   private mutating func logAgentSessionFailure(at now: Instant) {
     let cause = swarm?.sessionError.take() ?? "rpc error: code = DeadlineExceeded desc = context deadline exceeded"
     let backoff = swarm?.agent?.session.backoff ?? .zero
-    journal.appendEntry(LoggedError("agent: session failed", cause: cause, fields: " backoff=\(backoff)"), at: now)
+    journal.appendEntry(DaemonLogError("agent: session failed", cause: cause, fields: " backoff=\(backoff)"), at: now)
   }
 
   private mutating func disconnectAgent(at now: Instant) {
     switch swarm?.agentChannel {
     case .remote(let connection, let peer):
-      swarm?.remotes.recordFailure(peer)
+      swarm?.remotes.recordConnectionFailure(to: peer)
       connectionPurposes[connection] = nil
       uplink.close(connection)
     case .local:
@@ -139,10 +139,12 @@ extension SwarmNode {
     failRequestsOnAgentConnection()
   }
 
-  mutating func deliverAgentReply(_ reply: ManagerRPCReply, callNumber number: UInt64, at now: Instant) {
-    guard let activity = swarm?.agentCalls[number] else { return deliverControlReply(reply, callNumber: number) }
+  mutating func deliverReplyToAgent(_ reply: ManagerRPCReply, callNumber number: UInt64, at now: Instant) {
+    guard let activity = swarm?.agentCalls[number] else {
+      return completeRequestWithControlReply(reply, callNumber: number)
+    }
     if reply.isLast { swarm?.agentCalls[number] = nil }
-    var news = Outbox<AgentSession.Action>()
+    var news = Outbox<AgentSession.RequestToAgent>()
     switch reply {
     case .dispatcher(let answer):
       swarm?.sessionError = if case .refused(let error) = answer { APIError(error).message } else { nil }
@@ -153,14 +155,14 @@ extension SwarmNode {
     case .ca, .joined, .control, .logs: break
     }
     if news.isEmpty { return }
-    var actions = Outbox<AgentAction>()
+    var actions = Outbox<AgentRequestToNode>()
     swarm?.agent?.performSessionActions(&news, at: now, engine: &docker.value, into: &actions)
     performAgentActions(&actions, at: now)
   }
 
   /// Applies a dispatcher session message: updates the known managers and trust root, and reacts to a role change.
-  private mutating func handleSessionMessage(_ message: SessionMessage, at now: Instant) {
-    for peer in message.managers { swarm?.remotes.recordListedManager(peer) }
+  private mutating func handleSessionMessage(_ message: AgentSessionMessage, at now: Instant) {
+    for peer in message.managers { swarm?.remotes.raiseWeight(of: peer) }
     swarm?.remotes.removeManagers(notIn: message.managers)
     if !message.managers.isEmpty { swarm?.knownManagers = message.managers }
     let node = message.node.value
@@ -212,7 +214,7 @@ extension SwarmNode {
   mutating func runDueSwarmTimers(at now: Instant) {
     if swarm == nil { return }
     if let due = swarm?.agent?.nextDeadline, due <= now {
-      var actions = Outbox<AgentAction>()
+      var actions = Outbox<AgentRequestToNode>()
       // A heartbeat must not touch the engine, which may be shared copy-on-write with snapshots of the node.
       if swarm?.agent?.hasTasksDue(at: now) == true {
         swarm?.agent?.resumeDueTasks(at: now, engine: &docker.value, into: &actions)
@@ -226,7 +228,7 @@ extension SwarmNode {
       performManagerActions(&out, at: now)
     }
     if let due = swarm?.certificate?.nextDeadline, due <= now {
-      var actions = Outbox<CertificateRequester.Action>()
+      var actions = Outbox<CertificateRequester.OutputAction>()
       swarm?.certificate?.handleDeadline(at: now, rng: &rng, into: &actions)
       performCertificateActions(&actions, at: now)
     }

@@ -82,7 +82,7 @@ extension SwarmNode {
     swarm?.standaloneAttachments.removeAll(where: attachments.contains)
     saveStandaloneNetworkAttachments()
     for attachment in attachments {
-      sendControlRequestAsNode(
+      sendControlRequestFromAnyRole(
         .detachNetwork(attachment: attachment.attachment, node: own), for: SwarmNode.releaseRequestID, at: now)
       // A stopped standalone container does not keep the network here; it attaches again when it starts.
       let isUsed = engine.containers.contains { container in

@@ -26,13 +26,13 @@ extension SwarmNode {
     swarm?.renewAt = nil
     guard let node = nodeID, swarm?.certificate == nil else { return }
     swarm?.certificate = CertificateRequester(.renew(node), rng: &rng)
-    var actions = Outbox<CertificateRequester.Action>()
+    var actions = Outbox<CertificateRequester.OutputAction>()
     swarm?.certificate?.startRequest(at: now, into: &actions)
     performCertificateActions(&actions, at: now)
   }
 
   mutating func performCertificateActions(
-    _ actions: inout Outbox<CertificateRequester.Action>, at now: Instant
+    _ actions: inout Outbox<CertificateRequester.OutputAction>, at now: Instant
   ) {
     while !actions.isEmpty {
       for action in actions.drain() { performCertificateAction(action, at: now, into: &actions) }
@@ -40,8 +40,8 @@ extension SwarmNode {
   }
 
   private mutating func performCertificateAction(
-    _ action: CertificateRequester.Action, at now: Instant,
-    into actions: inout Outbox<CertificateRequester.Action>
+    _ action: CertificateRequester.OutputAction, at now: Instant,
+    into actions: inout Outbox<CertificateRequester.OutputAction>
   ) {
     switch action {
     case .connect: connectToCA(at: now, into: &actions)
@@ -67,7 +67,7 @@ extension SwarmNode {
   }
 
   private mutating func connectToCA(
-    at now: Instant, into actions: inout Outbox<CertificateRequester.Action>
+    at now: Instant, into actions: inout Outbox<CertificateRequester.OutputAction>
   ) {
     disconnectFromCA(at: now)
     // If this manager's agent had to connect to another manager, the certificate request goes there too.
@@ -97,7 +97,7 @@ extension SwarmNode {
   }
 
   mutating func deliverCertificateReply(_ reply: ManagerRPCReply, at now: Instant) {
-    var actions = Outbox<CertificateRequester.Action>()
+    var actions = Outbox<CertificateRequester.OutputAction>()
     switch reply {
     case .ca(.root) where isRootCAOutsideValidity(at: now):
       let text = "error while validating Root CA Certificate: x509: certificate has expired or is not yet valid"
@@ -128,14 +128,14 @@ extension SwarmNode {
     let failures = swarm?.renewalFailures ?? 0
     swarm?.certificate = nil
     let isFirst = swarm?.identity == nil
-    var identity = swarm?.identity ?? NodeIdentity()
+    var identity = swarm?.identity ?? StoredNodeIdentity()
     identity.certificate = certificate
     identity.node = certificate.node
     identity.trust = trust
     if isFirst {
       identity.advertiseAddr = swarm?.joinAdvertise ?? ""
       identity.listenAddr = swarm?.joinListen ?? ""
-      if let addr = swarm?.joinAddr { swarm?.remotes.recordListedManager(ManagerPeer(node: nil, addr: addr)) }
+      if let addr = swarm?.joinAddr { swarm?.remotes.raiseWeight(of: ManagerAddress(node: nil, addr: addr)) }
       identity.remotes = swarm?.remotes ?? ManagerPicker()
     }
     swarm?.identity = identity

@@ -46,11 +46,11 @@ extension SwarmNode {
       uplink.close(connection)
       reportJoinProbeResultToManager(for: ref, refusal: nil, at: now)
     case .agent:
-      var actions = Outbox<AgentAction>()
+      var actions = Outbox<AgentRequestToNode>()
       swarm?.agent?.handleConnected(at: now, into: &actions)
       performAgentActions(&actions, at: now)
     case .certificate:
-      var actions = Outbox<CertificateRequester.Action>()
+      var actions = Outbox<CertificateRequester.OutputAction>()
       swarm?.certificate?.handleConnected(at: now, into: &actions)
       performCertificateActions(&actions, at: now)
     case .raftJoin: sendRaftJoinRequest(on: connection, at: now)
@@ -77,12 +77,12 @@ extension SwarmNode {
     case .agent(let peer):
       let refusal = makeDialError(address: peer.addr, failure: failure)
       swarm?.sessionError = refusal.message
-      var actions = Outbox<AgentAction>()
+      var actions = Outbox<AgentRequestToNode>()
       swarm?.agent?.handleDisconnected(at: now, rng: &rng, into: &actions)
       performAgentActions(&actions, at: now)
     case .certificate(let addr):
       swarm?.certificateChannel = nil
-      var actions = Outbox<CertificateRequester.Action>()
+      var actions = Outbox<CertificateRequester.OutputAction>()
       let refusal = makeDialError(address: addr, failure: failure)
       swarm?.certificate?.handleDisconnected(refusal, at: now, into: &actions)
       performCertificateActions(&actions, at: now)
@@ -109,7 +109,7 @@ extension SwarmNode {
     case .peer: deliverToManager(message, on: connection, from: ip, at: now)
     case .agent:
       guard case .reply(let number, let reply) = message else { return }
-      deliverAgentReply(reply, callNumber: number, at: now)
+      deliverReplyToAgent(reply, callNumber: number, at: now)
     case .certificate:
       guard case .reply(_, let reply) = message else { return }
       deliverCertificateReply(reply, at: now)
@@ -128,10 +128,10 @@ extension SwarmNode {
   }
 
   private mutating func reportJoinProbeResultToManager(
-    for callID: ManagerCallID, refusal: APIError?, at now: Instant
+    for callID: ManagerRPCID, refusal: APIError?, at now: Instant
   ) {
     var out = Outbox<ManagerAction>()
-    swarm?.manager?.value.handleJoinProbeResult(for: callID, refusal: refusal, at: now, rng: &rng, into: &out)
+    swarm?.manager?.value.handleJoinProbeResult(for: callID, connectionError: refusal, at: now, rng: &rng, into: &out)
     performManagerActions(&out, at: now)
   }
 
@@ -139,10 +139,10 @@ extension SwarmNode {
   private func makeDialError(address addr: String, failure: DialFailure?) -> APIError {
     let dialled = "connection error: desc = \"transport: Error while dialing: dial tcp \(addr): "
     return switch failure {
-    case .refused: APIError(ControlError(.unavailable, dialled + "connect: connection refused\""))
-    case .noRoute: APIError(ControlError(.unavailable, dialled + "connect: no route to host\""))
-    case .timedOut: APIError(ControlError(.unavailable, dialled + "i/o timeout\""))
-    case nil: APIError(ControlError(.unavailable, "error reading from server: EOF"))
+    case .refused: APIError(SwarmControlAPIError(.unavailable, dialled + "connect: connection refused\""))
+    case .noRoute: APIError(SwarmControlAPIError(.unavailable, dialled + "connect: no route to host\""))
+    case .timedOut: APIError(SwarmControlAPIError(.unavailable, dialled + "i/o timeout\""))
+    case nil: APIError(SwarmControlAPIError(.unavailable, "error reading from server: EOF"))
     }
   }
 }

@@ -23,8 +23,8 @@ extension SwarmNode {
       let parts = label.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
       description.engineLabels[String(parts[0])] = parts.count > 1 ? String(parts[1]) : ""
     }
-    description.engineVersion = EngineVersion.current
-    description.plugins = EngineVersion.allPlugins(includingVolumeDrivers: engine.volumeDrivers)
+    description.engineVersion = ReportedDockerVersion.current
+    description.plugins = ReportedDockerVersion.builtInPluginsPlusVolumeDrivers(engine.volumeDrivers)
     description.trust = swarm?.identity?.trust ?? NodeTLSInfo()
     return description
   }

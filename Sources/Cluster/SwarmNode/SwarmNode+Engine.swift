@@ -25,7 +25,9 @@ extension SwarmNode {
   }
 
   /// Removes and returns the actions that this simulated engine has queued for the real Docker engine to perform.
-  public mutating func drainRealDockerEngineRequests() -> [RealDockerEngineRequest] { engine.drainRealDockerRequests() }
+  public mutating func drainRealDockerEngineRequests() -> [RealDockerEngineRequest] {
+    engine.drainRequestsForRealDocker()
+  }
 
   /// The swarm network attachments of the node itself, not of its containers, as last reported to its agent.
   public var ownAttachments: [NetworkAttachment] { swarm?.agent?.attachments ?? [] }
@@ -34,7 +36,7 @@ extension SwarmNode {
   /// its agent's connection to a manager. The reply is queued later as a `SwarmRequestResult`.
   ///
   /// Source: moby/swarmkit `agent/resource.go`, `manager/resourceapi/allocator.go`.
-  public mutating func sendControlRequestAsNode(
+  public mutating func sendControlRequestFromAnyRole(
     _ request: ControlAPIRequest, for id: RequestID, at now: Instant
   ) {
     if swarm?.manager != nil {
@@ -42,7 +44,7 @@ extension SwarmNode {
       return
     }
     guard case .remote(let connection, _)? = swarm?.agentChannel else {
-      completions.append((id, .refused(ControlError(.deadlineExceeded, "context deadline exceeded"))))
+      completions.append((id, .refused(SwarmControlAPIError(.deadlineExceeded, "context deadline exceeded"))))
       return
     }
     swarm?.lastCall += 1
@@ -52,7 +54,7 @@ extension SwarmNode {
     uplink.send(.call(number, .control(request), caller), on: connection)
   }
 
-  mutating func deliverControlReply(_ reply: ManagerRPCReply, callNumber number: UInt64) {
+  mutating func completeRequestWithControlReply(_ reply: ManagerRPCReply, callNumber number: UInt64) {
     guard let id = swarm?.requestCalls.removeValue(number) else { return }
     switch reply {
     case .control(let result): completions.append((id, .control(result)))
@@ -64,7 +66,7 @@ extension SwarmNode {
   /// Fails the requests that were sent over the agent's connection, which has closed.
   mutating func failRequestsOnAgentConnection() {
     for id in swarm?.requestCalls.values ?? [] {
-      completions.append((id, .refused(ControlError(.unavailable, "error reading from server: EOF"))))
+      completions.append((id, .refused(SwarmControlAPIError(.unavailable, "error reading from server: EOF"))))
     }
     swarm?.requestCalls.removeAll()
   }
@@ -72,5 +74,7 @@ extension SwarmNode {
 
 extension SwarmNode {
   /// Changes files on the engine's disk. This emits no events, so it also works while the node is down.
-  public mutating func modifyFilesOnEngineDisk<Result>(_ change: (inout Engine) -> Result) -> Result { change(&engine) }
+  public mutating func mutateEngineWithoutEvents<Result>(_ change: (inout Engine) -> Result) -> Result {
+    change(&engine)
+  }
 }

@@ -35,7 +35,7 @@ public struct NodeCredentials: Sendable, Equatable {
 /// Support for a node that runs as a `dockerd` process on the user's machine.
 extension SwarmNode {
   /// The settings of a node that runs as a `dockerd` process on the user's machine; nil for a simulated machine.
-  public var hosted: DaemonProcessSettings? { engine.config.daemon.hosted }
+  public var hosted: StandaloneDaemonSettings? { engine.config.daemon.hosted }
 
   /// The address on which the node's manager listens; nil if it is not listening.
   public var managerAddress: NetAddress? {

@@ -36,7 +36,7 @@ extension SwarmNode {
     cluster.subnetSize = request.subnetSize
     cluster.dataPathPort = request.dataPathPort
     let advertise = request.advertiseAddr ?? NetAddress(ip: ip, port: request.listenPort)
-    var identity = NodeIdentity()
+    var identity = StoredNodeIdentity()
     identity.node = NodeID(drawnFrom: &rng)
     identity.certificate = Certificate(node: identity.node, role: .manager, cluster: cluster, at: now)
     identity.trust = NodeTLSInfo(root: cluster.rootCA.certificate, issuer: cluster.rootCA)
@@ -49,7 +49,7 @@ extension SwarmNode {
     member.ignoresStoreEventsUntil = .distantFuture
     member.waiting = id
     member.waitDeadline = now + SwarmMembership.joinTimeout
-    member.knownManagers = [ManagerPeer(node: identity.node, addr: identity.advertiseAddr)]
+    member.knownManagers = [ManagerAddress(node: identity.node, addr: identity.advertiseAddr)]
     var bootstrap = InitialSwarmObjects()
     bootstrap.cluster = cluster
     bootstrap.certificate = identity.certificate
@@ -93,11 +93,11 @@ extension SwarmNode {
     member.advertisedIP = advertise.ip
     member.waiting = id
     member.waitDeadline = now + SwarmMembership.joinTimeout
-    member.knownManagers = [ManagerPeer(node: nil, addr: request.remote.description)]
+    member.knownManagers = [ManagerAddress(node: nil, addr: request.remote.description)]
     member.certificate = CertificateRequester(
       .join(token, text: request.token, availability: request.availability), rng: &rng)
     swarm = member
-    var actions = Outbox<CertificateRequester.Action>()
+    var actions = Outbox<CertificateRequester.OutputAction>()
     swarm?.certificate?.startRequest(at: now, into: &actions)
     performCertificateActions(&actions, at: now)
   }
@@ -155,15 +155,15 @@ extension SwarmNode {
     let view = manager.view
     let reachable = view.members.count { $0.isReachable }
     return .managerLeaveError(
-      isActive: true, isReachable: view.member(on: manager.node)?.isReachable ?? false,
-      counts: !manager.reachesLeader ? nil : (reachable, view.members.count - reachable))
+      isServingControlAPI: true, isReachable: view.member(on: manager.node)?.isReachable ?? false,
+      managerCounts: !manager.reachesLeader ? nil : (reachable, view.members.count - reachable))
   }
 
   /// Tears down the node's swarm membership: connections, task containers and files.
   mutating func tearDownMembership(_ pendingLeave: PendingLeave, at now: Instant) {
     closeConnections()
     stopListeningOnManagerPort()
-    failPendingManagerRequests(status: .inactive)
+    failRequestsAwaitingManager(status: .inactive)
     swarm = nil
     engine.isInSwarm = false
     var out = Outbox<EngineClientNotification>()
@@ -196,11 +196,11 @@ extension SwarmNode {
       return
     }
     closeConnections()
-    failPendingManagerRequests(status: .managerStarting)
-    let entry = ManagerLogEntry(member: ManagerPeer(node: identity.node, addr: identity.advertiseAddr))
+    failRequestsAwaitingManager(status: .managerStarting)
+    let entry = ManagerLogEntry(member: ManagerAddress(node: identity.node, addr: identity.advertiseAddr))
     guard var durable = readWAL() else { return }
     _ = durable.forceNewCluster(payload: Shared(entry), size: entry.size)
-    writeWAL(RaftWAL.encodeFile(durable.records))
+    replaceWALContents(with: RaftWAL.encodeFile(durable.records))
     var member = SwarmMembership()
     member.identity = identity
     member.secrets = swarm?.secrets ?? NodePrivateKeys()
@@ -210,7 +210,7 @@ extension SwarmNode {
     member.advertisedIP = request.advertiseAddr?.ip ?? swarm?.advertisedIP ?? ip
     // Docker waits here without a limit, and the election alone may take twenty seconds.
     member.waiting = id
-    member.knownManagers = [ManagerPeer(node: identity.node, addr: identity.advertiseAddr)]
+    member.knownManagers = [ManagerAddress(node: identity.node, addr: identity.advertiseAddr)]
     member.manager = CopyOnWriteBox(
       .makeFromPersistedState(
         node: identity.node, addr: identity.advertiseAddr, durable: durable, at: now, rng: &rng))
@@ -255,7 +255,7 @@ extension SwarmNode {
       // An invalid certificate cannot be renewed, so the node stays out until it leaves and joins again.
       let text = invalidCertificateMessage(identity.certificate, at: now + engine.condition.clockSkew)
       swarm?.state = .error(text)
-      journal.appendEntry(LoggedError("cluster exited with error", cause: text), at: now)
+      journal.appendEntry(DaemonLogError("cluster exited with error", cause: text), at: now)
       if let waiting = swarm?.waiting {
         swarm?.waiting = nil
         completions.append(

@@ -97,8 +97,8 @@ extension SwarmNode {
       swarm?.wantsSync = true
     case .appendWithoutSync(let pieces):
       for piece in pieces { disk.append(encryptRecord(piece), to: SwarmNode.walFile) }
-    case .rewriteLog(let bytes): writeWAL(bytes)
-    case .answer(let local, let reply): deliverLocalReply(to: local, reply: reply, at: now)
+    case .rewriteLog(let bytes): replaceWALContents(with: bytes)
+    case .answer(let local, let reply): deliverReplyToLocalCaller(to: local, reply: reply, at: now)
     case .changed(let event):
       if now >= swarm?.ignoresStoreEventsUntil ?? now { storeEvents.append(event) }
       if case .cluster(_, let new?) = event {
@@ -115,11 +115,11 @@ extension SwarmNode {
     }
   }
 
-  private mutating func deliverLocalReply(
-    to local: LocalManagerCallID, reply: ManagerRPCReply, at now: Instant
+  private mutating func deliverReplyToLocalCaller(
+    to local: LocalCallerRequestID, reply: ManagerRPCReply, at now: Instant
   ) {
     switch local {
-    case .agent(let number): deliverAgentReply(reply, callNumber: number, at: now)
+    case .agent(let number): deliverReplyToAgent(reply, callNumber: number, at: now)
     case .certificate: deliverCertificateReply(reply, at: now)
     case .request(let id):
       switch reply {
@@ -135,9 +135,9 @@ extension SwarmNode {
     "failed to save entries to storage: failed to save raft log entries: write \(SwarmDirectoryLayout.log): no space left on device"
 
   private mutating func stopRaft(because cause: String, at now: Instant) {
-    journal.appendEntry(LoggedError("raft node stopped", cause: cause), at: now)
+    journal.appendEntry(DaemonLogError("raft node stopped", cause: cause), at: now)
     for request in swarm?.manager?.value.localRequests ?? [] {
-      completions.append((request, .refused(ControlError(.canceled, "context canceled"))))
+      completions.append((request, .refused(SwarmControlAPIError(.canceled, "context canceled"))))
     }
     stopManager(at: now, keepingLog: true)
   }
@@ -146,7 +146,7 @@ extension SwarmNode {
   /// `keepingLog` is true.
   mutating func stopManager(at now: Instant, keepingLog: Bool = false) {
     guard swarm?.manager != nil || swarm?.raftJoin != nil else { return }
-    if !keepingLog { failPendingManagerRequests(status: .worker) }
+    if !keepingLog { failRequestsAwaitingManager(status: .worker) }
     for (connection, use) in connectionPurposes {
       switch use {
       case .inbound, .peer, .probe, .raftJoin:
@@ -161,13 +161,13 @@ extension SwarmNode {
     if !keepingLog { disk.remove(SwarmNode.walFile) }
     if swarm?.agentChannel == .local {
       swarm?.agentChannel = nil
-      var actions = Outbox<AgentAction>()
+      var actions = Outbox<AgentRequestToNode>()
       swarm?.agent?.handleDisconnected(at: now, rng: &rng, into: &actions)
       performAgentActions(&actions, at: now)
     }
     if swarm?.certificateChannel == .local {
       swarm?.certificateChannel = nil
-      var actions = Outbox<CertificateRequester.Action>()
+      var actions = Outbox<CertificateRequester.OutputAction>()
       swarm?.certificate?.handleDisconnected(.managerGone, at: now, into: &actions)
       performCertificateActions(&actions, at: now)
     }
@@ -175,7 +175,7 @@ extension SwarmNode {
 
   /// Fails the Engine API requests that are waiting for this node's manager. Each gets the "not a manager" error that
   /// corresponds to `nodeStatus`.
-  mutating func failPendingManagerRequests(status nodeStatus: NodeSwarmStatus) {
+  mutating func failRequestsAwaitingManager(status nodeStatus: NodeSwarmStatus) {
     guard let refusal = nodeStatus.notManagerError else { return }
     for request in swarm?.manager?.value.localRequests ?? [] {
       completions.append((request, .swarm(.failure(refusal))))

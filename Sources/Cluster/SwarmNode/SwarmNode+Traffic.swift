@@ -17,7 +17,7 @@ extension SwarmNode {
   }
 
   /// Removes and returns the pending network calls of the programs in this node's containers.
-  public mutating func drainProgramNetworkRequests() -> [ProgramNetworkRequest] { engine.drainProgramNetworkRequests() }
+  public mutating func drainProgramNetworkRequests() -> [NetworkProgramRequest] { engine.drainProgramNetworkRequests() }
 
   /// Removes and returns the pending changes to this node's container endpoints on swarm networks.
   public mutating func drainEndpointEvents() -> [EndpointRecordChange] { engine.drainEndpointEvents() }
@@ -28,7 +28,7 @@ extension SwarmNode {
   /// The TCP ports on which the machine itself listens: the swarm ports if it is a member, and those of its NFS server.
   public var ownPorts: [UInt16] {
     let manager = swarm?.identity.flatMap { NetAddress($0.listenAddr, defaultPort: Self.managerPort)?.port }
-    return (engine.exportedFolders.isEmpty ? [] : [ExternalServerAddress.nfsPort])
+    return (engine.exportedFolders.isEmpty ? [] : [LogOrFileServerAddress.nfsPort])
       + (isManager ? [manager ?? Self.managerPort] : []) + (swarm == nil ? [] : [Self.gossipPort])
   }
 

@@ -27,9 +27,9 @@ public struct SwarmNode: Sendable {
     /// This manager's connection to another Raft member.
     case peer
     /// The leader's check that a joining manager is reachable.
-    case probe(ManagerCallID, addr: String)
+    case probe(ManagerRPCID, addr: String)
     /// The agent's connection to a manager.
-    case agent(ManagerPeer)
+    case agent(ManagerAddress)
     /// A certificate request to the manager at this address.
     case certificate(String)
     /// A new manager's request to join Raft.
@@ -50,7 +50,7 @@ public struct SwarmNode: Sendable {
   /// The disk that holds the node's swarm files.
   public internal(set) var disk: Disk
 
-  public var journal: EngineJournal = EngineJournal.ofFirstStart
+  public var journal: DockerdJournal = DockerdJournal.ofFirstStart
 
   /// The node's outgoing socket operations, such as connecting and sending, queued for the simulated network to
   /// perform.
@@ -97,7 +97,7 @@ public struct SwarmNode: Sendable {
     /// The control API's reply.
     case control(Result<ControlAPIReply, APIError>)
     /// The request could not be delivered to a leader, or was rejected before being served.
-    case refused(ControlError)
+    case refused(SwarmControlAPIError)
     /// Service or task logs; more can follow until the stream has ended.
     case logs(LogStreamMessage)
     /// The result of `swarm init`, `join`, `leave` or `unlock`.
@@ -122,7 +122,7 @@ public struct SwarmNode: Sendable {
     disk = persistedState?.files ?? Disk(syncTime: syncTime)
     disk.syncTime = syncTime
     isUp = persistedState == nil
-    if !isUp { journal = EngineJournal() }
+    if !isUp { journal = DockerdJournal() }
   }
 
   /// The node's persistent state.
@@ -144,7 +144,7 @@ public struct SwarmNode: Sendable {
   /// Whether the node runs a manager.
   public var isManager: Bool { swarm?.manager != nil }
   /// The managers that the node knows.
-  public var remoteManagers: [ManagerPeer] { swarm?.knownManagers ?? [] }
+  public var remoteManagers: [ManagerAddress] { swarm?.knownManagers ?? [] }
   /// The IP address that the node advertises to other nodes.
   public var advertisedIP: String { swarm?.advertisedIP ?? "" }
   /// The addresses of the managers that this node knows and may connect to.
@@ -175,8 +175,8 @@ public struct SwarmNode: Sendable {
   public var certificateRole: NodeRole? { swarm?.identity?.certificate.role }
   /// The certificate stored on the node's disk, which is available even while the node is down.
   public var storedCertificate: Certificate? { storedIdentity?.certificate }
-  var storedIdentity: NodeIdentity? {
-    disk.records(inFile: SwarmNode.identityFile).first.flatMap { NodeIdentity(archived: $0) }
+  var storedIdentity: StoredNodeIdentity? {
+    disk.records(inFile: SwarmNode.identityFile).first.flatMap { StoredNodeIdentity(archived: $0) }
   }
   /// The Raft members as this node's manager sees them, including itself; empty on a worker.
   public var raftMembers: [(id: RaftID, node: NodeID, addr: String, isReachable: Bool)] {
@@ -210,7 +210,7 @@ public struct SwarmNode: Sendable {
   /// Passes a connection event to the component that uses the connection, such as the agent or the manager. The event
   /// is a message, or a notice that the connection was accepted, established, refused or closed.
   public mutating func handleNetworkEvent(
-    _ notice: ConnectionNotification<InterNodeMessage>, at now: Instant, ipOfHost ips: (HostID) -> String
+    _ notice: ConnectionNotification<InterNodeMessage>, at now: Instant, resolveHostIP ips: (HostID) -> String
   ) {
     if !isUp { return }
     switch notice {
@@ -241,7 +241,7 @@ public struct SwarmNode: Sendable {
 
   /// Returns how many Raft log records are waiting to be synced to disk, and clears the pending sync request. Returns
   /// nil if no sync has been requested.
-  public mutating func takePendingSyncRecordCount() -> Int? {
+  public mutating func takeRecordCountAwaitingDiskSync() -> Int? {
     guard swarm?.wantsSync == true else { return nil }
     swarm?.wantsSync = false
     return disk.recordCount(inFileNamed: SwarmNode.walFile)
@@ -312,7 +312,7 @@ public struct SwarmNode: Sendable {
     mutateEngineAndDeliverEvents(at: now) { engine, out in engine.removeTaskContainers(at: now, into: &out) }
   }
 
-  public mutating func setMachineFaultState(_ condition: MachineFaultState) {
+  public mutating func setMachineFaultState(_ condition: ActiveMachineFaults) {
     if engine.condition != condition { engine.condition = condition }
     if !condition.isDiskFull { raftReserve = SwarmNode.raftSegmentSize }
   }
@@ -322,7 +322,7 @@ public struct SwarmNode: Sendable {
     if isUp { return }
     let hasMoved = persistedState.address != nil
     disk = Disk(syncTime: disk.syncTime)
-    journal = EngineJournal()
+    journal = DockerdJournal()
     if hasMoved { saveIPAddressToDisk() }
     engine = Engine(hostname: hostname, rng: rng.forked("engine/\(rng.next())"), config: engine.config)
   }
@@ -355,7 +355,7 @@ public struct SwarmNode: Sendable {
     let fresh = out.drain()
     if fresh.isEmpty { return }
     notices += fresh
-    var actions = Outbox<AgentAction>()
+    var actions = Outbox<AgentRequestToNode>()
     for notice in fresh {
       swarm?.agent?.handleEngineNotice(notice, at: now, engine: &docker.value, rng: &rng, into: &actions)
     }

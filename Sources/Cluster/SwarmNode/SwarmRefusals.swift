@@ -96,7 +96,7 @@ extension APIError {
   ///   - counts: the numbers of reachable and unreachable managers, including this one; nil if they could not be
   /// queried.
   public static func managerLeaveError(
-    isActive: Bool, isReachable: Bool, counts: (reachable: Int, unreachable: Int)?
+    isServingControlAPI isActive: Bool, isReachable: Bool, managerCounts counts: (reachable: Int, unreachable: Int)?
   ) -> APIError {
     var text = "You are attempting to leave the swarm on a node that is participating as a manager. "
     if !isActive {

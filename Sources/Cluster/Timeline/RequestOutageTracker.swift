@@ -10,7 +10,7 @@ import World
 
 /// The sender, target, network path and outcome of a simulated request. The dashboard groups requests by this value and
 /// counts each group. A field is empty if its value is unknown.
-struct RequestPathAndOutcome: Sendable, Comparable {
+struct RequestRouteAndOutcome: Sendable, Comparable {
   /// The sender of the request: the name of a service, container or node, an IP address, or `outside`. The `to`
   /// property identifies the target in the same format.
   var from = "outside"
@@ -25,7 +25,7 @@ struct RequestPathAndOutcome: Sendable, Comparable {
 
   private var parts: [String] { [from, to, network, fromNode, via, toNode, outcome] }
 
-  static func < (a: RequestPathAndOutcome, b: RequestPathAndOutcome) -> Bool {
+  static func < (a: RequestRouteAndOutcome, b: RequestRouteAndOutcome) -> Bool {
     a.parts.lexicographicallyPrecedes(b.parts)
   }
 
@@ -46,7 +46,7 @@ struct RequestOutageTracker: Sendable {
     var isAnsweredSince: Bool = false
   }
 
-  private var counts: [RequestPathAndOutcome: Int] = [:]
+  private var counts: [RequestRouteAndOutcome: Int] = [:]
   /// The current outages by request target.
   private var outages: SortedMap<String, Outage> = SortedMap()
   /// The earliest time at which any of the current request outages can be considered over.
@@ -59,14 +59,15 @@ struct RequestOutageTracker: Sendable {
   private static let recoveryDelay: Duration = .seconds(5)
 
   /// Returns the number of requests counted for each route since the last call, and resets the counts.
-  mutating func takeRequestCountsByRoute() -> SortedMap<RequestPathAndOutcome, Int> {
+  mutating func takeRequestCountsByRoute() -> SortedMap<RequestRouteAndOutcome, Int> {
     defer { counts = [:] }
     return SortedMap(counts.map { ($0.key, $0.value) })  // unordered: the table sorts them
   }
 
   /// Counts a completed request, and returns a timeline event if it starts an outage.
-  mutating func recordRequest(_ exchange: ObservedTrafficRequest, in world: World, stores: [Store]) -> [TimelineEvent] {
-    let route = RequestPathAndOutcome(exchange, in: world, stores)
+  mutating func recordRequest(_ exchange: CompletedNetworkRequest, in world: World, stores: [Store]) -> [TimelineEvent]
+  {
+    let route = RequestRouteAndOutcome(exchange, in: world, stores)
     counts[route, default: 0] += 1
     guard let message = exchange.outcome.failureDescription else {
       guard let outage = outages[route.to], !outage.isAnsweredSince else { return [] }
@@ -82,7 +83,7 @@ struct RequestOutageTracker: Sendable {
     let service = stores.compactMap { $0.service(named: route.to)?.value.id.description }
     outages[route.to] = Outage(lastFailure: world.now, about: service)
     let causes = world.host(named: node).map {
-      world.unreachabilityFaultKeys(of: $0, on: [4789, exchange.target.port])
+      world.faultEventsCausingUnreachability(of: $0, on: [4789, exchange.target.port])
     }
     let text = "Requests to \(route.to)\(node.isEmpty ? "" : " on \(node)") begin to fail: \(message)."
     return [TimelineEvent(.failure, text, about: service + (node.isEmpty ? [] : [node]), because: causes ?? [])]
@@ -106,8 +107,8 @@ struct RequestOutageTracker: Sendable {
   }
 }
 
-extension RequestPathAndOutcome: Hashable {
-  fileprivate init(_ exchange: ObservedTrafficRequest, in world: World, _ stores: [Store]) {
+extension RequestRouteAndOutcome: Hashable {
+  fileprivate init(_ exchange: CompletedNetworkRequest, in world: World, _ stores: [Store]) {
     func containerName(of id: ContainerID, on host: HostID) -> String? {
       world[host].engine.container(id).map { $0.task?.value.serviceName ?? $0.name }
     }
@@ -148,7 +149,7 @@ extension SwarmModel.ServiceEndpoint {
   }
 }
 
-extension ObservedTrafficRequest.Outcome {
+extension CompletedNetworkRequest.Outcome {
   fileprivate var failureDescription: String? {
     switch self {
     case .answered: nil

@@ -15,8 +15,8 @@ struct TimelineEvent: Sendable {
   }
 
   /// A key that identifies a timeline event, so that later timeline events can name that event as their cause.
-  struct CauseKey: Sendable, Equatable {
-    enum Topic: String, Sendable {
+  struct EventReference: Sendable, Equatable {
+    enum EventKind: String, Sendable {
       /// An injected fault.
       case fault
       /// Changes to a node. In order: it shut down or left the swarm, it became a Raft candidate, it was marked Down,
@@ -32,7 +32,7 @@ struct TimelineEvent: Sendable {
 
     let text: String
 
-    init(_ topic: Topic, _ name: some CustomStringConvertible) { text = "\(topic.rawValue)/\(name)" }
+    init(_ topic: EventKind, _ name: some CustomStringConvertible) { text = "\(topic.rawValue)/\(name)" }
   }
 
   var at = Instant.zero
@@ -40,10 +40,13 @@ struct TimelineEvent: Sendable {
   let text: String
   /// The objects in whose history the event appears: nodes by name, services and tasks by ID.
   var about: [String]
-  let keys: [CauseKey]
-  let causes: [CauseKey]
+  let keys: [EventReference]
+  let causes: [EventReference]
 
-  init(_ kind: Category, _ text: String, about: [String] = [], keys: [CauseKey] = [], because causes: [CauseKey] = []) {
+  init(
+    _ kind: Category, _ text: String, about: [String] = [], keys: [EventReference] = [],
+    because causes: [EventReference] = []
+  ) {
     self.kind = kind
     self.text = text
     self.about = about

@@ -9,7 +9,7 @@ public struct TimelineFrame: Sendable {
   var rows: DashboardSnapshot.Rows
   var happenings: [TimelineEvent] = []
   /// The number of completed requests by route.
-  var requests = SortedMap<RequestPathAndOutcome, Int>()
+  var requests = SortedMap<RequestRouteAndOutcome, Int>()
 
   /// The frame's approximate size in rows; 0 if nothing has changed.
   var weight: Int { rows.reduce(happenings.count + requests.count) { $0 + $1.value.count } }

@@ -10,7 +10,7 @@ import World
 
 /// Observes a simulation from outside, and records the dashboard's rows and timeline events.
 ///
-/// After each event it computes the `NodeStateFingerprint` of the affected node, and rebuilds the node's row if that
+/// After each event it computes the `NodeStatusSnapshot` of the affected node, and rebuilds the node's row if that
 /// changed. When a manager's commit index is the highest so far, its store is compared with the previous one, and the
 /// differences become rows (`Rows/`) and events (`EventBuilders/`). Each tenth of a virtual second becomes one
 /// `TimelineFrame`.
@@ -18,7 +18,7 @@ import World
 /// It changes nothing and does not use the simulation's RNG, so it may be started and stopped at any time.
 public struct TimelineRecorder: Sendable {
   private var scene = DashboardSnapshot()
-  private var pulses = SortedMap<HostID, NodeStateFingerprint>()
+  private var pulses = SortedMap<HostID, NodeStatusSnapshot>()
   private var swarms = SortedMap<ClusterID, CommittedSwarmState>()
   private var faults: [ActiveFault]
   private var fleetMark: Int
@@ -143,7 +143,7 @@ public struct TimelineRecorder: Sendable {
 
   private mutating func recordMachineChanges(at host: HostID, in world: World) {
     let before = pulses[host]
-    let pulse = NodeStateFingerprint(of: host, in: world)
+    let pulse = NodeStatusSnapshot(of: host, in: world)
     if pulse == before { return }
     pulses[host] = pulse
     staleNodes.insert(host)
@@ -162,7 +162,7 @@ public struct TimelineRecorder: Sendable {
     }
     if let old = swarms[cluster] {
       recordTimelineEvents(
-        StoreTimelineEventBuilder(old: old.store, new: new.store, world: world, roster: roster).makeEvents(),
+        StoreDiffEventBuilder(old: old.store, new: new.store, world: world, roster: roster).makeEvents(),
         at: world.now)
     }
     swarms[cluster] = new

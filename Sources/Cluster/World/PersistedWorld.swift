@@ -15,8 +15,8 @@ public struct PersistedWorld: Sendable {
   /// The virtual time.
   public private(set) var now = Instant.zero
   private(set) var faults = ActiveFaultTable()
-  private(set) var outside = RegistryCatalog()
-  private(set) var fleet = LabMachineRoster()
+  private(set) var outside = RegistryImageStore()
+  private(set) var fleet = LabMachineInventory()
   private(set) var outsideFiles: FileTree = FileTree()
   private var nodes: [PersistedNodeState]
 
@@ -40,7 +40,7 @@ public struct PersistedWorld: Sendable {
   public mutating func encodeChanges(in world: inout World) -> [[UInt8]] {
     while nodes.count < world.plan.nodes.count { nodes.append(PersistedNodeState()) }
     let touched = world.drainModifiedHosts().map { ($0, world[$0].persistedState) }
-    return updateAndEncodeDelta(
+    return updateReturningEncodedDelta(
       time: world.now, faults: world.faults, externalRegistries: world.outside, inventory: world.fleet,
       externalFiles: world.outsideFiles, disks: touched)
   }
@@ -48,7 +48,7 @@ public struct PersistedWorld: Sendable {
   /// The binary encoding of the entire persisted state. It uses the same format as an incremental change record.
   public var fullEncoding: [[UInt8]] {
     var blank = PersistedWorld(nodeCount: nodes.count)
-    return blank.updateAndEncodeDelta(
+    return blank.updateReturningEncodedDelta(
       time: now, faults: faults, externalRegistries: outside, inventory: fleet, externalFiles: outsideFiles,
       disks: nodes.enumerated().map { (HostID($0), $1) })
   }
@@ -57,13 +57,13 @@ public struct PersistedWorld: Sendable {
   /// uses the names to say what is damaged.
   public func namesOfStoredItems(withContent bytes: [UInt8], initialNodeNames planned: [String]) -> [String] {
     zip(nodes, planned + fleet.added.map(\.name)).flatMap { node, name in
-      node.namesOfStoredObjects(containing: bytes).map { "\($0) on \(name)" }
+      node.describeStoredData(containing: bytes).map { "\($0) on \(name)" }
     }
   }
 
-  private mutating func updateAndEncodeDelta(
-    time: Instant, faults newFaults: ActiveFaultTable, externalRegistries newOutside: RegistryCatalog,
-    inventory newFleet: LabMachineRoster, externalFiles newFiles: FileTree,
+  private mutating func updateReturningEncodedDelta(
+    time: Instant, faults newFaults: ActiveFaultTable, externalRegistries newOutside: RegistryImageStore,
+    inventory newFleet: LabMachineInventory, externalFiles newFiles: FileTree,
     disks: [(host: HostID, disk: PersistedNodeState)]
   ) -> [[UInt8]] {
     var a = Archive()
@@ -81,7 +81,7 @@ public struct PersistedWorld: Sendable {
     var touched = disks.filter { !$0.disk.isUnchanged(since: nodes[$0.host.index]) }
     a.archiveArray(&touched, blank: (HostID(0), PersistedNodeState())) { a, node in
       a.field(&node.host.number)
-      node.disk.archiveChanges(&a, since: nodes[node.host.index])
+      node.disk.encodeOrApplyChanges(&a, since: nodes[node.host.index])
       nodes[node.host.index] = node.disk
     }
     a.field(&hasOtherFleet)
@@ -101,14 +101,14 @@ public struct PersistedWorld: Sendable {
     var hasOtherFaults = false
     a.field(&hasOtherFaults)
     if hasOtherFaults { faults.archive(&a) }
-    outside.archiveChanges(&a, since: RegistryCatalog())
+    outside.archiveChanges(&a, since: RegistryImageStore())
     var touched: [HostID] = []
     a.archiveArray(&touched, blank: HostID(0)) { a, host in
       a.field(&host.number)
       // Machines may have been added since the lab was created.
       if host.index > nodes.count + PersistedWorld.maxAddedNodes { return a.markCorrupt() }
       while nodes.count <= host.index { nodes.append(PersistedNodeState()) }
-      nodes[host.index].archiveChanges(&a, since: PersistedNodeState())
+      nodes[host.index].encodeOrApplyChanges(&a, since: PersistedNodeState())
     }
     // Up to format 2 the record ends here.
     if a.isAtEnd { return a.isValid }

@@ -38,21 +38,24 @@ extension World {
     switch event {
     case .started(let hostname, let flags, let disk):
       let address = IPv4Address(raw: World.firstDaemonAddress.raw + host.number)
-      var node = WorldConfiguration.NodePlan(name: "daemon\(host.number)", ip: address.description, daemon: flags)
+      var node = WorldConfiguration.NodeConfiguration(
+        name: "daemon\(host.number)", ip: address.description, daemon: flags)
       node.hostname = hostname
       network.sharedAddresses = flags.hosted?.interfaces.values
-      updateRunningMachinesAndGossip { $0.startDaemon(node, as: host, from: disk) }
-    case .hostEvent(let word): stepNode(host, cause: 0) { slot, now, _ in slot.node.handleHostEvent(word, at: now) }
+      withMachinePowerChanges { $0.startDaemon(node, as: host, from: disk) }
+    case .hostEvent(let word):
+      mutateNodeAndScheduleEffects(host, cause: 0) { slot, now, _ in slot.node.handleHostEvent(word, at: now) }
     case .stopping:
       recordClusterMembership()
       closeAPIAndStopContainers(of: host)
-      stepNode(host, cause: 0) { slot, now, _ in slot.node.removeTaskContainers(at: now) }
-    case .ended: updateRunningMachinesAndGossip { $0.removeMachine(host) }
+      mutateNodeAndScheduleEffects(host, cause: 0) { slot, now, _ in slot.node.removeTaskContainers(at: now) }
+    case .ended: withMachinePowerChanges { $0.removeMachine(host) }
     }
   }
 
-  private mutating func startDaemon(_ node: WorldConfiguration.NodePlan, as host: HostID, from disk: PersistedNodeState)
-  {
+  private mutating func startDaemon(
+    _ node: WorldConfiguration.NodeConfiguration, as host: HostID, from disk: PersistedNodeState
+  ) {
     if host.index == plan.nodes.count {
       plan.nodes.append(node)
       installNode(node, as: host, persistedState: disk)
@@ -60,7 +63,7 @@ extension World {
       plan.nodes[host.index] = node
       // Use a new RNG label, or the node would generate the same IDs again.
       nodeSlots[host].node = makeNode(
-        of: node, as: host, persistedState: disk, rngLabel: "node/\(host.number)/\(nodeSlots[host].boot)")
+        from: node, as: host, persistedState: disk, rngLabel: "node/\(host.number)/\(nodeSlots[host].boot)")
       fleet.gone.removeAll { $0 == host }
       attachToNetwork(host)
     }

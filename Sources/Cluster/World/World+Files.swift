@@ -18,7 +18,7 @@ extension World {
   /// cached until the files change.
   public mutating func files(of host: HostID) -> FileTree {
     let disk = self[host].persistedState
-    if let known = shownFiles[host], disk.hasSameVisibleFiles(as: known.disk) { return known.files }
+    if let known = shownFiles[host], disk.hasSameShellVisibleFiles(as: known.disk) { return known.files }
     let files = self[host].filesForShell
     shownFiles[host] = (files, disk)
     return files
@@ -26,7 +26,7 @@ extension World {
 
   mutating func applyFileChanges(_ changes: FileTreeChanges, to host: HostID) {
     nodeSlots[host].node.applyFileChanges(changes)
-    propagateFileChanges(at: host)
+    syncNodeAndContainerFiles(afterEventAt: host)
   }
 
   mutating func changeFiles(of host: HostID, _ change: (inout FileTree) -> Void) {
@@ -40,20 +40,20 @@ extension World {
   ///
   /// If `host` is the simulated client machine, writes made inside those containers are applied to the nodes. If `host`
   /// is a node, the files shown in its container are refreshed.
-  mutating func propagateFileChanges(at host: HostID) {
+  mutating func syncNodeAndContainerFiles(afterEventAt host: HostID) {
     if host == laptop { return applyFileWritesFromNodeContainers() }
     guard let viewed = nodeSlots[host].filesInView, !viewed.isUnmodifiedCopy(of: self[host].engine.machineFiles),
       let container = fleet.container(of: host)
     else { return }
-    refreshFileView(of: host, in: container)
+    refreshNodeFiles(of: host, shownIn: container)
   }
 
   /// Updates the files shown in the container that represents a node. Also synchronizes writes between the node and
   /// that container's mounts.
-  mutating func refreshFileView(of host: HostID, in container: ContainerID) {
-    rebuildContainerFileView(of: host, in: container)
+  mutating func refreshNodeFiles(of host: HostID, shownIn container: ContainerID) {
+    copyNodeFiles(of: host, intoContainer: container)
     let now = now
-    nodeSlots[laptop].node.modifyFilesOnEngineDisk { $0.syncNodeMounts(of: container, at: now) }
+    nodeSlots[laptop].node.mutateEngineWithoutEvents { $0.syncNodeFilesWithMounts(of: container, at: now) }
     applyFileWritesFromNodeContainers()
   }
 
@@ -61,13 +61,13 @@ extension World {
   mutating func exposeDockerDataRoot(in container: ContainerID) {
     guard let host = fleet.machines[container] else { return }
     let files = files(of: host)
-    if self[laptop].engine.isNodeFileViewCopied(from: files, in: container) { return }
-    nodeSlots[laptop].node.modifyFilesOnEngineDisk { $0.setNodeFileView(to: files, in: container) }
+    if self[laptop].engine.isNodeFileCopyCurrent(comparedTo: files, in: container) { return }
+    nodeSlots[laptop].node.mutateEngineWithoutEvents { $0.setNodeFileCopy(to: files, in: container) }
   }
 
   /// Prepares for a `docker cp` or `docker export` request that reads from a container that represents a node. The
   /// node's `/var/lib/docker` is made visible in that container.
-  mutating func exposeDockerDataRoot(forCopyRequest call: EngineCall) {
+  mutating func exposeDockerDataRoot(forCopyRequest call: EngineAPICall) {
     guard case .container(let call) = call else { return }
     switch call {
     case .statPath(let name, _), .getArchive(let name, _), .putArchive(let name, _, _), .export(let name):
@@ -79,28 +79,28 @@ extension World {
   /// Moves an outdated copy of a node's swarm state to a backup path, and records a notice for the user.
   ///
   /// Older versions of swarmlab, which wrote lab folder format 5, could leave such a copy in the volume of the node's
-  /// container. See `SwarmNode.setAsideStaleSwarmState`.
-  mutating func setAsideStaleSwarmState(of host: HostID, in container: ContainerID) {
-    guard let copy = nodeSlots[laptop].node.modifyFilesOnEngineDisk({ $0.extractLegacyDataRootCopy(of: container) }),
-      let path = nodeSlots[host].node.setAsideStaleCopyReturningPath(copy, at: now)
+  /// container. See `SwarmNode.moveOutdatedSwarmStateAside`.
+  mutating func moveOutdatedSwarmStateAside(of host: HostID, in container: ContainerID) {
+    guard let copy = nodeSlots[laptop].node.mutateEngineWithoutEvents({ $0.extractLegacyDataRootCopy(of: container) }),
+      let path = nodeSlots[host].node.backUpAndDiscardStaleSwarmFiles(matching: copy, at: now)
     else { return }
     migrationNotices.append(
       "\(plan.nodes[host.index].name) keeps its newer swarm state: an earlier swarmlab had put an outdated copy of "
         + "/var/lib/docker/swarm in its place. That copy is now in \(path) on the node.")
   }
 
-  private mutating func rebuildContainerFileView(of host: HostID, in container: ContainerID) {
+  private mutating func copyNodeFiles(of host: HostID, intoContainer container: ContainerID) {
     let files = self[host].engine.machineFiles
     nodeSlots[host].filesInView = files
-    nodeSlots[laptop].node.modifyFilesOnEngineDisk { $0.setNodeFileView(to: files, in: container) }
+    nodeSlots[laptop].node.mutateEngineWithoutEvents { $0.setNodeFileCopy(to: files, in: container) }
   }
 
   private mutating func applyFileWritesFromNodeContainers() {
     guard self[laptop].engine.hasNodeWrites else { return }
-    for (container, changes) in nodeSlots[laptop].node.modifyFilesOnEngineDisk({ $0.drainNodeFileWrites() }) {
+    for (container, changes) in nodeSlots[laptop].node.mutateEngineWithoutEvents({ $0.drainNodeFileWrites() }) {
       guard let host = fleet.machines[container] else { continue }
       nodeSlots[host].node.applyFileChanges(changes)
-      rebuildContainerFileView(of: host, in: container)
+      copyNodeFiles(of: host, intoContainer: container)
     }
   }
 }

@@ -26,12 +26,12 @@ extension World {
   }
 
   /// Adds a running machine.
-  private mutating func addMachine(_ node: WorldConfiguration.NodePlan) -> HostID {
+  private mutating func addMachine(_ node: WorldConfiguration.NodeConfiguration) -> HostID {
     let host = HostID(plan.nodes.count)
     plan.nodes.append(node)
     fleet.added.append(node)
     installNode(node, as: host, persistedState: nil)
-    nodeSlots[host].node.journal = EngineJournal(startedAt: now)
+    nodeSlots[host].node.journal = DockerdJournal(startedAt: now)
     return host
   }
 
@@ -41,36 +41,36 @@ extension World {
   /// the lab was created.
   mutating func createClientMachine() {
     if hasLaptop { return }
-    let network = LabMachinesDockerNetwork(of: plan.nodes)
+    let network = DockerNetworkForLabMachines(of: plan.nodes)
     let nodes = hosts.map { (host: $0, plan: plan.nodes[$0.index], isUp: isPoweredOn($0)) }
-    let laptop = addMachine(WorldConfiguration.NodePlan(name: "laptop", ip: network.gateway.description))
+    let laptop = addMachine(WorldConfiguration.NodeConfiguration(name: "laptop", ip: network.gateway.description))
     let now = now
-    let containers = withNodeAttachedToNetwork(laptop) { slot in
+    let containers = withNodeThenFlushSocketOperations(laptop) { slot in
       slot.node.mutateEngineAndDeliverEvents(at: now) { engine, out in
         engine.createNodeContainers(
           for: nodes.map {
             Engine.NodeContainerSpec(
               name: $0.plan.name, address: IPv4Address($0.plan.ip), flags: $0.plan.daemon.arguments, isUp: $0.isUp)
           },
-          networkName: LabMachinesDockerNetwork.name, subnet: network.subnet, gateway: network.gateway,
+          networkName: DockerNetworkForLabMachines.name, subnet: network.subnet, gateway: network.gateway,
           advancingClockTo: now,
           into: &out)
       }
     }
     for (node, container) in zip(nodes, containers) {
       fleet.machines[container] = node.host
-      refreshFileView(of: node.host, in: container)
-      if !faults.active.isEmpty { updateDiskAndClockFaults(of: node.host) }
-      if isFrozen(node.host) { updateLaptopContainer(of: node.host, isFrozen: true) }
+      refreshNodeFiles(of: node.host, shownIn: container)
+      if !faults.active.isEmpty { applyDiskAndClockFaults(to: node.host) }
+      if isFrozen(node.host) { setNodeContainerPaused(for: node.host, isPaused: true) }
     }
   }
 
   /// Starts or stops the container that represents a machine, so that the container matches the machine's state. Called
   /// after the machine has started or stopped, for example because of a fault.
-  mutating func updateLaptopContainer(of host: HostID, isUp: Bool) {
+  mutating func setNodeContainerRunning(for host: HostID, isRunning isUp: Bool) {
     guard hasLaptop, let container = fleet.container(of: host) else { return }
     let now = now
-    stepNode(laptop, cause: 0) { slot, _, _ in
+    mutateNodeAndScheduleEffects(laptop, cause: 0) { slot, _, _ in
       slot.node.mutateEngineAndDeliverEvents(at: now) { engine, out in
         if isUp {
           engine.handleMachineReboot(container, at: now, into: &out)
@@ -83,10 +83,10 @@ extension World {
 
   /// Pauses the container that represents a machine after the machine was frozen, or unpauses it after the machine was
   /// thawed.
-  mutating func updateLaptopContainer(of host: HostID, isFrozen: Bool) {
+  mutating func setNodeContainerPaused(for host: HostID, isPaused isFrozen: Bool) {
     guard hasLaptop, let container = fleet.container(of: host) else { return }
     let now = now
-    stepNode(laptop, cause: 0) { slot, _, _ in
+    mutateNodeAndScheduleEffects(laptop, cause: 0) { slot, _, _ in
       slot.node.mutateEngineAndDeliverEvents(at: now) { engine, out in
         if isFrozen {
           try? engine.pauseContainer(.id(container), at: now, into: &out)
@@ -102,7 +102,7 @@ extension World {
   /// Queues the pending events of the containers that represent machines. Each becomes a separate simulation event, so
   /// that one event affects only one machine.
   mutating func queueMachineLifecycleEvents() {
-    let news = withNodeAttachedToNetwork(laptop) { slot in
+    let news = withNodeThenFlushSocketOperations(laptop) { slot in
       slot.node.mutateEngineAndDeliverEvents(at: .zero) { engine, _ in engine.drainMachineEvents() }
     }
     for piece in news {
@@ -117,7 +117,7 @@ extension World {
     let news = machineEvents.removeFirst()
     if isShuttingDown { return }
     guard case .command(let container, let id, let arguments) = news else {
-      return updateRunningMachinesAndGossip { $0.applyMachineLifecycleEvent(news) }
+      return withMachinePowerChanges { $0.applyMachineLifecycleEvent(news) }
     }
     nodeCommands[id] = fleet.machines[container].map { NodeAdminCommand(arguments, on: $0) }
     resumeNodeCommand(id: id)
@@ -125,7 +125,7 @@ extension World {
 
   /// Calls `change`, which starts or stops machines, and then updates the gossip links and the scheduled network
   /// events.
-  mutating func updateRunningMachinesAndGossip(_ change: (inout World) -> Void) {
+  mutating func withMachinePowerChanges(_ change: (inout World) -> Void) {
     fleetRevision += 1
     recordClusterMembership()
     change(&self)
@@ -145,10 +145,10 @@ extension World {
     case .resumed(let container): if let host = fleet.machines[container] { thaw(host) }
     case .reload(let container): if let host = fleet.machines[container] { reloadDaemon(of: host) }
     case .rewired(let container, let isConnected):
-      applyDockerNetworkChange(toNodeContainer: container, isConnected: isConnected)
+      handleNetworkConnectOrDisconnect(ofNodeContainer: container, isConnected: isConnected)
     case .command: break
     case .gone(let container):
-      nodeSlots[laptop].node.modifyFilesOnEngineDisk { $0.removeNodeView(of: container) }
+      nodeSlots[laptop].node.mutateEngineWithoutEvents { $0.removeNodeFileCopy(of: container) }
       if let host = fleet.machines.removeValue(container) { removeMachine(host) }
     }
   }
@@ -173,14 +173,15 @@ extension World {
       return
     }
     let endpoint = known.endpoints.first { $0.address != nil }
-    var node = WorldConfiguration.NodePlan(name: known.name, ip: (endpoint?.address ?? address(of: laptop)).description)
+    var node = WorldConfiguration.NodeConfiguration(
+      name: known.name, ip: (endpoint?.address ?? address(of: laptop)).description)
     node.subnet = endpoint.flatMap { self[laptop].engine.network($0.network)?.subnet }
     if known.hostname != known.name { node.hostname = known.hostname }
     let arguments = self[laptop].engine.nodeDaemonFlags(of: container) ?? []
     node.daemon = (try? DaemonFlags(arguments: arguments, isLenient: true)) ?? DaemonFlags()
     let host = addMachine(node)
     fleet.machines[container] = host
-    refreshFileView(of: host, in: container)
+    refreshNodeFiles(of: host, shownIn: container)
     // Restart the engine if the container's mounts supplied a `daemon.json` that changes its flags.
     if (try? node.daemon.mergingConfigFile(from: self[host].engine.machineFiles)) == node.daemon { return }
     switchOff(host, gracefully: true)
@@ -189,7 +190,7 @@ extension World {
 
   /// Handles `docker network connect` or `disconnect` on a container that represents a machine. The machine takes the
   /// container's new IP address. If the container has no networks left, the machine is disconnected.
-  private mutating func applyDockerNetworkChange(toNodeContainer container: ContainerID, isConnected: Bool) {
+  private mutating func handleNetworkConnectOrDisconnect(ofNodeContainer container: ContainerID, isConnected: Bool) {
     guard let host = fleet.machines[container], let known = self[laptop].engine.container(container) else { return }
     nodeSlots[host].isRewired = true
     if known.state.isRunning { adoptIPAddress(for: host, fromNodeContainer: known) }
@@ -205,6 +206,6 @@ extension World {
     plan.nodes[host.index].ip = new.description
     addresses[host.index] = new
     network.assignAddress(to: host, ip: new.description)
-    stepNode(host, cause: 0) { slot, now, _ in slot.node.changeAddress(to: new, at: now) }
+    mutateNodeAndScheduleEffects(host, cause: 0) { slot, now, _ in slot.node.changeAddress(to: new, at: now) }
   }
 }

@@ -20,7 +20,7 @@ extension World {
       startMachine(host)
       nodeSlots[host].isFrozen = faults.contains(.freeze(host))
     }
-    for host in machines where isPoweredOn(host) { updateLaptopContainer(of: host, isUp: true) }
+    for host in machines where isPoweredOn(host) { setNodeContainerRunning(for: host, isRunning: true) }
     scheduleNetworkEvents(cause: 0)
   }
 
@@ -39,8 +39,8 @@ extension World {
 
   /// Closes a machine's API connections and asks its containers to stop.
   mutating func closeAPIAndStopContainers(of host: HostID) {
-    nodeSlots[host].service = EngineAPIRequestServer()
-    stepNode(host, cause: 0) { slot, now, _ in slot.node.shutDown(at: now) }
+    nodeSlots[host].service = EngineAPIServer()
+    mutateNodeAndScheduleEffects(host, cause: 0) { slot, now, _ in slot.node.shutDown(at: now) }
     closeOpenAPIConnections(at: host)
   }
 
@@ -61,7 +61,7 @@ extension World {
     if nodeSlots[host].boot != boot { return }
     if self[host].isUp, !self[host].engine.isShuttingDown { closeAPIAndStopContainers(of: host) }
     if !self[host].engine.hasRunningContainers {
-      return updateRunningMachinesAndGossip { $0.finishGracefulStop(of: host) }
+      return withMachinePowerChanges { $0.finishGracefulStop(of: host) }
     }
     queue.schedule(.stopping(host, boot: boot), at: now + .milliseconds(100), causedBy: 0)
   }
@@ -69,7 +69,7 @@ extension World {
   private mutating func finishGracefulStop(of host: HostID) {
     switchOff(host, gracefully: true)
     nodeSlots[host].isStopping = false
-    if !nodeSlots[host].runsWithoutEngine { updateLaptopContainer(of: host, isUp: false) }
+    if !nodeSlots[host].runsWithoutEngine { setNodeContainerRunning(for: host, isRunning: false) }
   }
 
   /// Returns whether a machine is powered on, even if its engine is not running.
@@ -81,7 +81,7 @@ extension World {
     if nodeSlots[host].node.isUp { return }
     fleet.off.removeAll { $0 == host }
     startMachine(host)
-    updateLaptopContainer(of: host, isUp: true)
+    setNodeContainerRunning(for: host, isRunning: true)
   }
 
   /// Boots a machine from its disk. If the machine is already on, starts only its Docker engine. If the engine fails to
@@ -89,10 +89,10 @@ extension World {
   mutating func startMachine(_ host: HostID) {
     let flags = plan.nodes[host.index].daemon
     if host != laptop, flags.hosted == nil {
-      if !isPoweredOn(host) { bootFirewalld(of: host) }
+      if !isPoweredOn(host) { startFirewalldAtBootIfEnabled(on: host) }
       let now = now
       if self[host].hasFolderEdits { forcedClusters += 1 }
-      nodeSlots[host].runsWithoutEngine = !withNodeAttachedToNetwork(host) {
+      nodeSlots[host].runsWithoutEngine = !withNodeThenFlushSocketOperations(host) {
         $0.node.tryLoadDaemonConfiguration(with: flags, at: now)
       }
       if nodeSlots[host].runsWithoutEngine { return }
@@ -100,18 +100,18 @@ extension World {
     traffic.endpoints.markAllEndpointsLeft(of: host, at: now)
     traffic.gossip.resetAfterRestart(host)
     traffic.balancer.resetRoundRobinPositions(of: host)
-    if !faults.active.isEmpty { updateDiskAndClockFaults(of: host) }
-    stepNode(host, cause: 0) { slot, now, _ in
+    if !faults.active.isEmpty { applyDiskAndClockFaults(to: host) }
+    mutateNodeAndScheduleEffects(host, cause: 0) { slot, now, _ in
       slot.boot += 1
       slot.node.boot(at: now)
     }
   }
 
-  mutating func tryCrashMachine(_ host: HostID, losingPower: Bool) -> Bool {
+  mutating func crashMachineIfPoweredOn(_ host: HostID, losingPower: Bool) -> Bool {
     if !isPoweredOn(host) { return false }
     nodeSlots[host].runsWithoutEngine = false
     terminateProcesses(host, losingPower: losingPower)
-    updateLaptopContainer(of: host, isUp: false)
+    setNodeContainerRunning(for: host, isRunning: false)
     return true
   }
 
@@ -121,7 +121,7 @@ extension World {
     if gracefully, !isShuttingDown, let cluster = traffic.clusters[host] {
       traffic.gossip.recordGracefulLeave(of: host, peers: hosts.filter { traffic.clusters[$0] == cluster }, at: now)
     }
-    if gracefully { stepNode(host, cause: 0) { slot, now, _ in slot.node.shutDown(at: now) } }
+    if gracefully { mutateNodeAndScheduleEffects(host, cause: 0) { slot, now, _ in slot.node.shutDown(at: now) } }
     terminateProcesses(host, losingPower: false)
     if gracefully, !isShuttingDown { nodeSlots[host].node.removeTaskContainers(at: now) }
   }
@@ -135,11 +135,11 @@ extension World {
     nodeSlots[host].isStopping = false
     nodeSlots[host].deferredEvents = []
     nodeSlots[host].boot += 1
-    nodeSlots[host].service = EngineAPIRequestServer()
-    stepNode(host, cause: 0) { slot, now, _ in
+    nodeSlots[host].service = EngineAPIServer()
+    mutateNodeAndScheduleEffects(host, cause: 0) { slot, now, _ in
       slot.node.crash(isPowerLoss: losingPower, at: now)
     }
-    dropConnectionsOfDeadNode(of: host, withoutSendingResets: losingPower)
+    dropConnections(ofDeadNode: host, withoutSendingResets: losingPower)
     closeOpenAPIConnections(at: host)
   }
 
@@ -157,7 +157,7 @@ extension World {
       case .news(let program, let event): deliverNetworkEvent(to: .program(host, program), event: event, cause: 0)
       }
     }
-    stepNode(host, cause: 0) { slot, now, out in
+    mutateNodeAndScheduleEffects(host, cause: 0) { slot, now, out in
       slot.node.runDueTimers(at: now)
       slot.service.resumeDueOperations(on: &slot.node, at: now, into: &out)
     }

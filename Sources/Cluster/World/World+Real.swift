@@ -10,7 +10,7 @@ import SwarmNode
 /// (`SimulationInput.real`). A run that used real containers can therefore be replayed without the real engine.
 extension World {
   /// Removes and returns the nodes' pending actions for the real engine, in order.
-  public mutating func drainRealEngineActions() -> [(host: HostID, order: RealDockerEngineRequest)] {
+  public mutating func drainRequestsToRealDocker() -> [(host: HostID, order: RealDockerEngineRequest)] {
     defer { realActions = [] }
     return realActions
   }
@@ -18,13 +18,13 @@ extension World {
   /// Returns whether a `cut` fault disconnects the node from the network.
   public func isDisconnectedByFault(_ host: HostID) -> Bool { faults.contains(.cut(host)) }
 
-  mutating func collectRealEngineActions(of host: HostID) {
+  mutating func collectRequestsToRealDocker(from host: HostID) {
     realActions += nodeSlots[host].node.drainRealDockerEngineRequests().map { (host, $0) }
   }
 
-  mutating func handleRealEngineReport(_ report: RealDockerEngineEvent, at host: HostID) {
+  mutating func handleRealDockerEvent(_ report: RealDockerEngineEvent, at host: HostID) {
     guard self[host].isUp else { return }
-    stepNode(host, cause: 0) { slot, now, _ in
+    mutateNodeAndScheduleEffects(host, cause: 0) { slot, now, _ in
       slot.node.mutateEngineAndDeliverEvents(at: now) { engine, out in
         engine.handleRealDockerEvent(report, at: now, into: &out)
       }
@@ -33,7 +33,7 @@ extension World {
 
   /// Asks the real Docker engine to fetch an image that is in none of the lab's registries. Returns false, without
   /// asking, if the image is simulated.
-  mutating func tryRequestImageFromRealEngine(_ call: RegistryRequest, from host: HostID) -> Bool {
+  mutating func tryFetchImageViaRealDocker(_ call: RegistryRequest, from host: HostID) -> Bool {
     let config = self[host].engine.config
     let reference = call.reference
     guard config.real?.includes(reference) ?? false, call.image == nil,

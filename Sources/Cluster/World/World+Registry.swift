@@ -15,23 +15,23 @@ extension World {
     while self[host].engine.hasRegistryCalls {
       for call in drainRegistryCalls(of: host) {
         let reply = performRegistryCall(call, from: host)
-        if reply == .outsideLab, tryRequestImageFromRealEngine(call, from: host) { continue }
+        if reply == .outsideLab, tryFetchImageViaRealDocker(call, from: host) { continue }
         let now = now
-        withNodeAttachedToNetwork(host) { slot in
+        withNodeThenFlushSocketOperations(host) { slot in
           slot.node.mutateEngineAndDeliverEvents(at: now) { engine, notices in
             engine.handleRegistryReply(to: call.id, reply: reply, at: now, into: &notices)
           }
         }
       }
       let now = now
-      withNodeAttachedToNetwork(host) { $0.resumeOpenRequests(at: now, into: &out) }
+      withNodeThenFlushSocketOperations(host) { $0.resumeOpenRequests(at: now, into: &out) }
     }
   }
 
   private mutating func performRegistryCall(_ call: RegistryRequest, from host: HostID) -> RegistryReply {
     let parts = call.address.split(separator: ":", omittingEmptySubsequences: false)
     let name = parts.first.map(String.init) ?? ""
-    if let refusal = registryFaultReply(of: call) { return refusal }
+    if let refusal = replyIfRegistryIsFaulty(to: call) { return refusal }
     let isSelf = name == "localhost" || name.hasPrefix("127.")
     let owner = IPv4Address(name) ?? resolveMachineName(name, seenFrom: host)
     guard let address = isSelf ? .loopback : owner, let number = parts.count > 1 ? UInt16(parts[1]) : 80 else {
@@ -46,19 +46,19 @@ extension World {
     }
     // A remote registry must use TLS unless it is listed as insecure, and registries in a lab do not use TLS.
     let isTrusted = self[host].engine.allowsInsecureRegistry(at: call.address)
-    if !isSelf, !isTrusted, self[listener.host].engine.runsRegistry(container, port: listener.port) {
+    if !isSelf, !isTrusted, self[listener.host].engine.isRegistryListening(in: container, onPort: listener.port) {
       return .plainText
     }
     let now = now
-    return withNodeAttachedToNetwork(listener.host) { slot in
+    return withNodeThenFlushSocketOperations(listener.host) { slot in
       slot.node.mutateEngineAndDeliverEvents(at: now) { engine, _ in
-        engine.serveRegistryCall(in: container, port: listener.port, call: call)
+        engine.handleRegistryRequest(in: container, port: listener.port, request: call)
       }
     } ?? .refused
   }
 
   /// Returns the error reply of a registry that is down or rate-limited; nil if no such fault applies.
-  private mutating func registryFaultReply(of call: RegistryRequest) -> RegistryReply? {
+  private mutating func replyIfRegistryIsFaulty(to call: RegistryRequest) -> RegistryReply? {
     for active in faults.active {
       guard case .registry(let name, let failure) = active.fault,
         name == "all" || name == call.server || name == call.address,
@@ -92,8 +92,8 @@ extension World {
 
   private mutating func drainRegistryCalls(of host: HostID) -> [RegistryRequest] {
     let now = now
-    return withNodeAttachedToNetwork(host) { slot in
-      slot.node.mutateEngineAndDeliverEvents(at: now) { engine, _ in engine.drainRegistryCalls() }
+    return withNodeThenFlushSocketOperations(host) { slot in
+      slot.node.mutateEngineAndDeliverEvents(at: now) { engine, _ in engine.drainRegistryRequests() }
     }
   }
 }

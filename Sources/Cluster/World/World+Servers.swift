@@ -21,19 +21,21 @@ extension World {
     var address: IPv4Address?
   }
 
-  mutating func connectToContainerDependencies(of host: HostID) {
-    for needs in nodeSlots[host].node.modifyFilesOnEngineDisk({ $0.drainStartDependencies() }) {
-      let (failure, delay) = connectToStartDependencies(needs, from: host)
+  mutating func connectStartingContainersToServers(on host: HostID) {
+    for needs in nodeSlots[host].node.mutateEngineWithoutEvents({ $0.drainStartDependencies() }) {
+      let (failure, delay) = connectToSharesAndLogCollector(needs, from: host)
       let due = now + delay
-      nodeSlots[host].node.modifyFilesOnEngineDisk {
-        $0.finishWaitingForStartDependencies(of: needs.container, failure: failure, at: due)
+      nodeSlots[host].node.mutateEngineWithoutEvents {
+        $0.resumeStartAfterDependencyCheck(of: needs.container, failure: failure, at: due)
       }
     }
   }
 
-  private mutating func connectToStartDependencies(_ dependencies: ContainerStartDependencies, from host: HostID) -> (
-    EngineError?, after: Duration
-  ) {
+  private mutating func connectToSharesAndLogCollector(_ dependencies: ContainerStartDependencies, from host: HostID)
+    -> (
+      EngineError?, after: Duration
+    )
+  {
     for (volume, share) in dependencies.shares {
       do { try mountShare(share, as: volume, on: host) } catch {
         return (self[host].engine.mountError(volume: volume, reason: error.reason), error.delay)
@@ -48,7 +50,7 @@ extension World {
   }
 
   /// Locates a server as seen from a node. A server in the lab takes precedence over a declared external one.
-  mutating func locateServer(_ server: ExternalServerAddress, from host: HostID) throws(ServerConnectionError)
+  mutating func locateServer(_ server: LogOrFileServerAddress, from host: HostID) throws(ServerConnectionError)
     -> ServerLocation
   {
     var failure = ServerConnectionError(reason: "no such host")

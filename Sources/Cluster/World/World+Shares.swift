@@ -30,12 +30,12 @@ extension World {
     let files = serverFiles(storedAt: server).subtree(at: path)
     shareMounts.append(
       NetworkShareMount(host: host, volume: volume, share: share, server: server, path: path, synced: files))
-    nodeSlots[host].node.modifyFilesOnEngineDisk { $0[mountedShare: volume] = files }
+    nodeSlots[host].node.mutateEngineWithoutEvents { $0[mountedShare: volume] = files }
   }
 
   /// Uploads a node's writes on NFS and SMB volumes to the file servers, and fetches the servers' current files. A
   /// volume without local writes is skipped unless `fetching` is true.
-  mutating func uploadShareVolumeWrites(of host: HostID, alsoDownloading fetching: Bool) {
+  mutating func syncFileShareVolumes(of host: HostID, downloadingEvenIfUnmodified fetching: Bool) {
     for index in shareMounts.indices.reversed() where shareMounts[index].host == host {
       var mount = shareMounts[index]
       let own = self[host].engine[mountedShare: mount.volume]
@@ -46,21 +46,21 @@ extension World {
           writeShareToServer(files, in: mount)
         }
         mount.synced = files
-        nodeSlots[host].node.modifyFilesOnEngineDisk { $0[mountedShare: mount.volume] = files }
+        nodeSlots[host].node.mutateEngineWithoutEvents { $0[mountedShare: mount.volume] = files }
         shareMounts[index] = mount
       }
       if own != nil, self[host].engine.isVolumeInUse(mount.volume) { continue }
       shareMounts.remove(at: index)
-      nodeSlots[host].node.modifyFilesOnEngineDisk { $0[mountedShare: mount.volume] = nil }
+      nodeSlots[host].node.mutateEngineWithoutEvents { $0[mountedShare: mount.volume] = nil }
     }
   }
 
   func canReachServer(of mount: NetworkShareMount) -> Bool {
     switch mount.server {
     case .outside: !faults.contains(.cut(mount.host))
-    case .node(let server): isPoweredOn(server) && canReach(from: mount.host, to: server)
+    case .node(let server): isPoweredOn(server) && canExchangePackets(between: mount.host, and: server)
     case .container(let server, let id):
-      self[server].engine.isMainProcessRunning(id) && canReach(from: mount.host, to: server)
+      self[server].engine.isMainProcessRunning(id) && canExchangePackets(between: mount.host, and: server)
     }
   }
 
@@ -109,7 +109,7 @@ extension World {
     case .outside: return outsideFiles
     case .node(let host): return self[host].engine.machineFiles
     case .container(let host, let id):
-      return nodeSlots[host].node.modifyFilesOnEngineDisk { try? $0.files(of: .id(id), at: now) } ?? FileTree()
+      return nodeSlots[host].node.mutateEngineWithoutEvents { try? $0.files(of: .id(id), at: now) } ?? FileTree()
     }
   }
 
@@ -118,17 +118,17 @@ extension World {
     switch mount.server {
     case .outside: outsideFiles.replaceSubtree(with: tree, atPath: mount.path, at: now)
     case .node(let host):
-      nodeSlots[host].node.modifyFilesOnEngineDisk {
+      nodeSlots[host].node.mutateEngineWithoutEvents {
         $0.machineFiles.replaceSubtree(with: tree, atPath: mount.path, at: now)
       }
-      propagateFileChanges(at: host)
+      syncNodeAndContainerFiles(afterEventAt: host)
     case .container(let host, let id):
-      nodeSlots[host].node.modifyFilesOnEngineDisk {
+      nodeSlots[host].node.mutateEngineWithoutEvents {
         try? $0.modifyContainerFiles(of: .id(id), at: now) {
           $0.replaceSubtree(with: tree, atPath: mount.path, at: now)
         }
       }
-      propagateFileChanges(at: host)
+      syncNodeAndContainerFiles(afterEventAt: host)
     }
   }
 }

@@ -37,7 +37,7 @@ public struct World: Sendable {
   }
 
   /// An event that is queued for a frozen node.
-  enum DeferredEvent: Sendable {
+  enum EventQueuedWhileFrozen: Sendable {
     case notice(ConnectionNotification<InterNodeMessage>)
     case synced(records: UInt32, boot: UInt32)
     case input(SimulationInput)
@@ -85,7 +85,7 @@ public struct World: Sendable {
   /// A node, its open API requests, and the run loop's state for it.
   struct NodeSlot: Sendable {
     var node: SwarmNode
-    var service: EngineAPIRequestServer
+    var service: EngineAPIServer
     /// The time of the node's earliest scheduled wake-up. Another wake-up is scheduled only if the node needs to wake
     /// before this time.
     var scheduledWakeTime: Instant?
@@ -97,7 +97,7 @@ public struct World: Sendable {
     /// Whether the node is shutting down and refuses new requests.
     var isStopping: Bool = false
     /// The events that arrived while the node was frozen.
-    var deferredEvents: [DeferredEvent] = []
+    var deferredEvents: [EventQueuedWhileFrozen] = []
     /// Whether the machine stays powered on while its Docker engine is stopped. This is also true while the engine is
     /// still stopping.
     var runsWithoutEngine: Bool = false
@@ -127,7 +127,7 @@ public struct World: Sendable {
   /// The host ID of the simulated client machine, whose Docker engine runs the lab's machines as containers. It is
   /// valid once `hasLaptop` is true.
   public let laptop: HostID
-  var fleet: LabMachineRoster
+  var fleet: LabMachineInventory
   /// A counter that changes whenever Docker commands on the simulated client machine add, remove, start or stop a lab
   /// machine.
   public internal(set) var fleetRevision = 0
@@ -157,7 +157,7 @@ public struct World: Sendable {
   var traffic: ApplicationTrafficState
   var nodeSlots = NodeSlots()
   /// The images that were pushed to external registries.
-  var outside = RegistryCatalog()
+  var outside = RegistryImageStore()
   /// The files written to external file servers, in one folder per server.
   var outsideFiles: FileTree = FileTree()
   /// For each server address, the last time that a container failed to start because that server was unreachable.
@@ -175,7 +175,7 @@ public struct World: Sendable {
   /// Persisted machines boot from their disks at the saved time, unless a fault keeps them down. Faults with a duration
   /// end at their original time.
   public init(_ plan: WorldConfiguration, from persisted: PersistedWorld? = nil) {
-    fleet = persisted?.fleet ?? LabMachineRoster()
+    fleet = persisted?.fleet ?? LabMachineInventory()
     laptop = HostID(plan.nodes.count)
     self.plan = plan
     self.plan.nodes += fleet.added
@@ -192,23 +192,25 @@ public struct World: Sendable {
       outside = persisted.outside
       outsideFiles = persisted.outsideFiles
       for (container, host) in fleet.machines {
-        setAsideStaleSwarmState(of: host, in: container)
-        refreshFileView(of: host, in: container)
+        moveOutdatedSwarmStateAside(of: host, in: container)
+        refreshNodeFiles(of: host, shownIn: container)
       }
       restoreFaultsAndBoot(persisted.faults)
     }
   }
 
   /// Creates a machine's node slot and attaches the machine to the network.
-  mutating func installNode(_ node: WorldConfiguration.NodePlan, as host: HostID, persistedState: PersistedNodeState?) {
+  mutating func installNode(
+    _ node: WorldConfiguration.NodeConfiguration, as host: HostID, persistedState: PersistedNodeState?
+  ) {
     var node = node
     if let moved = persistedState?.address, node.daemon.hosted == nil {
       node.ip = moved
       plan.nodes[host.index].ip = moved
     }
     addresses.append(IPv4Address(node.ip) ?? .any)
-    let machine = makeNode(of: node, as: host, persistedState: persistedState, rngLabel: "node/\(host.number)")
-    nodeSlots.appendSlot(NodeSlot(node: machine, service: EngineAPIRequestServer()))
+    let machine = makeNode(from: node, as: host, persistedState: persistedState, rngLabel: "node/\(host.number)")
+    nodeSlots.appendSlot(NodeSlot(node: machine, service: EngineAPIServer()))
     if !fleet.gone.contains(host) { attachToNetwork(host) }
   }
 
@@ -221,7 +223,8 @@ public struct World: Sendable {
 
   /// Creates the node that a plan describes, with an RNG stream derived from the given label.
   func makeNode(
-    of node: WorldConfiguration.NodePlan, as host: HostID, persistedState: PersistedNodeState?, rngLabel label: String
+    from node: WorldConfiguration.NodeConfiguration, as host: HostID, persistedState: PersistedNodeState?,
+    rngLabel label: String
   )
     -> SwarmNode
   {
@@ -282,7 +285,9 @@ public struct World: Sendable {
   /// Returns the node with this name; nil if there is none.
   public func host(named name: String) -> HostID? { hosts.first { plan.nodes[$0.index].name == name } }
   /// Returns whether packets pass between two nodes.
-  public func canReach(from a: HostID, to b: HostID) -> Bool { network.canExchangePackets(between: a, and: b) }
+  public func canExchangePackets(between a: HostID, and b: HostID) -> Bool {
+    network.canExchangePackets(between: a, and: b)
+  }
   /// Returns whether a node's processes are suspended.
   public func isFrozen(_ host: HostID) -> Bool { nodeSlots[host].isFrozen }
 
@@ -307,7 +312,7 @@ public struct World: Sendable {
       if case .request(let id, _, _) = input { hostsByRequest[id] = host }
       return nodeSlots[host].deferredEvents.append(.input(input))
     }
-    if tryRouteClientInput(input) { return }
+    if tryRouteToConnectionOrCommand(input) { return }
     switch input {
     case .connect(let id, let origin, let target, let transport):
       openConnection(.caller(id), from: origin, to: target, over: transport)
@@ -324,28 +329,28 @@ public struct World: Sendable {
       let request = resolvingManagerNames(in: request, at: host)
       let routed = EngineRouter.route(request)
       if host == laptop { exposeDockerDataRoot(forCopyRequest: routed.call) }
-      stepNode(host, cause: 0) { slot, now, out in
+      mutateNodeAndScheduleEffects(host, cause: 0) { slot, now, out in
         slot.service.beginRequest(id, request, routed: routed, on: &slot.node, at: now, into: &out)
       }
     case .bytes(let id, let bytes):
       guard let host = hostsByRequest[id] else { return }
-      stepNode(host, cause: 0) { slot, now, out in
+      mutateNodeAndScheduleEffects(host, cause: 0) { slot, now, out in
         slot.service.receiveInput(bytes, for: id, on: &slot.node, at: now, into: &out)
       }
     case .closeWriting(let id):
       guard let host = hostsByRequest[id] else { return }
-      stepNode(host, cause: 0) { slot, now, out in
+      mutateNodeAndScheduleEffects(host, cause: 0) { slot, now, out in
         slot.service.handleClientInputEnded(id, on: &slot.node, at: now, into: &out)
       }
     case .hangUp(let id):
       guard let host = hostsByRequest.removeValue(id) else { return }
-      stepNode(host, cause: 0) { slot, now, out in
+      mutateNodeAndScheduleEffects(host, cause: 0) { slot, now, out in
         slot.service.handleClientDisconnect(of: id, on: &slot.node, at: now)
       }
     case .fault(let fault, let duration, let selectors):
       applyFault(FaultParser.TimedFault(fault: fault, duration: duration, selectors: selectors))
     case .daemon(let host, let event): handleDaemonEvent(event, on: host)
-    case .real(let host, let report): handleRealEngineReport(report, at: host)
+    case .real(let host, let report): handleRealDockerEvent(report, at: host)
     case .files(let host, let changes): applyFileChanges(changes, to: host)
     }
   }
@@ -366,7 +371,7 @@ public struct World: Sendable {
   }
 
   /// Removes and returns the pending outputs, in order.
-  public mutating func drainOutputs() -> [EngineResponsePart] {
+  public mutating func drainResponseParts() -> [EngineResponsePart] {
     defer { outputs = [] }
     return outputs
   }
@@ -421,9 +426,9 @@ public struct World: Sendable {
     case .synDue(let id): sendSYN(id)
     case .arrive(let id): receiveSYN(id)
     case .deliver(let index): deliverOrResetIfRecipientClosed(traffic.deliveries.remove(at: index), cause: cause)
-    case .resend(let id, let fromCaller): retransmit(id, isFromCaller: fromCaller)
+    case .resend(let id, let fromCaller): retransmitSegments(on: id, fromClientSide: fromCaller)
     case .hostCommandDue(let id): wakeHostCommandIfDue(id)
-    case .guestInputArrives(let id): deliverProgramInputToEngine(id)
+    case .guestInputArrives(let id): deliverNextQueuedAPIInput(of: id)
     }
   }
 
@@ -438,7 +443,7 @@ public struct World: Sendable {
     if nodeSlots[host].isFrozen {
       return nodeSlots[host].deferredEvents.append(.synced(records: records, boot: boot))
     }
-    stepNode(host, cause: cause) { slot, now, _ in
+    mutateNodeAndScheduleEffects(host, cause: cause) { slot, now, _ in
       slot.node.handleDiskSynced(recordCount: Int(records), at: now)
     }
   }
@@ -449,7 +454,7 @@ public struct World: Sendable {
     nodeSlots[host].scheduledWakeTime = nil
     // A frozen node handles its due timers when it is thawed.
     if nodeSlots[host].isFrozen { return }
-    stepNode(host, cause: entry.sequence) { slot, now, out in
+    mutateNodeAndScheduleEffects(host, cause: entry.sequence) { slot, now, out in
       slot.node.runDueTimers(at: now)
       slot.service.resumeDueOperations(on: &slot.node, at: now, into: &out)
     }
@@ -461,23 +466,23 @@ public struct World: Sendable {
       return scheduleNetworkEvents(cause: cause)
     }
     let nodes = plan.nodes
-    stepNode(host, cause: cause) { slot, now, _ in
+    mutateNodeAndScheduleEffects(host, cause: cause) { slot, now, _ in
       slot.node.handleNetworkEvent(notice, at: now) { nodes[$0.index].ip }
     }
   }
 
   /// Runs `body` on a node and then processes the results. It resumes waiting API requests, and schedules the node's
   /// timers, disk syncs and outgoing packets.
-  mutating func stepNode(
+  mutating func mutateNodeAndScheduleEffects(
     _ host: HostID, cause: UInt64,
     _ body: (inout NodeSlot, Instant, inout Outbox<EngineResponsePart>) -> Void
   ) {
     if host == laptop { for container in self[host].engine.containersWithExecs { exposeDockerDataRoot(in: container) } }
-    if !shareMounts.isEmpty { uploadShareVolumeWrites(of: host, alsoDownloading: true) }
+    if !shareMounts.isEmpty { syncFileShareVolumes(of: host, downloadingEvenIfUnmodified: true) }
     touchedHost = host
     var out = Outbox<EngineResponsePart>()
     let now = now
-    withNodeAttachedToNetwork(host) { slot in
+    withNodeThenFlushSocketOperations(host) { slot in
       body(&slot, now, &out)
       slot.resumeOpenRequests(at: now, into: &out)
     }
@@ -486,14 +491,14 @@ public struct World: Sendable {
     if self[host].engine.hasEndpointEvents { applyEndpointEvents(of: host) }
     if !faults.active.isEmpty { endFaultsOfDeadTasks(on: host) }
     if self[host].engine.hasNetworkCalls { performProgramNetworkCalls(from: host) }
-    if self[host].engine.hasStartDependencies { connectToContainerDependencies(of: host) }
-    if !shareMounts.isEmpty { uploadShareVolumeWrites(of: host, alsoDownloading: false) }
-    if self[host].engine.hasRealActions { collectRealEngineActions(of: host) }
+    if self[host].engine.hasStartDependencies { connectStartingContainersToServers(on: host) }
+    if !shareMounts.isEmpty { syncFileShareVolumes(of: host, downloadingEvenIfUnmodified: false) }
+    if self[host].engine.hasRealActions { collectRequestsToRealDocker(from: host) }
     if host == laptop, self[host].engine.hasMachineEvents { queueMachineLifecycleEvents() }
-    propagateFileChanges(at: host)
-    routeOutboxContents(&out)
+    syncNodeAndContainerFiles(afterEventAt: host)
+    routeResponseParts(in: &out)
     scheduleNetworkEvents(cause: cause)
-    if let records = nodeSlots[host].node.takePendingSyncRecordCount() {
+    if let records = nodeSlots[host].node.takeRecordCountAwaitingDiskSync() {
       let event = SimulationEvent.synced(host, records: UInt32(records), boot: nodeSlots[host].boot)
       queue.schedule(event, at: now + nodeSlots[host].node.disk.syncTime, causedBy: cause)
     }
@@ -502,7 +507,8 @@ public struct World: Sendable {
 
   /// Runs `body` on a node, and then performs the socket operations that the node queued while `body` ran.
   @discardableResult
-  mutating func withNodeAttachedToNetwork<Result>(_ host: HostID, _ body: (inout NodeSlot) -> Result) -> Result {
+  mutating func withNodeThenFlushSocketOperations<Result>(_ host: HostID, _ body: (inout NodeSlot) -> Result) -> Result
+  {
     network.copyConnectionCounter(to: &nodeSlots[host].node.uplink)
     let result = body(&nodeSlots[host])
     network.performQueuedSocketOperations(&nodeSlots[host].node.uplink, of: host, at: now)
@@ -526,22 +532,22 @@ public struct World: Sendable {
     network.clearScheduledEvents()
   }
 
-  private mutating func routeOutboxContents(_ out: inout Outbox<EngineResponsePart>) {
+  private mutating func routeResponseParts(in out: inout Outbox<EngineResponsePart>) {
     for output in out.drain() {
       output.mix(into: &hasher)
       if output.isLast { hostsByRequest[output.request] = nil }
-      routeOutput(output)
+      routeResponsePartToRequester(output)
     }
   }
 
   /// Routes an output to its requester: an external client or a program inside the lab.
-  private mutating func routeOutput(_ output: EngineResponsePart) {
+  private mutating func routeResponsePartToRequester(_ output: EngineResponsePart) {
     if output.request.isGuest { forwardResponseToProgram(output) } else { outputs.append(output) }
   }
 
   /// Queues output for an external client that does not come from the Engine API. An example is the output of a network
   /// command.
-  mutating func emitNonEngineOutput(_ output: EngineResponsePart) {
+  mutating func emitCommandOrConnectionOutput(_ output: EngineResponsePart) {
     output.mix(into: &hasher)
     outputs.append(output)
   }
@@ -550,13 +556,13 @@ public struct World: Sendable {
   mutating func closeOpenAPIConnections(at host: HostID) {
     for (id, owner) in hostsByRequest where owner == host {
       hostsByRequest[id] = nil
-      routeOutput(.closed(id))
+      routeResponsePartToRequester(.closed(id))
     }
   }
 
   private mutating func closeRequestWithoutResponse(_ id: RequestID) {
     hostsByRequest[id] = nil
-    routeOutput(.closed(id))
+    routeResponsePartToRequester(.closed(id))
   }
 }
 

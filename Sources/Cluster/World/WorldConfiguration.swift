@@ -6,7 +6,7 @@ import SimKernel
 /// The configuration of a world: its seed, its nodes and its simulated latencies.
 public struct WorldConfiguration: Sendable {
   /// The configuration of one node.
-  public struct NodePlan: Sendable, Equatable {
+  public struct NodeConfiguration: Sendable, Equatable {
     /// The node's unique name in the lab.
     public var name: String
     /// The node's hostname; nil if it equals `name`.
@@ -30,7 +30,7 @@ public struct WorldConfiguration: Sendable {
   /// is reset. If nil, the simulation's seed is used.
   public var authority: DockerCertificateAuthority.KeyDerivationSeed?
   /// The nodes, in order of host ID.
-  public var nodes: [NodePlan]
+  public var nodes: [NodeConfiguration]
   /// The one-way latency of a link.
   public var linkLatency = Duration.microseconds(50)
   /// The maximum random amount by which a link's latency is above or below `linkLatency`.
@@ -40,7 +40,7 @@ public struct WorldConfiguration: Sendable {
   /// The engine configuration shared by all nodes, including simulated timings.
   public var engine = EngineConfig()
 
-  public init(seed: UInt64, nodes: [NodePlan]) {
+  public init(seed: UInt64, nodes: [NodeConfiguration]) {
     self.seed = seed
     self.nodes = nodes
   }

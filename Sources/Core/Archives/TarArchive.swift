@@ -155,7 +155,7 @@ public struct TarArchive: Sendable {
   /// Reads an archive that is not compressed.
   public init(reading bytes: [UInt8], refusingSparseFiles: Bool = true) throws(ReadError) {
     var offset = 0
-    var records = EntryOverrides()
+    var records = NextEntryHeaderOverrides()
     while offset + 512 <= bytes.count {
       let block = Array(bytes[offset..<offset + 512])
       if block.allSatisfy({ $0 == 0 }) { return }
@@ -177,7 +177,7 @@ public struct TarArchive: Sendable {
         if let item = TarArchive.parseEntry(overrides: records, typeFlag: kind, header: block, content: content) {
           add(item)
         }
-        records = EntryOverrides()
+        records = NextEntryHeaderOverrides()
       }
     }
     // The trailing zero blocks and the last file's padding may be missing: writers need not emit them.
@@ -185,7 +185,7 @@ public struct TarArchive: Sendable {
   }
 
   /// The pax and GNU long-name overrides that apply to the next entry.
-  private struct EntryOverrides {
+  private struct NextEntryHeaderOverrides {
     var path: String?
     var target: String?
     var user: UInt32?
@@ -216,7 +216,7 @@ public struct TarArchive: Sendable {
 
   /// Parses one entry; nil for unsupported types such as devices.
   private static func parseEntry(
-    overrides records: EntryOverrides, typeFlag kind: Unicode.Scalar, header block: [UInt8], content: [UInt8]
+    overrides records: NextEntryHeaderOverrides, typeFlag kind: Unicode.Scalar, header block: [UInt8], content: [UInt8]
   ) -> Item? {
     let path = normalizedPath(records.path ?? entryName(of: block))
     let target = records.target ?? parseCString(block[157..<257])

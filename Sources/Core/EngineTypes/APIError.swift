@@ -9,7 +9,7 @@ public struct APIError: Error, Sendable, Equatable {
   /// The origin and category of the error.
   public enum Cause: Sendable, Equatable {
     /// The error came from Swarm's control API, with this gRPC status code.
-    case control(ControlError.Code)
+    case control(SwarmControlAPIError.Code)
     /// Nothing to do: the container is already started or already stopped.
     case notModified
     /// The request is invalid.
@@ -40,11 +40,11 @@ public struct APIError: Error, Sendable, Equatable {
   }
 
   /// Wraps a control API error for an Engine API client.
-  public init(_ error: ControlError) { self.init(.control(error.code), error.text) }
+  public init(_ error: SwarmControlAPIError) { self.init(.control(error.code), error.text) }
 
   /// The `message` field of the response body.
   public var message: String {
-    if case .control(let code) = cause { ControlError(code, text).rpcText } else { text }
+    if case .control(let code) = cause { SwarmControlAPIError(code, text).rpcText } else { text }
   }
 
   /// The HTTP status.
@@ -75,7 +75,7 @@ extension APIError {
   public static let notInSwarm = APIError(.unavailable, "This node is not part of a swarm")
 }
 
-extension ControlError.Code {
+extension SwarmControlAPIError.Code {
   /// The HTTP status that an engine answers a control API error of this code with.
   public var httpStatus: Int {
     switch self {

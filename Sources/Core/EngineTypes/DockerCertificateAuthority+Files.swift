@@ -3,7 +3,7 @@ import SimBase
 
 extension DockerCertificateAuthority {
   /// A certificate or key file, as the `docker:dind` image stores it.
-  public struct File: Sendable, Equatable {
+  public struct PEMFile: Sendable, Equatable {
     /// The path below `DOCKER_TLS_CERTDIR`: `client/ca.pem`.
     public let path: String
     /// The file's permission bits.
@@ -16,10 +16,10 @@ extension DockerCertificateAuthority {
   /// Names and addresses are those of `serverCredentials(names:addresses:)`.
   ///
   /// Source: docker-library/docker `dockerd-entrypoint.sh` (`_tls_generate_certs`).
-  public func certificateFiles(names: [String], addresses: [IPv4Address]) -> [File] {
+  public func certificateFiles(names: [String], addresses: [IPv4Address]) -> [PEMFile] {
     let all = DockerCertificateAuthority.subjectAlternativeNames(names: names, addresses: addresses)
     let called = all.names.map { "DNS:\($0)" } + all.addresses.map { "IP:\($0)" }
-    let authority = [File("ca/key.pem", privateKey, mode: 0o600), File("ca/cert.pem", certificate)]
+    let authority = [PEMFile("ca/key.pem", privateKey, mode: 0o600), PEMFile("ca/cert.pem", certificate)]
     return authority
       + certificateFiles(
         role: "server", credentials: serverCredentials(names: names, addresses: addresses),
@@ -27,13 +27,13 @@ extension DockerCertificateAuthority {
       + certificateFiles(role: "client", credentials: client, purpose: "extendedKeyUsage = clientAuth")
   }
 
-  private func certificateFiles(role: String, credentials: DockerTLSCredentials, purpose: String) -> [File] {
+  private func certificateFiles(role: String, credentials: DockerTLSCredentials, purpose: String) -> [PEMFile] {
     [
       // The client key is world-readable so that users can copy it.
-      File("\(role)/key.pem", credentials.privateKey, mode: role == "client" ? 0o644 : 0o600),
-      File("\(role)/csr.pem", signingRequest(forRole: role)),
-      File("\(role)/openssl.cnf", "[ x509_exts ]\n\(purpose)\n"),
-      File("\(role)/cert.pem", credentials.certificate), File("\(role)/ca.pem", credentials.authority),
+      PEMFile("\(role)/key.pem", credentials.privateKey, mode: role == "client" ? 0o644 : 0o600),
+      PEMFile("\(role)/csr.pem", signingRequest(forRole: role)),
+      PEMFile("\(role)/openssl.cnf", "[ x509_exts ]\n\(purpose)\n"),
+      PEMFile("\(role)/cert.pem", credentials.certificate), PEMFile("\(role)/ca.pem", credentials.authority),
     ]
   }
 
@@ -48,7 +48,7 @@ extension DockerCertificateAuthority {
   }
 }
 
-extension DockerCertificateAuthority.File {
+extension DockerCertificateAuthority.PEMFile {
   fileprivate init(_ path: String, _ text: String, mode: UInt16 = 0o644) {
     self.path = path
     self.text = text

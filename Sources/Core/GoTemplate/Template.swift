@@ -8,11 +8,11 @@ public struct Template: Sendable {
   private let definitions: SortedMap<String, [TemplateNode]>
   private let text: String
   private let name: String
-  private let functions: any TemplateFunctions
+  private let functions: any TemplateFunctionProvider
 
   /// Parses a template. `name` appears in error messages. Throws the same parse errors as Go.
   public init(
-    _ text: String, name: String = "", functions: any TemplateFunctions
+    _ text: String, name: String = "", functions: any TemplateFunctionProvider
   ) throws(TemplateError) {
     let names = TemplateBuiltins.names.union(functions.names)
     (nodes, definitions) = try TemplateParser.parse(text, name: name, functions: names)
@@ -32,7 +32,7 @@ public struct Template: Sendable {
 
   /// Executes the template with the given implementations of its functions, and returns the output produced before the
   /// first error. The error is discarded.
-  public func outputUntilFirstError(on value: GoValue, functions: any TemplateFunctions) -> String {
+  public func outputUntilFirstError(on value: GoValue, functions: any TemplateFunctionProvider) -> String {
     var run = TemplateExecutor(
       source: text, title: name, name: name, missingKeyIsError: false, functions: functions,
       definitions: definitions, variables: [("$", value)])
@@ -49,7 +49,7 @@ private struct TemplateExecutor {
   /// The name of the executing template: the top-level one, or one that it defines.
   var name: String
   let missingKeyIsError: Bool
-  let functions: any TemplateFunctions
+  let functions: any TemplateFunctionProvider
   let definitions: SortedMap<String, [TemplateNode]>
   var variables: [(name: String, value: GoValue)]
   var output = ""

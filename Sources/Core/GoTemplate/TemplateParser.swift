@@ -22,7 +22,7 @@ struct TemplateParser {
 
   private enum BlockTerminator: String { case end, otherwise = "else" }
 
-  private enum ParsedItem {
+  private enum NodeOrTerminator {
     case node(TemplateNode)
     case ending(BlockTerminator)
   }
@@ -151,7 +151,7 @@ struct TemplateParser {
     throw parseError("unexpected EOF")
   }
 
-  private mutating func parseTextOrAction() throws(TemplateError) -> ParsedItem {
+  private mutating func parseTextOrAction() throws(TemplateError) -> NodeOrTerminator {
     let token = nextNonSpace()
     switch token.kind {
     case .text: return .node(.text(token.text))
@@ -163,7 +163,7 @@ struct TemplateParser {
     }
   }
 
-  private mutating func parseAction() throws(TemplateError) -> ParsedItem {
+  private mutating func parseAction() throws(TemplateError) -> NodeOrTerminator {
     let token = nextNonSpace()
     switch token.kind == .keyword ? token.text : "" {
     case "end":

@@ -79,20 +79,20 @@ public struct Timestamp: Hashable, Comparable, Sendable {
   /// a string for every date in a response.
   public func write(separator: String, precision decimals: SecondsPrecision, to bytes: inout [UInt8]) {
     let c = calendar
-    bytes.append(number: c.year, digits: 4)
+    bytes.appendZeroPadded(number: c.year, digits: 4)
     for part in [c.month, c.day] {
       bytes.append(UInt8(ascii: "-"))
-      bytes.append(number: part, digits: 2)
+      bytes.appendZeroPadded(number: part, digits: 2)
     }
     bytes.append(contentsOf: separator.utf8)
-    bytes.append(number: c.hour, digits: 2)
+    bytes.appendZeroPadded(number: c.hour, digits: 2)
     for part in [c.minute, c.second] {
       bytes.append(UInt8(ascii: ":"))
-      bytes.append(number: part, digits: 2)
+      bytes.appendZeroPadded(number: part, digits: 2)
     }
     if decimals == .none || (decimals == .shortest && c.nanosecond == 0) { return }
     bytes.append(UInt8(ascii: "."))
-    bytes.append(number: c.nanosecond, digits: 9)
+    bytes.appendZeroPadded(number: c.nanosecond, digits: 9)
     while decimals == .shortest, bytes.last == UInt8(ascii: "0") { bytes.removeLast() }
   }
 
@@ -151,7 +151,7 @@ public struct VirtualTimeEpoch: Hashable, Sendable {
 
 extension [UInt8] {
   /// Appends a non-negative decimal number, zero-padded to at least `digits` digits.
-  fileprivate mutating func append(number: Int, digits: Int) {
+  fileprivate mutating func appendZeroPadded(number: Int, digits: Int) {
     let start = count
     var rest = number
     while rest > 0 || count - start < digits {

@@ -34,7 +34,7 @@ extension SimNetwork {
   }
 
   /// The messages in flight, their scheduled events and the latency model.
-  struct MessageDeliveryState: Sendable {
+  struct MessageTransport: Sendable {
     var link: LinkLatency
     var rng: SeededRNG
     var messages = SlabAllocator<Message>()

@@ -66,7 +66,7 @@ extension SimNetwork {
   /// properties of the network.
   private static func deliverMessage(
     _ message: Message, on id: ConnectionID, connection: inout Connection, toDialler: Bool,
-    connectivity: inout ReachabilityRules, transport: inout MessageDeliveryState,
+    connectivity: inout ReachabilityRules, transport: inout MessageTransport,
     poweredOffHosts: SortedMap<HostID, Bool>,
     at now: Instant
   ) -> HostID? {

@@ -9,7 +9,7 @@ import SimBase
 /// network's own RNG. A host may have added latency or packet loss, and lost messages are retransmitted.
 ///
 /// This file has the socket operations, `+Faults` the fault injection and `+Events` the event handling.
-/// `ReachabilityRules` decides what can pass, and `MessageDeliveryState` carries it.
+/// `ReachabilityRules` decides what can pass, and `MessageTransport` carries it.
 ///
 /// **Differs from Docker:** no bytes, no segments, no slow start; a message is the unit.
 public struct SimNetwork<Message: Sendable>: Sendable {
@@ -38,7 +38,7 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   var lastConnection: UInt64 = 0
   var connectivity = ReachabilityRules()
   var stalls: SortedMap<UInt64, StalledConnection> = [:]
-  var transport: MessageDeliveryState
+  var transport: MessageTransport
   /// The IP addresses that all hosts share when they run as processes on one machine. Nil if each host is a separate
   /// machine.
   public var sharedAddresses: [String]?
@@ -60,7 +60,7 @@ public struct SimNetwork<Message: Sendable>: Sendable {
 
   /// Creates a network with no hosts.
   public init(link: LinkLatency, rng: SeededRNG) {
-    transport = MessageDeliveryState(link: link, rng: rng)
+    transport = MessageTransport(link: link, rng: rng)
   }
 
   // MARK: Socket operations
@@ -141,7 +141,7 @@ public struct SimNetwork<Message: Sendable>: Sendable {
 
   private static func sendOrQueue(
     _ message: Message, on id: ConnectionID, connection: inout Connection, from host: HostID,
-    connectivity: inout ReachabilityRules, transport: inout MessageDeliveryState, at now: Instant
+    connectivity: inout ReachabilityRules, transport: inout MessageTransport, at now: Instant
   ) {
     let fromDialler = connection.dialler.host == host
     if connection[fromDialler].isClosed { return }

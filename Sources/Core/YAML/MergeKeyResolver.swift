@@ -20,12 +20,12 @@ struct MergeKeyResolver {
       for index in elements.indices { elements[index] = try resolve(elements[index]) }
       node.content = .sequence(elements)
     case .mapping(let pairs):
-      if checkKeysAreUnique(pairs) { node.content = .mapping(try applyMergeKeys(pairs)) }
+      if recordDuplicateKeysAndCheckUnique(pairs) { node.content = .mapping(try applyMergeKeys(pairs)) }
     }
     return node
   }
 
-  private mutating func checkKeysAreUnique(_ pairs: [YAMLNode.Pair]) -> Bool {
+  private mutating func recordDuplicateKeysAndCheckUnique(_ pairs: [YAMLNode.Pair]) -> Bool {
     var lines = SortedMap<String, Int>()
     for pair in pairs { if let key = pair.key.text { lines[key] = pair.key.line } }
     if lines.count == pairs.count { return true }

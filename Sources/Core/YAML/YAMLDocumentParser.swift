@@ -49,7 +49,7 @@ public struct YAMLDocumentParser {
     isAtStart = false
     let isEmpty = try isAtDocumentEnd()
     let root = try hasMark && isEmpty ? emptyNode(at: token.start) : parseNode()
-    if try scanner.peek().kind == .documentEnd { scanner.advance() }
+    if try scanner.peek().kind == .documentEnd { scanner.discardPeekedToken() }
     if let failureOfMeaning = deferredError { throw failureOfMeaning }
     return try MergeKeyResolver.resolve(root)
   }
@@ -84,7 +84,7 @@ public struct YAMLDocumentParser {
 
   /// Consumes the current token and returns the next one.
   private mutating func advanceAndPeek() throws(YAMLError) -> YAMLToken {
-    scanner.advance()
+    scanner.discardPeekedToken()
     return try scanner.peek()
   }
 
@@ -105,7 +105,7 @@ public struct YAMLDocumentParser {
       throw YAMLError(parsing: "exceeded max depth of \(YAMLDocumentParser.depthLimit)", at: start)
     }
     if case .alias(let name) = token.kind {
-      scanner.advance()
+      scanner.discardPeekedToken()
       return try resolveAlias(of: name, at: start)
     }
     var (anchor, tag): (String?, String?)
@@ -145,7 +145,7 @@ public struct YAMLDocumentParser {
     switch token.kind {
     case .blockEntry where allowsIndentlessSequence: return .sequence(try parseIndentlessSequence())
     case .scalar(let text, let isPlain):
-      scanner.advance()
+      scanner.discardPeekedToken()
       return .scalar(text, isPlain: isPlain)
     case .flowSequenceStart: return .sequence(try parseFlowSequence(since: token.start))
     case .flowMappingStart: return .mapping(try parseFlowMapping(since: token.start))
@@ -193,7 +193,7 @@ public struct YAMLDocumentParser {
     if token.kind != .blockEnd {
       throw YAMLError(parsing: "did not find expected '-' indicator", since: start, at: token.start)
     }
-    scanner.advance()
+    scanner.discardPeekedToken()
     return elements
   }
 
@@ -225,7 +225,7 @@ public struct YAMLDocumentParser {
     if token.kind != .blockEnd {
       throw YAMLError(parsing: "did not find expected key", since: start, at: token.start)
     }
-    scanner.advance()
+    scanner.discardPeekedToken()
     return pairs
   }
 
@@ -256,7 +256,7 @@ public struct YAMLDocumentParser {
       }
       token = try scanner.peek()
     }
-    scanner.advance()
+    scanner.discardPeekedToken()
     return elements
   }
 
@@ -279,7 +279,7 @@ public struct YAMLDocumentParser {
       }
       token = try scanner.peek()
     }
-    scanner.advance()
+    scanner.discardPeekedToken()
     return pairs
   }
 

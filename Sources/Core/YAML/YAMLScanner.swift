@@ -41,7 +41,7 @@ struct YAMLScanner {
   }
 
   /// Consumes the token that `peek` returned.
-  mutating func advance() {
+  mutating func discardPeekedToken() {
     isReady = false
     taken += 1
     head += 1

@@ -28,14 +28,14 @@ public struct GossipModel: Sendable {
     case inBulk(since: Instant)
   }
 
-  private struct NodePair: Hashable, Comparable, Sendable {
+  private struct ObserverPeerPair: Hashable, Comparable, Sendable {
     var observer: HostID
     var owner: HostID
-    static func < (a: NodePair, b: NodePair) -> Bool { (a.observer, a.owner) < (b.observer, b.owner) }
+    static func < (a: ObserverPeerPair, b: ObserverPeerPair) -> Bool { (a.observer, a.owner) < (b.observer, b.owner) }
   }
 
   /// The state of each pair of nodes whose gossip is disrupted. Usually empty.
-  private var peerStates = SortedMap<NodePair, PeerState>()
+  private var peerStates = SortedMap<ObserverPeerPair, PeerState>()
   /// The nodes whose TCP gossip port is blocked, each with the time at which the block began. These nodes cannot do a
   /// bulk sync, which is an exchange of the full gossip state.
   private(set) var withoutBulk = SortedMap<HostID, Instant>()
@@ -73,15 +73,15 @@ public struct GossipModel: Sendable {
   public mutating func updateConnectivity(
     _ hosts: [HostID], at now: Instant, reach: (HostID, HostID) -> GossipReachability
   ) {
-    let whole = GossipModel.connectedComponentNumbers(of: hosts) { reach($0, $1) == .udpAndTCP }
-    let any = GossipModel.connectedComponentNumbers(of: hosts) { reach($0, $1) != .none }
+    let whole = GossipModel.connectedComponentIDsByHost(of: hosts) { reach($0, $1) == .udpAndTCP }
+    let any = GossipModel.connectedComponentIDsByHost(of: hosts) { reach($0, $1) != .none }
     // The first node to declare a member dead broadcasts that, and its peers drop the member at once.
-    var verdicts = SortedMap<NodePair, Instant>()
+    var verdicts = SortedMap<ObserverPeerPair, Instant>()
     for observer in hosts {
       let peers = hosts.filter { any[$0.index] == any[observer.index] && $0 != observer }
       var index = 0
       for owner in hosts where owner != observer {
-        let pair = NodePair(observer: observer, owner: owner)
+        let pair = ObserverPeerPair(observer: observer, owner: owner)
         let hears = any[owner.index] == any[observer.index]
         if !hears { index += 1 }
         let next: PeerState? =
@@ -89,12 +89,12 @@ public struct GossipModel: Sendable {
             peerStateWhileUnreachable(
               of: pair, memberCount: hosts.count, reachablePeerCount: peers.count, detectionOrder: index, at: now,
               declaredDeadAt: &verdicts[
-                NodePair(observer: HostID(any[observer.index]), owner: owner), default: .distantFuture]
+                ObserverPeerPair(observer: HostID(any[observer.index]), owner: owner), default: .distantFuture]
             )
           } else if whole[owner.index] != whole[observer.index] {
             peerStateWithBulkSyncOnly(pair, at: now)
           } else {
-            peerStateAfterReconnect(pair, at: now)
+            peerStateAfterLinkRestored(pair, at: now)
           }
         if next != peerStates[pair] {
           peerStates[pair] = next
@@ -106,7 +106,7 @@ public struct GossipModel: Sendable {
 
   /// Sets whether a node can do a bulk sync, and returns true if the setting changed. In a bulk sync, a node that joins
   /// a network downloads all of the network's endpoint records over TCP.
-  public mutating func tryChangeBulkSyncAvailability(of host: HostID, to getsBulk: Bool, at now: Instant) -> Bool {
+  public mutating func setBulkSyncEnabledReportingChange(of host: HostID, to getsBulk: Bool, at now: Instant) -> Bool {
     if getsBulk != withoutBulk.contains(host) { return false }
     withoutBulk[host] = getsBulk ? nil : now
     revision += 1
@@ -122,8 +122,9 @@ public struct GossipModel: Sendable {
 
   /// Records that a node left gracefully, so that connected peers drop it without waiting for failure detection.
   public mutating func recordGracefulLeave(of host: HostID, peers others: [HostID], at now: Instant) {
-    for other in others where other != host && !peerStates.contains(NodePair(observer: other, owner: host)) {
-      peerStates[NodePair(observer: other, owner: host)] = .silent(since: now, forgets: now + GossipModel.longestDelay)
+    for other in others where other != host && !peerStates.contains(ObserverPeerPair(observer: other, owner: host)) {
+      peerStates[ObserverPeerPair(observer: other, owner: host)] = .silent(
+        since: now, forgets: now + GossipModel.longestDelay)
     }
     revision += 1
   }
@@ -135,13 +136,13 @@ public struct GossipModel: Sendable {
   }
 
   /// Returns whether `observer` still considers `owner` a live member.
-  public func considersAlive(observer: HostID, owner: HostID, at now: Instant) -> Bool {
-    lastSyncedInstant(of: observer, withRecordsOf: owner, delaySeed: 0, at: now) != nil
+  public func isPeerConsideredAlive(by observer: HostID, peer owner: HostID, at now: Instant) -> Bool {
+    timeSyncedUpTo(onNode: observer, forRecordsOf: owner, delaySeed: 0, at: now) != nil
   }
 
   /// Returns whether gossip from `owner` to `observer` is neither disrupted nor lossy.
-  public func isGossipHealthy(observer: HostID, owner: HostID) -> Bool {
-    peerStates[NodePair(observer: observer, owner: owner)] == nil && !losses.contains(observer)
+  public func isGossipHealthy(receiver observer: HostID, sender owner: HostID) -> Bool {
+    peerStates[ObserverPeerPair(observer: observer, owner: owner)] == nil && !losses.contains(observer)
       && !losses.contains(owner)
   }
 
@@ -159,11 +160,11 @@ public struct GossipModel: Sendable {
 
   /// Returns the time up to which node `observer` has received the changes to node `owner`'s endpoint records. Returns
   /// nil if `observer` has none of those records. `salt` seeds the random propagation delay.
-  func lastSyncedInstant(of observer: HostID, withRecordsOf owner: HostID, delaySeed salt: UInt64, at now: Instant)
+  func timeSyncedUpTo(onNode observer: HostID, forRecordsOf owner: HostID, delaySeed salt: UInt64, at now: Instant)
     -> Instant?
   {
     if observer == owner { return now }
-    if !peerStates.isEmpty, let hearing = peerStates[NodePair(observer: observer, owner: owner)] {
+    if !peerStates.isEmpty, let hearing = peerStates[ObserverPeerPair(observer: observer, owner: owner)] {
       switch hearing {
       case .silent(let since, let forgets): return now < forgets ? since : nil
       case .returning(let instant): if now < instant { return nil }
@@ -188,7 +189,8 @@ public struct GossipModel: Sendable {
   // MARK: Failure detection
 
   private mutating func peerStateWhileUnreachable(
-    of pair: NodePair, memberCount known: Int, reachablePeerCount peers: Int, detectionOrder: Int, at now: Instant,
+    of pair: ObserverPeerPair, memberCount known: Int, reachablePeerCount peers: Int, detectionOrder: Int,
+    at now: Instant,
     declaredDeadAt verdict: inout Instant
   ) -> PeerState {
     if let hearing = peerStates[pair] {
@@ -243,12 +245,12 @@ public struct GossipModel: Sendable {
 
   // MARK: Recovery
 
-  private func peerStateWithBulkSyncOnly(_ pair: NodePair, at now: Instant) -> PeerState {
+  private func peerStateWithBulkSyncOnly(_ pair: ObserverPeerPair, at now: Instant) -> PeerState {
     if let hearing = peerStates[pair], case .inBulk = hearing { return hearing }
     return .inBulk(since: now)
   }
 
-  private mutating func peerStateAfterReconnect(_ pair: NodePair, at now: Instant) -> PeerState? {
+  private mutating func peerStateAfterLinkRestored(_ pair: ObserverPeerPair, at now: Instant) -> PeerState? {
     switch peerStates[pair] {
     case nil, .inBulk: return nil
     case .silent(_, let forgets) where now < forgets: return nil
@@ -261,7 +263,8 @@ public struct GossipModel: Sendable {
 
   /// Groups the nodes into connected components. Returns an array, indexed by host, in which nodes of the same
   /// component have the same number.
-  private static func connectedComponentNumbers(of hosts: [HostID], canReach reach: (HostID, HostID) -> Bool) -> [Int] {
+  private static func connectedComponentIDsByHost(of hosts: [HostID], canReach reach: (HostID, HostID) -> Bool) -> [Int]
+  {
     var groups = Array(repeating: -1, count: (hosts.last?.index ?? -1) + 1)
     for (number, first) in hosts.enumerated() where groups[first.index] < 0 {
       var found = [first]

@@ -9,7 +9,7 @@ import SimSockets
 /// `daemon/libnetwork/service_linux.go`; measured on a real 28.5.2 swarm.
 public struct NodeViewOfSwarmNetwork: Sendable {
   /// A container's endpoint as this node knows it from gossip.
-  public struct KnownEndpoint: Sendable, Equatable {
+  public struct GossipedEndpoint: Sendable, Equatable {
     /// The node that the container is on.
     public let owner: HostID
     public let record: EndpointRecord
@@ -18,7 +18,7 @@ public struct NodeViewOfSwarmNetwork: Sendable {
   }
 
   /// The known endpoints, in the node's load-balancing order.
-  public private(set) var endpoints: [KnownEndpoint] = []
+  public private(set) var endpoints: [GossipedEndpoint] = []
 
   public init() {}
 
@@ -38,7 +38,7 @@ public struct NodeViewOfSwarmNetwork: Sendable {
       let salt = entry.record.container.leadingNumber
       func hasReceivedChange(madeAt change: Instant?, delaySeedOffset number: UInt64) -> Bool {
         guard let change else { return false }
-        return gossip.lastSyncedInstant(of: observer, withRecordsOf: entry.owner, delaySeed: salt &+ number, at: now)
+        return gossip.timeSyncedUpTo(onNode: observer, forRecordsOf: entry.owner, delaySeed: salt &+ number, at: now)
           .map {
             change <= $0
           }
@@ -50,22 +50,22 @@ public struct NodeViewOfSwarmNetwork: Sendable {
         continue
       }
       endpoints.append(
-        KnownEndpoint(
+        GossipedEndpoint(
           owner: entry.owner, record: entry.record,
           isDisabled: hasReceivedChange(madeAt: entry.disabled, delaySeedOffset: 2)
         ))
     }
     // A real node orders endpoints as it learns of them, its own first, and sends the first connection to the last.
     // Gossip order is unpredictable, so this approximates it by the distance between node indexes.
-    func nodeIndexDistance(to endpoint: KnownEndpoint) -> Int { abs(endpoint.owner.index - observer.index) }
+    func hostIndexDistance(to endpoint: GossipedEndpoint) -> Int { abs(endpoint.owner.index - observer.index) }
     endpoints.sort { a, b in
-      (nodeIndexDistance(to: a), a.owner, a.record.address) > (nodeIndexDistance(to: b), b.owner, b.record.address)
+      (hostIndexDistance(to: a), a.owner, a.record.address) > (hostIndexDistance(to: b), b.owner, b.record.address)
     }
   }
 
   /// Creates the view of a local network, which is always up to date.
   public init(_ records: [EndpointRecord], on host: HostID) {
-    endpoints = records.map { KnownEndpoint(owner: host, record: $0, isDisabled: false) }
+    endpoints = records.map { GossipedEndpoint(owner: host, record: $0, isDisabled: false) }
   }
 
   // MARK: DNS
@@ -95,7 +95,9 @@ public struct NodeViewOfSwarmNetwork: Sendable {
   // MARK: Load balancing
 
   /// Returns the known endpoint that has this address, if any.
-  public func endpoint(at address: IPv4Address) -> KnownEndpoint? { endpoints.first { $0.record.address == address } }
+  public func endpoint(at address: IPv4Address) -> GossipedEndpoint? {
+    endpoints.first { $0.record.address == address }
+  }
 
   /// Returns the tasks to which a service's virtual IP load-balances; nil if the virtual IP is unknown.
   public func serviceBackends(forVirtualIP address: IPv4Address) -> ServiceBackends? {
@@ -107,7 +109,7 @@ public struct NodeViewOfSwarmNetwork: Sendable {
   public func routingMeshBackends(forPublishedPort port: UInt16, over transport: TransportProtocol) -> (
     rotation: ServiceBackends, port: UInt16
   )? {
-    func matchingMeshPort(of endpoint: KnownEndpoint) -> RoutingMeshPort? {
+    func matchingMeshPort(of endpoint: GossipedEndpoint) -> RoutingMeshPort? {
       endpoint.record.service?.ports.first { $0.published == port && $0.transport == transport }
     }
     guard let first = endpoints.first(where: { matchingMeshPort(of: $0) != nil }), let service = first.record.service

@@ -16,7 +16,7 @@ public struct BuildCache: Sendable {
   }
 
   /// A cache entry with its usage statistics.
-  public struct Record: Sendable {
+  public struct Entry: Sendable {
     public let content: CachedBuildOutput
     /// A human-readable description of the step that produced the entry.
     public let description: String
@@ -30,12 +30,12 @@ public struct BuildCache: Sendable {
   }
 
   /// All cache entries, keyed by a digest of their inputs.
-  public private(set) var records = SortedMap<String, Record>()
+  public private(set) var records = SortedMap<String, Entry>()
 
   private static let limitBytes: UInt64 = 512 << 20
 
   /// Returns the cache entry for `key` and marks it as used.
-  public mutating func lookUpAndMarkUsed(key: String, at now: Instant) -> Record? {
+  public mutating func lookUpAndMarkUsed(key: String, at now: Instant) -> Entry? {
     records.update(key) { record in
       record.lastUsed = now
       record.useCount += 1
@@ -51,16 +51,16 @@ public struct BuildCache: Sendable {
       case .folder(let files): UInt64(files.diskUsage())
       case .image: 0  // Its layers are counted as those of its steps.
       }
-    remove(key)
+    removeEntry(forKey: key)
     while records.values.reduce(size, { $0 + $1.size }) > BuildCache.limitBytes,
       let oldest = records.min(by: { $0.value.lastUsed < $1.value.lastUsed })
     {
-      remove(oldest.key)
+      removeEntry(forKey: oldest.key)
     }
-    records[key] = Record(content: content, description: description, size: size, created: now, lastUsed: now)
+    records[key] = Entry(content: content, description: description, size: size, created: now, lastUsed: now)
   }
 
-  public mutating func remove(_ key: String) { records[key] = nil }
+  public mutating func removeEntry(forKey key: String) { records[key] = nil }
 }
 
 extension Engine {

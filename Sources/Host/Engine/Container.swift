@@ -143,10 +143,10 @@ public struct Container: Sendable {
   public let mounts: [Mount]
   public internal(set) var state = ContainerState()
   /// The container's network endpoints.
-  public internal(set) var endpoints: [Endpoint] = []
+  public internal(set) var endpoints: [ContainerEndpoint] = []
   /// The container's endpoint on `docker_gwbridge`. A container that is connected only to overlay networks sends its
   /// outbound traffic through this endpoint.
-  public internal(set) var gatewayEndpoint: Endpoint?
+  public internal(set) var gatewayEndpoint: ContainerEndpoint?
   /// The published ports, while the container runs.
   public internal(set) var boundPorts: [BoundHostPort] = []
   /// The health check results; nil if the container has no health check or has never run.

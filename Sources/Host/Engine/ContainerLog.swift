@@ -11,7 +11,7 @@ public struct ContainerLog: Sendable {
   /// of this value.
   private static var chunk: Int { 256 }
 
-  private var packed: [Shared<PackedLogLines>] = []
+  private var packed: [Shared<LogLineChunk>] = []
   private var open: [LogLine] = []
   /// The number of chunks (blocks of old lines) that have been dropped from the start of the log.
   private var dropped = 0
@@ -39,9 +39,9 @@ public struct ContainerLog: Sendable {
 
   public mutating func append(_ line: LogLine) {
     open.append(line)
-    size += PackedLogLines.packedSize(of: line)
+    size += LogLineChunk.packedSize(of: line)
     if open.count < ContainerLog.chunk { return }
-    packed.append(Shared(PackedLogLines(open)))
+    packed.append(Shared(LogLineChunk(open)))
     open = []
   }
 
@@ -52,7 +52,7 @@ public struct ContainerLog: Sendable {
     if files[files.count - 1].size >= rotation.fileSize {
       files.append(RotatedFile(firstNumber: endNumber, size: 0))
       if files.count > rotation.fileCount { files.removeFirst(files.count - rotation.fileCount) }
-      dropLines(before: files[0].firstNumber)
+      dropLines(beforeLineNumber: files[0].firstNumber)
     }
     files[files.count - 1].size += LogRotation.jsonFileSize(of: line)
     append(line)
@@ -60,10 +60,10 @@ public struct ContainerLog: Sendable {
 
   /// Drops the oldest chunks until the log uses at most `limit` bytes. Lines not yet packed are retained.
   mutating func dropOldestChunks(toFitBytes limit: Int) {
-    while size > limit, !packed.isEmpty { dropLines(before: (dropped + 1) * ContainerLog.chunk) }
+    while size > limit, !packed.isEmpty { dropLines(beforeLineNumber: (dropped + 1) * ContainerLog.chunk) }
   }
 
-  mutating func dropLines(before number: Int) {
+  mutating func dropLines(beforeLineNumber number: Int) {
     firstNumber = max(firstNumber, number)
     let gone = min(firstNumber / ContainerLog.chunk - dropped, packed.count)
     if gone <= 0 { return }
@@ -89,7 +89,7 @@ public struct ContainerLog: Sendable {
   }
 
   /// Returns the retained lines starting at line `number`.
-  public func retainedLines(from number: Int) -> [LogLine] {
+  public func retainedLines(fromLineNumber number: Int) -> [LogLine] {
     number < endNumber ? retainedLines(in: number..<endNumber) : []
   }
 
@@ -106,7 +106,7 @@ public struct ContainerLog: Sendable {
 }
 
 /// Consecutive log lines whose text is stored in one buffer.
-private struct PackedLogLines: Sendable {
+private struct LogLineChunk: Sendable {
   private let text: [UInt8]
   /// The offset in the text buffer at which each line ends. The two highest bits of each value are flags: the line's
   /// stream, and whether the line ended with a newline.
@@ -131,19 +131,19 @@ private struct PackedLogLines: Sendable {
     var instants: [(first: Int, instant: Instant)] = []
     for (index, line) in lines.enumerated() {
       text += line.text.utf8
-      let flags = (line.stream == .error ? PackedLogLines.isError : 0) | (line.isWhole ? PackedLogLines.isWhole : 0)
+      let flags = (line.stream == .error ? LogLineChunk.isError : 0) | (line.isWhole ? LogLineChunk.isWhole : 0)
       ends.append(UInt32(text.count) | flags)
       if instants.last?.instant != line.instant { instants.append((index, line.instant)) }
     }
     self.text = text
     self.ends = ends
     self.instants = instants
-    size = lines.reduce(0) { $0 + PackedLogLines.packedSize(of: $1) }
+    size = lines.reduce(0) { $0 + LogLineChunk.packedSize(of: $1) }
   }
 
   subscript(place: Int) -> LogLine {
-    let start = place == 0 ? 0 : Int(ends[place - 1] & PackedLogLines.offsetMask)
-    let end = Int(ends[place] & PackedLogLines.offsetMask)
+    let start = place == 0 ? 0 : Int(ends[place - 1] & LogLineChunk.offsetMask)
+    let end = Int(ends[place] & LogLineChunk.offsetMask)
     var low = 0
     var high = instants.count
     while high - low > 1 {
@@ -151,8 +151,8 @@ private struct PackedLogLines: Sendable {
       if instants[middle].first <= place { low = middle } else { high = middle }
     }
     return LogLine(
-      String(decoding: text[start..<end], as: UTF8.self), ends[place] & PackedLogLines.isError != 0 ? .error : .output,
-      at: instants[low].instant, isWhole: ends[place] & PackedLogLines.isWhole != 0)
+      String(decoding: text[start..<end], as: UTF8.self), ends[place] & LogLineChunk.isError != 0 ? .error : .output,
+      at: instants[low].instant, isWhole: ends[place] & LogLineChunk.isWhole != 0)
   }
 }
 

@@ -31,7 +31,7 @@ struct ContainerLogDelta: Archivable, Equatable {
       archive.field(lines: &lines)
       if archive.isValid { for line in lines { log.append(line) } }
     }
-    if let lineCount { log.dropLines(before: log.endNumber - Int(clamping: lineCount)) }
+    if let lineCount { log.dropLines(beforeLineNumber: log.endNumber - Int(clamping: lineCount)) }
   }
 
   mutating func archive(_ a: inout Archive) {

@@ -101,14 +101,14 @@ extension Engine {
   public mutating func deactivateServiceBinding(_ id: ContainerID) { queueEndpointEvent(.disabled(id)) }
 
   /// Announces a standalone container's endpoint, which needs no readiness check. Does nothing for a task.
-  mutating func announceEndpointIfStandalone(_ endpoint: Endpoint, of containerNumber: ContainerNumber) {
+  mutating func announceEndpointIfStandalone(_ endpoint: ContainerEndpoint, of containerNumber: ContainerNumber) {
     if disk.containers[existing: containerNumber].task == nil {
       announceEndpoint(endpoint, of: containerNumber, service: nil)
     }
   }
 
   private mutating func announceEndpoint(
-    _ endpoint: Endpoint, of containerNumber: ContainerNumber, service: GossipedServiceRecord?
+    _ endpoint: ContainerEndpoint, of containerNumber: ContainerNumber, service: GossipedServiceRecord?
   ) {
     guard endpoint.isUp, let address = endpoint.address, let record = disk.networks[endpoint.network],
       record.hasSwarmAddresses
@@ -132,7 +132,7 @@ extension Container {
   /// Returns the container's DNS names on an endpoint: its name, aliases, short ID and host name.
   ///
   /// Source: moby/moby `daemon/container_operations.go` (`buildEndpointDNSNames`).
-  public func dnsNames(on endpoint: Endpoint) -> [String] {
+  public func dnsNames(on endpoint: ContainerEndpoint) -> [String] {
     var names: [String] = []
     for candidate in [name] + (endpoint.settings?.value.aliases ?? []) + [id.short, hostname]
     where !candidate.isEmpty && !names.contains(candidate) {

@@ -5,7 +5,7 @@ import Workloads
 // Commands that need only their container's state. The engine runs them itself, synchronously.
 
 /// A process as `ps` and `docker top` show it.
-public struct ContainerProcessInfo: Sendable, Hashable {
+public struct ProcessListRow: Sendable, Hashable {
   /// The PID inside the container.
   public var containerPID: Int
   /// The PID on the host.
@@ -32,13 +32,13 @@ struct BuiltinCommandResult {
 
 extension Engine {
   /// Returns the persona (simulated image behaviour) of a container without updating the persona cache.
-  func personaWithoutCaching(of containerNumber: ContainerNumber) -> Persona {
+  func lookUpPersonaReadOnly(of containerNumber: ContainerNumber) -> Persona {
     let image = disk.containers[existing: containerNumber].image
     return memory.personas[image]?.value ?? makeImagePersona(ofImage: image)
   }
 
   /// Returns a container's processes, starting with PID 1.
-  public func processes(of key: ContainerReference) throws(EngineError) -> [ContainerProcessInfo] {
+  public func processes(of key: ContainerReference) throws(EngineError) -> [ProcessListRow] {
     let number = try findContainerNumber(key)
     let container = disk.containers[existing: number]
     guard let run = memory.running[number], container.state.isRunning else { throw .notRunning(container.id) }
@@ -49,20 +49,20 @@ extension Engine {
     // An init process comes first, and the container's own after it.
     let hasInit = usesInitProcess(container)
     let shift = hasInit ? 6 : 0
-    var rows: [ContainerProcessInfo] = []
+    var rows: [ProcessListRow] = []
     if hasInit {
       rows.append(
-        ContainerProcessInfo(containerPID: 1, pid: base, command: "/sbin/docker-init -- \(title)", started: started))
+        ProcessListRow(containerPID: 1, pid: base, command: "/sbin/docker-init -- \(title)", started: started))
     }
     if own.isEmpty {
       rows.append(
-        ContainerProcessInfo(
+        ProcessListRow(
           containerPID: 1 + shift, pid: hasInit ? base + pidOffset + shift : base, command: title, started: started))
     }
     for process in own {
       let inside = process.processID + shift
       rows.append(
-        ContainerProcessInfo(
+        ProcessListRow(
           containerPID: inside, pid: base + pidOffset + inside - 1, command: process.command, started: started)
       )
     }
@@ -70,7 +70,7 @@ extension Engine {
     for (_, exec) in memory.execs where exec.host == number && exec.isRunning && exec.pid > 0 {
       for process in exec.process?.processes ?? [] {
         rows.append(
-          ContainerProcessInfo(
+          ProcessListRow(
             containerPID: process.processID, pid: exec.pid, command: process.command,
             started: exec.startedAt ?? started,
             user: Int(exec.process?.user ?? 0)))
@@ -119,7 +119,7 @@ extension Engine {
     case "mount": return BuiltinCommandResult(output: MountTable(procfsInfo(of: containerNumber, at: now)).text)
     case "ping":
       // Busybox's ping needs a raw socket.
-      guard personaWithoutCaching(of: containerNumber).name == "busybox",
+      guard lookUpPersonaReadOnly(of: containerNumber).name == "busybox",
         !container.host.value.capabilities.contains(.rawSockets)
       else {
         return nil
@@ -129,8 +129,8 @@ extension Engine {
       if arguments.contains(where: ["del", "purge", "remove"].contains) {
         return BuiltinCommandResult(error: "swarmlab: removing packages is not modelled; they stay\n")
       }
-      var files = takeFilesForEditing(of: containerNumber, at: now)
-      defer { storeEditedFiles(files, of: containerNumber, at: now) }
+      var files = checkOutFiles(of: containerNumber, at: now)
+      defer { checkInFiles(files, of: containerNumber, at: now) }
       do throws(FileError) {
         return BuiltinCommandResult(output: try SimulatedPackageManager.run(arguments, on: &files, at: now))
       } catch {
@@ -142,17 +142,17 @@ extension Engine {
       {
         return BuiltinCommandResult(code: 1, error: refusal)
       }
-      return BuiltinCommandResult(output: networkListingOutput(arguments, of: containerNumber) ?? "")
-    default: return runHealthCheckCommand(arguments, of: containerNumber)
+      return BuiltinCommandResult(output: outputOfNetworkListingCommand(arguments, of: containerNumber) ?? "")
+    default: return simulateKnownHealthCheck(arguments, of: containerNumber)
     }
   }
 
   /// Returns the processes in a container's PID namespace, which it may share with others (`--pid container:…`).
-  private func visibleProcesses(in container: Container) -> [ContainerProcessInfo] {
-    let first = namespaceOwner(forMode: container.host.value.pidMode) ?? container
+  private func visibleProcesses(in container: Container) -> [ProcessListRow] {
+    let first = containerNamedInNamespaceMode(container.host.value.pidMode) ?? container
     var rows = (try? processes(of: .id(first.id))) ?? []
     for other in containers
-    where other.id != first.id && namespaceOwner(forMode: other.host.value.pidMode)?.id == first.id {
+    where other.id != first.id && containerNamedInNamespaceMode(other.host.value.pidMode)?.id == first.id {
       for var row in (try? processes(of: .id(other.id))) ?? [] {
         row.containerPID = max(6, rows.map(\.containerPID).max() ?? 0) + 1
         rows.append(row)

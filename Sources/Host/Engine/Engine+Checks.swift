@@ -8,10 +8,10 @@ import Workloads
 /// send are understood.
 extension Engine {
   /// Simulates a known health check command, such as `pg_isready`. Returns nil for other commands and remote hosts.
-  func runHealthCheckCommand(_ commandLine: [String], of containerNumber: ContainerNumber) -> BuiltinCommandResult? {
+  func simulateKnownHealthCheck(_ commandLine: [String], of containerNumber: ContainerNumber) -> BuiltinCommandResult? {
     let isUp = isServingRequests(containerNumber)
     let name = commandLine.first?.split(separator: "/").last.map(String.init) ?? ""
-    func resultIfServing(output text: String, otherwiseError refusal: String, failureExitCode code: Int32 = 1)
+    func healthCheckResult(successOutput text: String, failureMessage refusal: String, failureExitCode code: Int32 = 1)
       -> BuiltinCommandResult
     {
       isUp ? BuiltinCommandResult(output: text + "\n") : BuiltinCommandResult(code: code, error: refusal + "\n")
@@ -25,29 +25,29 @@ extension Engine {
         code: isUp ? 0 : 2, output: prefix + (isUp ? "accepting connections\n" : "no response\n"))
     case "mysqladmin", "mariadb-admin":
       if !Engine.commandTargetsLocalhost(commandLine) { return nil }
-      return resultIfServing(
-        output: "mysqld is alive",
-        otherwiseError: "\(name): connect to server at 'localhost' failed\nerror: 'Can't connect to local server'")
+      return healthCheckResult(
+        successOutput: "mysqld is alive",
+        failureMessage: "\(name): connect to server at 'localhost' failed\nerror: 'Can't connect to local server'")
     case "healthcheck.sh": return BuiltinCommandResult(code: isUp ? 0 : 1)
     case "rabbitmq-diagnostics", "rabbitmqctl":
-      return resultIfServing(
-        output: commandLine.contains("ping") ? "Ping succeeded" : "Node rabbit@localhost is up and running",
-        otherwiseError: "Error: unable to perform an operation on node 'rabbit@localhost'.", failureExitCode: 69)
+      return healthCheckResult(
+        successOutput: commandLine.contains("ping") ? "Ping succeeded" : "Node rabbit@localhost is up and running",
+        failureMessage: "Error: unable to perform an operation on node 'rabbit@localhost'.", failureExitCode: 69)
     case "mongo", "mongosh":
       guard commandLine.contains(where: { $0.includes("ping") || $0.includes("hello") }) else { return nil }
-      return resultIfServing(
-        output: commandLine.contains { $0.includes(".ok") } ? "1" : "{ ok: 1 }",
-        otherwiseError: "MongoNetworkError: connect ECONNREFUSED 127.0.0.1:27017")
+      return healthCheckResult(
+        successOutput: commandLine.contains { $0.includes(".ok") } ? "1" : "{ ok: 1 }",
+        failureMessage: "MongoNetworkError: connect ECONNREFUSED 127.0.0.1:27017")
     case "psql":
       guard let query = commandLine.last?.lowercased(), query.hasPrefix("select 1") else { return nil }
-      return resultIfServing(
-        output: " ?column? \n----------\n        1\n(1 row)\n",
-        otherwiseError: "psql: error: connection to server on socket \"/var/run/postgresql/.s.PGSQL.5432\" failed",
+      return healthCheckResult(
+        successOutput: " ?column? \n----------\n        1\n(1 row)\n",
+        failureMessage: "psql: error: connection to server on socket \"/var/run/postgresql/.s.PGSQL.5432\" failed",
         failureExitCode: 2)
     case "mariadb", "mysql":
       guard let query = commandLine.last?.lowercased(), query.includes("select 1") else { return nil }
-      return resultIfServing(
-        output: "1\n1", otherwiseError: "ERROR 2002 (HY000): Can't connect to local server through socket")
+      return healthCheckResult(
+        successOutput: "1\n1", failureMessage: "ERROR 2002 (HY000): Can't connect to local server through socket")
     default: return nil
     }
   }

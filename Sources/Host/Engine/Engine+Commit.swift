@@ -36,7 +36,7 @@ extension Engine {
     guard let reference = try? ImageReference(text), let persona = try? config.library.value.persona(for: reference)
     else { return nil }
     var image = Image(of: persona, as: reference)
-    image.setDigest(digest)
+    image.setDigestAndDeriveID(digest)
     return persona.name == name ? image : nil
   }
 

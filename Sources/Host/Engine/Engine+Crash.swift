@@ -50,7 +50,7 @@ extension Engine {
       let isLeftAlone = container.state.isStoppedByUser && policy.name != .always
       if wasStarted && wants && !isLeftAlone && (ran || policy.name != .onFailure) {
         memory.restarts[number] = RestartBackoffState(wait: .zero, due: now)
-        updateContainerDeadline(number)
+        rescheduleContainerTimer(number)
       }
     }
     releaseAllAddresses()
@@ -76,7 +76,7 @@ extension Engine {
   public mutating func removeTaskContainers(at now: Instant, into out: inout Outbox<EngineClientNotification>) {
     for (number, container) in disk.containers where container.task != nil {
       if memory.running.contains(number) {
-        memory.running[existing: number].removal = RunningContainer.PendingRemovalOptions(withVolumes: true)
+        memory.running[existing: number].removal = RunningContainer.RemoveOnExitOptions(withVolumes: true)
       } else {
         deleteContainer(number, withVolumes: true, at: now, into: &out)
       }

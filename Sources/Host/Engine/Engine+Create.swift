@@ -8,12 +8,12 @@ public struct ContainerSpec: Sendable {
   public var config: Shared<ContainerConfig>
   public var host: Shared<HostConfig>
   /// The networks to join, by name or ID, in addition to or instead of the network mode.
-  public var networks: [NetworkRequest] = []
+  public var networks: [RequestedNetwork] = []
   /// The swarm task that the container runs, if any.
   public var task: TaskIdentity?
 
   /// A network to join.
-  public struct NetworkRequest: Sendable {
+  public struct RequestedNetwork: Sendable {
     /// The network's name or ID.
     public var network: String
     /// The requested endpoint settings, if any.
@@ -53,14 +53,14 @@ extension Engine {
     if spec.config.value.image.isEmpty && spec.config.value.commandLine.isEmpty { throw .noCommand }
     let image = try findImage(spec.config.value.image)
     // A simulated image's defaults do not apply to the real image of the same name.
-    let skipsImageDefaults = hasRealEngineLabel(spec.config.value) && !image.isReal
-    let filled = skipsImageDefaults ? spec.config : mergedConfig(spec.config, from: image)
+    let skipsImageDefaults = hasRunOnRealDockerLabel(spec.config.value) && !image.isReal
+    let filled = skipsImageDefaults ? spec.config : configWithImageDefaults(spec.config, from: image)
     if filled.value.commandLine.isEmpty && !skipsImageDefaults { throw .noCommand }
-    try checkMachineLimit(for: spec)
+    try checkNodeCountLimit(for: spec)
     let id: ContainerID = randomID()
     try checkDiskSpace(forSystemCall: "mkdir /var/lib/docker/overlay2/\(id)-init")
     let name = try reserveName(spec.name, for: id)
-    let endpoints = try requestedEndpoints(spec)
+    let endpoints = try requestedEndpoints(in: spec)
     let mounts = try resolveMounts(
       config: filled.value, hostConfig: spec.host.value, forRealDocker: skipsImageDefaults || image.isReal, at: now)
     var container = Container(
@@ -69,7 +69,7 @@ extension Engine {
       image: image.id, mounts: mounts)
     container.endpoints = endpoints
     try registerLinks(ofContainerNamed: name, hostConfig: spec.host.value)
-    _ = disk.insert(container)
+    _ = disk.insertContainer(container)
     recordEvent(EngineEvent("create", container: container, attributes: [], at: now), into: &out)
     return id
   }
@@ -156,7 +156,9 @@ extension Engine {
     if host.networkMode == "host" && !(host.links ?? []).isEmpty { throw .invalidConfig(.linksWithHostNetwork) }
   }
 
-  private mutating func mergedConfig(_ given: Shared<ContainerConfig>, from image: Image) -> Shared<ContainerConfig> {
+  private mutating func configWithImageDefaults(_ given: Shared<ContainerConfig>, from image: Image) -> Shared<
+    ContainerConfig
+  > {
     if let last = memory.lastFill, last.given == given, last.image == image.id { return last.filled }
     let filled = Shared(given.value.withDefaults(from: image.config))
     memory.lastFill = (given, image.id, filled)
@@ -185,7 +187,7 @@ extension Engine {
     return id.short
   }
 
-  private func requestedEndpoints(_ spec: ContainerSpec) throws(EngineError) -> [Endpoint] {
+  private func requestedEndpoints(in spec: ContainerSpec) throws(EngineError) -> [ContainerEndpoint] {
     let mode = spec.host.value.effectiveNetworkMode
     var requests = spec.networks
     if mode.hasPrefix("container:") { return [] }
@@ -194,13 +196,13 @@ extension Engine {
     if let first {
       requests[first].network = mode
     } else if (spec.task == nil && mode != "bridge") || requests.isEmpty {
-      requests.insert(ContainerSpec.NetworkRequest(mode), at: 0)
+      requests.insert(ContainerSpec.RequestedNetwork(mode), at: 0)
     }
-    var endpoints: [Endpoint] = []
+    var endpoints: [ContainerEndpoint] = []
     for request in requests {
       let settings = request.settings.map { Shared($0) }
       guard let record = try? findNetwork(request.network) else {
-        var endpoint = Endpoint(EngineNetworkID(), settings: settings)
+        var endpoint = ContainerEndpoint(EngineNetworkID(), settings: settings)
         endpoint.pendingNetworkName = request.network
         endpoints.append(endpoint)
         continue
@@ -209,7 +211,7 @@ extension Engine {
       if spec.task == nil, requests.count > 1 && ["host", "null"].contains(record.driver) {
         throw .network(record.driver == "null" ? .severalWithNone : .connectToHost)
       }
-      endpoints.append(Endpoint(record.id, settings: settings))
+      endpoints.append(ContainerEndpoint(record.id, settings: settings))
     }
     return endpoints
   }

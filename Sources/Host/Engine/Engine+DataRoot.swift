@@ -20,11 +20,11 @@ extension Engine {
 
   /// Applies file changes to the machine's file system. A change below a volume's mount point is applied to that
   /// volume.
-  public mutating func applyFileChanges(_ changes: FileTreeChanges) {
+  public mutating func applyChangesToHostFiles(_ changes: FileTreeChanges) {
     func isVolumeDirectoryChanged(_ volume: Volume) -> Bool {
-      changes.touchesPath(overlapping: FileTree.parentDirectory(of: volume.mountpoint))
+      changes.hasChange(overlapping: FileTree.parentDirectory(of: volume.mountpoint))
     }
-    let volumes = changes.touchesPath(overlapping: Engine.dataRoot) ? shownVolumes.filter(isVolumeDirectoryChanged) : []
+    let volumes = changes.hasChange(overlapping: Engine.dataRoot) ? shownVolumes.filter(isVolumeDirectoryChanged) : []
     var files = disk.machineFiles
     for volume in volumes { files.replaceSubtree(with: volume.files, atPath: volume.mountpoint, at: volume.created) }
     files.apply(changes)
@@ -44,7 +44,7 @@ extension Engine {
 
 extension EnginePersistentState {
   /// Returns whether the host files and volumes are unchanged since `old`, an earlier copy of this disk.
-  public func hasSameVisibleFiles(as old: EnginePersistentState) -> Bool {
+  public func hasSameHostFilesAndVolumes(as old: EnginePersistentState) -> Bool {
     machineFiles.isUnmodifiedCopy(of: old.machineFiles) && volumes.sharesStorage(with: old.volumes)
   }
 }

@@ -8,7 +8,7 @@ extension Engine {
   ///
   /// Source: measured, a real 28.5.2 engine.
   public func validateEndpoint(
-    _ settings: EndpointSettings?, on record: EngineNetworkState, isCreatingContainer atCreate: Bool
+    _ settings: EndpointSettings?, on record: EngineNetwork, isCreatingContainer atCreate: Bool
   ) throws(EngineError) {
     guard let settings else { return }
     var problems: [String] = []
@@ -79,7 +79,7 @@ extension Engine {
   }
 
   /// Throws if the container's `container:NAME` network mode names a missing container, a stopped one, or itself.
-  func checkSharedNetworkNamespace(of containerNumber: ContainerNumber) throws(EngineError) {
+  func checkNetworkNamespaceCanBeJoined(of containerNumber: ContainerNumber) throws(EngineError) {
     let mode = disk.containers[existing: containerNumber].host.value.effectiveNetworkMode
     guard mode.hasPrefix("container:") else { return }
     let name = String(mode.dropFirst("container:".count))
@@ -96,7 +96,7 @@ extension Engine {
     else {
       throw isInSwarm ? .network(.couldNotAttach(name)) : .noSuchNetwork(name)
     }
-    let place6 = try allocatableIPv6Offset(on: record, requestedAddress: endpoint.settings?.value.address6 ?? "")
+    let place6 = try lowestFreeIPv6Offset(on: record, requestedAddress: endpoint.settings?.value.address6 ?? "")
     let address = try allocateEndpointAddress(on: record, requested: endpoint.settings?.value.address)
     disk.containers.update(containerNumber) { container in
       container.endpoints[index].network = record.id
@@ -109,7 +109,7 @@ extension Engine {
     }
   }
 
-  private mutating func allocateEndpointAddress(on record: EngineNetworkState, requested requestedAddress: IPv4Address?)
+  private mutating func allocateEndpointAddress(on record: EngineNetwork, requested requestedAddress: IPv4Address?)
     throws(EngineError)
     -> IPv4Address?
   {
@@ -128,7 +128,7 @@ extension Engine {
 
   /// Returns the offset of the lowest free address in a network's IPv6 subnet. Returns 0 if the network has no IPv6
   /// subnet, or if the caller requested a specific address and that address is free.
-  private func allocatableIPv6Offset(on record: EngineNetworkState, requestedAddress: String)
+  private func lowestFreeIPv6Offset(on record: EngineNetwork, requestedAddress: String)
     throws(EngineError)
     -> UInt16
   {
@@ -155,7 +155,7 @@ extension Engine {
     guard let bridge = networks.first(where: { $0.name == Engine.gatewayBridge }) else { return }
     let address = try allocateEndpointAddress(on: bridge, requested: nil)
     disk.containers.update(containerNumber) { container in
-      var endpoint = container.gatewayEndpoint ?? Endpoint(bridge.id)
+      var endpoint = container.gatewayEndpoint ?? ContainerEndpoint(bridge.id)
       endpoint.network = bridge.id
       endpoint.address = address
       endpoint.generation += 1
@@ -197,11 +197,11 @@ extension Engine {
   ) throws(EngineError) {
     let number = try findContainerNumber(key)
     let container = disk.containers[existing: number]
-    let record: EngineNetworkState
+    let record: EngineNetwork
     do { record = try findNetwork(networkText) } catch {
       // For a stopped container, an unknown network is reported only when the container starts.
       if memory.running.contains(number) { throw isInSwarm ? .network(.couldNotAttach(networkText)) : error }
-      var endpoint = Endpoint(EngineNetworkID(), settings: settings.map { Shared($0) })
+      var endpoint = ContainerEndpoint(EngineNetworkID(), settings: settings.map { Shared($0) })
       endpoint.pendingNetworkName = networkText
       let index = container.endpoints.firstIndex { $0.pendingNetworkName == networkText } ?? container.endpoints.count
       disk.containers.update(number) { container in
@@ -226,11 +226,11 @@ extension Engine {
       }
       return
     }
-    var endpoint = Endpoint(record.id, settings: settings.map { Shared($0) })
-    try checkInterfaceName(of: endpoint, in: number)
+    var endpoint = ContainerEndpoint(record.id, settings: settings.map { Shared($0) })
+    try checkInterfaceNameIsFree(of: endpoint, in: number)
     endpoint.hasDNSNames = true
     disk.containers[existing: number].endpoints.append(endpoint)
-    queueMachineEvent(for: number) { .rewired($0, isConnected: true) }
+    queueMachineEventIfNode(for: number) { .rewired($0, isConnected: true) }
     if !memory.running.contains(number) { return }
     memory.running[existing: number].hasStaleFiles = true
     do { try bringUpEndpoint(at: container.endpoints.count, of: number) } catch {
@@ -250,7 +250,7 @@ extension Engine {
   ) throws(EngineError) {
     let number = try findContainerNumber(key)
     let container = disk.containers[existing: number]
-    let record: EngineNetworkState
+    let record: EngineNetwork
     do { record = try findNetwork(networkText) } catch {
       // If the container is stopped or the call is forced, just remove the endpoint with this network name.
       if memory.running.contains(number) && !isForced { throw error }
@@ -275,7 +275,7 @@ extension Engine {
     disk.containers.update(number) { _ = $0.endpoints.remove(at: index) }
     if endpoint.isUp && record.hasSwarmAddresses { queueEndpointEvent(.left(container.id, record.id)) }
     leaveGatewayBridge(number)
-    queueMachineEvent(for: number) { .rewired($0, isConnected: false) }
+    queueMachineEventIfNode(for: number) { .rewired($0, isConnected: false) }
     memory.running.update(number) { $0.hasStaleFiles = true }
     if endpoint.isUp {
       recordEvent(makeNetworkEvent(action: "disconnect", network: record, container: container.id, at: now), into: &out)
@@ -284,7 +284,7 @@ extension Engine {
 
   /// Records the address that the swarm allocated to a starting container. The network must exist on this engine.
   public mutating func recordSwarmAssignedAddress(
-    _ address: IPv4Address, to key: ContainerReference, on id: EngineNetworkID
+    _ address: IPv4Address, forContainer key: ContainerReference, onNetwork id: EngineNetworkID
   ) throws(EngineError) {
     let number = try findContainerNumber(key)
     guard let record = disk.networks[id] else { throw .noSuchNetwork(id.description) }

@@ -6,7 +6,9 @@ extension Engine {
   public var eventEnd: Int { memory.events.endNumber }
 
   /// Returns the retained events starting at sequence number `number`.
-  public func events(from number: Int) -> [EngineEvent] { memory.events.elements(fromSequenceNumber: number) }
+  public func events(fromSequenceNumber number: Int) -> [EngineEvent] {
+    memory.events.elements(fromSequenceNumber: number)
+  }
 
   /// Returns the sequence number of the first retained event at or after `instant`.
   public func firstEventNumber(since instant: Instant) -> Int {

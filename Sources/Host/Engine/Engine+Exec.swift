@@ -24,7 +24,7 @@ public struct ExecSpec: Sendable, Hashable {
 }
 
 /// An exec instance: a command run in a running container by `docker exec`.
-public struct Exec: Sendable {
+public struct ExecInstance: Sendable {
   public let id: ExecID
   public let container: ContainerID
   public let spec: ExecSpec
@@ -61,7 +61,7 @@ extension Engine {
     let container = disk.containers[existing: number]
     try checkContainerIsRunning(container, name: key.description)
     if !spec.user.isEmpty { _ = try resolveUser(spec.user, of: number, at: now) }
-    let exec = Exec(id: randomID(), container: container.id, spec: spec, host: number)
+    let exec = ExecInstance(id: randomID(), container: container.id, spec: spec, host: number)
     memory.nextExec += 1
     memory.execs[memory.nextExec] = exec
     memory.execNumbers[exec.id] = memory.nextExec
@@ -96,7 +96,7 @@ extension Engine {
   }
 
   /// Returns the exec instance with this ID.
-  public func findExec(_ idText: String) throws(EngineError) -> Exec {
+  public func findExec(_ idText: String) throws(EngineError) -> ExecInstance {
     memory.execs[existing: try findExecNumber(idText)]
   }
 
@@ -145,7 +145,7 @@ extension Engine {
     stepProcess(.exec(number), input: .wake, at: now, into: &out)
     if wasWaiting && !exec.spec.attachStdin { stepProcess(.exec(number), input: .endOfInput, at: now, into: &out) }
     if wasWaiting { deliverBufferedStdin(ofExec: number, at: now, into: &out) }
-    updateExecDeadline(execNumber: number)
+    rescheduleExecTimer(execNumber: number)
   }
 
   /// Writes bytes to an exec's stdin.
@@ -171,7 +171,7 @@ extension Engine {
     } else {
       stepProcess(.exec(number), input: .bytes(bytes), at: now, into: &out)
     }
-    updateExecDeadline(execNumber: number)
+    rescheduleExecTimer(execNumber: number)
   }
 
   /// Closes an exec's stdin.
@@ -184,7 +184,7 @@ extension Engine {
       return
     }
     stepProcess(.exec(number), input: .endOfInput, at: now, into: &out)
-    updateExecDeadline(execNumber: number)
+    rescheduleExecTimer(execNumber: number)
   }
 
   private mutating func deliverBufferedStdin(
@@ -197,7 +197,7 @@ extension Engine {
     if exec.earlyInput.hasEnded { try? closeInput(ofExec: id, at: now, into: &out) }
   }
 
-  mutating func updateExecDeadline(execNumber number: Int) {
+  mutating func rescheduleExecTimer(execNumber number: Int) {
     if let next = memory.execs[number]?.nextDeadline {
       memory.deadlines.set(.exec(number), to: next)
     } else {
@@ -217,7 +217,7 @@ extension Engine {
       // Docker removes a finished exec after one round of its five-minute cleanup.
       exec.expiresAt = now + .minutes(5)
     }
-    updateExecDeadline(execNumber: number)
+    rescheduleExecTimer(execNumber: number)
     let exec = memory.execs[existing: number]
     if let container = container(exec.container) {
       let attributes = [("execID", exec.id.description), ("exitCode", String(code))]
@@ -250,7 +250,7 @@ extension Engine {
   }
 
   private mutating func emitExecEvent(
-    action: String, for exec: Exec, at now: Instant, into out: inout Outbox<EngineClientNotification>
+    action: String, for exec: ExecInstance, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
     guard let container = container(exec.container) else { return }
     recordEvent(

@@ -18,7 +18,7 @@ extension Engine {
     emitMountEvents(action: "unmount", for: containerNumber, at: now, into: &out)
     let endedAt = run.endedAt ?? now
     let startedAt = disk.containers[existing: containerNumber].state.startedAt ?? endedAt
-    let restarts = shouldRestart(containerNumber, exitCode: code, run: run, ranFor: endedAt - startedAt)
+    let restarts = shouldRestartAfterExit(containerNumber, exitCode: code, run: run, ranFor: endedAt - startedAt)
     disk.containers.update(containerNumber) { container in
       container.state.status = restarts ? .restarting : .exited
       container.state.pid = 0
@@ -42,7 +42,7 @@ extension Engine {
       timer.due = now + timer.nextRestartDelay(afterRunOf: endedAt - startedAt)
       memory.restarts[containerNumber] = timer
     }
-    updateContainerDeadline(containerNumber)
+    rescheduleContainerTimer(containerNumber)
     removeOrRestartAfterExit(for: containerNumber, after: run, at: now, into: &out)
   }
 
@@ -70,7 +70,7 @@ extension Engine {
   /// Returns whether the restart policy restarts a container that has just exited.
   ///
   /// Source: moby/moby `daemon/internal/restartmanager/restartmanager.go` (`ShouldRestart`).
-  private func shouldRestart(
+  private func shouldRestartAfterExit(
     _ containerNumber: ContainerNumber, exitCode code: Int32, run: RunningContainer, ranFor duration: Duration
   ) -> Bool {
     let container = disk.containers[existing: containerNumber]
@@ -90,7 +90,7 @@ extension Engine {
       disk.containers[existing: containerNumber].state.status = .exited
       out.post(.startFailed(disk.containers[existing: containerNumber].id, error))
     }
-    updateContainerDeadline(containerNumber)
+    rescheduleContainerTimer(containerNumber)
   }
 
   /// Deletes a container from the disk, with its anonymous volumes if `withVolumes` is set.
@@ -104,8 +104,8 @@ extension Engine {
     memory.seenMounts[containerNumber] = nil
     memory.injectedFiles[containerNumber] = nil
     memory.buildSteps[containerNumber] = nil
-    queueMachineEvent(for: containerNumber) { .gone($0) }
-    guard let container = disk.remove(containerNumber) else { return }
+    queueMachineEventIfNode(for: containerNumber) { .gone($0) }
+    guard let container = disk.removeContainer(containerNumber) else { return }
     invalidateCachedDiskUsage()
     if withVolumes {
       for mount in container.mounts where mount.kind == .volume && disk.volumes[mount.source]?.isAnonymous ?? false {

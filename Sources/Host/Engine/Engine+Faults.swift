@@ -2,7 +2,7 @@ import SimBase
 import Workloads
 
 /// The injected machine faults that are visible to an engine and its containers.
-public struct MachineFaultState: Sendable, Equatable {
+public struct ActiveMachineFaults: Sendable, Equatable {
   public var isDiskFull: Bool = false
   /// How far the machine's clock is ahead of simulated time.
   public var clockSkew: Duration = .zero
@@ -23,7 +23,7 @@ public enum ContainerFault: String, Sendable, CaseIterable {
   public var isPersistent: Bool { self == .hang || self == .unhealthy }
 }
 
-public enum TaskServingState: Sendable {
+public enum TaskReadiness: Sendable {
   /// The task has not passed its first health check yet.
   case awaitingHealth
   /// The swarm routes traffic to the task, but its server is still starting.
@@ -43,7 +43,7 @@ extension Engine {
   }
 
   /// Calls `visit` with the service name and readiness of each running task that is not paused, hung or unhealthy.
-  public func forEachRunningTask(_ visit: (_ service: String, TaskServingState) -> Void) {
+  public func forEachRunningTask(_ visit: (_ service: String, TaskReadiness) -> Void) {
     if memory.running.isEmpty { return }
     for number in memory.running.keys {
       let works = memory.running.read(number) {
@@ -72,7 +72,7 @@ extension Engine {
     case .hang: memory.running[existing: number].hungAt = now
     case .unhealthy: memory.running[existing: number].failsProbes = true
     }
-    updateContainerDeadline(number)
+    rescheduleContainerTimer(number)
   }
 
   public mutating func healFault(
@@ -84,15 +84,15 @@ extension Engine {
       if fault == .hang, let since = run.hungAt.take() { run.process?.postponeDeadlines(by: now - since) }
     }
     deliverQueuedNetworkEvents(of: number, at: now, into: &out)
-    updateContainerDeadline(number)
+    rescheduleContainerTimer(number)
   }
 
   /// Sets the injected faults, such as clock skew or a full disk, of the lab node that this container represents.
-  public mutating func setMachineFaults(_ condition: MachineFaultState, ofNode id: ContainerID) {
-    memory.nodeConditions[id] = condition == MachineFaultState() ? nil : condition
+  public mutating func setMachineFaults(_ condition: ActiveMachineFaults, ofNode id: ContainerID) {
+    memory.nodeConditions[id] = condition == ActiveMachineFaults() ? nil : condition
   }
 
-  func machineFaults(in container: ContainerID) -> MachineFaultState { memory.nodeConditions[container] ?? condition }
+  func machineFaults(in container: ContainerID) -> ActiveMachineFaults { memory.nodeConditions[container] ?? condition }
 
   /// Throws "no space left on device" for the system call `call` if the disk is full.
   func checkDiskSpace(forSystemCall call: @autoclosure () -> String) throws(EngineError) {

@@ -61,15 +61,15 @@ extension Engine {
   }
 
   /// Mounts secret and config files into a container. Call this before the container starts.
-  public mutating func injectFiles(_ files: [SecretOrConfigFile], into id: ContainerID) {
+  public mutating func mountSecretsAndConfigs(_ files: [SecretOrConfigFile], into id: ContainerID) {
     if let number = disk.numbers[id], !files.isEmpty { memory.injectedFiles[number] = files }
   }
 
   /// Returns a container's file system, including its mounts.
   public mutating func files(of key: ContainerReference, at now: Instant) throws(EngineError) -> FileTree {
     let number = try findContainerNumber(key)
-    let files = takeFilesForEditing(of: number, at: now)
-    storeEditedFiles(files, of: number, at: now)
+    let files = checkOutFiles(of: number, at: now)
+    checkInFiles(files, of: number, at: now)
     return files
   }
 
@@ -78,8 +78,8 @@ extension Engine {
     of key: ContainerReference, at now: Instant, _ body: (inout FileTree) throws(FileError) -> Result
   ) throws -> Result {
     let number = try findContainerNumber(key)
-    var files = takeFilesForEditing(of: number, at: now)
-    defer { storeEditedFiles(files, of: number, at: now) }
+    var files = checkOutFiles(of: number, at: now)
+    defer { checkInFiles(files, of: number, at: now) }
     return try body(&files)
   }
 
@@ -161,7 +161,7 @@ extension Engine {
     if let known = memory.freshFiles[image] { return known }
     var fresh =
       disk.images[image].map { initialFileSystem(of: $0) } ?? persona(of: containerNumber).value.initialFileTree()
-    if nodeDaemonFlags(of: containerNumber) != nil { addCertificates(to: &fresh) }
+    if nodeDaemonFlags(of: containerNumber) != nil { addDindTLSCertificates(to: &fresh) }
     memory.freshFiles[image] = fresh
     return fresh
   }
@@ -178,9 +178,9 @@ extension Engine {
   // MARK: Checking files out and in around a process step
 
   /// Moves a container's file tree out of the engine so that the caller can modify it. Its mounts and generated files
-  /// are refreshed first. The caller must return the tree by calling `storeEditedFiles`.
-  mutating func takeFilesForEditing(of containerNumber: ContainerNumber, at now: Instant) -> FileTree {
-    let nodeView = takeNodeFilesForEditing(of: containerNumber)
+  /// are refreshed first. The caller must return the tree by calling `checkInFiles`.
+  mutating func checkOutFiles(of containerNumber: ContainerNumber, at now: Instant) -> FileTree {
+    let nodeView = checkOutNodeFiles(of: containerNumber)
     var files =
       nodeView ?? disk.containers[existing: containerNumber].files.take() ?? initialFileSystem(of: containerNumber)
     let mounts = activeMounts(of: containerNumber)
@@ -222,7 +222,7 @@ extension Engine {
 
   /// Stores a container's file tree after it was edited. Changes below a mount point are also written to the mounted
   /// volume or host path.
-  mutating func storeEditedFiles(_ checkedOutFiles: FileTree, of containerNumber: ContainerNumber, at now: Instant) {
+  mutating func checkInFiles(_ checkedOutFiles: FileTree, of containerNumber: ContainerNumber, at now: Instant) {
     var files = checkedOutFiles
     let isDiskFull = machineFaults(in: disk.containers[existing: containerNumber].id).isDiskFull
     if let room = files.freeSpace { memory.fileUse = isDiskFull ? nil : config.fileSpace - room }
@@ -237,7 +237,7 @@ extension Engine {
       switch mount.kind {
       case .volume where mount.normalizedSubpath == "/": setFiles(tree, ofVolume: mount.source, at: now)
       case .volume:
-        var whole = wholeVolumeOrImageFiles(for: mount)
+        var whole = sourceFilesIgnoringSubpath(of: mount)
         whole.replaceSubtree(with: tree, atPath: mount.normalizedSubpath, at: now)
         setFiles(whole, ofVolume: mount.source, at: now)
       case .bind: disk.machineFiles.replaceSubtree(with: tree, atPath: mount.source, at: now)
@@ -246,7 +246,7 @@ extension Engine {
     }
     for file in memory.injectedFiles[containerNumber] ?? [] { try? files.remove(file.path) }
     let id = disk.containers[existing: containerNumber].id
-    if memory.nodeViews.contains(id) { return storeEditedNodeFiles(files, of: id) }
+    if memory.nodeViews.contains(id) { return checkInNodeFiles(files, of: id) }
     disk.containers[existing: containerNumber].files = files
   }
 
@@ -273,14 +273,14 @@ extension Engine {
     switch mount.kind {
     case .bind: return disk.bindMountSourceFiles(at: mount.source, hostname: hostname)
     case .volume, .image:
-      let whole = wholeVolumeOrImageFiles(for: mount)
+      let whole = sourceFilesIgnoringSubpath(of: mount)
       return mount.details.subpath.isEmpty ? whole : whole.subtree(at: mount.normalizedSubpath)
     case .tmpfs, .npipe: return mount.emptyTmpfs
     }
   }
 
   /// Returns all files of the volume or image behind a mount, ignoring its subpath.
-  func wholeVolumeOrImageFiles(for mount: Mount) -> FileTree {
+  func sourceFilesIgnoringSubpath(of mount: Mount) -> FileTree {
     mount.kind == .image
       ? (try? findImage(mount.source)).map { initialFileSystem(of: $0) } ?? FileTree() : files(ofVolume: mount.source)
   }
@@ -288,7 +288,7 @@ extension Engine {
   /// Populates an empty volume with the image's files at its mount point.
   private mutating func populateVolumeIfEmpty(_ mount: Mount, fromImageFiles files: FileTree, at now: Instant) {
     guard mount.kind == .volume, !mount.isNoCopy, mount.details.subpath.isEmpty,
-      wholeVolumeOrImageFiles(for: mount) == FileTree()
+      sourceFilesIgnoringSubpath(of: mount) == FileTree()
     else { return }
     let tree = files.subtree(at: mount.target)
     if tree != FileTree() { setFiles(tree, ofVolume: mount.source, at: now) }

@@ -91,13 +91,13 @@ extension Engine {
         for: disk.containers[existing: containerNumber], containerNumber: containerNumber, tty: false, at: now)
       var launch = try resolveCommandLine(
         probe.command, in: containerNumber, workingDirectory: setting.directory, at: now)
-      if standIn(of: containerNumber) != nil, setting.persona.value.runsAnything {
+      if standInBehavior(of: containerNumber) != nil, setting.persona.value.runsAnything {
         // An unknown image would let any command succeed, even while its server hangs.
         var persona = setting.persona.value
         persona.runsAnything = false
         setting.persona = Shared(persona)
         if (try? persona.resolveCommand(probe.command, isMainProcess: false)) == nil {
-          recordFailedCommand("\(probe.command.first ?? ""): not found", of: .probe(containerNumber))
+          recordUnrunnableCommand(reason: "\(probe.command.first ?? ""): not found", of: .probe(containerNumber))
         }
       }
       if !config.behavesAsInFormat1, !runsOnRealDocker(containerNumber) {
@@ -118,7 +118,7 @@ extension Engine {
       stepProcess(.probe(containerNumber), input: .endOfInput, at: now, into: &out)
     } catch {
       let text = "OCI runtime exec failed: exec failed: unable to start container process: \(error.message)"
-      recordFailedCommand(error.message, of: .probe(containerNumber))
+      recordUnrunnableCommand(reason: error.message, of: .probe(containerNumber))
       endHealthProbe(of: containerNumber, exitCode: -1, outputPrefix: text, at: now, into: &out)
     }
   }
@@ -128,10 +128,11 @@ extension Engine {
     into out: inout Outbox<EngineClientNotification>
   ) {
     guard let probe = memory.running[existing: containerNumber].probe else { return }
-    let substitute = substituteHealthResult(of: containerNumber, probe: probe, exitCode: code)
+    let substitute = exitCodeForUnrunnableProbe(of: containerNumber, probe: probe, actualExitCode: code)
     // The check may have failed on a 501 from the simulated proxy where the real proxy would have succeeded.
     let isExcused =
-      substitute == nil && code > 0 && runningProxyConfig(of: containerNumber)?.unmodelledFeatures.isEmpty == false
+      substitute == nil && code > 0
+      && loadedReverseProxyConfig(of: containerNumber)?.unmodelledFeatures.isEmpty == false
     let note = isExcused ? "swarmlab: taken as passed, as this proxy is not fully modelled" : note
     var code = substitute ?? code
     if code == 0 || isExcused { code = memory.running[existing: containerNumber].failsProbes ? 1 : 0 }

@@ -58,7 +58,7 @@ extension Engine {
     }
     do {
       var image = Image(of: try config.library.value.persona(for: reference), as: reference)
-      if let digest = reference.digest { image.setDigest(digest) }
+      if let digest = reference.digest { image.setDigestAndDeriveID(digest) }
       return image
     } catch {
       switch error {
@@ -194,7 +194,7 @@ extension Engine {
 
 extension Image {
   /// Sets the image's digest and derives a new image ID from it.
-  mutating func setDigest(_ newDigest: String) {
+  mutating func setDigestAndDeriveID(_ newDigest: String) {
     if digest == newDigest { return }
     digest = newDigest
     id = ImageID(hashOf: "config \(newDigest)")

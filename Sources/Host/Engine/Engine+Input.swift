@@ -15,7 +15,7 @@ extension Engine {
     }
     if !config.tty || runsOnRealDocker(number) {
       stepProcess(.main(number), input: .bytes(bytes), at: now, into: &out)
-      updateContainerDeadline(number)
+      rescheduleContainerTimer(number)
       return
     }
     let atPrompt = memory.running[number]?.process?.isAtPrompt ?? false
@@ -27,7 +27,7 @@ extension Engine {
       case .signal(let signal): stepProcess(.main(number), input: .signal(signal), at: now, into: &out)
       }
     }
-    updateContainerDeadline(number)
+    rescheduleContainerTimer(number)
   }
 
   /// Closes an attached client's side of a container's stdin. The process sees end of file only if `StdinOnce` is set.
@@ -42,7 +42,7 @@ extension Engine {
       return
     }
     stepProcess(.main(number), input: .endOfInput, at: now, into: &out)
-    updateContainerDeadline(number)
+    rescheduleContainerTimer(number)
   }
 
   /// Delivers the stdin data that a client sent before the container's main process started. Such data can exist

@@ -9,12 +9,12 @@ import Workloads
 /// Source: busybox `networking`, iproute2; measured on a real 28.5.2 engine, where interfaces are named in the order in
 /// which their networks were joined, and `docker_gwbridge` follows the first overlay.
 extension Engine {
-  private struct Interface {
+  private struct NetworkInterface {
     var name: String
     var number: Int
     var mac: String
     var address: IPv4Address
-    var record: EngineNetworkState
+    var record: EngineNetwork
 
     var subnet: IPv4Subnet { record.subnet ?? IPv4Subnet(containing: address, prefixLength: 24) }
     var mtu: Int { record.linkMTU - record.tunnelOverhead }
@@ -25,7 +25,7 @@ extension Engine {
 
   /// Returns the output of a command that lists network information, such as `ip address`. Returns nil for any other
   /// command.
-  func networkListingOutput(_ commandLine: [String], of containerNumber: ContainerNumber) -> String? {
+  func outputOfNetworkListingCommand(_ commandLine: [String], of containerNumber: ContainerNumber) -> String? {
     let container = disk.containers[existing: containerNumber]
     let interfaces = networkInterfaces(of: container, containerNumber: containerNumber)
     let plain = commandLine.dropFirst().filter { !$0.hasPrefix("-") }
@@ -47,8 +47,8 @@ extension Engine {
     case "route": return formatRoutingTable(interfaces)
     case "arp": return ""
     case "netstat", "ss":
-      return ListeningSocketInfo.formatListing(
-        of: listeningPorts(of: containerNumber).map { ListeningSocketInfo($0.number, $0.transport) },
+      return NetstatRow.formatListing(
+        of: listeningPorts(of: containerNumber).map { NetstatRow($0.number, $0.transport) },
         commandLine: commandLine)
     default: return nil
     }
@@ -100,7 +100,8 @@ extension Engine {
   }
 
   /// Throws if a new endpoint requests an interface name that the container already uses.
-  func checkInterfaceName(of endpoint: Endpoint, in containerNumber: ContainerNumber) throws(EngineError) {
+  func checkInterfaceNameIsFree(of endpoint: ContainerEndpoint, in containerNumber: ContainerNumber) throws(EngineError)
+  {
     let container = disk.containers[existing: containerNumber]
     guard let name = endpoint.interfaceName,
       networkInterfaces(of: container, containerNumber: containerNumber).contains(where: { $0.name == name })
@@ -124,17 +125,17 @@ extension Engine {
     return text
   }
 
-  private func networkInterfaces(of container: Container, containerNumber: ContainerNumber) -> [Interface] {
-    var found: [Interface] = []
+  private func networkInterfaces(of container: Container, containerNumber: ContainerNumber) -> [NetworkInterface] {
+    var found: [NetworkInterface] = []
     let chosen = container.endpoints.compactMap(\.interfaceName)
     var free = (0...).lazy.map { "eth\($0)" }.filter { !chosen.contains($0) }.makeIterator()
-    func addInterface(_ endpoint: Endpoint) {
+    func addInterface(_ endpoint: ContainerEndpoint) {
       guard let address = endpoint.address, let record = disk.networks[endpoint.network] else { return }
       let position = found.count
       let mac = endpoint.macAddress(in: container.id, isOverlay: record.driver == "overlay") ?? ""
       // Interface indexes come in veth pairs: one end is in the container, the other on the host.
       found.append(
-        Interface(
+        NetworkInterface(
           name: endpoint.interfaceName ?? free.next() ?? "", number: 7 + 4 * containerNumber.raw + 2 * position,
           mac: mac,
           address: address, record: record))
@@ -147,7 +148,8 @@ extension Engine {
   }
 
   private func formatIPAddressOutput(
-    _ interfaces: [Interface], includeLoopback hasLoopback: Bool, includeAddresses hasAddresses: Bool, isBusybox: Bool
+    _ interfaces: [NetworkInterface], includeLoopback hasLoopback: Bool, includeAddresses hasAddresses: Bool,
+    isBusybox: Bool
   ) -> String {
     let forever = "       valid_lft forever preferred_lft forever\n"
     var text = ""
@@ -172,12 +174,12 @@ extension Engine {
     return text
   }
 
-  private func defaultGateway(_ interfaces: [Interface]) -> (address: IPv4Address, name: String)? {
+  private func defaultGateway(_ interfaces: [NetworkInterface]) -> (address: IPv4Address, name: String)? {
     let interface = interfaces.first { $0.record.driver == "bridge" && !$0.record.isInternal }
     return interface.flatMap { interface in interface.record.gateway.map { ($0, interface.name) } }
   }
 
-  private func formatIPRouteOutput(_ interfaces: [Interface]) -> String {
+  private func formatIPRouteOutput(_ interfaces: [NetworkInterface]) -> String {
     let first = defaultGateway(interfaces).map { "default via \($0.address) dev \($0.name) \n" } ?? ""
     let rows = interfaces.sorted { $0.subnet < $1.subnet }.map { one in
       "\(one.subnet) dev \(one.name) scope link  src \(one.address) \n"
@@ -185,7 +187,7 @@ extension Engine {
     return first + rows.joined()
   }
 
-  private func formatRoutingTable(_ interfaces: [Interface]) -> String {
+  private func formatRoutingTable(_ interfaces: [NetworkInterface]) -> String {
     func formatRouteRow(
       destination target: String, gateway: String, mask: String, flags: String, interface name: String
     )
@@ -209,7 +211,7 @@ extension Engine {
     return text
   }
 
-  private func formatIfconfigOutput(_ interfaces: [Interface], includeLoopback hasLoopback: Bool) -> String {
+  private func formatIfconfigOutput(_ interfaces: [NetworkInterface], includeLoopback hasLoopback: Bool) -> String {
     var text = ""
     for one in interfaces {
       text += """
@@ -239,7 +241,7 @@ extension Engine {
   }
 }
 
-extension Endpoint {
+extension ContainerEndpoint {
   /// The requested interface name; nil for the first free `ethN`.
   fileprivate var interfaceName: String? { settings?.value.driverOptions["com.docker.network.endpoint.ifname"] }
 }

@@ -18,7 +18,7 @@ extension Engine {
   }
 
   /// Returns a container's links, sorted by alias.
-  public func links(of container: Container) -> [LegacyContainerLink] {
+  public func legacyLinks(of container: Container) -> [LegacyContainerLink] {
     if disk.links.isEmpty { return [] }
     let prefix = container.name + "/"
     return disk.links.entries(from: prefix).prefix { $0.key.hasPrefix(prefix) }.compactMap { entry in
@@ -57,9 +57,9 @@ extension Engine {
   }
 
   /// Throws if a linked container is not running or is not on the default bridge.
-  func checkLinks(of containerNumber: ContainerNumber) throws(EngineError) {
+  func checkLinkedContainersAreReachable(of containerNumber: ContainerNumber) throws(EngineError) {
     let container = disk.containers[existing: containerNumber]
-    for link in links(of: container) {
+    for link in legacyLinks(of: container) {
       if !link.target.state.isRunning {
         throw .linkToStopped(link.target.name, alias: "\(container.name)/\(link.alias)")
       }
@@ -69,7 +69,7 @@ extension Engine {
 
   /// Returns the environment variables that a container's links define.
   func linkEnvironmentVariables(of container: Container) -> [String] {
-    links(of: container).flatMap { link -> [String] in
+    legacyLinks(of: container).flatMap { link -> [String] in
       guard let address = bridgeAddress(of: link.target) else { return [] }
       let prefix = link.alias.uppercased().replacing("-", with: "_")
       var variables: [String] = []
@@ -92,7 +92,7 @@ extension Engine {
 
   /// Returns the `/etc/hosts` lines for a container's links.
   func hostsFileLinesForLinks(of container: Container) -> [String] {
-    links(of: container).compactMap { link in
+    legacyLinks(of: container).compactMap { link in
       bridgeAddress(of: link.target).map { "\($0)\t\(link.alias) \(link.target.hostname) \(link.target.name)" }
     }
   }

@@ -82,8 +82,8 @@ extension Engine {
   }
 
   /// Returns a container's log lines starting at line `number`; none if the container no longer exists.
-  public func logLines(of id: ContainerID, from number: Int) -> [LogLine] {
-    container(id)?.log.retainedLines(from: number) ?? []
+  public func logLines(of id: ContainerID, fromLineNumber number: Int) -> [LogLine] {
+    container(id)?.log.retainedLines(fromLineNumber: number) ?? []
   }
 
   /// Returns a container's retained log lines whose numbers are in `range`.
@@ -143,7 +143,7 @@ extension Engine {
     }
     if rest.isEmpty { rest = bytes } else { rest += bytes }
     var lines: [LogLine] = []
-    let end = Engine.splitLinesReturningBytesConsumed(rest, stream: stream, at: now, into: &lines)
+    let end = Engine.consumeCompleteLines(rest, stream: stream, at: now, into: &lines)
     rest = end == 0 ? rest : Array(rest[end...])
     memory.running.update(containerNumber) { run in
       if stream == .output { run.unfinishedOutput = rest } else { run.unfinishedError = rest }
@@ -155,7 +155,7 @@ extension Engine {
   /// bytes consumed; the remaining bytes are an incomplete line.
   ///
   /// Source: moby/moby `daemon/logger/copier.go` (`defaultBufSize`).
-  private static func splitLinesReturningBytesConsumed(
+  private static func consumeCompleteLines(
     _ bytes: [UInt8], stream: OutputStream, at now: Instant, into lines: inout [LogLine]
   ) -> Int {
     var start = 0

@@ -46,12 +46,12 @@ extension Engine {
     else {
       return nil
     }
-    return personaWithoutCaching(of: containerNumber).dockerdFlags(of: container.config.value.commandLine)
+    return lookUpPersonaReadOnly(of: containerNumber).dockerdFlags(of: container.config.value.commandLine)
   }
 
   /// Throws if creating this container would exceed the lab's limit on machines. Every privileged container counts as a
   /// machine, because any of them could run `dockerd`.
-  func checkMachineLimit(for spec: ContainerSpec) throws(EngineError) {
+  func checkNodeCountLimit(for spec: ContainerSpec) throws(EngineError) {
     guard config.hostsMachines, spec.host.value.isPrivileged, disk.containers.count >= config.machineLimit,
       disk.containers.values.count(where: \.host.value.isPrivileged) >= config.machineLimit
     else { return }
@@ -62,7 +62,7 @@ extension Engine {
   public mutating func handleMachineCrash(_ id: ContainerID, at now: Instant) {
     guard let number = disk.numbers[id], case .running? = memory.running[number]?.phase else { return }
     recordMainProcessExit(of: number, exitCode: Signal.kill.exitCode, at: now)
-    updateContainerDeadline(number)
+    rescheduleContainerTimer(number)
   }
 
   /// Starts the container that represents a node, after the node's machine has rebooted. If the container is still
@@ -79,7 +79,7 @@ extension Engine {
   }
 
   /// Queues a machine lifecycle event if the container represents a lab node. Does nothing for other containers.
-  mutating func queueMachineEvent(
+  mutating func queueMachineEventIfNode(
     for containerNumber: ContainerNumber, _ makeEvent: (ContainerID) -> MachineLifecycleEvent
   ) {
     if config.hostsMachines, nodeDaemonFlags(of: containerNumber) != nil {
@@ -88,7 +88,7 @@ extension Engine {
   }
 
   /// Adds the TLS certificates that `docker:dind` generates under `/certs` at startup.
-  func addCertificates(to files: inout FileTree) {
+  func addDindTLSCertificates(to files: inout FileTree) {
     guard let source = config.machineAuthority else { return }
     for file in DockerCertificateAuthority(source).certificateFiles(names: [], addresses: []) {
       let path = "/certs/" + file.path
@@ -104,7 +104,7 @@ extension Engine {
       // Skip invalid paths, such as one below a regular file.
       try? disk.machineFiles.extract(item, under: path, at: now)
     }
-    for id in memory.nodeViews.keys { syncNodeMounts(of: id, at: now) }
+    for id in memory.nodeViews.keys { syncNodeFilesWithMounts(of: id, at: now) }
   }
 
   /// The containers that have a running exec.
@@ -127,7 +127,7 @@ extension Engine {
   {
     let container = disk.containers[existing: containerNumber]
     guard case .program = launch, !container.host.value.isPrivileged,
-      personaWithoutCaching(of: containerNumber).dockerdFlags(of: container.config.value.commandLine) != nil
+      lookUpPersonaReadOnly(of: containerNumber).dockerdFlags(of: container.config.value.commandLine) != nil
     else { return launch }
     return .program(ImagePersonaLibrary.unprivilegedEngine)
   }
@@ -175,7 +175,7 @@ extension Engine {
       if hasNetwork, let address = machine.address, subnet.contains(address) {
         var settings = EndpointSettings()
         settings.address = address
-        spec.networks = [ContainerSpec.NetworkRequest(name, settings: settings)]
+        spec.networks = [ContainerSpec.RequestedNetwork(name, settings: settings)]
       }
       // Creation should not fail: machine names are unique in a lab, and the image is present.
       guard let id = try? createContainer(spec, at: .zero, into: &out) else { continue }

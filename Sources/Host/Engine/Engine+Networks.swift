@@ -34,7 +34,7 @@ public struct NetworkSpec: Sendable {
 }
 
 /// A container's entry in the output of `docker network inspect`.
-public struct NetworkInspectContainerEntry: Sendable, Hashable {
+public struct AttachedContainerSummary: Sendable, Hashable {
   /// The entry's key: the container's ID or a sandbox's name.
   public var key: String
   /// The endpoint's name, which is the container's name.
@@ -54,7 +54,7 @@ extension Engine {
   static let nobody = ContainerID()
 
   /// All networks on this engine: local networks first, then swarm networks.
-  public var networks: [EngineNetworkState] { disk.networks.values }
+  public var networks: [EngineNetwork] { disk.networks.values }
 
   /// The ID of the routing mesh's network, if it exists on this engine.
   public var ingressNetwork: EngineNetworkID? { disk.networks.keys.first { disk.networks[existing: $0].isIngress } }
@@ -62,7 +62,7 @@ extension Engine {
   /// Returns the network with this ID, name or ID prefix.
   ///
   /// Source: measured: the full ID is tried first, then the name, then a unique ID prefix.
-  public func findNetwork(_ nameOrID: String) throws(EngineError) -> EngineNetworkState {
+  public func findNetwork(_ nameOrID: String) throws(EngineError) -> EngineNetwork {
     if let id = EngineNetworkID(nameOrID), let record = disk.networks[id] { return record }
     if let record = disk.networks.values.first(where: { $0.name == nameOrID }) { return record }
     if nameOrID.isEmpty { throw .noSuchNetwork(nameOrID) }
@@ -73,12 +73,12 @@ extension Engine {
   }
 
   /// Returns the network with this ID, or nil if it does not exist on this engine.
-  public func network(_ id: EngineNetworkID) -> EngineNetworkState? { disk.networks[id] }
+  public func network(_ id: EngineNetworkID) -> EngineNetwork? { disk.networks[id] }
 
   /// Returns the containers attached to a network, sorted by container ID.
-  public func networkMembers(of id: EngineNetworkID) -> [NetworkInspectContainerEntry] {
+  public func networkMembers(of id: EngineNetworkID) -> [AttachedContainerSummary] {
     let isOverlay = disk.networks[id]?.driver == "overlay"
-    var members: [NetworkInspectContainerEntry] = []
+    var members: [AttachedContainerSummary] = []
     for container in disk.containers.values {
       for endpoint in container.endpoints + (container.gatewayEndpoint.map { [$0] } ?? [])
       where endpoint.network == id {
@@ -87,7 +87,7 @@ extension Engine {
         let isGateway = container.gatewayEndpoint?.network == id
         let sandbox: HexID<ContainerIDTag> = container.id.derivedID(salt: 1)
         members.append(
-          NetworkInspectContainerEntry(
+          AttachedContainerSummary(
             key: container.id.description, name: isGateway ? "gateway_\(sandbox.short)" : container.name,
             endpoint: endpointID, macAddress: endpoint.macAddress(in: container.id, isOverlay: isOverlay) ?? "",
             address: address, address6: endpoint.ipv6Address(on: disk.networks[id])?.ipv6Text))
@@ -117,7 +117,7 @@ extension Engine {
     }
     // A config-only network has no driver.
     if spec.isConfigOnly { spec.driver = "null" }
-    var record = EngineNetworkState(.local(randomID()), name: spec.name, driver: spec.driver, created: now)
+    var record = EngineNetwork(.local(randomID()), name: spec.name, driver: spec.driver, created: now)
     record.hasIPv4 = spec.hasIPv4
     record.hasIPv6 = spec.hasIPv6
     record.ipamOptions = spec.ipamOptions
@@ -164,7 +164,7 @@ extension Engine {
   /// - Throws: `poolOverlap` if the subnet overlaps an existing network, as on a real node; `noConfiguration` if its
   ///   config-only network does not exist on this engine.
   public mutating func addSwarmNetwork(
-    _ given: EngineNetworkState, at now: Instant, into out: inout Outbox<EngineClientNotification>
+    _ given: EngineNetwork, at now: Instant, into out: inout Outbox<EngineClientNotification>
   )
     throws(EngineError)
   {
@@ -217,7 +217,7 @@ extension Engine {
   /// Creates `docker_gwbridge` if it does not exist. A node gets it when it joins a swarm.
   public mutating func ensureGatewayBridge(at now: Instant, into out: inout Outbox<EngineClientNotification>) {
     if networks.contains(where: { $0.name == Engine.gatewayBridge }) { return }
-    var record = EngineNetworkState(.local(randomID()), name: Engine.gatewayBridge, driver: "bridge", created: now)
+    var record = EngineNetwork(.local(randomID()), name: Engine.gatewayBridge, driver: "bridge", created: now)
     record.options = [
       "com.docker.network.bridge.enable_icc": "false", "com.docker.network.bridge.enable_ip_masquerade": "true",
       "com.docker.network.bridge.name": Engine.gatewayBridge,
@@ -231,12 +231,12 @@ extension Engine {
   }
 
   /// Returns the ingress sandbox's address on `docker_gwbridge`: the gateway's address plus one.
-  public static func ingressSandboxAddress(on record: EngineNetworkState) -> IPv4Address? {
+  public static func ingressSandboxAddress(on record: EngineNetwork) -> IPv4Address? {
     record.gateway.map { IPv4Address(raw: $0.raw + 1) }
   }
 
   mutating func addPredefinedNetworks() {
-    var bridge = EngineNetworkState(.local(randomID()), name: Engine.bridgeName, driver: "bridge", created: .zero)
+    var bridge = EngineNetwork(.local(randomID()), name: Engine.bridgeName, driver: "bridge", created: .zero)
     bridge.options = [
       "com.docker.network.bridge.default_bridge": "true", "com.docker.network.bridge.enable_icc": "true",
       "com.docker.network.bridge.enable_ip_masquerade": "true",
@@ -247,13 +247,13 @@ extension Engine {
     try? allocateSubnets([], for: &bridge)
     disk.networks[bridge.id] = bridge
     for (name, driver) in [("host", "host"), ("none", "null")] {
-      let record = EngineNetworkState(.local(randomID()), name: name, driver: driver, created: .zero)
+      let record = EngineNetwork(.local(randomID()), name: name, driver: driver, created: .zero)
       disk.networks[record.id] = record
     }
   }
 
   func makeNetworkEvent(
-    action: String, network record: EngineNetworkState, container: ContainerID? = nil, at now: Instant
+    action: String, network record: EngineNetwork, container: ContainerID? = nil, at now: Instant
   ) -> EngineEvent {
     var attributes = [("name", record.name), ("type", record.driver)]
     if let container { attributes.append(("container", container.description)) }

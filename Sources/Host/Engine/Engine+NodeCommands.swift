@@ -3,7 +3,7 @@ import SimBase
 import Workloads
 
 /// The output and exit code of a node administration command, such as `systemctl`.
-public struct NodeCommandReply: Sendable {
+public struct NodeAdminCommandResult: Sendable {
   public var output: String = ""
   public var error: String = ""
   /// The exit code; nil while the command is still running.
@@ -16,7 +16,7 @@ public struct NodeCommandReply: Sendable {
   }
 }
 
-struct ProcessAwaitingNodeCommand: Sendable, Equatable {
+struct PendingNodeAdminCommand: Sendable, Equatable {
   let owner: ContainerProcessKey
   let external: ExternalProcessID
 }
@@ -36,15 +36,15 @@ extension Engine {
     }
     memory.nextProgram += 1
     let id = memory.nextProgram
-    memory.nodeCommands[id] = ProcessAwaitingNodeCommand(owner: owner, external: external)
-    queueMachineEvent(for: containerNumber) { .command($0, id: id, words) }
+    memory.nodeCommands[id] = PendingNodeAdminCommand(owner: owner, external: external)
+    queueMachineEventIfNode(for: containerNumber) { .command($0, id: id, words) }
     return true
   }
 
   /// Cancels the node administration command, such as `systemctl`, that a process is waiting for. Called when that
   /// process receives a signal. Returns false if no such command is pending.
   mutating func tryCancelNodeAdminCommand(_ external: ExternalProcessID, of owner: ContainerProcessKey) -> Bool {
-    let caller = ProcessAwaitingNodeCommand(owner: owner, external: external)
+    let caller = PendingNodeAdminCommand(owner: owner, external: external)
     return memory.nodeCommands.first { $0.value == caller }.flatMap { memory.nodeCommands.removeValue($0.key) } != nil
   }
 
@@ -52,7 +52,7 @@ extension Engine {
   public func isNodeAdminCommandPending(id: Int) -> Bool { memory.nodeCommands.contains(id) }
 
   public mutating func answerNodeAdminCommand(
-    id: Int, with reply: NodeCommandReply, at now: Instant, into out: inout Outbox<EngineClientNotification>
+    id: Int, with reply: NodeAdminCommandResult, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
     guard let caller = memory.nodeCommands[id] else { return }
     if reply.code != nil { memory.nodeCommands[id] = nil }
@@ -60,6 +60,6 @@ extension Engine {
       stepProcess(caller.owner, input: .wrote(caller.external, stream, Array(text.utf8)), at: now, into: &out)
     }
     if let code = reply.code { stepProcess(caller.owner, input: .ended(caller.external, code), at: now, into: &out) }
-    updateDeadline(of: caller.owner)
+    rescheduleTimer(ofProcess: caller.owner)
   }
 }

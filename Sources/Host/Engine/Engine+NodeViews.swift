@@ -3,7 +3,7 @@ import SimBase
 
 /// An in-memory copy of a node's file system, used by the container that represents the node. The copy is never saved.
 /// Every write to it is also applied to the node's own file system.
-struct NodeContainerFileSystemView: Sendable {
+struct NodeFileSystemCopy: Sendable {
   /// The node's files when the view was created.
   let source: FileTree
   /// The files that the container sees: the node's files (`source`), the files that the engine generates, and any later
@@ -31,20 +31,20 @@ struct NodeContainerFileSystemView: Sendable {
 /// the node's own files.
 extension Engine {
   /// Gives the container that represents a node a fresh copy of the node's file system, `files`.
-  public mutating func setNodeFileView(to files: FileTree, in id: ContainerID) {
+  public mutating func setNodeFileCopy(to files: FileTree, in id: ContainerID) {
     guard let number = disk.numbers[id] else { return }
     let isFirst = !memory.nodeViews.contains(id)
-    memory.nodeViews[id] = NodeContainerFileSystemView(files)
-    if isFirst { moveContainerFilesToItsNode(of: number) }
+    memory.nodeViews[id] = NodeFileSystemCopy(files)
+    if isFirst { moveContainerFilesToNode(of: number) }
   }
 
   /// Returns whether the copy of a node's file system that its container uses is up to date. It is up to date if it was
   /// copied from `files`, the node's current files.
-  public func isNodeFileViewCopied(from files: FileTree, in id: ContainerID) -> Bool {
+  public func isNodeFileCopyCurrent(comparedTo files: FileTree, in id: ContainerID) -> Bool {
     memory.nodeViews[id]?.source.isUnmodifiedCopy(of: files) == true
   }
 
-  public mutating func removeNodeView(of id: ContainerID) { memory.nodeViews[id] = nil }
+  public mutating func removeNodeFileCopy(of id: ContainerID) { memory.nodeViews[id] = nil }
 
   public var hasNodeWrites: Bool { !memory.nodeWrites.isEmpty }
 
@@ -56,11 +56,11 @@ extension Engine {
 
   /// Synchronizes a node's files with the mounts of the container that represents the node. Without this call, they are
   /// synchronized only when a process in the container accesses files.
-  public mutating func syncNodeMounts(of id: ContainerID, at now: Instant) {
+  public mutating func syncNodeFilesWithMounts(of id: ContainerID, at now: Instant) {
     guard memory.nodeViews.contains(id), let number = disk.numbers[id], !activeMounts(of: number).isEmpty else {
       return
     }
-    storeEditedFiles(takeFilesForEditing(of: number, at: now), of: number, at: now)
+    checkInFiles(checkOutFiles(of: number, at: now), of: number, at: now)
   }
 
   /// Returns the mounts that a container's processes see. For a container that represents a node, mounts that would
@@ -73,7 +73,7 @@ extension Engine {
 
   /// Takes the file tree of a container that represents a node out of the engine, so that a process can modify it.
   /// Writes to the tree are recorded from then on. Returns nil for any other container.
-  mutating func takeNodeFilesForEditing(of containerNumber: ContainerNumber) -> FileTree? {
+  mutating func checkOutNodeFiles(of containerNumber: ContainerNumber) -> FileTree? {
     let container = disk.containers[existing: containerNumber]
     guard var view = memory.nodeViews[container.id] else { return nil }
     if view.imageFiles == nil || memory.running[containerNumber]?.hasStaleFiles == true {
@@ -95,7 +95,7 @@ extension Engine {
 
   /// Stores the modified file tree of a container that represents a node. Also queues the modifications, so that they
   /// are later applied to the node's own file system.
-  mutating func storeEditedNodeFiles(_ checkedOutFiles: FileTree, of id: ContainerID) {
+  mutating func checkInNodeFiles(_ checkedOutFiles: FileTree, of id: ContainerID) {
     var files = checkedOutFiles
     let writes = files.takeRecordedWrites()
     if writes.isEmpty { return }
@@ -112,7 +112,7 @@ extension Engine {
   ///
   /// Such files exist in only two cases: they were copied in before the node was created, or the lab was saved in a
   /// storage format older than 5.
-  private mutating func moveContainerFilesToItsNode(of containerNumber: ContainerNumber) {
+  private mutating func moveContainerFilesToNode(of containerNumber: ContainerNumber) {
     memory.seenMounts[containerNumber] = nil
     let container = disk.containers[existing: containerNumber]
     guard let own = container.files, var files = memory.nodeViews[container.id]?.source else { return }
@@ -122,6 +122,6 @@ extension Engine {
       from: own, changedSince: initialFileSystem(of: containerNumber),
       skippingBackupIfEqualTo: EnginePersistentState.freshMachine)
     memory.nodeWrites.append((container.id, files.takeRecordedWrites()))
-    memory.nodeViews[container.id] = NodeContainerFileSystemView(files)
+    memory.nodeViews[container.id] = NodeFileSystemCopy(files)
   }
 }

@@ -36,19 +36,19 @@ extension Engine {
   ) throws(EngineError) -> BoundHostPort {
     let transport = binding.port.transport
     let endpoint = container.endpoints.lazy.compactMap { $0.id(in: container.id) }.first ?? EndpointID()
-    func bindError(_ reason: String) -> EngineError {
+    func portBindingError(reason: String) -> EngineError {
       let bound = BoundHostPort(binding.port, address: address, hostPort: binding.range?.lowerBound ?? 0)
       let inside = container.endpoints.lazy.compactMap(\.address).first ?? .any
       return .network(.portNotBound(endpoint: container.name, endpoint, bound, container: inside, reason: reason))
     }
-    if !isHostAddress(address) { throw bindError("cannot assign requested address") }
+    if !isHostAddress(address) { throw portBindingError(reason: "cannot assign requested address") }
     if let range = binding.range {
       for candidate in range where isHostPortFree(HostPort(transport: transport, number: candidate), on: address) {
         return recordHostPortOwner(
           BoundHostPort(binding.port, address: address, hostPort: candidate), for: containerNumber)
       }
       if memory.meshPorts.contains(HostPort(transport: transport, number: range.lowerBound)) {
-        throw bindError("address already in use")
+        throw portBindingError(reason: "address already in use")
       }
       let error = NetworkError.portAllocated(
         endpoint: container.name, endpoint, address: address.description, port: range.lowerBound)
@@ -63,7 +63,7 @@ extension Engine {
           BoundHostPort(binding.port, address: address, hostPort: candidate), for: containerNumber)
       }
     }
-    throw bindError("all ports are allocated")
+    throw portBindingError(reason: "all ports are allocated")
   }
 
   private func isHostAddress(_ address: IPv4Address) -> Bool {

@@ -21,33 +21,33 @@ extension Engine {
     var inputs = [input]
     while !inputs.isEmpty {
       var actions = Outbox<ProcessAction>()
-      stepProcessOnce(owner, input: inputs.removeFirst(), at: now, into: &actions)
+      deliverInputToProcess(owner, input: inputs.removeFirst(), at: now, into: &actions)
       for action in actions.actions {
-        if case .checkProxy = action, let (number, _) = containerAndFileSystemUse(of: owner),
-          let error = parseProxyConfig(of: number)?.error
+        if case .checkProxy = action, let (number, _) = containerAndUsesFilesFlag(of: owner),
+          let error = parseReverseProxyConfig(of: number)?.error
         {
           writeProcessOutput(
             Array("nginx: \(error.replacing(" 1#1:", with: ""))\n".utf8), to: .error, of: owner, at: now, into: &out)
           // A failed `nginx -s reload` in a script next to a running nginx must not stop the container.
           if case .main = owner, action == .checkProxy(reloads: true) { continue }
-          _ = performActionReturningInputs(.exit(1), of: owner, at: now, into: &out)
+          _ = performProcessAction(.exit(1), of: owner, at: now, into: &out)
           return
         }
-        inputs += performActionReturningInputs(action, of: owner, at: now, into: &out)
+        inputs += performProcessAction(action, of: owner, at: now, into: &out)
       }
     }
-    if case .main(let number) = owner { substituteMainProcessIfStuck(of: number, at: now) }
-    enforceMemoryLimit(owner, at: now, into: &out)
+    if case .main(let number) = owner { replaceStuckMainProcessWithServer(of: number, at: now) }
+    enforceMemoryLimit(afterRunning: owner, at: now, into: &out)
   }
 
   /// Simulates the OOM killer: kills a container's largest process if all of its processes together exceed its memory
   /// limit. A process that exceeds the limit by itself detects that on its own, so it is not handled here.
   private mutating func enforceMemoryLimit(
-    _ owner: ContainerProcessKey, at now: Instant, into out: inout Outbox<EngineClientNotification>
+    afterRunning owner: ContainerProcessKey, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
     // Skip the check for processes that use at most 1 MiB, which is most of them.
     guard simulatedProcess(owner)?.lastMeasuredMemory ?? 0 > 1 << 20,
-      let (number, _) = containerAndFileSystemUse(of: owner)
+      let (number, _) = containerAndUsesFilesFlag(of: owner)
     else {
       return
     }
@@ -58,14 +58,14 @@ extension Engine {
     let limit = own > 0 ? min(own, ShellProcess.maxMemory) : ShellProcess.maxMemory
     guard parts.reduce(0, { $0 + $1.held }) > limit, let largest = parts.max(by: { $0.held < $1.held }) else { return }
     stepProcess(largest.owner, input: .outOfMemory, at: now, into: &out)
-    updateDeadline(of: largest.owner)
+    rescheduleTimer(ofProcess: largest.owner)
   }
 
   /// Recomputes the next timer deadline of the container or exec that a process belongs to.
-  mutating func updateDeadline(of owner: ContainerProcessKey) {
+  mutating func rescheduleTimer(ofProcess owner: ContainerProcessKey) {
     switch owner {
-    case .main(let number), .probe(let number): updateContainerDeadline(number)
-    case .exec(let exec): updateExecDeadline(execNumber: exec)
+    case .main(let number), .probe(let number): rescheduleContainerTimer(number)
+    case .exec(let exec): rescheduleExecTimer(execNumber: exec)
     }
   }
 
@@ -77,13 +77,13 @@ extension Engine {
     }
   }
 
-  private mutating func stepProcessOnce(
+  private mutating func deliverInputToProcess(
     _ owner: ContainerProcessKey, input: ProcessInput, at now: Instant, into actions: inout Outbox<ProcessAction>
   ) {
-    guard let (number, usesFiles) = containerAndFileSystemUse(of: owner), let container = disk.containers[number] else {
+    guard let (number, usesFiles) = containerAndUsesFilesFlag(of: owner), let container = disk.containers[number] else {
       return
     }
-    var files = usesFiles ? takeFilesForEditing(of: number, at: now) : Engine.noFiles
+    var files = usesFiles ? checkOutFiles(of: number, at: now) : Engine.noFiles
     if usesFiles { files.kernel = procfsInfo(of: number, at: now).files }
     switch owner {
     case .main:
@@ -96,14 +96,14 @@ extension Engine {
       memory.execs[existing: exec].process?.step(
         input, at: now, hostname: container.hostname, files: &files, rng: &processRNG, into: &actions)
     }
-    if usesFiles { storeEditedFiles(files, of: number, at: now) }
+    if usesFiles { checkInFiles(files, of: number, at: now) }
   }
 
   private static let noFiles = FileTree()
 
   /// Returns the container that a process runs in, and whether the process accesses the container's file system.
   /// Returns nil if the process does not exist.
-  private func containerAndFileSystemUse(of owner: ContainerProcessKey) -> (ContainerNumber, Bool)? {
+  private func containerAndUsesFilesFlag(of owner: ContainerProcessKey) -> (ContainerNumber, Bool)? {
     switch owner {
     case .main(let number):
       guard let run = memory.running[number], case .running = run.phase, let process = run.process else { return nil }
@@ -124,22 +124,22 @@ extension Engine {
 
   /// Performs an action that a simulated process requested, such as writing output or exiting. Returns any inputs that
   /// the process must receive straight away as a result.
-  mutating func performActionReturningInputs(
+  mutating func performProcessAction(
     _ action: ProcessAction, of owner: ContainerProcessKey, at now: Instant,
     into out: inout Outbox<EngineClientNotification>
   ) -> [ProcessInput] {
     switch action {
     case .write(let stream, let bytes): writeProcessOutput(bytes, to: stream, of: owner, at: now, into: &out)
     case .checkProxy(let reloads):
-      if reloads, let (number, _) = containerAndFileSystemUse(of: owner) {
-        reloadProxy(of: number, at: now, into: &out)
+      if reloads, let (number, _) = containerAndUsesFilesFlag(of: owner) {
+        reloadReverseProxy(of: number, at: now, into: &out)
       }
     case .ranOutOfMemory:
-      if let (number, _) = containerAndFileSystemUse(of: owner) { recordOutOfMemory(number, at: now, into: &out) }
+      if let (number, _) = containerAndUsesFilesFlag(of: owner) { recordOutOfMemory(number, at: now, into: &out) }
     case .exit(let code):
       switch owner {
       case .main(let number):
-        if trySubstituteMainProcess(of: number, exitCode: code, at: now) { break }
+        if tryReplaceExitedProcessWithServer(of: number, exitCode: code, at: now) { break }
         recordMainProcessExit(of: number, exitCode: code, at: now)
       case .probe(let number): endHealthProbe(of: number, exitCode: code, outputPrefix: nil, at: now, into: &out)
       case .exec(let exec): endExec(execNumber: exec, exitCode: code, at: now, into: &out)
@@ -161,12 +161,12 @@ extension Engine {
     _ command: ExternalCommand, processID external: ExternalProcessID, for owner: ContainerProcessKey, at now: Instant,
     into out: inout Outbox<EngineClientNotification>
   ) -> [ProcessInput] {
-    guard let (number, _) = containerAndFileSystemUse(of: owner) else { return [] }
+    guard let (number, _) = containerAndUsesFilesFlag(of: owner) else { return [] }
     let name = command.arguments.first?.split(separator: "/").last.map(String.init) ?? ""
     let persona = persona(of: number).value
     if tryStartNodeAdminCommand(command, processID: external, for: owner, in: number) { return [] }
-    if !persona.canEngineRunCommand(command.arguments) {
-      recordFailedCommand("\(name): not found", of: owner)
+    if !persona.canRunAsExternalCommand(command.arguments) {
+      recordUnrunnableCommand(reason: "\(name): not found", of: owner)
       return [.notFound(external)]
     }
     if let done = runBuiltinCommand(command, of: number, at: now) {
@@ -178,7 +178,7 @@ extension Engine {
     if let inputs = startNetworkCommand(command, processID: external, for: owner, in: number, at: now, into: &out) {
       return inputs
     }
-    recordFailedCommand("\(name) is not modelled", of: owner)
+    recordUnrunnableCommand(reason: "\(name) is not modelled", of: owner)
     if case .probe = owner { return [.ended(external, fallbackHealthExitCode(of: number))] }
     // An interpreter without arguments reads its program from stdin, which is treated as empty.
     if persona.isInterpreter(name), command.arguments.count == 1 { return [.ended(external, 0)] }
@@ -190,8 +190,8 @@ extension Engine {
     _ external: ExternalProcessID, of owner: ContainerProcessKey, event: NetworkProgramEvent, at now: Instant,
     into out: inout Outbox<EngineClientNotification>
   ) -> [ProcessInput] {
-    networkCommandID(external, of: owner).map {
-      stepNetworkProgramReturningInputs($0, event: event, at: now, into: &out)
+    networkProgramID(ofCommand: external, startedBy: owner).map {
+      stepNetworkProgram($0, event: event, at: now, into: &out)
     } ?? []
   }
 
@@ -204,7 +204,8 @@ extension Engine {
       if stream == .error { recordMissingFeature(inErrorOutput: bytes, of: number) }
       let tty = disk.containers[existing: number].config.value.tty && !runsOnRealDocker(number)
       writeContainerOutput(
-        tty ? SimulatedTerminal.translateOutput(bytes) : bytes, to: tty ? .output : stream, of: number, at: now,
+        tty ? SimulatedTerminal.convertingLineFeedsToCRLF(bytes) : bytes, to: tty ? .output : stream, of: number,
+        at: now,
         into: &out)
     case .probe(let number):
       // Store only as much output as will be reported.
@@ -214,7 +215,8 @@ extension Engine {
       let exec = memory.execs[existing: number]
       let isWanted = stream == .output || exec.spec.tty ? exec.spec.attachStdout : exec.spec.attachStderr
       if !isWanted || exec.isDetached { return }
-      let shown = exec.spec.tty && !runsOnRealDocker(exec.host) ? SimulatedTerminal.translateOutput(bytes) : bytes
+      let shown =
+        exec.spec.tty && !runsOnRealDocker(exec.host) ? SimulatedTerminal.convertingLineFeedsToCRLF(bytes) : bytes
       out.post(.execOutput(exec.id, exec.spec.tty ? .output : stream, shown))
     }
   }
@@ -249,7 +251,9 @@ extension Engine {
     return setting
   }
 
-  mutating func processStartOptions(for exec: Exec, execNumber number: Int, at now: Instant) -> ProcessStartOptions {
+  mutating func processStartOptions(for exec: ExecInstance, execNumber number: Int, at now: Instant)
+    -> ProcessStartOptions
+  {
     let container = disk.containers[existing: exec.host]
     var setting = processStartOptions(
       for: container, containerNumber: exec.host, tty: exec.spec.tty, user: exec.spec.user,

@@ -16,7 +16,7 @@ public struct NetworkProgramID: Hashable, Comparable, Sendable {
 }
 
 /// A request from a simulated network client or server in a container to the simulated network.
-public enum ProgramNetworkRequest: Sendable {
+public enum NetworkProgramRequest: Sendable {
   /// A simulated network client or server in the given container asks the network to perform an action.
   case order(NetworkProgramID, in: ContainerID, NetworkProgramAction)
   /// The program has exited, so its connections must be closed.
@@ -26,7 +26,7 @@ public enum ProgramNetworkRequest: Sendable {
 /// A simulated network client or server that is running in a container. It is either the container's own server or a
 /// command, such as `curl`, that a process started.
 struct RunningNetworkProgram: Sendable {
-  enum Role: Sendable, Equatable {
+  enum LaunchKind: Sendable, Equatable {
     /// A foreground command. The process that started it waits for its output and exit code.
     case command(ContainerProcessKey, ExternalProcessID)
     /// One of the container's simulated servers. The value is its index in `RunningContainer.services`.
@@ -38,7 +38,7 @@ struct RunningNetworkProgram: Sendable {
   }
 
   let container: ContainerNumber
-  let role: Role
+  let role: LaunchKind
   var machine: any SimulatedNetworkProgram
   /// The working directory for files that the program saves.
   var directory: String = "/"
@@ -53,7 +53,7 @@ extension Engine {
   public var hasNetworkCalls: Bool { !memory.networkCalls.isEmpty }
 
   /// Removes and returns the pending requests of simulated network clients and servers, oldest first.
-  public mutating func drainProgramNetworkRequests() -> [ProgramNetworkRequest] {
+  public mutating func drainProgramNetworkRequests() -> [NetworkProgramRequest] {
     defer { memory.networkCalls = [] }
     return memory.networkCalls
   }
@@ -65,17 +65,17 @@ extension Engine {
   ) {
     // Read only the role: a copy of the program would force a copy-on-write for every chunk of a large body.
     guard let role = memory.programs.read(id, { $0.role }) else { return }
-    let inputs = stepNetworkProgramReturningInputs(id, event: event, at: now, into: &out)
+    let inputs = stepNetworkProgram(id, event: event, at: now, into: &out)
     guard case .command(let owner, _) = role else { return }
     for input in inputs { stepProcess(owner, input: input, at: now, into: &out) }
-    updateDeadline(of: owner)
+    rescheduleTimer(ofProcess: owner)
   }
 
   /// Returns whether a program is listening on a container's port.
   public func isListening(_ id: ContainerID, on port: ContainerPort) -> Bool {
     guard let number = disk.numbers[id] else { return false }
-    if isDependencyPort(port, of: number) { return listensOnDependencyPort(number) }
-    return indexOfService(listeningOn: port, of: number) != nil || idOfCommandListening(on: port, of: number) != nil
+    if isStandInDependencyPort(port, of: number) { return acceptsStandInConnections(number) }
+    return indexOfServer(listeningOn: port, of: number) != nil || listeningCommandID(onPort: port, of: number) != nil
   }
 
   /// Returns the simulated server or command that listens on a container's port, or nil if there is none.
@@ -83,20 +83,20 @@ extension Engine {
     of id: ContainerID, on port: ContainerPort, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) -> NetworkProgramID? {
     guard let number = disk.numbers[id] else { return nil }
-    if isDependencyPort(port, of: number) {
-      guard listensOnDependencyPort(number) else { return nil }
-      return ensureServerProgram(serviceIndex: Self.dependencyServerIndex, of: number, at: now, into: &out)
+    if isStandInDependencyPort(port, of: number) {
+      guard acceptsStandInConnections(number) else { return nil }
+      return findOrStartServer(serviceIndex: Self.dependencyServerIndex, of: number, at: now, into: &out)
     }
-    guard let index = indexOfService(listeningOn: port, of: number) else {
-      return idOfCommandListening(on: port, of: number)
+    guard let index = indexOfServer(listeningOn: port, of: number) else {
+      return listeningCommandID(onPort: port, of: number)
     }
     // A single program serves all ports of a reverse proxy.
-    return ensureServerProgram(
-      serviceIndex: runningProxyConfig(of: number) == nil ? index : 0, of: number, at: now, into: &out)
+    return findOrStartServer(
+      serviceIndex: loadedReverseProxyConfig(of: number) == nil ? index : 0, of: number, at: now, into: &out)
   }
 
   /// Returns the index in `RunningContainer.services` of the server that listens on a port; nil if none does.
-  func indexOfService(listeningOn port: ContainerPort, of containerNumber: ContainerNumber) -> Int? {
+  func indexOfServer(listeningOn port: ContainerPort, of containerNumber: ContainerNumber) -> Int? {
     guard memory.running.read(containerNumber, { $0.process?.isServing }) ?? false else { return nil }
     let services = serversAndWorkers(of: containerNumber)
     if let exact = services.firstIndex(where: { $0.port == port }) { return exact }
@@ -106,12 +106,12 @@ extension Engine {
     let isShared =
       container.host.value.effectiveNetworkMode == "host" || container.sharedNamespace != nil
       || containers.contains { $0.sharedNamespace != nil && networkNamespaceOwner(of: $0.id)?.id == container.id }
-    return isShared || idOfCommandListening(on: port, of: containerNumber) != nil ? nil : any
+    return isShared || listeningCommandID(onPort: port, of: containerNumber) != nil ? nil : any
   }
 
   /// Returns the ID of the container's simulated server at `index` in `RunningContainer.services`. The server is
   /// created on first use, because most containers never receive a request.
-  private mutating func ensureServerProgram(
+  private mutating func findOrStartServer(
     serviceIndex index: Int, of containerNumber: ContainerNumber, at now: Instant,
     into out: inout Outbox<EngineClientNotification>
   ) -> NetworkProgramID {
@@ -122,7 +122,7 @@ extension Engine {
     let id = registerNetworkProgram(
       RunningNetworkProgram(container: containerNumber, role: .server(index), machine: SimulatedServer(description)))
     memory.running.update(containerNumber) { $0.servers[index] = id }
-    _ = stepNetworkProgramReturningInputs(id, event: .started, at: now, into: &out)
+    _ = stepNetworkProgram(id, event: .started, at: now, into: &out)
     return id
   }
 
@@ -140,10 +140,10 @@ extension Engine {
     if run.process?.usesFiles == true, !run.hasStartedServices, !isReloading,
       persona(of: containerNumber).value.proxyKind != nil
     {
-      configureServices(of: containerNumber, at: now)
+      determineServersToRun(of: containerNumber, at: now)
     }
     for (index, service) in serversAndWorkers(of: containerNumber).enumerated() where service.port == nil {
-      _ = ensureServerProgram(serviceIndex: index, of: containerNumber, at: now, into: &out)
+      _ = findOrStartServer(serviceIndex: index, of: containerNumber, at: now, into: &out)
     }
   }
 
@@ -166,13 +166,13 @@ extension Engine {
     at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) -> [ProcessInput]? {
     let persona = persona(of: containerNumber).value
-    let flavor: NetTool.Flavor = persona.toolbox == .busybox ? .busybox : .debian
+    let flavor: NetTool.ToolImplementation = persona.toolbox == .busybox ? .busybox : .debian
     let hasTerminal =
       if case .exec(let exec) = owner { memory.execs[exec]?.spec.tty ?? false } else {
         disk.containers[existing: containerNumber].config.value.tty
       }
     let name = command.arguments.first?.split(separator: "/").last.map(String.init) ?? ""
-    let server = CommandLineServerProgram(command.arguments, in: command.directory, isTerminal: hasTerminal)
+    let server = RunningServerCommand(command.arguments, in: command.directory, isTerminal: hasTerminal)
     let curl = persona.name == "curlimages/curl" ? persona.release ?? "8.21.0" : NetTool.defaultCurlVersion
     let tool = NetTool.makeProgram(for: command.arguments, flavor: flavor, isTerminal: hasTerminal, curlVersion: curl)
     guard let machine = server ?? tool ?? config.commands.program(command, hasTerminal) else { return nil }
@@ -183,7 +183,7 @@ extension Engine {
       return [.wrote(external, .error, Array(text.utf8)), .ended(external, 1)]
     }
     if server?.isDaemon ?? false {
-      _ = stepNetworkProgramReturningInputs(
+      _ = stepNetworkProgram(
         registerNetworkProgram(RunningNetworkProgram(container: containerNumber, role: .daemon, machine: machine)),
         event: .started, at: now,
         into: &out)
@@ -193,7 +193,7 @@ extension Engine {
       RunningNetworkProgram(
         container: containerNumber, role: .command(owner, external), machine: machine, directory: command.directory)
     )
-    let inputs = stepNetworkProgramReturningInputs(id, event: .started, at: now, into: &out)
+    let inputs = stepNetworkProgram(id, event: .started, at: now, into: &out)
     return Engine.stdinCommands.contains(name) ? inputs + [.wantsInput(external)] : inputs
   }
 
@@ -202,7 +202,9 @@ extension Engine {
 
   /// Returns the engine's ID for a running network command, such as `curl`. `owner` is the process that started the
   /// command, and `external` is that process's own ID for the command.
-  func networkCommandID(_ external: ExternalProcessID, of owner: ContainerProcessKey) -> NetworkProgramID? {
+  func networkProgramID(ofCommand external: ExternalProcessID, startedBy owner: ContainerProcessKey)
+    -> NetworkProgramID?
+  {
     memory.programs.first { $0.value.role == .command(owner, external) }?.key
   }
 
@@ -251,7 +253,7 @@ extension Engine {
 
   /// Delivers an event to a simulated network client or server, such as `curl`, and performs the actions that it
   /// requests. Returns any resulting input for the process that launched it.
-  mutating func stepNetworkProgramReturningInputs(
+  mutating func stepNetworkProgram(
     _ id: NetworkProgramID, event: NetworkProgramEvent, at now: Instant,
     into out: inout Outbox<EngineClientNotification>
   ) -> [ProcessInput] {
@@ -294,7 +296,7 @@ extension Engine {
   }
 
   private mutating func performNetworkAction(
-    _ action: NetworkProgramAction, of id: NetworkProgramID, role: RunningNetworkProgram.Role,
+    _ action: NetworkProgramAction, of id: NetworkProgramID, role: RunningNetworkProgram.LaunchKind,
     in containerNumber: ContainerNumber,
     at now: Instant,
     into out: inout Outbox<EngineClientNotification>
@@ -314,14 +316,14 @@ extension Engine {
       if memory.running.contains(containerNumber) {
         endChildCommands(of: .main(containerNumber))
         recordMainProcessExit(of: containerNumber, exitCode: code, at: now)
-        updateContainerDeadline(containerNumber)
+        rescheduleContainerTimer(containerNumber)
       }
     case (.readInput, .command(_, let external)): return [.wantsInput(external)]
     case (.save(let path, let bytes), _):
-      var files = takeFilesForEditing(of: containerNumber, at: now)
+      var files = checkOutFiles(of: containerNumber, at: now)
       try? files.write(
         FileTree.absolutePath(path, from: memory.programs[id]?.directory ?? "/"), contents: bytes, mode: 0o644, at: now)
-      storeEditedFiles(files, of: containerNumber, at: now)
+      checkInFiles(files, of: containerNumber, at: now)
     default:
       memory.networkCalls.append(.order(id, in: disk.containers[existing: containerNumber].id, action))
     }

@@ -107,7 +107,7 @@ extension Engine {
         return
       }
       do throws(EngineError) {
-        pull.image = try imageFromReply(reply, of: pull.reference)
+        pull.image = try imageFromRegistryReply(reply, for: pull.reference)
         if let image = pull.image, !disk.images.contains(image.id) {
           try checkDiskSpace(forSystemCall: "write /var/lib/docker/tmp/GetImageBlob\(1_000_000 + id.number)")
         }

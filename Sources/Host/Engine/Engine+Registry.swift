@@ -54,7 +54,7 @@ public enum RegistryReply: Sendable, Equatable {
 }
 
 /// The images that have been pushed to one registry.
-public struct RegistryCatalog: Equatable, Sendable {
+public struct RegistryImageStore: Equatable, Sendable {
   /// Images keyed by `path:tag` and by `path@digest`.
   private var images: SortedMap<String, Image> = [:]
 
@@ -92,9 +92,9 @@ public struct RegistryCatalog: Equatable, Sendable {
   }
 }
 
-extension RegistryCatalog {
+extension RegistryImageStore {
   /// Archives the images added, changed or removed since `old`. When reading, applies those changes.
-  public mutating func archiveChanges(_ a: inout Archive, since old: RegistryCatalog) {
+  public mutating func archiveChanges(_ a: inout Archive, since old: RegistryImageStore) {
     a.archiveMapChanges(
       of: &images, since: old.images, blankKey: "", blankValue: Image(), key: { $0.field(&$1) },
       value: { $0.field(&$1) })
@@ -110,7 +110,7 @@ extension Engine {
   public var hasRegistryCalls: Bool { !memory.registryCalls.isEmpty }
 
   /// Removes and returns the pending registry calls.
-  public mutating func drainRegistryCalls() -> [RegistryRequest] {
+  public mutating func drainRegistryRequests() -> [RegistryRequest] {
     defer { memory.registryCalls = [] }
     return memory.registryCalls
   }
@@ -145,7 +145,8 @@ extension Engine {
 
   /// Returns the image described by a registry's reply. If the reply is a failure, throws the error that `docker pull`
   /// would report.
-  public func imageFromReply(_ reply: RegistryReply, of reference: ImageReference) throws(EngineError) -> Image {
+  public func imageFromRegistryReply(_ reply: RegistryReply, for reference: ImageReference) throws(EngineError) -> Image
+  {
     switch reply {
     case .found(let image): return image
     case .unavailable(let why): throw .system(why)
@@ -174,25 +175,28 @@ extension Engine {
   // MARK: The registry's side
 
   /// Returns whether a container runs a registry on a port.
-  public func runsRegistry(_ id: ContainerID, port: ContainerPort) -> Bool {
-    guard let number = disk.numbers[id], let index = indexOfService(listeningOn: port, of: number) else { return false }
+  public func isRegistryListening(in id: ContainerID, onPort port: ContainerPort) -> Bool {
+    guard let number = disk.numbers[id], let index = indexOfServer(listeningOn: port, of: number) else { return false }
     return serversAndWorkers(of: number)[index].server == .registry
   }
 
   /// Handles a request to the image registry that runs in a container. Returns nil if no registry listens on the port.
-  public mutating func serveRegistryCall(in id: ContainerID, port: ContainerPort, call: RegistryRequest)
+  public mutating func handleRegistryRequest(in id: ContainerID, port: ContainerPort, request call: RegistryRequest)
     -> RegistryReply?
   {
-    if !runsRegistry(id, port: port) { return nil }
-    if let number = disk.numbers[id], !isLoginAcceptedByRegistry(RegistryLogin(header: call.login), to: number) {
+    if !isRegistryListening(in: id, onPort: port) { return nil }
+    if let number = disk.numbers[id],
+      !registryAcceptsLogin(RegistryLogin(header: call.login), registryContainer: number)
+    {
       return .unauthorized
     }
-    return disk.registries[id, default: RegistryCatalog()].respond(to: call)
+    return disk.registries[id, default: RegistryImageStore()].respond(to: call)
   }
 
   /// Returns whether a registry accepts a login. A registry that requires authentication but has no htpasswd file
   /// accepts any login.
-  private func isLoginAcceptedByRegistry(_ login: RegistryLogin?, to containerNumber: ContainerNumber) -> Bool {
+  private func registryAcceptsLogin(_ login: RegistryLogin?, registryContainer containerNumber: ContainerNumber) -> Bool
+  {
     let variables = disk.containers[existing: containerNumber].config.value.env
     if !variables.contains(where: { $0.hasPrefix("REGISTRY_AUTH") }) { return true }
     let name = "REGISTRY_AUTH_HTPASSWD_PATH="

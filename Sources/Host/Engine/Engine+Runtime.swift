@@ -12,21 +12,21 @@ extension Engine {
   mutating func checkRuntimeSettings(of containerNumber: ContainerNumber, at now: Instant) throws(EngineError) {
     _ = try resolveUser("", of: containerNumber, at: now)
     if let name = disk.containers[existing: containerNumber].host.value.sharedSysctl { throw .sharedSysctl(name) }
-    try checkDevices(of: containerNumber)
+    try checkDevicesExist(of: containerNumber)
     let container = disk.containers[existing: containerNumber]
     for (namespace, mode) in [("IPC", container.host.value.ipcMode), ("PID", container.host.value.pidMode)] {
-      if let other = namespaceOwner(forMode: mode), !other.state.isRunning {
+      if let other = containerNamedInNamespaceMode(mode), !other.state.isRunning {
         throw .sharesWithStopped(namespace: namespace, other.id)
       }
     }
     for mount in container.mounts
-    where !mount.details.subpath.isEmpty && !wholeVolumeOrImageFiles(for: mount).exists(mount.normalizedSubpath) {
+    where !mount.details.subpath.isEmpty && !sourceFilesIgnoringSubpath(of: mount).exists(mount.normalizedSubpath) {
       throw .noSuchSubpath((disk.volumes[mount.source]?.mountpoint ?? "") + mount.normalizedSubpath)
     }
   }
 
   /// Returns the container named by a namespace mode such as `container:web`.
-  func namespaceOwner(forMode mode: String) -> Container? {
+  func containerNamedInNamespaceMode(_ mode: String) -> Container? {
     mode.hasPrefix("container:") ? try? container(.typed(String(mode.dropFirst("container:".count)))) : nil
   }
 
@@ -40,7 +40,7 @@ extension Engine {
     return persona.hasRealisticOwners && !showsLaptop ? own : own.union([.overrideModes, .ownAll, .changeOwner])
   }
 
-  private func checkDevices(of containerNumber: ContainerNumber) throws(EngineError) {
+  private func checkDevicesExist(of containerNumber: ContainerNumber) throws(EngineError) {
     let host = disk.containers[existing: containerNumber].host.value
     if let path = host.blockIO.unknownDevice { throw .noSuchBlockDevice(path) }
     if let device = host.devices?.first(where: { !DeviceMapping.known.contains($0.hostPath) }) {
@@ -60,8 +60,8 @@ extension Engine {
     let text = requestedUser.isEmpty ? container.config.value.user : requestedUser
     let groups = container.host.value.groupAdd ?? []
     if text.isEmpty && groups.isEmpty || runsOnRealDocker(containerNumber) { return UserIdentity() }
-    let files = takeFilesForEditing(of: containerNumber, at: now)
-    storeEditedFiles(files, of: containerNumber, at: now)
+    let files = checkOutFiles(of: containerNumber, at: now)
+    checkInFiles(files, of: containerNumber, at: now)
     do {
       var identity = try text.isEmpty ? UserIdentity() : UserIdentity(text, in: files)
       for group in groups { identity.groups.append(try UserIdentity.resolveGroupID(group, in: files)) }
@@ -100,8 +100,8 @@ extension Engine {
     let own = disk.containers[existing: containerNumber].config.value.workingDirectory
     // The container's own working directory is created automatically.
     if !isMain, !["", "/", own].contains(directory) {
-      let files = takeFilesForEditing(of: containerNumber, at: now)
-      storeEditedFiles(files, of: containerNumber, at: now)
+      let files = checkOutFiles(of: containerNumber, at: now)
+      checkInFiles(files, of: containerNumber, at: now)
       if !files.isDirectory(directory) { throw .noWorkingDirectory(directory) }
     }
     let persona = persona(of: containerNumber).value
@@ -112,11 +112,11 @@ extension Engine {
         refusal = error
       }
     }
-    let files = takeFilesForEditing(of: containerNumber, at: now)
-    storeEditedFiles(files, of: containerNumber, at: now)
+    let files = checkOutFiles(of: containerNumber, at: now)
+    checkInFiles(files, of: containerNumber, at: now)
     if let script {
       let path = FileTree.absolutePath(script, from: directory.isEmpty ? "/" : directory)
-      return .program(persona.simulatedProgram(ofScript: path, fileExists: files.exists(path)))
+      return .program(persona.simulatedProgram(forMainScript: path, fileExists: files.exists(path)))
     }
     let environment = disk.containers[existing: containerNumber].config.value.env
     var commandLine = commandLine

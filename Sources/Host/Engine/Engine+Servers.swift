@@ -4,7 +4,7 @@ import SimBase
 /// checks that they are reachable.
 public struct ContainerStartDependencies: Sendable {
   public let container: ContainerID
-  public let collector: ExternalServerAddress?
+  public let collector: LogOrFileServerAddress?
   public let shares: [(volume: String, share: NetworkFileShare)]
 }
 
@@ -21,7 +21,7 @@ extension Engine {
   func startDependencies(of containerNumber: ContainerNumber) -> ContainerStartDependencies? {
     guard isInLab, !runsOnRealDocker(containerNumber) else { return nil }
     let container = disk.containers[existing: containerNumber]
-    let collector = ExternalServerAddress(
+    let collector = LogOrFileServerAddress(
       logDriver: container.host.value.logDriver, options: container.host.value.logOptions)
     let shares = container.mounts.compactMap { mount in
       if mount.kind == .volume, case .share(let share) = storage(ofVolume: mount.source) {
@@ -36,15 +36,14 @@ extension Engine {
 
   /// Resumes the start of a container after its log collector and network shares have been checked. If `failure` is
   /// nil, the container is scheduled to start. Otherwise the start is scheduled to fail with that error.
-  public mutating func finishWaitingForStartDependencies(of id: ContainerID, failure: EngineError?, at instant: Instant)
-  {
+  public mutating func resumeStartAfterDependencyCheck(of id: ContainerID, failure: EngineError?, at instant: Instant) {
     guard let number = disk.numbers[id], case .starting? = memory.running[number]?.phase else { return }
     let due = instant + randomDelay(config.costs.start) + startDelayFromBlockedGossip(of: number)
     memory.running.update(number) {
       $0.phase = .starting(due)
       $0.startFailure = failure?.message
     }
-    updateContainerDeadline(number)
+    rescheduleContainerTimer(number)
   }
 }
 

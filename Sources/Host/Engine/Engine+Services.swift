@@ -20,18 +20,18 @@ extension Engine {
   static let anyPort: ContainerPort = ContainerPort(0)
 
   /// Returns the simulated servers, such as an HTTP server, that a container runs while its main process is up.
-  func serversAndWorkers(of containerNumber: ContainerNumber) -> [PersonaServerOrWorker] {
+  func serversAndWorkers(of containerNumber: ContainerNumber) -> [ContainerServiceDefinition] {
     memory.running.read(containerNumber) { $0.services } ?? []
   }
 
   /// Determines and records which simulated servers a container runs. Called when the container's main process starts
   /// or reloads.
-  mutating func configureServices(of containerNumber: ContainerNumber, isReloading: Bool = false, at now: Instant) {
+  mutating func determineServersToRun(of containerNumber: ContainerNumber, isReloading: Bool = false, at now: Instant) {
     let persona = persona(of: containerNumber).value
     let isSubstituted = memory.running[existing: containerNumber].substitutions.startReason != nil
     let usesGenericServer = persona.usesGenericServer || (persona.services.isEmpty && isSubstituted)
     if persona.services.isEmpty, !usesGenericServer { return }
-    if let config = parseProxyConfig(of: containerNumber) {
+    if let config = parseReverseProxyConfig(of: containerNumber) {
       return memory.running[existing: containerNumber].services = persona.reverseProxyServices(
         for: config, isFromConfigReload: isReloading)
     }
@@ -42,17 +42,19 @@ extension Engine {
     }
     var services = persona.services(in: programEnvironment(of: containerNumber))
     if usesGenericServer {
-      let known = GenericImageServer.exposedPorts(of: persona.name).map { ContainerPort($0) }
+      let known = FallbackImageServer.exposedPorts(ofImage: persona.name).map { ContainerPort($0) }
       services.addFallbackHTTPServers(
         on: known + container.config.value.exposedPorts + container.boundPorts.map(\.port))
       services.addFallbackHTTPServers(on: container.config.value.portsOfHealthCheck)
-      if services.isEmpty || standIn(of: containerNumber) != nil { services.addFallbackHTTPServers(on: [Self.anyPort]) }
+      if services.isEmpty || standInBehavior(of: containerNumber) != nil {
+        services.addFallbackHTTPServers(on: [Self.anyPort])
+      }
     }
     memory.running[existing: containerNumber].services = services
   }
 
   /// Parses a container's reverse proxy configuration. Returns nil if it is not a proxy or is an unmodified nginx.
-  mutating func parseProxyConfig(of containerNumber: ContainerNumber) -> ProxyConfig? {
+  mutating func parseReverseProxyConfig(of containerNumber: ContainerNumber) -> ProxyConfig? {
     guard let kind = persona(of: containerNumber).value.proxyKind else { return nil }
     let container = disk.containers[existing: containerNumber]
     let hasOwnFiles = persona(of: containerNumber).value.files.contains { !$0.path.hasPrefix("/usr/share/nginx/html/") }
@@ -66,7 +68,7 @@ extension Engine {
     if kind == .nginx, isUntouched { return nil }
     _ = initialFileSystem(of: containerNumber)
     return kind.parseConfig(
-      in: programEnvironment(of: containerNumber), assumesValidClients: standIn(of: containerNumber) != nil)
+      in: programEnvironment(of: containerNumber), assumesValidClients: standInBehavior(of: containerNumber) != nil)
   }
 
   /// Returns the startup error of the official nginx image if it cannot write its temporary directories in this
@@ -76,7 +78,7 @@ extension Engine {
     let host = container.host.value
     let user = container.config.value.user
     guard host.isReadOnly || !host.capabilities.contains(.changeOwner),
-      personaWithoutCaching(of: containerNumber).name == "nginx",
+      lookUpPersonaReadOnly(of: containerNumber).name == "nginx",
       ["", "0", "root"].contains(user),
       readFile(at: "/etc/nginx/nginx.conf", in: containerNumber)?.includes("_temp_path") != true
     else { return nil }
@@ -94,31 +96,31 @@ extension Engine {
   }
 
   /// Returns the configuration that a container's reverse proxy has currently loaded.
-  func runningProxyConfig(of containerNumber: ContainerNumber) -> ProxyConfig? {
+  func loadedReverseProxyConfig(of containerNumber: ContainerNumber) -> ProxyConfig? {
     if case .site(let site)? = serversAndWorkers(of: containerNumber).first?.server { site.proxy } else { nil }
   }
 
   /// Reloads a container's reverse proxy: rereads its configuration, resolves names again and closes its connections.
-  mutating func reloadProxy(
+  mutating func reloadReverseProxy(
     of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
     guard memory.running.contains(containerNumber), persona(of: containerNumber).value.proxyKind != nil,
-      parseProxyConfig(of: containerNumber)?.error == nil
+      parseReverseProxyConfig(of: containerNumber)?.error == nil
     else { return }
     endNetworkPrograms { if case .server = $0.role { $0.container == containerNumber } else { false } }
     memory.running.update(containerNumber) {
       $0.servers = [:]
       $0.hasStartedWorkers = false
     }
-    configureServices(of: containerNumber, isReloading: true, at: now)
+    determineServersToRun(of: containerNumber, isReloading: true, at: now)
     startBackgroundWorkers(of: containerNumber, isReloading: true, at: now, into: &out)
   }
 
   /// Makes the container's generic server listen on the target ports of its swarm service. Only containers of images
   /// that the simulator does not know run a generic server.
   mutating func bindFallbackServerToTargetPorts(_ ports: [RoutingMeshPort], of containerNumber: ContainerNumber) {
-    if ports.isEmpty || !personaWithoutCaching(of: containerNumber).usesGenericServer { return }
-    let keepsAnyPort = standIn(of: containerNumber) != nil
+    if ports.isEmpty || !lookUpPersonaReadOnly(of: containerNumber).usesGenericServer { return }
+    let keepsAnyPort = standInBehavior(of: containerNumber) != nil
     memory.running.update(containerNumber) { run in
       if !keepsAnyPort { run.services.removeAll { $0.port == Self.anyPort } }
       run.services.addFallbackHTTPServers(on: ports.map { ContainerPort($0.target, $0.transport) })
@@ -135,8 +137,8 @@ extension Engine {
   }
 
   /// Returns the command that listens on a container's port, if any.
-  func idOfCommandListening(on port: ContainerPort, of containerNumber: ContainerNumber) -> NetworkProgramID? {
-    if let real = realContainerPlaceholderProgramID(of: containerNumber) { return real }
+  func listeningCommandID(onPort port: ContainerPort, of containerNumber: ContainerNumber) -> NetworkProgramID? {
+    if let real = realContainerRelayProgramID(of: containerNumber) { return real }
     let wanted = ListeningPort(port.number, port.transport)
     return memory.programs.first { $0.value.container == containerNumber && $0.value.machine.openPort == wanted }?.key
   }
@@ -153,11 +155,11 @@ extension Engine {
   }
 }
 
-extension [PersonaServerOrWorker] {
+extension [ContainerServiceDefinition] {
   /// Adds a generic HTTP server on each of these TCP ports that has no server yet.
   fileprivate mutating func addFallbackHTTPServers(on ports: [ContainerPort]) {
     for port in ports where port.transport == .tcp && !contains(where: { $0.port == port }) {
-      append(PersonaServerOrWorker(port.number, GenericImageServer.page))
+      append(ContainerServiceDefinition(port.number, FallbackImageServer.page))
     }
   }
 }

@@ -28,7 +28,7 @@ extension Engine {
       seen[name] = true
       let texts =
         nodeDaemonFlags(of: number) == nil
-        ? unsimulatedProgramFeatures(of: number) + container.settingGaps : container.nodeGaps
+        ? unsimulatedServerFeatures(of: number) + container.settingGaps : container.nodeGaps
       let substitutions = memory.running[number]?.substitutions.gaps ?? []
       all += (texts + substitutions).map { UnsimulatedFeature(name, $0) }
     }
@@ -71,9 +71,9 @@ extension Engine {
     return texts + [unitFileGap].compactMap { $0 }
   }
 
-  private func unsimulatedProgramFeatures(of containerNumber: ContainerNumber) -> [String] {
+  private func unsimulatedServerFeatures(of containerNumber: ContainerNumber) -> [String] {
     let services = serversAndWorkers(of: containerNumber)
-    if personaWithoutCaching(of: containerNumber).usesGenericServer, !services.isEmpty {
+    if lookUpPersonaReadOnly(of: containerNumber).usesGenericServer, !services.isEmpty {
       return [UnsimulatedFeature.standIn]
     }
     let context = programEnvironment(of: containerNumber)
@@ -131,7 +131,7 @@ extension Container {
   }
 }
 
-extension EngineNetworkState {
+extension EngineNetwork {
   fileprivate var gaps: [String] {
     let modelled = ["bridge.host_binding_ipv4", "bridge.name", "driver.mtu", "driver.overlay.vxlanid_list"]
       .map { "com.docker.network." + $0 }

@@ -12,7 +12,7 @@ extension Engine {
 
   /// Returns the simulated behaviour that an experiment defined for the container's swarm service. Returns nil if there
   /// is none, or if the container runs on the real Docker engine.
-  func standIn(of containerNumber: ContainerNumber) -> StandInBehavior? {
+  func standInBehavior(of containerNumber: ContainerNumber) -> StandInBehavior? {
     if config.library.value.standIns.isEmpty || runsOnRealDocker(containerNumber) { return nil }
     return disk.containers[existing: containerNumber].task.flatMap {
       config.library.value.standIns[$0.value.serviceName]
@@ -21,15 +21,15 @@ extension Engine {
 
   /// Returns whether `port` is the reserved port on which this container answers the simulated services (stand-ins)
   /// that depend on it.
-  func isDependencyPort(_ port: ContainerPort, of containerNumber: ContainerNumber) -> Bool {
-    port == ContainerPort(StandInBehavior.dependencyPort) && standIn(of: containerNumber) != nil
+  func isStandInDependencyPort(_ port: ContainerPort, of containerNumber: ContainerNumber) -> Bool {
+    port == ContainerPort(StandInBehavior.dependencyPort) && standInBehavior(of: containerNumber) != nil
   }
 
   /// Returns whether a container accepts connections from the simulated services (stand-ins) that depend on it. It
   /// accepts them while it is running and ready.
   ///
   /// A hung or paused container also accepts connections, as a real kernel would, but never answers.
-  func listensOnDependencyPort(_ containerNumber: ContainerNumber) -> Bool {
+  func acceptsStandInConnections(_ containerNumber: ContainerNumber) -> Bool {
     let isUp = memory.running.read(containerNumber) {
       $0.phase == .running && !$0.isStopRequested && $0.process?.isStarting == false
     }
@@ -40,7 +40,7 @@ extension Engine {
   /// Returns the definition of the container's simulated server at `index`. An HTTP server also gets the
   /// `StandInBehavior` of the container's swarm service, if there is one.
   func serverDefinition(at index: Int, of containerNumber: ContainerNumber) -> SimulatedServerDefinition {
-    let behavior = standIn(of: containerNumber)
+    let behavior = standInBehavior(of: containerNumber)
     if index == Self.dependencyServerIndex { return behavior?.dependencyServer ?? .opaque }
     let server = serversAndWorkers(of: containerNumber)[index].server
     guard let behavior, case .site(var site) = server else { return server }
@@ -50,8 +50,9 @@ extension Engine {
 
   /// Returns `persona` with its startup delay replaced by the one in the container's `StandInBehavior`. Returns it
   /// unchanged if no such delay is set.
-  func applyingStandInStartup(to persona: Shared<Persona>, of containerNumber: ContainerNumber) -> Shared<Persona> {
-    guard let startup = standIn(of: containerNumber)?.startup else { return persona }
+  func applyingStandInStartupDelay(to persona: Shared<Persona>, of containerNumber: ContainerNumber) -> Shared<Persona>
+  {
+    guard let startup = standInBehavior(of: containerNumber)?.startup else { return persona }
     var changed = persona.value
     changed.startup = startup
     return Shared(changed)

@@ -57,8 +57,8 @@ extension Engine {
   ) throws(EngineError) {
     disk.containers[existing: containerNumber].state.error = ""
     memory.seenMounts[containerNumber] = nil
-    if config.hostsMachines { syncNodeMounts(of: disk.containers[existing: containerNumber].id, at: now) }
-    do { try checkSharedNetworkNamespace(of: containerNumber) } catch {
+    if config.hostsMachines { syncNodeFilesWithMounts(of: disk.containers[existing: containerNumber].id, at: now) }
+    do { try checkNetworkNamespaceCanBeJoined(of: containerNumber) } catch {
       throw recordStartFailure(of: containerNumber, error: error, exitCode: 128, at: now, into: &out)
     }
     do { try joinNetworks(of: containerNumber, at: now, into: &out) } catch {
@@ -67,7 +67,7 @@ extension Engine {
     var launch = Engine.standIn
     var substitutionReason: String?
     do throws(EngineError) {
-      try checkLinks(of: containerNumber)
+      try checkLinkedContainersAreReachable(of: containerNumber)
       if !runsOnRealDocker(containerNumber) {
         try mountVolumes(of: containerNumber)
         if let reason = disk.containers[existing: containerNumber].host.value.logStartError {
@@ -76,7 +76,7 @@ extension Engine {
       }
       try checkRuntimeSettings(of: containerNumber, at: now)
       if !runsOnRealDocker(containerNumber) {
-        let resolved = try resolveCommandOrSubstitute(of: containerNumber, at: now)
+        let resolved = try resolveCommandOrFallbackServer(of: containerNumber, at: now)
         launch = replacingDockerdIfUnprivileged(resolved.launch, in: containerNumber)
         substitutionReason = resolved.substitutionReason
       }
@@ -95,7 +95,7 @@ extension Engine {
     memory.running[containerNumber] = RunningContainer(startingUntil: ready, launch: launch)
     memory.running[existing: containerNumber].substitutions.startReason = substitutionReason
     if runsOnRealDocker(containerNumber) { requestStartOnRealDocker(of: containerNumber) }
-    updateContainerDeadline(containerNumber)
+    rescheduleContainerTimer(containerNumber)
   }
 
   /// Returns how much longer a container takes to start while gossip is blocked. Only the first container on an overlay
@@ -173,11 +173,11 @@ extension Engine {
       run.phase = .running
       run.process = SimulatedProcess(run.launch, setting, at: now)
     }
-    if !runsOnRealDocker(containerNumber) { configureServices(of: containerNumber, at: now) }
+    if !runsOnRealDocker(containerNumber) { determineServersToRun(of: containerNumber, at: now) }
     scheduleHealthProbe(for: containerNumber, after: now)
     recordEvent(EngineEvent("start", container: container, attributes: [], at: now), into: &out)
     out.post(.started(container.id))
-    queueMachineEvent(for: containerNumber) { .on($0) }
+    queueMachineEventIfNode(for: containerNumber) { .on($0) }
     if memory.running[existing: containerNumber].isRestart {
       memory.running[existing: containerNumber].isRestart = false
       recordEvent(EngineEvent("restart", container: container, attributes: [], at: now), into: &out)
@@ -192,7 +192,7 @@ extension Engine {
     }
     deliverBufferedStdin(to: containerNumber, at: now, into: &out)
     for signal in pendingSignals { deliverSignal(signal, to: containerNumber, at: now, into: &out) }
-    updateContainerDeadline(containerNumber)
+    rescheduleContainerTimer(containerNumber)
   }
 
   /// Performs whatever is due for a container: a restart, start, exit, kill, process wake-up or health probe.
@@ -227,13 +227,13 @@ extension Engine {
         startBackgroundWorkers(of: containerNumber, at: now, into: &out)
         runDueHealthProbeStep(of: containerNumber, at: now, into: &out)
       }
-      updateContainerDeadline(containerNumber)
+      rescheduleContainerTimer(containerNumber)
     }
   }
 
   /// Records that a container's main process has exited. The engine handles the exit after a short delay.
   mutating func recordMainProcessExit(of containerNumber: ContainerNumber, exitCode code: Int32, at now: Instant) {
-    queueMachineEvent(for: containerNumber) { .off($0, inGoodOrder: code != Signal.kill.exitCode) }
+    queueMachineEventIfNode(for: containerNumber) { .off($0, inGoodOrder: code != Signal.kill.exitCode) }
     let reportedAt = runsOnRealDocker(containerNumber) ? now : now + randomDelay(config.costs.exit)
     endRealProcess(of: .main(containerNumber))
     endNetworkPrograms(of: containerNumber)
@@ -245,7 +245,7 @@ extension Engine {
   }
 
   /// Sets a container's deadline to the earliest of its pending timers.
-  mutating func updateContainerDeadline(_ containerNumber: ContainerNumber) {
+  mutating func rescheduleContainerTimer(_ containerNumber: ContainerNumber) {
     if let next = earliest(memory.running[containerNumber]?.nextDeadline, memory.restarts[containerNumber]?.due) {
       memory.deadlines.set(.container(containerNumber), to: next)
     } else {
@@ -259,7 +259,7 @@ extension Engine {
     let id = disk.containers[existing: containerNumber].image
     if memory.buildSteps.contains(containerNumber) { return Shared(persona(ofImage: id).value.forBuilding) }
     let imagePersona = persona(ofImage: id)
-    let persona = applyingStandInStartup(to: imagePersona, of: containerNumber)
+    let persona = applyingStandInStartupDelay(to: imagePersona, of: containerNumber)
     let files = writableLayerFiles(of: containerNumber) ?? memory.freshFiles[id]
     let packages = files.map(SimulatedPackageManager.installedPackages) ?? []
     return packages.isEmpty ? persona : Shared(persona.value.withPackagesInstalled(packages))
@@ -282,8 +282,8 @@ extension Engine {
 
   /// Returns a description of a locally built image, from which the simulator decides how the image's containers
   /// behave. `names` are the image's tags. Returns nil if the image has no command.
-  public func behaviourSourceOfBuiltImage(_ image: Image, tags names: [ImageReference]) -> LocallyBuiltImage
-    .BehaviourInferenceSource?
+  public func builtImageDescription(of image: Image, tags names: [ImageReference]) -> LocallyBuiltImage
+    .BehaviorOrigin?
   {
     var persona = config.library.value.persona(named: image.persona, tag: image.personaTag)
     return adaptPersonaToLocalImage(&persona, of: image, named: names)
@@ -291,12 +291,12 @@ extension Engine {
 
   private func adaptPersonaToLocalImage(_ persona: inout Persona, of image: Image, named names: [ImageReference])
     -> LocallyBuiltImage
-    .BehaviourInferenceSource?
+    .BehaviorOrigin?
   {
     for step in image.history { persona.addToolsInstalled(byCommand: step.createdBy) }
     let names = names + self.tagsAndDigests(of: image.id).tags.compactMap { try? ImageReference($0) }
     return persona.inferBehaviour(
       ofBuiltImage: LocallyBuiltImage(config: image.config, names: names, files: initialFileSystem(of: image)),
-      with: config.library.value)
+      using: config.library.value)
   }
 }

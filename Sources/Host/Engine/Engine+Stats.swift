@@ -3,7 +3,7 @@ import SimBase
 import Workloads
 
 /// The number of containers in each state, as in `docker info`.
-public struct ContainerCounts: Sendable, Hashable {
+public struct ContainerCountsByState: Sendable, Hashable {
   public var all = 0
   public var running = 0
   public var paused = 0
@@ -25,10 +25,10 @@ public struct ContainerStats: Sendable, Hashable {
   /// The number of processes in the container.
   public var processes: Int
   /// The traffic counters of each interface, in the order in which the networks were joined.
-  public var interfaces: [Interface]
+  public var interfaces: [InterfaceTraffic]
 
   /// Traffic on an interface.
-  public struct Interface: Sendable, Hashable {
+  public struct InterfaceTraffic: Sendable, Hashable {
     /// The interface name, such as `eth0`.
     public var name: String
     public var receivedBytes: UInt64
@@ -51,7 +51,7 @@ public struct DiskUsage: Sendable {
 }
 
 /// One line of an image's history, newest first.
-public struct ImageHistoryEntry: Sendable, Hashable {
+public struct DockerHistoryRow: Sendable, Hashable {
   public var created: Instant
   /// The Dockerfile instruction or command that created the layer.
   public var createdBy: String
@@ -64,8 +64,8 @@ public struct ImageHistoryEntry: Sendable, Hashable {
 
 extension Engine {
   /// The number of containers in each state.
-  public var counts: ContainerCounts {
-    var counts = ContainerCounts()
+  public var counts: ContainerCountsByState {
+    var counts = ContainerCountsByState()
     for (_, container) in disk.containers {
       counts.all += 1
       switch container.state.status {
@@ -101,7 +101,7 @@ extension Engine {
     stats.memoryPeak = min(limit, base + 4_800_000)
     for index in container.endpoints.indices where container.endpoints[index].address != nil {
       stats.interfaces.append(
-        ContainerStats.Interface(
+        ContainerStats.InterfaceTraffic(
           name: "eth\(index)", receivedBytes: 1_182 + seconds * 3, receivedPackets: 13 + seconds / 20,
           sentBytes: 126 + seconds, sentPackets: 3 + seconds / 60))
     }
@@ -144,14 +144,14 @@ extension Engine {
   }
 
   /// Returns an image's history, newest first, as in `docker history`.
-  public func imageHistory(of nameOrID: String) throws(EngineError) -> [ImageHistoryEntry] {
+  public func imageHistory(of nameOrID: String) throws(EngineError) -> [DockerHistoryRow] {
     let image = try findImage(nameOrID)
-    var entries: [ImageHistoryEntry] = []
+    var entries: [DockerHistoryRow] = []
     var layers = image.layers[...]
     for step in image.history {
       let size = step.isEmpty ? 0 : layers.popFirst()?.size ?? 0
       entries.append(
-        ImageHistoryEntry(created: step.created, createdBy: step.createdBy, comment: step.comment, size: size))
+        DockerHistoryRow(created: step.created, createdBy: step.createdBy, comment: step.comment, size: size))
     }
     entries.reverse()
     // Parent images that were built locally appear in the history with their IDs.

@@ -45,7 +45,7 @@ extension Engine {
     if timeout >= .zero && !isContainerExiting(containerNumber) {
       memory.running[existing: containerNumber].killAt = now + timeout
     }
-    updateContainerDeadline(containerNumber)
+    rescheduleContainerTimer(containerNumber)
   }
 
   /// Sends a signal to a container's main process. If the signal is SIGKILL, the engine later posts a `.died`
@@ -66,7 +66,7 @@ extension Engine {
     if own == nil || own == signal || signal == .kill { disk.containers[existing: number].state.isStoppedByUser = true }
     emitKillEvent(signal, for: number, at: now, into: &out)
     deliverSignal(signal, to: number, at: now, into: &out)
-    updateContainerDeadline(number)
+    rescheduleContainerTimer(number)
   }
 
   /// Freezes a container's processes.
@@ -88,9 +88,9 @@ extension Engine {
       run.probe = nil
       run.nextProbe = nil
     }
-    queueMachineEvent(for: number) { .halted($0) }
+    queueMachineEventIfNode(for: number) { .halted($0) }
     recordEvent(EngineEvent("pause", container: container, attributes: [], at: now), into: &out)
-    updateContainerDeadline(number)
+    rescheduleContainerTimer(number)
   }
 
   /// Resumes a paused container. Its next health probe runs after a full interval.
@@ -105,11 +105,11 @@ extension Engine {
     deliverQueuedNetworkEvents(of: number, at: now, into: &out)
     recordEvent(
       EngineEvent("unpause", container: disk.containers[existing: number], attributes: [], at: now), into: &out)
-    updateContainerDeadline(number)
+    rescheduleContainerTimer(number)
   }
 
   private mutating func unfreezeProcesses(of containerNumber: ContainerNumber, at now: Instant) {
-    queueMachineEvent(for: containerNumber) { .resumed($0) }
+    queueMachineEventIfNode(for: containerNumber) { .resumed($0) }
     disk.containers[existing: containerNumber].state.status = .running
     memory.running.update(containerNumber) { run in
       if let pausedAt = run.pausedAt { run.process?.postponeDeadlines(by: now - pausedAt) }
@@ -140,11 +140,11 @@ extension Engine {
       // A starting container is reported as running.
       throw .cannotRemove(name: key.description, status: state.isRunning ? state.status : .running)
     }
-    memory.running[existing: number].removal = RunningContainer.PendingRemovalOptions(withVolumes: withVolumes)
+    memory.running[existing: number].removal = RunningContainer.RemoveOnExitOptions(withVolumes: withVolumes)
     disk.containers[existing: number].state.isStoppedByUser = true
     emitKillEvent(.kill, for: number, at: now, into: &out)
     deliverSignal(.kill, to: number, at: now, into: &out)
-    updateContainerDeadline(number)
+    rescheduleContainerTimer(number)
   }
 
   /// Cancels a container's pending restart. A container that was `restarting` becomes `exited`.
@@ -155,7 +155,7 @@ extension Engine {
     {
       disk.containers[existing: containerNumber].state.status = .exited
     }
-    updateContainerDeadline(containerNumber)
+    rescheduleContainerTimer(containerNumber)
   }
 
   private func isContainerExiting(_ containerNumber: ContainerNumber) -> Bool {
@@ -185,10 +185,10 @@ extension Engine {
     case .running:
       if memory.running[existing: containerNumber].hungAt != nil, signal != .kill { return }
       if memory.running[existing: containerNumber].pausedAt != nil { unfreezeProcesses(of: containerNumber, at: now) }
-      if signal.number == 1 { queueMachineEvent(for: containerNumber) { .reload($0) } }
-      if signal.number == 1 || signal.number == 12 { reloadProxy(of: containerNumber, at: now, into: &out) }
+      if signal.number == 1 { queueMachineEventIfNode(for: containerNumber) { .reload($0) } }
+      if signal.number == 1 || signal.number == 12 { reloadReverseProxy(of: containerNumber, at: now, into: &out) }
       for server in memory.running[existing: containerNumber].servers.values {
-        _ = stepNetworkProgramReturningInputs(server, event: .signal(Int(signal.number)), at: now, into: &out)
+        _ = stepNetworkProgram(server, event: .signal(Int(signal.number)), at: now, into: &out)
       }
       stepProcess(.main(containerNumber), input: .signal(signal), at: now, into: &out)
     }

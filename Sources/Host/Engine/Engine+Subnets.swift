@@ -25,7 +25,7 @@ extension Engine {
   /// address as the gateway.
   ///
   /// When a subnet is requested without a gateway, the chosen gateway is not added to the network's IPAM config.
-  func allocateSubnets(_ requestedSubnets: [SubnetConfig], for record: inout EngineNetworkState) throws(EngineError) {
+  func allocateSubnets(_ requestedSubnets: [SubnetConfig], for record: inout EngineNetwork) throws(EngineError) {
     var configs = requestedSubnets
     var isOwnChoice = true
     if configs.isEmpty {
@@ -63,7 +63,7 @@ extension Engine {
     if !problems.isEmpty { throw .network(.badConfig(problems)) }
     if spec.name.trimmed().isEmpty { throw .network(.emptyName) }
     if networks.contains(where: { $0.name == spec.name }) { throw .network(.nameInUse(spec.name)) }
-    try validateConfigNetwork(spec)
+    try validateConfigOnlyAndConfigFrom(spec)
     if spec.isConfigOnly { return }
     if !["bridge", "macvlan", "ipvlan", "host", "null", "overlay"].contains(spec.driver) {
       throw .network(.noSuchDriver(spec.driver))
@@ -77,7 +77,7 @@ extension Engine {
 
   /// Validates the `--config-only` and `--config-from` options. A config-only network must not be ingress, internal or
   /// attachable, and must not have a scope. A network created with `--config-from` must not have settings of its own.
-  private func validateConfigNetwork(_ spec: NetworkSpec) throws(EngineError) {
+  private func validateConfigOnlyAndConfigFrom(_ spec: NetworkSpec) throws(EngineError) {
     if spec.isConfigOnly, spec.isIngress || spec.isInternal || spec.isAttachable || !spec.scope.isEmpty {
       throw .network(.operatorFields)
     }

@@ -3,7 +3,7 @@ import SimServers
 import Workloads
 
 /// Records which of a container's commands the simulator could not run, and why it used a fallback instead.
-struct Substitutions: Sendable {
+struct ContainerFallbackState: Sendable {
   /// The first error that showed that the main process needs a command, option or file that the simulator lacks.
   var firstMissingFeature: String?
   /// The number of times that the main process tried to run a command that the simulator does not support.
@@ -37,22 +37,22 @@ extension Engine {
 
   /// Resolves a container's command to the program to run. If the simulator lacks that command and the container has a
   /// `StandInBehavior`, returns a fallback server instead, with the reason for the replacement.
-  mutating func resolveCommandOrSubstitute(of containerNumber: ContainerNumber, at now: Instant) throws(EngineError)
+  mutating func resolveCommandOrFallbackServer(of containerNumber: ContainerNumber, at now: Instant) throws(EngineError)
     -> (launch: ResolvedCommand, substitutionReason: String?)
   {
     do throws(EngineError) {
       return (try resolveCommand(of: containerNumber, at: now), nil)
     } catch {
-      guard case .launch(let refusal) = error, standIn(of: containerNumber) != nil else { throw error }
-      return (substituteServer(of: containerNumber), refusal.message)
+      guard case .launch(let refusal) = error, standInBehavior(of: containerNumber) != nil else { throw error }
+      return (fallbackServerCommand(for: containerNumber), refusal.message)
     }
   }
 
   /// Records that a main process or health check tried to run a command that the simulator does not support. It is
   /// recorded directly because the process may discard the error message.
-  mutating func recordFailedCommand(_ reason: String, of owner: ContainerProcessKey) {
+  mutating func recordUnrunnableCommand(reason: String, of owner: ContainerProcessKey) {
     switch owner {
-    case .main(let number) where standIn(of: number) != nil:
+    case .main(let number) where standInBehavior(of: number) != nil:
       memory.running.update(number) { run in
         if run.substitutions.firstMissingFeature == nil { run.substitutions.firstMissingFeature = reason }
         run.substitutions.failedCommandCount += 1
@@ -65,67 +65,73 @@ extension Engine {
   /// Scans a main process's error output for a message that the simulator lacks a command, option or file. Records the
   /// first such message.
   mutating func recordMissingFeature(inErrorOutput bytes: [UInt8], of containerNumber: ContainerNumber) {
-    guard standIn(of: containerNumber) != nil else { return }
+    guard standInBehavior(of: containerNumber) != nil else { return }
     memory.running.update(containerNumber) { run in
       guard run.substitutions.firstMissingFeature == nil else { return }
-      run.substitutions.firstMissingFeature = MissingFeatureMessage.firstLine(in: bytes, countsMissingFiles: true)
+      run.substitutions.firstMissingFeature = MissingFeatureDetector.firstMissingFeatureLine(
+        in: bytes, includingMissingFiles: true)
     }
   }
 
   /// Starts a simulated server in place of a main process that exited because the simulator lacks a feature. Returns
   /// false if the process was not replaced, so that its exit must be handled normally.
-  mutating func trySubstituteMainProcess(of containerNumber: ContainerNumber, exitCode code: Int32, at now: Instant)
+  mutating func tryReplaceExitedProcessWithServer(
+    of containerNumber: ContainerNumber, exitCode code: Int32, at now: Instant
+  )
     -> Bool
   {
     let isFromSignal = code > 128
-    guard !isFromSignal, canSubstituteMainProcess(of: containerNumber) else { return false }
+    guard !isFromSignal, canReplaceMainProcessWithServer(of: containerNumber) else { return false }
     let commandLine = disk.containers[existing: containerNumber].config.value.commandLine
     let missing = memory.running[existing: containerNumber].substitutions.firstMissingFeature
     guard
-      let reason = missing ?? placeholderReason(for: commandLine, in: containerNumber) ?? Self.reason(forExitCode: code)
+      let reason = missing ?? placeholderScriptMessage(for: commandLine, in: containerNumber)
+        ?? Self.launchFailureReason(forExitCode: code)
     else { return false }
-    substituteMainProcess(of: containerNumber, reason: reason, at: now)
+    replaceMainProcessWithServer(of: containerNumber, reason: reason, at: now)
     return true
   }
 
   /// Replaces the main process with a simulated server if it is a start script that keeps retrying an unsupported
   /// command.
-  mutating func substituteMainProcessIfStuck(of containerNumber: ContainerNumber, at now: Instant) {
+  mutating func replaceStuckMainProcessWithServer(of containerNumber: ContainerNumber, at now: Instant) {
     let count = memory.running.read(containerNumber) { $0.substitutions.failedCommandCount } ?? 0
-    guard count >= Self.failedCommandLimit, canSubstituteMainProcess(of: containerNumber),
+    guard count >= Self.failedCommandLimit, canReplaceMainProcessWithServer(of: containerNumber),
       let run = memory.running[containerNumber], run.process?.isServing == false, run.process?.isStarting == false,
       let reason = run.substitutions.firstMissingFeature
     else { return }
-    substituteMainProcess(of: containerNumber, reason: reason, at: now)
+    replaceMainProcessWithServer(of: containerNumber, reason: reason, at: now)
   }
 
-  private func canSubstituteMainProcess(of containerNumber: ContainerNumber) -> Bool {
-    guard standIn(of: containerNumber) != nil, let run = memory.running[containerNumber] else { return false }
+  private func canReplaceMainProcessWithServer(of containerNumber: ContainerNumber) -> Bool {
+    guard standInBehavior(of: containerNumber) != nil, let run = memory.running[containerNumber] else { return false }
     return run.phase == .running && !run.isStopRequested && run.substitutions.startReason == nil
   }
 
-  private mutating func substituteMainProcess(of containerNumber: ContainerNumber, reason: String, at now: Instant) {
+  private mutating func replaceMainProcessWithServer(
+    of containerNumber: ContainerNumber, reason: String, at now: Instant
+  ) {
     endChildCommands(of: .main(containerNumber))
     let container = disk.containers[existing: containerNumber]
     let options = processStartOptions(for: container, containerNumber: containerNumber, tty: false, at: now)
-    let server = substituteServer(of: containerNumber)
+    let server = fallbackServerCommand(for: containerNumber)
     memory.running.update(containerNumber) { run in
       run.process = SimulatedProcess(server, options, at: now)
       run.substitutions.startReason = reason
     }
     if !memory.running[existing: containerNumber].hasStartedServices {
       memory.running[existing: containerNumber].hasStartedWorkers = false
-      configureServices(of: containerNumber, at: now)
+      determineServersToRun(of: containerNumber, at: now)
     }
-    updateContainerDeadline(containerNumber)
+    rescheduleContainerTimer(containerNumber)
   }
 
   /// Returns the server to run in place of a start command that cannot be simulated. This is the image's main program
   /// if that program is a server, and otherwise a generic server.
-  private mutating func substituteServer(of containerNumber: ContainerNumber) -> ResolvedCommand {
+  private mutating func fallbackServerCommand(for containerNumber: ContainerNumber) -> ResolvedCommand {
     let persona = persona(of: containerNumber).value
     if let main = persona.binaries.first?.program, main.value.ending == .serve { return .program(main) }
-    let startup = standIn(of: containerNumber)?.startup ?? .zero
+    let startup = standInBehavior(of: containerNumber)?.startup ?? .zero
     return .program(Shared(SimulatedProgram(prologue: [.pause(startup), .print("started")])))
   }
 
@@ -133,15 +139,18 @@ extension Engine {
 
   /// Returns the exit code to report for a health check that the simulator could not run. The code is 0 if the
   /// container's server is responsive. Returns nil if the check's actual exit code should be used.
-  mutating func substituteHealthResult(of containerNumber: ContainerNumber, probe: HealthProbe, exitCode code: Int32)
+  mutating func exitCodeForUnrunnableProbe(
+    of containerNumber: ContainerNumber, probe: HealthProbe, actualExitCode code: Int32
+  )
     -> Int32?
   {
     let hasTimedOut = code == -1 && probe.process != nil
-    guard standIn(of: containerNumber) != nil, !hasTimedOut else { return nil }
-    var reason = probe.missingFeature ?? placeholderReason(for: probe.command, in: containerNumber)
+    guard standInBehavior(of: containerNumber) != nil, !hasTimedOut else { return nil }
+    var reason = probe.missingFeature ?? placeholderScriptMessage(for: probe.command, in: containerNumber)
     if reason == nil, code != 0 {
       reason =
-        MissingFeatureMessage.firstLine(in: probe.output, countsMissingFiles: false) ?? Self.reason(forExitCode: code)
+        MissingFeatureDetector.firstMissingFeatureLine(in: probe.output, includingMissingFiles: false)
+        ?? Self.launchFailureReason(forExitCode: code)
       if reason == nil, probe.command.contains(where: { $0.includes("https://") }) { reason = "TLS is not modelled" }
     }
     guard let reason else { return nil }
@@ -152,13 +161,13 @@ extension Engine {
 
   // MARK: Reasons
 
-  private static func reason(forExitCode code: Int32) -> String? {
+  private static func launchFailureReason(forExitCode code: Int32) -> String? {
     code == 126 || code == 127 ? "exit code \(code)" : nil
   }
 
   /// Returns an error message if the command line runs a script whose file is only a placeholder, because the
   /// experiment lacks the real script. Otherwise returns nil.
-  private func placeholderReason(for commandLine: [String], in containerNumber: ContainerNumber) -> String? {
+  private func placeholderScriptMessage(for commandLine: [String], in containerNumber: ContainerNumber) -> String? {
     let words = commandLine.flatMap { $0.split(whereSeparator: { $0.isWhitespace || $0 == ";" }).map(String.init) }
     let directory = disk.containers[existing: containerNumber].config.value.workingDirectory
     for (index, word) in words.enumerated() {

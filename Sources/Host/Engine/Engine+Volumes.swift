@@ -113,7 +113,7 @@ extension Engine {
       requested.append(mount)
     }
     for mount in requested where !mount.target.hasPrefix("/") { throw .invalidConfig(.relativeTarget(mount.target)) }
-    let inherited = try mountsFromVolumesFromOption(host).filter { mount in
+    let inherited = try mountsInheritedFromOtherContainers(hostConfig: host).filter { mount in
       !requested.contains { $0.target == mount.target }
     }
     for path in config.volumes where !(requested + inherited).contains(where: { $0.target == path }) {
@@ -155,7 +155,7 @@ extension Engine {
   ///
   /// Source: moby/moby `daemon/volumes.go` (`registerMountPoints`), `volume/mounts/linux_parser.go`
   /// (`ParseVolumesFrom`).
-  private func mountsFromVolumesFromOption(_ host: HostConfig) throws(EngineError) -> [Mount] {
+  private func mountsInheritedFromOtherContainers(hostConfig host: HostConfig) throws(EngineError) -> [Mount] {
     var found: [Mount] = []
     for text in host.volumesFrom ?? [] {
       let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)

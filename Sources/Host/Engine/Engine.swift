@@ -33,7 +33,7 @@ public struct Engine: Sendable {
   /// Whether gossip between this node and the other nodes is blocked. While it is blocked, the first container on each
   /// overlay network takes longer to start.
   public var isGossipBlocked = false
-  public var condition: MachineFaultState = MachineFaultState()
+  public var condition: ActiveMachineFaults = ActiveMachineFaults()
   var disk: EnginePersistentState
   var memory = EngineVolatileState()
   private var idRNG: SeededRNG
@@ -133,7 +133,7 @@ struct EngineVolatileState: Sendable {
   var restarts: SortedMap<ContainerNumber, RestartBackoffState> = [:]
   /// Stdin data from attached clients for containers whose process has not started yet.
   var earlyInput: SortedMap<ContainerNumber, BufferedStdin> = [:]
-  var execs: SortedMap<Int, Exec> = [:]
+  var execs: SortedMap<Int, ExecInstance> = [:]
   var execNumbers: SortedMap<ExecID, Int> = [:]
   var nextExec = 0
   var pulls: SortedMap<ImagePullID, ActiveImagePull> = [:]
@@ -145,7 +145,7 @@ struct EngineVolatileState: Sendable {
   var hostPorts: SortedMap<HostPort, [HostPortOwner]> = [:]
   /// The host ports that the routing mesh has reserved.
   var meshPorts: SortedMap<HostPort, Bool> = [:]
-  var deadlines = DeadlineHeap<EngineTimerID>()
+  var deadlines = DeadlineHeap<EngineTimerOwner>()
   var events = ChunkedList<EngineEvent>()
   var watches: SortedMap<ContainerNumber, AttachedClientCounts> = [:]
   var eventFollowers = 0
@@ -161,15 +161,15 @@ struct EngineVolatileState: Sendable {
   /// The running network programs.
   var programs: SortedMap<NetworkProgramID, RunningNetworkProgram> = [:]
   var nextProgram = 0
-  var networkCalls: [ProgramNetworkRequest] = []
+  var networkCalls: [NetworkProgramRequest] = []
   var endpointEvents: [EndpointRecordChange] = []
   /// Machine lifecycle events that are waiting to be collected by `drainMachineEvents`.
   var machineEvents: [MachineLifecycleEvent] = []
   /// The processes that are waiting for node administration commands, by command ID.
-  var nodeCommands: SortedMap<Int, ProcessAwaitingNodeCommand> = [:]
+  var nodeCommands: SortedMap<Int, PendingNodeAdminCommand> = [:]
   /// For each container that represents a node, the node's file system as seen from inside the container.
-  var nodeViews: SortedMap<ContainerID, NodeContainerFileSystemView> = [:]
-  var nodeConditions: SortedMap<ContainerID, MachineFaultState> = [:]
+  var nodeViews: SortedMap<ContainerID, NodeFileSystemCopy> = [:]
+  var nodeConditions: SortedMap<ContainerID, ActiveMachineFaults> = [:]
   /// File changes made inside containers that represent nodes. Each change is queued here until it is applied to the
   /// node's own file system.
   var nodeWrites: [(container: ContainerID, changes: FileTreeChanges)] = []
@@ -191,7 +191,7 @@ struct EngineVolatileState: Sendable {
   /// A cached upper bound on the number of bytes that containers have written to disk; nil if it must be recomputed.
   var fileUse: Int?
   var isShuttingDown = false
-  var real = RealDockerProcessTracker()
+  var real = RealDockerProcessTable()
 }
 
 /// The number of clients that are attached to a container or follow its log.
@@ -201,14 +201,14 @@ struct AttachedClientCounts: Sendable {
 }
 
 /// Identifies the container, exec, pull, push or network program that one of the engine's timers belongs to.
-enum EngineTimerID: Hashable, Comparable, Sendable {
+enum EngineTimerOwner: Hashable, Comparable, Sendable {
   case container(ContainerNumber)
   case exec(Int)
   case pull(ImagePullID)
   case push(ImagePushID)
   case program(NetworkProgramID)
 
-  static func < (a: EngineTimerID, b: EngineTimerID) -> Bool { a.order < b.order }
+  static func < (a: EngineTimerOwner, b: EngineTimerOwner) -> Bool { a.order < b.order }
 
   private var order: (Int, Int) {
     switch self {

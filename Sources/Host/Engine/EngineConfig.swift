@@ -35,7 +35,7 @@ public struct EngineConfig: Sendable {
   /// The seed for generating TLS client certificates inside the containers that represent nodes; nil to generate none.
   public var machineAuthority: DockerCertificateAuthority.KeyDerivationSeed?
   /// Extra commands available in containers, such as `docker`.
-  public var commands = ExtraContainerCommands()
+  public var commands = ContainerCommandProvider()
   /// Selects the containers that a real Docker engine runs; nil if there is no real engine.
   public var real: RealContainerSelector?
   /// The `docker stop` timeout when neither the request nor the container specifies one.
@@ -70,7 +70,7 @@ public struct EngineConfig: Sendable {
 
 /// Provides additional command-line programs, such as `docker`, that containers can run. The code that creates the
 /// simulation supplies it.
-public struct ExtraContainerCommands: Sendable {
+public struct ContainerCommandProvider: Sendable {
   /// A closure that returns the program to run for a command line, or nil if the command is not one of the extra
   /// commands.
   public var program: @Sendable (ExternalCommand, _ hasTerminal: Bool) -> (any SimulatedNetworkProgram)?

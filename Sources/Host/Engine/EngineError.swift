@@ -52,7 +52,7 @@ public enum EngineError: Error, Sendable, Hashable {
   /// A container that is not running cannot be killed.
   case cannotKill(name: String, ContainerID)
   /// The signal name is invalid. The second value is the operation that was requested.
-  case invalidSignal(String, SignalOperation)
+  case invalidSignal(String, SignalSendingOperation)
   case alreadyPaused(ContainerID)
   case notPaused(ContainerID)
   /// The container is waiting for its restart policy's delay.
@@ -140,7 +140,7 @@ public enum EngineError: Error, Sendable, Hashable {
 
   /// The Docker operation (kill, stop or restart) that tried to send a signal. Each case holds the container's name,
   /// for the error message.
-  public enum SignalOperation: Sendable, Hashable {
+  public enum SignalSendingOperation: Sendable, Hashable {
     case kill(String)
     case stop(String)
     case restart(String)

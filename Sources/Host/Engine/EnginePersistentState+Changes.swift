@@ -56,7 +56,7 @@ extension EnginePersistentState: Archivable {
       key: { $0.field(&$1) },
       value: { $1.archiveChanges(&$0, since: $2) })
     a.archiveMapChanges(
-      of: &networks, since: old.networks, blankKey: EngineNetworkID(), blankValue: EngineNetworkState(),
+      of: &networks, since: old.networks, blankKey: EngineNetworkID(), blankValue: EngineNetwork(),
       key: { $0.field(&$1) },
       value: { $0.field(&$1) })
     machineFiles.encodeOrDecodeChanges(&a, since: old.machineFiles)
@@ -66,7 +66,7 @@ extension EnginePersistentState: Archivable {
       of: &links, since: old.links, blankKey: "", blankValue: ContainerID(), key: { $0.field(&$1) },
       value: { $0.field(&$1) })
     a.archiveMapChanges(
-      of: &registries, since: old.registries, blankKey: ContainerID(), blankValue: RegistryCatalog(), isSame: ==,
+      of: &registries, since: old.registries, blankKey: ContainerID(), blankValue: RegistryImageStore(), isSame: ==,
       key: { $0.field(&$1) },
       value: { $1.archiveChanges(&$0, since: $2) })
     if !a.isReading { return }

@@ -19,9 +19,9 @@ public struct EnginePersistentState: Sendable {
   var links: SortedMap<String, ContainerID> = [:]
   var nextContainer = 0
   /// The images pushed to each registry container.
-  var registries: SortedMap<ContainerID, RegistryCatalog> = [:]
+  var registries: SortedMap<ContainerID, RegistryImageStore> = [:]
   var volumes: SortedMap<String, Volume> = [:]
-  var networks: SortedMap<EngineNetworkID, EngineNetworkState> = [:]
+  var networks: SortedMap<EngineNetworkID, EngineNetwork> = [:]
   /// The host's file system, which is the source of bind mounts.
   var machineFiles = EnginePersistentState.freshMachine
   /// The number of times that an engine has booted from this disk. It makes each boot generate different random IDs.
@@ -33,7 +33,7 @@ public struct EnginePersistentState: Sendable {
 
   public init() {}
 
-  mutating func insert(_ container: Container) -> ContainerNumber {
+  mutating func insertContainer(_ container: Container) -> ContainerNumber {
     let number = ContainerNumber(raw: nextContainer)
     nextContainer += 1
     numbers[container.id] = number
@@ -43,7 +43,7 @@ public struct EnginePersistentState: Sendable {
   }
 
   @discardableResult
-  mutating func remove(_ containerNumber: ContainerNumber) -> Container? {
+  mutating func removeContainer(_ containerNumber: ContainerNumber) -> Container? {
     guard let container = containers.removeValue(containerNumber) else { return nil }
     numbers[container.id] = nil
     names[container.name] = nil

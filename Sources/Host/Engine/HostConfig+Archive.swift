@@ -31,7 +31,7 @@ extension Archive {
   fileprivate mutating func field(_ list: inout [String]?) { archiveOptional(&list, blank: []) { $0.field(&$1) } }
 }
 
-extension HostConfig.DisplayOnlySettings: Archivable {
+extension HostConfig.InspectOnlySettings: Archivable {
   public mutating func archive(_ a: inout Archive) {
     a.field(&annotations)
     a.field(&idFile)
@@ -72,7 +72,7 @@ extension HostConfig: Archivable {
     a.field(&shmSize)
     a.field(&runtime)
     a.field(&isolation)
-    archiveResources(&a)
+    archiveResourceLimits(&a)
     a.archiveOptional(&mounts, blank: []) { $0.field(&$1) }
     a.field(&tmpfs)
     a.field(&sysctls)
@@ -80,7 +80,7 @@ extension HostConfig: Archivable {
     a.field(&deviceRules)
   }
 
-  private mutating func archiveResources(_ a: inout Archive) {
+  private mutating func archiveResourceLimits(_ a: inout Archive) {
     a.field(&cpuShares)
     a.field(&memory)
     a.field(&nanoCPUs)

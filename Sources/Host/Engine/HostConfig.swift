@@ -173,10 +173,10 @@ public struct HostConfig: Equatable, Sendable {
   /// Whether the container runs an init process (`--init`); nil for the engine's default.
   public var usesInit: Bool?
   /// Settings that are stored only so that `docker inspect` can show them.
-  public var displayOnly = DisplayOnlySettings()
+  public var displayOnly = InspectOnlySettings()
 
   /// Host config settings that have no effect in the simulation.
-  public struct DisplayOnlySettings: Equatable, Sendable {
+  public struct InspectOnlySettings: Equatable, Sendable {
     /// OCI annotations for the container runtime.
     public var annotations: SortedMap<String, String> = [:]
     /// The file to which the client wrote the container's ID (`--cidfile`).

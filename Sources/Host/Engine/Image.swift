@@ -117,7 +117,7 @@ public struct Image: Sendable, Equatable {
 
   /// Returns a child image with one more history entry and, unless `layer` is empty, one more layer.
   ///
-  /// Call `setConfigDocument(with:)` on the result to give it its own ID.
+  /// Call `setConfigJSON(with:)` on the result to give it its own ID.
   public func makeChildImage(
     layer: Layer?, config: ImageConfig, step: [String], author: String, comment: String = "",
     dockerVersion: String, at now: Instant
@@ -160,7 +160,7 @@ public struct Image: Sendable, Equatable {
   }
 
   /// Sets the image's config JSON and derives the image ID from it.
-  public mutating func setConfigDocument(with document: [UInt8]) {
+  public mutating func setConfigJSON(_ document: [UInt8]) {
     self.document = Shared(document)
     id = ImageID(bytes: SHA256.digest(document))
     digest = ""

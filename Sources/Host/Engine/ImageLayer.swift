@@ -17,7 +17,7 @@ extension Image {
     /// The download size, in bytes.
     public var downloadSize: UInt64
     /// The layer's tar archive; nil for a pulled layer.
-    public internal(set) var content: LayerTarContent?
+    public internal(set) var content: LayerTarball?
 
     init(digest: String, size: UInt64, downloadSize: UInt64) {
       self.digest = digest
@@ -26,10 +26,10 @@ extension Image {
     }
 
     /// Creates a layer from a tar archive.
-    public init(_ archive: TarArchive) { self.init(LayerTarContent(archive.bytes), unpacked: archive) }
+    public init(_ archive: TarArchive) { self.init(LayerTarball(archive.bytes), unpacked: archive) }
 
     /// Creates a layer from an already encoded archive, preserving its bytes and digest.
-    public init(_ content: LayerTarContent, unpacked archive: TarArchive) {
+    public init(_ content: LayerTarball, unpacked archive: TarArchive) {
       let size = archive.items.reduce(UInt64(0)) { sum, item in
         switch item.kind {
         case .file(let bytes): sum + UInt64(bytes.count)
@@ -47,7 +47,7 @@ extension Image {
     }
 
     /// Whether the layer has no entries. Empty layers are not added to images.
-    public var isEmpty: Bool { digest == LayerTarContent.emptyDigest }
+    public var isEmpty: Bool { digest == LayerTarball.emptyDigest }
 
     /// Compares layers by digest and size.
     public static func == (a: Layer, b: Layer) -> Bool { a.digest == b.digest && a.size == b.size }
@@ -58,7 +58,7 @@ extension Image {
 /// A layer's tar archive: added and changed files, plus whiteout entries for deleted ones.
 ///
 /// Source: OCI image specification `layer.md` (whiteouts).
-public struct LayerTarContent: Sendable {
+public struct LayerTarball: Sendable {
   private let shared: Shared<[UInt8]>
   /// The digest of the archive, without `sha256:`.
   public let digest: String
@@ -77,7 +77,7 @@ public struct LayerTarContent: Sendable {
   public var bytes: [UInt8] { shared.value }
 
   /// The digest of an empty archive.
-  static let emptyDigest = LayerTarContent(TarArchive().bytes).digest
+  static let emptyDigest = LayerTarball(TarArchive().bytes).digest
   /// The file name prefix that marks a path as deleted.
   static let whiteout = ".wh."
   /// The file name that marks a directory as opaque, hiding its contents in lower layers.
@@ -96,7 +96,7 @@ extension Image.Layer: Archivable {
     var ownDigest = content?.digest ?? ""
     a.field(&ownDigest)
     a.field(sharing: &bytes)
-    if a.isReading { content = ownDigest.isEmpty ? nil : LayerTarContent(bytes, digest: ownDigest) }
+    if a.isReading { content = ownDigest.isEmpty ? nil : LayerTarball(bytes, digest: ownDigest) }
   }
 }
 
@@ -115,10 +115,10 @@ extension FileTree {
       let parts = item.path.split(separator: "/")
       let name = parts.last.map(String.init) ?? ""
       let directory = "/" + parts.dropLast().joined(separator: "/")
-      if name == LayerTarContent.opaque {
+      if name == LayerTarball.opaque {
         for child in (try? listDirectory(directory)) ?? [] { try? remove(directory + "/" + child, recursive: true) }
-      } else if name.hasPrefix(LayerTarContent.whiteout) {
-        try? remove(directory + "/" + name.dropFirst(LayerTarContent.whiteout.count), recursive: true)
+      } else if name.hasPrefix(LayerTarball.whiteout) {
+        try? remove(directory + "/" + name.dropFirst(LayerTarball.whiteout.count), recursive: true)
       } else {
         if !item.isDirectory, isDirectory(item.path) { try? remove(item.path, recursive: true) }
         try? extract(item, under: "", keepingOwner: true, at: item.modified)
@@ -145,7 +145,7 @@ extension TarArchive {
         if !gone.isEmpty && change.path.hasPrefix(gone + "/") { continue }
         gone = change.path
         let parts = path.split(separator: "/").map(String.init)
-        let name = (parts.dropLast() + [LayerTarContent.whiteout + (parts.last ?? "")]).joined(separator: "/")
+        let name = (parts.dropLast() + [LayerTarball.whiteout + (parts.last ?? "")]).joined(separator: "/")
         add(Item(path: name, kind: .file([]), mode: 0o600))
       }
     }
@@ -165,7 +165,7 @@ extension Persona {
     }
     var layers = layers
     for index in layers.indices {
-      layers[index].content = LayerTarContent((index == layers.indices.last ? archive : TarArchive()).bytes)
+      layers[index].content = LayerTarball((index == layers.indices.last ? archive : TarArchive()).bytes)
     }
     return layers
   }

@@ -50,7 +50,7 @@ public struct Mount: Hashable, Sendable {
   /// The file mode of the tmpfs root; 0 for the default.
   public var memoryMode: Int64 = 0
   /// Rarely used mount options.
-  public var details = ExtraMountOptions()
+  public var details = AdvancedMountOptions()
 
   public init(
     _ kind: Kind, source: String = "", target: String, isReadOnly: Bool = false, mode: String = "",

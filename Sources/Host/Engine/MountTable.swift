@@ -31,7 +31,7 @@ struct MountTable {
   private let usedPercent: Int64
   private static let diskSize: Int64 = 80_000_000
 
-  init(_ kernel: ContainerProcfsInfo) {
+  init(_ kernel: ContainerProcfsGenerator) {
     usedPercent = kernel.isDiskFull ? 100 : 15
     let host = kernel.host.value
     let disk = MountTable.diskSize

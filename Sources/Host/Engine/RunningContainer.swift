@@ -31,7 +31,7 @@ struct RunningContainer: Sendable {
   /// container is running.
   var isRestart = false
   /// Set if the container must be removed after it exits.
-  var removal: PendingRemovalOptions?
+  var removal: RemoveOnExitOptions?
   var pausedAt: Instant?
   var hungAt: Instant?
   var failsProbes: Bool = false
@@ -43,20 +43,20 @@ struct RunningContainer: Sendable {
   var probe: HealthProbe?
   var nextProbe: Instant?
   /// The servers that the container provides while its main process is up.
-  var services: [PersonaServerOrWorker] = []
+  var services: [ContainerServiceDefinition] = []
   /// The server programs, keyed by their index in `services`. Each is created on first use.
   var servers: SortedMap<Int, NetworkProgramID> = [:]
   var hasStartedWorkers = false
   /// The commands that the simulator could not run in this container, and the fallbacks that it used. Recorded only if
   /// the container has a `StandInBehavior`.
-  var substitutions = Substitutions()
+  var substitutions = ContainerFallbackState()
   /// Network events queued while the container is paused or hung.
   var heldEvents: [(program: NetworkProgramID, event: NetworkProgramEvent)] = []
   /// Stdout data after the last newline.
   var unfinishedOutput: [UInt8] = []
   var unfinishedError: [UInt8] = []
 
-  struct PendingRemovalOptions: Sendable, Hashable {
+  struct RemoveOnExitOptions: Sendable, Hashable {
     var withVolumes: Bool
   }
 

@@ -48,7 +48,8 @@ struct ApacheBench: SimulatedNetworkProgram {
         return startBenchmark(against: first, at: now, into: &out)
       }
       out.writeError(
-        "apr_sockaddr_info_get() for \(options.url.host): \(ToolErrorMessages.lookupFailureMessage(answer)) (670002)")
+        "apr_sockaddr_info_get() for \(options.url.host): \(NetworkErrorMessages.lookupFailureMessage(answer)) (670002)"
+      )
       out.post(.exit(50))
     case .due:
       if let duration = options.duration, start + duration <= now {
@@ -69,7 +70,8 @@ struct ApacheBench: SimulatedNetworkProgram {
         case .timedOut: 110
         }
       exitWithError(
-        "apr_socket_recv: \(ToolErrorMessages.connectFailureMessage(failure, flavor: .debian)) (\(code))", code: code,
+        "apr_socket_recv: \(NetworkErrorMessages.connectFailureMessage(failure, flavor: .debian)) (\(code))",
+        code: code,
         into: &out)
     case .received(.outgoing(let number), let bytes):
       lastActivity = now

@@ -46,7 +46,7 @@ struct BusyboxWget: SimulatedNetworkProgram {
       resetTimeout(from: now)
     case .failed(.outgoing(connection), let failure):
       exitWithError(
-        "can't connect to remote host (\(address)): \(ToolErrorMessages.connectFailureMessage(failure, flavor: .busybox))",
+        "can't connect to remote host (\(address)): \(NetworkErrorMessages.connectFailureMessage(failure, flavor: .busybox))",
         into: &out
       )
     case .received(.outgoing(connection), let bytes):

@@ -26,7 +26,9 @@ extension Curl {
     let isPlain = isRedirected || options.putsDataInURL
     let read = { [input] (name: String) in name == "-" ? input : context.read(name) }
     let form = isPlain ? nil : options.multipartForm(for: url)
-    let body = isPlain ? nil : form.map { $0.encodeBody(read) } ?? options.buildRequestData(read)
+    let body =
+      isPlain
+      ? nil : form.map { $0.encodeBody(readingFilesWith: read) } ?? options.buildRequestData(readingFilesWith: read)
     if form != nil, body == nil { return failTransfer(with: .noFile, at: now, into: &out) }
     let head = options.requestHead(for: url, body: body, form: form, wasRedirectedToGET: isRedirected)
     facts.method = String(head.prefix { $0 != " " })

@@ -47,7 +47,7 @@ struct Curl: SimulatedNetworkProgram {
   private var globIndex = 0
   var code: Int32 = 0
 
-  var facts = CurlTransferInfo()
+  var facts = CurlTransferMetrics()
   var url = WebURL("")
   /// The server that receives the request: the URL's host, or a proxy.
   var peer = WebURL("")
@@ -73,7 +73,7 @@ struct Curl: SimulatedNetworkProgram {
   var deadline: Instant?
 
   init(_ arguments: ArraySlice<String>, isTerminal: Bool, version: String) throws(ToolUsageError) {
-    let operations = try CurlOptions.parseOperations(arguments, version: version)
+    let operations = try CurlOptions.parseOptionGroups(arguments, version: version)
     options = operations[0]
     remainingOperations = operations.dropFirst()
     self.isTerminal = isTerminal
@@ -95,7 +95,7 @@ struct Curl: SimulatedNetworkProgram {
     case .failed(.outgoing(connection), let failure):
       if options.isVerbose, let remote = facts.remote {
         let source = "\(context.addresses.first ?? .any) port \(facts.local.port)"
-        let reason = ToolErrorMessages.connectFailureMessage(failure, flavor: .busybox)
+        let reason = NetworkErrorMessages.connectFailureMessage(failure, flavor: .busybox)
         out.writeError("* connect to \(remote.ip) port \(remote.port) from \(source) failed: \(reason)")
       }
       failTransfer(
@@ -170,7 +170,7 @@ struct Curl: SimulatedNetworkProgram {
     }
     guard let (text, matches) = glob?[globIndex] else { return }
     globIndex += 1
-    facts = CurlTransferInfo()
+    facts = CurlTransferMetrics()
     facts.url = text
     facts.number = urlIndex - 1
     retriesLeft = options.retries
@@ -185,7 +185,7 @@ struct Curl: SimulatedNetworkProgram {
   private mutating func startTransfer(
     in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
-    var fresh = CurlTransferInfo()
+    var fresh = CurlTransferMetrics()
     fresh.url = facts.url
     fresh.number = facts.number
     fresh.start = now
@@ -201,7 +201,9 @@ struct Curl: SimulatedNetworkProgram {
         .write(.error, Array((CurlProgressMeter.head + CurlProgressMeter.formatStatusLine(facts, at: now)).utf8)))
     }
     url = WebURL(facts.url)
-    if options.putsDataInURL, let data = options.buildRequestData({ $0 == "-" ? input : context.read($0) }) {
+    if options.putsDataInURL,
+      let data = options.buildRequestData(readingFilesWith: { $0 == "-" ? input : context.read($0) })
+    {
       url.target += (url.target.includes("?") ? "&" : "?") + String(decoding: data, as: UTF8.self)
     }
     requestCurrentURL(in: context, at: now, into: &out)

@@ -19,7 +19,7 @@ struct CurlForm {
   }
 
   /// Returns the multipart body, or nil if a file cannot be read.
-  func encodeBody(_ readFile: (String) -> [UInt8]?) -> [UInt8]? {
+  func encodeBody(readingFilesWith readFile: (String) -> [UInt8]?) -> [UInt8]? {
     var body: [UInt8] = []
     for field in fields {
       let parts = field.value.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)

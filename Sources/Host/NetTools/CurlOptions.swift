@@ -20,7 +20,8 @@ struct CurlOptions {
   private static let help = "curl: try 'curl --help' or 'curl --manual' for more information"
 
   /// Parses the arguments into operations, which are separated by `--next`.
-  static func parseOperations(_ arguments: ArraySlice<String>, version: String) throws(ToolUsageError) -> [CurlOptions]
+  static func parseOptionGroups(_ arguments: ArraySlice<String>, version: String) throws(ToolUsageError)
+    -> [CurlOptions]
   {
     if arguments.isEmpty { throw ToolUsageError(help, code: 2) }
     if arguments.contains("-V") || arguments.contains("--version") {
@@ -158,7 +159,7 @@ struct CurlOptions {
   }
 
   /// Returns the combined data of `-d` and related options, or nil if there is none. `readFile` loads an `@file` value.
-  func buildRequestData(_ readFile: (String) -> [UInt8]?) -> [UInt8]? {
+  func buildRequestData(readingFilesWith readFile: (String) -> [UInt8]?) -> [UInt8]? {
     let given = dataGiven
     if given.isEmpty { return nil }
     var body: [UInt8] = []

@@ -11,7 +11,7 @@ enum CurlProgressMeter {
     """
 
   /// Returns the status line for a transfer at the given time.
-  static func formatStatusLine(_ transfer: CurlTransferInfo, at now: Instant) -> String {
+  static func formatStatusLine(_ transfer: CurlTransferMetrics, at now: Instant) -> String {
     var transfer = transfer
     transfer.end = now
     let speed = (

@@ -9,14 +9,14 @@ import SimSockets
 /// Source: bind9 `bin/dig/dig.c`.
 struct Dig: SimulatedNetworkProgram {
   private let arguments: String
-  private let flavor: NetTool.Flavor
+  private let flavor: NetTool.ToolImplementation
   private let question: DNSLookup
   private let server: String?
   /// The display options, such as `+noall +answer`.
   private let displayOptions: SortedMap<String, Bool>
   private var start = Instant.zero
 
-  init(_ tokens: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
+  init(_ tokens: ArraySlice<String>, flavor: NetTool.ToolImplementation) throws(ToolUsageError) {
     self.flavor = flavor
     arguments = tokens.joined(separator: " ")
     var (name, type, server): (String?, String, String?) = (nil, "", nil)
@@ -42,7 +42,7 @@ struct Dig: SimulatedNetworkProgram {
         name = word
       }
     }
-    let kind: DNSLookup.Kind = type.isEmpty ? .a : DNSLookup.recordTypesToQuery(for: "", type: type)[0]
+    let kind: DNSLookup.QueryType = type.isEmpty ? .a : DNSLookup.recordTypesToQuery(for: "", type: type)[0]
     question = name.map { DNSLookup($0, kind) } ?? DNSLookup(".", .other("NS"))
     self.server = server
     self.displayOptions = shown

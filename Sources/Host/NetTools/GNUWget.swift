@@ -72,7 +72,7 @@ struct GNUWget: SimulatedNetworkProgram {
       sendRequest(at: now, into: &out)
     case .failed(.outgoing(connection), let failure):
       deadline = nil
-      logProgress("failed: \(ToolErrorMessages.connectFailureMessage(failure, flavor: .debian)).\n", into: &out)
+      logProgress("failed: \(NetworkErrorMessages.connectFailureMessage(failure, flavor: .debian)).\n", into: &out)
       if failure == .timedOut { return retryOrGiveUp(reason: nil, in: context, at: now, into: &out) }
       finishCurrentURL(exitCode: 4, in: context, at: now, into: &out)
     case .received(.outgoing(connection), let bytes): handleResponseBytes(bytes, in: context, at: now, into: &out)
@@ -154,7 +154,7 @@ struct GNUWget: SimulatedNetworkProgram {
   ) {
     guard case .addresses(let all) = answer, let first = all.first else {
       logProgress(
-        "failed: \(ToolErrorMessages.lookupFailureMessage(answer)).\nwget: unable to resolve host address ‘\(url.host)’\n",
+        "failed: \(NetworkErrorMessages.lookupFailureMessage(answer)).\nwget: unable to resolve host address ‘\(url.host)’\n",
         into: &out)
       return finishCurrentURL(exitCode: 4, in: context, at: now, into: &out)
     }

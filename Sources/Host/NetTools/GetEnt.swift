@@ -7,14 +7,14 @@ import SimSockets
 ///
 /// Source: Alpine `main/musl/getent.c`; glibc `nss/getent.c`.
 struct GetEnt: SimulatedNetworkProgram {
-  private let flavor: NetTool.Flavor
+  private let flavor: NetTool.ToolImplementation
   private let database: String
   private var keys: ArraySlice<String>
   private let isWhole: Bool
 
   private static let files = ["passwd", "group", "shadow", "services", "protocols", "networks", "shells"]
 
-  init(_ arguments: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
+  init(_ arguments: ArraySlice<String>, flavor: NetTool.ToolImplementation) throws(ToolUsageError) {
     let advice = "Try `getent --help' or `getent --usage' for more information."
     let usage = """
       Usage: getent database [key ...]

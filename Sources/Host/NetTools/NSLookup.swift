@@ -10,13 +10,13 @@ import SimSockets
 ///
 /// Source: busybox `networking/nslookup.c`; bind9 `bin/dig/nslookup.c`.
 struct NSLookup: SimulatedNetworkProgram {
-  private let flavor: NetTool.Flavor
+  private let flavor: NetTool.ToolImplementation
   private let name: String
   private let server: String?
   private var questions: [DNSLookup]
   private var answers: [DNSLookupResult?]
 
-  init(_ arguments: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
+  init(_ arguments: ArraySlice<String>, flavor: NetTool.ToolImplementation) throws(ToolUsageError) {
     var type = ""
     var operands: [String] = []
     for word in arguments {

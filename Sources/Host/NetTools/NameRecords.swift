@@ -5,7 +5,7 @@ import SimSockets
 
 extension DNSLookup {
   /// Returns the record types to query: `type` if it is given, otherwise PTR for an address and A and AAAA for a name.
-  static func recordTypesToQuery(for name: String, type: String) -> [Kind] {
+  static func recordTypesToQuery(for name: String, type: String) -> [QueryType] {
     switch type {
     case "": IPv4Address(typed: name) != nil ? [.pointer] : [.a, .aaaa]
     case "A": [.a]

@@ -6,7 +6,7 @@ import SimSockets
 /// They reproduce the output, timing and exit codes of the real tools.
 public enum NetTool {
   /// Which implementation of the network tools a machine has. The implementation determines options and messages.
-  public enum Flavor: Sendable, Hashable {
+  public enum ToolImplementation: Sendable, Hashable {
     /// busybox's applets, as in Alpine's images.
     case busybox
     /// Debian's tools: iputils, BIND's utilities and OpenBSD netcat.
@@ -24,7 +24,7 @@ public enum NetTool {
   /// Creates the program for a command line, or returns nil if the command is not a network tool. `isTerminal` says
   /// whether standard output is a terminal.
   public static func makeProgram(
-    for arguments: [String], flavor: Flavor, isTerminal: Bool, curlVersion: String = defaultCurlVersion
+    for arguments: [String], flavor: ToolImplementation, isTerminal: Bool, curlVersion: String = defaultCurlVersion
   ) -> (any SimulatedNetworkProgram)? {
     guard let name = arguments.first?.split(separator: "/").last else { return nil }
     let arguments = arguments.dropFirst()

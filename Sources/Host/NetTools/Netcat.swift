@@ -9,7 +9,7 @@ import SimSockets
 ///
 /// Source: busybox `networking/nc_bloaty.c`; Debian `netcat-openbsd`.
 struct Netcat: SimulatedNetworkProgram {
-  private let flavor: NetTool.Flavor
+  private let flavor: NetTool.ToolImplementation
   private let host: String
   private let ports: [UInt16]
   private let transport: TransportProtocol
@@ -33,7 +33,7 @@ struct Netcat: SimulatedNetworkProgram {
   private var isPeerOver = false
 
   /// Creates the `nc` program for these arguments: a client, or with `-l` a listener.
-  static func makeProgram(_ arguments: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError)
+  static func makeProgram(_ arguments: ArraySlice<String>, flavor: NetTool.ToolImplementation) throws(ToolUsageError)
     -> any SimulatedNetworkProgram
   {
     let options: ParsedToolArguments
@@ -49,7 +49,7 @@ struct Netcat: SimulatedNetworkProgram {
       ? try NetcatListener(options, flavor: flavor) : try Netcat(options, flavor: flavor)
   }
 
-  private init(_ options: ParsedToolArguments, flavor: NetTool.Flavor) throws(ToolUsageError) {
+  private init(_ options: ParsedToolArguments, flavor: NetTool.ToolImplementation) throws(ToolUsageError) {
     guard let host = options.operands.first else {
       throw flavor == .busybox ? BusyboxUsageMessages.usageError(for: "nc") : ToolUsageError(Netcat.usage)
     }
@@ -104,17 +104,17 @@ struct Netcat: SimulatedNetworkProgram {
         openConnection(at: now, into: &out)
       } else {
         let reason =
-          "getaddrinfo for host \"\(host)\" port \(ports[0]): \(ToolErrorMessages.lookupFailureMessage(answer))"
+          "getaddrinfo for host \"\(host)\" port \(ports[0]): \(NetworkErrorMessages.lookupFailureMessage(answer))"
         out.writeError(
           "nc: "
             + (flavor == .busybox
-              ? ToolErrorMessages.unresolvedHostMessage(host, lookupResult: answer, flavor: flavor) : reason))
+              ? NetworkErrorMessages.unresolvedHostMessage(host, lookupResult: answer, flavor: flavor) : reason))
         out.post(.exit(1))
       }
     case .due: if let deadline, deadline <= now { handleTimeout(in: context, at: now, into: &out) }
     case .connected(.outgoing(index)): handleConnected(in: context, at: now, into: &out)
     case .failed(.outgoing(index), let failure):
-      handleConnectFailure(ToolErrorMessages.connectFailureMessage(failure, flavor: flavor), at: now, into: &out)
+      handleConnectFailure(NetworkErrorMessages.connectFailureMessage(failure, flavor: flavor), at: now, into: &out)
     case .received(.outgoing(index), let bytes):
       out.post(.write(.output, bytes))
       resetIdleTimer(from: now)
@@ -122,7 +122,7 @@ struct Netcat: SimulatedNetworkProgram {
       // In a UDP scan, this means that the port is unreachable.
       if isScan {
         return handleConnectFailure(
-          ToolErrorMessages.connectFailureMessage(.refused, flavor: flavor), at: now, into: &out)
+          NetworkErrorMessages.connectFailureMessage(.refused, flavor: flavor), at: now, into: &out)
       }
       isPeerOver = true
       exitIfFinished(into: &out)
@@ -179,7 +179,7 @@ struct Netcat: SimulatedNetworkProgram {
   private mutating func handleConnectFailure(
     _ reason: String, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
-    let isRefusal = reason == ToolErrorMessages.connectFailureMessage(.refused, flavor: flavor)
+    let isRefusal = reason == NetworkErrorMessages.connectFailureMessage(.refused, flavor: flavor)
     switch flavor {
     case .busybox:
       if verbosity > 1 || (verbosity == 1 && !isRefusal), let address {
@@ -213,7 +213,7 @@ struct Netcat: SimulatedNetworkProgram {
     out.post(.close(.outgoing(index)))
     guard flavor == .debian else {
       return handleConnectFailure(
-        ToolErrorMessages.connectFailureMessage(.timedOut, flavor: flavor), at: now, into: &out)
+        NetworkErrorMessages.connectFailureMessage(.timedOut, flavor: flavor), at: now, into: &out)
     }
     if verbosity > 0 {
       out.writeError(

@@ -8,7 +8,7 @@ import SimSockets
 ///
 /// Source: busybox `networking/nc_bloaty.c`; Debian `netcat-openbsd`.
 struct NetcatListener: SimulatedNetworkProgram {
-  private let flavor: NetTool.Flavor
+  private let flavor: NetTool.ToolImplementation
   let openPort: ListeningPort?
   private let isLasting: Bool
   private let isVerbose: Bool
@@ -21,7 +21,7 @@ struct NetcatListener: SimulatedNetworkProgram {
   private var isInputOver = false
 
   private struct ConnectedClient {
-    let socket: SocketNumber
+    let socket: SocketID
     let address: SocketAddress
     var unread: [UInt8] = []
     var isOver = false
@@ -31,7 +31,7 @@ struct NetcatListener: SimulatedNetworkProgram {
   /// simulation always uses this one.
   private static let ephemeralPort: UInt16 = 40_961
 
-  init(_ options: ParsedToolArguments, flavor: NetTool.Flavor) throws(ToolUsageError) {
+  init(_ options: ParsedToolArguments, flavor: NetTool.ToolImplementation) throws(ToolUsageError) {
     self.flavor = flavor
     let text = options["p"] ?? (flavor == .debian ? options.operands.last : nil)
     if text == nil, flavor == .debian { throw ToolUsageError("nc: missing port with option -l") }
@@ -75,7 +75,7 @@ struct NetcatListener: SimulatedNetworkProgram {
     }
   }
 
-  private mutating func updateClient(on socket: SocketNumber, _ body: (inout ConnectedClient) -> Void) {
+  private mutating func updateClient(on socket: SocketID, _ body: (inout ConnectedClient) -> Void) {
     if let index = peers.firstIndex(where: { $0.socket == socket }) { body(&peers[index]) }
   }
 

@@ -10,7 +10,7 @@ import SimSockets
 ///
 /// Source: busybox `networking/ping.c`; iputils `ping/ping_common.c`.
 struct Ping: SimulatedNetworkProgram {
-  private let flavor: NetTool.Flavor
+  private let flavor: NetTool.ToolImplementation
   private let host: String
   private let count: Int?
   private let interval: Duration
@@ -33,7 +33,7 @@ struct Ping: SimulatedNetworkProgram {
   private var peer: String?
   private var heldLines: [String] = []
 
-  init(_ arguments: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
+  init(_ arguments: ArraySlice<String>, flavor: NetTool.ToolImplementation) throws(ToolUsageError) {
     let options: ParsedToolArguments
     do throws(ParsedToolArguments.ParseError) {
       options = try ParsedToolArguments(arguments, short: "qvAc:s:t:w:W:I:np:i:46DOf")
@@ -81,7 +81,8 @@ struct Ping: SimulatedNetworkProgram {
       } else if case .addresses(let addresses) = answer, let first = addresses.first {
         startPinging(first, in: context, at: now, into: &out)
       } else {
-        out.writeError("ping: " + ToolErrorMessages.unresolvedHostMessage(host, lookupResult: answer, flavor: flavor))
+        out.writeError(
+          "ping: " + NetworkErrorMessages.unresolvedHostMessage(host, lookupResult: answer, flavor: flavor))
         out.post(.exit(flavor == .busybox ? 1 : 2))
       }
     case .due: sendNextPingOrExit(at: now, into: &out)
@@ -197,7 +198,7 @@ struct Ping: SimulatedNetworkProgram {
 
 extension Ping {
   private static func parseNumericOptions(
-    _ options: ParsedToolArguments, flavor: NetTool.Flavor
+    _ options: ParsedToolArguments, flavor: NetTool.ToolImplementation
   ) throws(ToolUsageError) -> (count: Int?, size: Int?, hops: Int?) {
     func parseIntegerOption(_ name: String) throws(ToolUsageError) -> Int? {
       guard let text = options[name] else { return nil }
@@ -209,13 +210,15 @@ extension Ping {
     return (try parseIntegerOption("c"), try parseIntegerOption("s"), try parseIntegerOption("t"))
   }
 
-  private static func parseDuration(_ text: String?, flavor: NetTool.Flavor) throws(ToolUsageError) -> Duration? {
+  private static func parseDuration(_ text: String?, flavor: NetTool.ToolImplementation) throws(ToolUsageError)
+    -> Duration?
+  {
     guard let text else { return nil }
     guard let duration = Duration(seconds: text) else { throw invalidNumberError(for: text, flavor: flavor) }
     return duration
   }
 
-  private static func invalidNumberError(for text: String, flavor: NetTool.Flavor) -> ToolUsageError {
+  private static func invalidNumberError(for text: String, flavor: NetTool.ToolImplementation) -> ToolUsageError {
     ToolUsageError(flavor == .busybox ? "ping: invalid number '\(text)'" : "ping: invalid argument: '\(text)'")
   }
 }

@@ -30,7 +30,7 @@ struct PingStatistics {
   }
 
   /// Formats the final statistics, including the empty line before them.
-  func formatSummary(of host: String, flavor: NetTool.Flavor, includesRoundTripTimes: Bool) -> String {
+  func formatSummary(of host: String, flavor: NetTool.ToolImplementation, includesRoundTripTimes: Bool) -> String {
     let average = Duration.microseconds(received == 0 ? 0 : sum / Int64(received))
     let head = "\n--- \(host) ping statistics ---\n\(sent) packets transmitted, "
     let figures = [shortest, average, longest].map(\.millisecondsText).joined(separator: "/")

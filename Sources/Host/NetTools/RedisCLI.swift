@@ -85,14 +85,14 @@ struct RedisCLI: SimulatedNetworkProgram {
         address = first
         connect(into: &out)
       } else {
-        handleConnectFailure(ToolErrorMessages.lookupFailureMessage(answer), into: &out)
+        handleConnectFailure(NetworkErrorMessages.lookupFailureMessage(answer), into: &out)
       }
     case .connected(.outgoing(connection)):
       isUp = true
       sendNextCommand(into: &out)
       if isUp, !isWaiting { printPrompt(into: &out) }
     case .failed(.outgoing(connection), let failure):
-      handleConnectFailure(ToolErrorMessages.connectFailureMessage(failure, flavor: .debian), into: &out)
+      handleConnectFailure(NetworkErrorMessages.connectFailureMessage(failure, flavor: .debian), into: &out)
     case .received(.outgoing(connection), let bytes): handleReplies(bytes, at: now, into: &out)
     case .finished(.outgoing(connection)), .reset(.outgoing(connection)): handleDisconnect(into: &out)
     case .input(let bytes): handleInput(bytes, into: &out)

@@ -7,7 +7,7 @@ import SimSockets
 ///
 /// Source: busybox `networking/telnet.c`; GNU inetutils `telnet/commands.c`.
 struct Telnet: SimulatedNetworkProgram {
-  private let flavor: NetTool.Flavor
+  private let flavor: NetTool.ToolImplementation
   private let host: String
   private let port: UInt16
   private let isTerminal: Bool
@@ -16,7 +16,7 @@ struct Telnet: SimulatedNetworkProgram {
   private var early: [UInt8] = []
   private var isInputOver = false
 
-  init(_ arguments: ArraySlice<String>, flavor: NetTool.Flavor, isTerminal: Bool) throws(ToolUsageError) {
+  init(_ arguments: ArraySlice<String>, flavor: NetTool.ToolImplementation, isTerminal: Bool) throws(ToolUsageError) {
     let options: ParsedToolArguments
     do throws(ParsedToolArguments.ParseError) {
       options = try ParsedToolArguments(arguments, short: flavor == .busybox ? "al:" : "468acdEe:FfKkLl:n:rS:X:x")
@@ -56,10 +56,11 @@ struct Telnet: SimulatedNetworkProgram {
       }
     case .resolved(_, let answer):
       if case .addresses(let all) = answer, let first = all.first { return openConnection(to: first, into: &out) }
-      let reason = "Server lookup failure:  \(host):\(port), \(ToolErrorMessages.lookupFailureMessage(answer))"
+      let reason = "Server lookup failure:  \(host):\(port), \(NetworkErrorMessages.lookupFailureMessage(answer))"
       out.writeError(
         flavor == .busybox
-          ? "telnet: " + ToolErrorMessages.unresolvedHostMessage(host, lookupResult: answer, flavor: flavor) : reason)
+          ? "telnet: " + NetworkErrorMessages.unresolvedHostMessage(host, lookupResult: answer, flavor: flavor) : reason
+      )
       out.post(.exit(1))
     case .connected:
       isUp = true
@@ -72,7 +73,7 @@ struct Telnet: SimulatedNetworkProgram {
       early = []
       if isInputOver { flushAndExit(code: 0, into: &out) }
     case .failed(_, let failure):
-      let reason = ToolErrorMessages.connectFailureMessage(failure, flavor: flavor)
+      let reason = NetworkErrorMessages.connectFailureMessage(failure, flavor: flavor)
       out.writeError(
         flavor == .busybox
           ? "telnet: can't connect to remote host (\(address)): \(reason)"

@@ -15,7 +15,7 @@ struct Traceroute: SimulatedNetworkProgram {
     var isOver: Bool { answer != nil || isLost }
   }
 
-  private let flavor: NetTool.Flavor
+  private let flavor: NetTool.ToolImplementation
   private let host: String
   private let isNumeric: Bool
   private let hops: Int
@@ -30,7 +30,7 @@ struct Traceroute: SimulatedNetworkProgram {
   private var names: SortedMap<IPv4Address, String> = [:]
   private var isAsking = false
 
-  init(_ arguments: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
+  init(_ arguments: ArraySlice<String>, flavor: NetTool.ToolImplementation) throws(ToolUsageError) {
     let options: ParsedToolArguments
     do throws(ParsedToolArguments.ParseError) {
       options = try ParsedToolArguments(arguments, short: "46FIlnrvdTUf:m:q:p:t:w:s:i:z:N:")
@@ -87,7 +87,7 @@ struct Traceroute: SimulatedNetworkProgram {
         out.writeError(
           flavor == .busybox
             ? "traceroute: bad address '\(host)'"
-            : ToolErrorMessages.unresolvedHostMessage(host, lookupResult: answer, flavor: flavor) + hint
+            : NetworkErrorMessages.unresolvedHostMessage(host, lookupResult: answer, flavor: flavor) + hint
         )
         return out.post(.exit(flavor == .busybox ? 1 : 2))
       }

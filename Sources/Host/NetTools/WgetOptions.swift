@@ -17,12 +17,12 @@ struct WgetOptions {
   let isBrief: Bool
   let isSpider: Bool
   let showsAnswer: Bool
-  private let flavor: NetTool.Flavor
+  private let flavor: NetTool.ToolImplementation
   private let agent: String
   private let headers: [String]
   private let post: String?
 
-  init(_ arguments: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError) {
+  init(_ arguments: ArraySlice<String>, flavor: NetTool.ToolImplementation) throws(ToolUsageError) {
     self.flavor = flavor
     let options = try WgetOptions.parseArguments(arguments, flavor: flavor)
     urls = options.operands
@@ -54,7 +54,8 @@ struct WgetOptions {
 
   // MARK: Parsing
 
-  private static func parseArguments(_ arguments: ArraySlice<String>, flavor: NetTool.Flavor) throws(ToolUsageError)
+  private static func parseArguments(_ arguments: ArraySlice<String>, flavor: NetTool.ToolImplementation)
+    throws(ToolUsageError)
     -> ParsedToolArguments
   {
     let usage = "\nUsage: wget [OPTION]... [URL]...\n\nTry `wget --help' for more options."

@@ -37,7 +37,7 @@ public struct ImagePersonaCatalog: Sendable, Equatable {
   public init(_ files: [ImagePersonaFile], isStrict: Bool = false) throws(YAMLFileError) {
     self.files = files
     self.isStrict = isStrict
-    entries = try ImagePersonaFile.parseEntries(of: files)
+    entries = try ImagePersonaFile.parseImageDefinitions(of: files)
   }
 
   /// A Docker engine configuration that uses this catalog's images and its simulated servers outside the cluster. All

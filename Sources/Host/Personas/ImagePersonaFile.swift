@@ -26,20 +26,20 @@ public struct ImagePersonaFile: Sendable, Equatable {
   }
 
   /// Parses the images, in file order. Throws at the first error.
-  public func parseEntries() throws(YAMLFileError) -> [ImageDefinition] {
+  public func parseImageDefinitions() throws(YAMLFileError) -> [ImageDefinition] {
     let documents = try YAMLField.parseDocuments(of: text, file: name)
     if documents.isEmpty { throw YAMLFileError(name, line: 1, "there is no image in it; begin with `image: NAME`.") }
     var entries: [ImageDefinition] = []
-    for document in documents { entries.append(try ImagePersonaYAMLParser(document).parseEntry()) }
+    for document in documents { entries.append(try ImagePersonaYAMLParser(document).parseImageDefinition()) }
     return entries
   }
 
   /// Parses the images of several files, in order. Throws if two entries describe the same image and tag.
-  public static func parseEntries(of files: [ImagePersonaFile]) throws(YAMLFileError) -> [ImageDefinition] {
+  public static func parseImageDefinitions(of files: [ImagePersonaFile]) throws(YAMLFileError) -> [ImageDefinition] {
     var all: [ImageDefinition] = []
     var seen = SortedMap<String, String>()
     for file in files {
-      for entry in try file.parseEntries() {
+      for entry in try file.parseImageDefinitions() {
         for tag in entry.persona.tags.isEmpty ? ["*"] : entry.persona.tags {
           let name = "\(entry.persona.name):\(tag)"
           if let other = seen[name] {

@@ -19,7 +19,7 @@ struct ImagePersonaYAMLParser {
     "programs", "serves", "works",
   ]
 
-  consuming func parseEntry() throws(YAMLFileError) -> ImagePersonaFile.ImageDefinition {
+  consuming func parseImageDefinition() throws(YAMLFileError) -> ImagePersonaFile.ImageDefinition {
     let pairs = try document.pairs()
     for (key, value) in pairs where !ImagePersonaYAMLParser.keys.contains(key) {
       throw value.unknownKeyError(validKeys: ImagePersonaYAMLParser.keys)
@@ -31,7 +31,8 @@ struct ImagePersonaYAMLParser {
     try readToolsAndFiles(from: fields)
     try readPrograms(from: fields)
     try readServices(from: fields)
-    return ImagePersonaFile.ImageDefinition(persona: persona, preloadedReferences: try preloadedReferences(fields))
+    return ImagePersonaFile.ImageDefinition(
+      persona: persona, preloadedReferences: try parsePreloadedImageReferences(fields))
   }
 
   // MARK: Name, base image and layers
@@ -74,7 +75,7 @@ struct ImagePersonaYAMLParser {
     return base
   }
 
-  private func preloadedReferences(_ fields: YAMLMappingFields) throws(YAMLFileError) -> [ImageReference] {
+  private func parsePreloadedImageReferences(_ fields: YAMLMappingFields) throws(YAMLFileError) -> [ImageReference] {
     guard let atHand = fields["at-hand"], try atHand.boolValue(), let image = fields["image"] else { return [] }
     let name = try parseImageReference(image)
     return (persona.tags.isEmpty ? ["latest"] : persona.tags).map { tag in
@@ -183,7 +184,7 @@ struct ImagePersonaYAMLParser {
 
   private mutating func readServices(from fields: YAMLMappingFields) throws(YAMLFileError) {
     for (port, value) in try fields["serves"]?.pairs() ?? [] {
-      let service = PersonaServerOrWorker(
+      let service = ContainerServiceDefinition(
         try self.parsePort(port, at: value).number, try PersonaServerYAMLParser(value).parseServer())
       // Replace the base image's server on this port, if it has one.
       persona.services.removeAll { $0.port == service.port }
@@ -193,7 +194,7 @@ struct ImagePersonaYAMLParser {
       }
     }
     if let works = fields["works"] {
-      persona.services.append(PersonaServerOrWorker(nil, .worker(try ServiceCallParser(works).parseWorker())))
+      persona.services.append(ContainerServiceDefinition(nil, .worker(try ServiceCallYAMLParser(works).parseWorker())))
     }
   }
 
@@ -214,9 +215,9 @@ struct ImagePersonaYAMLParser {
     if let does = fields["does"] {
       // For a standard tool, `does` applies only with the image's own arguments: `sh -c` may run anything else.
       var binary = Persona.Binary(name, program: try PersonaProgramYAMLParser(does).parseProgram())
-      if persona.has(tool: name) { binary.arguments = Array(arguments.dropFirst()) }
+      if persona.hasTool(named: name) { binary.arguments = Array(arguments.dropFirst()) }
       persona.binaries.insert(binary, at: 0)
-    } else if fields["command"] != nil || fields["entrypoint"] != nil || name == "app", !persona.has(tool: name),
+    } else if fields["command"] != nil || fields["entrypoint"] != nil || name == "app", !persona.hasTool(named: name),
       !persona.binaries.contains(where: { $0.names.contains(name) })
     {
       persona.binaries.insert(Persona.Binary(name, program: SimulatedProgram()), at: 0)

@@ -29,7 +29,7 @@ struct PersonaServerYAMLParser {
       values[key] = value
     }
     guard case .site(var site) = try parseShorthandServer(values) else { return .opaque }
-    if let paths = values["paths"] { site.routes = try WebRouteParser(paths).parseRoutes() + site.routes }
+    if let paths = values["paths"] { site.routes = try WebRouteYAMLParser(paths).parseRoutes() + site.routes }
     if let folder = values["folder"] {
       let path = try folder.stringValue()
       if !path.hasPrefix("/") { throw folder.validationError("a folder's path begins with '/'.") }
@@ -48,7 +48,7 @@ struct PersonaServerYAMLParser {
     if let page = values["page"] {
       return .singlePageServer(
         PlaceholderTemplate(try page.stringValue()),
-        contentType: try values["type"]?.stringValue() ?? WebRouteParser.plainText
+        contentType: try values["type"]?.stringValue() ?? WebRouteYAMLParser.plainText
       )
     }
     if let type = values["type"] {
@@ -62,7 +62,7 @@ struct PersonaServerYAMLParser {
 
   /// The real web servers that a persona can imitate, by the name that the `like` key of a persona file gives. Each
   /// comes with its default access log format.
-  private static let styles: [(word: String, value: (WebServerFlavor, AccessLogFormat?))] = [
+  private static let styles: [(word: String, value: (WebServerSoftware, AccessLogFormat?))] = [
     ("nginx", (.nginx, .nginx)), ("apache", (.apache, .common)), ("python", (.python, .python)),
     ("flask", (.flask, .python)), ("go", (.go, nil)), ("spring", (.spring, nil)), ("express", (.express, nil)),
     ("busybox", (.busybox, nil)),
@@ -82,8 +82,8 @@ struct PersonaServerYAMLParser {
     return AccessLogFormat(try field.parseTemplate())
   }
 
-  private func parseCrash(_ field: YAMLField) throws(YAMLFileError) -> WebServerDefinition.CrashAfterRequests {
-    var crash = WebServerDefinition.CrashAfterRequests(after: 0)
+  private func parseCrash(_ field: YAMLField) throws(YAMLFileError) -> WebServerDefinition.CrashRule {
+    var crash = WebServerDefinition.CrashRule(after: 0)
     for (key, value) in try field.pairs() {
       switch key {
       case "after": crash.requests = try value.intValue(in: 1...1_000_000_000)

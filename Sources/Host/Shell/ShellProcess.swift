@@ -190,7 +190,7 @@ public struct ShellProcess: Sendable {
     into out: inout Outbox<ShellAction>
   ) {
     // Move the files, the RNG and the outbox into one context value, to pass one parameter instead of four.
-    var context = ShellStepContext(now: now, files: FileTree.none, rng: rng, out: Outbox())
+    var context = ShellExecutionContext(now: now, files: FileTree.none, rng: rng, out: Outbox())
     swap(&context.files, &files)
     swap(&context.out, &out)
     context.files.user = configuration.user
@@ -204,7 +204,7 @@ public struct ShellProcess: Sendable {
 }
 
 /// The time, files, random number generator and outbox that a shell uses during one step.
-struct ShellStepContext {
+struct ShellExecutionContext {
   let now: Instant
   /// The estimated real CPU time, in nanoseconds, that has been used but not yet charged to the shell's budget. It
   /// excludes the cost of executing stack frames.

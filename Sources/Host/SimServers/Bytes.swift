@@ -5,7 +5,7 @@ import SimSockets
 
 extension [UInt8] {
   /// Appends an IPv4 address in dotted form: `10.0.0.2`.
-  mutating func append(address: IPv4Address) {
+  mutating func append(dottedDecimal address: IPv4Address) {
     for shift in stride(from: UInt32(24), through: 0, by: -8) {
       append(decimal: Int(address.raw >> shift & 255))
       if shift > 0 { append(UInt8(ascii: ".")) }
@@ -14,7 +14,7 @@ extension [UInt8] {
 
   /// Appends an HTTP header line.
   mutating func append(header name: StaticString, value: some Sequence<UInt8>) {
-    append(static: name)
+    append(utf8Literal: name)
     append(UInt8(ascii: ":"))
     append(32)
     append(contentsOf: value)
@@ -23,31 +23,31 @@ extension [UInt8] {
   }
 
   /// Appends the bytes if they are not nil. Returns whether they were appended.
-  mutating func tryAppend(_ bytes: (some Sequence<UInt8>)?) -> Bool {
+  mutating func appendIfNotNil(_ bytes: (some Sequence<UInt8>)?) -> Bool {
     guard let bytes else { return false }
     append(contentsOf: bytes)
     return true
   }
 
   /// Appends a date in access log format: `01/Jan/2026:00:00:10 +0000`.
-  mutating func append(logTime date: Timestamp, separator: UInt8, zone: StaticString) {
+  mutating func append(accessLogDate date: Timestamp, separator: UInt8, zone: StaticString) {
     let c = date.calendar
-    append(twoDigits: c.day)
+    append(twoDigitNumber: c.day)
     append(UInt8(ascii: "/"))
     let names: StaticString = "JanFebMarAprMayJunJulAugSepOctNovDec"
     append(contentsOf: UnsafeBufferPointer(start: names.utf8Start + 3 * (c.month - 1), count: 3))
     append(UInt8(ascii: "/"))
     append(decimal: c.year)
     append(separator)
-    append(twoDigits: c.hour)
+    append(twoDigitNumber: c.hour)
     append(UInt8(ascii: ":"))
-    append(twoDigits: c.minute)
+    append(twoDigitNumber: c.minute)
     append(UInt8(ascii: ":"))
-    append(twoDigits: c.second)
-    append(static: zone)
+    append(twoDigitNumber: c.second)
+    append(utf8Literal: zone)
   }
 
-  private mutating func append(twoDigits number: Int) {
+  private mutating func append(twoDigitNumber number: Int) {
     append(UInt8(ascii: "0") + UInt8(number / 10 % 10))
     append(UInt8(ascii: "0") + UInt8(number % 10))
   }

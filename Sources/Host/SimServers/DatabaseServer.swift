@@ -14,7 +14,7 @@ struct DatabaseServer: Sendable {
   /// The path of the file in which the rows are saved.
   let file: String
   private var tables: SortedMap<RedisKey, SortedMap<RedisKey, [UInt8]>> = [:]
-  private var clients: SortedMap<SocketNumber, [UInt8]> = [:]
+  private var clients: SortedMap<SocketID, [UInt8]> = [:]
   private var hasLoaded = false
   private var size = 0
   private(set) var nextDeadline: Instant?

@@ -17,12 +17,12 @@ struct DependencyChecker: Sendable {
   private static let socketNumberBase = 1 << 30
 
   /// The result of a dependency check, for one client connection that was waiting for it.
-  struct Verdict {
-    var client: SocketNumber
+  struct CheckResult {
+    var client: SocketID
     var isMet: Bool
   }
 
-  private struct NeedProgress: Sendable {
+  private struct DependencyProbeState: Sendable {
     var missingAnswers: Int
     /// The host names of quorum members whose DNS lookups have not finished.
     var awaitedNames: [String] = []
@@ -34,17 +34,17 @@ struct DependencyChecker: Sendable {
     var hasFailed: Bool { awaitedNames.isEmpty && calls.count < missingAnswers }
   }
 
-  private struct Check: Sendable {
-    let needs: [StandInBehavior.Need]
+  private struct DependencyCheck: Sendable {
+    let needs: [StandInBehavior.RequiredService]
     let startedAt: Instant
-    var progress: [NeedProgress]
-    var clients: [SocketNumber] = []
+    var progress: [DependencyProbeState]
+    var clients: [SocketID] = []
     var isMet: Bool?
   }
 
   private var caller = ServiceCallClient(lastCallID: DependencyChecker.socketNumberBase, lookupKind: .a)
   /// The dependency checks that are running, or are recent enough for new requests to reuse; oldest first.
-  private var checks: [Check] = []
+  private var checks: [DependencyCheck] = []
 
   /// The time at which the oldest running check times out. The check's probes need no timers of their own, because they
   /// never time out earlier.
@@ -52,7 +52,7 @@ struct DependencyChecker: Sendable {
 
   /// Returns whether an event belongs to a dependency check: it is the result of an A record query, or it concerns a
   /// probe's socket.
-  static func owns(_ event: NetworkProgramEvent) -> Bool {
+  static func isDependencyCheckEvent(_ event: NetworkProgramEvent) -> Bool {
     switch event {
     case .resolved(let lookup, _): lookup.kind == .a
     case .connected(.outgoing(let number)), .failed(.outgoing(let number), _), .received(.outgoing(let number), _),
@@ -64,8 +64,8 @@ struct DependencyChecker: Sendable {
 
   /// Starts or joins a check of these dependencies. Returns whether they are reachable, if that is known immediately.
   /// Otherwise returns nil, and `step` later returns the result for `client`.
-  mutating func check(
-    _ needs: [StandInBehavior.Need], for client: SocketNumber, context: TemplateRenderingContext,
+  mutating func checkDependenciesOrDefer(
+    _ needs: [StandInBehavior.RequiredService], for client: SocketID, context: TemplateRenderingContext,
     into out: inout Outbox<NetworkProgramAction>
   ) -> Bool? {
     if needs.isEmpty { return true }
@@ -73,9 +73,9 @@ struct DependencyChecker: Sendable {
     checks.removeAll { $0.isMet != nil && $0.startedAt < oldestShared }
     let index = checks.lastIndex { $0.startedAt >= oldestShared && $0.needs == needs } ?? checks.count
     if index == checks.count {
-      let progress = needs.map { startAsking($0, context: context, into: &out) }
-      checks.append(Check(needs: needs, startedAt: context.now, progress: progress))
-      _ = finishIfDecided(checkAt: index, at: context.now, into: &out)
+      let progress = needs.map { startProbing($0, context: context, into: &out) }
+      checks.append(DependencyCheck(needs: needs, startedAt: context.now, progress: progress))
+      _ = finishCheckIfDecided(atIndex: index, at: context.now, into: &out)
     }
     if checks[index].isMet == nil { checks[index].clients.append(client) }
     return checks[index].isMet
@@ -85,9 +85,9 @@ struct DependencyChecker: Sendable {
   /// now ended.
   mutating func step(
     _ event: NetworkProgramEvent, context: TemplateRenderingContext, into out: inout Outbox<NetworkProgramAction>
-  ) -> [Verdict] {
+  ) -> [CheckResult] {
     let results = caller.step(event, at: context.now, into: &out)
-    var verdicts: [Verdict] = []
+    var verdicts: [CheckResult] = []
     for index in checks.indices where checks[index].isMet == nil {
       for needIndex in checks[index].progress.indices {
         var progress = checks[index].progress[needIndex]
@@ -97,24 +97,29 @@ struct DependencyChecker: Sendable {
         }
         if case .resolved(let lookup, let answer) = event, progress.awaitedNames.contains(lookup.name) {
           progress.awaitedNames.removeAll { $0 == lookup.name }
-          if case .addresses(let found) = answer { askMembers(found, for: &progress, context: context, into: &out) }
+          if case .addresses(let found) = answer {
+            probeQuorumMembers(found, for: &progress, context: context, into: &out)
+          }
         }
         checks[index].progress[needIndex] = progress
       }
-      verdicts += finishIfDecided(checkAt: index, at: context.now, into: &out)
+      verdicts += finishCheckIfDecided(atIndex: index, at: context.now, into: &out)
     }
     return verdicts
   }
 
-  private mutating func startAsking(
-    _ need: StandInBehavior.Need, context: TemplateRenderingContext, into out: inout Outbox<NetworkProgramAction>
-  ) -> NeedProgress {
-    var progress = NeedProgress(missingAnswers: need.quorum ?? 1)
+  private mutating func startProbing(
+    _ need: StandInBehavior.RequiredService, context: TemplateRenderingContext,
+    into out: inout Outbox<NetworkProgramAction>
+  ) -> DependencyProbeState {
+    var progress = DependencyProbeState(missingAnswers: need.quorum ?? 1)
     for host in need.hosts {
       if need.quorum == nil {
-        if let call = startCall(to: host, path: "/", context: context, into: &out) { progress.calls.append(call) }
+        if let call = startProbeReturningCallID(to: host, path: "/", context: context, into: &out) {
+          progress.calls.append(call)
+        }
       } else if let address = IPv4Address(host) {
-        askMembers([address], for: &progress, context: context, into: &out)
+        probeQuorumMembers([address], for: &progress, context: context, into: &out)
       } else {
         progress.awaitedNames.append(host)
         out.post(.resolve(DNSLookup(host, .a)))
@@ -123,15 +128,15 @@ struct DependencyChecker: Sendable {
     return progress
   }
 
-  private mutating func askMembers(
-    _ addresses: [IPv4Address], for progress: inout NeedProgress, context: TemplateRenderingContext,
+  private mutating func probeQuorumMembers(
+    _ addresses: [IPv4Address], for progress: inout DependencyProbeState, context: TemplateRenderingContext,
     into out: inout Outbox<NetworkProgramAction>
   ) {
     for address in addresses where !progress.members.contains(address) {
       progress.members.append(address)
       if context.programEnvironment.addresses.contains(address) {
         progress.missingAnswers -= 1
-      } else if let call = startCall(
+      } else if let call = startProbeReturningCallID(
         to: address.description, path: StandInBehavior.memberPath, context: context, into: &out)
       {
         progress.calls.append(call)
@@ -139,7 +144,7 @@ struct DependencyChecker: Sendable {
     }
   }
 
-  private mutating func startCall(
+  private mutating func startProbeReturningCallID(
     to host: String, path: String, context: TemplateRenderingContext, into out: inout Outbox<NetworkProgramAction>
   ) -> Int? {
     let url = "http://\(host):\(StandInBehavior.dependencyPort)\(path)"
@@ -150,9 +155,9 @@ struct DependencyChecker: Sendable {
 
   /// Ends a dependency check if its result is now certain, and cancels its remaining probes. Returns a result for each
   /// waiting client.
-  private mutating func finishIfDecided(
-    checkAt index: Int, at now: Instant, into out: inout Outbox<NetworkProgramAction>
-  ) -> [Verdict] {
+  private mutating func finishCheckIfDecided(
+    atIndex index: Int, at now: Instant, into out: inout Outbox<NetworkProgramAction>
+  ) -> [CheckResult] {
     let check = checks[index]
     let isMet = check.progress.allSatisfy(\.isMet)
     guard isMet || check.progress.contains(where: \.hasFailed) || now >= check.startedAt + Self.timeout else {
@@ -160,6 +165,6 @@ struct DependencyChecker: Sendable {
     }
     for call in check.progress.flatMap(\.calls) { caller.cancelCall(call, into: &out) }
     checks[index].isMet = isMet
-    return check.clients.map { Verdict(client: $0, isMet: isMet) }
+    return check.clients.map { CheckResult(client: $0, isMet: isMet) }
   }
 }

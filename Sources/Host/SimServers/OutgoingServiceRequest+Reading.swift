@@ -61,7 +61,7 @@ extension OutgoingServiceRequest {
       self = .databaseCall(named: name, line: PlaceholderTemplate(text), at: host ?? "db:5432", fallback: otherwise)
       return
     }
-    guard let command = RedisCommandInfo.all[first.lowercased()] else { throw .unknownCommand(first) }
+    guard let command = RedisCommandSpec.all[first.lowercased()] else { throw .unknownCommand(first) }
     if !command.acceptsArgumentCount(arguments.count) { throw .wrongCount(first) }
     self = .redisCall(named: name, command: text, at: host ?? "redis:6379", fallback: otherwise)
     if ["blpop", "brpop"].contains(first.lowercased()), let last = arguments.last {

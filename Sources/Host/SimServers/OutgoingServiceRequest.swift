@@ -5,7 +5,7 @@ import SimSockets
 /// the result by the request's name.
 public struct OutgoingServiceRequest: Hashable, Sendable {
   /// The protocol and content of the request.
-  enum OutgoingRequest: Hashable, Sendable {
+  enum ProtocolPayload: Hashable, Sendable {
     case web(method: String, url: PlaceholderTemplate, body: PlaceholderTemplate?)
     case redis(host: PlaceholderTemplate, arguments: [PlaceholderTemplate])
     /// A one-line command to a `DatabaseServer`, which replies with one line.
@@ -21,9 +21,9 @@ public struct OutgoingServiceRequest: Hashable, Sendable {
   public var resultTemplate: PlaceholderTemplate?
   /// The time after which the call fails.
   public var timeout = Duration.seconds(5)
-  let question: OutgoingRequest
+  let question: ProtocolPayload
 
-  private init(_ name: String, _ question: OutgoingRequest, otherwise: PlaceholderTemplate?) {
+  private init(_ name: String, _ question: ProtocolPayload, otherwise: PlaceholderTemplate?) {
     self.name = name
     self.question = question
     self.fallbackResult = otherwise

@@ -2,7 +2,7 @@ import SimBase
 
 extension PlaceholderTemplate {
   /// The placeholder names that are available where a template is used.
-  public struct Scope: Sendable {
+  public struct AvailablePlaceholders: Sendable {
     /// The names of path parameters and service call results.
     public var names: [String]
     /// Whether the template may use placeholders that refer to the HTTP request. This is false for a queue worker,
@@ -24,18 +24,19 @@ extension PlaceholderTemplate {
   }
 
   /// Returns the first placeholder that has no value in this scope, or nil if there is none.
-  public func firstUnknownPlaceholder(in scope: Scope) -> UnknownPlaceholder? {
+  public func firstUnknownPlaceholder(in scope: AvailablePlaceholders) -> UnknownPlaceholder? {
     for piece in pieces {
       switch piece {
       case .value(let values, _, _):
-        for value in values { if let slip = PlaceholderTemplate.unknownPlaceholder(value, in: scope) { return slip } }
+        for value in values { if let slip = PlaceholderTemplate.errorIfUnknown(value, in: scope) { return slip } }
       case .text(let text): if let slip = PlaceholderTemplate.findMisspelledPlaceholder(in: text) { return slip }
       }
     }
     return nil
   }
 
-  private static func unknownPlaceholder(_ value: PlaceholderValue, in scope: Scope) -> UnknownPlaceholder? {
+  private static func errorIfUnknown(_ value: PlaceholderValue, in scope: AvailablePlaceholders) -> UnknownPlaceholder?
+  {
     switch value {
     case .named(let name), .field(of: let name, _):
       if scope.names.contains(name) { return nil }

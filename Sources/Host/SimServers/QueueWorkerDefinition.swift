@@ -59,7 +59,7 @@ struct RunningQueueWorker: Sendable {
   private var caller = ServiceCallClient()
   private var call: Int?
   private var pausesUntil: Instant?
-  private var results: [NamedTemplateValue] = []
+  private var results: [TemplateVariable] = []
   private var number = 0
 
   init(_ worker: QueueWorkerDefinition) { self.worker = worker }
@@ -120,14 +120,14 @@ struct RunningQueueWorker: Sendable {
         return
       }
       number += 1
-      results = [NamedTemplateValue(name: worker.job.name, bytes: result)]
+      results = [TemplateVariable(name: worker.job.name, bytes: result)]
       if let line = worker.line {
         out.post(.write(.output, makeTemplateContext(in: context, at: now).render(line) + [10]))
       }
       if !worker.jobCalls.isEmpty { stage = .work(0) }
     case .work(let index):
       guard let result else { return }
-      results.append(NamedTemplateValue(name: worker.jobCalls[index].name, bytes: result))
+      results.append(TemplateVariable(name: worker.jobCalls[index].name, bytes: result))
       stage = index + 1 < worker.jobCalls.count ? .work(index + 1) : .job
     }
   }

@@ -4,7 +4,7 @@ import SimSockets
 extension RedisServer {
   /// Parses bytes from a client and runs the commands that are now complete.
   mutating func handleReceivedBytes(
-    _ bytes: [UInt8], from socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
+    _ bytes: [UInt8], from socket: SocketID, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetworkProgramAction>
   ) {
     guard clients.contains(socket) else { return }
@@ -27,7 +27,7 @@ extension RedisServer {
 
   /// Runs a client's queued commands until one blocks, and sends all their replies in one write.
   mutating func runQueuedCommands(
-    for socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
+    for socket: SocketID, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetworkProgramAction>
   ) {
     guard clients.contains(socket), !clients[existing: socket].queuedCommands.isEmpty else { return }
@@ -58,7 +58,7 @@ extension RedisServer {
   }
 
   private mutating func executeCommand(
-    _ name: String, arguments commandArguments: [[UInt8]], from socket: SocketNumber, in context: ProgramEnvironment,
+    _ name: String, arguments commandArguments: [[UInt8]], from socket: SocketID, in context: ProgramEnvironment,
     at now: Instant,
     into out: inout Outbox<NetworkProgramAction>
   ) -> [RedisReply] {
@@ -66,7 +66,7 @@ extension RedisServer {
       if context.redisSetting("requirepass") != nil, !clients[existing: socket].isAuthenticated, name != "auth" {
         throw RedisError("NOAUTH Authentication required.")
       }
-      guard let command = RedisCommandInfo.all[name] else { throw RedisServer.unknownCommandError(commandArguments) }
+      guard let command = RedisCommandSpec.all[name] else { throw RedisServer.unknownCommandError(commandArguments) }
       if !command.acceptsArgumentCount(commandArguments.count) {
         throw RedisError("ERR wrong number of arguments for '\(name)' command")
       }
@@ -92,11 +92,11 @@ extension RedisServer {
     return RedisError("ERR unknown subcommand '\(word)'. Try \(name.uppercased()) HELP.")
   }
 
-  mutating func runDataCommand(_ name: String, arguments: [[UInt8]], from socket: SocketNumber, at now: Instant)
+  mutating func runDataCommand(_ name: String, arguments: [[UInt8]], from socket: SocketID, at now: Instant)
     throws(RedisError)
     -> RedisReply
   {
-    if RedisCommandInfo.all[name]?.canAddData == true {
+    if RedisCommandSpec.all[name]?.canAddData == true {
       try store.reserveMemory(for: arguments.reduce(0) { $0 + $1.count }, at: now)
     }
     let request = RedisRequest(name: name, arguments: arguments, database: clients[existing: socket].database, now: now)
@@ -115,7 +115,7 @@ extension RedisServer {
 
   /// Runs `BLPOP` or `BRPOP`. Returns the reply, or nil if the client now blocks.
   mutating func popOrBlockClient(
-    _ request: RedisRequest, on socket: SocketNumber, allowsBlocking mayWait: Bool
+    _ request: RedisRequest, on socket: SocketID, allowsBlocking mayWait: Bool
   ) throws(RedisError) -> RedisReply? {
     guard let last = request.arguments.last, let seconds = try? RedisRequest.parseFloat(last), seconds.isFinite,
       seconds < 1e9

@@ -39,7 +39,7 @@ extension RedisServer {
   }
 
   /// Runs the administrative commands `CONFIG`, `COMMAND`, `CLIENT`, `OBJECT` and `MEMORY`.
-  mutating func runAdminCommand(_ request: RedisRequest, on socket: SocketNumber, in context: ProgramEnvironment)
+  mutating func runAdminCommand(_ request: RedisRequest, on socket: SocketID, in context: ProgramEnvironment)
     throws(RedisError)
     -> RedisReply
   {
@@ -68,7 +68,7 @@ extension RedisServer {
       }
       return .ok
     case ("config", "RESETSTAT"): return .ok
-    case ("command", "COUNT"): return .integer(RedisCommandInfo.all.count)
+    case ("command", "COUNT"): return .integer(RedisCommandSpec.all.count)
     // redis-cli requests command documentation at startup, and accepts an empty reply.
     case ("command", _): return .array([])
     case ("client", "SETNAME"):
@@ -96,7 +96,7 @@ extension RedisServer {
     }
   }
 
-  private static func clientID(of socket: SocketNumber) -> Int {
+  private static func clientID(of socket: SocketID) -> Int {
     switch socket {
     case .outgoing(let number), .accepted(let number): number
     }

@@ -4,7 +4,7 @@ import SimSockets
 extension RedisServer {
   /// Runs a connection or server command. Returns nil for any other command.
   mutating func runServerCommand(
-    _ name: String, arguments: [[UInt8]], on socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
+    _ name: String, arguments: [[UInt8]], on socket: SocketID, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetworkProgramAction>
   ) throws(RedisError) -> [RedisReply]? {
     let client = clients[existing: socket]
@@ -48,7 +48,7 @@ extension RedisServer {
     case "lastsave": return [.integer(Int(VirtualTimeEpoch.fixed.date(at: lastSave).unixNanoseconds / 1_000_000_000))]
     case "shutdown":
       let saves = arguments.count < 2 ? nil : request.uppercasedArgument(at: 1) != "NOSAVE"
-      shutDown(isFromSignal: false, savesData: saves, at: now, into: &out)
+      shutDown(triggeredBySignal: false, savesData: saves, at: now, into: &out)
       return []
     case "hello":
       if arguments.count > 1, arguments[1] != [UInt8(ascii: "2")] {
@@ -75,7 +75,7 @@ extension RedisServer {
 
   static let version = "8.2.1"
 
-  private mutating func authenticate(_ arguments: [[UInt8]], on socket: SocketNumber, in context: ProgramEnvironment)
+  private mutating func authenticate(_ arguments: [[UInt8]], on socket: SocketID, in context: ProgramEnvironment)
     throws(RedisError)
   {
     guard let password = context.redisSetting("requirepass") else {
@@ -91,7 +91,7 @@ extension RedisServer {
 
   /// Runs `EXEC`: executes the commands queued since `MULTI`.
   private mutating func runTransaction(
-    for socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
+    for socket: SocketID, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetworkProgramAction>
   ) throws(RedisError) -> RedisReply {
     guard let bundle = clients[existing: socket].transaction else { throw RedisError("ERR EXEC without MULTI") }
@@ -123,7 +123,7 @@ extension RedisServer {
 
   // MARK: Channels
 
-  private mutating func subscribe(_ arguments: [[UInt8]], on socket: SocketNumber, isPattern: Bool) -> [RedisReply] {
+  private mutating func subscribe(_ arguments: [[UInt8]], on socket: SocketID, isPattern: Bool) -> [RedisReply] {
     arguments.dropFirst().map { channel in
       if isPattern {
         clients[existing: socket].patterns[RedisKey(channel)] = true
@@ -134,7 +134,7 @@ extension RedisServer {
     }
   }
 
-  private mutating func unsubscribe(_ arguments: [[UInt8]], on socket: SocketNumber, isPattern: Bool) -> [RedisReply] {
+  private mutating func unsubscribe(_ arguments: [[UInt8]], on socket: SocketID, isPattern: Bool) -> [RedisReply] {
     let client = clients[existing: socket]
     let all = (isPattern ? client.patterns : client.channels).keys.map(\.bytes)
     let name = isPattern ? "punsubscribe" : "unsubscribe"
@@ -150,7 +150,7 @@ extension RedisServer {
     }
   }
 
-  private func subscriptionReply(commandName name: String, channel: [UInt8], on socket: SocketNumber) -> RedisReply {
+  private func subscriptionReply(commandName name: String, channel: [UInt8], on socket: SocketID) -> RedisReply {
     let client = clients[existing: socket]
     return .array([.bulk(Array(name.utf8)), .bulk(channel), .integer(client.channels.count + client.patterns.count)])
   }

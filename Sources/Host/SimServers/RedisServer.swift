@@ -27,7 +27,7 @@ struct RedisServer: Sendable {
 
   /// A client that is blocked in `BLPOP` or `BRPOP` until one of the lists that it named has an element.
   struct BlockedClient: Sendable {
-    var socket: SocketNumber
+    var socket: SocketID
     var keys: [RedisKey]
     var isLeft: Bool
     var deadline: Instant?
@@ -38,7 +38,7 @@ struct RedisServer: Sendable {
   private static let smallAppendOnlyFileSize: Int = 64 << 10
 
   var store = RedisStore()
-  var clients: SortedMap<SocketNumber, Client> = [:]
+  var clients: SortedMap<SocketID, Client> = [:]
   var waiters: [BlockedClient] = []
   /// The persistence settings; nil until the settings and the saved data have been loaded.
   var persistence: RedisPersistenceSettings?
@@ -77,14 +77,14 @@ struct RedisServer: Sendable {
         out.post(.send(waiter.socket, RedisReply.nullArray.bytes))
         runQueuedCommands(for: waiter.socket, in: context, at: now, into: &out)
       }
-    case .signal(15), .signal(2): shutDown(isFromSignal: true, at: now, into: &out)
+    case .signal(15), .signal(2): shutDown(triggeredBySignal: true, at: now, into: &out)
     case .started, .input, .inputEnded, .signal, .resolved, .connected, .failed, .echoed, .answered: break
     }
     if let nextSave, nextSave <= now { saveSnapshot(at: now, into: &out) }
     if nextLog <= now { writeAppendOnlyFile(at: now, into: &out) }
   }
 
-  private mutating func tryRemoveClient(_ socket: SocketNumber) -> Bool {
+  private mutating func tryRemoveClient(_ socket: SocketID) -> Bool {
     waiters.removeAll { $0.socket == socket }
     return clients.removeValue(socket) != nil
   }
@@ -105,7 +105,7 @@ struct RedisServer: Sendable {
       guard let name = arguments.first.map({ String(decoding: $0, as: UTF8.self) }) else { continue }
       if name == "select", arguments.count == 2 {
         database = UInt8(RedisProtocolParser.parseInteger(arguments[1]) ?? 0)
-      } else if RedisCommandInfo.all[name]?.acceptsArgumentCount(arguments.count) == true {
+      } else if RedisCommandSpec.all[name]?.acceptsArgumentCount(arguments.count) == true {
         _ = try? store.runCommand(RedisRequest(name: name, arguments: arguments, database: database, now: now))
       }
     }
@@ -130,7 +130,8 @@ struct RedisServer: Sendable {
 
   /// Saves the data if required, logs Redis's shutdown messages and exits.
   mutating func shutDown(
-    isFromSignal isSignal: Bool, savesData: Bool? = nil, at now: Instant, into out: inout Outbox<NetworkProgramAction>
+    triggeredBySignal isSignal: Bool, savesData: Bool? = nil, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
   ) {
     let date = VirtualTimeEpoch.fixed.date(at: now)
     let c = date.calendar
@@ -161,7 +162,7 @@ extension RedisStore {
     if let reply = try runListCommand(request) { return reply }
     if let reply = try runKeyCommand(request) { return reply }
     if let reply = try runHashCommand(request) { return reply }
-    if let reply = try runSetTypeCommand(request) { return reply }
+    if let reply = try runUnorderedSetCommand(request) { return reply }
     return try runSortedSetCommand(request)
   }
 

@@ -73,7 +73,7 @@ extension RedisStore {
           if count != 0 { hits = Array(count > 0 ? hits.prefix(count) : hits.suffix(-max(count, -hits.count))) }
           var next = hits[...]
           var index = -1
-          list.keepOnlyEntries { _ in
+          list.filterInPlace { _ in
             index += 1
             if next.first != index { return true }
             next.removeFirst()
@@ -163,7 +163,7 @@ extension RedisStore {
   }
 
   /// Runs a set command, or returns nil for any other command.
-  mutating func runSetTypeCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
+  mutating func runUnorderedSetCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply? {
     let arguments = request.arguments
     let now = request.now
     switch request.name {

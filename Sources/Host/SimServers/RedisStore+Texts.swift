@@ -8,7 +8,7 @@ extension RedisStore {
     let now = request.now
     switch request.name {
     case "get": return .bulkOrNull(try stringValue(forKey: request.keyArgument(), at: now))
-    case "set": return try runStringSetCommand(request)
+    case "set": return try runSETKeyValue(request)
     case "setnx":
       if unexpiredEntry(forKey: request.keyArgument(), at: now) != nil { return .integer(0) }
       set(request.keyArgument(), to: .text(arguments[2]))
@@ -71,7 +71,7 @@ extension RedisStore {
     return .integer(sum)
   }
 
-  private mutating func runStringSetCommand(_ request: RedisRequest) throws(RedisError) -> RedisReply {
+  private mutating func runSETKeyValue(_ request: RedisRequest) throws(RedisError) -> RedisReply {
     var index = 3
     var expiry: Instant?
     var mustBe = false

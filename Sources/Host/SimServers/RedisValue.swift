@@ -56,7 +56,7 @@ struct RedisList: Sendable {
   }
 
   /// Keeps only the entries that satisfy the predicate, visiting them from the left.
-  mutating func keepOnlyEntries(_ isIncluded: ([UInt8]) -> Bool) {
+  mutating func filterInPlace(_ isIncluded: ([UInt8]) -> Bool) {
     back = (0..<count).map { self[$0] }.filter(isIncluded)
     front = []
   }

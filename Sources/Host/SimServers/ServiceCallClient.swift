@@ -32,11 +32,11 @@ struct ServiceCallClient: Sendable {
 
   private var calls: SortedMap<Int, InFlightServiceCall> = [:]
   private var last: Int
-  private let lookupKind: DNSLookup.Kind
+  private let lookupKind: DNSLookup.QueryType
 
   /// Creates a client whose call IDs start after `lastCallID`. If one program has two clients, give them different ID
   /// ranges and lookup kinds, so that each can recognize its own events.
-  init(lastCallID: Int = 0, lookupKind: DNSLookup.Kind = .host) {
+  init(lastCallID: Int = 0, lookupKind: DNSLookup.QueryType = .host) {
     last = lastCallID
     self.lookupKind = lookupKind
   }

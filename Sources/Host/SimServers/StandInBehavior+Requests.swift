@@ -17,7 +17,7 @@ extension StandInBehavior {
 
   /// Returns the dependencies of a request. If any routes match, the one with the longest path supplies the dependency;
   /// otherwise the result is `needs`. On a tie, a route for the request's host wins over a route for any host.
-  func needs(of request: HTTPWireMessage) -> [Need] {
+  func dependencies(for request: HTTPWireMessage) -> [RequiredService] {
     if routes.isEmpty { return needs }
     let host = request.hostName
     let matching = routes.filter { ($0.host?.lowercased() ?? host) == host && request.path.hasPrefix($0.path) }

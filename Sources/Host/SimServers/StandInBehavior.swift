@@ -4,7 +4,7 @@ import SimBase
 /// when they start listening. The settings are derived from the experiment's description of the application.
 public struct StandInBehavior: Hashable, Sendable {
   /// A dependency that must be reachable for a request to succeed: another service, or a clustered data store.
-  public struct Need: Hashable, Sendable {
+  public struct RequiredService: Hashable, Sendable {
     /// The DNS names of the dependency's hosts. If `quorum` is nil, a reply from any one host is enough.
     public var hosts: [String]
     /// How many of the addresses that `hosts` resolve to must reply to a probe. Each address replies without checking
@@ -19,14 +19,14 @@ public struct StandInBehavior: Hashable, Sendable {
 
   /// A route of a reverse proxy whose configuration is not simulated. It maps a host and path prefix to the dependency
   /// that serves them.
-  public struct Route: Hashable, Sendable {
+  public struct ProxyDependencyRoute: Hashable, Sendable {
     /// The host name that a request must have to match this route; nil to match any host.
     public var host: String?
     /// The prefix that a request's path must have.
     public var path: String
-    public var need: Need
+    public var need: RequiredService
 
-    public init(host: String?, path: String, need: Need) {
+    public init(host: String?, path: String, need: RequiredService) {
       self.host = host
       self.path = path
       self.need = need
@@ -34,12 +34,12 @@ public struct StandInBehavior: Hashable, Sendable {
   }
 
   /// The dependencies of any request that matches none of `routes`.
-  public var needs: [Need]
-  public var routes: [Route] = []
+  public var needs: [RequiredService]
+  public var routes: [ProxyDependencyRoute] = []
   /// The time from the container's start until its server listens; nil to use the image's default.
   public var startup: Duration?
 
-  public init(needs: [Need] = [], startup: Duration? = nil) {
+  public init(needs: [RequiredService] = [], startup: Duration? = nil) {
     self.needs = needs
     self.startup = startup
   }

@@ -23,7 +23,7 @@ extension TemplateRenderingContext {
     for header in goHeaders where !["Host", "User-Agent", "Content-Length", "Transfer-Encoding"].contains(header.name) {
       bytes.append(contentsOf: "\(header.name): \(header.value)\r\n".utf8)
     }
-    bytes.append(static: "\r\n")
+    bytes.append(utf8Literal: "\r\n")
     bytes.append(contentsOf: request.body)
   }
 

@@ -10,7 +10,7 @@ struct TemplateRenderingContext {
   /// The number of HTTP requests or queue jobs that the program has handled, including the current one.
   var number = 0
   /// The path parameters and service call results. If a name occurs twice, the last value wins.
-  var results: [NamedTemplateValue] = []
+  var results: [TemplateVariable] = []
   /// The status of the response, for access log lines.
   var status = 0
   var size = 0
@@ -60,7 +60,7 @@ struct TemplateRenderingContext {
     case .path: bytes.append(contentsOf: (request?.target ?? "").utf8.prefix { $0 != UInt8(ascii: "?") })
     case .target: bytes.append(contentsOf: (request?.target ?? "").utf8)
     case .remote: bytes.append(contentsOf: (remote?.description ?? "").utf8)
-    case .remoteIP: if let remote { bytes.append(address: remote.ip) }
+    case .remoteIP: if let remote { bytes.append(dottedDecimal: remote.ip) }
     case .number: bytes.append(decimal: number)
     case .identity: bytes.append(contentsOf: requestID.utf8)
     case .body: bytes.append(contentsOf: request?.body ?? [])
@@ -68,8 +68,9 @@ struct TemplateRenderingContext {
     case .status: bytes.append(decimal: status)
     case .size: bytes.append(decimal: size)
     case .time:
-      bytes.append(logTime: VirtualTimeEpoch.fixed.date(at: now), separator: UInt8(ascii: ":"), zone: " +0000")
-    case .plainTime: bytes.append(logTime: VirtualTimeEpoch.fixed.date(at: now), separator: UInt8(ascii: " "), zone: "")
+      bytes.append(accessLogDate: VirtualTimeEpoch.fixed.date(at: now), separator: UInt8(ascii: ":"), zone: " +0000")
+    case .plainTime:
+      bytes.append(accessLogDate: VirtualTimeEpoch.fixed.date(at: now), separator: UInt8(ascii: " "), zone: "")
     case .isoTime: bytes.append(contentsOf: VirtualTimeEpoch.fixed.date(at: now).rfc3339.utf8)
     case .goTime:
       bytes.append(
@@ -77,18 +78,18 @@ struct TemplateRenderingContext {
     case .requestBack: writeWhoamiResponseBody(to: &bytes)
     case .requestBackJSON: writeWhoamiJSON(to: &bytes)
     case .filler: writeWhoamiFillerBody(to: &bytes)
-    case .header(let name): return bytes.tryAppend(request?.header(name)?.utf8)
+    case .header(let name): return bytes.appendIfNotNil(request?.header(name)?.utf8)
     case .query(let name):
-      return bytes.tryAppend(
+      return bytes.appendIfNotNil(
         request.flatMap { URLEncodedForm.value(of: name, in: URLEncodedForm.query(of: $0.target)) })
     case .form(let name):
-      return bytes.tryAppend(request.flatMap { URLEncodedForm.value(of: name, in: $0.body[...]) })
-    case .cookie(let name): return bytes.tryAppend(request.flatMap { URLEncodedForm.cookie(name, in: $0) })
-    case .environment(let name): return bytes.tryAppend(programEnvironment.environmentVariable(name)?.utf8)
-    case .argument(let name): return bytes.tryAppend(programEnvironment.commandLineOption(name)?.utf8)
-    case .named(let name): return bytes.tryAppend(pathParameterOrCallResult(name))
+      return bytes.appendIfNotNil(request.flatMap { URLEncodedForm.value(of: name, in: $0.body[...]) })
+    case .cookie(let name): return bytes.appendIfNotNil(request.flatMap { URLEncodedForm.cookie(name, in: $0) })
+    case .environment(let name): return bytes.appendIfNotNil(programEnvironment.environmentVariable(name)?.utf8)
+    case .argument(let name): return bytes.appendIfNotNil(programEnvironment.commandLineOption(name)?.utf8)
+    case .named(let name): return bytes.appendIfNotNil(pathParameterOrCallResult(name))
     case .field(let name, let field):
-      return bytes.tryAppend(
+      return bytes.appendIfNotNil(
         pathParameterOrCallResult(name).flatMap { JSONFieldScanner.extractField(field, of: $0) })
     }
     return true
@@ -108,7 +109,7 @@ struct TemplateRenderingContext {
 }
 
 /// A named value for a template: a path parameter or the result of a service call.
-struct NamedTemplateValue: Hashable, Sendable {
+struct TemplateVariable: Hashable, Sendable {
   var name: String
   var bytes: [UInt8]
 }

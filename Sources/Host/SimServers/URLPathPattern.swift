@@ -31,9 +31,9 @@ public struct URLPathPattern: Hashable, Sendable, ExpressibleByStringLiteral {
   public init(stringLiteral text: String) { self.init(text) }
 
   /// Matches a request path. Returns the path parameters, or nil if it does not match.
-  func pathParameters(ifMatching path: [UInt8]) -> [NamedTemplateValue]? {
+  func pathParameters(ifMatching path: [UInt8]) -> [TemplateVariable]? {
     if let plain { return plain == path ? [] : nil }
-    var found: [NamedTemplateValue] = []
+    var found: [TemplateVariable] = []
     let fields = path.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
     guard fields.count == parts.count || (isOpen && fields.count > parts.count) else { return nil }
     for (part, word) in zip(parts, fields) {
@@ -41,7 +41,7 @@ public struct URLPathPattern: Hashable, Sendable, ExpressibleByStringLiteral {
       case .exactly(let bytes): if !bytes.elementsEqual(word) { return nil }
       case .any(let name):
         if word.isEmpty { return nil }
-        found.append(NamedTemplateValue(name: name, bytes: Array(word)))
+        found.append(TemplateVariable(name: name, bytes: Array(word)))
       }
     }
     return found

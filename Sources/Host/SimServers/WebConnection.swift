@@ -29,7 +29,7 @@ extension WebServer {
     }
 
     /// Parses received bytes. Returns whether the client is waiting for `100 Continue`.
-    mutating func receiveAndCheckAwaits100Continue(_ bytes: [UInt8], at now: Instant) -> Bool {
+    mutating func receiveReturningExpectsContinue(_ bytes: [UInt8], at now: Instant) -> Bool {
       isIdleSince = now
       parseRequests(bytes)
       return reader.takeExpectsContinueFlag()

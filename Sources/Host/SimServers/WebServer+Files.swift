@@ -15,7 +15,7 @@ extension WebServer {
   /// Responds with the current contents of a file in the document root.
   mutating func serveFile(
     _ path: [UInt8], from folder: StaticFileDirectory, templateContext context: TemplateRenderingContext,
-    on socket: SocketNumber,
+    on socket: SocketID,
     into out: inout Outbox<NetworkProgramAction>
   ) {
     let method = context.request?.method ?? ""
@@ -59,7 +59,7 @@ extension WebServer {
 
   /// Sends a file, a byte range of it, or `304 Not Modified`.
   private mutating func sendFile(
-    _ file: CachedStaticFile, templateContext context: TemplateRenderingContext, on socket: SocketNumber,
+    _ file: CachedStaticFile, templateContext context: TemplateRenderingContext, on socket: SocketID,
     into out: inout Outbox<NetworkProgramAction>
   ) {
     var head = file.head
@@ -113,7 +113,7 @@ extension WebServer {
   }
 
   /// Returns an `ETag`: nginx builds it from the date in seconds and the size, httpd from the size and microseconds.
-  private static func eTagHeaderValue(size: Int, date: Timestamp, flavor: WebServerFlavor) -> [UInt8] {
+  private static func eTagHeaderValue(size: Int, date: Timestamp, flavor: WebServerSoftware) -> [UInt8] {
     let text =
       flavor == .apache
       ? "\"\(String(size, radix: 16))-\(String(date.unixNanoseconds / 1_000, radix: 16))\""
@@ -132,7 +132,7 @@ extension WebServer {
     return Int(ends[1]).flatMap { $0 >= first ? first..<min($0, size - 1) + 1 : nil }
   }
 
-  private static func contentType(of file: String, flavor: WebServerFlavor) -> String {
+  private static func contentType(of file: String, flavor: WebServerSoftware) -> String {
     let ending = file.utf8.reversed().prefix { $0 != UInt8(ascii: ".") && $0 != UInt8(ascii: "/") }
     let name = String(decoding: ending.reversed(), as: UTF8.self).lowercased()
     return types[name] ?? (flavor == .apache ? "" : "application/octet-stream")

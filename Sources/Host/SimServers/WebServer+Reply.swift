@@ -30,7 +30,7 @@ struct WebResponseHead: Sendable {
 extension WebServer {
   /// Renders a reply's templates and sends the response.
   mutating func sendReply(
-    _ reply: HTTPResponseTemplate, templateContext: TemplateRenderingContext, on socket: SocketNumber,
+    _ reply: HTTPResponseTemplate, templateContext: TemplateRenderingContext, on socket: SocketID,
     into out: inout Outbox<NetworkProgramAction>
   ) {
     var head = WebResponseHead(status: reply.status, type: reply.type)
@@ -42,7 +42,7 @@ extension WebServer {
 
   /// Sends the server's default error page for a status.
   mutating func sendErrorPage(
-    status: Int, allowing methods: [String] = [], templateContext: TemplateRenderingContext, on socket: SocketNumber,
+    status: Int, allowing methods: [String] = [], templateContext: TemplateRenderingContext, on socket: SocketID,
     into out: inout Outbox<NetworkProgramAction>
   ) {
     var page = site.style.errorPage(forStatus: status, server: site.server ?? site.style.server)
@@ -52,7 +52,7 @@ extension WebServer {
 
   /// Responds to a malformed request with an error and closes the connection, since later bytes cannot be parsed.
   mutating func rejectMalformedRequest(
-    _ failure: HTTPParseError, on socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
+    _ failure: HTTPParseError, on socket: SocketID, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetworkProgramAction>
   ) {
     let broken = HTTPWireMessage(start: "", headers: [.init("Connection", "close")])
@@ -65,7 +65,7 @@ extension WebServer {
   /// Sends a response and writes the access log line. Then closes the connection unless it is kept alive, and simulates
   /// a crash if the site's configured request count has been reached.
   mutating func sendResponse(
-    _ head: WebResponseHead, body: [UInt8], templateContext: TemplateRenderingContext, on socket: SocketNumber,
+    _ head: WebResponseHead, body: [UInt8], templateContext: TemplateRenderingContext, on socket: SocketID,
     into out: inout Outbox<NetworkProgramAction>
   ) {
     guard let request = templateContext.request else { return }
@@ -97,15 +97,15 @@ extension WebServer {
     to bytes: inout [UInt8]
   ) {
     let style = site.style
-    bytes.append(static: style.version)
+    bytes.append(utf8Literal: style.version)
     bytes.append(decimal: head.status)
     bytes.append(32)
     if head.status == 200, style != .spring {
-      bytes.append(static: "OK")
+      bytes.append(utf8Literal: "OK")
     } else {
       bytes.append(contentsOf: style.reasonPhrase(forStatus: head.status).utf8)
     }
-    bytes.append(static: "\r\n")
+    bytes.append(utf8Literal: "\r\n")
     // A CGI response has only the headers that the script wrote.
     let isScript = style == .busybox && head.status == 200
     let isBare = head.status == 204 || head.status == 304
@@ -122,42 +122,42 @@ extension WebServer {
         }
       case .length:
         if !isBare {
-          bytes.append(static: "Content-Length: ")
+          bytes.append(utf8Literal: "Content-Length: ")
           bytes.append(decimal: contentLength)
-          bytes.append(static: "\r\n")
+          bytes.append(utf8Literal: "\r\n")
         }
       case .modified: if let modified = head.modified { bytes.append(header: "Last-Modified", value: modified) }
       case .tag: if let tag = head.tag { bytes.append(header: "ETag", value: tag) }
-      case .ranges: if head.tag != nil, !isBare { bytes.append(static: "Accept-Ranges: bytes\r\n") }
+      case .ranges: if head.tag != nil, !isBare { bytes.append(utf8Literal: "Accept-Ranges: bytes\r\n") }
       case .connection:
         if !isScript { writeConnectionHeader(request, keepsAlive: keepsAlive, status: head.status, to: &bytes) }
       case .routeHeaders:
         if isSet, !isBare, !head.type.isEmpty { bytes.append(header: "Content-Type", value: head.type.utf8) }
         for header in head.routeHeaders {
           bytes.append(contentsOf: header.name.utf8)
-          bytes.append(static: ": ")
+          bytes.append(utf8Literal: ": ")
           // Strip line breaks, so that a client's value cannot inject another header.
           bytes.append(
             contentsOf: header.value.contains { $0 == 13 || $0 == 10 } ? header.value.filter { $0 >= 32 } : header.value
           )
-          bytes.append(static: "\r\n")
+          bytes.append(utf8Literal: "\r\n")
         }
       }
     }
-    bytes.append(static: "\r\n")
+    bytes.append(utf8Literal: "\r\n")
   }
 
   private func writeConnectionHeader(_ request: HTTPWireMessage, keepsAlive: Bool, status: Int, to bytes: inout [UInt8])
   {
     switch (site.style, keepsAlive) {
-    case (.nginx, true): bytes.append(static: "Connection: keep-alive\r\n")
-    case (.express, true): bytes.append(static: "Connection: keep-alive\r\nKeep-Alive: timeout=5\r\n")
+    case (.nginx, true): bytes.append(utf8Literal: "Connection: keep-alive\r\n")
+    case (.express, true): bytes.append(utf8Literal: "Connection: keep-alive\r\nKeep-Alive: timeout=5\r\n")
     case (.apache, true):
       if request.hasToken("keep-alive", inHeader: "Connection") {
-        bytes.append(static: "Keep-Alive: timeout=5, max=100\r\nConnection: Keep-Alive\r\n")
+        bytes.append(utf8Literal: "Keep-Alive: timeout=5, max=100\r\nConnection: Keep-Alive\r\n")
       }
-    case (.python, _): if status >= 400 { bytes.append(static: "Connection: close\r\n") }
-    case (_, false): bytes.append(static: "Connection: close\r\n")
+    case (.python, _): if status >= 400 { bytes.append(utf8Literal: "Connection: close\r\n") }
+    case (_, false): bytes.append(utf8Literal: "Connection: close\r\n")
     case (_, true): break
     }
   }

@@ -5,7 +5,7 @@ extension WebServer {
   /// Upgrades a connection to a WebSocket if the request asks for an upgrade. Returns whether the connection was
   /// upgraded.
   mutating func upgradeToWebSocketIfRequested(
-    _ request: HTTPWireMessage, on socket: SocketNumber, into out: inout Outbox<NetworkProgramAction>
+    _ request: HTTPWireMessage, on socket: SocketID, into out: inout Outbox<NetworkProgramAction>
   )
     -> Bool
   {
@@ -26,7 +26,7 @@ extension WebServer {
 
   /// Echoes a WebSocket client's frames back to it.
   mutating func echoWebSocketFrames(
-    _ bytes: [UInt8], on socket: SocketNumber, into out: inout Outbox<NetworkProgramAction>
+    _ bytes: [UInt8], on socket: SocketID, into out: inout Outbox<NetworkProgramAction>
   ) {
     guard let frames = sockets[existing: socket].parse(bytes) else {
       // 1002: a protocol error.

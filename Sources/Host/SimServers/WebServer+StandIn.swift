@@ -8,16 +8,16 @@ extension WebServer {
   /// and any other server as usual. If it fails, they respond with 502 and 500 respectively.
   ///
   /// Returns false, and does nothing, if this server does not stand in for a service.
-  mutating func answerAsStandIn(
-    _ context: TemplateRenderingContext, on socket: SocketNumber, into out: inout Outbox<NetworkProgramAction>
+  mutating func tryRespondAsServiceStub(
+    _ context: TemplateRenderingContext, on socket: SocketID, into out: inout Outbox<NetworkProgramAction>
   ) -> Bool {
     guard let standIn = site.standIn, let request = context.request else { return false }
-    let needs = skipsNeeds(context, on: socket) ? [] : standIn.needs(of: request)
-    if let isMet = dependencies.check(needs, for: socket, context: context, into: &out) {
-      respond(needsAreMet: isMet, context, on: socket, into: &out)
+    let needs = isExemptFromDependencyCheck(context, on: socket) ? [] : standIn.dependencies(for: request)
+    if let isMet = dependencies.checkDependenciesOrDefer(needs, for: socket, context: context, into: &out) {
+      sendResponseOrError(dependenciesAreUp: isMet, context, on: socket, into: &out)
     } else {
       // The exchange only holds back the connection's later requests, so its route is never used.
-      exchanges[socket] = PendingHTTPExchange(
+      exchanges[socket] = PendingRequest(
         request: request, route: HTTPServerRoute(nil, "/*", ""), results: [], number: context.number)
     }
     return true
@@ -35,7 +35,7 @@ extension WebServer {
       context.request = exchange.request
       context.remote = remote
       context.number = exchange.number
-      respond(needsAreMet: verdict.isMet, context, on: socket, into: &out)
+      sendResponseOrError(dependenciesAreUp: verdict.isMet, context, on: socket, into: &out)
       connections.update(socket) { $0.isIdleSince = now }
       serveQueuedRequests(on: socket, in: environment, at: now, into: &out)
     }
@@ -43,7 +43,7 @@ extension WebServer {
 
   /// Returns whether a request is answered without checking dependencies. That applies to a quorum probe and to a
   /// request from the container itself, such as a health check.
-  private func skipsNeeds(_ context: TemplateRenderingContext, on socket: SocketNumber) -> Bool {
+  private func isExemptFromDependencyCheck(_ context: TemplateRenderingContext, on socket: SocketID) -> Bool {
     if connections[existing: socket].port == StandInBehavior.dependencyPort {
       return context.request?.path == StandInBehavior.memberPath
     }
@@ -51,8 +51,8 @@ extension WebServer {
     return client == .loopback || context.programEnvironment.addresses.contains(client)
   }
 
-  private mutating func respond(
-    needsAreMet: Bool, _ context: TemplateRenderingContext, on socket: SocketNumber,
+  private mutating func sendResponseOrError(
+    dependenciesAreUp needsAreMet: Bool, _ context: TemplateRenderingContext, on socket: SocketID,
     into out: inout Outbox<NetworkProgramAction>
   ) {
     if !needsAreMet {

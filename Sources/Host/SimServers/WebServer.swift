@@ -5,16 +5,16 @@ import SimSockets
 ///
 /// Each connection handles one request at a time, so responses keep the order of pipelined requests (RFC 9112, 9.3.2).
 /// A request with no delay and no service calls is answered in the step in which it arrives. Any other becomes a
-/// `PendingHTTPExchange`, which waits for the route's delay, makes its calls in order and then responds. If the client
+/// `PendingRequest`, which waits for the route's delay, makes its calls in order and then responds. If the client
 /// disconnects, its exchange and the call in flight are dropped.
 ///
 /// **Differs from Docker**: there is no limit on workers, and a file's modification time is derived from its contents,
 /// so that a changed page gets a new `ETag`.
 struct WebServer: Sendable {
-  struct PendingHTTPExchange: Sendable {
+  struct PendingRequest: Sendable {
     var request: HTTPWireMessage
     var route: HTTPServerRoute
-    var results: [NamedTemplateValue]
+    var results: [TemplateVariable]
     var number: Int
     var nextCall = 0
     /// The ID of the service call in flight.
@@ -24,13 +24,13 @@ struct WebServer: Sendable {
   }
 
   let site: WebServerDefinition
-  var connections: SortedMap<SocketNumber, Connection> = [:]
-  var exchanges: SortedMap<SocketNumber, PendingHTTPExchange> = [:]
-  var sockets: SortedMap<SocketNumber, WebSocketReader> = [:]
+  var connections: SortedMap<SocketID, Connection> = [:]
+  var exchanges: SortedMap<SocketID, PendingRequest> = [:]
+  var sockets: SortedMap<SocketID, WebSocketReader> = [:]
   private var caller = ServiceCallClient()
   /// Maps the ID of each service call in flight to the client connection whose request is waiting for that call.
-  private var callers: SortedMap<Int, SocketNumber> = [:]
-  private var deadlines = DeadlineHeap<SocketNumber>()
+  private var callers: SortedMap<Int, SocketID> = [:]
+  private var deadlines = DeadlineHeap<SocketID>()
   /// The number of requests received so far.
   var requestCount = 0
   var clock = DateHeaderCache()
@@ -54,7 +54,9 @@ struct WebServer: Sendable {
     into out: inout Outbox<NetworkProgramAction>
   ) {
     if site.standIn != nil {
-      if DependencyChecker.owns(event) { return handleDependencyEvent(event, in: context, at: now, into: &out) }
+      if DependencyChecker.isDependencyCheckEvent(event) {
+        return handleDependencyEvent(event, in: context, at: now, into: &out)
+      }
       if case .due = event { handleDependencyEvent(event, in: context, at: now, into: &out) }
     }
     if proxy != nil, tryHandleProxyEvent(event, in: context, at: now, into: &out) { return }
@@ -64,16 +66,16 @@ struct WebServer: Sendable {
       connections[existing: socket].port = port
       if let limit = site.style.idleLimit { scheduleTimer(for: socket, at: now + limit) }
     case .received(.accepted(let number), let bytes):
-      let socket = SocketNumber.accepted(number)
+      let socket = SocketID.accepted(number)
       if sockets.contains(socket) {
         echoWebSocketFrames(bytes, on: socket, into: &out)
       } else if connections.contains(socket) {
-        let waits = connections.update(socket) { $0.receiveAndCheckAwaits100Continue(bytes, at: now) }
+        let waits = connections.update(socket) { $0.receiveReturningExpectsContinue(bytes, at: now) }
         if waits == true { out.post(.send(socket, Array("HTTP/1.1 100 Continue\r\n\r\n".utf8))) }
         serveQueuedRequests(on: socket, in: context, at: now, into: &out)
       }
     case .finished(.accepted(let number)):
-      let socket = SocketNumber.accepted(number)
+      let socket = SocketID.accepted(number)
       connections.update(socket) { $0.isEnding = true }
       if sockets.contains(socket), tryRemoveConnection(socket, into: &out) { out.post(.close(socket)) }
       serveQueuedRequests(on: socket, in: context, at: now, into: &out)
@@ -88,7 +90,7 @@ struct WebServer: Sendable {
   }
 
   /// Removes all state of a connection. Returns false if the connection is unknown.
-  mutating func tryRemoveConnection(_ socket: SocketNumber, into out: inout Outbox<NetworkProgramAction>) -> Bool {
+  mutating func tryRemoveConnection(_ socket: SocketID, into out: inout Outbox<NetworkProgramAction>) -> Bool {
     if let call = exchanges.removeValue(socket)?.call {
       caller.cancelCall(call, into: &out)
       callers[call] = nil
@@ -100,7 +102,7 @@ struct WebServer: Sendable {
 
   /// Sets a connection's timer to fire at `instant`, unless the timer is already set for an earlier time. In that case,
   /// the later deadline is scheduled again when the timer fires.
-  private mutating func scheduleTimer(for socket: SocketNumber, at instant: Instant) {
+  private mutating func scheduleTimer(for socket: SocketID, at instant: Instant) {
     if let armed = deadlines[socket], armed <= instant { return }
     deadlines.set(socket, to: instant)
   }
@@ -131,7 +133,7 @@ struct WebServer: Sendable {
 
   /// Answers a connection's queued requests in order, until one needs a delay or a service call.
   mutating func serveQueuedRequests(
-    on socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
+    on socket: SocketID, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetworkProgramAction>
   ) {
     while !exchanges.contains(socket), let next = connections.update(socket, { $0.takeNextRequestOrError() }) {
@@ -158,20 +160,20 @@ struct WebServer: Sendable {
   }
 
   private mutating func handleRequest(
-    _ request: HTTPWireMessage, on socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
+    _ request: HTTPWireMessage, on socket: SocketID, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetworkProgramAction>
   ) {
     let templateContext = TemplateRenderingContext(
       programEnvironment: context, now: now, request: request, remote: connections[existing: socket].remote,
       number: requestCount)
     if proxy != nil { return routeProxyRequest(templateContext, on: socket, into: &out) }
-    if answerAsStandIn(templateContext, on: socket, into: &out) { return }
+    if tryRespondAsServiceStub(templateContext, on: socket, into: &out) { return }
     routeRequest(templateContext, on: socket, into: &out)
   }
 
   /// Answers a request from the first matching route, the registry or the static files.
   mutating func routeRequest(
-    _ requestContext: TemplateRenderingContext, on socket: SocketNumber, into out: inout Outbox<NetworkProgramAction>
+    _ requestContext: TemplateRenderingContext, on socket: SocketID, into out: inout Outbox<NetworkProgramAction>
   ) {
     guard let request = requestContext.request else { return }
     var templateContext = requestContext
@@ -193,7 +195,7 @@ struct WebServer: Sendable {
         sendReply(route.reply, templateContext: templateContext, on: socket, into: &out)
         return
       }
-      exchanges[socket] = PendingHTTPExchange(
+      exchanges[socket] = PendingRequest(
         request: request, route: route, results: parts, number: requestContext.number,
         delayEndTime: pause > .zero ? now + pause : nil)
       if pause > .zero {
@@ -237,7 +239,7 @@ struct WebServer: Sendable {
 
   /// Starts the next service call that a pending HTTP request needs, or sends the response if no calls remain.
   private mutating func startNextCallOrRespond(
-    on socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
+    on socket: SocketID, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetworkProgramAction>
   ) {
     guard let connection = connections[socket] else { return }
@@ -265,7 +267,7 @@ struct WebServer: Sendable {
   /// Continues a request that was waiting for a delay or a service call, then serves the requests queued behind it. The
   /// time spent waiting does not count toward the connection's idle timeout.
   private mutating func resumePendingRequest(
-    on socket: SocketNumber, in context: ProgramEnvironment, at now: Instant,
+    on socket: SocketID, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetworkProgramAction>
   ) {
     startNextCallOrRespond(on: socket, in: context, at: now, into: &out)
@@ -276,7 +278,7 @@ struct WebServer: Sendable {
   /// Records the result of a service call that a pending HTTP request was waiting for. If the call failed and has no
   /// fallback, sends an error response to the client.
   private mutating func recordServiceCallResult(
-    _ result: [UInt8]?, on socket: SocketNumber, templateContext context: TemplateRenderingContext,
+    _ result: [UInt8]?, on socket: SocketID, templateContext context: TemplateRenderingContext,
     into out: inout Outbox<NetworkProgramAction>
   ) {
     guard let exchange = exchanges[socket] else { return }
@@ -284,10 +286,10 @@ struct WebServer: Sendable {
     if var result = result ?? call.fallbackResult.map({ context.render($0) }) {
       if let shape = call.resultTemplate, !result.isEmpty {
         var inner = context
-        inner.results.append(NamedTemplateValue(name: call.name, bytes: result))
+        inner.results.append(TemplateVariable(name: call.name, bytes: result))
         result = inner.render(shape)
       }
-      exchanges[existing: socket].results.append(NamedTemplateValue(name: call.name, bytes: result))
+      exchanges[existing: socket].results.append(TemplateVariable(name: call.name, bytes: result))
       exchanges[existing: socket].nextCall += 1
       exchanges[existing: socket].call = nil
       return

@@ -7,7 +7,7 @@ import SimSockets
 /// method.
 public struct WebServerDefinition: Hashable, Sendable {
   /// The real server whose headers and error pages are imitated.
-  public var style: WebServerFlavor
+  public var style: WebServerSoftware
   /// The `Server` header; nil to use the default of the imitated server.
   public var server: String?
   /// The routes; the first match handles a request.
@@ -17,7 +17,7 @@ public struct WebServerDefinition: Hashable, Sendable {
   /// The access log format; nil for no log.
   public var log: AccessLogFormat?
   /// The rule for crashing the server after a number of requests; nil if it never crashes by itself.
-  public var crash: CrashAfterRequests?
+  public var crash: CrashRule?
   /// Whether the site is an image registry. See `RegistryCatalogEndpoint`.
   public var isRegistry = false
   /// The name of the command-line option that overrides the port, such as `listen` for `-listen=:8080`.
@@ -35,8 +35,8 @@ public struct WebServerDefinition: Hashable, Sendable {
   public var standIn: StandInBehavior?
 
   public init(
-    _ style: WebServerFlavor = .go, routes: [HTTPServerRoute] = [], folder: StaticFileDirectory? = nil,
-    log: AccessLogFormat? = nil, crash: CrashAfterRequests? = nil
+    _ style: WebServerSoftware = .go, routes: [HTTPServerRoute] = [], folder: StaticFileDirectory? = nil,
+    log: AccessLogFormat? = nil, crash: CrashRule? = nil
   ) {
     self.style = style
     self.routes = routes
@@ -46,7 +46,7 @@ public struct WebServerDefinition: Hashable, Sendable {
   }
 
   /// A rule that makes the server crash after it has answered a fixed number of requests.
-  public struct CrashAfterRequests: Hashable, Sendable {
+  public struct CrashRule: Hashable, Sendable {
     /// The number of requests that the server answers before it crashes.
     public var requests: Int
     /// The exit code.
@@ -170,9 +170,9 @@ public struct AccessLogFormat: Hashable, Sendable {
   /// The template for each log line, without the newline.
   public var line: PlaceholderTemplate
   /// The stream that the log is written to.
-  public var output: NetworkProgramAction.StandardOutputStream
+  public var output: NetworkProgramAction.StandardStream
 
-  public init(_ line: PlaceholderTemplate, to output: NetworkProgramAction.StandardOutputStream = .output) {
+  public init(_ line: PlaceholderTemplate, to output: NetworkProgramAction.StandardStream = .output) {
     self.line = line
     self.output = output
   }

@@ -20,7 +20,7 @@ public enum WellKnownImageServers {
   ///
   /// Tutorials copy images to their own registries, so only the last path component counts: `me/get-started` is
   /// `get-started`. The exception is `lab/whoami`, which differs from `traefik/whoami`.
-  public static func servers(of image: String) -> [ServerWithDefaultPort] {
+  public static func servers(ofImage image: String) -> [ServerWithDefaultPort] {
     let parts = image.split(separator: "/")
     guard let last = parts.last else { return [] }
     let isLab = parts.count == 2 && parts[0] == "lab"
@@ -51,7 +51,7 @@ public enum WellKnownImageServers {
 
   /// Returns the simulated server for an image that is recognized as a reverse proxy by its name alone. Returns nil for
   /// any other image.
-  public static func proxyServer(of image: String) -> SimulatedServerDefinition? {
+  public static func reverseProxyServer(forImage image: String) -> SimulatedServerDefinition? {
     if image == "caddy" { return makeProxyServer(.caddy) }
     if image == "haproxy" || image.hasPrefix("haproxytech/haproxy") { return makeProxyServer(.haproxy) }
     let others = [
@@ -101,7 +101,7 @@ public enum WellKnownImageServers {
     return site
   }()
 
-  static func titleOnlySite(title: String, flavor: WebServerFlavor) -> WebServerDefinition {
+  static func titleOnlySite(title: String, flavor: WebServerSoftware) -> WebServerDefinition {
     let page = "<!DOCTYPE html>\n<html><head><title>\(title)</title></head><body><h1>\(title)</h1></body></html>\n"
     return WebServerDefinition(flavor, routes: [HTTPServerRoute("GET", "/", .html(PlaceholderTemplate(page)))])
   }

@@ -14,7 +14,7 @@ extension [UInt8] {
   }
 
   /// Appends the UTF-8 bytes of a string literal.
-  public mutating func append(static text: StaticString) {
+  public mutating func append(utf8Literal text: StaticString) {
     append(contentsOf: UnsafeBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount))
   }
 }

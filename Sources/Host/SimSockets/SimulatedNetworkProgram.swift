@@ -73,7 +73,7 @@ public struct ProgramEnvironment {
 
 /// Identifies a socket within one network program. The program numbers its outgoing connections itself. Its incoming
 /// connections are numbered by the code that runs the program.
-public enum SocketNumber: Hashable, Comparable, Sendable {
+public enum SocketID: Hashable, Comparable, Sendable {
   /// A connection that the program opened.
   case outgoing(Int)
   /// A connection that the program accepted.
@@ -85,31 +85,31 @@ public enum NetworkProgramAction: Sendable, Equatable {
   /// Resolves a DNS name. The reply is `.resolved`.
   case resolve(DNSLookup)
   /// Opens a connection. The reply is `.connected` or `.failed`.
-  case dial(SocketNumber, to: SocketAddress, over: TransportProtocol = .tcp)
+  case dial(SocketID, to: SocketAddress, over: TransportProtocol = .tcp)
   /// Sends bytes on a socket.
-  case send(SocketNumber, [UInt8])
+  case send(SocketID, [UInt8])
   /// Shuts down the sending side of a socket. Data from the peer is still delivered.
-  case finish(SocketNumber)
+  case finish(SocketID)
   /// Closes a socket. No further events are delivered for it.
-  case close(SocketNumber)
+  case close(SocketID)
   /// Aborts a connection, so that the peer receives a reset.
-  case reset(SocketNumber)
+  case reset(SocketID)
   /// Sends an ICMP echo request with a sequence number and a TTL of `hops`. The reply, if any, is `.echoed`.
   case echo(Int, to: IPv4Address, hops: Int = 64, size: Int = 56)
   /// Sends a request to the machine's Docker API. The reply is the event `.answered`. If `streams` is true, the reply
   /// has only the status and headers, and the socket then carries data in both directions.
-  case ask(SocketNumber, EngineRequest, streams: Bool)
+  case ask(SocketID, EngineRequest, streams: Bool)
   /// Requests delivery of the program's stdin.
   case readInput
   /// Writes to stdout or stderr.
-  case write(StandardOutputStream, [UInt8])
+  case write(StandardStream, [UInt8])
   /// Writes a whole file.
   case save(path: String, [UInt8])
   /// Exits with this code.
   case exit(Int32)
 
   /// A program's output stream.
-  public enum StandardOutputStream: Sendable, Hashable {
+  public enum StandardStream: Sendable, Hashable {
     /// Standard output.
     case output
     /// Standard error.
@@ -132,19 +132,19 @@ public enum NetworkProgramEvent: Sendable, Equatable {
   /// A DNS query was answered.
   case resolved(DNSLookup, DNSLookupResult)
   /// An outgoing connection was established.
-  case connected(SocketNumber)
+  case connected(SocketID)
   /// An outgoing connection attempt failed.
-  case failed(SocketNumber, ConnectFailure)
+  case failed(SocketID, ConnectFailure)
   /// A client connected to one of the program's ports.
-  case accepted(SocketNumber, port: UInt16, from: SocketAddress)
+  case accepted(SocketID, port: UInt16, from: SocketAddress)
   /// Bytes arrived on a socket.
-  case received(SocketNumber, [UInt8])
+  case received(SocketID, [UInt8])
   /// The peer shut down its sending side.
-  case finished(SocketNumber)
+  case finished(SocketID)
   /// The peer reset the connection.
-  case reset(SocketNumber)
+  case reset(SocketID)
   /// The machine's Docker API responded; nil if no daemon is reachable.
-  case answered(SocketNumber, EngineResponse?)
+  case answered(SocketID, EngineResponse?)
   /// A reply to a ping arrived. If `isExpired` is true, the reply came from the router at which the packet's TTL ran
   /// out, instead of from the destination.
   case echoed(Int, from: IPv4Address, after: Duration, isExpired: Bool)
@@ -193,7 +193,7 @@ public enum ConnectFailure: Sendable, Hashable {
 /// A DNS query.
 public struct DNSLookup: Sendable, Hashable {
   /// The type of lookup.
-  public enum Kind: Sendable, Hashable {
+  public enum QueryType: Sendable, Hashable {
     /// An address lookup as by `getaddrinfo`: the hosts file first, then DNS.
     case host
     /// A query for A records.
@@ -207,9 +207,9 @@ public struct DNSLookup: Sendable, Hashable {
   }
 
   public var name: String
-  public var kind: Kind
+  public var kind: QueryType
 
-  public init(_ name: String, _ kind: Kind = .host) {
+  public init(_ name: String, _ kind: QueryType = .host) {
     self.name = name
     self.kind = kind
   }

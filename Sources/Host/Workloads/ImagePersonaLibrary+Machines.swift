@@ -7,7 +7,7 @@ extension ImagePersonaLibrary {
 
   /// The programs on a node that are neither shell builtins nor applets.
   public static let nodePrograms: [String] = Persona.StandardToolSet.hosted.filter(
-    makeDockerPersona(tags: []).has(tool:))
+    makeDockerPersona(tags: []).hasTool(named:))
 
   /// Creates the persona of the `docker` image: with a daemon if `tags` is empty, otherwise with only the CLI.
   ///

@@ -142,8 +142,8 @@ extension ImagePersonaLibrary {
     persona.binaries = [Persona.Binary(main, program: SimulatedProgram(prologue: startupSteps, onStop: stopReaction))]
     persona.binaries[0].names += otherNames[main] ?? []
     persona.toolbox = tools
-    let known = WellKnownImageServers.servers(of: name).map { PersonaServerOrWorker($0.port, $0.server) }
-    persona.services = known.isEmpty ? ([port] + extraPorts).map { PersonaServerOrWorker($0, .opaque) } : known
+    let known = WellKnownImageServers.servers(ofImage: name).map { ContainerServiceDefinition($0.port, $0.server) }
+    persona.services = known.isEmpty ? ([port] + extraPorts).map { ContainerServiceDefinition($0, .opaque) } : known
     return persona
   }
 }

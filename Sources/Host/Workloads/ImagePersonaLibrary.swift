@@ -57,7 +57,7 @@ public struct ImagePersonaLibrary: Sendable {
     if !named.isEmpty {
       if let exact = named.first(where: { persona in tag.map { persona.tags.contains($0) } ?? false }) { return exact }
       let isOwn = userPersonas.contains { $0.name == name }
-      if let tag, !isOwn, !OfficialImageTags.isPlausibleTag(tag, of: name) { throw .unknownTag(reference) }
+      if let tag, !isOwn, !OfficialImageTags.isPlausibleTag(tag, ofImage: name) { throw .unknownTag(reference) }
       if let general = named.first(where: { $0.tags.isEmpty }) { return general }
       if tag == nil, let any = named.first { return any }
       throw .unknownTag(reference)
@@ -132,7 +132,8 @@ public struct ImagePersonaLibrary: Sendable {
       Persona.Binary("app", program: SimulatedProgram(prologue: [.pause(.milliseconds(200)), .print("started")]))
     ]
     persona.runsAnything = true
-    persona.services = WellKnownImageServers.proxyServer(of: name).map { [PersonaServerOrWorker(80, $0)] } ?? []
+    persona.services =
+      WellKnownImageServers.reverseProxyServer(forImage: name).map { [ContainerServiceDefinition(80, $0)] } ?? []
     persona.usesGenericServer = persona.services.isEmpty
     persona.extraTools = ["curl", "wget", "ping", "nslookup", "nc", "ip", "ps", "top"]
     return persona

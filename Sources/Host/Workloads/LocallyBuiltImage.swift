@@ -17,7 +17,7 @@ public struct LocallyBuiltImage: Sendable {
   }
 
   /// How the simulated behaviour of the image's containers was chosen.
-  public enum BehaviourInferenceSource: Hashable, Sendable {
+  public enum BehaviorOrigin: Hashable, Sendable {
     /// The image's command is a known program with this name.
     case command(String)
     /// A program file in the image was recognized. `like` is the name of the known image that runs the same program.
@@ -81,24 +81,24 @@ extension Persona {
   ///
   /// The image's command is examined first, then the contents of the program file, then the image's name. If the
   /// command is a script, the file contents or the image name can still identify the server that the script starts.
-  public mutating func inferBehaviour(ofBuiltImage image: LocallyBuiltImage, with library: ImagePersonaLibrary)
-    -> LocallyBuiltImage.BehaviourInferenceSource?
+  public mutating func inferBehaviour(ofBuiltImage image: LocallyBuiltImage, using library: ImagePersonaLibrary)
+    -> LocallyBuiltImage.BehaviorOrigin?
   {
     let commandLine = commandLineAfterEntrypoint((image.config.entrypoint ?? []) + (image.config.command ?? []))
     let plain = LocallyBuiltImage.strippingCommandWrappers(commandLine)
     guard let first = plain.first else { return nil }
     let name = LocallyBuiltImage.baseName(first)
     // Apache's `httpd` is not busybox's `httpd`.
-    let isThere = (has(tool: name) || runsAnything) && !(name == "httpd" && simulatedProgram(for: plain) != nil)
-    if isThere, let server = RecognizedServerCommand.recognizeServer(plain, in: image.absolutePath(".")),
+    let isThere = (hasTool(named: name) || runsAnything) && !(name == "httpd" && simulatedProgram(for: plain) != nil)
+    if isThere, let server = KnownServerCommandLine.recognizeServer(plain, in: image.absolutePath(".")),
       !server.isDaemon
     {
       registerProgram(SimulatedProgram(onStop: .none), for: commandLine)
       addServices([server.service])
       return .command(server.name)
     }
-    if let (program, services) = RecognizedServerCommand.installedPackageServer(
-      named: name, in: image, basePersona: self)
+    if let (program, services) = KnownServerCommandLine.programAndServices(
+      ofPackage: name, in: image, basePersona: self)
     {
       registerProgram(program, for: commandLine)
       addServices(services)
@@ -116,7 +116,7 @@ extension Persona {
     usesGenericServer = true
     addServices(
       image.config.exposedPorts.filter { $0.transport == .tcp }.map {
-        PersonaServerOrWorker($0.number, GenericImageServer.page)
+        ContainerServiceDefinition($0.number, FallbackImageServer.page)
       })
     return .generic
   }
@@ -134,7 +134,8 @@ extension Persona {
     switch try? resolveCommand(commandLine) {
     // A shell would discover a missing program only at run time, so check for it here.
     case .command:
-      return has(tool: name) || simulatedProgram(for: plain) != nil || commandLine.count == 3 && plain == commandLine
+      return hasTool(named: name) || simulatedProgram(for: plain) != nil
+        || commandLine.count == 3 && plain == commandLine
     case .program: return !runsAnything
     case nil: return false
     }
@@ -148,7 +149,7 @@ extension Persona {
   }
 
   /// Adds these services, skipping any whose port is already served.
-  private mutating func addServices(_ newServices: [PersonaServerOrWorker]) {
+  private mutating func addServices(_ newServices: [ContainerServiceDefinition]) {
     for service in newServices where service.port == nil || !services.contains(where: { $0.port == service.port }) {
       services.append(service)
     }
@@ -159,7 +160,7 @@ extension Persona {
   private mutating func copyProgramAndServices(from other: Persona) {
     if let program = other.binaries.first?.program { fallbackProgram = program }
     addServices(other.services)
-    let names = Persona.interpreters.filter(has(tool:))
+    let names = Persona.interpreters.filter(hasTool(named:))
     if names.isEmpty { return }
     var binary = Binary("", program: fallbackProgram.value)
     binary.names = names

@@ -9,7 +9,7 @@ import SimBase
 enum OfficialImageTags {
   /// Returns whether the official image `name` is likely to have this tag on Docker Hub. Returns true for any tag if
   /// the image's versions are not known.
-  static func isPlausibleTag(_ tag: String, of name: String) -> Bool {
+  static func isPlausibleTag(_ tag: String, ofImage name: String) -> Bool {
     guard let newest = newest[name] else { return true }
     // Traefik names each release after a cheese.
     if name == "traefik", cheeses.contains(String(tag.prefix { $0 != "-" })) { return true }

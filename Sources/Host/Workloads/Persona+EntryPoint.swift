@@ -5,7 +5,7 @@ extension Persona {
   /// arguments. For example, `docker run redis --appendonly yes` starts `redis-server`.
   ///
   /// Source: the entry points of Docker's official images.
-  public struct EntryPoint: Equatable, Sendable {
+  public struct EntrypointScript: Equatable, Sendable {
     /// The program that the script prepends.
     public var program: String
     /// The first arguments that make the entrypoint script prepend the main program. Each is a subcommand such as
@@ -41,7 +41,7 @@ extension Persona {
     return [entryPoint.program] + rest
   }
 
-  private func entryPointPrependsProgram(toArgument argument: String, entryPoint: EntryPoint) -> Bool {
+  private func entryPointPrependsProgram(toArgument argument: String, entryPoint: EntrypointScript) -> Bool {
     if argument.hasPrefix("-")
       || entryPoint.triggerArguments.contains(where: { $0 == argument || ($0.hasPrefix(".") && argument.hasSuffix($0)) }
       )
@@ -49,15 +49,17 @@ extension Persona {
       return true
     }
     let name = LocallyBuiltImage.baseName(argument)
-    return entryPoint.acceptsAnyArgument && !has(tool: name) && !binaries.contains { $0.names.contains(name) }
+    return entryPoint.acceptsAnyArgument && !hasTool(named: name) && !binaries.contains { $0.names.contains(name) }
   }
 
   /// The entry points of the built-in images, by image name.
-  static let entryPoints: SortedMap<String, EntryPoint> = [
-    "redis": EntryPoint("redis-server", words: [".conf"]), "postgres": EntryPoint("postgres"),
-    "mysql": EntryPoint("mysqld"), "mariadb": EntryPoint("mariadbd"), "mongo": EntryPoint("mongod"),
-    "memcached": EntryPoint("memcached"), "traefik": EntryPoint("traefik", words: ["healthcheck", "version"]),
-    "registry": EntryPoint("registry", words: ["garbage-collect", "help", "serve", ".yml", ".yaml"]),
-    "curlimages/curl": EntryPoint("curl", takesAnyWord: true), "node": EntryPoint("node", takesAnyWord: true),
+  static let entryPoints: SortedMap<String, EntrypointScript> = [
+    "redis": EntrypointScript("redis-server", words: [".conf"]), "postgres": EntrypointScript("postgres"),
+    "mysql": EntrypointScript("mysqld"), "mariadb": EntrypointScript("mariadbd"), "mongo": EntrypointScript("mongod"),
+    "memcached": EntrypointScript("memcached"),
+    "traefik": EntrypointScript("traefik", words: ["healthcheck", "version"]),
+    "registry": EntrypointScript("registry", words: ["garbage-collect", "help", "serve", ".yml", ".yaml"]),
+    "curlimages/curl": EntrypointScript("curl", takesAnyWord: true),
+    "node": EntrypointScript("node", takesAnyWord: true),
   ]
 }

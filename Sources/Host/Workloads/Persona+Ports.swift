@@ -5,7 +5,7 @@ import SimSockets
 extension Persona {
   /// Returns a container's services. Each has its default port, unless the container's arguments, environment or files
   /// configure another.
-  public func services(in context: ProgramEnvironment) -> [PersonaServerOrWorker] {
+  public func services(in context: ProgramEnvironment) -> [ContainerServiceDefinition] {
     services.map { service in
       guard let port = service.port else { return service }
       let number = service.server.listeningPort(default: port.number, in: context)
@@ -36,13 +36,13 @@ extension Persona {
   /// without a port. The portless service makes the proxy start before its first request arrives. All of them run the
   /// same server.
   public func reverseProxyServices(for config: ProxyConfig, isFromConfigReload isReloaded: Bool)
-    -> [PersonaServerOrWorker]
+    -> [ContainerServiceDefinition]
   {
     guard var site = proxySite else { return [] }
     site.proxy = config
     site.isReloaded = isReloaded
     site.log = config.logsRequests ? site.log : nil
     site.bodyLimit = 64 << 20
-    return ([nil] + config.ports).map { PersonaServerOrWorker($0, .site(site)) }
+    return ([nil] + config.ports).map { ContainerServiceDefinition($0, .site(site)) }
   }
 }

@@ -6,17 +6,18 @@ import SimBase
 extension Persona {
   /// Returns whether the container engine can run a command on behalf of the shell. That is true if the image has the
   /// tool. In an unknown image, it is also true for a known server's command line.
-  public func canEngineRunCommand(_ commandLine: [String]) -> Bool {
-    has(tool: commandLine.first.map(LocallyBuiltImage.baseName) ?? "") || startsRecognizedServer(commandLine)
+  public func canRunAsExternalCommand(_ commandLine: [String]) -> Bool {
+    hasTool(named: commandLine.first.map(LocallyBuiltImage.baseName) ?? "")
+      || isServerCommandInUnknownImage(commandLine)
   }
 
   /// Returns whether a command in an unknown image starts a recognized server, such as `caddy file-server`.
-  func startsRecognizedServer(_ commandLine: [String]) -> Bool {
-    runsAnything && RecognizedServerCommand.recognizeServer(commandLine, in: "/") != nil
+  func isServerCommandInUnknownImage(_ commandLine: [String]) -> Bool {
+    runsAnything && KnownServerCommandLine.recognizeServer(commandLine, in: "/") != nil
   }
 
   /// Returns whether `name` is an interpreter that the image has.
-  public func isInterpreter(_ name: String) -> Bool { Persona.interpreters.contains(name) && has(tool: name) }
+  public func isInterpreter(_ name: String) -> Bool { Persona.interpreters.contains(name) && hasTool(named: name) }
 
   /// Returns the script, such as `app.py`, that a command passes to one of the image's interpreters; nil if there is
   /// none.
@@ -32,7 +33,7 @@ extension Persona {
 
   /// Returns the program that simulates a container's main script. It is a generic server if the script exists, and
   /// otherwise prints an error and exits.
-  public func simulatedProgram(ofScript path: String, fileExists: Bool) -> Shared<SimulatedProgram> {
+  public func simulatedProgram(forMainScript path: String, fileExists: Bool) -> Shared<SimulatedProgram> {
     if fileExists { return fallbackProgram }
     let text = "can't open file '\(path)': [Errno 2] No such file or directory"
     return Shared(SimulatedProgram(prologue: [.writeError(text)], ending: .exit(2), onStop: .none))
@@ -46,7 +47,7 @@ extension Persona {
     guard let script = scriptArgument(in: command.arguments) else { return nil }
     let path = FileTree.absolutePath(script, from: command.directory)
     if !isMain, files.exists(path) { return Shared(SimulatedProgram(ending: .exit(0), onStop: .none)) }
-    return simulatedProgram(ofScript: path, fileExists: files.exists(path))
+    return simulatedProgram(forMainScript: path, fileExists: files.exists(path))
   }
 
   /// Returns whether `program` is one of the image's programs that run until they are stopped.

@@ -73,7 +73,7 @@ public struct Persona: Equatable, Sendable {
   public var wrappers: [String] = []
   /// Describes when the image's entrypoint script prepends the main program's name to the container's command; nil if
   /// it never does.
-  public var entryPoint: EntryPoint?
+  public var entryPoint: EntrypointScript?
   /// The version number that the image's tag contains, such as `1.27` in `nginx:1.27`; nil if the tag has none.
   public var release: String?
   /// Whether the tag marks the image as Alpine-based, regardless of its layers.
@@ -96,7 +96,7 @@ public struct Persona: Equatable, Sendable {
   /// Files in addition to the standard ones.
   public var files: [File] = []
   /// The image's servers and background workers.
-  public var services: [PersonaServerOrWorker] = []
+  public var services: [ContainerServiceDefinition] = []
   /// The simulated program that runs in place of any unrecognized executable file that was added to the image.
   public var fallbackProgram = Shared(SimulatedProgram(prologue: [.pause(.milliseconds(200)), .print("started")]))
 
@@ -115,7 +115,7 @@ public struct Persona: Equatable, Sendable {
 }
 
 /// A network program of a container: a server on a port, or a background worker without one.
-public struct PersonaServerOrWorker: Hashable, Sendable {
+public struct ContainerServiceDefinition: Hashable, Sendable {
   /// The default port; nil for a worker.
   public var port: ContainerPort?
   public var server: SimulatedServerDefinition
@@ -182,12 +182,12 @@ extension Persona {
     let isBare = !first.contains("/")
     if let program = simulatedProgram(for: commandLine) { return .program(program) }
     if isBare || Persona.toolDirectories.contains(where: { first == $0 + name }) {
-      if has(tool: name) {
+      if hasTool(named: name) {
         if let program = SimulatedProgram(plainCommand: commandLine) { return .program(Shared(program)) }
         return .command(commandLine)
       }
     }
-    if startsRecognizedServer(commandLine) { return .command(commandLine) }
+    if isServerCommandInUnknownImage(commandLine) { return .command(commandLine) }
     if let program = programForUnknownImage(commandLine, isMainProcess: isMain) { return .program(program) }
     throw isBare ? .notOnPath(first) : .noSuchFile(first)
   }
@@ -197,7 +197,7 @@ extension Persona {
     let name = commandLine.first?.split(separator: "/").last.map(String.init) ?? ""
     let arguments = Array(commandLine.dropFirst())
     let program = binaries.first { $0.names.contains(name) && ($0.arguments ?? arguments) == arguments }?.program
-    if program != nil || has(tool: name), let answer = PrintAndExitCommand.makeProgram(commandLine, in: self) {
+    if program != nil || hasTool(named: name), let answer = InformationalCommand.makeProgram(commandLine, in: self) {
       return Shared(answer)
     }
     return program

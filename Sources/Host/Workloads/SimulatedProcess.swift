@@ -284,7 +284,7 @@ public struct SimulatedProcess: Sendable {
     let isMain = isMain && command.isLast
     guard
       let program = persona.simulatedProgram(for: arguments)
-        ?? (persona.canEngineRunCommand(arguments)
+        ?? (persona.canRunAsExternalCommand(arguments)
           ? persona.simulatedProgram(ofScriptIn: command, files: files, isMainProcess: isMain)
           : persona.simulatedProgram(forBinaryInvokedBy: command, files: files)
             ?? persona.programForUnknownImage(arguments, isMainProcess: isMain))
@@ -300,7 +300,7 @@ public struct SimulatedProcess: Sendable {
     var out = Outbox<ProcessAction>()
     commands[0].programs[existing: id].handleSignal(
       signal, isPID1: isInit, isStopSignal: isStopSignal(signal), at: now, into: &out)
-    return queueShellInputs(forActions: out, ofProgram: id)
+    return forwardProgramActionsToShell(out, ofProgram: id)
   }
 
   private mutating func advanceRunningPrograms(
@@ -313,13 +313,13 @@ public struct SimulatedProcess: Sendable {
       var out = Outbox<ProcessAction>()
       commands[0].programs[existing: id].runDueSteps(upTo: now, hostname: hostname, into: &out)
       for case .checkProxy(let reloads) in out.actions { outbox.post(.checkProxy(reloads: reloads)) }
-      let shellInputs = queueShellInputs(forActions: out, ofProgram: id)
+      let shellInputs = forwardProgramActionsToShell(out, ofProgram: id)
       if !shellInputs.isEmpty { return shellInputs }
     }
     return []
   }
 
-  private mutating func queueShellInputs(forActions out: Outbox<ProcessAction>, ofProgram id: ExternalProcessID)
+  private mutating func forwardProgramActionsToShell(_ out: Outbox<ProcessAction>, ofProgram id: ExternalProcessID)
     -> [ShellInput]
   {
     out.actions.compactMap { order in

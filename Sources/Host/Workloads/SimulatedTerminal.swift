@@ -53,7 +53,7 @@ public struct SimulatedTerminal: Sendable {
   }
 
   /// Converts a process's output for display by translating each LF to CRLF.
-  public static func translateOutput(_ bytes: [UInt8]) -> [UInt8] {
+  public static func convertingLineFeedsToCRLF(_ bytes: [UInt8]) -> [UInt8] {
     if !bytes.contains(10) { return bytes }
     var shown: [UInt8] = []
     shown.reserveCapacity(bytes.count + 8)

@@ -47,7 +47,7 @@ extension Persona.StandardToolSet {
 
 extension Persona {
   /// Returns whether the image has a tool with this name.
-  public func has(tool name: String) -> Bool {
+  public func hasTool(named name: String) -> Bool {
     if extraTools.contains(name) { return true }
     if name == "apk" { return isOnAlpine }
     switch toolbox {
@@ -60,6 +60,6 @@ extension Persona {
   /// The names of the image's tools and programs that the simulated shell does not implement, and so runs as external
   /// commands.
   var hostedTools: [String] {
-    StandardToolSet.hosted.filter { has(tool: $0) } + binaries.flatMap { $0.arguments == nil ? $0.names : [] }
+    StandardToolSet.hosted.filter { hasTool(named: $0) } + binaries.flatMap { $0.arguments == nil ? $0.names : [] }
   }
 }

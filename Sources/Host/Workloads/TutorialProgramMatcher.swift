@@ -8,7 +8,7 @@ enum TutorialProgramMatcher {
   /// The persona that an image matches, and the reason for the match.
   struct PersonaMatch {
     var persona: Persona
-    var behaviour: LocallyBuiltImage.BehaviourInferenceSource
+    var behaviour: LocallyBuiltImage.BehaviorOrigin
   }
 
   /// For each known tutorial, the strings that identify its program, and the name of the persona that simulates it.
@@ -37,7 +37,7 @@ enum TutorialProgramMatcher {
       let name = LocallyBuiltImage.baseName(path)
       let counter = text.includes("except") && text.includes("{visits}") ? "get-started" : "stackdemo"
       if let known = texts.first(where: { $0.words.allSatisfy(bytes.includes) })?.persona
-        ?? ParsedHitCounterApp(text).map({ _ in counter }),
+        ?? VisitCounterAppSettings(text).map({ _ in counter }),
         let persona = library.matchingPersona(named: known)
       {
         return PersonaMatch(
@@ -92,7 +92,7 @@ enum TutorialProgramMatcher {
   {
     guard persona.services.count == 1, let old = persona.services[0].port?.number else { return persona }
     var persona = persona
-    if let counter = ParsedHitCounterApp(text) {
+    if let counter = VisitCounterAppSettings(text) {
       let excuse = persona.name == "get-started" ? "<i>cannot connect to Redis, counter disabled</i>" : nil
       persona.services[0].server = .visitCounter(
         redisHost: counter.host, counterKey: counter.key, page: counter.page, fallbackText: excuse)
@@ -106,7 +106,7 @@ enum TutorialProgramMatcher {
         5_000
       } else { nil }
     guard let port = said ?? assumedPort, port != old else { return persona }
-    persona.services[0] = PersonaServerOrWorker(port, persona.services[0].server)
+    persona.services[0] = ContainerServiceDefinition(port, persona.services[0].server)
     persona.binaries = persona.binaries.map { binary in
       var program = binary.program.value
       program.prologue = program.prologue.map { step in

@@ -5,7 +5,7 @@ extension Channel {
   ///
   /// Closing at once would drop that output, and a full close while the client is still writing would reset the
   /// connection before the client has read the response. So the write side closes first, and the read side 2 s later.
-  package func closeAfterFlush(isHalfClosed: Bool, from origin: ChannelHandlerContext? = nil) {
+  package func closeAfterFlush(peerHasFinishedSending isHalfClosed: Bool, from origin: ChannelHandlerContext? = nil) {
     (origin?.writeAndFlush(NIOAny(ByteBuffer())) ?? writeAndFlush(ByteBuffer())).whenComplete { _ in
       if isHalfClosed {
         self.close(promise: nil)

@@ -34,7 +34,7 @@ package final class ConnectionLimiter {
 
   fileprivate func listenerDidOpen(_ listener: any Channel) {
     endpoints[ObjectIdentifier(listener)] = listener
-    if isFull { setAccepting(on: listener, isEnabled: false) }
+    if isFull { setAcceptsConnections(on: listener, to: false) }
   }
 
   fileprivate func listenerDidClose(_ listener: any Channel) { endpoints[ObjectIdentifier(listener)] = nil }
@@ -54,15 +54,15 @@ package final class ConnectionLimiter {
   /// Handles a failed `accept` by pausing the listener briefly, because an immediate retry would spin the event loop.
   fileprivate func handleAcceptFailure(errorCode code: Int32, on listener: any Channel) {
     pauseAccepting(reason: errnoMessage(code))
-    setAccepting(on: listener, isEnabled: false)
+    setAcceptsConnections(on: listener, to: false)
     listener.eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(100)) { [self] in
       if isFull && count < maxConnections { resumeAccepting() }
-      if endpoints[ObjectIdentifier(listener)] == nil || !isFull { setAccepting(on: listener, isEnabled: true) }
+      if endpoints[ObjectIdentifier(listener)] == nil || !isFull { setAcceptsConnections(on: listener, to: true) }
     }
   }
 
   private func pauseAccepting(reason: String) {
-    if !isFull { for endpoint in endpoints.values { setAccepting(on: endpoint, isEnabled: false) } }
+    if !isFull { for endpoint in endpoints.values { setAcceptsConnections(on: endpoint, to: false) } }
     isFull = true
     let now = NIODeadline.now()
     if let toldAt = lastWarningTime, now - toldAt < .minutes(1) { return }
@@ -74,10 +74,10 @@ package final class ConnectionLimiter {
 
   private func resumeAccepting() {
     isFull = false
-    for endpoint in endpoints.values { setAccepting(on: endpoint, isEnabled: true) }
+    for endpoint in endpoints.values { setAcceptsConnections(on: endpoint, to: true) }
   }
 
-  private func setAccepting(on listener: any Channel, isEnabled: Bool) {
+  private func setAcceptsConnections(on listener: any Channel, to isEnabled: Bool) {
     _ = listener.setOption(.autoRead, value: isEnabled)
   }
 }

@@ -16,7 +16,7 @@ package final class HTTPClientHandler: ChannelDuplexHandler {
   package var onEnd: (_ isReusable: Bool) -> Void = { _ in }
   package private(set) var isHijacked: Bool = false
 
-  private let gate: HTTPHeadSplitter = HTTPHeadSplitter()
+  private let gate: HTTPHeadBodySplitter = HTTPHeadBodySplitter()
   private var context: ChannelHandlerContext?
   private var gateContext: ChannelHandlerContext?
   private var awaitsHead: Bool = false

@@ -67,8 +67,9 @@ package final class HTTPConnection: ChannelInboundHandler {
   }
 
   /// Adds the handlers of an HTTP server connection to a new channel's pipeline.
-  package static func install(on channel: any Channel, endpoint: ListenerAccessPolicy, service: any HTTPService) throws
-  {
+  package static func addHandlers(
+    to channel: any Channel, accessPolicy endpoint: ListenerAccessPolicy, service: any HTTPService
+  ) throws {
     let gate = HijackInputBuffer()
     let connection = HTTPConnection(channel, endpoint: endpoint, service: service, gate: gate)
     gate.onFullnessChange = { [weak connection] in connection?.pauseOrResumeReading() }
@@ -427,6 +428,6 @@ package final class HTTPConnection: ChannelInboundHandler {
   /// Closes the connection after all queued output has been sent.
   private func closeAfterFlush() {
     guard let context, !output.isBehind else { return }
-    context.channel.closeAfterFlush(isHalfClosed: peerClosed, from: context)
+    context.channel.closeAfterFlush(peerHasFinishedSending: peerClosed, from: context)
   }
 }

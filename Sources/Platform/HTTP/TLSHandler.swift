@@ -63,7 +63,7 @@ package final class TLSHandler: ChannelDuplexHandler {
       }
     }
     guard case .success(let session) = session else { return }
-    bytes.withUnsafeReadableBytes { session.receive($0) }
+    bytes.withUnsafeReadableBytes { session.receiveEncryptedBytes($0) }
     forwardPlaintextAndSendRecords(of: session, context: context)
   }
 
@@ -73,7 +73,9 @@ package final class TLSHandler: ChannelDuplexHandler {
   private func forwardPlaintextAndSendRecords(of session: TLSSession, context: ChannelHandlerContext) {
     while !isDiscardingInput {
       var plain = context.channel.allocator.buffer(capacity: TLSHandler.maxRecordBytes)
-      plain.writeWithUnsafeMutableBytes(minimumWritableBytes: TLSHandler.maxRecordBytes) { session.read(into: $0) }
+      plain.writeWithUnsafeMutableBytes(minimumWritableBytes: TLSHandler.maxRecordBytes) {
+        session.readDecryptedBytes(into: $0)
+      }
       if plain.readableBytes == 0 { break }
       context.fireChannelRead(wrapInboundOut(plain))
     }
@@ -94,7 +96,7 @@ package final class TLSHandler: ChannelDuplexHandler {
 
   package func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
     guard case .inputClosed? = event as? ChannelEvent else { return context.fireUserInboundEventTriggered(event) }
-    if isDiscardingInput { return context.channel.closeAfterFlush(isHalfClosed: true) }
+    if isDiscardingInput { return context.channel.closeAfterFlush(peerHasFinishedSending: true) }
     // A peer that closes before the handshake completes has nothing to read, so close fully.
     if case .success(let session) = session, session.isOpen {
       forwardInputClosed(context)
@@ -117,7 +119,7 @@ package final class TLSHandler: ChannelDuplexHandler {
       // Write an empty buffer, so that the promise completes once earlier output is flushed.
       return context.write(wrapOutboundOut(context.channel.allocator.buffer(capacity: 0)), promise: promise)
     }
-    plain.withUnsafeReadableBytes { session.write($0) }
+    plain.withUnsafeReadableBytes { session.encryptForSending($0) }
     context.write(wrapOutboundOut(takeEncryptedOutput(from: session, context: context)), promise: promise)
   }
 
@@ -147,6 +149,6 @@ package final class TLSHandler: ChannelDuplexHandler {
   /// Discards further input and closes the channel after flushing.
   private func discardInputAndClose(_ context: ChannelHandlerContext) {
     isDiscardingInput = true
-    context.channel.closeAfterFlush(isHalfClosed: false)
+    context.channel.closeAfterFlush(peerHasFinishedSending: false)
   }
 }

@@ -25,7 +25,7 @@ package struct TLSListener: Sendable {
     plainBootstrap.childChannelInitializer { channel in
       channel.eventLoop.makeCompletedFuture {
         try channel.pipeline.syncOperations.addHandler(makeTLSHandler(log: service.value.log))
-        try HTTPConnection.install(on: channel, endpoint: endpoint, service: service.value)
+        try HTTPConnection.addHandlers(to: channel, accessPolicy: endpoint, service: service.value)
       }
     }
   }

@@ -33,7 +33,7 @@ public enum Files {
     throws(LabError)
   {
     let draft = path + ".new"
-    try writeAndRename(bytes, from: draft, to: path, synced: synced) {
+    try writeAndRename(bytes, viaTemporaryPath: draft, to: path, flushesToDisk: synced) {
       try FileDescriptor.open(
         FilePath(draft), .writeOnly, options: [.create, .truncate, .closeOnExec],
         permissions: FilePermissions(rawValue: mode))
@@ -51,7 +51,9 @@ public enum Files {
     let file = mkstemp(&template)
     if file < 0 { throw .system(doing: "write", path, errno) }
     let draft = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
-    try writeAndRename(bytes, from: draft, to: target, synced: true) { FileDescriptor(rawValue: file) }
+    try writeAndRename(bytes, viaTemporaryPath: draft, to: target, flushesToDisk: true) {
+      FileDescriptor(rawValue: file)
+    }
   }
 
   /// Returns the path at the end of a chain of symbolic links. Unlike `realpath`, it needs no file to exist there.
@@ -70,7 +72,8 @@ public enum Files {
 
   /// Writes the temporary file `draft` and renames it to `path`. A failure removes the temporary file.
   private static func writeAndRename(
-    _ bytes: [UInt8], from draft: String, to path: String, synced: Bool, openDraft: () throws -> FileDescriptor
+    _ bytes: [UInt8], viaTemporaryPath draft: String, to path: String, flushesToDisk synced: Bool,
+    openDraft: () throws -> FileDescriptor
   ) throws(LabError) {
     try addingPathToErrors(action: "write", path: path) {
       var isRenamed = false
@@ -195,11 +198,11 @@ public enum Files {
 
   /// Removes an empty folder, or a symbolic link to one, and returns nil. If the folder is not empty, keeps it and
   /// returns a report of its entries.
-  package static func removeFolderOrListLeftovers(_ folder: String) throws(LabError) -> UndeletedFolderReport? {
+  package static func removeFolderOrListLeftovers(_ folder: String) throws(LabError) -> UndeletedFolder? {
     if rmdir(folder) == 0 || errno == ENOENT { return nil }
     let failure = errno
     let names = allEntryNames(in: folder).sorted()
-    if !names.isEmpty { return UndeletedFolderReport(folder: folder, names: names) }
+    if !names.isEmpty { return UndeletedFolder(folder: folder, names: names) }
     if failure == ENOTDIR && unlink(folder) == 0 { return nil }
     throw .system(doing: "remove", folder, failure)
   }
@@ -244,7 +247,7 @@ public enum Files {
 }
 
 /// A folder that was not removed because it holds files that do not belong to the lab.
-public struct UndeletedFolderReport: Sendable, Equatable, CustomStringConvertible {
+public struct UndeletedFolder: Sendable, Equatable, CustomStringConvertible {
   public var folder: String
   /// The names of the files that remain in the folder; empty if the folder was kept because the lab did not create it.
   public var names: [String]

@@ -68,25 +68,26 @@ extension LabError: CustomStringConvertible {
     switch self {
     case .unknownLab(let name, let known):
       let others = known.isEmpty ? "" : "; --name picks one of those that there are: \(abbreviatedList(known))"
-      return "no lab is called \(name). `swarmlab up\(nameFlagSuffix(forLab: name))` makes it\(others)."
+      return "no lab is called \(name). `swarmlab up\(labNameOptionUnlessDefault(forLab: name))` makes it\(others)."
     case .unknownNode(let name, let lab, let known):
       return
         "lab \(lab) has no node \(name). It has \(known.isEmpty ? "only those that its laptop makes" : abbreviatedList(known))."
     case .notRunning(let name):
-      return "lab \(name) is not running. `swarmlab up\(nameFlagSuffix(forLab: name))` starts it again, "
-        + "`swarmlab down\(nameFlagSuffix(forLab: name))` clears it away."
+      return "lab \(name) is not running. `swarmlab up\(labNameOptionUnlessDefault(forLab: name))` starts it again, "
+        + "`swarmlab down\(labNameOptionUnlessDefault(forLab: name))` clears it away."
     case .stillStarting(let name):
       return
-        "lab \(name) is still starting: its nodes answer once it is up. `swarmlab status\(nameFlagSuffix(forLab: name))` shows "
-        + "it, `swarmlab down\(nameFlagSuffix(forLab: name))` ends it."
+        "lab \(name) is still starting: its nodes answer once it is up. `swarmlab status\(labNameOptionUnlessDefault(forLab: name))` shows "
+        + "it, `swarmlab down\(labNameOptionUnlessDefault(forLab: name))` ends it."
     case .alreadyRunning(let name, let pid):
       let process = pid.map { " (process \($0))" } ?? ""
-      return "lab \(name) is running already\(process). `swarmlab status\(nameFlagSuffix(forLab: name))` shows it, "
-        + "`swarmlab down\(nameFlagSuffix(forLab: name))` ends it, `swarmlab up --name OTHER` makes another."
+      return
+        "lab \(name) is running already\(process). `swarmlab status\(labNameOptionUnlessDefault(forLab: name))` shows it, "
+        + "`swarmlab down\(labNameOptionUnlessDefault(forLab: name))` ends it, `swarmlab up --name OTHER` makes another."
     case .madeDifferently(let name, let what):
       return
-        "lab \(name) was made with \(what). `swarmlab up\(nameFlagSuffix(forLab: name))` without options resumes it, "
-        + "`swarmlab down\(nameFlagSuffix(forLab: name))` clears it away."
+        "lab \(name) was made with \(what). `swarmlab up\(labNameOptionUnlessDefault(forLab: name))` without options resumes it, "
+        + "`swarmlab down\(labNameOptionUnlessDefault(forLab: name))` clears it away."
     case .pathTooLong(let path):
       return "the socket path \(path) is \(path.utf8.count) bytes long, and clients take 100 at most. "
         + "Choose a shorter --name, or set XDG_RUNTIME_DIR to a shorter folder."
@@ -102,14 +103,14 @@ extension LabError: CustomStringConvertible {
         + "remove the whole lab."
     case .laterFormat(let path, let format):
       return
-        "\(displayPath(path)) is of format \(format), which a later swarmlab wrote; this one (\(BuildInfo.version)) knows formats up to "
-        + "\(BuildInfo.folderFormat). Open the lab with that version or a newer one."
+        "\(displayPath(path)) is of format \(format), which a later swarmlab wrote; this one (\(BuildVersion.version)) knows formats up to "
+        + "\(BuildVersion.folderFormat). Open the lab with that version or a newer one."
     case .serverEnded(let lab, let message):
       return message.isEmpty
         ? "the server of lab \(lab) ended before it was ready; `swarmlab up --foreground` shows why." : message
     case .endedWhileStarting(let name):
       return
-        "lab \(name) was ended from outside while it was starting. `swarmlab up\(nameFlagSuffix(forLab: name))` starts it."
+        "lab \(name) was ended from outside while it was starting. `swarmlab up\(labNameOptionUnlessDefault(forLab: name))` starts it."
     case .refused(let message), .malformed(let message), .undecided(let message), .interrupted(let message):
       return message
     }
@@ -130,7 +131,9 @@ extension LabError: CustomStringConvertible {
     }
   }
 
-  private func nameFlagSuffix(forLab name: String) -> String { name == LabNameRules.standard ? "" : " --name \(name)" }
+  private func labNameOptionUnlessDefault(forLab name: String) -> String {
+    name == LabNameRules.standard ? "" : " --name \(name)"
+  }
 
   private func abbreviatedList(_ names: [String]) -> String {
     names.count <= 12

@@ -3,7 +3,7 @@ import EngineTypes
 /// The TLS configuration shared by a client's or server's connections: its certificate and trusted authorities.
 package final class TLSContext {
   /// Whether the context is for a server or a client, and how it verifies peers.
-  package enum Role: Equatable {
+  package enum ClientOrServerMode: Equatable {
     /// A server that requires a client certificate signed by its authority.
     case server
     /// A server for browsers, which requests no client certificate.
@@ -13,11 +13,11 @@ package final class TLSContext {
   }
 
   let library: OpenSSL
-  package let role: Role
+  package let role: ClientOrServerMode
   let handle: OpenSSL.Handle
 
   /// Loads the credentials. Throws Docker's error messages for invalid certificates and keys.
-  package init(role: Role, credentials: DockerTLSCredentials) throws(TLSError) {
+  package init(role: ClientOrServerMode, credentials: DockerTLSCredentials) throws(TLSError) {
     library = try OpenSSL.load()
     self.role = role
     guard let handle = library.newContext(library.anyMethod()) else {

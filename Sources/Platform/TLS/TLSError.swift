@@ -29,7 +29,7 @@ package struct TLSError: Error, Equatable {
   /// Source: Go `crypto/x509/verify.go` (`HostnameError`).
   static func hostnameMismatch(expectedHost peer: String, certificate: [UInt8]) -> TLSError {
     let isAddress = IPv4Address(peer) != nil
-    let valid = subjectAlternativeNames(in: certificate, wantsIPAddresses: isAddress)
+    let valid = subjectAlternativeNames(in: certificate, listingIPsInsteadOfDNSNames: isAddress)
     let what =
       if valid.isEmpty {
         isAddress
@@ -41,7 +41,9 @@ package struct TLSError: Error, Equatable {
     return TLSError(reason: "tls: failed to verify certificate: x509: \(what)")
   }
 
-  private static func subjectAlternativeNames(in certificate: [UInt8], wantsIPAddresses addresses: Bool) -> [String] {
+  private static func subjectAlternativeNames(in certificate: [UInt8], listingIPsInsteadOfDNSNames addresses: Bool)
+    -> [String]
+  {
     let fields = DERValue(certificate)?.parts.first?.parts ?? []
     let extensions = fields.last { $0.tag == 0xA3 }?.parts.first?.parts ?? []
     let names = extensions.first { $0.parts.first.map { Array($0.encoding) } == DER.subjectAlternativeName }

@@ -54,7 +54,7 @@ package final class TLSSession {
   // MARK: Encrypted data
 
   /// Accepts encrypted bytes from the network. `read(into:)` returns their plaintext.
-  package func receive(_ bytes: UnsafeRawBufferPointer) {
+  package func receiveEncryptedBytes(_ bytes: UnsafeRawBufferPointer) {
     if beginning.isEmpty { beginning = Array(bytes.prefix(5)) }
     _ = library.writePipe(incoming, bytes.baseAddress, Int32(bytes.count))
     if !isOpen { continueHandshake() }
@@ -78,7 +78,7 @@ package final class TLSSession {
   // MARK: Plaintext
 
   /// Reads decrypted bytes into the buffer and returns their count; 0 if none are available.
-  package func read(into buffer: UnsafeMutableRawBufferPointer) -> Int {
+  package func readDecryptedBytes(into buffer: UnsafeMutableRawBufferPointer) -> Int {
     guard isOpen, failure == nil, !peerHasFinished else { return 0 }
     library.clearErrors()
     let count = library.read(handle, buffer.baseAddress, Int32(buffer.count))
@@ -88,7 +88,7 @@ package final class TLSSession {
   }
 
   /// Encrypts bytes for sending. Precondition: the handshake is complete.
-  package func write(_ bytes: UnsafeRawBufferPointer) {
+  package func encryptForSending(_ bytes: UnsafeRawBufferPointer) {
     precondition(isOpen, "\(bytes.count) bytes were written to a TLS connection before its handshake was over")
     if bytes.isEmpty || failure != nil { return }
     library.clearErrors()

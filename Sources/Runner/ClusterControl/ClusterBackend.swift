@@ -17,15 +17,16 @@ package protocol ClusterBackend: SchedulerClock {
   var nodes: [ClusterNode] { get }
   /// The names of the lab's initial nodes. In the shell of the simulated client machine, `docker` uses the first one.
   var firstNodeNames: [String] { get }
-  var summary: ClusterRunSummary { get }
+  var summary: ClusterRunDiagnostics { get }
   /// The reason why the backend can no longer be used: the lab is gone, or the user has pressed Ctrl+C.
   var failure: LabError? { get }
 
   /// Starts an Engine API request to the Docker engine of a node or of the simulated client machine.
   func startEngineRequest(_ request: EngineRequest, at location: CommandLocation) throws(EngineUnreachableError)
-    -> any EngineHTTPExchange
+    -> any InFlightHTTPRequest
   /// Performs a control command, and returns its result.
-  func perform(_ command: ControlCommand, for program: any CLIHost & BlockingWaiter) throws(LabError) -> ControlReply
+  func perform(_ command: ControlCommand, for program: any CLIHost & InterruptibleWaiter) throws(LabError)
+    -> ControlReply
   /// Returns whether a command line is a network tool, such as `ping`, that runs inside the simulated network.
   func isInClusterCommand(_ arguments: [String]) -> Bool
 
@@ -35,7 +36,7 @@ package protocol ClusterBackend: SchedulerClock {
 
   /// Runs `body` with fast-forwarding. The cluster's clock runs in real time for `delay`. After that, it skips ahead
   /// whenever `body` waits.
-  func fastForwarding<Result>(after delay: Duration, _ body: () -> Result) -> Result
+  func withFastForwardedClock<Result>(after delay: Duration, _ body: () -> Result) -> Result
   /// Releases the backend's resources, and removes anything that the run must not leave behind.
   func close()
 }
@@ -52,7 +53,7 @@ extension ClusterBackend {
 
   package func files(of node: String) -> FileTree? { nil }
   package func applyFileChanges(_ changes: FileTreeChanges, toNode node: String) {}
-  package func fastForwarding<Result>(after delay: Duration, _ body: () -> Result) -> Result { body() }
+  package func withFastForwardedClock<Result>(after delay: Duration, _ body: () -> Result) -> Result { body() }
   package func close() {}
 }
 
@@ -69,7 +70,7 @@ package struct ClusterNode: Equatable {
 }
 
 /// The seed, trace hash, invariant violations and skipped commands of a run so far.
-package struct ClusterRunSummary: Sendable, Equatable {
+package struct ClusterRunDiagnostics: Sendable, Equatable {
   package var seed: UInt64
   /// The hash of the simulation's event trace; nil if the run is not reproducible.
   package var traceHash: String?

@@ -11,7 +11,7 @@ package struct ExperimentRunOptions: ParsableArguments {
     case summary, table, markdown
   }
 
-  @OptionGroup package var options: ExperimentOptions
+  @OptionGroup package var options: ExperimentDefinitionOptions
   @ArgumentParser.Option(parsing: .unconditional, help: "The number of seeds. (default: 10, or 1 with --backend)")
   var seeds: Int?
   @ArgumentParser.Option(parsing: .unconditional, help: "The first seed. The others follow it.") package
@@ -40,8 +40,8 @@ package struct ExperimentRunOptions: ParsableArguments {
 
   package func validate() throws {
     do {
-      _ = try ExperimentOptions.validateRange(of: seeds, flag: "--seeds", in: ExperimentSpec.seedCounts)
-      _ = try ExperimentOptions.validateRange(of: jobs, flag: "--jobs", in: 1...1_024)
+      _ = try ExperimentDefinitionOptions.validateRange(of: seeds, flag: "--seeds", in: ExperimentSpec.seedCounts)
+      _ = try ExperimentDefinitionOptions.validateRange(of: jobs, flag: "--jobs", in: 1...1_024)
     } catch { throw ValidationError(error.reason) }
     if json, format != nil { throw ValidationError("Give --json or --format, not both.") }
     if describe, json || format != nil || [junit, csv, html, fix].contains(where: { $0 != nil }) {
@@ -69,13 +69,14 @@ package struct ExperimentRunOptions: ParsableArguments {
       throw ExperimentError.badInput("--fix \(path) would replace a file of the stack: name a new file.")
     }
     if describe {
-      host.write(Array(try plans[0].describeApplication(seed: UInt64(seed), simulate: simulate).utf8), to: .output)
+      host.write(
+        Array(try plans[0].applicationDescriptionYAML(seed: UInt64(seed), simulate: simulate).utf8), to: .output)
       return 0
     }
     let count = seeds ?? plans[0].spec.seeds ?? (isReal ? 1 : 10)
     var report = ExperimentReport(
       plans: plans, results: try run(plans, (0..<count).map { UInt64(seed) + UInt64($0) }), command: openCommand)
-    report.tryRemedies(with: simulate)
+    report.testRemedies(with: simulate)
     host.write(Array(text(of: report, for: host).utf8), to: .output)
     if let junit { try write(report.junit, to: junit, in: host) }
     if let csv { try write(report.csv, to: csv, in: host) }

@@ -79,12 +79,12 @@ package struct ChaosStormOptions: ParsableArguments {
 
   private func runStorm(_ plan: FaultStormParameters) throws -> FaultStormReport {
     do throws(SwarmSetupError) {
-      var storm = try Storm(plan)
+      var storm = try FaultStorm(plan)
       return storm.run()
     } catch { throw ValidationError("the swarm could not be formed: \(error.reason)") }
   }
 
   private func shrinkFailingPlan(_ plan: FaultStormParameters) throws -> FaultStormParameters? {
-    do throws(SwarmSetupError) { return try Storm.shrinkToMinimalFailingPlan(plan) } catch { return nil }
+    do throws(SwarmSetupError) { return try FaultStorm.shrinkToMinimalFailingPlan(plan) } catch { return nil }
   }
 }

@@ -10,7 +10,7 @@ import Workloads
 import World
 
 extension InProcessBackend {
-  package func perform(_ command: ControlCommand, for program: any CLIHost & BlockingWaiter) throws(LabError)
+  package func perform(_ command: ControlCommand, for program: any CLIHost & InterruptibleWaiter) throws(LabError)
     -> ControlReply
   {
     switch command {
@@ -21,7 +21,7 @@ extension InProcessBackend {
       return .faultTable([FaultParser.listingHeader] + FaultParser.activeFaultRows(of: simulation.world))
     case .clock(let change): return .clock(try applyClockOperation(change, for: program))
     case .wait(let duration):
-      if isPaused { throw .refused(ClockCommandLimits.waitWhilePaused) }
+      if isPaused { throw .refused(VirtualClockLimits.waitWhilePaused) }
       program.sleep(try validateAdvanceDuration(duration))
       return .done
     case .experiment(let arguments):
@@ -35,7 +35,7 @@ extension InProcessBackend {
     }
   }
 
-  private func applyClockOperation(_ operation: ControlCommand.ClockOperation, for program: any BlockingWaiter)
+  private func applyClockOperation(_ operation: ControlCommand.ClockOperation, for program: any InterruptibleWaiter)
     throws(LabError) -> ClockStatus
   {
     switch operation {
@@ -57,12 +57,12 @@ extension InProcessBackend {
   }
 
   private func validateAdvanceDuration(_ duration: Duration) throws(LabError) -> Duration {
-    if now + duration > .zero + InputLimits.virtualTime { throw .malformed(ClockCommandLimits.tooFar) }
+    if now + duration > .zero + InputLimits.virtualTime { throw .malformed(VirtualClockLimits.tooFar) }
     return duration
   }
 
   private func runNetworkTool(
-    _ arguments: [String], at location: CommandLocation, for program: any CLIHost & BlockingWaiter
+    _ arguments: [String], at location: CommandLocation, for program: any CLIHost & InterruptibleWaiter
   )
     -> Int32
   {

@@ -20,7 +20,7 @@ extension InProcessBackend: ExperimentBackend {
       recorder: recorder)
   }
 
-  package var faultContext: any FaultTargetCluster { simulation.world }
+  package var faultContext: any FaultInjectableCluster { simulation.world }
   package var samplingInterval: Duration { .milliseconds(200) }
 
   package var unmodelled: [String] { simulation.world.unmodelled }
@@ -29,7 +29,7 @@ extension InProcessBackend: ExperimentBackend {
     Explanation.causes(of: service, in: simulation.world)
   }
 
-  package func testedRecovery(of service: String) -> String? {
+  package func testedRecoveryCommands(of service: String) -> String? {
     let steps = (try? Explanation(of: service, in: simulation))?.json["steps"].array ?? []
     let commands = steps.map { step in
       let words = (step["words"].array ?? []).compactMap(\.string).joined(separator: " ")
@@ -40,7 +40,7 @@ extension InProcessBackend: ExperimentBackend {
 
   package var haveFaultsHadEffect: Bool {
     simulation.world.effectiveFaults > 0
-      || simulation.world.faults.active.contains { simulation.world.describeFaultImpact(of: $0).isAny }
+      || simulation.world.faults.active.contains { simulation.world.describeImpactSoFar(of: $0).isAny }
   }
 
   package func injectFault(_ timedFault: FaultParser.TimedFault) {
@@ -90,7 +90,7 @@ private final class SimulatedAvailabilityProbe: RunningProbe {
 extension World {
   fileprivate func countReplicas(of services: [String], from observer: HostID) -> ReplicaCounts {
     func isResponsive(_ host: HostID, from observerHost: HostID) -> Bool {
-      self[host].isUp && !isFrozen(host) && canReach(from: observerHost, to: host)
+      self[host].isUp && !isFrozen(host) && canExchangePackets(between: observerHost, and: host)
     }
     var replicaCounts = ReplicaCounts(services: services.count)
     for host in hosts where isResponsive(host, from: observer) {

@@ -32,7 +32,8 @@ package final class InProcessBackend: ClusterBackend {
     throws(SwarmSetupError)
   {
     let nodes = document.nodes.all.map {
-      WorldConfiguration.NodePlan(name: $0.name, ip: $0.address, daemon: document.daemons[$0.name] ?? DaemonFlags())
+      WorldConfiguration.NodeConfiguration(
+        name: $0.name, ip: $0.address, daemon: document.daemons[$0.name] ?? DaemonFlags())
     }
     try self.init(
       nodes, managers: document.nodes.managers, seed: seed,
@@ -41,7 +42,7 @@ package final class InProcessBackend: ClusterBackend {
   }
 
   package init(
-    _ nodes: [WorldConfiguration.NodePlan], managers: Int, seed: UInt64, catalog: ImagePersonaCatalog,
+    _ nodes: [WorldConfiguration.NodeConfiguration], managers: Int, seed: UInt64, catalog: ImagePersonaCatalog,
     checker: InvariantChecker? = nil,
     recorder: TraceRecorder? = nil
   ) throws(SwarmSetupError) {
@@ -80,20 +81,21 @@ package final class InProcessBackend: ClusterBackend {
     }
   }
 
-  package var summary: ClusterRunSummary {
-    var summary = ClusterRunSummary(seed: simulation.world.plan.seed, traceHash: simulation.world.traceHex)
+  package var summary: ClusterRunDiagnostics {
+    var summary = ClusterRunDiagnostics(seed: simulation.world.plan.seed, traceHash: simulation.world.traceHex)
     summary.violations = simulation.violations
     return summary
   }
 
   package func startEngineRequest(_ request: EngineRequest, at location: CommandLocation) throws(EngineUnreachableError)
-    -> any EngineHTTPExchange
+    -> any InFlightHTTPRequest
   {
     guard let host = location == .laptop ? simulation.world.laptop : simulation.world.host(named: location.name) else {
       throw EngineUnreachableError(reason: "there is no node \(location.name)")
     }
     return SimulatedHTTPExchange(
-      simulation.openRequest(RequestDateRewriter.convertingDatesToVirtualTime(in: request, epoch: .fixed), at: host),
+      simulation.startStreamingRequest(
+        RequestDateRewriter.convertingDatesToVirtualTime(in: request, epoch: .fixed), at: host),
       on: self)
   }
 
@@ -107,7 +109,7 @@ package final class InProcessBackend: ClusterBackend {
   }
 }
 
-private final class SimulatedHTTPExchange: EngineHTTPExchange {
+private final class SimulatedHTTPExchange: InFlightHTTPRequest {
   private let id: RequestID
   private let backend: InProcessBackend
   /// A copy of the HTTP response, saved when this request's connection was closed.
@@ -132,7 +134,7 @@ private final class SimulatedHTTPExchange: EngineHTTPExchange {
   }
 
   func takeBytes() -> [UInt8] { backend.simulation[response: id].takeBody() }
-  func write(_ bytes: [UInt8]) { if finalResponse == nil { backend.simulation.write(bytes, to: id) } }
+  func write(_ bytes: [UInt8]) { if finalResponse == nil { backend.simulation.sendHijackedBytes(bytes, on: id) } }
   func closeWriting() { if finalResponse == nil { backend.simulation.closeWriteSide(id) } }
 
   func close() {

@@ -53,7 +53,7 @@ package enum ParallelSeedRunner {
   /// swarms and does not advance the lab's clock.
   package static func runExperimentCommand(_ arguments: [String], in host: any CLIHost) throws(LabError) -> Int {
     do {
-      let command = try LabShellExperimentCommand.parse(arguments).command
+      let command = try InLabExperimentCommand.parse(arguments).command
       let code = try command.runAndReport(
         in: host, reading: ExperimentInputReader(host), openCommand: { _, _ in "" },
         simulate: { runPlans($0, seeds: $1, jobs: 1) }
@@ -66,16 +66,16 @@ package enum ParallelSeedRunner {
       }
       return Int(code)
     } catch let error as ExperimentError { throw error.labError } catch {
-      let code = LabShellExperimentCommand.exitCode(for: error)
+      let code = InLabExperimentCommand.exitCode(for: error)
       host.write(
-        Array((LabShellExperimentCommand.fullMessage(for: error, columns: 80) + "\n").utf8),
+        Array((InLabExperimentCommand.fullMessage(for: error, columns: 80) + "\n").utf8),
         to: code.isSuccess ? .output : .error)
       return Int(code.rawValue)
     }
   }
 }
 
-private struct LabShellExperimentCommand: ParsableCommand {
+private struct InLabExperimentCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "experiment", _superCommandName: "swarmlab")
 

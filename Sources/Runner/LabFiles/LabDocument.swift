@@ -23,7 +23,7 @@ public struct LabDocument: Sendable, Equatable {
   /// The dockerd flags of each node, by node name: `dockerd:`.
   public var daemons = SortedMap<String, DaemonFlags>()
   /// The lab's commands, files, checks and solutions, in file order.
-  public var items: [ExecutableLabItem]
+  public var items: [RunnableLabItem]
   /// The lab file's original text, for display and for rewriting.
   public var source: DecodedTextFile
   /// The 1-based numbers of the lab file's prose lines. Front matter, commands, output, checks and notes are not prose.
@@ -99,11 +99,11 @@ public struct LabNode: Sendable, Equatable {
 }
 
 /// An executable element of a lab file: a command, a file to write, a check, or a check's solution.
-public enum ExecutableLabItem: Sendable, Equatable {
+public enum RunnableLabItem: Sendable, Equatable {
   /// A command with its expected output.
   case command(LabCommand)
   /// A file to write, at a path on the simulated client machine or at `node:path`.
-  case file(WriteFileBlock)
+  case file(FileCodeBlock)
   /// An exercise's check: conditions that the cluster's state must meet.
   case check(ExerciseCheck)
   /// The commands that solve an exercise, so that its check passes.
@@ -137,12 +137,12 @@ public struct LabCommand: Sendable, Equatable {
       return script
     }
     let plain = script[..<mark].trimmed()
-    return ShellLanguageInfo.isComplete(plain) ? plain : script
+    return ShellLanguage.isComplete(plain) ? plain : script
   }
 }
 
 /// A `file` code block, which writes a file when the lab runs.
-public struct WriteFileBlock: Sendable, Equatable {
+public struct FileCodeBlock: Sendable, Equatable {
   /// The 1-based line of the opening fence.
   public var line: Int
   /// The machine on which the file is written.

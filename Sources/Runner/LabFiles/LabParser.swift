@@ -216,7 +216,7 @@ struct LabParser {
     let inside = Array(lines[range])
     if !["console", "check", "solution", "wrong", "note"].contains(fence.kind) { document.prose += first + 1...at }
     switch fence.kind {
-    case "console": document.items += parseCommands(in: range).map(ExecutableLabItem.command)
+    case "console": document.items += parseCommands(in: range).map(RunnableLabItem.command)
     case "note": document.notes.append(PresenterNote(line: first + 1, lines: inside))
     case "file":
       if fence.argument.isEmpty { throw LabFileError(line: first + 1, "a file block needs a path: ```file PATH") }
@@ -240,14 +240,14 @@ struct LabParser {
     line.hasPrefix(fence.marks) && line.allSatisfy { $0 == "`" || $0 == " " }
   }
 
-  private func parseFileBlock(argument: String, contents: [String], line: Int) -> WriteFileBlock {
+  private func parseFileBlock(argument: String, contents: [String], line: Int) -> FileCodeBlock {
     var machine = CommandLocation.laptop
     var path = argument
     if let colon = argument.firstIndex(of: ":") {
       machine = .node(String(argument[..<colon]))
       path = String(argument[argument.index(after: colon)...])
     }
-    return WriteFileBlock(line: line, machine: machine, path: path, text: contents.map { $0 + "\n" }.joined())
+    return FileCodeBlock(line: line, machine: machine, path: path, text: contents.map { $0 + "\n" }.joined())
   }
 
   // MARK: Checks and console blocks
@@ -286,7 +286,7 @@ struct LabParser {
       let first = index
       var script = prompt.command
       index += 1
-      while index < range.upperBound, !ShellLanguageInfo.isComplete(script) {
+      while index < range.upperBound, !ShellLanguage.isComplete(script) {
         script += "\n" + ShellPromptLine.removingContinuationPrompt(lines[index])
         index += 1
       }
@@ -366,7 +366,7 @@ struct ShellPromptLine: Equatable {
 
   private static func isKnownCommand(_ name: String) -> Bool {
     ["docker", "docker-machine", "docker-compose", "curl", "swarmlab", "git", "go", "ssh"].contains(name)
-      || ShellLanguageInfo.ownCommands.contains(name)
+      || ShellLanguage.ownCommands.contains(name)
   }
 
   /// Parses the short prompts `$ docker ps`, `$docker ps` and `> docker ps`.

@@ -55,7 +55,7 @@ public struct LabRunReport: Sendable, Equatable {
   public var file: String
   /// The commands that ran, in order.
   public var steps: [LabCommandResult]
-  package var summary: ClusterRunSummary
+  package var summary: ClusterRunDiagnostics
 
   public var failures: [LabCommandResult] { steps.filter { $0.verdict == .failed } }
   public var skips: [LabCommandResult] { steps.filter { $0.verdict != .passed && $0.verdict != .failed } }

@@ -8,7 +8,7 @@ package protocol LessonProgressStore: AnyObject {
   /// Returns a matcher that maps the IDs and tokens written in the lab file, including any in `text`, to the lab's own.
   func makeOutputMatcher(for text: String) -> OutputMatcher
   /// Records that a lab file's command was run or its file was written. `step` is nil for a file.
-  func recordItemRun(_ item: ExecutableLabItem, result step: LabCommandResult?)
+  func recordItemRun(_ item: RunnableLabItem, result step: LabCommandResult?)
 }
 
 /// Runs a lab file's commands in order on a backend, and compares their output with the expected output.
@@ -36,7 +36,7 @@ package final class LabRunner {
   private var steps: [LabCommandResult] = []
   /// The backend's summary of the run, saved when the runner is closed. Nil before then. Always nil if the runner
   /// borrows its shell sessions from another owner.
-  private var finalSummary: ClusterRunSummary?
+  private var finalSummary: ClusterRunDiagnostics?
   private var ownsPrompts: Bool = false
 
   /// Creates a runner with its own shells, on a backend whose nodes already exist.
@@ -145,7 +145,7 @@ package final class LabRunner {
 
   /// Writes a file on its machine, regardless of the runner's position. Returns an error message on failure.
   @discardableResult
-  package func writeFileReturningError(_ file: WriteFileBlock) -> String? {
+  package func writeFileReturningError(_ file: FileCodeBlock) -> String? {
     let session = prompts.session(at: file.machine)
     let path = FileTree.absolutePath(file.path, from: session.directory)
     let text = makeOutputMatcher(for: file.text).substitutingBoundIDs(file.text)
@@ -174,11 +174,11 @@ package final class LabRunner {
       let machine = goal.command.machine
       let session = copies[machine] ?? prompts.session(at: machine).makeReadOnlyCopyForCheck()
       copies[machine] = session
-      let step = backend.fastForwarding(after: delay) {
+      let step = backend.withFastForwardedClock(after: delay) {
         runCommand(goal.command, in: session, timeout: options.commandTimeout, matcher: &unifier)
       }
       if step.verdict == .failed {
-        finding.failures.append(ExerciseCheckResult.Failure(message: goal.message, step: step))
+        finding.failures.append(ExerciseCheckResult.UnmetGoal(message: goal.message, step: step))
       }
       if case .skipped(let reason) = step.verdict { finding.skipReason = finding.skipReason ?? reason }
     }

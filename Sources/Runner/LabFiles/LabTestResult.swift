@@ -4,7 +4,7 @@ import SimBase
 /// The result of evaluating an exercise's check.
 public struct ExerciseCheckResult: Sendable, Equatable {
   /// A goal that is not met.
-  public struct Failure: Sendable, Equatable {
+  public struct UnmetGoal: Sendable, Equatable {
     /// The hint shown to the student.
     public var message: String
     /// The goal's command and its actual output.
@@ -18,7 +18,7 @@ public struct ExerciseCheckResult: Sendable, Equatable {
   /// The number of goals in the check.
   public var goals: Int
   /// The goals that are not met, in order.
-  public var failures: [Failure]
+  public var failures: [UnmetGoal]
 
   /// The reason why the backend could not evaluate one of the goals.
   public var skipReason: String?

@@ -5,7 +5,7 @@ import SimBase
 /// Each ID, token, digest or random suffix in the expected text is a variable. Its first match binds it, later matches
 /// must agree, and two variables cannot have the same value. A short ID and its long form are bound together.
 /// Any age or timestamp matches any other, and so do runs of spaces. Progress lines, empty lines and random network
-/// details (`RandomOutputNormalizer`) are ignored.
+/// details (`NondeterministicOutputNormalizer`) are ignored.
 /// `...` matches any text within a line, or any number of lines if it stands alone.
 public struct OutputMatcher: Sendable {
   /// Maps each ID in the expected text to the actual ID in this run.
@@ -150,8 +150,8 @@ public struct OutputMatcher: Sendable {
 
   /// Removes the lines that comparisons ignore, and normalises ages, timestamps and whitespace in the others.
   public static func normalize(_ lines: [String]) -> [String] {
-    RandomOutputNormalizer.normalizedLines(lines).filter { !OutputLineNormalizer.isProgressLine($0) }.map {
-      OutputLineNormalizer.normalize(RandomOutputNormalizer.maskRandomValues($0))
+    NondeterministicOutputNormalizer.normalizedLines(lines).filter { !OutputLineNormalizer.isProgressLine($0) }.map {
+      OutputLineNormalizer.normalize(NondeterministicOutputNormalizer.maskRandomValues($0))
     }
   }
 }

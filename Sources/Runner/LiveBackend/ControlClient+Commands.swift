@@ -7,7 +7,7 @@ import OSSupport
 import SimBase
 import World
 
-extension ControlClient {
+extension LabControlSocketClient {
   /// Performs a control command on a running lab.
   package func perform(_ command: ControlCommand, for host: any CLIHost) throws(LabError) -> ControlReply {
     switch command {

@@ -20,12 +20,12 @@ package final class RunningLabBackend: ClusterBackend {
   /// fast-forward.
   package var waitObserver: WaitObserver?
 
-  private let control: ControlClient
+  private let control: LabControlSocketClient
   /// The lab's clock state as last read, and the wall time of that read.
   private var clock: (state: JSON, readAt: Instant) = (.null, .zero)
   private var knownNodes: [ClusterNode] = []
   private var knownFiles: [String: (mark: String, tree: FileTree)] = [:]
-  private var exchanges: [any EngineHTTPExchange] = []
+  private var exchanges: [any InFlightHTTPRequest] = []
   /// The state of fast-forwarding: the wall time at which skipping begins, and the virtual time skipped so far. Nil
   /// when the clock is not being fast-forwarded.
   private var fastForward: (from: Instant, jumped: Duration)?
@@ -35,13 +35,13 @@ package final class RunningLabBackend: ClusterBackend {
 
   package init(_ folder: LabFolder) throws(LabError) {
     self.folder = try folder.folders.existingLab(named: folder.name)
-    control = try ControlClient(folder)
+    control = try LabControlSocketClient(folder)
     plan = try folder.readConfiguration()
     firstNodeNames = plan.nodes.map(\.name)
     CurrentProcess.raiseDescriptorLimit()
   }
 
-  package var summary: ClusterRunSummary { ClusterRunSummary(seed: plan.seed) }
+  package var summary: ClusterRunDiagnostics { ClusterRunDiagnostics(seed: plan.seed) }
 
   package var nodes: [ClusterNode] {
     knownNodes = (fetchStatus("/status")["nodes"].array ?? []).map {
@@ -53,7 +53,7 @@ package final class RunningLabBackend: ClusterBackend {
   // MARK: Requests
 
   package func startEngineRequest(_ request: EngineRequest, at location: CommandLocation) throws(EngineUnreachableError)
-    -> any EngineHTTPExchange
+    -> any InFlightHTTPRequest
   {
     // Check the node's name first, so that an unknown name never becomes a socket path.
     if location.unknownNodeMessage(among: knownNodes.map(\.name)) != nil,
@@ -67,7 +67,7 @@ package final class RunningLabBackend: ClusterBackend {
   }
 
   private func startEngineRequest(_ request: EngineRequest, socket: String) throws(EngineUnreachableError)
-    -> any EngineHTTPExchange
+    -> any InFlightHTTPRequest
   {
     if plan.isConfined, !folder.sockets.isOwned(by: folder) {
       throw EngineUnreachableError(reason: "the lab does not run")
@@ -77,7 +77,7 @@ package final class RunningLabBackend: ClusterBackend {
     return exchange
   }
 
-  package func perform(_ command: ControlCommand, for program: any CLIHost & BlockingWaiter) throws(LabError)
+  package func perform(_ command: ControlCommand, for program: any CLIHost & InterruptibleWaiter) throws(LabError)
     -> ControlReply
   {
     if case .wait(let duration) = command, fastForward != nil || !isPaused {
@@ -93,7 +93,7 @@ package final class RunningLabBackend: ClusterBackend {
     let client = BlockingEngineClient(program) { [self] request throws(EngineUnreachableError) in
       try startEngineRequest(request, socket: folder.sockets.control)
     }
-    return try ControlClient(folder, by: client).perform(command, for: program)
+    return try LabControlSocketClient(folder, by: client).perform(command, for: program)
   }
 
   package func rewind(to instant: Instant) throws(LabError) {
@@ -150,7 +150,7 @@ package final class RunningLabBackend: ClusterBackend {
   private lazy var zero: Timestamp =
     (Timestamp(rfc3339: presentClock["date"].string ?? "") ?? SystemTimeSource.system.date()) + (.zero - now)
 
-  package func fastForwarding<Result>(after delay: Duration, _ body: () -> Result) -> Result {
+  package func withFastForwardedClock<Result>(after delay: Duration, _ body: () -> Result) -> Result {
     let before = fastForward
     fastForward = (wall + delay, .zero)
     defer { fastForward = before }
@@ -171,7 +171,7 @@ package final class RunningLabBackend: ClusterBackend {
       let left = Double((alarm - now).nanoseconds) / (clock.state["speed"].double ?? 1)
       pause = min(pause, .nanoseconds(Int64(isPaused ? 2e8 : min(2e8, max(1e6, left)))))
     }
-    if waitObserver != nil { pause = min(pause, ClientWaitReason.reportInterval) }
+    if waitObserver != nil { pause = min(pause, EngineClientWaitReason.reportInterval) }
     if scheduler.wakeup.waitUntilSignaled(atMost: min(pause, fastForward.map { $0.from - wall } ?? pause)) { return }
     if fastForward == nil { notifyWaitObserver(isWaitingForTimer: alarm != nil) }
   }

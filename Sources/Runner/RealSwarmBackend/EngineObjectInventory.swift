@@ -11,13 +11,13 @@ struct EngineObjectInventory {
     var noun: String { String(rawValue.dropLast()) }
   }
 
-  struct ObjectRecord {
+  struct DockerObject {
     let id: String
     let names: [String]
     let json: JSON
   }
 
-  private var entries: [ObjectType: [ObjectRecord]] = [:]
+  private var entries: [ObjectType: [DockerObject]] = [:]
 
   init(of engine: RemoteEngine) throws(EngineUnreachableError) {
     for kind in engine.wasManager ? ObjectType.allCases : [.containers, .networks, .volumes, .images] {
@@ -25,17 +25,17 @@ struct EngineObjectInventory {
       let answer = try engine.sendJSONRequest(method: "GET", path: "/\(kind)\(listing)")
       entries[kind] = (answer.array ?? answer["Volumes"].array ?? []).map { json in
         let names = [json["Name"], json["Spec"]["Name"], json["Description"]["Hostname"]].compactMap(\.string)
-        return ObjectRecord(
+        return DockerObject(
           id: json.field("ID").string ?? json["Name"].string ?? "",
           names: names + json["RepoTags"].strings + json["Names"].strings.map { String($0.dropFirst()) }, json: json)
       }
     }
   }
 
-  subscript(kind: ObjectType) -> [ObjectRecord] { entries[kind] ?? [] }
+  subscript(kind: ObjectType) -> [DockerObject] { entries[kind] ?? [] }
 
   /// Finds an object by name or ID prefix, as the engine would.
-  func findObject(ofType kind: ObjectType, nameOrID reference: String) -> ObjectRecord? {
+  func findObject(ofType kind: ObjectType, nameOrID reference: String) -> DockerObject? {
     let name = kind == .images ? reference.replacing(/^((index\.)?docker\.io\/)?(library\/)?/, with: "") : reference
     return self[kind].first { $0.names.contains(name) || kind == .images && $0.names.contains(name + ":latest") }
       ?? self[kind].first {

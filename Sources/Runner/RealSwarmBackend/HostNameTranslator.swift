@@ -46,8 +46,8 @@ struct HostNameTranslator {
 }
 
 /// An Engine API exchange that translates real host names and addresses in the JSON response, line by line.
-final class NameTranslatingExchange: EngineHTTPExchange {
-  private let inner: any EngineHTTPExchange
+final class HostNameRewritingHTTPExchange: InFlightHTTPRequest {
+  private let inner: any InFlightHTTPRequest
   private let map: HostNameTranslator
   /// Whether the request keeps running after its client disconnects. The backend then still learns which objects the
   /// request created, and can remove them later.
@@ -57,7 +57,7 @@ final class NameTranslatingExchange: EngineHTTPExchange {
   /// The most recent JSON line of the response.
   private(set) var answer: JSON = .null
 
-  init(_ inner: any EngineHTTPExchange, by map: HostNameTranslator, outlivesClient: Bool) {
+  init(_ inner: any InFlightHTTPRequest, by map: HostNameTranslator, outlivesClient: Bool) {
     self.inner = inner
     self.map = map
     self.outlivesClient = outlivesClient

@@ -24,7 +24,7 @@ extension RealSwarmBackend {
         let engine = try RemoteEngine(settings, scheduler)
         try engine.connect()
         let real = settings.address ?? IPv4Address(engine.firstInfo["Swarm"]["NodeAddr"].string ?? "")?.description
-        members.append(NodeAssignment(name: name, labAddress: address, engine: engine, realAddress: real ?? ""))
+        members.append(NodeEngineAssignment(name: name, labAddress: address, engine: engine, realAddress: real ?? ""))
       } catch {
         throw .refused(
           "\(file.path): the engine of \(settings.name) cannot be reached: \(error.reason). Start it, or correct its line."
@@ -39,7 +39,8 @@ extension RealSwarmBackend {
         "\(file.path): \(twin.engine.name) and \(member.engine.name) have the same host name, \(member.engine.firstInfo["Name"].text); "
           + "each node needs an engine and a host name of its own.")
     }
-    do { ledger = try EngineObjectTracker(members.map(\.engine), allowsHostAccess: file.allowsHostAccess) } catch {
+    do { ledger = try EngineObjectCleanupTracker(members.map(\.engine), allowsHostAccess: file.allowsHostAccess) } catch
+    {
       throw .refused("\(file.path): cannot list what is there: \(error.reason)")
     }
     if hasDaemonFlags {

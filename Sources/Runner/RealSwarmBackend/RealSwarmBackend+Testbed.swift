@@ -6,13 +6,13 @@ import SimKernel
 import World
 
 extension RealSwarmBackend: ExperimentBackend {
-  package var faultContext: any FaultTargetCluster { faults.context }
+  package var faultContext: any FaultInjectableCluster { faults.context }
   package var samplingInterval: Duration { .milliseconds(500) }
   package var haveFaultsHadEffect: Bool { true }
   package var unmodelled: [String] { [] }
 
   package func missingReplicaCauses(of service: String) -> [String] { [] }
-  package func testedRecovery(of service: String) -> String? { nil }
+  package func testedRecoveryCommands(of service: String) -> String? { nil }
 
   package func injectFault(_ timedFault: FaultParser.TimedFault) throws(LabError) {
     try faults.applyFaults([timedFault])

@@ -10,7 +10,7 @@ import World
 /// changes afterwards.
 package final class RealSwarmBackend: ClusterBackend {
   /// A node of the lab, and the real engine that is assigned to it.
-  struct NodeAssignment {
+  struct NodeEngineAssignment {
     let name: String
     let labAddress: String
     let engine: RemoteEngine
@@ -19,11 +19,11 @@ package final class RealSwarmBackend: ClusterBackend {
 
   let file: RealSwarmConfigFile
   package private(set) lazy var scheduler: CooperativeScheduler = CooperativeScheduler(self)
-  package var summary: ClusterRunSummary
+  package var summary: ClusterRunDiagnostics
   /// A message for each change that `close` could not undo.
   package private(set) var leftovers: [String] = []
-  var members: [NodeAssignment] = []
-  var ledger: EngineObjectTracker?
+  var members: [NodeEngineAssignment] = []
+  var ledger: EngineObjectCleanupTracker?
   private(set) lazy var faults: RealSwarmFaultInjector = RealSwarmFaultInjector(self)
   private let start: Int64 = SystemTimeSource.system.monotonic()
 
@@ -33,7 +33,7 @@ package final class RealSwarmBackend: ClusterBackend {
 
   init(_ file: RealSwarmConfigFile, seed: UInt64) {
     self.file = file
-    summary = ClusterRunSummary(seed: seed)
+    summary = ClusterRunDiagnostics(seed: seed)
   }
 
   package var now: Instant { Instant(nanoseconds: SystemTimeSource.system.monotonic() - start) }
@@ -56,7 +56,7 @@ package final class RealSwarmBackend: ClusterBackend {
 
   /// Records that the current command is unsupported on real engines, and returns the error to throw.
   func recordSkippedCommand(_ reason: String, changesCluster: Bool) -> LabError {
-    summary.skips.append(ClusterRunSummary.SkippedCommand(reason, changesCluster: changesCluster))
+    summary.skips.append(ClusterRunDiagnostics.SkippedCommand(reason, changesCluster: changesCluster))
     return .undecided("skipped: " + reason)
   }
 
@@ -72,7 +72,7 @@ package final class RealSwarmBackend: ClusterBackend {
   }
 
   package func startEngineRequest(_ request: EngineRequest, at location: CommandLocation) throws(EngineUnreachableError)
-    -> any EngineHTTPExchange
+    -> any InFlightHTTPRequest
   {
     func makeRefusalError(reason: String) -> EngineUnreachableError {
       EngineUnreachableError(reason: "\(recordSkippedCommand(reason, changesCluster: true))")
@@ -97,14 +97,14 @@ package final class RealSwarmBackend: ClusterBackend {
       }
       request.body = Array(JSON.object(fields + [JSON.Field("RemoteAddrs", .array(peers))]).text.utf8)
     }
-    let exchange = NameTranslatingExchange(
+    let exchange = HostNameRewritingHTTPExchange(
       try engine.startRequest(request), by: names.inverse,
-      outlivesClient: EngineObjectTracker.needsResponseForCleanup(call))
+      outlivesClient: EngineObjectCleanupTracker.needsResponseForCleanup(call))
     ledger.recordRequest(call, at: engine, exchange: exchange)
     return exchange
   }
 
-  package func perform(_ command: ControlCommand, for program: any CLIHost & BlockingWaiter) throws(LabError)
+  package func perform(_ command: ControlCommand, for program: any CLIHost & InterruptibleWaiter) throws(LabError)
     -> ControlReply
   {
     switch command {

@@ -37,11 +37,13 @@ final class RealSwarmFaultInjector {
     }
   }
 
-  var context: RealSwarmFaultTargets { RealSwarmFaultTargets(backend, lastingFaults: active, draws: count) }
+  var context: RealSwarmFaultTargetResolver {
+    RealSwarmFaultTargetResolver(backend, lastingFaults: active, draws: count)
+  }
 
   /// Parses the arguments of `swarmlab chaos`, and injects or heals the faults.
   func applyChaosArguments(_ arguments: [String]) throws(LabError) -> FaultOutcome {
-    let (actions, context): ([FaultParser.TimedFault], RealSwarmFaultTargets)
+    let (actions, context): ([FaultParser.TimedFault], RealSwarmFaultTargetResolver)
     context = self.context
     do { actions = try FaultParser.parseCommand(arguments, in: context) } catch { throw error.labError }
     let outcome = FaultOutcome(of: actions, in: context)
@@ -63,7 +65,7 @@ final class RealSwarmFaultInjector {
           throw .refused("\(name) could not be killed: \(error.reason)")
         }
       } else if action.fault.isRemedy {
-        try undoFaults(where: action.fault.healsFault)
+        try undoFaults(where: action.fault.isRemedyFor)
       } else {
         try injectFault(action, using: commands)
       }

@@ -34,7 +34,7 @@ final class RemoteEngine {
   }
 
   /// Starts a request, lowering its API version if the engine is older.
-  func startRequest(_ request: EngineRequest) throws(EngineUnreachableError) -> any EngineHTTPExchange {
+  func startRequest(_ request: EngineRequest) throws(EngineUnreachableError) -> any InFlightHTTPRequest {
     var request = request
     if let apiVersion, let requested = HTTPRequestTarget(request.target).version, requested > apiVersion {
       request.target.replace("/v\(requested)/", with: "/v\(apiVersion)/", maxReplacements: 1)

@@ -22,14 +22,15 @@ struct BuildCacheHandler {
       filters.append(JSON.Field(String(name), [.string(String(condition.dropFirst(name.count + 2)))]))
     }
     if [request.reservedSpace, request.maxUsedSpace, request.minFreeSpace] != [0, 0, 0] {
-      return call.finish(GRPCError("a lab does not prune its build cache by size: prune all, or by --filter until=1h"))
+      return call.finishWithStatus(
+        GRPCError("a lab does not prune its build cache by size: prune all, or by --filter until=1h"))
     }
     fetchCacheRecords { records in
       requestJSON(method: "POST", target: "/build/prune?filters=" + PercentEncoding.encode(JSON.object(filters).text)) {
         answer in
         let gone = answer["CachesDeleted"].array ?? []
         for record in records where gone.contains(record["ID"]) { call.send(makeUsageRecord(record)) }
-        call.finish()
+        call.finishWithStatus()
       }
     }
   }
@@ -55,7 +56,7 @@ struct BuildCacheHandler {
     _ = engine.sendRequest(EngineRequest(method, target)) {
       body += $0
     } onEnd: { refusal in
-      if let refusal { call.finish(GRPCError(refusal)) } else { completion((try? JSON.parse(body)) ?? .null) }
+      if let refusal { call.finishWithStatus(GRPCError(refusal)) } else { completion((try? JSON.parse(body)) ?? .null) }
     }
   }
 }

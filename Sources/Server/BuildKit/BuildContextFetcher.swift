@@ -27,7 +27,7 @@ final class BuildContextFetcher {
   func fetchBuildInputs(then done: @escaping (BuildKitRequest) -> Void) {
     if let path = request.upload {
       progress.report(.step("[internal] load remote build context"))
-      return session.fetchUpload(path) { [self] files in
+      return session.fetchUploadedContextArchive(path) { [self] files in
         order.folders[BuildKitRequest.context] = files
         fetchInputsNamedInDockerfile(files.fileContent(at: request.filename), then: done)
       }

@@ -46,8 +46,10 @@ final class BuildJob {
 
   /// Starts building the Dockerfile that an `LLBBridge.Solve` call names.
   func handleGatewaySolve(_ request: PBGatewayRequest, call: GRPCCall) {
-    if outcome != nil { return call.finish(.canceled) }
-    if fetcher != nil { return call.finish(GRPCError("a lab supports only one Dockerfile at a time in a build")) }
+    if outcome != nil { return call.finishWithStatus(.canceled) }
+    if fetcher != nil {
+      return call.finishWithStatus(GRPCError("a lab supports only one Dockerfile at a time in a build"))
+    }
     gateway = (request, call)
     startBuild(frontend: request.frontend, options: request.options)
   }
@@ -59,13 +61,13 @@ final class BuildJob {
     cancelPendingWork()
     progress.report(.failed(BuildKitError(GRPCError.canceled.message)))
     progress.finishStatusCall()
-    gateway?.call.finish(.canceled)
+    gateway?.call.finishWithStatus(.canceled)
     finishControlCall()
   }
 
   private func finishControlCall() {
     if case .failure(let failure)? = outcome {
-      control?.call.finish(failure)
+      control?.call.finishWithStatus(failure)
     } else {
       control?.call.finish(with: response)
     }
@@ -83,14 +85,14 @@ final class BuildJob {
   private func startBuild(frontend: String, options: [String: String]) {
     guard let control else { return }
     do throws(GRPCError) {
-      fetchContext(
+      fetchBuildContext(
         for: try BuildRequest(control.request, frontend: frontend, options: options), includingUnreferencedFiles: false)
     } catch {
       reportResult(.failure(error))
     }
   }
 
-  private func fetchContext(for request: BuildRequest, includingUnreferencedFiles all: Bool) {
+  private func fetchBuildContext(for request: BuildRequest, includingUnreferencedFiles all: Bool) {
     server.waitForSession(request.session) { [self] link in
       if outcome != nil { return }
       guard let link else { return reportResult(.failure(GRPCError("no active session for \(request.session)"))) }
@@ -129,7 +131,7 @@ final class BuildJob {
       reportResult(.failure(GRPCError(failure, in: request.filename, dockerfileText: fetcher?.order.dockerfile ?? "")))
     case .needsWholeContext:
       cancelPendingWork()
-      fetchContext(for: request, includingUnreferencedFiles: true)
+      fetchBuildContext(for: request, includingUnreferencedFiles: true)
     case .step, .output, .progress, .done: break
     }
   }
@@ -142,7 +144,7 @@ final class BuildJob {
     switch result {
     case .success(let id):
       if let call { call.finish(with: BuildRequest.gatewayResponse(imageID: id)) } else { endBuild(error: nil) }
-    case .failure(let failure): if let call { call.finish(failure) } else { endBuild(error: failure) }
+    case .failure(let failure): if let call { call.finishWithStatus(failure) } else { endBuild(error: failure) }
     }
   }
 }

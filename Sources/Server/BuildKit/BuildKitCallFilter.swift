@@ -33,7 +33,7 @@ public final class BuildKitCallFilter {
       call.onMessage(PBSolveRequest.self) { [unowned self] in names += (try? BuildRequest.imageNames(in: $0)) ?? [] }
     } else if call.method.hasSuffix("Control/Prune") {
       let headers = lastFrame
-      call.finish(
+      call.finishWithStatus(
         GRPCError("this build cache is the real engine's, and a lab does not prune it: do that outside the lab"))
       refusal = headers + lastFrame
     }

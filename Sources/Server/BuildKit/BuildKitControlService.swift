@@ -46,11 +46,11 @@ final class BuildKitControlService {
     // Results are already evaluated when a client learns of them, and traces are discarded.
     case "LLBBridge/Evaluate", "TraceService/Export": respond(with: PBEmpty())
     case "Control/ListenBuildHistory", "Control/UpdateBuildHistory":
-      call.finish(
+      call.finishWithStatus(
         GRPCError(
           "a lab does not record build history: use `docker history` to see how an image was built", .unimplemented))
     default:
-      call.finish(
+      call.finishWithStatus(
         GRPCError(
           "a lab's BuildKit does not implement \(method): build a Dockerfile with `docker build`", .unimplemented))
     }
@@ -65,7 +65,8 @@ final class BuildKitControlService {
   /// Opens a session whose connection is tunnelled through the messages of a gRPC call.
   private func openTunnelledSession(_ call: GRPCCall) {
     let link = server.openSession(
-      call.headers, write: { bytes in call.send(PBChunk.with { $0.data = Data(bytes) }) }, hangUp: { call.finish() })
+      call.headers, write: { bytes in call.send(PBChunk.with { $0.data = Data(bytes) }) },
+      hangUp: { call.finishWithStatus() })
     call.onMessage(PBChunk.self) { link.receive(Array($0.data)) }
     call.onEndOfInput = link.close
     call.ended = { _ in link.close() }

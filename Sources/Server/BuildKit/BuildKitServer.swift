@@ -24,7 +24,7 @@ public protocol BuildEngine {
 /// Source: moby/moby `api/server/router/grpc`, `api/server/router/session`; moby/buildkit `session/manager.go`.
 public final class BuildKitServer {
   /// How a BuildKit-related request is handled.
-  public enum RequestRouting: Equatable {
+  public enum RoutingDecision: Equatable {
     /// Upgrade the connection and pass it to ``openGRPCConnection(_:write:hangUp:)``.
     case upgrade
     /// Reject the request with this message, because the client would otherwise wait forever.
@@ -43,7 +43,7 @@ public final class BuildKitServer {
   }
 
   /// Decides how to handle a request. Returns nil if it does not concern BuildKit.
-  public static func decideRouting(for request: EngineRequest) -> RequestRouting? {
+  public static func decideRouting(for request: EngineRequest) -> RoutingDecision? {
     guard request.method == "POST" else { return nil }
     let query = request.target.drop { $0 != "?" }.dropFirst().split(separator: "&")
     let path = unversionedPath(of: request)

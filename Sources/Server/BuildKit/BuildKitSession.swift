@@ -46,23 +46,23 @@ final class BuildKitSession {
       if !paths.isEmpty { return fetchFolder(named: name, including: [], excluding: patterns, then: completion) }
       return fail(BuildKitError("the patterns of .dockerignore are beyond a lab's limit of 15 kB: remove some"))
     }
-    let transfer = FolderTransfer()
+    let transfer = IncomingFolderTransfer()
     let before = receivedBytes
-    let call = startTransferCall(method: "/moby.filesync.v1.FileSync/DiffCopy", metadata: metadata, for: name) {
+    let call = startFileTransferCall(method: "/moby.filesync.v1.FileSync/DiffCopy", metadata: metadata, for: name) {
       completion(transfer.archive)
     }
     call.onMessage(PBPacket.self) { [self] packet in
       for answer in transfer.receivePacket(packet) { call.send(answer) }
       receivedBytes = before + transfer.contentBytes
-      enforceContextSizeLimit(byteCount: before + transfer.expectedBytes)
+      checkContextFitsSizeLimit(byteCount: before + transfer.expectedBytes)
     }
   }
 
   /// Fetches the context archive that the client reads from its stdin.
-  func fetchUpload(_ path: String, then resume: @escaping (TarArchive) -> Void) {
+  func fetchUploadedContextArchive(_ path: String, then resume: @escaping (TarArchive) -> Void) {
     var bytes: [UInt8] = []
     let metadata = [HTTPHeader("urlpath", path), HTTPHeader("urlhost", "buildkit-session")]
-    let call = startTransferCall(
+    let call = startFileTransferCall(
       method: "/moby.upload.v1.Upload/Pull", metadata: metadata, for: BuildKitRequest.context
     ) { [self] in
       let (archive, plain): (TarArchive, [UInt8])
@@ -72,11 +72,11 @@ final class BuildKitSession {
         return fail(BuildKitError("the context is not an archive that a lab can read: \(error.message)"))
       }
       receivedBytes += plain.count
-      if enforceContextSizeLimit(byteCount: receivedBytes) { resume(archive) }
+      if checkContextFitsSizeLimit(byteCount: receivedBytes) { resume(archive) }
     }
     call.onMessage(PBChunk.self) { [self] piece in
       bytes += piece.data
-      enforceContextSizeLimit(byteCount: bytes.count)
+      checkContextFitsSizeLimit(byteCount: bytes.count)
     }
   }
 
@@ -92,7 +92,7 @@ final class BuildKitSession {
     call.finish(with: PBSecretRequest.with { $0.id = id })
   }
 
-  private func startTransferCall(
+  private func startFileTransferCall(
     method: String, metadata: [HTTPHeader], for name: String, then completion: @escaping () -> Void
   )
     -> GRPCCall
@@ -111,7 +111,7 @@ final class BuildKitSession {
 
   /// Returns whether the size is within the limit, and fails the build if it is not.
   @discardableResult
-  private func enforceContextSizeLimit(byteCount bytes: Int) -> Bool {
+  private func checkContextFitsSizeLimit(byteCount bytes: Int) -> Bool {
     if bytes <= limitBytes { return true }
     fail(
       BuildKitError(

@@ -29,12 +29,12 @@ final class BuildProgressReporter {
     watcher = call
     for message in pendingMessages { call.send(message) }
     pendingMessages = []
-    if isOver { call.finish() }
+    if isOver { call.finishWithStatus() }
   }
 
   func finishStatusCall() {
     isOver = true
-    watcher?.finish()
+    watcher?.finishWithStatus()
   }
 
   func report(_ event: BuildKitProgressEvent) {
@@ -45,7 +45,7 @@ final class BuildProgressReporter {
     case .step(let name):
       step = (name, "sha256:" + SHA256.hexDigest(build + name), now)
       partsStarted = [:]
-      sendStep()
+      sendCurrentStepStatus()
     case .output(let text):
       sendStatus {
         $0.log.vertex = step?.digest ?? ""
@@ -62,13 +62,13 @@ final class BuildProgressReporter {
         $0.part.total = Int64(total)
         if isDone { $0.part.completed = now }
       }
-    case .done(let isCached): sendStep(completed: now, isCached: isCached)
-    case .failed(let failure): sendStep(completed: now, error: failure.message)
+    case .done(let isCached): sendCurrentStepStatus(completedAt: now, isCached: isCached)
+    case .failed(let failure): sendCurrentStepStatus(completedAt: now, error: failure.message)
     case .built, .needsWholeContext: break
     }
   }
 
-  private func sendStep(completed: PBDate? = nil, isCached: Bool = false, error: String = "") {
+  private func sendCurrentStepStatus(completedAt completed: PBDate? = nil, isCached: Bool = false, error: String = "") {
     guard let (name, digest, started) = step else { return }
     sendStatus {
       $0.vertex.digest = digest

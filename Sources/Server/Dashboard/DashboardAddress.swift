@@ -37,7 +37,7 @@ package struct DashboardAddress {
   package var url: String { "http://127.0.0.1:\(socket.number)/\(key)/" }
 
   /// Returns the part of a URL path after the key, or nil if the key is wrong.
-  func pathAfterKey(of path: Substring) -> String? {
+  func pathAfterAccessKey(in path: Substring) -> String? {
     let given = path.dropFirst().prefix { $0 != "/" }
     // Compare digests, so that the timing reveals nothing about the key.
     return SHA256.digest(given.utf8) == SHA256.digest(key.utf8) ? String(path.dropFirst(1 + given.count)) : nil

@@ -9,7 +9,7 @@ import Timeline
 ///
 /// The first viewer starts timeline recording and the last one stops it, so an unwatched lab has no overhead.
 final class DashboardEventStream {
-  private unowned let server: any DashboardHost
+  private unowned let server: any DashboardServerDelegate
   private var viewers: [HTTPConnection] = []
   private var timer: Scheduled<Void>?
   private var lastSentClock = JSON.null
@@ -21,7 +21,7 @@ final class DashboardEventStream {
   /// The maximum number of frames in one update. `clock advance` produces frames faster than a browser handles them.
   private static let framesPerUpdate = 100
 
-  init(_ server: any DashboardHost) { self.server = server }
+  init(_ server: any DashboardServerDelegate) { self.server = server }
 
   /// Adds a viewer, sends it a snapshot of the lab's current state, and streams changes from then on.
   func addViewer(_ viewer: HTTPConnection) {

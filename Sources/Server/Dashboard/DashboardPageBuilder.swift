@@ -14,7 +14,7 @@ public enum DashboardPageBuilder {
     scripts: ["address.js", "request.js", "lesson-names.js"] + views + desk + [
       "controls.js", "partition.js", "lesson-picker.js", "live.js",
     ],
-    connecting: "'self'", data: [])
+    cspConnectSource: "'self'", data: [])
 
   /// The page on which a student joins a class.
   package static let join: [UInt8] = classPageHTML(scripts: ["join.js"])
@@ -25,7 +25,7 @@ public enum DashboardPageBuilder {
   /// with `<` escaped.
   public static func reportHTML(embedding history: [UInt8]) -> [UInt8] {
     precondition(!history.contains(UInt8(ascii: "<")), "the history could end its element")
-    return buildHTMLDocument(styles: styles, scripts: views + ["report.js"], connecting: "'none'", data: history)
+    return buildHTMLDocument(styles: styles, scripts: views + ["report.js"], cspConnectSource: "'none'", data: history)
   }
 
   private static let styles = ["page.css", "stage.css"]
@@ -41,11 +41,12 @@ public enum DashboardPageBuilder {
   private static func classPageHTML(scripts: [String]) -> [UInt8] {
     buildHTMLDocument(
       "class.html", styles: ["page.css", "class.css"], scripts: ["dom.js", "request.js"] + scripts,
-      connecting: "'self'", data: [])
+      cspConnectSource: "'self'", data: [])
   }
 
   private static func buildHTMLDocument(
-    _ template: String = "page.html", styles: [String], scripts: [String], connecting: String, data: [UInt8]
+    _ template: String = "page.html", styles: [String], scripts: [String], cspConnectSource connecting: String,
+    data: [UInt8]
   ) -> [UInt8] {
     let style = concatenateFiles(styles)
     let script = concatenateFiles(scripts)

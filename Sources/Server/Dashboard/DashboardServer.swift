@@ -19,7 +19,7 @@ package final class DashboardServer: HTTPService {
   package let address: DashboardAddress?
   /// Whether the dashboard page may replace the lab with a new one. Replacing the lab ends this server process.
   package var canRenew: Bool = false
-  private unowned let server: any DashboardHost
+  private unowned let server: any DashboardServerDelegate
   private let feed: DashboardEventStream
   private let past: TimelineHistoryEndpoint
   private let lessonPath: String
@@ -33,7 +33,7 @@ package final class DashboardServer: HTTPService {
   ]
 
   /// Creates the dashboard server and starts listening on its TCP port or Unix socket.
-  package init(_ server: any DashboardHost, _ folder: LabFolder) throws(LabError) {
+  package init(_ server: any DashboardServerDelegate, _ folder: LabFolder) throws(LabError) {
     self.server = server
     address = server.plan.isConfined ? nil : try DashboardAddress(of: folder)
     renewal = LessonRestartHandler(loop: server.loop)
@@ -52,7 +52,7 @@ package final class DashboardServer: HTTPService {
       }
       .childChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
-          try HTTPConnection.install(on: channel, endpoint: endpoint, service: service.value)
+          try HTTPConnection.addHandlers(to: channel, accessPolicy: endpoint, service: service.value)
         }
       }
     _ =
@@ -67,7 +67,7 @@ package final class DashboardServer: HTTPService {
     if request.method == "GET", request.target == "/dashboard", request.isFromOwnPage {
       return connection.respond(html: DashboardPageBuilder.dashboard)
     }
-    guard let path = address.pathAfterKey(of: target) else {
+    guard let path = address.pathAfterAccessKey(in: target) else {
       return connection.sendErrorAndClose(
         status: 403, message: "this address lacks the lab's key: `swarmlab dashboard` prints the whole one")
     }

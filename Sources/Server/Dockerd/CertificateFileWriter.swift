@@ -31,10 +31,11 @@ struct CertificateFileWriter {
     try Files.makeFolder(folder)
     try writeText(credentials.trustRoot, toFileNamed: "swarm-root-ca.crt")
     try writeText(keyFile, toFileNamed: "swarm-node.key")
-    guard let (authority, chain) = findIssuingCA(of: credentials.certificate, in: world) else { return }
+    guard let (authority, chain) = findIssuingCAAndChain(of: credentials.certificate, in: world) else { return }
     guard let signer = authority.signer else { return try Files.removeFile(folder + "/swarm-node.crt") }
     try writeText(
-      makeCertificateDraft(credentials.certificate, of: key, by: authority).signed(by: signer) + chain,
+      makeUnsignedCertificate(from: credentials.certificate, subjectKey: key, issuer: authority).signed(by: signer)
+        + chain,
       toFileNamed: "swarm-node.crt")
   }
 
@@ -44,7 +45,7 @@ struct CertificateFileWriter {
 
   /// Returns the CA that issued a certificate. During a CA rotation, the result's `chain` holds the cross-signed
   /// certificates. They link the issuing CA to the root that the nodes trust.
-  private func findIssuingCA(of certificate: Certificate, in world: World) -> (RootCA, chain: String)? {
+  private func findIssuingCAAndChain(of certificate: Certificate, in world: World) -> (RootCA, chain: String)? {
     for cluster in world.hosts.compactMap({ world.node($0).store?.cluster?.value }) {
       if cluster.rootCA.digest == certificate.issuer { return (cluster.rootCA, "") }
       if let next = cluster.nextRootCA, next.digest == certificate.issuer { return (next, cluster.crossSigned) }
@@ -52,7 +53,9 @@ struct CertificateFileWriter {
     return nil
   }
 
-  private func makeCertificateDraft(_ certificate: Certificate, of key: P256.PrivateKey, by authority: RootCA)
+  private func makeUnsignedCertificate(
+    from certificate: Certificate, subjectKey key: P256.PrivateKey, issuer authority: RootCA
+  )
     -> UnsignedCertificate
   {
     let isManager = certificate.role == .manager

@@ -46,7 +46,7 @@ final class DaemonListeners: ChannelInboundHandler {
 
   private let addresses: [DaemonAddress]
   private let node: Int
-  private let listeners: ListenerFactory
+  private let listeners: ListeningSocketBinder
   private var policies = SharedListenerSettings(
     pages: CrossSiteRequestFilter(nodes: [LocalMachineInfo.hostname]), folder: ".")
   private var secure: TLSListener?
@@ -54,16 +54,16 @@ final class DaemonListeners: ChannelInboundHandler {
   private var isClosed = false
 
   /// Validates the listener settings for one node of this server. Nothing is bound until `open`.
-  init(_ settings: DaemonSettings, node: Int, of server: LabServer) throws(LabError) {
+  init(_ settings: DaemonOptionValues, node: Int, of server: LabServer) throws(LabError) {
     addresses = try settings.listenAddresses()
     self.node = node
-    listeners = ListenerFactory(loop: server.loop, server: NIOLoopBound(server, eventLoop: server.loop))
-    policies.allowsOtherUsers = settings.isEnabled("allow-other-users")
+    listeners = ListeningSocketBinder(loop: server.loop, server: NIOLoopBound(server, eventLoop: server.loop))
+    policies.allowsOtherUsers = settings.isFlagEnabled("allow-other-users")
     for case .unix(let path) in addresses
     where Files.exists(path) && (!Files.isSocket(path) || UnixSocketChecker.isListening(path)) {
       throw .refused("failed to load listeners: can't create unix socket \(path): address already in use")
     }
-    if !settings.isEnabled("tlsverify") { return }
+    if !settings.isFlagEnabled("tlsverify") { return }
     func readSettingFile(_ name: String) throws(LabError) -> String {
       String(decoding: try Files.read(settings[name] ?? ""), as: UTF8.self)
     }
@@ -96,17 +96,19 @@ final class DaemonListeners: ChannelInboundHandler {
       binding = (secure?.addingTLS(to: plain, policy: endpoint, service: listeners.server) ?? plain).bind(
         host: ip, port: port)
     }
-    return binding.flatMapErrorThrowing { throw LabError.refused("\(doing): \(ListenerFactory.errorMessage($0))") }
-      .assumeIsolated().flatMapThrowing { [self] channel in
-        try channel.pipeline.syncOperations.addHandler(self, position: .first)
-        trackChannel(channel)
-        switch address {
-        case .unix(let path):
-          chmod(path, 0o660)
-          return path
-        case .tcp(let ip, let port): return "\(ip):\(channel.localAddress?.port ?? port)"
-        }
-      }.nonisolated()
+    return binding.flatMapErrorThrowing {
+      throw LabError.refused("\(doing): \(ListeningSocketBinder.errorMessage($0))")
+    }
+    .assumeIsolated().flatMapThrowing { [self] channel in
+      try channel.pipeline.syncOperations.addHandler(self, position: .first)
+      trackChannel(channel)
+      switch address {
+      case .unix(let path):
+        chmod(path, 0o660)
+        return path
+      case .tcp(let ip, let port): return "\(ip):\(channel.localAddress?.port ?? port)"
+      }
+    }.nonisolated()
   }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {

@@ -20,16 +20,16 @@ public enum DaemonProcess {
   /// Runs a daemon with these arguments until it is stopped, and returns its exit status.
   public static func run(arguments: [String]) -> Int32 {
     do throws(LabError) {
-      let given = try DaemonSettings(commandLine: arguments)
-      if given.isEnabled("help") {
+      let given = try DaemonOptionValues(commandLine: arguments)
+      if given.isFlagEnabled("help") {
         printLine(DaemonOptionDefinition.usage, to: 1)
-      } else if given.isEnabled("version") {
-        printLine("Docker version \(EngineBuildInfo.version), build \(EngineBuildInfo.commit)", to: 1)
+      } else if given.isFlagEnabled("version") {
+        printLine("Docker version \(DockerReleaseConstants.version), build \(DockerReleaseConstants.commit)", to: 1)
       } else {
         let folder = Files.absolutePath(".")
         try runDaemon { () throws(LabError) in
           try given.resolvingDefaults(
-            in: folder, isRoot: getuid() == 0, environment: LocalMachineInfo.environmentVariable)
+            relativeTo: folder, isRootUser: getuid() == 0, environment: LocalMachineInfo.environmentVariable)
         }
       }
       return 0
@@ -40,9 +40,9 @@ public enum DaemonProcess {
     }
   }
 
-  private static func runDaemon(readSettings: () throws(LabError) -> DaemonSettings) throws(LabError) {
+  private static func runDaemon(readSettings: () throws(LabError) -> DaemonOptionValues) throws(LabError) {
     let settings = try readSettings()
-    if settings.isEnabled("validate") { return printLine("configuration OK") }
+    if settings.isFlagEnabled("validate") { return printLine("configuration OK") }
     watchSignals()
     printLine(DaemonLogLevel.info.formatLine("Starting up"))
     if !settings.ignoredOptions.isEmpty {
@@ -52,7 +52,7 @@ public enum DaemonProcess {
     }
     if let path = settings["pidfile"] { try writePID(to: path) }
     defer { if let path = settings["pidfile"] { try? Files.removeFile(path) } }
-    let world = try DaemonSimulationClient()
+    let world = try SharedSimulationClient()
     let log = try world.startNode(settings)
     var isStopping = false
     while let bytes = log.readWithoutBlocking() {

@@ -4,7 +4,7 @@ import OSSupport
 import SimBase
 
 /// The settings of a `dockerd` that runs as a real process on the user's machine.
-extension DaemonSettings {
+extension DaemonOptionValues {
   init(commandLine arguments: [String]) throws(LabError) {
     do { try self.init(arguments: arguments) } catch { throw .malformed(error.text) }
   }
@@ -14,8 +14,9 @@ extension DaemonSettings {
 
   /// Returns these settings merged with the configuration file, the environment and the defaults. Relative paths are
   /// resolved against `folder`. A non-root user gets the defaults of rootless Docker.
-  func resolvingDefaults(in folder: String, isRoot: Bool, environment: (String) -> String?) throws(LabError)
-    -> DaemonSettings
+  func resolvingDefaults(relativeTo folder: String, isRootUser isRoot: Bool, environment: (String) -> String?)
+    throws(LabError)
+    -> DaemonOptionValues
   {
     func absolutePath(_ path: String) -> String { Files.absolutePath(path.hasPrefix("/") ? path : folder + "/" + path) }
     var all = self
@@ -41,8 +42,8 @@ extension DaemonSettings {
     all["plugin-folder"] = environment("SWARMLAB_PLUGINS").map(absolutePath)
     all["offline-images"] = "\(environment("DOCKER_SERVICE_PREFER_OFFLINE_IMAGE") == "1")"
     // As in Docker, `--tls` alone implies `--tlsverify`.
-    if all.isEnabled("tls") && all["tlsverify"] == nil { all["tlsverify"] = "true" }
-    if all.isEnabled("tls") && !all.isEnabled("tlsverify") {
+    if all.isFlagEnabled("tls") && all["tlsverify"] == nil { all["tlsverify"] = "true" }
+    if all.isFlagEnabled("tls") && !all.isFlagEnabled("tlsverify") {
       throw .refused("this daemon has no TLS without client certificates: leave out --tlsverify=false, or --tls.")
     }
     _ = (try all.makeDaemonFlags(engineID: ""), try all.listenAddresses())
@@ -52,17 +53,17 @@ extension DaemonSettings {
   /// Returns the addresses on which to serve the Engine API.
   func listenAddresses() throws(LabError) -> [DaemonAddress] {
     try allValues(ofOption: "host").map { host throws(LabError) in
-      try DaemonAddress(host, isSecure: isEnabled("tlsverify"))
+      try DaemonAddress(host, isSecure: isFlagEnabled("tlsverify"))
     }
   }
 
   /// Converts the settings to the simulated engine's flags.
   func makeDaemonFlags(engineID: String) throws(LabError) -> DaemonFlags {
-    var hosted = DaemonProcessSettings()
+    var hosted = StandaloneDaemonSettings()
     hosted.id = engineID
     hosted.dataRoot = dataRoot
     hosted.interfaces = LocalMachineInfo.interfaces
-    hosted.prefersOfflineImages = isEnabled("offline-images")
+    hosted.prefersOfflineImages = isFlagEnabled("offline-images")
     if let address = self["swarm-default-advertise-addr"] { hosted.defaultAdvertiseAddress = address }
     var flags: DaemonFlags
     do { flags = try DaemonFlags(self) } catch { throw .refused(error.text) }

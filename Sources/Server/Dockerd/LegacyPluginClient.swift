@@ -17,7 +17,7 @@ import SwarmNode
 /// Source: moby/moby `pkg/plugins`, `volume/drivers/proxy.go`.
 final class LegacyPluginClient {
   /// A volume that a plugin has created or, if `container` is set, a mount of that volume.
-  private struct VolumeOrMount: Hashable {
+  private struct PluginVolumeUse: Hashable {
     var driver: String
     var volume: String
     var container: String?
@@ -31,7 +31,7 @@ final class LegacyPluginClient {
   private let folders: [String]
   private let loop: any EventLoop
   private let thread = NIOThreadPool(numberOfThreads: 1)
-  private var claims: Set<VolumeOrMount> = []
+  private var claims: Set<PluginVolumeUse> = []
 
   /// Looks for plugins in this folder, or in Docker's standard folders if it is nil.
   init(in folder: String?, on loop: any EventLoop) {
@@ -44,8 +44,8 @@ final class LegacyPluginClient {
 
   /// Activates the driver plugins of a node's existing volumes when the daemon starts.
   func activateVolumePlugins(_ volumes: [Volume]) {
-    claims = Set(volumes.filter { $0.driver != "local" }.map { VolumeOrMount(driver: $0.driver, volume: $0.name) })
-    for driver in Set(claims.map(\.driver)) { activatePlugin(driver) { _ in } }
+    claims = Set(volumes.filter { $0.driver != "local" }.map { PluginVolumeUse(driver: $0.driver, volume: $0.name) })
+    for driver in Set(claims.map(\.driver)) { activatePlugin(named: driver) { _ in } }
   }
 
   /// Calls the driver plugin of a volume-create or network-create request, if it uses one. The completion handler
@@ -53,11 +53,11 @@ final class LegacyPluginClient {
   func callDriverPluginIfNeeded(for request: EngineRequest, then resume: @escaping (String?) -> Void) {
     let isVolume = request.target.hasSuffix("/volumes/create")
     guard isVolume || request.target.hasSuffix("/networks/create"), let body = try? JSON.parse(request.body),
-      let driver = body["Driver"].string, !(EngineVersion.networkDrivers + ["", "local"]).contains(driver),
+      let driver = body["Driver"].string, !(ReportedDockerVersion.networkDrivers + ["", "local"]).contains(driver),
       findPluginAddress(of: driver) != nil
     else { return resume(nil) }
-    activatePlugin(driver) { [self] hasVolumes in
-      let claim = VolumeOrMount(driver: driver, volume: body["Name"].string ?? "")
+    activatePlugin(named: driver) { [self] hasVolumes in
+      let claim = PluginVolumeUse(driver: driver, volume: body["Name"].string ?? "")
       guard isVolume, hasVolumes, !claim.volume.isEmpty, !claims.contains(claim) else { return resume(nil) }
       callPlugin(
         named: driver, method: "VolumeDriver.Create", body: ["Name": body["Name"], "Opts": body["DriverOpts"]]
@@ -71,11 +71,11 @@ final class LegacyPluginClient {
 
   /// Notifies plugins of the volumes that were created, mounted, unmounted or removed since the last call.
   func notifyPluginsOfVolumeChanges(_ engine: Engine) {
-    var fresh: Set<VolumeOrMount> = []
+    var fresh: Set<PluginVolumeUse> = []
     for volume in engine.volumes where volume.driver != "local" {
       let users = engine.containerIDs(usingVolume: volume.name).filter { engine.container($0)?.state.isRunning == true }
       for user in [nil] + users.map({ Optional($0.description) }) {
-        let claim = VolumeOrMount(driver: volume.driver, volume: volume.name, container: user)
+        let claim = PluginVolumeUse(driver: volume.driver, volume: volume.name, container: user)
         fresh.insert(claim)
         if claims.contains(claim) { continue }
         let options = JSON.object((volume.options ?? [:]).map { JSON.Field($0.key, .string($0.value)) })
@@ -88,7 +88,7 @@ final class LegacyPluginClient {
     claims = fresh
   }
 
-  private func notifyPlugin(action verb: String, about volumeUse: VolumeOrMount, options: JSON = .null) {
+  private func notifyPlugin(action verb: String, about volumeUse: PluginVolumeUse, options: JSON = .null) {
     let name = JSON.string(volumeUse.volume)
     let body: JSON = volumeUse.container.map { ["Name": name, "ID": .string($0)] } ?? ["Name": name, "Opts": options]
     callPlugin(named: volumeUse.driver, method: "VolumeDriver." + verb, body: body) { [self] _, refusal in
@@ -96,7 +96,7 @@ final class LegacyPluginClient {
     }
   }
 
-  private func activatePlugin(_ name: String, then resume: @escaping (_ hasVolumes: Bool) -> Void) {
+  private func activatePlugin(named name: String, then resume: @escaping (_ hasVolumes: Bool) -> Void) {
     callPlugin(named: name, method: "Plugin.Activate") { [self] answer, refusal in
       if let refusal { writeError("plugin \(name): \(refusal)") }
       let kinds = answer["Implements"].array ?? []

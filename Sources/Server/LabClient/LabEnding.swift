@@ -23,14 +23,14 @@ extension LabFolder {
   }
 
   /// Stops and removes the lab. Returns the unrelated files that were left in place.
-  public func stopAndRemove() throws(LabError) -> [UndeletedFolderReport] {
+  public func stopAndRemove() throws(LabError) -> [UndeletedFolder] {
     // A concurrent `up` may lock the lab first. Stop it too, a limited number of times.
     for _ in 0..<100 {
       try terminateLockHolder(timeout: LabFolder.removeTimeout)
       let lock = try folders.acquireGlobalLock()
       defer { withExtendedLifetime(lock) {} }
       if !exists { return [] }  // Another `down` was quicker.
-      if holder == nil { return try remove(under: lock) }
+      if holder == nil { return try remove(holdingGlobalLock: lock) }
     }
     throw .refused("lab \(name) keeps being restarted by another process.")
   }
@@ -54,7 +54,7 @@ extension LabFolder {
         polls = 0
       }
       // A process that is not visible from here, perhaps in another container, may still be reachable by its socket.
-      if signalled == nil && polls == 50 { _ = try? ControlClient(self).post("/stop") }
+      if signalled == nil && polls == 50 { _ = try? LabControlSocketClient(self).post("/stop") }
       if polls == pollLimit, let signalled { kill(signalled, SIGKILL) }
       if polls > pollLimit + 100 {
         throw .refused(

@@ -3,7 +3,7 @@ import SimBase
 
 /// The data that `diff` compares: a lab's objects by name, each with a few summary fields and its full spec.
 package struct LabInventory {
-  package struct Difference {
+  package struct FieldDifference {
     package let kind: String
     package let name: String
     package let field: String
@@ -13,7 +13,7 @@ package struct LabInventory {
 
   private typealias Fields = [(name: String, value: String?)]
 
-  private struct Spec {
+  private struct SwarmObjectSpec {
     let fields: JSON
     /// The digest of a config's or secret's data.
     let digest: String?
@@ -29,7 +29,7 @@ package struct LabInventory {
     "replicas": "Spec.Mode.Replicated.Replicas", "image": "Spec.TaskTemplate.ContainerSpec.Image",
   ]
   private var summaries: [String: [String: Fields]] = [:]
-  private var specs: [String: [String: Spec]] = [:]
+  private var specs: [String: [String: SwarmObjectSpec]] = [:]
 
   /// Builds the inventory from the specs of the swarm's objects and from `scene`, the dashboard's snapshot of the lab.
   /// docs/reference/feed.md describes the snapshot.
@@ -46,9 +46,9 @@ package struct LabInventory {
       let runningState = row["frozen"].bool == true ? "frozen" : "up"
       let power = row["up"].bool == true ? runningState : "down"
       summaries["node", default: [:]][name] =
-        [("machine", power), ("raft", row["raft"]["role"].string)] + Self.summaryFields(["address"], of: row)
+        [("machine", power), ("raft", row["raft"]["role"].string)] + Self.summaryFields(named: ["address"], of: row)
         + [("swarm", power == "down" ? nil : row["swarm"].string)]
-        + Self.summaryFields(["role", "status", "availability", "labels"], of: member)
+        + Self.summaryFields(named: ["role", "status", "availability", "labels"], of: member)
     }
     let tasks = rowsSortedByCreationTime(ofKind: "tasks")
     let running = Dictionary(
@@ -59,7 +59,7 @@ package struct LabInventory {
     for (id, row) in rowsSortedByCreationTime(ofKind: "services") {
       let ports = (row["ports"].array ?? []).map { "\($0["published"].text):\($0["target"].text)" }
       summaries["service", default: [:]][row["name"].string ?? id] =
-        Self.summaryFields(["image", "mode", "replicas", "template", "labels"], of: row) + [
+        Self.summaryFields(named: ["image", "mode", "replicas", "template", "labels"], of: row) + [
           ("running", String(running[id]?.count ?? 0)), ("update", row["update"]["state"].string),
           ("ports", ports.isEmpty ? nil : ports.joined(separator: ", ")), ("id", String(id.prefix(12))),
         ]
@@ -67,7 +67,7 @@ package struct LabInventory {
     for (id, row) in tasks.filter({ !Self.isDesiredRunning($0.row) }) + tasks.filter({ Self.isDesiredRunning($0.row) })
     {
       summaries["task", default: [:]][row["name"].string ?? id] =
-        Self.summaryFields(["state", "node", "image", "error"], of: row) + [("id", String(id.prefix(12)))]
+        Self.summaryFields(named: ["state", "node", "image", "error"], of: row) + [("id", String(id.prefix(12)))]
     }
     for (_, row) in rowsSortedByCreationTime(ofKind: "faults") {
       summaries["fault", default: [:]][row["words"].string ?? ""] = [("state", "lasts")]
@@ -75,11 +75,11 @@ package struct LabInventory {
     let newestMembers = Dictionary(
       rowsSortedByCreationTime(ofKind: "members").map { ($0.row["node"].string ?? "", $0.id) }
     ) { $1 }
-    addSpecs(objects, machines: Dictionary(newestMembers.map { ($0.value, $0.key) }) { $1 })
+    addSpecs(objects, machineNamesByNodeID: Dictionary(newestMembers.map { ($0.value, $0.key) }) { $1 })
   }
 
   /// Adds the swarm objects' specs to the inventory. `machines` maps each node ID to its machine's name.
-  private mutating func addSpecs(_ objects: [JSON], machines: [String: String]) {
+  private mutating func addSpecs(_ objects: [JSON], machineNamesByNodeID machines: [String: String]) {
     let names = Dictionary(objects.map { ($0["id"].string ?? "", $0["name"].string ?? "") }) { $1 }
     for object in objects {
       guard let kind = object["kind"].string, let id = object["id"].string,
@@ -92,7 +92,7 @@ package struct LabInventory {
         name = "\(plainName) (\(number))"
       }
       let fields = Self.replacingIDs(in: object["fields"], by: names)
-      specs[kind, default: [:]][name] = Spec(fields: fields, digest: object["digest"].string)
+      specs[kind, default: [:]][name] = SwarmObjectSpec(fields: fields, digest: object["digest"].string)
       if summaries[kind]?[name] == nil { summaries[kind, default: [:]][name] = [("state", "exists")] }
     }
   }
@@ -109,7 +109,7 @@ package struct LabInventory {
 
   private static func isDesiredRunning(_ task: JSON) -> Bool { ["ready", "running"].contains(task["desired"].string) }
 
-  private static func summaryFields(_ names: [String], of row: JSON) -> Fields {
+  private static func summaryFields(named names: [String], of row: JSON) -> Fields {
     names.map { name in
       let value = row[name]
       let text = value.array?.compactMap(\.string).joined(separator: ", ") ?? value.string ?? value.text
@@ -119,32 +119,34 @@ package struct LabInventory {
 
   /// Compares two labs and returns one difference for each field whose values differ. An object that exists in only one
   /// lab is reported as a single difference.
-  package func differences(from other: LabInventory) -> [Difference] {
-    var found: [Difference] = []
+  package func differences(from other: LabInventory) -> [FieldDifference] {
+    var found: [FieldDifference] = []
     for kind in Self.kinds {
       let sides = [summaries[kind] ?? [:], other.summaries[kind] ?? [:]]
       for name in Set(sides.flatMap(\.keys)).sorted() {
         let present = sides.compactMap { $0[name] }
-        var rows: [Difference] = []
+        var rows: [FieldDifference] = []
         for field in present[0].prefix(present.count == 2 ? .max : 1) {
           let values = sides.map { $0[name]?.first { $0.name == field.name }?.value }
           if values[0] != values[1] {
-            rows.append(Difference(kind: kind, name: name, field: field.name, values: values))
+            rows.append(FieldDifference(kind: kind, name: name, field: field.name, values: values))
           }
         }
         found += rows
         guard let a = specs[kind]?[name], let b = other.specs[kind]?[name] else { continue }
         let listed = rows.compactMap { Self.summarisedPaths[$0.field] }
-        for difference in Self.specDifferences(a, b, hidesDataDigests: kind == "secret")
+        for difference in Self.specDifferences(a, b, hidingSecretDigests: kind == "secret")
         where !listed.contains(where: difference.path.hasPrefix) {
-          found.append(Difference(kind: kind, name: name, field: difference.path, values: difference.values))
+          found.append(FieldDifference(kind: kind, name: name, field: difference.path, values: difference.values))
         }
       }
     }
     return found
   }
 
-  private static func specDifferences(_ a: Spec, _ b: Spec, hidesDataDigests isSecret: Bool) -> [SpecDifference] {
+  private static func specDifferences(_ a: SwarmObjectSpec, _ b: SwarmObjectSpec, hidingSecretDigests isSecret: Bool)
+    -> [SpecDifference]
+  {
     let found = SpecDifference.differences(between: a.fields, and: b.fields)
     if a.digest == b.digest { return found }
     // The digest of a short secret would give it away.

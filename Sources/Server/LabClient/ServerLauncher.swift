@@ -41,7 +41,7 @@ public struct ServerLauncher {
   {
     func launchAndVerifyServerResponds() throws(LabError) {
       try launchOnce(holding: labLock, onProgress: onProgress, onNotice: onNotice)
-      _ = try ControlClient(folder).get("/clock")
+      _ = try LabControlSocketClient(folder).get("/clock")
     }
     // Each crash makes the next start roll back further (`LabOpener.rollBackAfterRepeatedCrashes`).
     for _ in 0...LabOpener.rollbackSteps.count {
@@ -61,7 +61,7 @@ public struct ServerLauncher {
     defer { close(reading) }
     let child = try spawnServer(reportPipe: writing, holding: labLock)
     var pending: [UInt8] = []
-    while let more = try readReportPipe(reading) {
+    while let more = try readStartupReport(fromDescriptor: reading) {
       pending += more
       while let end = pending.firstIndex(of: 0x0A) {
         let line = String(decoding: pending[..<end], as: UTF8.self)
@@ -77,7 +77,7 @@ public struct ServerLauncher {
   }
 
   /// Reads the next bytes from the server's report pipe. Returns nil at end of file.
-  private func readReportPipe(_ file: Int32) throws(LabError) -> [UInt8]? {
+  private func readStartupReport(fromDescriptor file: Int32) throws(LabError) -> [UInt8]? {
     while true {
       if InterruptHandler.isRaised { throw .interrupted(stillStartingMessage) }
       // Poll with a short timeout: a ^C between the check above and this call would not interrupt it.

@@ -42,7 +42,8 @@ final class BindMountUploader {
   /// bind-mount source paths of the existing containers.
   func fileUploadRequests(before request: EngineRequest, existingMountSources binds: () -> [String]) -> [EngineRequest]
   {
-    guard BindMountUploader.mayReadContainerFiles(request), request.header(EngineRequest.promptHeader) == nil else {
+    guard BindMountUploader.mayTriggerContainerFileRead(request), request.header(EngineRequest.promptHeader) == nil
+    else {
       return []
     }
     let old = hasPrompts ? binds().filter(named.contains) : binds()
@@ -55,7 +56,7 @@ final class BindMountUploader {
   /// Associates this uploader with a lab, and marks the source paths of the lab's existing bind mounts as trusted. The
   /// paths are not trusted if a lesson terminal has ever used the lab, because that terminal could have created the
   /// mounts.
-  func attachToLab(_ folder: LabFolder, existingMountSources binds: [String]) {
+  func attachToLab(in folder: LabFolder, existingMountSources binds: [String]) {
     self.folder = folder
     if !hasPrompts { persistTrustedBindMountPaths(Set(binds.filter(BindMountUploader.isNonSystemAbsolutePath))) }
   }
@@ -76,7 +77,7 @@ final class BindMountUploader {
   }
 
   /// Returns whether a request may cause a container's files to be read.
-  private static func mayReadContainerFiles(_ request: EngineRequest) -> Bool {
+  private static func mayTriggerContainerFileRead(_ request: EngineRequest) -> Bool {
     let path = request.target.prefix { $0 != "?" }
     if request.method == "GET" { return path.hasSuffix("/archive") }
     if request.method != "POST" { return false }
@@ -100,7 +101,7 @@ final class BindMountUploader {
   /// Returns the request that uploads a mount source, or nil if the source is unchanged, missing or too large.
   private func makeUploadRequest(_ source: String) -> EngineRequest? {
     var reader = BindMountFolderReader(mostBytes: BindMountUploader.mostBytes, mostFiles: BindMountUploader.mostFiles)
-    guard reader.tryScanFiles(at: source) else {
+    guard reader.tryScanWithinLimits(at: source) else {
       if reader.isFull, loggedAsTooLarge.insert(source).inserted {
         log(
           "\(source) is not shown to containers: it holds more than \(BindMountUploader.mostFiles) files or "
@@ -117,7 +118,7 @@ final class BindMountUploader {
 
 /// Reads a file, or a folder recursively.
 private struct BindMountFolderReader {
-  private struct ScannedEntry {
+  private struct ScannedFile {
     var path: String
     var name: String
     var facts: stat
@@ -125,7 +126,7 @@ private struct BindMountFolderReader {
 
   private let mostBytes: Int
   private let mostFiles: Int
-  private var found: [ScannedEntry] = []
+  private var found: [ScannedFile] = []
   private var bytes = 0
   /// Whether the byte or file limit was exceeded.
   private(set) var isFull = false
@@ -138,7 +139,7 @@ private struct BindMountFolderReader {
   }
 
   /// Scans the path. Returns false if it is missing or exceeds the limits.
-  mutating func tryScanFiles(at path: String) -> Bool {
+  mutating func tryScanWithinLimits(at path: String) -> Bool {
     scanEntry(at: path, archivePath: "")
     if isFull || found.isEmpty { return false }
     var text = ""
@@ -157,7 +158,7 @@ private struct BindMountFolderReader {
     // Skip sockets, pipes and devices.
     guard [S_IFREG, S_IFDIR, S_IFLNK].contains(kind) else { return }
     if kind == S_IFREG { bytes += Int(facts.st_size) }
-    found.append(ScannedEntry(path: path, name: name, facts: facts))
+    found.append(ScannedFile(path: path, name: name, facts: facts))
     if bytes > mostBytes || found.count > mostFiles { return isFull = true }
     if kind != S_IFDIR { return }
     for child in Files.allEntryNames(in: path).sorted() {

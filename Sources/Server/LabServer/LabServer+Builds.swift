@@ -14,7 +14,7 @@ extension LabServer {
     case nil: return false
     case .refuse(let message): connection.sendErrorAndClose(status: 501, message: message)
     case .upgrade:
-      let endpoint = buildKits[node] ?? BuildKitServer(NodeBuildEngine(server: self, node: node))
+      let endpoint = buildKits[node] ?? BuildKitServer(NodeBuildRequestForwarder(server: self, node: node))
       buildKits[node] = endpoint
       connection.beginStreaming(EngineResponse(status: 101, headers: [HTTPHeader("Upgrade", "h2c")]))
       let link = endpoint.openGRPCConnection(
@@ -27,7 +27,7 @@ extension LabServer {
 }
 
 /// Sends BuildKit's requests to a node's Docker engine. The server journals these requests like those of any client.
-private struct NodeBuildEngine: BuildEngine {
+private struct NodeBuildRequestForwarder: BuildEngine {
   unowned let server: LabServer
   let node: Int
 

@@ -15,7 +15,7 @@ extension LabServer: HTTPService {
       handleControlRequest(request, from: connection)
       return
     }
-    routeRequestThroughRealEngine(request, from: connection, on: node) { [self] in
+    routeToRealEngineOrSimulation(request, from: connection, on: node) { [self] in
       submitEngineRequest(request, from: connection, to: node)
     }
   }

@@ -27,7 +27,7 @@ import World
 /// | `POST /stop` | writes the lab's state and ends the process |
 ///
 /// Errors are a status and `{"message":"…"}`, as in the Engine API. `CrossSiteRequestFilter` rejects requests from web pages.
-extension LabServer: DashboardHost {
+extension LabServer: DashboardServerDelegate {
   package var speed: Double { pace.speed }
   package var isPaused: Bool { pace.isPaused }
 
@@ -96,7 +96,7 @@ extension LabServer: DashboardHost {
     return encodeJSONObject {
       $0.field("name", plan.name)
       $0.field("pid", Int(CurrentProcess.pid))
-      $0.field("build", BuildInfo.identity)
+      $0.field("build", BuildVersion.identity)
       $0.field("seed", String(plan.seed))
       $0.field("upFor", Duration.milliseconds((clock.monotonic() - startedAt) / 1_000_000).description)
       writeClockFields(&$0)
@@ -124,7 +124,7 @@ extension LabServer: DashboardHost {
             $0.field("port", Int(entry.port.number))
             $0.field("node", machines[entry.port.node].name)
             if let endpoints = entry.place { $0.field("answersOn", endpoints) }
-            if let name = world.serviceOrContainerName(behind: entry.port) { $0.field("leadsTo", name) }
+            if let name = world.serviceOrContainerName(serving: entry.port) { $0.field("leadsTo", name) }
           }
         }
       }
@@ -179,12 +179,12 @@ extension LabServer: DashboardHost {
 
   private func writePortFields(of node: Int, to writer: inout JSONWriter) {
     writer.field("ports") {
-      $0.array(ports?.listeningAddresses(of: node) ?? []) { writer, entry in
+      $0.array(ports?.listeningAddresses(ofNode: node) ?? []) { writer, entry in
         writer.object {
           $0.field("port", Int(entry.port.number))
           $0.field("protocol", entry.port.isUDP ? "udp" : "tcp")
           $0.field("answersOn", entry.places)
-          if let name = world.serviceOrContainerName(behind: entry.port) { $0.field("leadsTo", name) }
+          if let name = world.serviceOrContainerName(serving: entry.port) { $0.field("leadsTo", name) }
         }
       }
     }
@@ -237,10 +237,10 @@ extension LabServer: DashboardHost {
   }
 
   private func setClockSpeed(_ speed: Double?, replyingTo connection: HTTPConnection) {
-    guard let speed, ClockCommandLimits.speeds.contains(speed) else {
+    guard let speed, VirtualClockLimits.speeds.contains(speed) else {
       return sendErrorResponse(to: connection, status: 400, message: "a speed is a number from 0.001 to 1000000")
     }
-    if speed != 1, rejectIfLabHasRealContainers(actionName: "run at another speed", replyingTo: connection) { return }
+    if speed != 1, tryRejectForRealContainers(actionName: "run at another speed", replyingTo: connection) { return }
     pace.setSpeed(speed, at: world.now(), clock: clock)
     processPendingWork()
     persistAndSendClockStatus(to: connection)
@@ -251,19 +251,19 @@ extension LabServer: DashboardHost {
       return sendErrorResponse(to: connection, status: 400, message: "an advance takes a duration: 30s, 5m, 2h45m, 3d")
     }
     if world.now() + duration > .zero + InputLimits.virtualTime {
-      return sendErrorResponse(to: connection, status: 400, message: ClockCommandLimits.tooFar)
+      return sendErrorResponse(to: connection, status: 400, message: VirtualClockLimits.tooFar)
     }
-    if rejectIfLabHasRealContainers(actionName: "jump ahead", replyingTo: connection) { return }
+    if tryRejectForRealContainers(actionName: "jump ahead", replyingTo: connection) { return }
     if jump != nil { return sendErrorResponse(to: connection, status: 409, message: "the clock is advancing already") }
     jump = ClockAdvanceRequest(from: world.now(), target: world.now() + duration, connection: connection)
     processPendingWork()
   }
 
   private func stepClock(eventCount events: Int64, replyingTo connection: HTTPConnection) {
-    guard ClockCommandLimits.steps.contains(events) else {
+    guard VirtualClockLimits.steps.contains(events) else {
       return sendErrorResponse(to: connection, status: 400, message: "a step takes 1 to 1000000 events")
     }
-    if rejectIfLabHasRealContainers(actionName: "go event by event", replyingTo: connection) { return }
+    if tryRejectForRealContainers(actionName: "go event by event", replyingTo: connection) { return }
     if !pace.isPaused { pace.pause(at: world.now(), clock: clock) }
     for _ in 0..<events {
       guard let next = world.nextEventTime(), next - .zero < InputLimits.virtualTime,
@@ -282,7 +282,7 @@ extension LabServer: DashboardHost {
       return sendErrorResponse(to: connection, status: 400, message: "a wait takes a duration: 500ms, 5s, 2m")
     }
     if pace.isPaused {
-      return sendErrorResponse(to: connection, status: 409, message: ClockCommandLimits.waitWhilePaused)
+      return sendErrorResponse(to: connection, status: 409, message: VirtualClockLimits.waitWhilePaused)
     }
     waiting.append((world.now() + duration, connection))
     processPendingWork()

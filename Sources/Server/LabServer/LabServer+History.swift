@@ -22,7 +22,7 @@ extension LabServer {
   }
 
   func handleRewindRequest(body: JSON, from connection: HTTPConnection) {
-    guard let rewinder = requireRewinder(actionName: "go back", replyingTo: connection) else { return }
+    guard let rewinder = rewinderOrSendError(actionName: "go back", replyingTo: connection) else { return }
     let outcome: LabRewinder.CompletedRewind
     let before = world.now()
     do throws(LabError) {
@@ -58,12 +58,12 @@ extension LabServer {
   }
 
   func handleSaveRequest(body: JSON, from connection: HTTPConnection) {
-    guard let rewinder = requireRewinder(actionName: "be copied", replyingTo: connection) else { return }
+    guard let rewinder = rewinderOrSendError(actionName: "be copied", replyingTo: connection) else { return }
     do throws(LabError) {
       // This brings the pace and the history's cost up to date. A failure is logged, and the copy is made from memory.
       persistStateReturningError(synced: false)
       let saved = try SavedLab.packRunningLab(
-        rewinder, at: Self.parseDuration(body["at"]).map { .zero + $0 }, plan: plan)
+        using: rewinder, at: Self.parseDuration(body["at"]).map { .zero + $0 }, configuration: plan)
       let headers = [HTTPHeader("Content-Type", "application/x-tar"), HTTPHeader("Swarmlab-At", "\(saved.instant)")]
       connection.sendResponse(EngineResponse(status: 200, headers: headers), body: saved.file)
     } catch { sendErrorResponse(to: connection, error: error) }
@@ -90,10 +90,10 @@ extension LabServer {
 
   /// Applies pending inputs and returns the lab's rewinder. If the lab cannot be rewound or a `clock advance` is
   /// running, sends an error response and returns nil.
-  private func requireRewinder(actionName request: String, replyingTo connection: HTTPConnection)
+  private func rewinderOrSendError(actionName request: String, replyingTo connection: HTTPConnection)
     -> LabRewinder?
   {
-    if rejectIfLabHasRealContainers(actionName: request, replyingTo: connection) { return nil }
+    if tryRejectForRealContainers(actionName: request, replyingTo: connection) { return nil }
     guard let rewinder else {
       sendErrorResponse(to: connection, status: 409, message: "this lab keeps no history, so it cannot \(request)")
       return nil

@@ -28,7 +28,9 @@ extension LabServer {
   /// machines, or different machines at the same indices.
   func syncMachinesAfterRewind() {
     let same = max(plan.machines.count, zip(machines, world.machines()).prefix { $0.name == $1.name }.count)
-    for number in machines.indices.dropFirst(same) { _ = endpoints?.setListeners(ofNode: number, isOpen: false) }
+    for number in machines.indices.dropFirst(same) {
+      _ = endpoints?.openOrCloseListeners(ofNode: number, shouldBeOpen: false)
+    }
     machines = plan.machines + machines.prefix(same).dropFirst(plan.machines.count)
     machinesMark = -1
     syncListenersWithMachines()

@@ -2,7 +2,7 @@ import EngineTypes
 import LabStore
 import PortProxy
 
-extension LabServer: PortForwardingHost {
+extension LabServer: PortForwardingDelegate {
   package func connect(_ client: any PublishedPortClient, to port: NodePortEndpoint) -> RequestID {
     let id = registerRequest(replyingTo: .caller(client))
     enqueueInput(.connect(id, port))

@@ -12,14 +12,14 @@ extension LabServer {
   /// Starts the runtime that runs the lab's containers on a real Docker engine.
   package func startRealContainerRuntime(_ engine: RealEngineClient) {
     let server = NIOLoopBound(self, eventLoop: loop)
-    let labSockets = (try? LabFolders.current())?.socketFolders ?? []
+    let labSockets = (try? LabFolderLocator.current())?.socketFolders ?? []
     real = RealContainerRuntime(
-      engine, build: BuildInfo.identity, labSockets: labSockets, on: loop, log: { CurrentProcess.log($0) }
+      engine, build: BuildVersion.identity, labSockets: labSockets, on: loop, log: { CurrentProcess.log($0) }
     ) {
       [loop] node, report in
       loop.execute { server.value.enqueueInput(.real(node: node, report)) }
     }
-    real?.reportNewImagesToNodes(timeMapping: epoch) {}
+    real?.reportNewImagesToNodes(epoch: epoch) {}
   }
 
   /// Sends the nodes' pending container actions to the runtime for real containers. If the nodes have changed, their
@@ -32,12 +32,12 @@ extension LabServer {
       realMark = mark
       real.updateNodes(world.realNodeSnapshots(isClockPaused: pace.isPaused))
     }
-    for (node, order) in actions { real.submit(order, of: node) }
+    for (node, order) in actions { real.enqueueAction(order, fromNode: node) }
   }
 
   /// Forwards a request to the real Docker engine if only that engine can handle it. Otherwise, does any necessary
   /// preparation on the real engine, and then calls `forwardToSimulation`.
-  func routeRequestThroughRealEngine(
+  func routeToRealEngineOrSimulation(
     _ request: EngineRequest, from connection: HTTPConnection, on node: Int,
     forwardToSimulation resume: @escaping () -> Void
   ) {
@@ -49,11 +49,11 @@ extension LabServer {
           world.realEngineRouting(for: request, toNode: node) ?? .simulate, using: real, for: connection, on: node,
           forwardToSimulation: resume)
       }, eventLoop: loop)
-    real.reportNewImagesToNodes(timeMapping: epoch) { [loop] in loop.execute { decide.value() } }
+    real.reportNewImagesToNodes(epoch: epoch) { [loop] in loop.execute { decide.value() } }
   }
 
   private func applyRequestRouting(
-    _ routing: RealEngineRequest.RequestRouting, using runtime: RealContainerRuntime, for connection: HTTPConnection,
+    _ routing: RealEngineRequest.RoutingDecision, using runtime: RealContainerRuntime, for connection: HTTPConnection,
     on node: Int,
     forwardToSimulation resume: @escaping () -> Void
   ) {
@@ -63,7 +63,7 @@ extension LabServer {
     case .simulate: resume()
     case .hold(let image):
       let resume = NIOLoopBound(resume, eventLoop: loop)
-      runtime.pinImage(image) { [loop] in loop.execute { resume.value() } }
+      runtime.protectImageFromDeletion(image) { [loop] in loop.execute { resume.value() } }
     case .pass(let passed):
       let (input, passage) = AsyncStream<[UInt8]>.makeStream()
       connection.receiver = ({ passage.yield($0) }, { passage.finish() })
@@ -75,7 +75,7 @@ extension LabServer {
   }
 
   /// Rejects a clock operation if the lab has real containers. Returns whether it rejected the request.
-  func rejectIfLabHasRealContainers(actionName request: String, replyingTo connection: HTTPConnection) -> Bool {
+  func tryRejectForRealContainers(actionName request: String, replyingTo connection: HTTPConnection) -> Bool {
     if real == nil { return false }
     sendErrorResponse(
       to: connection, status: 409,

@@ -27,11 +27,11 @@ import World
 package final class LabServer {
   package var plan: LabConfiguration
   /// The current machines, by node index.
-  package var machines: [LabMachine]
+  package var machines: [SimulatedLabMachine]
   var machinesMark = -1
   private(set) lazy var laptopFiles = BindMountUploader { [unowned self] in log($0) }
   /// The nodes' Engine API listeners, or nil until they are bound.
-  package var endpoints: NodeListeners?
+  package var endpoints: NodeListeningSockets?
   /// The BuildKit server of each node, created on first use.
   var buildKits: [Int: BuildKitServer] = [:]
   /// For each node, the file tree that `GET /files` last returned, with its ETag.
@@ -40,14 +40,14 @@ package final class LabServer {
   var real: RealContainerRuntime?
   var realMark: UInt64?
   /// The lab's published ports on the user's machine, or nil until the listeners are bound.
-  package var ports: PublishedPorts?
+  package var ports: PublishedPortForwarder?
   /// The dashboard's HTTP server, or nil until the listeners are bound.
   var dashboard: DashboardServer?
   /// The rewinder that restores earlier states of the lab, or nil if the lab cannot be rewound.
   var rewinder: LabRewinder?
   /// The requests that await a response and are provisionally recorded as undoable changes. A request's record is
   /// removed if the request turns out to have no effect.
-  var pendingChanges: [RequestID: CommandLog.TentativeChange] = [:]
+  var pendingChanges: [RequestID: UndoableCommandLog.TentativeChange] = [:]
   /// Logs a bug in swarmlab itself.
   var logBug: (String) -> Void = { CurrentProcess.log($0) }
   /// Writes a line into the server's log.
@@ -142,7 +142,8 @@ package final class LabServer {
   func syncListenersWithNodeStates() {
     for (node, machine) in machines.enumerated() {
       opening +=
-        endpoints?.setListeners(ofNode: node, isOpen: machine.exists && world.isEngineRunning(onNode: node)) ?? []
+        endpoints?.openOrCloseListeners(
+          ofNode: node, shouldBeOpen: machine.exists && world.isEngineRunning(onNode: node)) ?? []
     }
   }
 
@@ -234,7 +235,7 @@ package final class LabServer {
         try store?.recordInput(input)
       } catch {
         logStoreError(error)
-        if tryRejectUnjournaledRequest(input, because: error) { continue }
+        if tryRejectAfterJournalFailure(input, because: error) { continue }
         store?.markJournalIncomplete()
       }
       world.accept(input)
@@ -271,7 +272,9 @@ package final class LabServer {
   }
 
   private var horizon: Instant {
-    max(world.now(), min(jump?.target ?? pace.virtualTimeDueNow(clock: clock), .zero + InputLimits.virtualTime))
+    max(
+      world.now(),
+      min(jump?.target ?? pace.virtualTimeForCurrentWallClock(clock: clock), .zero + InputLimits.virtualTime))
   }
 
   /// Runs due events and delivers their responses until the deadline `end`. Returns whether no due event is left.
@@ -332,7 +335,7 @@ package final class LabServer {
     switch output {
     case .answer(let id, let head, let body):
       if let change = pendingChanges[id], change.hadNoEffect(status: head.status, body: body, at: world.now()) {
-        rewinder?.removeIneffectiveChange(change)
+        rewinder?.removeChangeWithoutEffect(change)
       }
       unregisterRequest(id)
       if let failure, head.status < 400 {
@@ -391,7 +394,7 @@ package final class LabServer {
     for wait in done { sendJSONResponse(to: wait.connection, body: clockJSON) }
     if !pausedClients.isEmpty { resumeReadingFromPausedClients() }
     ports?.rescanPortsIfDue()
-    if inbox.isEmpty { rewinder?.takeSnapshotIfDue() }
+    if inbox.isEmpty { rewinder?.takeRewindSnapshotIfDue() }
     let wall = clock.monotonic()
     if wall - lastPersistTime >= 1_000_000_000 {
       persistInBackground(syncToDisk: false) { _ in }
@@ -426,9 +429,9 @@ package final class LabServer {
       // Wake at least once a second while the clock runs, to persist the current time.
       delay = 1_000_000_000
       let next = earliest(world.nextEventTime(), waiting.map(\.until).min())
-      if let due = next.flatMap(pace.monotonicTimeWhenDue) { delay = min(delay, max(50_000, due - clock.monotonic())) }
+      if let due = next.flatMap(pace.monotonicDeadline) { delay = min(delay, max(50_000, due - clock.monotonic())) }
       if pace.isPaused { return }
-      if ports?.isScanPending ?? false { delay = min(delay, PublishedPorts.scanInterval.nanoseconds) }
+      if ports?.isScanPending ?? false { delay = min(delay, PublishedPortForwarder.scanInterval.nanoseconds) }
     }
     wake = loop.assumeIsolated().scheduleTask(in: .nanoseconds(delay)) { [unowned self] in processPendingWork() }
   }
@@ -487,9 +490,9 @@ extension LabServer {
 
   /// Sends an error response for a modifying request that could not be written to the journal. Returns true if it did
   /// so. Returns false if the input is not a modifying request with a waiting client.
-  private func tryRejectUnjournaledRequest(_ input: JournalInput, because failure: LabError) -> Bool {
+  private func tryRejectAfterJournalFailure(_ input: JournalInput, because failure: LabError) -> Bool {
     guard case .request(let id, _, _) = input, changes.contains(id), let reply = replies[id] else { return false }
-    if let change = pendingChanges[id] { rewinder?.removeIneffectiveChange(change) }
+    if let change = pendingChanges[id] { rewinder?.removeChangeWithoutEffect(change) }
     unregisterRequest(id)
     reply.respondWithError(status: 500, message: "nothing was changed, because it could not be stored: \(failure)")
     return true

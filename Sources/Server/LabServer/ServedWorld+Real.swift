@@ -19,11 +19,11 @@ extension LabServerSimulation {
 
   /// Returns the state of each node that the real containers depend on, in node-index order. While the clock is paused,
   /// every node is reported as frozen.
-  func realNodeSnapshots(isClockPaused isPaused: Bool) -> [RealNodeSnapshot] {
+  func realNodeSnapshots(isClockPaused isPaused: Bool) -> [NodeStateForRealEngine] {
     world.plan.nodes.enumerated().map { number, plan in
       let host = HostID(number)
       let node = world.node(host)
-      return RealNodeSnapshot(
+      return NodeStateForRealEngine(
         plan.name, node.engine, isUp: node.isUp, isHalted: isPaused || world.isFrozen(host),
         isCut: world.isDisconnectedByFault(host))
     }
@@ -31,7 +31,7 @@ extension LabServerSimulation {
 
   /// Decides how to route a request that may involve the real Docker engine. Returns nil if the simulated node handles
   /// the request alone.
-  func realEngineRouting(for request: EngineRequest, toNode node: Int) -> RealEngineRequest.RequestRouting? {
+  func realEngineRouting(for request: EngineRequest, toNode node: Int) -> RealEngineRequest.RoutingDecision? {
     let isPlanned = node < world.plan.nodes.count
     if isPlanned, !world[HostID(node)].isUp { return nil }
     // Logins are checked on the laptop too: its containers are simulated, but its client uses the same config.json.

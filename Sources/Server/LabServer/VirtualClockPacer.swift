@@ -47,14 +47,14 @@ struct VirtualClockPacer: Sendable {
   }
 
   /// Returns the virtual instant that corresponds to the current wall-clock time.
-  func virtualTimeDueNow(clock: SystemTimeSource) -> Instant {
+  func virtualTimeForCurrentWallClock(clock: SystemTimeSource) -> Instant {
     if isPaused { return virtualAnchor }
     let elapsed = Double(max(0, clock.monotonic() - wallAnchor)) * speed
     return virtualAnchor + .nanoseconds(elapsed < 9e18 ? Int64(elapsed) : .max)
   }
 
   /// Returns the monotonic clock's reading at which this instant is due, or nil while paused.
-  func monotonicTimeWhenDue(of instant: Instant) -> Int64? {
+  func monotonicDeadline(for instant: Instant) -> Int64? {
     if isPaused { return nil }
     let wait = Double((instant - virtualAnchor).nanoseconds) / speed
     return wallAnchor + (wait < 9e17 ? Int64(wait.rounded(.up)) : 900_000_000_000_000_000)
@@ -64,7 +64,7 @@ struct VirtualClockPacer: Sendable {
   /// the pacer gives up the lost time instead of trying to catch up.
   mutating func recordSimulatedTime(reached now: Instant, clock: SystemTimeSource) {
     if isPaused { return }
-    let lag = Double((virtualTimeDueNow(clock: clock) - now).nanoseconds) / speed
+    let lag = Double((virtualTimeForCurrentWallClock(clock: clock) - now).nanoseconds) / speed
     if lag > Double(VirtualClockPacer.lagLimit) {
       slipped += Int64(lag)
       anchorVirtualTimeToWallClock(at: now, clock: clock)

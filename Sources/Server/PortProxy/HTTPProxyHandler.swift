@@ -12,11 +12,11 @@ final class HTTPProxyHandler: ChannelInboundHandler {
   typealias InboundOut = ByteBuffer
 
   private let connection: PublishedPortConnection
-  private let lab: any PortForwardingHost
-  private let gate: HTTPHeadSplitter = HTTPHeadSplitter()
+  private let lab: any PortForwardingDelegate
+  private let gate: HTTPHeadBodySplitter = HTTPHeadBodySplitter()
   private var context: ChannelHandlerContext?
 
-  init(_ connection: PublishedPortConnection, _ lab: any PortForwardingHost) {
+  init(_ connection: PublishedPortConnection, _ lab: any PortForwardingDelegate) {
     (self.connection, self.lab) = (connection, lab)
   }
 
@@ -61,7 +61,7 @@ final class HTTPProxyHandler: ChannelInboundHandler {
       status: 502, message: "nothing answers on port \(request.port) of \(lab.machines[node].name)")
     if request.isConnect {
       // The lab does not report established connections, so refuse ports known to be closed and assume the rest work.
-      if !(lab.ports?.isOpen(port) ?? true) { throw refusal }
+      if !(lab.ports?.isReachableFromOutsideNode(port) ?? true) { throw refusal }
       connection.connect(to: port)
       connection.deliver(Array("HTTP/1.1 200 Connection established\r\n\r\n".utf8))
     } else {

@@ -17,12 +17,12 @@ package protocol PublishedPortClient: AnyObject {
 }
 
 /// The interface through which published ports and the proxy use the lab's server. Call it on the server's loop.
-package protocol PortForwardingHost: AnyObject {
+package protocol PortForwardingDelegate: AnyObject {
   var loop: any EventLoop { get }
   var plan: LabConfiguration { get }
   var world: LabServerSimulation { get }
-  var machines: [LabMachine] { get }
-  var ports: PublishedPorts? { get }
+  var machines: [SimulatedLabMachine] { get }
+  var ports: PublishedPortForwarder? { get }
   var limiter: ConnectionLimiter { get }
   var log: (String) -> Void { get }
   /// The maximum number of output bytes to buffer for a client that is not reading.

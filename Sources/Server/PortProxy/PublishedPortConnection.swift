@@ -19,7 +19,7 @@ final class PublishedPortConnection: ChannelInboundHandler, PublishedPortClient 
   typealias InboundIn = ByteBuffer
   typealias OutboundOut = ByteBuffer
 
-  private let lab: any PortForwardingHost
+  private let lab: any PortForwardingDelegate
   private let channel: any Channel
   private let output: ConnectionOutputQueue
   /// A closure that returns the port to connect to. It is called when the client connects. The closure is nil for a
@@ -37,7 +37,8 @@ final class PublishedPortConnection: ChannelInboundHandler, PublishedPortClient 
   private var isListening = true
 
   private init(
-    _ channel: any Channel, _ lab: any PortForwardingHost, folder: String, to destination: (() -> NodePortEndpoint?)?
+    _ channel: any Channel, _ lab: any PortForwardingDelegate, folder: String,
+    to destination: (() -> NodePortEndpoint?)?
   ) {
     self.channel = channel
     self.lab = lab
@@ -47,7 +48,7 @@ final class PublishedPortConnection: ChannelInboundHandler, PublishedPortClient 
 
   /// Adds a `PublishedPortConnection` to a new channel's pipeline.
   static func install(
-    on channel: any Channel, host lab: any PortForwardingHost, bufferFolder folder: String,
+    on channel: any Channel, host lab: any PortForwardingDelegate, bufferFolder folder: String,
     to destination: @escaping () -> NodePortEndpoint?
   ) throws {
     let connection = PublishedPortConnection(channel, lab, folder: folder, to: destination)
@@ -55,7 +56,7 @@ final class PublishedPortConnection: ChannelInboundHandler, PublishedPortClient 
   }
 
   /// Adds a `PublishedPortConnection` behind a `HTTPProxyHandler`, which reads the destination from the client's request.
-  static func installProxy(on channel: any Channel, host lab: any PortForwardingHost, bufferFolder folder: String)
+  static func installProxy(on channel: any Channel, host lab: any PortForwardingDelegate, bufferFolder folder: String)
     throws
   {
     let connection = PublishedPortConnection(channel, lab, folder: folder, to: nil)
@@ -150,7 +151,9 @@ final class PublishedPortConnection: ChannelInboundHandler, PublishedPortClient 
     deliverEnd()
   }
 
-  private func closeAfterFlush() { if !output.isBehind { channel.closeAfterFlush(isHalfClosed: hasFinished) } }
+  private func closeAfterFlush() {
+    if !output.isBehind { channel.closeAfterFlush(peerHasFinishedSending: hasFinished) }
+  }
 
   /// Closes the connection with a TCP reset.
   private func closeWithReset() {

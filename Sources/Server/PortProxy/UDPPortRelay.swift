@@ -9,7 +9,7 @@ final class UDPPortRelay: ChannelInboundHandler {
   typealias OutboundOut = AddressedEnvelope<ByteBuffer>
 
   /// The simulated connection that carries the UDP datagrams of one sender address.
-  private final class SenderFlow: PublishedPortClient {
+  private final class PerSenderConnection: PublishedPortClient {
     let client: SocketAddress
     let channel: any Channel
     var connectionID: RequestID?
@@ -33,22 +33,24 @@ final class UDPPortRelay: ChannelInboundHandler {
     func resumeSending() { bytesInFlight = 0 }
   }
 
-  private let lab: any PortForwardingHost
+  private let lab: any PortForwardingDelegate
   private let destination: () -> NodePortEndpoint?
-  private var flows: [SocketAddress: SenderFlow] = [:]
+  private var flows: [SocketAddress: PerSenderConnection] = [:]
   private var sweep: Scheduled<Void>?
 
   private static let timeout = TimeAmount.seconds(60)
   private static let maximumFlows = 1_000
 
-  init(_ lab: any PortForwardingHost, to destination: @escaping () -> NodePortEndpoint?) {
+  init(_ lab: any PortForwardingDelegate, to destination: @escaping () -> NodePortEndpoint?) {
     self.lab = lab
     self.destination = destination
   }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     let envelope = unwrapInboundIn(data)
-    guard let flow = findOrCreateFlow(of: envelope.remoteAddress, context), let connectionID = flow.connectionID else {
+    guard let flow = findOrCreateFlow(forSender: envelope.remoteAddress, context: context),
+      let connectionID = flow.connectionID
+    else {
       return
     }
     flow.lastActivity = .now()
@@ -60,11 +62,12 @@ final class UDPPortRelay: ChannelInboundHandler {
 
   /// Returns the simulated connection for a UDP sender. Creates a new connection if the sender has none, or if the lab
   /// has closed it.
-  private func findOrCreateFlow(of client: SocketAddress, _ context: ChannelHandlerContext) -> SenderFlow? {
+  private func findOrCreateFlow(forSender client: SocketAddress, context: ChannelHandlerContext) -> PerSenderConnection?
+  {
     if let flow = flows[client], flow.connectionID != nil { return flow }
     if flows.count >= UDPPortRelay.maximumFlows { removeIdleFlows() }
     guard flows.count < UDPPortRelay.maximumFlows, let port = destination() else { return nil }
-    let flow = SenderFlow(client, context.channel)
+    let flow = PerSenderConnection(client, context.channel)
     flow.connectionID = lab.connect(flow, to: port)
     flows[client] = flow
     if sweep == nil { scheduleIdleFlowCleanup(on: context.eventLoop) }

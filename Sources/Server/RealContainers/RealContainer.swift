@@ -20,7 +20,7 @@ import SimBase
   private var isPaused = false
   private var limits: JSON?
 
-  var node: RealNodeSnapshot { runtime.nodes[nodeNumber] }
+  var node: NodeStateForRealEngine { runtime.nodes[nodeNumber] }
   var name: String { engine.resourceName(for: id.short, onNode: node.name) }
   private var engine: RealEngineClient { runtime.engine }
 
@@ -36,7 +36,7 @@ import SimBase
   // MARK: Desired state
 
   /// Applies the container's new desired state: its networks, pause state and resource limits.
-  func update(_ plan: RealContainerDesiredState) {
+  func applyDesiredState(_ plan: RealContainerDesiredState) {
     self.plan = plan
     plug?.updateNetworkConfig(plan)
     if plan.run != nil { line.add { await self.applyPauseStateAndResourceLimits() } }
@@ -94,7 +94,7 @@ import SimBase
   /// on the real engine.
   func killWithSidecar() async {
     plug?.close()
-    for id in [realID, plugID].compactMap(\.self) { await killContainer(id) }
+    for id in [realID, plugID].compactMap(\.self) { await killContainer(withRealID: id) }
     plug = nil
     realID = nil
     plugID = nil
@@ -103,11 +103,11 @@ import SimBase
   }
 
   /// Kills a container or sidecar on the real engine if the simulation considers that container stopped.
-  func killRealContainerIfStoppedInLab(_ id: String) {
-    line.add { if !self.isRunning { await self.killContainer(id) } }
+  func killLeftoverRealContainer(_ id: String) {
+    line.add { if !self.isRunning { await self.killContainer(withRealID: id) } }
   }
 
-  private func killContainer(_ id: String) async {
+  private func killContainer(withRealID id: String) async {
     do { try await engine.requestJSON(method: "POST", target: "/containers/\(id)/kill") } catch {
       // An error response means that it had already exited. Without a response, sweep again later.
       if (error as? RealEngineError)?.status == nil { runtime.needsSweep = true }
@@ -131,7 +131,7 @@ import SimBase
     }
     let made = try await findOrCreateContainer(named: name) {
       if plan.image.hasPrefix("sha256:") {
-        try await runtime.images.pinImage(plan.image)
+        try await runtime.images.protectImageFromDeletion(plan.image)
       } else {
         _ = try await runtime.images.fetchImage(ImageReference(plan.image), registryAuth: "")
       }
@@ -152,7 +152,7 @@ import SimBase
       let id = found["Id"].string,
       found["Config"]["Labels"][RealEngineClient.ownerLabel].string == engine.owner
     {
-      if found["State"]["Running"] == true { await killContainer(id) }
+      if found["State"]["Running"] == true { await killContainer(withRealID: id) }
       return id
     }
     let labels = engine.labels.addingFields(of: [

@@ -5,7 +5,7 @@ import SimBase
 import Workloads
 
 /// A copy of the state of a simulated node, limited to what is needed to run its containers on the real Docker engine.
-public struct RealNodeSnapshot: Sendable {
+public struct NodeStateForRealEngine: Sendable {
   let name: String
   let address: IPv4Address?
   let isUp: Bool
@@ -39,9 +39,9 @@ public struct RealNodeSnapshot: Sendable {
   let log: @Sendable (String) -> Void
   let plugImage: SidecarImage
   private(set) lazy var images = RealImageCatalog(engine)
-  private(set) var nodes: [RealNodeSnapshot] = []
+  private(set) var nodes: [NodeStateForRealEngine] = []
   private(set) var containers: [ContainerID: RealContainer] = [:]
-  private(set) var processes: [RealProcessID: RealProcess] = [:]
+  private(set) var processes: [RealProcessID: RealContainerProcess] = [:]
   /// Whether a cleanup is needed, because the real engine may have containers or volumes that no longer exist on any
   /// simulated node.
   var needsSweep = true
@@ -74,13 +74,13 @@ public struct RealNodeSnapshot: Sendable {
   nonisolated func enqueueWork(_ work: @escaping @RealContainerActor () -> Void) { inbox.continuation.yield(work) }
 
   /// Replaces the runtime's copy of the simulated nodes' state. `nodes` is ordered by node index.
-  public nonisolated func updateNodes(_ nodes: [RealNodeSnapshot]) {
+  public nonisolated func updateNodes(_ nodes: [NodeStateForRealEngine]) {
     enqueueWork { self.reconcileContainers(with: nodes) }
   }
 
   /// Enqueues a node's action.
-  public nonisolated func submit(_ action: RealDockerEngineRequest, of node: Int) {
-    enqueueWork { self.perform(action, of: node) }
+  public nonisolated func enqueueAction(_ action: RealDockerEngineRequest, fromNode node: Int) {
+    enqueueWork { self.performAction(action, fromNode: node) }
   }
 
   /// Stops all containers gracefully, and blocks until they have stopped.
@@ -93,7 +93,7 @@ public struct RealNodeSnapshot: Sendable {
     }
   }
 
-  private func reconcileContainers(with snapshots: [RealNodeSnapshot]) {
+  private func reconcileContainers(with snapshots: [NodeStateForRealEngine]) {
     if nodes.isEmpty { Task { await runCleanupLoop() } }
     let volumesBefore = volumeNames
     let before = containers
@@ -103,7 +103,7 @@ public struct RealNodeSnapshot: Sendable {
       for plan in node.plans {
         let container = before[plan.container.id] ?? RealContainer(plan, on: number, self)
         containers[plan.container.id] = container
-        container.update(plan)
+        container.applyDesiredState(plan)
       }
     }
     // A node that crashes sends no actions, so end its processes here.
@@ -112,12 +112,12 @@ public struct RealNodeSnapshot: Sendable {
     if !volumesBefore.isSubset(of: volumeNames) { needsSweep = true }
   }
 
-  private func perform(_ action: RealDockerEngineRequest, of node: Int) {
+  private func performAction(_ action: RealDockerEngineRequest, fromNode node: Int) {
     switch action {
     case .fetch(let call, let reference, let login):
       pullImage(reference, registryAuth: login, callID: call, forNode: node)
-    case .start(let id, let container): startProcess(id, in: container, execSpec: nil)
-    case .exec(let id, let container, let spec): startProcess(id, in: container, execSpec: spec)
+    case .start(let id, let container): startProcess(id, inContainer: container, execSpec: nil)
+    case .exec(let id, let container, let spec): startProcess(id, inContainer: container, execSpec: spec)
     case .sendInput(let id, let input): processes[id]?.send(input)
     case .deliverNetworkEvent(let id, let event): processes[id]?.container.plug?.deliver(event)
     case .offerConnection(let id, let offer): processes[id]?.container.plug?.router.acceptIncomingConnection(offer)
@@ -139,17 +139,17 @@ public struct RealNodeSnapshot: Sendable {
     }
   }
 
-  private func startProcess(_ id: RealProcessID, in container: ContainerID, execSpec spec: ExecSpec?) {
+  private func startProcess(_ id: RealProcessID, inContainer container: ContainerID, execSpec spec: ExecSpec?) {
     guard let container = containers[container], container.plan.run != nil else { return }
     // After an immediate restart of a node, no snapshot showed the container stopped, so end its old processes here.
     if spec == nil { for (id, old) in processes where old.container === container { endProcess(id) } }
-    processes[id] = RealProcess(id, in: container, exec: spec)
+    processes[id] = RealContainerProcess(id, in: container, exec: spec)
   }
 
   private func endProcess(_ id: RealProcessID) { processes.removeValue(forKey: id)?.closeStreamAndKillContainer() }
 
   /// Runs `start` once fewer than `concurrentStartLimit` starts are in progress.
-  func withStartSlot<Value>(_ start: @RealContainerActor () async throws -> Value) async throws -> Value {
+  func withConcurrentStartLimit<Value>(_ start: @RealContainerActor () async throws -> Value) async throws -> Value {
     while starting >= RealContainerRuntime.concurrentStartLimit { await sleepFor(milliseconds: 20) }
     if isClosed { throw RealEngineError("the lab is stopping") }
     starting += 1
@@ -165,7 +165,7 @@ public struct RealNodeSnapshot: Sendable {
 
   private func runCleanupLoop() async {
     // Create the sidecar image now, so that the first container does not wait for it.
-    Task { try? await withStartSlot { try await plugImage.findOrCreateImageID() } }
+    Task { try? await withConcurrentStartLimit { try await plugImage.findOrCreateImageID() } }
     var lastFailure = ""
     while !isClosed {
       do {
@@ -189,7 +189,7 @@ public struct RealNodeSnapshot: Sendable {
         continue
       }
       if found["State"] == "running" || found["State"] == "paused", let id = found["Id"].string {
-        container.killRealContainerIfStoppedInLab(id)
+        container.killLeftoverRealContainer(id)
       }
     }
     try await engine.remove(containers: strays)

@@ -10,7 +10,7 @@ import SimBase
 /// change the simulation, so it is not journaled.
 public struct RealEngineRequest: Sendable {
   /// How a request is handled in a lab with real containers.
-  public enum RequestRouting {
+  public enum RoutingDecision {
     /// The request is forwarded to the real Docker engine.
     case pass(RealEngineRequest)
     /// The simulated node answers the request.
@@ -51,17 +51,17 @@ public struct RealEngineRequest: Sendable {
   ///
   /// For a request about images, call `reportNewImagesToNodes` first, so that the node knows the real engine's current
   /// images.
-  public static func decideRouting(for request: EngineRequest, at engine: Engine) -> RequestRouting? {
+  public static func decideRouting(for request: EngineRequest, at engine: Engine) -> RoutingDecision? {
     guard let choice = engine.config.real else { return nil }
     let parts = request.pathParts
     let tail = String(request.target.drop { $0 != "?" })
     let query = URLQuery(String(tail.dropFirst()))
     let key = parts.dropFirst().dropLast().joined(separator: "/")
     let verb = parts.last ?? ""
-    func forwardToRealEngine(
+    func makeForwardingDecision(
       resource subject: TargetResource, path: String, usedImageNames names: [String] = [],
       createdImageNames made: [String]? = nil
-    ) -> RequestRouting {
+    ) -> RoutingDecision {
       let passed = EngineRequest(
         request.method, "/" + path + tail, headers: request.headers.endToEnd, body: request.body)
       var real = RealEngineRequest(
@@ -81,7 +81,7 @@ public struct RealEngineRequest: Sendable {
       ["build", "grpc", "session", "images/load"].contains(path)
       || path == "images/create" && query["fromImage"].isEmpty
     if makesImage, request.method == "POST", choice == .all {
-      return forwardToRealEngine(
+      return makeForwardingDecision(
         resource: .engine, path: path, usedImageNames: ["build", "grpc"].contains(path) ? allNames : [],
         createdImageNames: path == "build" ? query.allValues(ofParameter: "t") : nil)
     }
@@ -89,24 +89,25 @@ public struct RealEngineRequest: Sendable {
     case ("GET", "containers", "stats"), ("GET", "containers", "top"), ("GET", "containers", "changes"),
       ("GET", "containers", "export"), ("POST", "containers", "resize"), ("GET", "containers", "archive"),
       ("HEAD", "containers", "archive"), ("PUT", "containers", "archive"):
-      return realContainerID(key).map { forwardToRealEngine(resource: .container($0), path: verb) }
+      return realContainerID(key).map { makeForwardingDecision(resource: .container($0), path: verb) }
     case ("POST", "exec", "resize"):
       guard let exec = try? engine.findExec(key), engine.runsOnRealDocker(exec.container) else { return nil }
-      return forwardToRealEngine(resource: .exec(exec.id), path: verb)
+      return makeForwardingDecision(resource: .exec(exec.id), path: verb)
     case ("POST", "commit", _) where realContainerID(query["container"]) != nil:
       return .refuse(
         "a lab cannot commit a real container: use `docker build`, or `docker export` and `docker import`")
     case ("GET", "images", "history"):
-      return realImageID(key).map { forwardToRealEngine(resource: .engine, path: "images/\($0)/history") } ?? .simulate
+      return realImageID(key).map { makeForwardingDecision(resource: .engine, path: "images/\($0)/history") }
+        ?? .simulate
     case ("GET", "images", "get"):
       let requested = key.isEmpty ? query.allValues(ofParameter: "names") : [key]
       let familiar = requested.compactMap { try? ImageReference($0).familiar }
       let names = allNames.filter { name in familiar.contains { name == $0 || name.hasPrefix($0 + ":") } }
       return (requested + names).contains { realImageID($0) != nil }
-        ? forwardToRealEngine(resource: .engine, path: path, usedImageNames: names) : .simulate
-    case ("POST", "images", "tag"): return realImageID(key).map(RequestRouting.hold) ?? .simulate
+        ? makeForwardingDecision(resource: .engine, path: path, usedImageNames: names) : .simulate
+    case ("POST", "images", "tag"): return realImageID(key).map(RoutingDecision.hold) ?? .simulate
     case ("POST", "images", "push"):
-      return realImageID(query["tag"].isEmpty ? key : "\(key):\(query["tag"])").map(RequestRouting.hold) ?? .simulate
+      return realImageID(query["tag"].isEmpty ? key : "\(key):\(query["tag"])").map(RoutingDecision.hold) ?? .simulate
     case (_, "images", _), (_, "distribution", _), ("POST", "containers", "create"), ("POST", "services", _):
       return .simulate
     default: return nil
@@ -118,7 +119,7 @@ public struct RealEngineRequest: Sendable {
   /// A client stores the password once it is accepted, and only the real engine can ask a real registry. `machines`
   /// gives the names and addresses of the lab's machines.
   public static func decideLoginRouting(for request: EngineRequest, machineNamesAndAddresses machines: () -> [String])
-    -> RequestRouting?
+    -> RoutingDecision?
   {
     guard request.method == "POST", request.pathParts == ["auth"] else { return nil }
     let fields = (try? JSON.parse(request.body))?.fields ?? []
@@ -145,7 +146,7 @@ extension RealContainerRuntime {
 
   /// Reports new images to the nodes, then calls the completion handler, even if the real engine is unreachable.
   public nonisolated func reportNewImagesToNodes(
-    timeMapping epoch: VirtualTimeEpoch, then resume: @escaping @Sendable () -> Void
+    epoch: VirtualTimeEpoch, then resume: @escaping @Sendable () -> Void
   ) {
     enqueueWork { [self] in
       images.epoch = epoch
@@ -157,10 +158,10 @@ extension RealContainerRuntime {
   }
 
   /// Adds a tag to an image on the real engine to protect it from deletion, then calls the completion handler.
-  public nonisolated func pinImage(_ image: String, then resume: @escaping @Sendable () -> Void) {
+  public nonisolated func protectImageFromDeletion(_ image: String, then resume: @escaping @Sendable () -> Void) {
     enqueueWork { [self] in
       Task {
-        do { try await images.pinImage(image) } catch {
+        do { try await images.protectImageFromDeletion(image) } catch {
           log("image \(image) could not be held on the real engine: \(error)")
         }
         resume()

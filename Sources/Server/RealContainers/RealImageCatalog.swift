@@ -24,14 +24,14 @@ import Workloads
   /// used as its digest.
   func fetchImage(_ reference: ImageReference, registryAuth login: String) async throws -> Image {
     let image = try await findOrPullImage(reference, registryAuth: login)
-    try await pinImage("sha256:\(image.id)")
+    try await protectImageFromDeletion("sha256:\(image.id)")
     return image
   }
 
   /// Protects an image on the real engine from deletion until `swarmlab down`, even if its other tags are removed.
-  func pinImage(_ id: String) async throws {
+  func protectImageFromDeletion(_ id: String) async throws {
     if held.contains(id) { return }
-    try await engine.pinImage(id)
+    try await engine.protectImageFromDeletion(id)
     held.insert(id)
   }
 
@@ -54,7 +54,7 @@ import Workloads
       failure = error
     }
     aliasUsers -= 1
-    try await aliasLine.perform { [self] in if aliasUsers == 0 { try await engine.removeAliases() } }
+    try await aliasLine.perform { [self] in if aliasUsers == 0 { try await engine.removeTemporaryImageTags() } }
     if let failure { throw failure }
   }
 

@@ -18,7 +18,7 @@ extension RealContainerDesiredState {
   }
 
   /// Returns why the container may not run on the real engine, or nil if it may.
-  func refusalReason(under policy: BindMountPolicy, on node: RealNodeSnapshot) -> String? {
+  func refusalReason(under policy: BindMountPolicy, on node: NodeStateForRealEngine) -> String? {
     let host = container.host.value
     let refusals = container.mounts.filter { $0.kind == .bind }.compactMap { policy.refusalReason(toBind: $0.source) }
     // Prefer a final refusal: the advice to share a folder helps only if nothing else is refused.
@@ -41,14 +41,16 @@ extension RealContainerDesiredState {
 
   /// Returns the body of the request that creates this container on the real engine. It omits logging, health checks
   /// and restart policies, which the simulated node handles.
-  func containerCreateBody(for engine: RealEngineClient, on node: RealNodeSnapshot, sidecarID network: String) -> JSON {
+  func containerCreateBody(for engine: RealEngineClient, on node: NodeStateForRealEngine, sidecarID network: String)
+    -> JSON
+  {
     let config = container.config.value
     let host = container.host.value
     let ulimits: [JSON] = (host.limits ?? []).map {
       ["Name": .string($0.name), "Soft": .int($0.soft), "Hard": .int($0.hard)]
     }
     let memory = container.mounts.filter { $0.kind == .tmpfs }.map { JSON.Field($0.target, .string($0.tmpfsOptions)) }
-    let mounts = container.mounts.filter { $0.kind != .tmpfs }.map { $0.mountJSON(for: engine, on: node) }
+    let mounts = container.mounts.filter { $0.kind != .tmpfs }.map { $0.engineAPIMountJSON(for: engine, on: node) }
     let machine: JSON = [
       "NetworkMode": .string("container:" + network), "LogConfig": ["Type": "none"], "Mounts": .array(mounts),
       "Tmpfs": .object(memory), "ReadonlyRootfs": .bool(host.isReadOnly), "Init": .bool(host.usesInit ?? false),
@@ -82,14 +84,14 @@ extension RealContainerDesiredState {
   /// Returns the body of the request that creates the network sidecar container. The sidecar joins no real network, and
   /// exits when the lab disconnects from it.
   func sidecarCreateBody(image: String) -> JSON {
-    let path = JSON.string(SidecarProgram.device)
+    let path = JSON.string(NetworkSidecarProgram.device)
     let device: JSON = ["PathOnHost": path, "PathInContainer": path, "CgroupPermissions": "rw"]
     let machine: JSON = [
       "NetworkMode": "none", "LogConfig": ["Type": "none"], "CapDrop": ["ALL"],
       "CapAdd": ["NET_ADMIN", "NET_BIND_SERVICE"], "Devices": [device],
     ]
     return [
-      "Image": .string(image), "Cmd": [.string(SidecarProgram.path)], "Env": [.string(SidecarImage.libraryPath)],
+      "Image": .string(image), "Cmd": [.string(NetworkSidecarProgram.path)], "Env": [.string(SidecarImage.libraryPath)],
       "Hostname": .string(container.hostname), "Domainname": .string(container.config.value.domainname),
       "OpenStdin": true, "StdinOnce": true, "StopSignal": "SIGKILL", "HostConfig": machine,
     ]
@@ -109,7 +111,7 @@ extension RealContainerDesiredState {
 }
 
 extension Mount {
-  fileprivate func mountJSON(for engine: RealEngineClient, on node: RealNodeSnapshot) -> JSON {
+  fileprivate func engineAPIMountJSON(for engine: RealEngineClient, on node: NodeStateForRealEngine) -> JSON {
     let mount: JSON = ["Type": .string(kind.text), "Target": .string(target), "ReadOnly": .bool(isReadOnly)]
     if kind == .bind { return mount.addingFields(of: ["Source": .string(source)]) }
     let name = node.volumes.first { $0.name == source }.map { engine.realVolumeName(of: $0, on: node.name) }

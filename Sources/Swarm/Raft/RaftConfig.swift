@@ -22,7 +22,7 @@ public struct RaftConfig: Sendable {
   /// The number of applied entries that stay in the log after a snapshot, so that slow followers can still catch up.
   public var keptEntries: UInt64 = 500
   /// A deliberate Raft bug, so that a test can verify that randomized fault testing detects it.
-  package var plantedBug: RaftDeliberateBug?
+  package var plantedBug: InjectedRaftBug?
 
   /// Creates a configuration with swarmkit's defaults.
   public init() {}
@@ -37,7 +37,7 @@ public struct RaftConfig: Sendable {
 }
 
 /// The deliberate Raft bugs that a test can enable.
-package enum RaftDeliberateBug: Sendable, CaseIterable {
+package enum InjectedRaftBug: Sendable, CaseIterable {
   /// The member's vote is not persisted, so that after a restart the member may vote twice in one term.
   case voteIsNotPersisted
 }

@@ -21,7 +21,7 @@ public enum RaftInput<Payload: Sendable>: Sendable {
 }
 
 /// The immediate result of passing an input to `RaftNode.step`, such as whether a proposal was appended or dropped.
-public enum RaftStepResult: Hashable, Sendable {
+public enum RaftInputResult: Hashable, Sendable {
   /// The input was accepted; its effects arrive in a `RaftReady`.
   case accepted
   /// The proposal was appended to the leader's log with this index and term. It has succeeded once an entry with the

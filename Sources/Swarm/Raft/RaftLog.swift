@@ -198,8 +198,7 @@ struct RaftLog<Payload: Sendable>: Sendable {
 
   /// Stores a local snapshot and drops the entries that it covers, except for the last `entryCount` of them. Returns
   /// false if the snapshot is outdated.
-  mutating func compactIfSnapshotIsNewer(to snapshot: RaftSnapshot<Payload>, keepingEntries entryCount: UInt64) -> Bool
-  {
+  mutating func tryCompact(to snapshot: RaftSnapshot<Payload>, keepingEntries entryCount: UInt64) -> Bool {
     if isSnapshotPending || snapshot.index <= self.snapshot?.index ?? 0 { return false }
     precondition(snapshot.index <= applied, "a snapshot at \(snapshot.index) of a state machine at \(applied)")
     self.snapshot = snapshot

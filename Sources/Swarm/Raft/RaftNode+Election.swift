@@ -20,7 +20,7 @@ extension RaftNode {
     transferee = nil
     votes = []
     for index in peers.indices {
-      peers[index].progress = RaftProgress(next: log.lastIndex + 1)
+      peers[index].progress = RaftFollowerProgress(next: log.lastIndex + 1)
       if peers[index].id == id { peers[index].progress.match = log.lastIndex }
     }
     pendingChangeIndex = 0
@@ -51,7 +51,7 @@ extension RaftNode {
     // Uncommitted entries may include a membership change, so no new change is allowed until they are applied.
     pendingChangeIndex = log.lastIndex
     // Entries of earlier terms are committed by way of this one (Raft §5.4.2, §8).
-    appendEntry(kind: .empty, payload: nil, size: 0)
+    appendEntryReturningIndex(kind: .empty, payload: nil, size: 0)
   }
 
   // MARK: Campaigning
@@ -66,7 +66,7 @@ extension RaftNode {
     for peer in peers {
       if peer.id == id {
         // Its own vote counts when it is durable, like any other.
-        selfAcknowledgements.append(OwnVoteOrAppendAck(term: term, index: nil))
+        selfAcknowledgements.append(SelfAcknowledgement(term: term, index: nil))
       } else {
         enqueueMessage(.vote(lastIndex: log.lastIndex, lastTerm: log.lastTerm, isTransfer: isTransfer), to: peer.id)
       }

@@ -21,7 +21,7 @@ extension RaftNode {
   }
 
   /// Returns the pending work, or nil if there is none or `advance` has not been called for the previous batch.
-  public mutating func takeReady() -> RaftReady<Payload>? {
+  public mutating func takeReady() -> RaftReadyBatch<Payload>? {
     if !hasReady { return nil }
     let snapshot = log.isSnapshotPending ? log.snapshot : nil
     let entries = unsavedEntries()
@@ -36,7 +36,7 @@ extension RaftNode {
       || hardState.vote != savedHardState.vote
     // Closures, not key paths: in generic code a key path is resolved at run time, which adds 10% to an event.
     let removed = committed.compactMap { $0.removedMember }
-    let ready = RaftReady(
+    let ready = RaftReadyBatch(
       snapshot: snapshot, hardState: newHard, entries: entries, mustSync: mustSync,
       messages: messagesAfterPersist.isEmpty ? messages : messages + messagesAfterPersist,
       softState: newSoft, committed: committed,
@@ -46,7 +46,7 @@ extension RaftNode {
       reportedSoftState = newSoft
       if newSoft.role != .leader { isReadyToLead = false }
     }
-    outstanding = UnacknowledgedReadyBatch(
+    outstanding = BatchAwaitingAdvance(
       ownPromises: selfAcknowledgements, lastIndex: log.lastIndex, snapshot: snapshot, committed: committed)
     log.markEntriesSentToStorage()
     messages = []
@@ -63,7 +63,7 @@ extension RaftNode {
   public mutating func advance(rng: inout SeededRNG) {
     guard let done = outstanding else { preconditionFailure("nothing is outstanding to advance over") }
     outstanding = nil
-    if let snapshot = done.snapshot { loadMembership(snapshot) }
+    if let snapshot = done.snapshot { loadMembership(from: snapshot) }
     for entry in done.committed {
       if case .change(let change) = entry.kind { applyMembershipChange(change, payload: entry.payload) }
     }
@@ -96,7 +96,7 @@ extension RaftNode {
   // MARK: Membership
 
   /// Replaces the member list with the snapshot's list. Removed members stay removed.
-  private mutating func loadMembership(_ snapshot: RaftSnapshot<Payload>) {
+  private mutating func loadMembership(from snapshot: RaftSnapshot<Payload>) {
     membership = RaftMembership(
       members: snapshot.membership.members, removed: membership.removed + snapshot.membership.removed)
   }
@@ -134,7 +134,7 @@ extension RaftNode {
   /// Wraps `payload` in a snapshot at the last applied index. `payload` is the state machine's data at that index.
   /// Returns nil if no entry has been applied yet.
   ///
-  /// This does not change the node. The caller persists the snapshot and then calls `compactLogIfSnapshotIsNewer(to:)`.
+  /// This does not change the node. The caller persists the snapshot and then calls `tryCompactLog(to:)`.
   public func makeSnapshot(_ payload: Shared<Payload>?, size: Int) -> RaftSnapshot<Payload>? {
     guard log.applied > 0, let term = log.term(at: log.applied) else { return nil }
     return RaftSnapshot(
@@ -145,8 +145,8 @@ extension RaftNode {
   ///
   /// Returns false, and does nothing, if a newer snapshot has arrived from the leader meanwhile.
   @discardableResult
-  public mutating func compactLogIfSnapshotIsNewer(to snapshot: RaftSnapshot<Payload>) -> Bool {
-    log.compactIfSnapshotIsNewer(to: snapshot, keepingEntries: config.keptEntries)
+  public mutating func tryCompactLog(to snapshot: RaftSnapshot<Payload>) -> Bool {
+    log.tryCompact(to: snapshot, keepingEntries: config.keptEntries)
   }
 }
 

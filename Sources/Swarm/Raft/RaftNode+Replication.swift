@@ -10,26 +10,26 @@ extension RaftNode {
   /// Appends an entry to the leader's log and returns its index. The leader's own copy counts towards the quorum only
   /// once it is persisted.
   @discardableResult
-  mutating func appendEntry(kind: RaftEntryKind, payload: Shared<Payload>?, size: Int) -> UInt64 {
+  mutating func appendEntryReturningIndex(kind: RaftEntryKind, payload: Shared<Payload>?, size: Int) -> UInt64 {
     let entry = RaftEntry(term: term, index: log.lastIndex + 1, kind: kind, size: size, payload: payload)
     log.append(CollectionOfOne(entry))
-    selfAcknowledgements.append(OwnVoteOrAppendAck(term: term, index: entry.index))
+    selfAcknowledgements.append(SelfAcknowledgement(term: term, index: entry.index))
     return entry.index
   }
 
   /// Whether this member accepts proposals: it is the leader, is still a voter and is not transferring leadership.
   var mayPropose: Bool { role == .leader && peerIndex(of: id) != nil && transferee == nil }
 
-  mutating func proposeEntry(kind: RaftEntryKind, payload: Shared<Payload>?, size: Int) -> RaftStepResult {
+  mutating func proposeEntry(kind: RaftEntryKind, payload: Shared<Payload>?, size: Int) -> RaftInputResult {
     precondition(size >= 0, "a proposal of \(size) bytes")
     if !mayPropose { return .dropped }
-    let index = appendEntry(kind: kind, payload: payload, size: size)
+    let index = appendEntryReturningIndex(kind: kind, payload: payload, size: size)
     broadcastAppend()
     return .appended(index: index, term: term)
   }
 
   mutating func proposeMembershipChange(_ change: RaftMembershipChange, payload: Shared<Payload>?, size: Int)
-    -> RaftStepResult
+    -> RaftInputResult
   {
     if !mayPropose { return .dropped }
     // Two majorities that are one member apart overlap; two changes at once could make them disjoint.
@@ -114,7 +114,7 @@ extension RaftNode {
   mutating func handleAppendReply(matchIndex index: UInt64, from follower: RaftID) {
     guard role == .leader, let position = peerIndex(of: follower) else { return }
     peers[position].progress.isRecentlyActive = true
-    let didAdvance = peers[position].progress.recordAcknowledgementIfNew(upTo: index)
+    let didAdvance = peers[position].progress.tryAdvanceMatchIndex(upTo: index)
     let match = peers[position].progress.match
     let state = peers[position].progress.state
     // A probed follower that confirms its known match index also leaves the probe state: it was only unreachable.
@@ -131,7 +131,7 @@ extension RaftNode {
     }
     if advanceCommitIndexIfPossible() {
       broadcastAppend()
-    } else if follower != id && peers[position].progress.wouldAdvanceFollowerCommit(to: log.committed) {
+    } else if follower != id && peers[position].progress.wouldAdvanceFollowerCommitIndex(to: log.committed) {
       trySendAppend(toPeerAt: position)
     }
     if follower == id { return }
@@ -149,7 +149,7 @@ extension RaftNode {
     peers[position].progress.isRecentlyActive = true
     // Where this log's term is above the hint's, the logs cannot agree: one probe per term, not one per entry.
     let hint = hintTerm > 0 ? log.findLastPossibleMatch(upTo: hintIndex, termAtMost: hintTerm).index : hintIndex
-    if !peers[position].progress.recordRejectionUnlessStale(at: index, hint: hint) { return }
+    if !peers[position].progress.tryRecordRejection(at: index, hint: hint) { return }
     if peers[position].progress.state == .replicate { peers[position].progress.switchToProbeMode() }
     trySendAppend(toPeerAt: position)
   }
@@ -195,7 +195,7 @@ extension RaftNode {
       log.raiseCommitIndex(to: min(commit, log.lastIndex))
       enqueueMessage(.heartbeatReply, to: message.from)
     case .snapshot(let snapshot):
-      let isRestored = restoreSnapshotIfNeeded(snapshot)
+      let isRestored = tryRestoreFromSnapshot(snapshot)
       enqueueMessage(.appendReply(index: isRestored ? log.lastIndex : log.committed), to: message.from)
     case .vote, .voteReply, .appendReply, .appendRejection, .heartbeatReply, .timeoutNow, .transferLeadership:
       preconditionFailure("not a leader's message")
@@ -221,7 +221,7 @@ extension RaftNode {
   }
 
   /// Replaces the log with the leader's snapshot, unless the log already covers it. Returns whether it was replaced.
-  private mutating func restoreSnapshotIfNeeded(_ snapshot: RaftSnapshot<Payload>) -> Bool {
+  private mutating func tryRestoreFromSnapshot(_ snapshot: RaftSnapshot<Payload>) -> Bool {
     if snapshot.index <= log.committed || !snapshot.voters.contains(id) { return false }
     if log.hasEntry(at: snapshot.index, term: snapshot.term) {
       log.raiseCommitIndex(to: snapshot.index)

@@ -30,7 +30,7 @@ extension RaftNode {
   public var members: RaftMembership<Payload> { membership }
 
   /// Returns a voter's replication progress, or nil if this member is not the leader or the voter is unknown.
-  public func progress(of voter: RaftID) -> RaftProgress? {
+  public func progress(of voter: RaftID) -> RaftFollowerProgress? {
     role == .leader ? peerIndex(of: voter).map { peers[$0].progress } : nil
   }
 
@@ -44,7 +44,7 @@ extension RaftNode {
   /// Decides whether an incoming Raft message is processed, silently dropped, or rejected with a reply.
   ///
   /// Source: moby/swarmkit `manager/state/raft/raft.go` (`ProcessRaftMessage`).
-  public func handlingDecision(for message: RaftMessage<Payload>) -> RaftMessageHandlingDecision {
+  public func handlingDecision(for message: RaftMessage<Payload>) -> IncomingRaftMessageAction {
     if membership.isRemoved(message.from) { return .senderIsRemoved }
     if message.to != id { return .misaddressed }
     if case .vote = message.kind { return membership[message.from] == nil ? .unknownCandidate : .checkCandidateFirst }
@@ -67,7 +67,7 @@ public struct RaftStatus: Hashable, Sendable {
 }
 
 /// How the caller of a `RaftNode` must handle an incoming Raft message.
-public enum RaftMessageHandlingDecision: Hashable, Sendable {
+public enum IncomingRaftMessageAction: Hashable, Sendable {
   /// Pass the message to `RaftNode.step`.
   case step
   /// Reply that the sender was removed, which makes the sender stop permanently.

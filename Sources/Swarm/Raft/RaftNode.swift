@@ -63,19 +63,19 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   var messagesAfterPersist: [RaftMessage<Payload>] = []
   /// The votes and append acknowledgements that this member gives to itself. They count only after its state is
   /// persisted.
-  var selfAcknowledgements: [OwnVoteOrAppendAck] = []
+  var selfAcknowledgements: [SelfAcknowledgement] = []
   var savedHardState = RaftHardState()
   var reportedSoftState = RaftSoftState(role: .follower, leader: nil)
-  var outstanding: UnacknowledgedReadyBatch?
+  var outstanding: BatchAwaitingAdvance?
   /// Whether this member is the leader and has applied its whole log, so that proposals may be made.
   var isReadyToLead = false
 
   struct VotingPeer: Sendable {
     let id: RaftID
-    var progress: RaftProgress
+    var progress: RaftFollowerProgress
   }
 
-  struct OwnVoteOrAppendAck: Sendable {
+  struct SelfAcknowledgement: Sendable {
     let term: UInt64
     /// The index of the last log entry that this member acknowledges, or nil if this value represents a vote.
     let index: UInt64?
@@ -83,8 +83,8 @@ public struct RaftNode<Payload: Sendable>: Sendable {
 
   /// The parts of a `RaftReady` that the node keeps while the caller processes it. The node needs them when the caller
   /// calls `advance`.
-  struct UnacknowledgedReadyBatch: Sendable {
-    let ownPromises: [OwnVoteOrAppendAck]
+  struct BatchAwaitingAdvance: Sendable {
+    let ownPromises: [SelfAcknowledgement]
     let lastIndex: UInt64
     let snapshot: RaftSnapshot<Payload>?
     let committed: [RaftEntry<Payload>]
@@ -167,7 +167,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   ///
   /// The RNG is used only for election timeouts.
   @discardableResult
-  public mutating func step(_ input: RaftInput<Payload>, at now: Instant, rng: inout SeededRNG) -> RaftStepResult {
+  public mutating func step(_ input: RaftInput<Payload>, at now: Instant, rng: inout SeededRNG) -> RaftInputResult {
     switch input {
     case .wake: tickIfDue(at: now, rng: &rng)
     case .message(let message): handleMessage(message, rng: &rng)
@@ -281,7 +281,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     if index < peers.count && peers[index].id == voter { return }
     // The new voter's log is probably empty; the first probe finds out. The voter starts as active, so that the next
     // quorum check does not depose the leader before the voter has had time to respond.
-    var progress = RaftProgress(next: max(log.lastIndex, 1))
+    var progress = RaftFollowerProgress(next: max(log.lastIndex, 1))
     progress.isRecentlyActive = true
     peers.insert(VotingPeer(id: voter, progress: progress), at: index)
   }

@@ -134,9 +134,9 @@ public struct ClusterVolumeSpec: Sendable, Equatable, Archivable {
   /// The topologies from which a volume must or should be accessible.
   public struct TopologyRequirements: Sendable, Equatable, Archivable {
     /// The volume must be accessible from at least one of these topologies.
-    public var requisite: [TopologySegments] = []
+    public var requisite: [CSITopology] = []
     /// The topologies to prefer.
-    public var preferred: [TopologySegments] = []
+    public var preferred: [CSITopology] = []
 
     public init() {}
 
@@ -147,7 +147,7 @@ public struct ClusterVolumeSpec: Sendable, Equatable, Archivable {
   }
 
   /// A location in a CSI topology, described by named segments such as `region`.
-  public struct TopologySegments: Sendable, Equatable, Archivable {
+  public struct CSITopology: Sendable, Equatable, Archivable {
     public var segments = Labels()
 
     public init() {}

@@ -4,7 +4,7 @@ import SimBase
 // The messages between agents and the dispatcher. Source: moby/swarmkit `api/dispatcher.proto`.
 
 /// A manager's node ID and address, as sent to agents.
-public struct ManagerPeer: Sendable, Equatable, Archivable {
+public struct ManagerAddress: Sendable, Equatable, Archivable {
   /// The manager's node ID; nil while only its address is known.
   public var node: NodeID?
   /// The manager's address, such as `10.99.0.11:2377`.
@@ -23,16 +23,16 @@ public struct ManagerPeer: Sendable, Equatable, Archivable {
 }
 
 /// The message that the dispatcher sends an agent when a session starts and whenever its contents change.
-public struct SessionMessage: Sendable {
+public struct AgentSessionMessage: Sendable {
   public var session: SessionID
   /// The agent's own node object.
   public var node: Shared<Node>
   /// All managers of the swarm.
-  public var managers: [ManagerPeer]
+  public var managers: [ManagerAddress]
   /// The root CA certificate that the agent must trust.
   public var trustRoot: String
 
-  public init(session: SessionID, node: Shared<Node>, managers: [ManagerPeer], trustRoot: String) {
+  public init(session: SessionID, node: Shared<Node>, managers: [ManagerAddress], trustRoot: String) {
     self.session = session
     self.node = node
     self.managers = managers
@@ -87,7 +87,7 @@ public struct TaskStatusReport: Sendable {
 }
 
 /// A request from an agent to the dispatcher.
-public enum DispatcherCall: Sendable {
+public enum DispatcherRequest: Sendable {
   /// Registers the node or resumes a session. The dispatcher answers with a stream of session messages.
   case session(NodeDescription, resuming: SessionID?)
   /// A heartbeat; answered with the time until the next heartbeat.
@@ -105,7 +105,7 @@ public enum DispatcherCall: Sendable {
 /// A response from the dispatcher to an agent.
 public enum DispatcherReply: Sendable {
   /// The next session message; the stream stays open.
-  case session(SessionMessage)
+  case session(AgentSessionMessage)
   /// The reply to a heartbeat, with the time to wait before sending the next one.
   case heartbeat(period: Duration)
   /// The next assignments; the stream stays open.
@@ -117,14 +117,14 @@ public enum DispatcherReply: Sendable {
   /// The end of a log subscription; the stream stays open.
   case unsubscription(UInt64)
   /// The call failed with this error. If the call opened a stream, the stream ends.
-  case refused(ControlError)
+  case refused(SwarmControlAPIError)
 }
 
 /// Identifies a call in progress on a manager. The manager assigns the numbers and never reuses them.
-public struct ManagerCallID: Hashable, Comparable, Sendable {
+public struct ManagerRPCID: Hashable, Comparable, Sendable {
   public var number: UInt64
   public init(_ number: UInt64) { self.number = number }
-  public static func < (a: ManagerCallID, b: ManagerCallID) -> Bool { a.number < b.number }
+  public static func < (a: ManagerRPCID, b: ManagerRPCID) -> Bool { a.number < b.number }
 }
 
 /// Selects the tasks and lines of a log request. Source: moby/swarmkit `api/logbroker.proto`.

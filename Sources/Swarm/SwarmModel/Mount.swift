@@ -40,7 +40,7 @@ public struct Mount: Sendable, Equatable, Archivable {
   /// The permission bits of a tmpfs mount.
   public var tmpfsMode: Int64 = 0
   /// Additional options of a tmpfs mount.
-  public var details = ExtraMountOptions()
+  public var details = AdvancedMountOptions()
 
   /// A volume's options.
   public struct VolumeOptions: Sendable, Equatable, Archivable {

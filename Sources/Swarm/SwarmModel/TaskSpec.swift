@@ -123,7 +123,7 @@ public struct NetworkAttachmentConfig: Sendable, Equatable, Archivable {
 }
 
 /// The kind of workload that a task represents: a container or a network attachment.
-public enum TaskRuntime: Sendable, Equatable, Archivable {
+public enum TaskWorkload: Sendable, Equatable, Archivable {
   /// A container.
   case container(ContainerSpec)
   /// A standalone container's attachment to an attachable network, with the container's ID.
@@ -150,7 +150,7 @@ public enum TaskRuntime: Sendable, Equatable, Archivable {
 ///
 /// Source: moby/swarmkit `api/specs.proto` (`TaskSpec`).
 public struct TaskSpec: Sendable, Equatable, Archivable {
-  public var runtime = TaskRuntime()
+  public var runtime = TaskWorkload()
   /// Limits and reservations; nil if absent.
   public var resources: ResourceRequirements?
   /// The restart policy; nil means always restarting after 5 s.

@@ -12,7 +12,8 @@ import Workloads
 extension Agent {
   /// Returns a task's container spec with its Go templates expanded.
   func expandedSpec(of task: SwarmTask) throws(TemplateError) -> TaskContainerSpec {
-    try TaskTemplateContext(task, on: nodeObject?.value.description).expand(task.spec.container ?? TaskContainerSpec())
+    try TaskTemplateVariables(task, on: nodeObject?.value.description).expand(
+      task.spec.container ?? TaskContainerSpec())
   }
 
   /// Builds the engine's container spec for a task whose templates have been expanded.
@@ -151,10 +152,10 @@ extension Agent {
       configs.append((file, config.value))
     }
     // Templates of files see the environment as the container has it: its own templates filled in.
-    var payload = SecretTemplateFunctions(environment: (try? expandedSpec(of: task).env) ?? spec.env)
+    var payload = SecretDataTemplateFunctions(environment: (try? expandedSpec(of: task).env) ?? spec.env)
     payload.secrets = secrets.map { ($0.target.name, $0.object.data) }
     payload.configs = configs.map { ($0.target.name, $0.object.data) }
-    let template = TaskTemplateContext(task, on: nil)
+    let template = TaskTemplateVariables(task, on: nil)
     func expandIfTemplated(
       _ data: [UInt8], templateDriver: DriverSpec?, objectKind kind: String, id: String
     ) throws(TemplateError) -> [UInt8] {
@@ -242,7 +243,7 @@ extension SecretOrConfigFile {
   }
 }
 
-extension EngineNetworkState {
+extension EngineNetwork {
   /// Converts a swarm network into the engine's network record.
   public init(_ network: Network) {
     self.init(

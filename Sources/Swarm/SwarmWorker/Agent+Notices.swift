@@ -7,23 +7,24 @@ import SwarmModel
 /// Source: moby/moby `daemon/cluster/executor/container/controller.go`, `Wait`, `checkHealth`.
 extension Agent {
   /// Handles the notifications that the engine produced during a call from this agent, and forwards them to the node.
-  mutating func dispatchEngineNotices(
+  mutating func handleAndForwardEngineNotices(
     _ notices: inout Outbox<EngineClientNotification>, at now: Instant, engine: inout Engine,
-    into out: inout Outbox<AgentAction>
+    into out: inout Outbox<AgentRequestToNode>
   ) {
     for notice in notices.drain() {
       out.post(.forwardEngineNotice(notice))
-      applyEngineNotice(notice, at: now, engine: &engine, into: &out)
+      advanceTask(after: notice, at: now, engine: &engine, into: &out)
     }
   }
 
-  mutating func applyEngineNotice(
-    _ notice: EngineClientNotification, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+  mutating func advanceTask(
+    after notice: EngineClientNotification, at now: Instant, engine: inout Engine,
+    into out: inout Outbox<AgentRequestToNode>
   ) {
     switch notice {
     case .pulled(let pull, let error):
       guard let id = byPull.removeValue(pull) else { return }
-      if let error { out.post(.log(LoggedError("pulling image failed", cause: error.message))) }
+      if let error { out.post(.log(DaemonLogError("pulling image failed", cause: error.message))) }
       createContainer(for: id, at: now, engine: &engine, into: &out)
       runTaskLifecycleSteps(id, at: now, engine: &engine, into: &out)
     case .started(let container):
@@ -53,7 +54,7 @@ extension Agent {
 
   private mutating func handleHealthChanged(
     of container: ContainerID, to health: Health.Status, at now: Instant, engine: inout Engine,
-    into out: inout Outbox<AgentAction>
+    into out: inout Outbox<AgentRequestToNode>
   ) {
     guard let id = byContainer[container], let runner = tasks[id] else { return }
     switch (runner.work, health) {
@@ -67,7 +68,8 @@ extension Agent {
   }
 
   private mutating func handleContainerExit(
-    of id: TaskID, exitCode code: Int32, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+    of id: TaskID, exitCode code: Int32, at now: Instant, engine: inout Engine,
+    into out: inout Outbox<AgentRequestToNode>
   ) {
     switch tasks[id]?.work {
     case .starting: reportContainerExit(of: id, exitCode: code, cause: "", at: now, engine: engine, into: &out)

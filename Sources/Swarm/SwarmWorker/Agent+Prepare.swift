@@ -10,7 +10,7 @@ import Workloads
 /// Source: moby/moby `daemon/cluster/executor/container/controller.go` (`Prepare`), `adapter.go`.
 extension Agent {
   mutating func prepareTask(
-    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentRequestToNode>
   ) {
     guard let runner = tasks[id] else { return }
     guard let spec = runner.task.value.spec.container else {
@@ -48,7 +48,7 @@ extension Agent {
 
   /// Polls until the node has an address on each of the task's networks, and fails the task after a timeout.
   private mutating func waitForNodeAddresses(
-    for id: TaskID, at now: Instant, engine: Engine, into out: inout Outbox<AgentAction>
+    for id: TaskID, at now: Instant, engine: Engine, into out: inout Outbox<AgentRequestToNode>
   ) {
     let since = networkWaits[id] ?? now
     networkWaits[id] = since
@@ -64,7 +64,7 @@ extension Agent {
 
   /// Creates the task's container after the pull. A failed pull matters only if the image is missing locally.
   mutating func createContainer(
-    for id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+    for id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentRequestToNode>
   ) {
     guard let task = tasks[id]?.task.value else { return }
     tasks.update(id) { $0.work = .idle }
@@ -78,17 +78,17 @@ extension Agent {
     var notices = Outbox<EngineClientNotification>()
     do throws(EngineError) {
       for attachment in task.networks where !attachment.network.value.isPredefined {
-        try engine.addSwarmNetwork(EngineNetworkState(attachment.network.value), at: now, into: &notices)
+        try engine.addSwarmNetwork(EngineNetwork(attachment.network.value), at: now, into: &notices)
       }
       let container = try engine.createContainer(
         makeEngineContainerSpec(for: task, expandedSpec: spec), at: now, into: &notices)
       tasks.update(id) { $0.container = container }
       byContainer[container] = id
-      followLogs(of: id, engine: &engine, into: &out)
-      dispatchEngineNotices(&notices, at: now, engine: &engine, into: &out)
+      addContainerToLogSubscriptions(of: id, engine: &engine, into: &out)
+      handleAndForwardEngineNotices(&notices, at: now, engine: &engine, into: &out)
       transitionTask(id, to: .ready, message: "prepared", at: now, engine: engine, into: &out)
     } catch {
-      dispatchEngineNotices(&notices, at: now, engine: &engine, into: &out)
+      handleAndForwardEngineNotices(&notices, at: now, engine: &engine, into: &out)
       failTask(id, error: error.message, at: now, engine: engine, into: &out)
     }
   }
@@ -104,7 +104,7 @@ extension Agent {
   /// Creates the ingress network and the gateway bridge on the engine once the node has an ingress address, before any
   /// task needs them. Removes an unused ingress network if the node has no address on it any more.
   mutating func syncIngressNetwork(
-    with node: Node, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+    with node: Node, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentRequestToNode>
   ) {
     let meshes = node.attachments.filter { $0.network.value.spec.isIngress }.map(\.network.value.id.description)
     for record in engine.networks where record.isIngress && !meshes.contains(record.id.description) {
@@ -114,9 +114,9 @@ extension Agent {
     for attachment in node.attachments where attachment.network.value.spec.isIngress {
       var notices = Outbox<EngineClientNotification>()
       // An overlapping subnet leaves the node without the routing mesh, as in Docker.
-      try? engine.addSwarmNetwork(EngineNetworkState(attachment.network.value), at: now, into: &notices)
+      try? engine.addSwarmNetwork(EngineNetwork(attachment.network.value), at: now, into: &notices)
       engine.ensureGatewayBridge(at: now, into: &notices)
-      dispatchEngineNotices(&notices, at: now, engine: &engine, into: &out)
+      handleAndForwardEngineNotices(&notices, at: now, engine: &engine, into: &out)
     }
   }
 }

@@ -10,7 +10,7 @@ import Workloads
 extension Agent {
   /// Advances a task through its lifecycle until a step has to wait or no step is left.
   mutating func runTaskLifecycleSteps(
-    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentRequestToNode>
   ) {
     while let runner = tasks[id], runner.work == .idle {
       let step = runner.nextStep
@@ -19,7 +19,7 @@ extension Agent {
         if runner.isRemoved {
           removeContainer(of: id, at: now, engine: &engine, into: &out)
         } else if runner.status.state == .shutdown, runner.container != nil {
-          releaseNetworks(of: runner.task.value, at: now, engine: &engine, into: &out)
+          removeUnusedNetworks(of: runner.task.value, at: now, engine: &engine, into: &out)
         }
         return
       case .move(let state, let message):
@@ -35,7 +35,7 @@ extension Agent {
   /// Advances a task's state after a successful step, and clears its error.
   mutating func transitionTask(
     _ id: TaskID, to state: TaskState, message: String, at now: Instant, engine: Engine,
-    into out: inout Outbox<AgentAction>
+    into out: inout Outbox<AgentRequestToNode>
   ) {
     updateTaskStatus(id, at: now, engine: engine, into: &out) { status in
       status.state = state
@@ -46,9 +46,9 @@ extension Agent {
 
   /// Marks a task as REJECTED if it has not started, or as FAILED if it has. The task's status message is kept.
   mutating func failTask(
-    _ id: TaskID, error: String, at now: Instant, engine: Engine, into out: inout Outbox<AgentAction>
+    _ id: TaskID, error: String, at now: Instant, engine: Engine, into out: inout Outbox<AgentRequestToNode>
   ) {
-    out.post(.log(LoggedError("fatal task error", cause: error, fields: " task.id=\(id)")))
+    out.post(.log(DaemonLogError("fatal task error", cause: error, fields: " task.id=\(id)")))
     updateTaskStatus(id, at: now, engine: engine, into: &out) { status in
       status.state = status.state < .starting ? .rejected : .failed
       status.error = error
@@ -56,7 +56,7 @@ extension Agent {
   }
 
   mutating func updateTaskStatus(
-    _ id: TaskID, at now: Instant, engine: Engine, into out: inout Outbox<AgentAction>,
+    _ id: TaskID, at now: Instant, engine: Engine, into out: inout Outbox<AgentRequestToNode>,
     _ change: (inout TaskStatus) -> Void
   ) {
     guard tasks.contains(id) else { return }
@@ -81,7 +81,7 @@ extension Agent {
   // MARK: Start and wait
 
   private mutating func startContainer(
-    of id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+    of id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentRequestToNode>
   ) {
     guard let container = tasks[id]?.container, let known = engine.container(container) else {
       if tasks[id]?.task.value.spec.container == nil {
@@ -97,7 +97,7 @@ extension Agent {
     }
     if let task = tasks[id]?.task.value {
       do throws(TemplateError) {
-        engine.injectFiles(try secretAndConfigFiles(for: task), into: container)
+        engine.mountSecretsAndConfigs(try secretAndConfigFiles(for: task), into: container)
       } catch {
         return failTask(id, error: "starting container failed: \(error.message)", at: now, engine: engine, into: &out)
       }
@@ -110,12 +110,12 @@ extension Agent {
       tasks.update(id) { $0.work = .idle }
       failTask(id, error: "starting container failed: \(error.message)", at: now, engine: engine, into: &out)
     }
-    dispatchEngineNotices(&notices, at: now, engine: &engine, into: &out)
+    handleAndForwardEngineNotices(&notices, at: now, engine: &engine, into: &out)
   }
 
   /// Marks a task as RUNNING once its container runs. With a health check, it stays STARTING until the first success.
   mutating func handleContainerStarted(
-    for id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+    for id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentRequestToNode>
   ) {
     guard let container = tasks[id]?.container.flatMap({ engine.container($0) }) else { return }
     if let health = container.health, health.status != .healthy {
@@ -129,7 +129,7 @@ extension Agent {
   }
 
   private mutating func waitForContainerExit(
-    of id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+    of id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentRequestToNode>
   ) {
     guard let runner = tasks[id] else { return }
     if runner.task.value.spec.container == nil {
@@ -149,7 +149,7 @@ extension Agent {
 
   mutating func reportContainerExit(
     of id: TaskID, exitCode code: Int32, cause: String, at now: Instant, engine: Engine,
-    into out: inout Outbox<AgentAction>
+    into out: inout Outbox<AgentRequestToNode>
   ) {
     tasks.update(id) { $0.work = .idle }
     if code == 0 && cause.isEmpty {
@@ -167,7 +167,7 @@ extension Agent {
   // MARK: Shutdown and removal
 
   private mutating func shutDownTask(
-    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentRequestToNode>
   ) {
     guard let runner = tasks[id] else { return }
     if runner.container.flatMap({ engine.container($0) }) == nil {
@@ -180,7 +180,7 @@ extension Agent {
   /// Removes a task's container from load balancing and service discovery, waits for the other nodes to learn of the
   /// removal by gossip, and then stops the container.
   mutating func drainAndStopContainer(
-    of id: TaskID, isUnhealthy: Bool, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+    of id: TaskID, isUnhealthy: Bool, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentRequestToNode>
   ) {
     guard let runner = tasks[id], let container = runner.container.flatMap({ engine.container($0) }) else { return }
     // A container that is still starting must be stopped too.
@@ -196,7 +196,7 @@ extension Agent {
   }
 
   mutating func stopContainer(
-    of id: TaskID, isUnhealthy: Bool, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+    of id: TaskID, isUnhealthy: Bool, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentRequestToNode>
   ) {
     guard let runner = tasks[id], let container = runner.container else { return }
     tasks.update(id) { $0.work = .stopping(isUnhealthy: isUnhealthy) }
@@ -209,12 +209,12 @@ extension Agent {
       let code = engine.container(container)?.state.exitCode ?? 0
       handleContainerStopped(for: id, exitCode: code, isUnhealthy: isUnhealthy, at: now, engine: engine, into: &out)
     }
-    dispatchEngineNotices(&notices, at: now, engine: &engine, into: &out)
+    handleAndForwardEngineNotices(&notices, at: now, engine: &engine, into: &out)
   }
 
   mutating func handleContainerStopped(
     for id: TaskID, exitCode code: Int32, isUnhealthy: Bool, at now: Instant, engine: Engine,
-    into out: inout Outbox<AgentAction>
+    into out: inout Outbox<AgentRequestToNode>
   ) {
     if isUnhealthy && (tasks[id]?.desired ?? .remove) < .shutdown {
       if code == 0 && tasks[id]?.status.state == .starting {
@@ -232,7 +232,7 @@ extension Agent {
   }
 
   private mutating func finishTaskShutdown(
-    _ id: TaskID, at now: Instant, engine: Engine, into out: inout Outbox<AgentAction>
+    _ id: TaskID, at now: Instant, engine: Engine, into out: inout Outbox<AgentRequestToNode>
   ) {
     updateTaskStatus(id, at: now, engine: engine, into: &out) { status in
       status.state = .shutdown
@@ -243,7 +243,7 @@ extension Agent {
 
   /// Removes the stopped container of an unassigned task, and any networks that are no longer used.
   private mutating func removeContainer(
-    of id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+    of id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentRequestToNode>
   ) {
     guard let runner = tasks.removeValue(id) else { return }
     deadlines.cancel(id)
@@ -255,17 +255,17 @@ extension Agent {
       // A container that a user has removed is gone already.
       try? engine.removeContainer(.id(container), force: true, withVolumes: true, at: now, into: &notices)
     }
-    dispatchEngineNotices(&notices, at: now, engine: &engine, into: &out)
-    releaseNetworks(of: runner.task.value, at: now, engine: &engine, into: &out)
+    handleAndForwardEngineNotices(&notices, at: now, engine: &engine, into: &out)
+    removeUnusedNetworks(of: runner.task.value, at: now, engine: &engine, into: &out)
   }
 
-  private mutating func releaseNetworks(
-    of task: SwarmTask, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+  private mutating func removeUnusedNetworks(
+    of task: SwarmTask, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentRequestToNode>
   ) {
     var notices = Outbox<EngineClientNotification>()
     for attachment in task.networks {
       engine.removeSwarmNetworkIfUnused(EngineNetworkID(attachment.network.value.id), at: now, into: &notices)
     }
-    dispatchEngineNotices(&notices, at: now, engine: &engine, into: &out)
+    handleAndForwardEngineNotices(&notices, at: now, engine: &engine, into: &out)
   }
 }

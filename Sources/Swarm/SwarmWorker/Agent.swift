@@ -43,7 +43,7 @@ public struct Agent: Sendable {
     self.node = node
     session = AgentSession(description: description)
     for bytes in records {
-      guard let record = PersistedTaskRecord(archived: bytes) else { continue }
+      guard let record = PersistedTaskState(archived: bytes) else { continue }
       if record.isRemoved {
         tasks[record.id] = nil
         continue
@@ -85,31 +85,33 @@ public struct Agent: Sendable {
 
   /// Starts the agent: resumes the persisted tasks and connects to a manager.
   public mutating func start(
-    at now: Instant, engine: inout Engine, rng: inout SeededRNG, into out: inout Outbox<AgentAction>
+    at now: Instant, engine: inout Engine, rng: inout SeededRNG, into out: inout Outbox<AgentRequestToNode>
   ) {
-    compactTaskRecords(into: &out)
+    compactPersistedTaskFile(into: &out)
     for (id, runner) in tasks {
-      withSessionForwardingActions(into: &out) { $0.enqueueStatus(of: id, status: runner.status, at: now, into: &$1) }
+      updateSessionAndForwardActions(into: &out) { $0.enqueueStatus(of: id, status: runner.status, at: now, into: &$1) }
     }
     for id in tasks.keys { runTaskLifecycleSteps(id, at: now, engine: &engine, into: &out) }
-    withSessionForwardingActions(into: &out) { $0.start(at: now, into: &$1) }
+    updateSessionAndForwardActions(into: &out) { $0.start(at: now, into: &$1) }
   }
 
   /// Updates the node's description, which restarts the session if it has changed.
   public mutating func updateDescription(
-    _ description: NodeDescription, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentAction>
+    _ description: NodeDescription, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentRequestToNode>
   ) {
-    withSessionForwardingActions(into: &out) { $0.updateDescription(description, at: now, rng: &rng, into: &$1) }
+    updateSessionAndForwardActions(into: &out) { $0.updateDescription(description, at: now, rng: &rng, into: &$1) }
   }
 
   /// Registers with the dispatcher once the connection to a manager is established.
-  public mutating func handleConnected(at now: Instant, into out: inout Outbox<AgentAction>) {
-    withSessionForwardingActions(into: &out) { $0.handleConnected(at: now, into: &$1) }
+  public mutating func handleConnected(at now: Instant, into out: inout Outbox<AgentRequestToNode>) {
+    updateSessionAndForwardActions(into: &out) { $0.handleConnected(at: now, into: &$1) }
   }
 
   /// Backs off and reconnects after the connection to a manager failed or broke.
-  public mutating func handleDisconnected(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentAction>) {
-    withSessionForwardingActions(into: &out) { $0.handleDisconnected(at: now, rng: &rng, into: &$1) }
+  public mutating func handleDisconnected(
+    at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentRequestToNode>
+  ) {
+    updateSessionAndForwardActions(into: &out) { $0.handleDisconnected(at: now, rng: &rng, into: &$1) }
   }
 
   /// Passes a dispatcher's reply to the agent's session. The caller must then pass any resulting actions to
@@ -117,16 +119,16 @@ public struct Agent: Sendable {
   ///
   /// That is a separate call because it needs the engine, and most replies produce no actions.
   public mutating func handleDispatcherReply(
-    to callKind: AgentSession.CallKind, reply: DispatcherReply, at now: Instant, rng: inout SeededRNG,
-    into actions: inout Outbox<AgentSession.Action>
+    to callKind: AgentSession.DispatcherRPCKind, reply: DispatcherReply, at now: Instant, rng: inout SeededRNG,
+    into actions: inout Outbox<AgentSession.RequestToAgent>
   ) {
     session.handleDispatcherReply(to: callKind, reply: reply, at: now, rng: &rng, into: &actions)
   }
 
   /// Performs the actions that the session requested while it handled a reply from the dispatcher.
   public mutating func performSessionActions(
-    _ actions: inout Outbox<AgentSession.Action>, at now: Instant, engine: inout Engine,
-    into out: inout Outbox<AgentAction>
+    _ actions: inout Outbox<AgentSession.RequestToAgent>, at now: Instant, engine: inout Engine,
+    into out: inout Outbox<AgentRequestToNode>
   ) {
     for action in actions.drain() {
       switch action {
@@ -150,28 +152,32 @@ public struct Agent: Sendable {
   /// Advances the affected task after an engine notification, such as a finished pull or an exited container.
   public mutating func handleEngineNotice(
     _ notice: EngineClientNotification, at now: Instant, engine: inout Engine, rng: inout SeededRNG,
-    into out: inout Outbox<AgentAction>
+    into out: inout Outbox<AgentRequestToNode>
   ) {
-    applyEngineNotice(notice, at: now, engine: &engine, into: &out)
+    advanceTask(after: notice, at: now, engine: &engine, into: &out)
   }
 
   private mutating func publishLogLines(
-    _ lines: [TaskLogLine], isDone: Bool, for subscription: UInt64, into out: inout Outbox<AgentAction>
+    _ lines: [TaskLogLine], isDone: Bool, for subscription: UInt64, into out: inout Outbox<AgentRequestToNode>
   ) {
-    withSessionForwardingActions(into: &out) {
+    updateSessionAndForwardActions(into: &out) {
       $0.publishLogLines(lines, isDone: isDone, for: subscription, into: &$1)
     }
   }
 
   /// Publishes a container's new log lines to the subscriptions that follow it.
-  mutating func publishNewLogLines(of container: ContainerID, engine: Engine, into out: inout Outbox<AgentAction>) {
+  mutating func publishNewLogLines(
+    of container: ContainerID, engine: Engine, into out: inout Outbox<AgentRequestToNode>
+  ) {
     for (subscription, lines) in logs.readNewLines(of: container, tasks: tasks, node: node, engine: engine) {
       publishLogLines(lines, isDone: false, for: subscription, into: &out)
     }
   }
 
   /// Adds a task's new container to the log subscriptions that match the task.
-  mutating func followLogs(of id: TaskID, engine: inout Engine, into out: inout Outbox<AgentAction>) {
+  mutating func addContainerToLogSubscriptions(
+    of id: TaskID, engine: inout Engine, into out: inout Outbox<AgentRequestToNode>
+  ) {
     guard let runner = tasks[id] else { return }
     for (subscription, lines) in logs.followLogsOfNewContainer(of: runner, node: node, engine: &engine) {
       publishLogLines(lines, isDone: false, for: subscription, into: &out)
@@ -182,7 +188,8 @@ public struct Agent: Sendable {
   public func hasTasksDue(at now: Instant) -> Bool { deadlines.first.map { $0.instant <= now } ?? false }
 
   /// Resumes the tasks whose deadlines have passed.
-  public mutating func resumeDueTasks(at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>) {
+  public mutating func resumeDueTasks(at now: Instant, engine: inout Engine, into out: inout Outbox<AgentRequestToNode>)
+  {
     while let (_, id) = deadlines.popFirst(upTo: now) {
       tasks.update(id) { runner in
         switch runner.work {
@@ -199,22 +206,24 @@ public struct Agent: Sendable {
 
   /// Performs the session's next timed action if it is due: reconnecting after a backoff, timing out a call, or sending
   /// a heartbeat.
-  public mutating func handleSessionDeadline(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentAction>)
-  {
+  public mutating func handleSessionDeadline(
+    at now: Instant, rng: inout SeededRNG, into out: inout Outbox<AgentRequestToNode>
+  ) {
     if let due = session.nextDeadline, due <= now {
-      withSessionForwardingActions(into: &out) { $0.handleDeadline(at: now, rng: &rng, into: &$1) }
+      updateSessionAndForwardActions(into: &out) { $0.handleDeadline(at: now, rng: &rng, into: &$1) }
     }
   }
 
-  private mutating func withSessionForwardingActions(
-    into out: inout Outbox<AgentAction>, _ body: (inout AgentSession, inout Outbox<AgentSession.Action>) -> Void
+  private mutating func updateSessionAndForwardActions(
+    into out: inout Outbox<AgentRequestToNode>,
+    _ body: (inout AgentSession, inout Outbox<AgentSession.RequestToAgent>) -> Void
   ) {
-    var actions = Outbox<AgentSession.Action>()
+    var actions = Outbox<AgentSession.RequestToAgent>()
     body(&session, &actions)
     for action in actions.drain() { forwardSessionAction(action, into: &out) }
   }
 
-  private func forwardSessionAction(_ action: AgentSession.Action, into out: inout Outbox<AgentAction>) {
+  private func forwardSessionAction(_ action: AgentSession.RequestToAgent, into out: inout Outbox<AgentRequestToNode>) {
     switch action {
     case .connect: out.post(.connect)
     case .call(let activity, let call): out.post(.call(activity, call))
@@ -228,7 +237,7 @@ public struct Agent: Sendable {
   // MARK: Assignments
 
   private mutating func applyAssignments(
-    _ assignments: AssignmentsMessage, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+    _ assignments: AssignmentsMessage, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentRequestToNode>
   ) {
     var listed = SortedMap<TaskID, Bool>()
     if assignments.isComplete {
@@ -243,22 +252,22 @@ public struct Agent: Sendable {
       case .removeConfig(let id): configs[id] = nil
       case .task(let task):
         listed[task.value.id] = true
-        assignTask(task, at: now, engine: &engine, into: &out)
-      case .removeTask(let id): unassignTask(id, at: now, engine: &engine, into: &out)
+        acceptTaskAssignment(task, at: now, engine: &engine, into: &out)
+      case .removeTask(let id): handleTaskUnassigned(id, at: now, engine: &engine, into: &out)
       }
     }
     if !assignments.isComplete { return }
-    for id in tasks.keys where !listed.contains(id) { unassignTask(id, at: now, engine: &engine, into: &out) }
+    for id in tasks.keys where !listed.contains(id) { handleTaskUnassigned(id, at: now, engine: &engine, into: &out) }
   }
 
-  private mutating func assignTask(
-    _ task: Shared<SwarmTask>, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+  private mutating func acceptTaskAssignment(
+    _ task: Shared<SwarmTask>, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentRequestToNode>
   ) {
     let id = task.value.id
     guard let known = tasks[id] else {
       tasks[id] = TaskRunner(task, status: task.value.status)
       persistTask(id, into: &out)
-      withSessionForwardingActions(into: &out) {
+      updateSessionAndForwardActions(into: &out) {
         $0.enqueueStatus(of: id, status: task.value.status, at: now, into: &$1)
       }
       runTaskLifecycleSteps(id, at: now, engine: &engine, into: &out)
@@ -275,23 +284,23 @@ public struct Agent: Sendable {
     }
   }
 
-  private mutating func unassignTask(
-    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+  private mutating func handleTaskUnassigned(
+    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentRequestToNode>
   ) {
     guard tasks.contains(id) else { return }
     tasks.update(id) { $0.isRemoved = true }
     session.removeTask(id)
-    var gone = PersistedTaskRecord()
+    var gone = PersistedTaskState()
     gone.id = id
     gone.isRemoved = true
-    appendTaskRecord(gone, into: &out)
+    appendToPersistedTaskFile(gone, into: &out)
     cancelCurrentLifecycleStep(id, at: now, engine: &engine, into: &out)
     runTaskLifecycleSteps(id, at: now, engine: &engine, into: &out)
   }
 
   /// Interrupts a task's current step after its desired state changed. A container that is stopping continues to stop.
   private mutating func cancelCurrentLifecycleStep(
-    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentAction>
+    _ id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentRequestToNode>
   ) {
     guard let runner = tasks[id] else { return }
     switch runner.work {
@@ -306,7 +315,7 @@ public struct Agent: Sendable {
       if engine.config.behavesAsInFormat1 { return tasks.update(id) { $0.work = .idle } ?? () }
       tasks.update(id) { $0.work = .retrying }
       deadlines.set(id, to: now + Agent.retryDelay)
-      if !runner.isRemoved { reportStatusAfterInterruptedWait(id, at: now, into: &out) }
+      if !runner.isRemoved { reportInterruptedWaitForExit(id, at: now, into: &out) }
     case .awaitingNetworks, .starting: if runner.desired >= .shutdown { tasks.update(id) { $0.work = .idle } }
     case .retrying, .idle, .leavingNetworks, .stopping: break
     }
@@ -316,8 +325,8 @@ public struct Agent: Sendable {
   /// swarmkit, the task is reported as still running, with exit code -1 and no ports.
   ///
   /// Source: moby/swarmkit `agent/exec/controller.go` (`Do`).
-  private mutating func reportStatusAfterInterruptedWait(
-    _ id: TaskID, at now: Instant, into out: inout Outbox<AgentAction>
+  private mutating func reportInterruptedWaitForExit(
+    _ id: TaskID, at now: Instant, into out: inout Outbox<AgentRequestToNode>
   ) {
     tasks.update(id) { runner in
       runner.status.timestamp = now
@@ -329,33 +338,35 @@ public struct Agent: Sendable {
 
   // MARK: Disk
 
-  mutating func persistTask(_ id: TaskID, into out: inout Outbox<AgentAction>) {
+  mutating func persistTask(_ id: TaskID, into out: inout Outbox<AgentRequestToNode>) {
     guard let runner = tasks[id] else { return }
-    var record = PersistedTaskRecord()
+    var record = PersistedTaskState()
     record.id = id
     record.task = runner.task
     record.status = runner.status
-    appendTaskRecord(record, into: &out)
+    appendToPersistedTaskFile(record, into: &out)
   }
 
-  mutating func persistTaskStatus(_ id: TaskID, into out: inout Outbox<AgentAction>) {
+  mutating func persistTaskStatus(_ id: TaskID, into out: inout Outbox<AgentRequestToNode>) {
     guard let runner = tasks[id] else { return }
-    var record = PersistedTaskRecord()
+    var record = PersistedTaskState()
     record.id = id
     record.status = runner.status
-    appendTaskRecord(record, into: &out)
+    appendToPersistedTaskFile(record, into: &out)
   }
 
-  private mutating func appendTaskRecord(_ record: PersistedTaskRecord, into out: inout Outbox<AgentAction>) {
+  private mutating func appendToPersistedTaskFile(
+    _ record: PersistedTaskState, into out: inout Outbox<AgentRequestToNode>
+  ) {
     recordCount += 1
     out.post(.record(record.archived()))
-    if recordCount > 64 + 3 * tasks.count { compactTaskRecords(into: &out) }
+    if recordCount > 64 + 3 * tasks.count { compactPersistedTaskFile(into: &out) }
   }
 
-  private mutating func compactTaskRecords(into out: inout Outbox<AgentAction>) {
+  private mutating func compactPersistedTaskFile(into out: inout Outbox<AgentRequestToNode>) {
     var records: [[UInt8]] = []
     for (id, runner) in tasks where !runner.isRemoved {
-      var record = PersistedTaskRecord()
+      var record = PersistedTaskState()
       record.id = id
       record.task = runner.task
       record.status = runner.status
@@ -366,9 +377,9 @@ public struct Agent: Sendable {
   }
 
   /// Persists a task's status and reports it to the dispatcher, unless the task is no longer assigned.
-  mutating func reportTaskStatus(_ id: TaskID, at now: Instant, into out: inout Outbox<AgentAction>) {
+  mutating func reportTaskStatus(_ id: TaskID, at now: Instant, into out: inout Outbox<AgentRequestToNode>) {
     guard let runner = tasks[id], !runner.isRemoved else { return }
     persistTaskStatus(id, into: &out)
-    withSessionForwardingActions(into: &out) { $0.enqueueStatus(of: id, status: runner.status, at: now, into: &$1) }
+    updateSessionAndForwardActions(into: &out) { $0.enqueueStatus(of: id, status: runner.status, at: now, into: &$1) }
   }
 }

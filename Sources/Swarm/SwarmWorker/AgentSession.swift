@@ -14,7 +14,7 @@ import SwarmModel
 /// Source: moby/swarmkit `agent/agent.go`, `agent/session.go`, `agent/reporter.go`.
 public struct AgentSession: Sendable {
   /// The kind of session call that a reply belongs to.
-  public enum CallKind: UInt8, Sendable, Comparable {
+  public enum DispatcherRPCKind: UInt8, Sendable, Comparable {
     /// The stream of session messages.
     case session
     /// A heartbeat.
@@ -29,21 +29,21 @@ public struct AgentSession: Sendable {
     case publication
 
     /// Orders the call kinds in the sequence in which a session first makes them.
-    public static func < (a: CallKind, b: CallKind) -> Bool { a.rawValue < b.rawValue }
+    public static func < (a: DispatcherRPCKind, b: DispatcherRPCKind) -> Bool { a.rawValue < b.rawValue }
   }
 
   /// An action that the session asks the agent to perform.
-  public enum Action: Sendable {
+  public enum RequestToAgent: Sendable {
     /// Pick a manager and connect to it.
     case connect
     /// Send this request to the dispatcher over the current manager connection.
-    case call(CallKind, DispatcherCall)
+    case call(DispatcherRPCKind, DispatcherRequest)
     /// Close the connection, because the session has failed.
     case disconnect
     /// The dispatcher has registered this node: the first session message has arrived.
     case registered
     /// A session message with the node object, the managers and the trust root.
-    case message(SessionMessage)
+    case message(AgentSessionMessage)
     /// New assignments from the dispatcher.
     case assignments(AssignmentsMessage)
     /// A new log subscription.
@@ -90,12 +90,12 @@ public struct AgentSession: Sendable {
   }
 
   /// Starts the session by connecting immediately.
-  public mutating func start(at now: Instant, into out: inout Outbox<Action>) {
+  public mutating func start(at now: Instant, into out: inout Outbox<RequestToAgent>) {
     if phase == .idle { connect(at: now, into: &out) }
   }
 
   /// Ends the session permanently, when the node leaves the swarm or stops.
-  public mutating func stop(into out: inout Outbox<Action>) {
+  public mutating func stop(into out: inout Outbox<RequestToAgent>) {
     if phase != .idle { out.post(.disconnect) }
     resetSessionState()
     phase = .idle
@@ -103,7 +103,7 @@ public struct AgentSession: Sendable {
 
   /// Updates the node's description, and reopens the session if it has changed.
   public mutating func updateDescription(
-    _ description: NodeDescription, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<Action>
+    _ description: NodeDescription, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<RequestToAgent>
   ) {
     if description == self.description { return }
     self.description = description
@@ -111,7 +111,7 @@ public struct AgentSession: Sendable {
   }
 
   /// Registers with the dispatcher once the connection is established.
-  public mutating func handleConnected(at now: Instant, into out: inout Outbox<Action>) {
+  public mutating func handleConnected(at now: Instant, into out: inout Outbox<RequestToAgent>) {
     guard phase == .connecting else { return }
     phase = .registering
     phaseDeadline = now + AgentSession.callTimeout
@@ -119,15 +119,16 @@ public struct AgentSession: Sendable {
   }
 
   /// Handles a connection that failed or broke, by backing off and retrying.
-  public mutating func handleDisconnected(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<Action>) {
+  public mutating func handleDisconnected(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<RequestToAgent>)
+  {
     if phase == .idle || phase == .waiting { return }
     disconnectAndBackOff(at: now, rng: &rng, into: &out)
   }
 
   /// Processes a dispatcher's reply: a session message, heartbeat, assignments, log subscription or error.
   public mutating func handleDispatcherReply(
-    to callKind: CallKind, reply: DispatcherReply, at now: Instant, rng: inout SeededRNG,
-    into out: inout Outbox<Action>
+    to callKind: DispatcherRPCKind, reply: DispatcherReply, at now: Instant, rng: inout SeededRNG,
+    into out: inout Outbox<RequestToAgent>
   ) {
     if phase != .registering && phase != .active { return }
     switch reply {
@@ -159,7 +160,7 @@ public struct AgentSession: Sendable {
 
   /// Queues a task's new status for reporting. A state older than the last known state is ignored.
   public mutating func enqueueStatus(
-    of task: TaskID, status: TaskStatus, at now: Instant, into out: inout Outbox<Action>
+    of task: TaskID, status: TaskStatus, at now: Instant, into out: inout Outbox<RequestToAgent>
   ) {
     if let last = known[task], last.state > status.state || last == status { return }
     known[task] = status
@@ -169,7 +170,7 @@ public struct AgentSession: Sendable {
 
   /// Sends log lines immediately. They are dropped if the session is not active.
   public mutating func publishLogLines(
-    _ lines: [TaskLogLine], isDone: Bool, for subscription: UInt64, into out: inout Outbox<Action>
+    _ lines: [TaskLogLine], isDone: Bool, for subscription: UInt64, into out: inout Outbox<RequestToAgent>
   ) {
     guard phase == .active, let session, isDone || !lines.isEmpty else { return }
     out.post(.call(.publication, .publish(session, subscription: subscription, lines, isDone: isDone)))
@@ -182,7 +183,7 @@ public struct AgentSession: Sendable {
   }
 
   /// Handles the session's expired deadlines: backoff, timeouts and heartbeats.
-  public mutating func handleDeadline(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<Action>) {
+  public mutating func handleDeadline(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<RequestToAgent>) {
     if let due = phaseDeadline, due <= now {
       phaseDeadline = nil
       if phase == .waiting {
@@ -198,14 +199,15 @@ public struct AgentSession: Sendable {
     }
   }
 
-  private mutating func connect(at now: Instant, into out: inout Outbox<Action>) {
+  private mutating func connect(at now: Instant, into out: inout Outbox<RequestToAgent>) {
     phase = .connecting
     phaseDeadline = now + AgentSession.callTimeout
     out.post(.connect)
   }
 
-  private mutating func handleSessionMessage(_ message: SessionMessage, at now: Instant, into out: inout Outbox<Action>)
-  {
+  private mutating func handleSessionMessage(
+    _ message: AgentSessionMessage, at now: Instant, into out: inout Outbox<RequestToAgent>
+  ) {
     let isFirst = phase == .registering
     session = message.session
     if isFirst {
@@ -223,7 +225,7 @@ public struct AgentSession: Sendable {
     sendNextStatus(at: now, into: &out)
   }
 
-  private mutating func sendHeartbeat(at now: Instant, into out: inout Outbox<Action>) {
+  private mutating func sendHeartbeat(at now: Instant, into out: inout Outbox<RequestToAgent>) {
     guard let session, phase == .active else { return }
     nextHeartbeat = nil
     heartbeatTimeout = now + AgentSession.callTimeout
@@ -231,7 +233,7 @@ public struct AgentSession: Sendable {
   }
 
   /// Sends the next unreported task status. Each call carries one status, and only one call is in flight.
-  private mutating func sendNextStatus(at now: Instant, into out: inout Outbox<Action>) {
+  private mutating func sendNextStatus(at now: Instant, into out: inout Outbox<RequestToAgent>) {
     guard phase == .active, reporting == nil, let session, let (task, _) = unreported.first, let status = known[task]
     else { return }
     unreported[task] = nil
@@ -241,7 +243,9 @@ public struct AgentSession: Sendable {
   }
 
   /// Disconnects from the manager and schedules a reconnection after a random backoff.
-  private mutating func disconnectAndBackOff(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<Action>) {
+  private mutating func disconnectAndBackOff(
+    at now: Instant, rng: inout SeededRNG, into out: inout Outbox<RequestToAgent>
+  ) {
     resetSessionState()
     phase = .waiting
     backoff = min(AgentSession.initialBackoff + backoff * 2, AgentSession.maxBackoff)

@@ -7,4 +7,4 @@ typealias EngineContainerSpec = ContainerSpec
 typealias EngineMount = Mount
 typealias EngineContainer = Container
 typealias EngineEndpointSettings = EndpointSettings
-typealias EngineNetworkRequest = ContainerSpec.NetworkRequest
+typealias EngineNetworkRequest = ContainerSpec.RequestedNetwork

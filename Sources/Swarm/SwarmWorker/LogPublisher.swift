@@ -53,7 +53,7 @@ struct LogPublisher: Sendable {
       guard let selector = subscriptions[list[index].subscription], let runner = tasks[list[index].task] else {
         continue
       }
-      let fresh = engine.logLines(of: container, from: list[index].next)
+      let fresh = engine.logLines(of: container, fromLineNumber: list[index].next)
       list[index].next = engine.nextLogLineNumber(of: container)
       published.append(
         (

@@ -10,7 +10,7 @@ public struct ManagerPicker: Sendable, Equatable, Archivable {
   static let limit: Int64 = 256
 
   private struct WeightedManager: Sendable, Equatable, Archivable {
-    var peer = ManagerPeer()
+    var peer = ManagerAddress()
     var weight: Int64 = 0
     mutating func archive(_ a: inout Archive) {
       a.field(&peer)
@@ -24,27 +24,27 @@ public struct ManagerPicker: Sendable, Equatable, Archivable {
   public init() {}
 
   /// The known managers, ascending by address.
-  public var peers: [ManagerPeer] { entries.map(\.peer) }
+  public var peers: [ManagerAddress] { entries.map(\.peer) }
 
   /// Raises the weight of a manager that the dispatcher listed, adding the manager if it is new.
-  public mutating func recordListedManager(_ peer: ManagerPeer) {
+  public mutating func raiseWeight(of peer: ManagerAddress) {
     updateWeight(of: peer, towards: ManagerPicker.observation)
   }
 
   /// Lowers a manager's weight after a failed connection or session.
-  public mutating func recordFailure(_ peer: ManagerPeer) {
+  public mutating func recordConnectionFailure(to peer: ManagerAddress) {
     if entries.contains(where: { $0.peer.addr == peer.addr }) {
       updateWeight(of: peer, towards: -ManagerPicker.observation)
     }
   }
 
   /// Removes the managers that are not among `peers`.
-  public mutating func removeManagers(notIn peers: [ManagerPeer]) {
+  public mutating func removeManagers(notIn peers: [ManagerAddress]) {
     entries.removeAll { entry in !peers.contains { $0.addr == entry.peer.addr } }
   }
 
   /// Picks a random manager by weight, except the one at the `excluded` address. Returns nil if there is none.
-  public func pickManager(rng: inout SeededRNG, excludingAddress excluded: String? = nil) -> ManagerPeer? {
+  public func pickManager(rng: inout SeededRNG, excludingAddress excluded: String? = nil) -> ManagerAddress? {
     let candidates = entries.filter { $0.peer.addr != excluded }
     // Weights are in thousandths, plus one, so that a manager with a negative weight can still be picked.
     let weights = candidates.map { UInt64(max($0.weight, 0)) * 1000 + 1 }
@@ -59,7 +59,7 @@ public struct ManagerPicker: Sendable, Equatable, Archivable {
   }
 
   /// Moves a manager's selection weight halfway towards `weight`. The result is rounded up and limited to ±256.
-  private mutating func updateWeight(of peer: ManagerPeer, towards weight: Int64) {
+  private mutating func updateWeight(of peer: ManagerAddress, towards weight: Int64) {
     let index = entries.firstIndex { $0.peer.addr >= peer.addr } ?? entries.count
     if index < entries.count && entries[index].peer.addr == peer.addr {
       if peer.node != nil { entries[index].peer.node = peer.node }

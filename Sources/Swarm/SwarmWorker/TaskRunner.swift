@@ -78,7 +78,7 @@ struct TaskRunner: Sendable {
 }
 
 /// A record in the agent's persisted task file.
-struct PersistedTaskRecord: Sendable, Archivable {
+struct PersistedTaskState: Sendable, Archivable {
   var id = TaskID(raw: 0)
   var task: Shared<SwarmTask>?
   var status: TaskStatus?

@@ -269,7 +269,7 @@ struct ScriptedRaftCluster {
     }
     members.update(id) {
       RaftWAL.append([.snapshot(snapshot)], to: &$0.file)
-      _ = $0.node?.compactLogIfSnapshotIsNewer(to: snapshot)
+      _ = $0.node?.tryCompactLog(to: snapshot)
     }
     lines.append("\(name(id)) snapshot \(snapshot.text), log from \(members[existing: id].node?.firstIndex ?? 0)")
   }

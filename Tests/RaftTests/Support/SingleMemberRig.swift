@@ -42,7 +42,7 @@ struct SingleMemberRig {
   }
 
   @discardableResult
-  mutating func step(_ input: RaftInput<TextPayload>) -> RaftStepResult { node.step(input, at: .zero, rng: &rng) }
+  mutating func step(_ input: RaftInput<TextPayload>) -> RaftInputResult { node.step(input, at: .zero, rng: &rng) }
 
   /// Delivers a message, by default in the member's own term, and returns the replies.
   @discardableResult
@@ -69,7 +69,7 @@ struct SingleMemberRig {
   }
 
   @discardableResult
-  mutating func propose(_ text: String) -> RaftStepResult {
+  mutating func propose(_ text: String) -> RaftInputResult {
     step(.propose(Shared(TextPayload(text)), size: text.utf8.count))
   }
 

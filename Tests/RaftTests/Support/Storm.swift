@@ -27,7 +27,7 @@ struct Storm {
     var file: [UInt8]
     /// The bytes that are written but not synced, which a crash can lose.
     var unsynced: [UInt8] = []
-    var saving: RaftReady<Op>?
+    var saving: RaftReadyBatch<Op>?
     var snapshot: RaftSnapshot<Op>?
     /// Counts the machine's starts, so that events scheduled before a restart can be discarded.
     var life = 0
@@ -93,7 +93,7 @@ struct Storm {
   }
 
   /// Draws the configuration and founds the cluster.
-  init(seed: UInt64, plantedBug: RaftDeliberateBug? = nil) {
+  init(seed: UInt64, plantedBug: InjectedRaftBug? = nil) {
     self.seed = seed
     rng = SeededRNG(seed: seed, label: "storm")
     conditions = LinkConditions(seed: seed)
@@ -237,7 +237,7 @@ struct Storm {
   }
 
   @discardableResult
-  mutating func step(_ place: Int, _ input: RaftInput<Op>) -> RaftStepResult {
+  mutating func step(_ place: Int, _ input: RaftInput<Op>) -> RaftInputResult {
     let outcome = seats[place].node?.step(input, at: now, rng: &rngs[place]) ?? .dropped
     watch(place)
     proceed(place)
@@ -296,7 +296,7 @@ struct Storm {
   }
 
   /// Sends the messages and applies the entries of a `RaftReady` that has been saved.
-  private mutating func carryOut(_ place: Int, _ ready: RaftReady<Op>) {
+  private mutating func carryOut(_ place: Int, _ ready: RaftReadyBatch<Op>) {
     for message in ready.messages {
       if case .voteReply(true) = message.kind { invariants.voted(message.from, for: message.to, term: message.term) }
       post(message)
@@ -358,7 +358,7 @@ struct Storm {
     guard let snapshot = seats[place].snapshot else { return }
     sync(place)
     seats[place].snapshot = nil
-    if seats[place].node?.compactLogIfSnapshotIsNewer(to: snapshot) == true { counts.compactions += 1 }
+    if seats[place].node?.tryCompactLog(to: snapshot) == true { counts.compactions += 1 }
     // Half of the disks are tidied up: a new file that says the same.
     if rng.randomBool(numerator: 1, denominator: 2),
       let durable = try? RaftWAL.replay(seats[place].file, payloadType: Op.self).durable

@@ -16,7 +16,7 @@ typealias Message = RaftMessage<TextPayload>
 typealias Entry = RaftEntry<TextPayload>
 typealias Snapshot = RaftSnapshot<TextPayload>
 typealias Durable = RaftPersistedState<TextPayload>
-typealias Ready = RaftReady<TextPayload>
+typealias Ready = RaftReadyBatch<TextPayload>
 
 extension RaftID: ExpressibleByIntegerLiteral {
   /// The member with this number.
@@ -73,7 +73,7 @@ extension RaftSnapshot<TextPayload> {
   var text: String { "\(index)/\(term) voters=\(voters.map { name($0) }.joined(separator: ","))" }
 }
 
-extension RaftProgress {
+extension RaftFollowerProgress {
   /// The progress as one line.
   var text: String {
     var words = ["\(state)", "match=\(match)", "next=\(next)"]

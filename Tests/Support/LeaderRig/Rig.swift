@@ -4,7 +4,7 @@ import SwarmModel
 import SwarmStore
 
 /// A minimal leader for tests: a store, a clock and one component.
-package struct Rig<Component: LeaderComponent> {
+package struct Rig<Component: LeaderOnlyComponent> {
   package var store = Store()
   package var component: Component
   package var now = Instant(nanoseconds: 1_000_000_000)

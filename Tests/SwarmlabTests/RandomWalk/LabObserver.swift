@@ -12,12 +12,13 @@ struct LabObserver {
   }
 
   private let folder: LabFolder
-  private let control: ControlClient
+  private let control: LabControlSocketClient
 
   init(lab: String, home: String) throws {
-    folder = try LabFolders { ["SWARMLAB_HOME": home + "/labs", "XDG_RUNTIME_DIR": home + "/run"][$0] }.existingLab(
-      named: lab)
-    control = try ControlClient(folder)
+    folder = try LabFolderLocator { ["SWARMLAB_HOME": home + "/labs", "XDG_RUNTIME_DIR": home + "/run"][$0] }
+      .existingLab(
+        named: lab)
+    control = try LabControlSocketClient(folder)
   }
 
   /// The present instant, as `clock` prints it.

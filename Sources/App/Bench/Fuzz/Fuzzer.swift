@@ -58,22 +58,22 @@ struct Fuzzer {
       let fields = input.split(separator: " ", maxSplits: 2).map(String.init)
       switch fields.first {
       case "GET", "POST":
-        refusal = try sendRequestReturningRejection(
+        refusal = try rejectionMessageForRequest(
           method: fields[0], target: fields.dropFirst().first ?? "", body: fields.dropFirst(2).joined())
-      case "image:": refusal = try runPersonaReturningRejection(yaml: input)
-      default: refusal = try runScriptReturningRejection(input, on: cluster)
+      case "image:": refusal = try rejectionMessageForPersona(yaml: input)
+      default: refusal = try rejectionMessage(runningScript: input, on: cluster)
       }
     } catch { return "\(error)" }
     if refusal != nil { return refusal }
     cluster.simulation.advance(by: .seconds(7))
-    _ = try? sendRequestReturningRejection(method: "POST", target: "/containers/new/stop")
+    _ = try? rejectionMessageForRequest(method: "POST", target: "/containers/new/stop")
     for path in ["/services?status=1", "/tasks", "/nodes", "/containers/json", "/containers/new/json"] {
-      _ = try? sendRequestReturningRejection(method: "GET", target: path)
+      _ = try? rejectionMessageForRequest(method: "GET", target: path)
     }
     return nil
   }
 
-  private func sendRequestReturningRejection(method: String, target: String, body: String = "") throws -> String? {
+  private func rejectionMessageForRequest(method: String, target: String, body: String = "") throws -> String? {
     var target = target
     if target.includes("VERSION") {
       let object = try cluster.simulation.send(
@@ -86,10 +86,10 @@ struct Fuzzer {
       RequestDateRewriter.convertingDatesToVirtualTime(in: request, epoch: .fixed), to: HostID(0))
     if answer.status >= 400 { return String(decoding: answer.body, as: UTF8.self) }
     return target.hasPrefix("/containers/create")
-      ? try sendRequestReturningRejection(method: "POST", target: "/containers/new/start") : nil
+      ? try rejectionMessageForRequest(method: "POST", target: "/containers/new/start") : nil
   }
 
-  private func runScriptReturningRejection(_ script: String, on host: InProcessBackend) throws -> String? {
+  private func rejectionMessage(runningScript script: String, on host: InProcessBackend) throws -> String? {
     let prompt = script.hasPrefix("swarmlab") ? "$" : "[root@manager1 ~]#"
     let document = try LabDocument("---\nnodes: {managers: 1, workers: 1}\n---\n```console\n\(prompt) \(script)\n```\n")
     var options = LabRunner.Options()
@@ -98,10 +98,10 @@ struct Fuzzer {
     return lines.last?.hasPrefix("[exit") == true ? lines.suffix(4).joined(separator: "\n") : nil
   }
 
-  private func runPersonaReturningRejection(yaml text: String) throws -> String? {
+  private func rejectionMessageForPersona(yaml text: String) throws -> String? {
     let catalog = try ImagePersonaCatalog([ImagePersonaFile(name: "fuzz.yml", text: text)], isStrict: false)
     let host = try InProcessBackend(LabDocument("---\nnodes: [manager1]\n---\n"), seed: 1, catalog: catalog)
-    return try runScriptReturningRejection(
-      "docker run -d -p 80:80 shop && sleep 3 && curl localhost/a && sleep 3", on: host)
+    return try rejectionMessage(
+      runningScript: "docker run -d -p 80:80 shop && sleep 3 && curl localhost/a && sleep 3", on: host)
   }
 }

@@ -86,7 +86,7 @@ struct ClassroomNameOption: ParsableArguments {
 
   func classFolder() throws -> ClassroomFolder {
     try LabNameRules.validate(name, objectKind: "class")
-    return ClassroomFolder(name: name, among: try LabFolders.current())
+    return ClassroomFolder(name: name, among: try LabFolderLocator.current())
   }
 
   func existingClassFolder() throws -> ClassroomFolder {

@@ -62,7 +62,7 @@ struct StartClassroomCommand: ParsableCommand {
     let before = folder.exists ? try PersistedClassroomState(reading: folder) : nil
     let record = try applyingCommandLineOptions(to: before ?? PersistedClassroomState())
     let process = try ClassroomServerProcess(folder, record)
-    guard let hold = try folder.server.acquireLock(under: folder.server.folders.acquireGlobalLock()) else {
+    guard let hold = try folder.server.acquireLock(holdingGlobalLock: folder.server.folders.acquireGlobalLock()) else {
       throw LabError.refused(
         "\(group.title.lowercased()) is running already. `\(group.suggestedCommandLine(subcommand: "status"))` shows its links; to change its "
           + "settings, run `\(group.suggestedCommandLine(subcommand: "stop"))` first.")

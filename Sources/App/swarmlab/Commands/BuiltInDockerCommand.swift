@@ -62,7 +62,7 @@ struct BuiltInDockerCommand: ParsableCommand {
   }
 
   private static func resolveDockerHost(ofLab name: String?) throws -> String {
-    let folders = try LabFolders.current()
+    let folders = try LabFolderLocator.current()
     let isStandard = name == nil || name == LabNameRules.standard
     if isStandard, let host = CommandLineIO.environmentVariable("DOCKER_HOST"), folders.isLabHost(host) { return host }
     let own = name == nil ? CommandLineIO.environmentVariable("SWARMLAB_LAB") : nil

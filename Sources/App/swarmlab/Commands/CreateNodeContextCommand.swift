@@ -38,6 +38,6 @@ struct CreateNodeContextCommand: ParsableCommand {
 
 extension LabFolder {
   var contexts: LabDockerContextManager {
-    LabDockerContextManager(of: absolutePath, on: RealTerminalCLIHost(variables: [:]))
+    LabDockerContextManager(of: absolutePath, on: CurrentProcessCLIHost(variables: [:]))
   }
 }

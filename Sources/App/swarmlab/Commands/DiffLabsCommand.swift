@@ -42,7 +42,7 @@ struct DiffLabsCommand: ParsableCommand {
 
   private func fetchInventory(ofLab name: String) throws -> LabInventory {
     try LabNameRules.validate(name, objectKind: "lab")
-    let client = try ControlClient(LabFolders.current().existingLab(named: name))
+    let client = try LabControlSocketClient(LabFolderLocator.current().existingLab(named: name))
     do {
       return LabInventory(scene: try client.get("/scene"), objects: try client.get("/specs").array ?? [])
     } catch {

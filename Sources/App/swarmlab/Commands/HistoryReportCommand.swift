@@ -37,7 +37,7 @@ struct HistoryReportCommand: ParsableCommand {
   }
 
   func run() throws {
-    let history = try TimelineReplay(
+    let history = try ReconstructedTimeline(
       from ?? lab.existingLabFolder().path, reaching: reach.map(Instant.init(nanoseconds:))
     ) {
       CommandLineIO.showProgress($0)

@@ -18,7 +18,7 @@ struct LabDownCommand: ParsableCommand {
     let folder = try lab.labFolder().isAbandonedCopy ? lab.labFolder() : lab.existingLabFolder()
     let engine = (try? folder.readConfiguration())?.realEngine
     let remainders = try folder.stopAndRemove()
-    do { try folder.contexts.removeAll() } catch {
+    do { try folder.contexts.removeAllOwnedContexts() } catch {
       CommandLineIO.writeError(
         "swarmlab: the lab's Docker contexts stay: \(error.message). Use `docker context rm -f`.")
     }

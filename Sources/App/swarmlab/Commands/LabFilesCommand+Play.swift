@@ -19,7 +19,7 @@ extension LabFilesCommand {
       discussion: LabPresenter.legend.joined(separator: "\n")
         + "\n\nWithout a terminal it reads lines. An empty line runs the next command, and any other line runs as a command of your own.\n\nExample:\n  swarmlab lab play 101 --from 2"
     )
-    @OptionGroup var options: LabRunOptions
+    @OptionGroup var options: LabFileRunOptions
     @Option(help: ArgumentHelp("Begin at a section, by number or heading, or at an exercise.", valueName: "step"))
     var from: String?
     @Option(help: ArgumentHelp("Append the presenter's notes to this file or terminal device.", valueName: "path"))
@@ -70,10 +70,10 @@ extension LabFilesCommand {
       let settings = try options.settings
       let seed = options.seed ?? LabFileLoader.seedOfExpectedOutputs(of: document)
       let session = try name.map {
-        try RunningLabOption.openSession(in: RunningLabOption.labFolder($0), for: LabFileLoader.readLesson(file))
+        try LessonLabNameOption.openSession(in: LessonLabNameOption.labFolder($0), for: LabFileLoader.readLesson(file))
       }
       if let start { try session?.goToSection(start) { _ in } }
-      if let name { PausedClockWarningPrinter.printIfPaused(try RunningLabOption.labFolder(name)) }
+      if let name { PausedClockWarningPrinter.printIfPaused(try LessonLabNameOption.labFolder(name)) }
       let performance = try LabPlayback(live: session?.runner) {
         LabRunner(
           document, file: file, on: try LabFileLoader.makeSimulatedBackend(document, seed: seed, catalog: catalog),
@@ -88,7 +88,7 @@ extension LabFilesCommand {
     private static var stage: PresenterTerminal {
       PresenterTerminal(
         hasStyles: (CommandLineIO.environmentVariable("NO_COLOR") ?? "").isEmpty,
-        columns: { RealTerminalCLIHost(variables: [:]).terminalSize?.columns ?? 80 }, read: RawKeyboardInput.readByte,
+        columns: { CurrentProcessCLIHost(variables: [:]).terminalSize?.columns ?? 80 }, read: RawKeyboardInput.readByte,
         write: CommandLineIO.write)
     }
 

@@ -16,7 +16,7 @@ extension LabFilesCommand {
       commandName: "check", abstract: "Check which exercises of a lab file are solved in a running lab.",
       usage: "swarmlab lab check [<options>] [<file>] [<exercise> ...]",
       discussion: "Example:\n  swarmlab lab check")
-    @OptionGroup var lab: RunningLabOption
+    @OptionGroup var lab: LessonLabNameOption
     @OptionGroup var backend: RealSwarmBackendOptions
     @Argument(
       help: "The lab file, unless the lab has one already, and then the exercises to check. (default: all exercises)")
@@ -42,9 +42,9 @@ extension LabFilesCommand {
         try real.cleanUpLastRun()
         throw code
       }
-      let folder = try RunningLabOption.labFolder(lab.name)
+      let folder = try LessonLabNameOption.labFolder(lab.name)
       let file = words.first.flatMap { isLabFileArgument($0, for: folder) ? $0 : nil }
-      let lesson = try RunningLabOption.loadLesson(file, of: folder)
+      let lesson = try LessonLabNameOption.loadLesson(file, of: folder)
       let checks = try Self.selectChecks(
         words.dropFirst(file == nil ? 0 : 1), of: lesson.document, file: file ?? lesson.path)
       let session = try LiveLabSession(folder, lesson: lesson)
@@ -98,7 +98,7 @@ extension LabFilesCommand {
       abstract: "Bring a running lab to the beginning of a step, solving the exercises on the way.",
       usage: "swarmlab lab goto [--name <lab>] [--fresh] [<file>] <step>", discussion: "Example:\n  swarmlab lab goto 3"
     )
-    @OptionGroup var lab: RunningLabOption
+    @OptionGroup var lab: LessonLabNameOption
     @Flag(help: "Recreate the lab first. All its data is lost.") var fresh = false
     @Argument(
       help:
@@ -113,14 +113,14 @@ extension LabFilesCommand {
     }
 
     func run() throws {
-      let folder = try RunningLabOption.labFolder(lab.name)
-      let lesson = try RunningLabOption.loadLesson(words.dropLast().first, of: folder)
+      let folder = try LessonLabNameOption.labFolder(lab.name)
+      let lesson = try LessonLabNameOption.loadLesson(words.dropLast().first, of: folder)
       let step: LabSection
       do { step = try lesson.document.findSection(matching: words[words.count - 1]) } catch {
         throw LabError.malformed(error.message)
       }
       if fresh { try RecreateLabCommand.recreateLab(folder, for: lesson) }
-      try RunningLabOption.openSession(in: folder, for: lesson).goToSection(step) {
+      try LessonLabNameOption.openSession(in: folder, for: lesson).goToSection(step) {
         CommandLineIO.printLine($0.printable)
       }
       CommandLineIO.printLine("Lab \(folder.name) is at: \(step.title.printable)")
@@ -129,7 +129,7 @@ extension LabFilesCommand {
 }
 
 /// The `--name` option, which selects the running lab that a lesson runs in.
-struct RunningLabOption: ParsableArguments {
+struct LessonLabNameOption: ParsableArguments {
   @Option(help: ArgumentHelp("The name of the running lab. (default: $SWARMLAB_LAB, or lab)", valueName: "lab"))
   var name: String?
 
@@ -137,7 +137,7 @@ struct RunningLabOption: ParsableArguments {
   static func labFolder(_ name: String?) throws -> LabFolder {
     let name = name ?? LabNameRules.standard
     try LabNameRules.validate(name, objectKind: "lab")
-    return try LabFolders.current().labFolder(named: name)
+    return try LabFolderLocator.current().labFolder(named: name)
   }
 
   /// Reads the named lab file or, if `file` is nil, the lesson that is stored in the lab's folder.

@@ -25,7 +25,7 @@ struct LabFilesCommand: ParsableCommand {
       commandName: "run", abstract: "Run lab files, and compare the actual with the expected output.",
       usage: "swarmlab lab run <file> ... [<options>]",
       discussion: "Example:\n  swarmlab lab run mine.lab.md --verbose")
-    @OptionGroup var options: LabRunOptions
+    @OptionGroup var options: LabFileRunOptions
     @OptionGroup var backend: RealSwarmBackendOptions
     @Flag(name: .shortAndLong, help: "Show every command as it is run.") var verbose = false
 
@@ -34,7 +34,7 @@ struct LabFilesCommand: ParsableCommand {
       var failed = false
       var skipped = false
       for file in options.files {
-        let report = try options.makeRunner(forLabFile: file, on: real).runToEnd { step in
+        let report = try options.makeRunner(forLabFile: file, realSwarm: real).runToEnd { step in
           if verbose { CommandLineIO.printLine(([step.text] + step.actual.map { "  " + $0 }).joined(separator: "\n")) }
         }
         if options.files.count > 1 { CommandLineIO.printLine("\(file): \(report.title)") }
@@ -55,7 +55,7 @@ struct LabFilesCommand: ParsableCommand {
       discussion:
         "Each check must fail before its solution and pass after it.\n\nExample:\n  swarmlab lab test mine.lab.md --seeds 20"
     )
-    @OptionGroup var options: LabRunOptions
+    @OptionGroup var options: LabFileRunOptions
     @OptionGroup var backend: RealSwarmBackendOptions
     @Option(parsing: .unconditional, help: "The number of seeds to try. (default: 5, or 1 with --backend)") var seeds:
       Int?
@@ -101,7 +101,7 @@ struct LabFilesCommand: ParsableCommand {
       commandName: "bless",
       abstract: "Replace the expected outputs in a lab file by the actual ones.",
       discussion: "Review the changes before you commit them.\n\nExample:\n  swarmlab lab bless mine.lab.md")
-    @OptionGroup var options: LabRunOptions
+    @OptionGroup var options: LabFileRunOptions
     @OptionGroup var backend: RealSwarmBackendOptions
 
     func run() throws {
@@ -112,7 +112,7 @@ struct LabFilesCommand: ParsableCommand {
           throw LabError.refused(
             "\(file) is built in. `\(CommandLineIO.program) lab copy \(file)` writes a copy that can be updated.")
         }
-        let runner = try options.makeRunner(forLabFile: file, on: real)
+        let runner = try options.makeRunner(forLabFile: file, realSwarm: real)
         let report = runner.runToEnd()
         try real?.cleanUpLastRun()
         let blessed: DecodedTextFile
@@ -152,7 +152,7 @@ struct LabFilesCommand: ParsableCommand {
 }
 
 /// The options shared by all commands that run lab files.
-struct LabRunOptions: ParsableArguments {
+struct LabFileRunOptions: ParsableArguments {
   @Argument(help: ArgumentHelp("The lab files, or numbers of built-in ones.", valueName: "file")) var files: [String]
   @Option(parsing: .unconditional, help: "The random seed. (default: the lab file's)") var seed: UInt64?
   @Option(help: ArgumentHelp("End a command after this much virtual time.", valueName: "duration"))
@@ -160,7 +160,7 @@ struct LabRunOptions: ParsableArguments {
   @OptionGroup var images: SimulatedImageOptions
 
   /// Creates a runner for a lab file, on real engines or on a new simulated cluster.
-  func makeRunner(forLabFile file: String, on real: RealSwarmLabFileRunner? = nil) throws -> LabRunner {
+  func makeRunner(forLabFile file: String, realSwarm real: RealSwarmLabFileRunner? = nil) throws -> LabRunner {
     let document = try LabFileLoader.readDocument(file)
     let seed = seed ?? LabFileLoader.seedOfExpectedOutputs(of: document)
     let settings = try settings

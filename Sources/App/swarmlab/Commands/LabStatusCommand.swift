@@ -24,8 +24,8 @@ struct LabStatusCommand: ParsableCommand {
       CommandLineIO.printLine("Lab \(folder.name) is \(standing)\(process): \(plan.summary), seed \(plan.seed).")
       return
     }
-    let status = try ControlClient(folder).get("/status")
-    let unmodelled = (try? ControlClient(folder).get("/unmodelled"))?["notModelled"].array ?? []
+    let status = try LabControlSocketClient(folder).get("/status")
+    let unmodelled = (try? LabControlSocketClient(folder).get("/unmodelled"))?["notModelled"].array ?? []
     if json {
       CommandLineIO.printLine(JSON.object((status.fields ?? []) + [JSON.Field("notModelled", .array(unmodelled))]).text)
       return

@@ -84,7 +84,7 @@ struct LabUpCommand: ParsableCommand {
       throw ValidationError(
         "--managers \(requested[0]) --workers \(requested[1]): a lab holds at most \(InputLimits.nodes) nodes in all.")
     }
-    if let speed, !ClockCommandLimits.speeds.contains(speed) {
+    if let speed, !VirtualClockLimits.speeds.contains(speed) {
       throw ValidationError("--speed \(speed): write a number from 0.001 to 1000000, virtual seconds per second.")
     }
     if let speed, speed != 1, real.areWanted {
@@ -125,9 +125,9 @@ struct LabUpCommand: ParsableCommand {
     let folder = try lab.labFolder()
     try folder.folders.createDirectories()
     folder.waitUntilStopped()
-    if folder.isRunning, managers != nil || workers != nil, try addNodesReturningWhetherAnyAdded(folder) { return }
+    if folder.isRunning, managers != nil || workers != nil, try tryAddMissingNodes(folder) { return }
     let lessonFile = try lesson.map(LabFileLoader.readLesson)
-    func migrateFilesAndReportReady(_ plan: LabConfiguration, isNew: Bool) {
+    func migrateTerminalFilesAndCallReady(_ plan: LabConfiguration, isNew: Bool) {
       // A session moves the files that an earlier build kept at the nodes' prompts.
       do { if Files.exists(folder.progressPath) { _ = try LiveLabSession(folder, lesson: nil) } } catch {
         CommandLineIO.writeError("swarmlab: the prompts' files could not be moved to their nodes: \(error)")
@@ -144,23 +144,23 @@ struct LabUpCommand: ParsableCommand {
       try lessonFile?.save(in: folder)
       try saved?.unpack(into: folder, original: original)
       if foreground {
-        let process = ServerProcess(
+        let process = LabServerMain(
           try folder.enterAsWorkingDirectory(), report: { CommandLineIO.writeError($0) },
           remark: { CommandLineIO.writeError($0) }
         )
         try process.run(holding: hold, allowingOtherUsers: allowOtherUsers, isForeground: true) {
-          migrateFilesAndReportReady(plan, isNew: isNew)
+          migrateTerminalFilesAndCallReady(plan, isNew: isNew)
         }
       } else {
         try ServerLauncher(folder, allowingOtherUsers: allowOtherUsers).launch(
           holding: hold, onProgress: { CommandLineIO.showProgress($0) }, onNotice: { CommandLineIO.writeError($0) })
         CommandLineIO.showProgress("")
         if isNew, let file {
-          try ComposeAuxiliaryServices(file: file, services: nonNodeServiceNames(in: file)).startServices(
+          try ComposeNonNodeServices(file: file, services: nonNodeServiceNames(in: file)).startServices(
             forLab: folder)
         }
-        migrateFilesAndReportReady(plan, isNew: isNew)
-        if !isNew { _ = try addNodesReturningWhetherAnyAdded(folder) }
+        migrateTerminalFilesAndCallReady(plan, isNew: isNew)
+        if !isNew { _ = try tryAddMissingNodes(folder) }
       }
     } catch {
       CommandLineIO.showProgress("")
@@ -174,7 +174,7 @@ struct LabUpCommand: ParsableCommand {
   }
 
   /// Adds nodes until the lab has the requested `--managers` and `--workers`. Returns whether any node was added.
-  private func addNodesReturningWhetherAnyAdded(_ folder: LabFolder) throws -> Bool {
+  private func tryAddMissingNodes(_ folder: LabFolder) throws -> Bool {
     let plan = try folder.readConfiguration()
     if plan.isBare || managers == nil && workers == nil { return false }
     let added = try LabNodeAdder(folder).addMissingNodes(
@@ -192,8 +192,8 @@ struct LabUpCommand: ParsableCommand {
     defer { withExtendedLifetime(lock) {} }
     if var plan = saved?.plan {
       plan.name = folder.name
-      plan.block = try folder.folders.findFreeLoopbackBlock()
-      guard let hold = try folder.createAndLockCopyFolder(plan, under: lock) else {
+      plan.block = try folder.folders.findFreeLoopbackAddressBlock()
+      guard let hold = try folder.createAndLockFolderForCopy(plan, holdingGlobalLock: lock) else {
         throw LabError.refused(
           "there is a lab \(folder.name) already. Choose another name, or remove it: `\(CommandLineIO.program) down\(lab.nameArgument)`."
         )
@@ -202,21 +202,21 @@ struct LabUpCommand: ParsableCommand {
     }
     if let holder = folder.holder { throw LabError.alreadyRunning(folder.name, pid: holder.pid) }
     let existing = folder.hasContent ? try folder.readConfiguration() : nil
-    if let existing { try requireLabMatchesOptions(folder, existing, for: lessonFile) }
+    if let existing { try requireLabMatchesOptions(folder, configuration: existing, for: lessonFile) }
     let plan =
       try existing
       ?? makeLabConfiguration(
-        folder, for: lessonFile, addressBlock: folder.folders.findFreeLoopbackBlock(),
+        folder, for: lessonFile, addressBlock: folder.folders.findFreeLoopbackAddressBlock(),
         seed: seed ?? lessonFile.map { LabFileLoader.seedOfExpectedOutputs(of: $0.document) }
           ?? UInt64.random(in: 1...999_999_999))
-    guard let hold = try folder.acquireLock(under: lock) else {
+    guard let hold = try folder.acquireLock(holdingGlobalLock: lock) else {
       throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
     }
     if existing == nil {
       do {
         try folder.create(plan)
       } catch {
-        _ = try? folder.remove(under: lock)
+        _ = try? folder.remove(holdingGlobalLock: lock)
         throw error
       }
     }
@@ -224,7 +224,9 @@ struct LabUpCommand: ParsableCommand {
   }
 
   /// Throws if the options describe a different lab from the existing one.
-  private func requireLabMatchesOptions(_ folder: LabFolder, _ plan: LabConfiguration, for lessonFile: Lesson?) throws {
+  private func requireLabMatchesOptions(
+    _ folder: LabFolder, configuration plan: LabConfiguration, for lessonFile: Lesson?
+  ) throws {
     let isSame =
       try !describesLab || optionsOnlyAddNodes(to: plan)
       || configurationsAreEquivalent(
@@ -256,7 +258,7 @@ struct LabUpCommand: ParsableCommand {
   private func removeFailedLab(_ folder: LabFolder, isCopyOfAnotherLab isCopy: Bool) {
     do {
       let lock = try folder.folders.acquireGlobalLock()
-      if isCopy || !Files.exists(folder.formedPath) { _ = try folder.remove(under: lock) }
+      if isCopy || !Files.exists(folder.formedPath) { _ = try folder.remove(holdingGlobalLock: lock) }
     } catch { CommandLineIO.writeError("swarmlab: the unfinished lab \(folder.name) could not be removed: \(error)") }
   }
 
@@ -281,7 +283,7 @@ struct LabUpCommand: ParsableCommand {
       let compose = try ComposeDockerInDockerNodes(at: file)
       nodes = try makeNodeConfigurations(compose.nodes.map { ($0.name, nil) }, daemonFlags: compose.nodes.map(\.daemon))
     } else if bare || empty {
-      nodes = try makeNodeConfigurations(node.map(parseNodeArgument))
+      nodes = try makeNodeConfigurations(node.map(parseNodeNameAndAddress))
     } else {
       managerCount = managers ?? 1
       let names = LabConfiguration.defaultNodeNames(managers: managerCount, workers: workers ?? 3)
@@ -294,7 +296,7 @@ struct LabUpCommand: ParsableCommand {
       real: try real.makeRealEngineSettings(for: folder))
   }
 
-  private func parseNodeArgument(_ text: String) throws -> (String, String?) {
+  private func parseNodeNameAndAddress(_ text: String) throws -> (String, String?) {
     guard let equals = text.firstIndex(of: "=") else { return (text, nil) }
     let address = String(text[text.index(after: equals)...])
     if IPv4Address(address) == nil {
@@ -308,7 +310,7 @@ struct LabUpCommand: ParsableCommand {
     _ named: [(name: String, address: String?)], daemonFlags daemons: [DaemonFlags] = []
   ) throws -> [LabConfiguration.Node] {
     let addresses = try NodeAddressAllocator(
-      subnet: subnet ?? "192.168.99.0/24".subnetLargeEnough(forNodeCount: named.count))
+      subnet: subnet ?? "192.168.99.0/24".subnetOrLargerFallback(forNodeCount: named.count))
     var nodes: [LabConfiguration.Node] = []
     var seen: Set<String> = []
     for (index, entry) in named.enumerated() {
@@ -339,7 +341,7 @@ struct LabUpCommand: ParsableCommand {
     }
     let sockets = folder.sockets
     var rows = [["NODE", "ADDRESS", "DOCKER_HOST"]]
-    let status = try? ControlClient(folder).get("/status")
+    let status = try? LabControlSocketClient(folder).get("/status")
     for node in plan.nodes.prefix(20) {
       let address = status?["nodes"].array?.first { $0["name"].string == node.name }?["address"].string
       rows.append([node.name, address ?? node.address, sockets.dockerHost(forNode: node.name)])
@@ -369,5 +371,5 @@ struct LabUpCommand: ParsableCommand {
 extension String {
   /// Treats this string as a subnet in CIDR notation. Returns it unchanged for up to 150 nodes, and returns
   /// `10.99.0.0/16` for more.
-  fileprivate func subnetLargeEnough(forNodeCount count: Int) -> String { count <= 150 ? self : "10.99.0.0/16" }
+  fileprivate func subnetOrLargerFallback(forNodeCount count: Int) -> String { count <= 150 ? self : "10.99.0.0/16" }
 }

@@ -11,7 +11,7 @@ struct ListLabsCommand: ParsableCommand {
   @Flag(help: "Print JSON.") var json = false
 
   func run() throws {
-    let folders = try LabFolders.current()
+    let folders = try LabFolderLocator.current()
     try folders.checkReadable()
     let labs = folders.labs
     if json {

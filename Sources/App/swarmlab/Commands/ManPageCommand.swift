@@ -22,7 +22,7 @@ struct ManPageCommand: ParsableCommand {
 
   private var roffLines: [String] {
     let head = [
-      ".TH SWARMLAB 1 \"\" \"swarmlab \(BuildInfo.version)\"", ".SH NAME",
+      ".TH SWARMLAB 1 \"\" \"swarmlab \(BuildVersion.version)\"", ".SH NAME",
       #"swarmlab \- a Docker Swarm cluster simulator"#,
       ".SH SYNOPSIS", ".B swarmlab", ".I command", "[options]", ".SH COMMANDS",
     ]

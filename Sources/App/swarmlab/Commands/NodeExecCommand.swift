@@ -49,11 +49,11 @@ enum BuiltInDockerCLIRunner {
   }
 
   /// Returns a `CLIHost` for this process's terminal, with `DOCKER_HOST` set to the given engine address.
-  static func makeTerminalHost(dockerHost host: String) -> RealTerminalCLIHost {
+  static func makeTerminalHost(dockerHost host: String) -> CurrentProcessCLIHost {
     InterruptHandler.installOneShotSignalHandler()
-    if host == CommandLineIO.environmentVariable("DOCKER_HOST") { return RealTerminalCLIHost(variables: [:]) }
+    if host == CommandLineIO.environmentVariable("DOCKER_HOST") { return CurrentProcessCLIHost(variables: [:]) }
     // Variables that were set for another engine must not redirect the client.
-    return RealTerminalCLIHost(variables: [
+    return CurrentProcessCLIHost(variables: [
       "DOCKER_HOST": host, "DOCKER_CONTEXT": .none, "DOCKER_TLS": .none, "DOCKER_TLS_VERIFY": .none,
       "DOCKER_CERT_PATH": .none, "DOCKER_API_VERSION": .none,
     ])

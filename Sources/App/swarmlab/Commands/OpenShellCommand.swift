@@ -33,7 +33,7 @@ struct OpenShellCommand: ParsableCommand {
     if let node { try folder.checkMachineExists(node) }
     try folder.checkRunning()
     let host = try node.map(folder.sockets.dockerHost) ?? folder.clientMachineDockerHost()
-    let proxy = try ControlClient(folder).get("/ports")["proxy"].string
+    let proxy = try LabControlSocketClient(folder).get("/ports")["proxy"].string
     let environment = LabShellEnvironment(
       folder: folder, lab: lab.name, node: node ?? "laptop", host: host, proxy: proxy)
     // The user's own docker cannot explain that it waits for a paused clock.

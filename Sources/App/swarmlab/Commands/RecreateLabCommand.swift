@@ -22,7 +22,7 @@ struct RecreateLabCommand: ParsableCommand {
     // The server reads this process's standard error, and is stopped during the command.
     signal(SIGPIPE, SIG_IGN)
     let folder = try LabFolder.fromCurrentDirectory()
-    let lesson = try RunningLabOption.loadLesson(lesson, of: folder)
+    let lesson = try LessonLabNameOption.loadLesson(lesson, of: folder)
     setenv("SWARMLAB_HOME", folder.folders.state, 1)
     chdir(folder.folders.state)
     try RecreateLabCommand.recreateLab(folder, for: lesson)
@@ -34,7 +34,7 @@ struct RecreateLabCommand: ParsableCommand {
     let old = try? folder.readConfiguration()
     // The plan is built before the lab is removed, because the lesson's machines or images may be rejected.
     var plan = try LabUpCommand.makeLabConfiguration(
-      for: lesson, in: folder, addressBlock: old?.block ?? folder.folders.findFreeLoopbackBlock())
+      for: lesson, in: folder, addressBlock: old?.block ?? folder.folders.findFreeLoopbackAddressBlock())
     plan.real = old?.real
     plan.tlsSecret = old?.tlsSecret ?? plan.tlsSecret
     let page = try? Files.read(folder.dashboardPath)

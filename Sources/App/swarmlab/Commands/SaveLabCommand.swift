@@ -25,7 +25,7 @@ struct SaveLabCommand: ParsableCommand {
     if Files.size(of: file) > 0, !force, try !SavedLabFile.isSavedLab(at: file) {
       throw LabError.refused("\(file) exists, and is not a saved lab: name another file, or add --force.")
     }
-    let (bytes, instant) = try client.exportSavedLab(at: nil)
+    let (bytes, instant) = try client.exportSavedLab(asOf: nil)
     try SavedLabFile.write(bytes, to: file)
     CommandLineIO.printWithReadableVirtualTimes(
       "Lab \(lab.name) at \(instant) s is saved in \(file); `\(CommandLineIO.program) up --from FILE` opens it.\n")

@@ -21,7 +21,7 @@ extension LabFolder {
   /// They cannot rely on `SWARMLAB_HOME`, because a relative value would resolve to the wrong folder.
   static func fromCurrentDirectory() throws -> LabFolder {
     let path = CommandLineIO.resolvingSymlinks(".")
-    let folders = LabFolders(state: Files.parentFolder(of: path), runtime: try LabFolders.current().runtime)
+    let folders = LabFolderLocator(state: Files.parentFolder(of: path), runtime: try LabFolderLocator.current().runtime)
     return folders.labFolder(named: String(path.split(separator: "/").last ?? ""))
   }
 }

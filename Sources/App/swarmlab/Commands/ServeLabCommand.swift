@@ -25,11 +25,11 @@ struct ServeLabCommand: ParsableCommand {
       let folder = try lab.existingLabFolder()
       guard
         let hold = try LabLock.inheritedFromParentProcess(folder)
-          ?? folder.acquireLock(under: folder.folders.acquireGlobalLock())
+          ?? folder.acquireLock(holdingGlobalLock: folder.folders.acquireGlobalLock())
       else {
         throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
       }
-      let process = ServerProcess(
+      let process = LabServerMain(
         try folder.enterAsWorkingDirectory(), report: { ServeLabCommand.sendStartupStatusToParent("progress \($0)") },
         remark: {
           CurrentProcess.log($0)

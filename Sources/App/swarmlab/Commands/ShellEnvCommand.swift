@@ -75,7 +75,7 @@ struct ShellEnvCommand: ParsableCommand {
     if saved.isEmpty {
       // `env` has not run in this shell, so a DOCKER_HOST that the user or `swarmlab shell` set is left alone.
       let isLabs = CommandLineIO.environmentVariable("DOCKER_HOST").map {
-        (try? LabFolders.current().isLabHost($0)) == true
+        (try? LabFolderLocator.current().isLabHost($0)) == true
       }
       let clears = isLabs ?? (CommandLineIO.environmentVariable("DOCKER_CONTEXT") == nil)
       return clears && CommandLineIO.environmentVariable("SWARMLAB_LAB") == nil ? [dialect.unsetStatement(changed)] : []
@@ -90,7 +90,7 @@ struct ShellEnvCommand: ParsableCommand {
   }
 
   private func proxyExportStatements(of folder: LabFolder) throws -> [String] {
-    guard let address = try ControlClient(folder).get("/ports")["proxy"].string else {
+    guard let address = try LabControlSocketClient(folder).get("/ports")["proxy"].string else {
       throw LabError.refused(
         "lab \(folder.name) has no proxy, since none of its loopback addresses had a port free. `\(CommandLineIO.program) "
           + "ports\(lab.nameArgument)` shows where published ports answer without one.")

@@ -50,16 +50,17 @@ struct RunExperimentCommand: ParsableCommand {
   }
 
   func run() throws {
-    let host = RealTerminalCLIHost(variables: [:])
+    let host = CurrentProcessCLIHost(variables: [:])
     let input = ExperimentInputReader(host) { Files.isRegularFile($0) ? Files.size(of: $0) : nil }
     do {
       if let open {
-        return try ExperimentLabLauncher(plans: command.options.makePlans(reading: input), lab: lab).openScenarioAsLab(
-          open, seed: UInt64(command.seed))
+        return try ExperimentRunLabCreator(plans: command.options.makePlans(reading: input), lab: lab)
+          .openScenarioAsLab(
+            open, seed: UInt64(command.seed))
       }
       let code = try command.runAndReport(
         in: host, reading: input, usesRealEngines: backend.backend != nil, openCommand: commandLineToOpenRunAsLab,
-        simulate: simulateWithoutProgress
+        simulate: runSeedsWithoutProgressBar
       ) {
         try runExperiments($0, seeds: $1, inputFiles: input.recorded)
       }
@@ -84,7 +85,7 @@ struct RunExperimentCommand: ParsableCommand {
       let order = RunExperimentShardCommand.ExperimentJobInput(
         words: command.options.arguments, files: files, seeds: seeds)
       return try RunExperimentShardCommand.runSeedsAsSwarmJobs(
-        order, on: ExperimentShardJob(context: on), image: image, shards: command.jobs
+        order, on: SwarmJobShardRunner(context: on), image: image, shardCount: command.jobs
       ) {
         bar.addCompletedRuns(runsPerSeed)
       }
@@ -107,7 +108,7 @@ struct RunExperimentCommand: ParsableCommand {
     }
   }
 
-  private func simulateWithoutProgress(_ plans: [ExperimentPlan], seeds: [UInt64]) -> [SeedResult] {
+  private func runSeedsWithoutProgressBar(_ plans: [ExperimentPlan], seeds: [UInt64]) -> [SeedResult] {
     ParallelSeedRunner.runPlans(plans, seeds: seeds, jobs: on == nil ? command.jobs : nil)
   }
 

@@ -28,17 +28,18 @@ struct RunExperimentShardCommand: ParsableCommand {
   }
 
   /// Identifies the swarmlab build. A random seed reproduces a run only on the same build, so builds must be compared.
-  /// Unlike `BuildInfo.identity`, this value is the same for all copies of one executable.
-  private static let build: String = "\(BuildInfo.version)+\(Files.size(of: CurrentProcess.executable))"
+  /// Unlike `BuildVersion.identity`, this value is the same for all copies of one executable.
+  private static let build: String = "\(BuildVersion.version)+\(Files.size(of: CurrentProcess.executable))"
   private static let rounds: Int = 3
 
   func run() throws {
     CommandLineIO.printLine("build \(Self.build)")
     // Only a different build fails to decode the input. The task must still complete, so that the caller reads the line above.
-    guard let order = ExperimentJobInput(archived: try Files.read(ExperimentShardJob.inputPath)) else { return }
+    guard let order = ExperimentJobInput(archived: try Files.read(SwarmJobShardRunner.inputPath)) else { return }
     // For slot 0 the template gives the node's ID.
     let slot = CommandLineIO.environmentVariable("SWARMLAB_SLOT").flatMap { Int($0) } ?? 0
-    let plans = try ExperimentOptions.parse(order.words).makePlans(reading: ExperimentInputReader(order.files))
+    let plans = try ExperimentDefinitionOptions.parse(order.words).makePlans(
+      reading: ExperimentInputReader(order.files))
     let own = order.seeds.enumerated().filter { $0.offset % order.shards == slot }.map(\.element)
     for (seed, result) in zip(own, ParallelSeedRunner.runPlans(plans, seeds: own, jobs: nil)) {
       // Docker splits longer lines.
@@ -51,7 +52,8 @@ struct RunExperimentShardCommand: ParsableCommand {
 
   /// Simulates an experiment's random seeds in jobs on a real Docker swarm. Seeds that produce no result are run again.
   static func runSeedsAsSwarmJobs(
-    _ whole: ExperimentJobInput, on job: ExperimentShardJob, image: String, shards: Int?, progress: () -> Void
+    _ whole: ExperimentJobInput, on job: SwarmJobShardRunner, image: String, shardCount shards: Int?,
+    onProgress progress: () -> Void
   ) throws(LabError) -> [SeedResult] {
     let seeds = whole.seeds
     var results = [UInt64: SeedResult]()

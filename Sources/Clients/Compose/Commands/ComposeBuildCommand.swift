@@ -9,19 +9,19 @@ enum ComposeBuildCommand {
   static let command = ComposeCommand(
     use: "build [OPTIONS] [SERVICE...]", short: "Build or rebuild services",
     options: [
-      Option("build-arg", nil, .texts, "Set build-time variables for services"),
-      Option("builder", nil, "Set builder to use"), Option("check", nil, .bool, "Check build configuration"),
-      Option("memory", "m", .bytes, "Set memory limit for the build container. Not supported by BuildKit."),
-      Option("no-cache", nil, .bool, "Do not use cache when building the image"),
-      Option("print", nil, .bool, "Print equivalent bake file"),
-      Option("provenance", nil, "Add a provenance attestation"),
-      Option("pull", nil, .bool, "Always attempt to pull a newer version of the image"),
-      Option("push", nil, .bool, "Push service images"), Option("quiet", "q", .bool, "Suppress the build output"),
-      Option("sbom", nil, "Add a SBOM attestation"),
-      Option(
+      CLIOption("build-arg", nil, .texts, "Set build-time variables for services"),
+      CLIOption("builder", nil, "Set builder to use"), CLIOption("check", nil, .bool, "Check build configuration"),
+      CLIOption("memory", "m", .bytes, "Set memory limit for the build container. Not supported by BuildKit."),
+      CLIOption("no-cache", nil, .bool, "Do not use cache when building the image"),
+      CLIOption("print", nil, .bool, "Print equivalent bake file"),
+      CLIOption("provenance", nil, "Add a provenance attestation"),
+      CLIOption("pull", nil, .bool, "Always attempt to pull a newer version of the image"),
+      CLIOption("push", nil, .bool, "Push service images"), CLIOption("quiet", "q", .bool, "Suppress the build output"),
+      CLIOption("sbom", nil, "Add a SBOM attestation"),
+      CLIOption(
         "ssh", nil,
         "Set SSH authentications used when building service images. (use 'default' for using your default SSH Agent)"),
-      Option("with-dependencies", nil, .bool, "Also build dependencies (transitively)"),
+      CLIOption("with-dependencies", nil, .bool, "Also build dependencies (transitively)"),
     ], legacy: LegacyComposeBuildCommand.run, run: run)
 
   /// Returns an image builder configured from the command's flags.
@@ -29,9 +29,9 @@ enum ComposeBuildCommand {
     var building = ServiceImageBuilder(call: invocation, project: project)
     building.arguments = invocation.flags.allValues("build-arg")
     building.memory = invocation.flags.valueIfGiven("memory")
-    building.hasNoCache = invocation.flags.isOn("no-cache")
-    building.pulls = invocation.flags.isOn("pull")
-    building.isQuiet = invocation.flags.isOn("quiet")
+    building.hasNoCache = invocation.flags.boolValue("no-cache")
+    building.pulls = invocation.flags.boolValue("pull")
+    building.isQuiet = invocation.flags.boolValue("quiet")
     return building
   }
 
@@ -40,12 +40,13 @@ enum ComposeBuildCommand {
       throw CLIError("--\(flag) needs BuildKit, which the built-in docker compose does not have")
     }
     let project = try call.loadProject().enablingServices(call.arguments)
-    let reach: ComposeProject.SelectionScope = call.flags.isOn("with-dependencies") ? .dependencies : .none
+    let reach: ComposeProject.RelatedServiceSelection =
+      call.flags.boolValue("with-dependencies") ? .dependencies : .none
     let names = try project.serviceNames(startingFrom: call.arguments, includingRelated: reach)
     try call.withProgress("Building") { (progress) throws(CLIError) in
       _ = try makeImageBuilder(call, project: project).buildImagesReturningIDs(ofServices: names, progress: progress)
     }
-    if call.flags.isOn("push") {
+    if call.flags.boolValue("push") {
       try ComposePushCommand.pushServiceImages(
         of: try project.selectingServices(names, including: .none), invocation: call)
     }

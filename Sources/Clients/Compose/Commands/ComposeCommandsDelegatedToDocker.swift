@@ -6,7 +6,7 @@ import SimBase
 ///
 /// Source: docker/compose `cmd/compose/attach.go`, `commit.go`, `export.go`, `stats.go`, `volumes.go`.
 enum ComposeCommandsDelegatedToDocker {
-  private static let indexOption = Option(
+  private static let indexOption = CLIOption(
     "index", nil, .int, "index of the container if service has multiple replicas.")
 
   static let attach = makeServiceCommand(
@@ -39,7 +39,7 @@ enum ComposeCommandsDelegatedToDocker {
     run: { (call: ComposeInvocation) throws(CLIError) in
       let replicas = try call.engine.listComposeContainers(
         ComposeContainerQuery(
-          project: try call.projectName().lowercased(), oneOffs: .with, includesStopped: call.flags.isOn("all"),
+          project: try call.projectName().lowercased(), oneOffs: .with, includesStopped: call.flags.boolValue("all"),
           services: Array(call.arguments.prefix(1)), requiresConfigHash: false))
       if replicas.isEmpty { return }
       let arguments = call.forwardedFlags(for: ContainerStatsCommand.command) + replicas.map { truncatedID($0.id) }
@@ -49,15 +49,15 @@ enum ComposeCommandsDelegatedToDocker {
   static let volumes = ComposeCommand(
     use: "volumes [OPTIONS] [SERVICE...]", short: "List volumes",
     options: [
-      Option("format", nil, default: "table", CommonCommandFlags.tableFormat.usage),
-      Option("quiet", "q", .bool, "Only display volume names"),
+      CLIOption("format", nil, default: "table", SharedCLIFlags.tableFormat.usage),
+      CLIOption("quiet", "q", .bool, "Only display volume names"),
     ],
     run: { (call: ComposeInvocation) throws(CLIError) in
-      let (project, name) = try call.loadProjectUnlessOnlyNamed(services: call.arguments)
+      let (project, name) = try call.loadProjectOrJustItsName(services: call.arguments)
       if let project { for service in call.arguments { _ = try project.service(service) } }
       var arguments = ["--filter", "label=\(ComposeLabel.project)=\(name)"]
       if call.flags.isSet("format") { arguments += ["--format", call.flags.stringValue("format")] }
-      if call.flags.isOn("quiet") { arguments.append("--quiet") }
+      if call.flags.boolValue("quiet") { arguments.append("--quiet") }
       try call.session.runCommand(VolumeListCommand.command, path: "docker volume ls", arguments: arguments)
     })
 }

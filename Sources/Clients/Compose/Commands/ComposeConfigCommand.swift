@@ -9,83 +9,83 @@ enum ComposeConfigCommand {
   static let command = ComposeCommand(
     use: "config [OPTIONS] [SERVICE...]", short: "Parse, resolve and render compose file in canonical format",
     options: [
-      Option("environment", nil, .bool, "Print environment used for interpolation."),
-      Option("format", nil, "Format the output. Values: [yaml | json]"),
-      Option("hash", nil, "Print the service config hash, one per line."),
-      Option("images", nil, .bool, "Print the image names, one per line."),
-      Option("lock-image-digests", nil, .bool, "Produces an override file with image digests"),
-      Option("models", nil, .bool, "Print the model names, one per line."),
-      Option("networks", nil, .bool, "Print the network names, one per line."),
-      Option(
+      CLIOption("environment", nil, .bool, "Print environment used for interpolation."),
+      CLIOption("format", nil, "Format the output. Values: [yaml | json]"),
+      CLIOption("hash", nil, "Print the service config hash, one per line."),
+      CLIOption("images", nil, .bool, "Print the image names, one per line."),
+      CLIOption("lock-image-digests", nil, .bool, "Produces an override file with image digests"),
+      CLIOption("models", nil, .bool, "Print the model names, one per line."),
+      CLIOption("networks", nil, .bool, "Print the network names, one per line."),
+      CLIOption(
         "no-consistency", nil, .bool,
         "Don't check model consistency - warning: may produce invalid Compose output"),
-      Option("no-env-resolution", nil, .bool, "Don't resolve service env files"),
-      Option("no-interpolate", nil, .bool, "Don't interpolate environment variables"),
-      Option("no-normalize", nil, .bool, "Don't normalize compose model"),
-      Option("no-path-resolution", nil, .bool, "Don't resolve file paths"),
-      Option("output", "o", "Save to file (default to stdout)"),
-      Option("profiles", nil, .bool, "Print the profile names, one per line."),
-      Option("quiet", "q", .bool, "Only validate the configuration, don't print anything"),
-      Option("resolve-image-digests", nil, .bool, "Pin image tags to digests"),
-      Option("services", nil, .bool, "Print the service names, one per line."),
-      Option("variables", nil, .bool, "Print model variables and default values."),
-      Option("volumes", nil, .bool, "Print the volume names, one per line."),
+      CLIOption("no-env-resolution", nil, .bool, "Don't resolve service env files"),
+      CLIOption("no-interpolate", nil, .bool, "Don't interpolate environment variables"),
+      CLIOption("no-normalize", nil, .bool, "Don't normalize compose model"),
+      CLIOption("no-path-resolution", nil, .bool, "Don't resolve file paths"),
+      CLIOption("output", "o", "Save to file (default to stdout)"),
+      CLIOption("profiles", nil, .bool, "Print the profile names, one per line."),
+      CLIOption("quiet", "q", .bool, "Only validate the configuration, don't print anything"),
+      CLIOption("resolve-image-digests", nil, .bool, "Pin image tags to digests"),
+      CLIOption("services", nil, .bool, "Print the service names, one per line."),
+      CLIOption("variables", nil, .bool, "Print model variables and default values."),
+      CLIOption("volumes", nil, .bool, "Print the volume names, one per line."),
     ], run: run)
 
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
     let flags = call.flags
-    for flag in ["lock-image-digests", "resolve-image-digests", "variables"] where flags.isOn(flag) {
+    for flag in ["lock-image-digests", "resolve-image-digests", "variables"] where flags.boolValue(flag) {
       throw CLIError("the built-in docker compose has no --\(flag)")
     }
     var options = call.options
-    options.interpolates = !flags.isOn("no-interpolate")
-    options.resolvesPaths = !flags.isOn("no-path-resolution")
-    options.normalizes = !flags.isOn("no-normalize")
-    options.checksConsistency = !flags.isOn("no-consistency")
-    options.resolvesEnvironment = !flags.isOn("no-env-resolution") && !flags.isSet("hash")
+    options.interpolates = !flags.boolValue("no-interpolate")
+    options.resolvesPaths = !flags.boolValue("no-path-resolution")
+    options.normalizes = !flags.boolValue("no-normalize")
+    options.checksConsistency = !flags.boolValue("no-consistency")
+    options.resolvesEnvironment = !flags.boolValue("no-env-resolution") && !flags.isSet("hash")
     if !options.interpolates {
       return try printDocument(
         try ProjectLoader(options: options, session: call.session, warningPrinter: call.notices).loadMergedDocument()
           .withSortedKeys, for: call)
     }
-    let project = try call.loadProject(services: hasListingFlag(flags) ? [] : call.arguments, options: options)
-    if let lines = try linesRequestedByListFlag(of: project, for: call) {
+    let project = try call.loadProject(services: hasFlagThatPrintsList(flags) ? [] : call.arguments, options: options)
+    if let lines = try requestedListLines(of: project, for: call) {
       for line in lines { call.session.print(line) }
       return
     }
-    if options.checksConsistency { try project.checkContainerNames() }
+    if options.checksConsistency { try project.rejectDuplicateContainerNames() }
     try printDocument(
       try ComposeProjectEncoder(project: project, isJSON: flags.stringValue("format") == "json").makeComposeDocument(),
       for: call)
   }
 
-  private static func hasListingFlag(_ flags: ParsedFlags) -> Bool {
-    flags.isSet("hash") || ["services", "volumes", "networks", "models"].contains { flags.isOn($0) }
+  private static func hasFlagThatPrintsList(_ flags: ParsedFlags) -> Bool {
+    flags.isSet("hash") || ["services", "volumes", "networks", "models"].contains { flags.boolValue($0) }
   }
 
   /// Returns the list that a flag such as `--services` asks for, one item per line. Returns nil if no such flag was
   /// given.
-  private static func linesRequestedByListFlag(of project: ComposeProject, for invocation: ComposeInvocation)
+  private static func requestedListLines(of project: ComposeProject, for invocation: ComposeInvocation)
     throws(CLIError)
     -> [String]?
   {
     let flags = invocation.flags
-    if flags.isOn("services") { return try project.serviceNames(startingFrom: []) }
-    if flags.isOn("volumes") { return project.volumes.keys }
-    if flags.isOn("networks") { return project.networks.keys }
-    if flags.isOn("models") { return [] }
+    if flags.boolValue("services") { return try project.serviceNames(startingFrom: []) }
+    if flags.boolValue("volumes") { return project.volumes.keys }
+    if flags.boolValue("networks") { return project.networks.keys }
+    if flags.boolValue("models") { return [] }
     if flags.isSet("hash") {
       let request = flags.stringValue("hash")
       let names = request == "*" ? project.services.keys : request.split(separator: ",").map(String.init).sorted()
       return try names.map { (name) throws(CLIError) in "\(name) \(try project.service(name).hash)" }
     }
-    if flags.isOn("profiles") {
+    if flags.boolValue("profiles") {
       let all = project.services.map { $0.value } + project.disabled.map { $0.value }
       return Set(all.flatMap(\.profiles)).sorted()
     }
-    if flags.isOn("images") { return project.services.map { project.imageName(of: $0.value) } }
-    if flags.isOn("environment") {
-      let environment = try ComposeProjectLocation(invocation.options, invocation.session, invocation.notices)
+    if flags.boolValue("images") { return project.services.map { project.imageName(of: $0.value) } }
+    if flags.boolValue("environment") {
+      let environment = try ComposeFileLocator(invocation.options, invocation.session, invocation.notices)
         .environment
       return environment.fromFiles.map { "\($0.key)=\(environment[$0.key] ?? $0.value)" }
         + ["COMPOSE_PROJECT_NAME=\(project.name)"]
@@ -100,9 +100,9 @@ enum ComposeConfigCommand {
     case "json": text = document.indentedText()
     case let other: throw CLIError("unsupported format \(other.goQuoted)")
     }
-    if invocation.flags.isOn("quiet") { return }
+    if invocation.flags.boolValue("quiet") { return }
     // Escapes `$`, which would start a variable when the output is loaded again.
-    let safe = invocation.flags.isOn("no-interpolate") ? text : text.replacing("$", with: "$$")
+    let safe = invocation.flags.boolValue("no-interpolate") ? text : text.replacing("$", with: "$$")
     let path = invocation.flags.stringValue("output")
     if path.isEmpty { return invocation.session.write(safe) }
     do throws(HostFileError) {
@@ -121,7 +121,7 @@ struct ComposeProjectEncoder {
   let isJSON: Bool
 
   func makeComposeDocument() throws(CLIError) -> JSON {
-    let writer = CanonicalComposeEncoder(isJSON: isJSON)
+    let writer = ComposeValueCanonicalizer(isJSON: isJSON)
     func encodeSection(_ entries: SortedMap<String, JSON>, schemaName structure: String) throws(CLIError) -> JSON {
       var fields: [JSON.Field] = []
       for (key, value) in entries {

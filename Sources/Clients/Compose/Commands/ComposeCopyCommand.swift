@@ -10,10 +10,10 @@ enum ComposeCopyCommand {
     use: "cp [OPTIONS] SERVICE:SRC_PATH DEST_PATH|-\n\tdocker compose cp [OPTIONS] SRC_PATH|- SERVICE:DEST_PATH",
     short: "Copy files/folders between a service container and the local filesystem", minimumArgumentCount: 2,
     options: [
-      Option("all", nil, .bool, "Include containers created by the run command"),
-      Option("archive", "a", .bool, "Archive mode (copy all uid/gid information)"),
-      Option("follow-link", "L", .bool, "Always follow symbol link in SRC_PATH"),
-      Option("index", nil, .int, "Index of the container if service has multiple replicas"),
+      CLIOption("all", nil, .bool, "Include containers created by the run command"),
+      CLIOption("archive", "a", .bool, "Archive mode (copy all uid/gid information)"),
+      CLIOption("follow-link", "L", .bool, "Always follow symbol link in SRC_PATH"),
+      CLIOption("index", nil, .int, "Index of the container if service has multiple replicas"),
     ], run: run)
 
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
@@ -33,7 +33,7 @@ enum ComposeCopyCommand {
     let number = Int(call.flags.intValue("index"))
     let replicas = try call.engine.listComposeContainers(
       ComposeContainerQuery(
-        project: try call.projectName().lowercased(), oneOffs: call.flags.isOn("all") ? .with : .without,
+        project: try call.projectName().lowercased(), oneOffs: call.flags.boolValue("all") ? .with : .without,
         services: [containerPath.before], number: number)
     )
     if replicas.isEmpty { throw CLIError("no container found for service \(containerPath.before.goQuoted)") }

@@ -6,29 +6,31 @@ import SimBase
 ///
 /// Source: docker/compose `cmd/compose/create.go`.
 enum ComposeCreateFlags {
-  static let options: [Option] = [
-    Option("build", nil, .bool, "Build images before starting containers"),
-    Option(
+  static let options: [CLIOption] = [
+    CLIOption("build", nil, .bool, "Build images before starting containers"),
+    CLIOption(
       "force-recreate", nil, .bool,
       "Recreate containers even if their configuration and image haven't changed"),
-    Option("no-build", nil, .bool, "Don't build an image, even if it's policy"),
-    Option(
+    CLIOption("no-build", nil, .bool, "Don't build an image, even if it's policy"),
+    CLIOption(
       "no-recreate", nil, .bool,
       "If containers already exist, don't recreate them. Incompatible with --force-recreate."),
-    Option("pull", nil, default: "policy", "Pull image before running (\"always\"|\"missing\"|\"never\")"),
-    Option("quiet-pull", nil, .bool, "Pull without printing progress information"),
-    Option("remove-orphans", nil, .bool, "Remove containers for services not defined in the Compose file"),
-    Option(
+    CLIOption("pull", nil, default: "policy", "Pull image before running (\"always\"|\"missing\"|\"never\")"),
+    CLIOption("quiet-pull", nil, .bool, "Pull without printing progress information"),
+    CLIOption("remove-orphans", nil, .bool, "Remove containers for services not defined in the Compose file"),
+    CLIOption(
       "scale", nil, .custom("scale", .many) { (_, _) throws(FlagError) in },
       "Scale SERVICE to NUM instances. Overrides the scale setting in the Compose file if present."),
-    Option("yes", "y", .bool, "Assume \"yes\" as answer to all prompts and run non-interactively"),
+    CLIOption("yes", "y", .bool, "Assume \"yes\" as answer to all prompts and run non-interactively"),
   ]
 
   /// Applies `--build`, `--pull` and `--scale` to the project's services.
   static func applyFlags(of invocation: ComposeInvocation, to project: inout ComposeProject) throws(CLIError) {
     let flags = invocation.flags
-    if flags.isOn("build"), flags.isOn("no-build") { throw CLIError("--build and --no-build are incompatible") }
-    if flags.isOn("force-recreate"), flags.isOn("no-recreate") {
+    if flags.boolValue("build"), flags.boolValue("no-build") {
+      throw CLIError("--build and --no-build are incompatible")
+    }
+    if flags.boolValue("force-recreate"), flags.boolValue("no-recreate") {
       throw CLIError("--force-recreate and --no-recreate are incompatible")
     }
     let policy = flags.stringValue("pull")
@@ -37,7 +39,7 @@ enum ComposeCreateFlags {
     }
     for name in project.services.keys {
       if flags.isSet("pull") { project.services[name]?.setField("pull_policy", to: .string(policy)) }
-      if flags.isOn("build"), project.services[name]?.hasBuild == true {
+      if flags.boolValue("build"), project.services[name]?.hasBuild == true {
         project.services[name]?.setField("pull_policy", to: "build")
       }
     }
@@ -58,21 +60,22 @@ enum ComposeCreateFlags {
     let flags = invocation.flags
     let isUp = invocation.command == "up"
     var options = ComposeCreateOptions(services: invocation.arguments)
-    let renews = isUp && flags.isOn("renew-anon-volumes")
+    let renews = isUp && flags.boolValue("renew-anon-volumes")
     options.inheritsAnonymousVolumes = !renews
-    if flags.isOn("no-recreate") {
+    if flags.boolValue("no-recreate") {
       options.recreation = .never
       options.dependencyRecreation = .never
     } else {
-      if flags.isOn("force-recreate") || renews { options.recreation = .always }
-      if isUp, flags.isOn("always-recreate-deps") { options.dependencyRecreation = .always }
+      if flags.boolValue("force-recreate") || renews { options.recreation = .always }
+      if isUp, flags.boolValue("always-recreate-deps") { options.dependencyRecreation = .always }
     }
     if isUp { options.timeout = invocation.timeout }
-    options.removesOrphans = flags.isOn("remove-orphans") || invocation.isEnvironmentFlagSet("COMPOSE_REMOVE_ORPHANS")
+    options.removesOrphans =
+      flags.boolValue("remove-orphans") || invocation.isEnvironmentFlagSet("COMPOSE_REMOVE_ORPHANS")
     options.ignoresOrphans = invocation.isEnvironmentFlagSet("COMPOSE_IGNORE_ORPHANS")
-    options.assumesYes = flags.isOn("yes")
-    options.builds = !flags.isOn("no-build")
-    options.isQuiet = flags.isOn("quiet-pull")
+    options.assumesYes = flags.boolValue("yes")
+    options.builds = !flags.boolValue("no-build")
+    options.isQuiet = flags.boolValue("quiet-pull")
     return options
   }
 }

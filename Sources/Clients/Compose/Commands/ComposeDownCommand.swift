@@ -9,12 +9,12 @@ enum ComposeDownCommand {
   static let command = ComposeCommand(
     use: "down [OPTIONS] [SERVICES]", short: "Stop and remove containers, networks",
     options: [
-      Option("remove-orphans", nil, .bool, "Remove containers for services not defined in the Compose file"),
-      Option(
+      CLIOption("remove-orphans", nil, .bool, "Remove containers for services not defined in the Compose file"),
+      CLIOption(
         "rmi", nil,
         "Remove images used by services. \"local\" remove only images that don't have a custom tag (\"local\"|\"all\")"),
-      Option("timeout", "t", .int, "Specify a shutdown timeout in seconds"),
-      Option(
+      CLIOption("timeout", "t", .int, "Specify a shutdown timeout in seconds"),
+      CLIOption(
         "volumes", "v", .bool,
         "Remove named volumes declared in the \"volumes\" section of the Compose file and anonymous volumes attached to"
           + " containers"),
@@ -23,7 +23,7 @@ enum ComposeDownCommand {
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
     let images = call.flags.stringValue("rmi")
     if !["", "all", "local"].contains(images) { throw CLIError("invalid value for --rmi: \(images.goQuoted)") }
-    let (project, name) = try call.loadProjectUnlessOnlyNamed(services: call.arguments)
+    let (project, name) = try call.loadProjectOrJustItsName(services: call.arguments)
     try call.withProgress { (progress) throws(CLIError) in
       try ComposeProjectRemover(call: call, progress: progress, file: project, name: name.lowercased())
         .removeProjectResources()
@@ -42,7 +42,7 @@ private struct ComposeProjectRemover {
   private var engine: DaemonClient { call.engine }
 
   func removeProjectResources() throws(CLIError) {
-    let removesOrphans = call.flags.isOn("remove-orphans") || call.isEnvironmentFlagSet("COMPOSE_REMOVE_ORPHANS")
+    let removesOrphans = call.flags.boolValue("remove-orphans") || call.isEnvironmentFlagSet("COMPOSE_REMOVE_ORPHANS")
     let replicas = try engine.listComposeContainers(
       ComposeContainerQuery(project: name, oneOffs: removesOrphans ? .with : .without))
     let project: ComposeProject
@@ -50,8 +50,8 @@ private struct ComposeProjectRemover {
     let known = call.arguments.filter { project.services.contains($0) }
     if known.isEmpty, !call.arguments.isEmpty { return }
     let wanted = try project.serviceNames(startingFrom: known, includingRelated: .dependents)
-    let containers = ContainerStopper(engine: engine, progress: progress, timeout: call.timeout)
-    let hasVolumes = call.flags.isOn("volumes")
+    let containers = ContainerStopperAndRemover(engine: engine, progress: progress, timeout: call.timeout)
+    let hasVolumes = call.flags.boolValue("volumes")
     for wave in project.dependencyLevels.reversed() {
       let own = replicas.filter { wave.contains($0.service) && wanted.contains($0.service) && !$0.isOneOff }
       try containers.stop(own)
@@ -126,7 +126,7 @@ private struct ComposeProjectRemover {
       names = Set(
         project.services.map { service in
           let image = project.imageName(of: service.value)
-          guard !isImageID(image), let whole = (try? ImageReference(image))?.withDefaultTag else { return image }
+          guard !isFullImageID(image), let whole = (try? ImageReference(image))?.withDefaultTag else { return image }
           return whole.tag.map { "\(whole.familiarName):\($0)" } ?? image
         })
     } else {

@@ -9,9 +9,9 @@ enum ComposeEventsCommand {
   static let command = ComposeCommand(
     use: "events [OPTIONS] [SERVICE...]", short: "Receive real time events from containers",
     options: [
-      Option("json", nil, .bool, "Output events as a stream of json objects"),
-      Option("since", nil, "Show all events created since timestamp"),
-      Option("until", nil, "Stream events until this timestamp"),
+      CLIOption("json", nil, .bool, "Output events as a stream of json objects"),
+      CLIOption("since", nil, "Show all events created since timestamp"),
+      CLIOption("until", nil, "Stream events until this timestamp"),
     ], run: run)
 
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
@@ -42,7 +42,7 @@ enum ComposeEventsCommand {
     let date = Timestamp(unixNanoseconds: event["timeNano"].int ?? (event["time"].int ?? 0) * 1_000_000_000)
     let id = event["Actor"]["ID"].string ?? ""
     let action = event["Action"].string ?? ""
-    if invocation.flags.isOn("json") {
+    if invocation.flags.boolValue("json") {
       let document: JSON = [
         "action": .string(action), "attributes": .object(own), "id": .string(id), "service": .string(service),
         "time": .string(date.rfc3339), "type": "container",
@@ -51,7 +51,7 @@ enum ComposeEventsCommand {
     }
     let micros = String(date.unixNanoseconds % 1_000_000_000 / 1000)
     let time = "\(date.dateAndTime(separator: " ")).\(String(repeating: "0", count: 6 - micros.count))\(micros)"
-    let attributeText = own.map { "\($0.key)=\(ComposeValueNormalizer.scalarToString($0.value))" }.joined(
+    let attributeText = own.map { "\($0.key)=\(ComposeValueConverter.scalarToString($0.value))" }.joined(
       separator: ", ")
     invocation.session.print("\(time) container \(action) \(id) (\(attributeText))\n")
   }
@@ -64,7 +64,7 @@ enum ComposeWaitCommand {
   static let command = ComposeCommand(
     use: "wait SERVICE [SERVICE...] [OPTIONS]", short: "Block until containers of all (or specified) services stop.",
     minimumArgumentCount: 1,
-    options: [Option("down-project", nil, .bool, "Drops project when the first container stops")],
+    options: [CLIOption("down-project", nil, .bool, "Drops project when the first container stops")],
     run: { (call: ComposeInvocation) throws(CLIError) in
       let project = try call.projectName()
       let replicas = try call.engine.listComposeContainers(
@@ -77,7 +77,7 @@ enum ComposeWaitCommand {
         status = try ContainerStreamAttacher.readExitStatus(fromWaitResponse: answer)
         call.session.print("container \(replica.id.goQuoted) exited with status code \(status)")
       }
-      if call.flags.isOn("down-project") {
+      if call.flags.boolValue("down-project") {
         let arguments = (call.options.name.map { ["-p", $0] } ?? []) + call.options.files.flatMap { ["-f", $0] }
         _ = ComposeCommandLine.run(arguments + ["down", "--remove-orphans"], as: call.form, in: call.session.host)
       }

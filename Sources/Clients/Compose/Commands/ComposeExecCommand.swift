@@ -10,18 +10,18 @@ enum ComposeExecCommand {
     use: "exec [OPTIONS] SERVICE COMMAND [ARGS...]", short: "Execute a command in a running container",
     minimumArgumentCount: 2,
     options: [
-      Option("detach", "d", .bool, "Detached mode: Run command in the background"),
-      Option("env", "e", .texts, "Set environment variables"),
-      Option("index", nil, .int, "Index of the container if service has multiple replicas"),
-      Option(
+      CLIOption("detach", "d", .bool, "Detached mode: Run command in the background"),
+      CLIOption("env", "e", .texts, "Set environment variables"),
+      CLIOption("index", nil, .int, "Index of the container if service has multiple replicas"),
+      CLIOption(
         "no-tty", "T", .bool,
         "Disable pseudo-TTY allocation. By default 'docker compose exec' allocates a TTY."
       ).withDefaultValueNote("(default true)"),
-      Option("privileged", nil, .bool, "Give extended privileges to the process"),
-      Option("user", "u", "Run the command as this user"),
-      Option("workdir", "w", "Path to workdir directory for this command"),
-      Option("interactive", "i", .bool, default: "true", hidden: true, "Keep STDIN open even if not attached"),
-      Option("tty", "t", .bool, default: "true", hidden: true, "Allocate a pseudo-TTY"),
+      CLIOption("privileged", nil, .bool, "Give extended privileges to the process"),
+      CLIOption("user", "u", "Run the command as this user"),
+      CLIOption("workdir", "w", "Path to workdir directory for this command"),
+      CLIOption("interactive", "i", .bool, default: "true", hidden: true, "Keep STDIN open even if not attached"),
+      CLIOption("tty", "t", .bool, default: "true", hidden: true, "Allocate a pseudo-TTY"),
     ], endsFlagsAtArgument: true, run: run)
 
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
@@ -31,10 +31,10 @@ enum ComposeExecCommand {
       of: call.arguments[0], in: project.lowercased(), number: Int(flags.intValue("index")))
     var arguments: [String] = []
     // By default a TTY is allocated only if standard output is a terminal.
-    let hasTerminal = flags.isSet("no-tty") ? !flags.isOn("no-tty") : call.session.host.isTerminal(.output)
+    let hasTerminal = flags.isSet("no-tty") ? !flags.boolValue("no-tty") : call.session.host.isTerminal(.output)
     if hasTerminal { arguments.append("--tty") }
-    if flags.isOn("interactive") { arguments.append("--interactive") }
-    for switched in ["detach", "privileged"] where flags.isOn(switched) { arguments.append("--" + switched) }
+    if flags.boolValue("interactive") { arguments.append("--interactive") }
+    for switched in ["detach", "privileged"] where flags.boolValue(switched) { arguments.append("--" + switched) }
     for key in ["user", "workdir"] where flags.isSet(key) { arguments += ["--" + key, flags.stringValue(key)] }
     for variable in flags.allValues("env") { arguments += ["--env", variable] }
     try call.session.runCommand(

@@ -9,17 +9,17 @@ enum ComposeListCommand {
   static let command = ComposeCommand(
     use: "ls [OPTIONS]", short: "List running compose projects",
     options: [
-      Option("all", "a", .bool, "Show all stopped Compose projects"),
-      Option("filter", nil, .filter, "Filter output based on conditions provided"),
-      Option("format", nil, default: "table", "Format the output. Values: [table | json]"),
-      Option("quiet", "q", .bool, "Only display project names"),
+      CLIOption("all", "a", .bool, "Show all stopped Compose projects"),
+      CLIOption("filter", nil, .filter, "Filter output based on conditions provided"),
+      CLIOption("format", nil, default: "table", "Format the output. Values: [table | json]"),
+      CLIOption("quiet", "q", .bool, "Only display project names"),
     ], run: run)
 
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
     let wanted = call.flags.filters()
     if let other = wanted.pairs.first(where: { $0.key != "name" }) { throw CLIError("invalid filter '\(other.key)'") }
     var query = APIListFilters(("label", ComposeLabel.project), ("label", ComposeLabel.hash)).query
-    if call.flags.isOn("all") { query["all"] = "1" }
+    if call.flags.boolValue("all") { query["all"] = "1" }
     var projects = SortedMap<String, [ComposeContainer]>()
     for container in try call.engine.get("/containers/json", query: query).array ?? [] {
       let replica = ComposeContainer(container)
@@ -39,7 +39,7 @@ enum ComposeListCommand {
       }
       return [name, states.map { "\($0.key)(\($0.value))" }.joined(separator: ", "), files.joined(separator: ",")]
     }
-    if call.flags.isOn("quiet") {
+    if call.flags.boolValue("quiet") {
       for row in rows { call.session.print(row[0]) }
       return
     }
@@ -55,7 +55,7 @@ extension ComposeInvocation {
     switch flags.stringValue("format") {
     case "table", "pretty", "":
       let lines = ([headers] + rows).map { $0.joined(separator: "\t") + "\n" }
-      session.write(TabWriter(minimum: 20, padding: 3).alignColumns(lines.joined()))
+      session.write(TabWriter(minimum: 20, padding: 3).alignTabSeparatedColumns(lines.joined()))
     case "json":
       let objects = rows.map { row in JSON.object(zip(keys, row).map { .init($0, .string($1)) }) }
       session.print(JSON.array(objects).goText)

@@ -10,14 +10,14 @@ enum ComposePsCommand {
   static let command = ComposeCommand(
     use: "ps [OPTIONS] [SERVICE...]", short: "List containers",
     options: [
-      Option("all", "a", .bool, "Show all stopped containers (including those created by the run command)"),
-      Option("filter", nil, "Filter services by a property (supported filters: status)"),
-      Option("format", nil, default: "table", CommonCommandFlags.tableFormat.usage),
-      Option("no-trunc", nil, .bool, "Don't truncate output"),
-      Option("orphans", nil, .bool, default: "true", "Include orphaned services (not declared by project)")
+      CLIOption("all", "a", .bool, "Show all stopped containers (including those created by the run command)"),
+      CLIOption("filter", nil, "Filter services by a property (supported filters: status)"),
+      CLIOption("format", nil, default: "table", SharedCLIFlags.tableFormat.usage),
+      CLIOption("no-trunc", nil, .bool, "Don't truncate output"),
+      CLIOption("orphans", nil, .bool, default: "true", "Include orphaned services (not declared by project)")
         .withDefaultValueNote("(default true)"),
-      Option("quiet", "q", .bool, "Only display IDs"), Option("services", nil, .bool, "Display services"),
-      Option(
+      CLIOption("quiet", "q", .bool, "Only display IDs"), CLIOption("services", nil, .bool, "Display services"),
+      CLIOption(
         "status", nil, .texts,
         "Filter services by status. Values: [paused | restarting | removing | running | dead | created | exited]"),
     ], legacy: LegacyComposePsCommand.run, run: run)
@@ -41,23 +41,23 @@ enum ComposePsCommand {
       if key != "status" { throw CLIError("unknown filter \(key)") }
       statuses.append(value)
     }
-    let (project, name) = try call.loadProjectUnlessOnlyNamed(services: call.arguments)
+    let (project, name) = try call.loadProjectOrJustItsName(services: call.arguments)
     var services = call.arguments
     if let project {
       for service in services { _ = try project.service(service) }
-      if services.isEmpty, !flags.isOn("orphans") { services = project.services.keys }
+      if services.isEmpty, !flags.boolValue("orphans") { services = project.services.keys }
     }
-    let hasAll = flags.isOn("all") || !statuses.isEmpty
+    let hasAll = flags.boolValue("all") || !statuses.isEmpty
     var replicas = try call.engine.listComposeContainers(
       ComposeContainerQuery(
         project: name.lowercased(), oneOffs: hasAll ? .with : .without, includesStopped: hasAll, services: services))
     if !statuses.isEmpty { replicas = replicas.filter { statuses.contains($0.state) } }
     replicas.sort { $0.name < $1.name }
-    if flags.isOn("quiet") {
+    if flags.boolValue("quiet") {
       for replica in replicas { call.session.print(replica.id) }
       return
     }
-    if flags.isOn("services") {
+    if flags.boolValue("services") {
       var names: [String] = []
       for replica in replicas where !names.contains(replica.service) { names.append(replica.service) }
       return call.session.print(names.joined(separator: "\n"))
@@ -71,7 +71,7 @@ enum ComposePsCommand {
   private static func makeTableRow(for replica: ComposeContainer, invocation: ComposeInvocation) throws(CLIError)
     -> TableRow
   {
-    let isShort = !invocation.flags.isOn("no-trunc")
+    let isShort = !invocation.flags.boolValue("no-trunc")
     let state = try invocation.engine.get("/containers/\(replica.id)/json")["State"]
     let hasEnded = ["exited", "dead"].contains(state["Status"].string)
     let health = state["Status"].string == "running" ? state["Health"]["Status"].string ?? "" : ""
@@ -97,9 +97,9 @@ enum ComposePsCommand {
   }
 }
 
-extension Option {
+extension CLIOption {
   /// Returns a copy of the option whose help text ends with `note` instead of the usual `(default …)` suffix.
-  func withDefaultValueNote(_ note: String) -> Option {
+  func withDefaultValueNote(_ note: String) -> CLIOption {
     var option = self
     option.usage += " " + note
     option.shownDefault = ""

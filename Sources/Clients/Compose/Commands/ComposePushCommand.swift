@@ -9,20 +9,22 @@ enum ComposePushCommand {
   static let command = ComposeCommand(
     use: "push [OPTIONS] [SERVICE...]", short: "Push service images",
     options: [
-      Option(
+      CLIOption(
         "ignore-push-failures", nil, .bool, "Push what it can and ignores images with push failures"),
-      Option("include-deps", nil, .bool, "Also push images of services declared as dependencies"),
-      Option("quiet", "q", .bool, "Push without printing progress information"),
+      CLIOption("include-deps", nil, .bool, "Also push images of services declared as dependencies"),
+      CLIOption("quiet", "q", .bool, "Push without printing progress information"),
     ], legacy: LegacyComposePushCommand.run,
     run: { (call: ComposeInvocation) throws(CLIError) in
       var project = try call.loadProject(services: call.arguments)
-      if !call.flags.isOn("include-deps") { project = try project.selectingServices(call.arguments, including: .none) }
+      if !call.flags.boolValue("include-deps") {
+        project = try project.selectingServices(call.arguments, including: .none)
+      }
       try pushServiceImages(of: project, invocation: call)
     })
 
   static func pushServiceImages(of project: ComposeProject, invocation: ComposeInvocation) throws(CLIError) {
-    let isQuiet = invocation.flags.isOn("quiet")
-    let ignoresFailures = invocation.command == "push" && invocation.flags.isOn("ignore-push-failures")
+    let isQuiet = invocation.flags.boolValue("quiet")
+    let ignoresFailures = invocation.command == "push" && invocation.flags.boolValue("ignore-push-failures")
     try invocation.withProgress("Pushing") { (progress) throws(CLIError) in
       for (name, service) in project.services {
         guard service.hasBuild, let image = service.image else {
@@ -50,7 +52,7 @@ enum ComposePushCommand {
     let stream = try invocation.engine.openStream(
       method: "POST", path: "/images/\(pathEscaped(reference.familiarName))/push", query: query, body: .object([]),
       headers: [login])
-    try ImageProgressMessageReader(stream).forEachMessage { message throws(CLIError) in
+    try PullOrPushProgressReader(stream).forEachMessage { message throws(CLIError) in
       guard let progress, let id = message["id"].string, !id.isEmpty else { return }
       let status = message["status"].string ?? ""
       let detail = message["progressDetail"]
@@ -70,21 +72,21 @@ enum ComposePullCommand {
   static let command = ComposeCommand(
     use: "pull [OPTIONS] [SERVICE...]", short: "Pull service images",
     options: [
-      Option("ignore-buildable", nil, .bool, "Ignore images that can be built"),
-      Option(
+      CLIOption("ignore-buildable", nil, .bool, "Ignore images that can be built"),
+      CLIOption(
         "ignore-pull-failures", nil, .bool, "Pull what it can and ignores images with pull failures"),
-      Option("include-deps", nil, .bool, "Also pull services declared as dependencies"),
-      Option("policy", nil, "Apply pull policy (\"missing\"|\"always\")"),
-      Option("quiet", "q", .bool, "Pull without printing progress information"),
+      CLIOption("include-deps", nil, .bool, "Also pull services declared as dependencies"),
+      CLIOption("policy", nil, "Apply pull policy (\"missing\"|\"always\")"),
+      CLIOption("quiet", "q", .bool, "Pull without printing progress information"),
     ], run: run)
 
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
     let flags = call.flags
     var project = try call.loadProject(services: call.arguments)
-    if !flags.isOn("include-deps") { project = try project.selectingServices(call.arguments, including: .none) }
+    if !flags.boolValue("include-deps") { project = try project.selectingServices(call.arguments, including: .none) }
     try call.withProgress("Pulling") { (progress) throws(CLIError) in
       var supply = ComposeImageProvisioner(call: call, project: project)
-      supply.isQuiet = flags.isOn("quiet")
+      supply.isQuiet = flags.boolValue("quiet")
       try supply.recordLocalImageIDs()
       var pulled: [String: String] = [:]
       var toBuild: [String] = []
@@ -102,14 +104,18 @@ enum ComposePullCommand {
           reportSkipped(reason: "")
         } else if policy == "missing", supply.localImageIDs[image] != nil {
           reportSkipped(reason: "Image is already present locally")
-        } else if service.hasBuild, flags.isOn("ignore-buildable") {
+        } else if service.hasBuild, flags.boolValue("ignore-buildable") {
           reportSkipped(reason: "Image can be built")
         } else if let other = pulled[image] {
           reportSkipped(reason: "Image is already being pulled by \(other)")
         } else {
           pulled[image] = name
           do throws(CLIError) { try supply.pullImageReturningID(of: service, progress: progress) } catch {
-            if service.hasBuild { toBuild.append(name) } else if !flags.isOn("ignore-pull-failures") { throw error }
+            if service.hasBuild {
+              toBuild.append(name)
+            } else if !flags.boolValue("ignore-pull-failures") {
+              throw error
+            }
           }
         }
       }

@@ -9,14 +9,14 @@ enum ComposeRemoveCommand {
   static let command = ComposeCommand(
     use: "rm [OPTIONS] [SERVICE...]", short: "Removes stopped service containers",
     options: [
-      Option("force", "f", .bool, "Don't ask to confirm removal"),
-      Option("stop", "s", .bool, "Stop the containers, if required, before removing"),
-      Option("volumes", "v", .bool, "Remove any anonymous volumes attached to containers"),
+      CLIOption("force", "f", .bool, "Don't ask to confirm removal"),
+      CLIOption("stop", "s", .bool, "Stop the containers, if required, before removing"),
+      CLIOption("volumes", "v", .bool, "Remove any anonymous volumes attached to containers"),
     ], run: run)
 
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
     let project = try call.loadOrReconstructProject(services: call.arguments)
-    if call.flags.isOn("stop") {
+    if call.flags.boolValue("stop") {
       try call.withProgress("Stopping") { (progress) throws(CLIError) in
         try ComposeStopCommand.stopServices(of: project, named: call.arguments, invocation: call, progress: progress)
       }
@@ -29,14 +29,18 @@ enum ComposeRemoveCommand {
       guard let state = try? call.engine.get("/containers/\(replica.id)/json")["State"] else { continue }
       if state["Running"].bool != true { stopped.append(replica) }
     }
-    if stopped.isEmpty { return call.session.warn("No stopped containers") }
+    if stopped.isEmpty { return call.session.printError("No stopped containers") }
     let message = "Going to remove \(stopped.map(\.name).joined(separator: ", "))"
-    if call.flags.isOn("force") { call.session.print(message) } else if !call.askForConfirmation(message) { return }
+    if call.flags.boolValue("force") {
+      call.session.print(message)
+    } else if !call.askForConfirmation(message) {
+      return
+    }
     var query = URLQueryParameters()
-    if call.flags.isOn("force") { query["force"] = "1" }
-    if call.flags.isOn("volumes") { query["v"] = "1" }
+    if call.flags.boolValue("force") { query["force"] = "1" }
+    if call.flags.boolValue("volumes") { query["v"] = "1" }
     try call.withProgress("Removing") { (progress) throws(CLIError) in
-      try ContainerStopper(engine: call.engine, progress: progress).remove(stopped, query: query)
+      try ContainerStopperAndRemover(engine: call.engine, progress: progress).remove(stopped, query: query)
     }
   }
 }

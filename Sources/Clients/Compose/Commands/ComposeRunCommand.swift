@@ -11,67 +11,70 @@ enum ComposeRunCommand {
     use: "run [OPTIONS] SERVICE [COMMAND] [ARGS...]", short: "Run a one-off command on a service",
     minimumArgumentCount: 1,
     options: [
-      Option("build", nil, .bool, "Build image before starting container"),
-      Option("cap-add", nil, .list, "Add Linux capabilities"),
-      Option("cap-drop", nil, .list, "Drop Linux capabilities"),
-      Option("detach", "d", .bool, "Run container in background and print container ID"),
-      Option("entrypoint", nil, "Override the entrypoint of the image"),
-      Option("env", "e", .texts, "Set environment variables"),
-      Option("env-from-file", nil, .texts, "Set environment variables from file"),
-      Option("interactive", "i", .bool, default: "true", "Keep STDIN open even if not attached")
+      CLIOption("build", nil, .bool, "Build image before starting container"),
+      CLIOption("cap-add", nil, .list, "Add Linux capabilities"),
+      CLIOption("cap-drop", nil, .list, "Drop Linux capabilities"),
+      CLIOption("detach", "d", .bool, "Run container in background and print container ID"),
+      CLIOption("entrypoint", nil, "Override the entrypoint of the image"),
+      CLIOption("env", "e", .texts, "Set environment variables"),
+      CLIOption("env-from-file", nil, .texts, "Set environment variables from file"),
+      CLIOption("interactive", "i", .bool, default: "true", "Keep STDIN open even if not attached")
         .withDefaultValueNote("(default true)"),
-      Option("label", "l", .texts, "Add or override a label"), Option("name", nil, "Assign a name to the container"),
-      Option("no-TTY", "T", .bool, "Disable pseudo-TTY allocation (default: auto-detected)")
+      CLIOption("label", "l", .texts, "Add or override a label"),
+      CLIOption("name", nil, "Assign a name to the container"),
+      CLIOption("no-TTY", "T", .bool, "Disable pseudo-TTY allocation (default: auto-detected)")
         .withDefaultValueNote("(default true)"),
-      Option("no-deps", nil, .bool, "Don't start linked services"),
-      Option("publish", "p", .texts, "Publish a container's port(s) to the host"),
-      Option("pull", nil, default: "policy", "Pull image before running (\"always\"|\"missing\"|\"never\")"),
-      Option("quiet", "q", .bool, "Don't print anything to STDOUT"),
-      Option("quiet-build", nil, .bool, "Suppress progress output from the build process"),
-      Option("quiet-pull", nil, .bool, "Pull without printing progress information"),
-      Option("remove-orphans", nil, .bool, "Remove containers for services not defined in the Compose file"),
-      Option("rm", nil, .bool, "Automatically remove the container when it exits"),
-      Option("service-ports", "P", .bool, "Run command with all service's ports enabled and mapped to the host"),
-      Option(
+      CLIOption("no-deps", nil, .bool, "Don't start linked services"),
+      CLIOption("publish", "p", .texts, "Publish a container's port(s) to the host"),
+      CLIOption("pull", nil, default: "policy", "Pull image before running (\"always\"|\"missing\"|\"never\")"),
+      CLIOption("quiet", "q", .bool, "Don't print anything to STDOUT"),
+      CLIOption("quiet-build", nil, .bool, "Suppress progress output from the build process"),
+      CLIOption("quiet-pull", nil, .bool, "Pull without printing progress information"),
+      CLIOption("remove-orphans", nil, .bool, "Remove containers for services not defined in the Compose file"),
+      CLIOption("rm", nil, .bool, "Automatically remove the container when it exits"),
+      CLIOption("service-ports", "P", .bool, "Run command with all service's ports enabled and mapped to the host"),
+      CLIOption(
         "use-aliases", nil, .bool,
         "Use the service's network useAliases in the network(s) the container connects to"),
-      Option("user", "u", "Run as specified username or uid"), Option("volume", "v", .texts, "Bind mount a volume"),
-      Option("workdir", "w", "Working directory inside the container"),
-      Option("tty", "t", .bool, default: "true", hidden: true, "Allocate a pseudo-TTY"),
+      CLIOption("user", "u", "Run as specified username or uid"),
+      CLIOption("volume", "v", .texts, "Bind mount a volume"),
+      CLIOption("workdir", "w", "Working directory inside the container"),
+      CLIOption("tty", "t", .bool, default: "true", hidden: true, "Allocate a pseudo-TTY"),
     ], endsFlagsAtArgument: true, run: run)
 
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
     let flags = call.flags
     let name = call.arguments[0]
     var project = try call.loadProject(services: [name])
-    if flags.isOn("no-deps") { project = try project.selectingServices([name], including: .none) }
+    if flags.boolValue("no-deps") { project = try project.selectingServices([name], including: .none) }
     _ = try project.service(name)
     let others = project.disablingServices([name])
     if !others.services.isEmpty { try startDependencies(in: others.withoutUnusedResources, invocation: call) }
     let id = try createContainerReturningID(
       for: try applyingOverrides(to: try project.service(name), from: call), in: project, invocation: call)
     let engine = call.engine
-    if flags.isOn("detach") {
+    if flags.boolValue("detach") {
       try engine.post("/containers/\(id)/start")
       return call.session.print(id)
     }
     let attachment = ContainerStreamAttacher(
-      id: id, hasInput: flags.isOn("interactive"), hasOutput: true, hasErrors: true, isTerminal: shouldAllocateTTY(call)
+      id: id, hasInput: flags.boolValue("interactive"), hasOutput: true, hasErrors: true,
+      isTerminal: shouldAllocateTTY(call)
     )
-    let condition = flags.isOn("rm") ? "removed" : "next-exit"
-    let status = try attachment.runAttachedReturningExitStatus(waitingFor: condition, in: call.session) {
+    let condition = flags.boolValue("rm") ? "removed" : "next-exit"
+    let status = try attachment.attachAndRunReturningExitStatus(waitCondition: condition, in: call.session) {
       () throws(CLIError) in
       try engine.post("/containers/\(id)/start")
     }
     if status != 0 {
       // The real plugin prints an empty error message here.
-      call.session.warn("")
+      call.session.printError("")
       throw CLIError("", status: status)
     }
   }
 
   private static func shouldAllocateTTY(_ invocation: ComposeInvocation) -> Bool {
-    if invocation.flags.isSet("no-TTY") { return !invocation.flags.isOn("no-TTY") }
+    if invocation.flags.isSet("no-TTY") { return !invocation.flags.boolValue("no-TTY") }
     return invocation.session.host.isTerminal(.output) && invocation.session.host.isTerminal(.input)
   }
 
@@ -79,25 +82,25 @@ enum ComposeRunCommand {
   private static func startDependencies(in project: ComposeProject, invocation: ComposeInvocation) throws(CLIError) {
     try invocation.withProgress { (progress) throws(CLIError) in
       var options = ComposeCreateOptions()
-      options.removesOrphans = invocation.flags.isOn("remove-orphans")
+      options.removesOrphans = invocation.flags.boolValue("remove-orphans")
       options.ignoresOrphans = invocation.isEnvironmentFlagSet("COMPOSE_IGNORE_ORPHANS")
-      options.isQuiet = invocation.flags.isOn("quiet-pull")
+      options.isQuiet = invocation.flags.boolValue("quiet-pull")
       try ComposeProjectReconciler(invocation, project, options, progress).createMissingResources()
       try ComposeServiceStarter(call: invocation, project: project, progress: progress).startAllServices()
     }
   }
 
   /// Returns the service with the overrides from the `run` flags applied.
-  private static func applyingOverrides(to original: ComposeProjectService, from invocation: ComposeInvocation)
+  private static func applyingOverrides(to original: ComposeService, from invocation: ComposeInvocation)
     throws(CLIError)
-    -> ComposeProjectService
+    -> ComposeService
   {
     let flags = invocation.flags
     var service = original
     func jsonArray(_ texts: [String]) -> JSON { .array(texts.map { .string($0) }) }
     service.setField("tty", to: .bool(shouldAllocateTTY(invocation)))
-    service.setField("stdin_open", to: .bool(flags.isOn("interactive")))
-    if !flags.isOn("service-ports") {
+    service.setField("stdin_open", to: .bool(flags.boolValue("interactive")))
+    if !flags.boolValue("service-ports") {
       var ports: [JSON] = []
       for text in flags.allValues("publish") { ports += try ComposeShortSyntaxExpander.parsePorts(text) }
       service.setField("ports", to: ports.isEmpty ? nil : .array(ports))
@@ -127,7 +130,7 @@ enum ComposeRunCommand {
     for (flag, key) in [("user", "user"), ("workdir", "working_dir")] where flags.isSet(flag) {
       service.setField(key, to: .string(flags.stringValue(flag)))
     }
-    let variables = try EnvVariableReader.collectVariables(
+    let variables = try EnvFileAndFlagReader.collectVariables(
       files: flags.allValues("env-from-file"), flags: flags.allValues("env"), in: invocation.session.host)
     var environment = service["environment"].fields == nil ? JSON.object([]) : service["environment"]
     for text in variables { if let (key, value) = text.splitOnce("=") { environment[field: key] = .string(value) } }
@@ -151,26 +154,26 @@ enum ComposeRunCommand {
 
   /// Creates the one-off container and returns its ID.
   private static func createContainerReturningID(
-    for service: ComposeProjectService, in project: ComposeProject, invocation: ComposeInvocation
+    for service: ComposeService, in project: ComposeProject, invocation: ComposeInvocation
   )
     throws(CLIError) -> String
   {
     let flags = invocation.flags
     var alone = try project.selectingServices([service.name], including: .none).withoutUnusedResources
     alone.services[service.name] = service
-    if flags.isOn("build") { alone.services[service.name]?.setField("pull_policy", to: "build") }
+    if flags.boolValue("build") { alone.services[service.name]?.setField("pull_policy", to: "build") }
     if flags.isSet("pull") {
       alone.services[service.name]?.setField("pull_policy", to: .string(flags.stringValue("pull")))
     }
     let images = try invocation.withProgress { (progress) throws(CLIError) in
       var supply = ComposeImageProvisioner(call: invocation, project: alone)
-      supply.isQuiet = flags.isOn("quiet-pull")
+      supply.isQuiet = flags.boolValue("quiet-pull")
       let images = try supply.ensureImagesReturningIDs(progress: progress)
-      let resources = ProjectResourceProvisioner(call: invocation, project: alone, progress: progress)
+      let resources = NetworkAndVolumeProvisioner(call: invocation, project: alone, progress: progress)
       _ = (try resources.ensureNetworksReturningIDs(), try resources.ensureVolumesReturningNames())
       return images
     }
-    if !flags.isOn("no-deps") {
+    if !flags.boolValue("no-deps") {
       let quiet = ComposeProgressDisplay(session: invocation.session, mode: .quiet, title: "")
       let replicas = try invocation.engine.listComposeContainers(
         ComposeContainerQuery(project: project.name, oneOffs: .with))
@@ -188,9 +191,9 @@ enum ComposeRunCommand {
     var request = ComposeCreateRequestBuilder(project: project, service: service, number: nil, name: name)
     request.imageID = images[project.imageName(of: service)] ?? ""
     request.labels = [(ComposeLabel.oneOff, "True"), (ComposeLabel.slug, slug)]
-    request.hasAliases = flags.isOn("use-aliases")
-    request.takesInput = flags.isOn("interactive") && !flags.isOn("detach")
-    request.removesItself = flags.isOn("rm")
+    request.hasAliases = flags.boolValue("use-aliases")
+    request.takesInput = flags.boolValue("interactive") && !flags.boolValue("detach")
+    request.removesItself = flags.boolValue("rm")
     let replica = try invocation.engine.createComposeContainer(request, named: name) { invocation.notices.warn($0) }
     try InlineSecretAndConfigCopier(call: invocation, project: project, service: service).copySecretsAndConfigs(
       intoContainer: replica.id)

@@ -7,7 +7,7 @@ import SimBase
 enum ComposeScaleCommand {
   static let command = ComposeCommand(
     use: "scale [SERVICE=REPLICAS...]", short: "Scale services ", minimumArgumentCount: 1,
-    options: [Option("no-deps", nil, .bool, "Don't start linked services")],
+    options: [CLIOption("no-deps", nil, .bool, "Don't start linked services")],
     run: { (call: ComposeInvocation) throws(CLIError) in
       var counts = SortedMap<String, Int>()
       for text in call.arguments {
@@ -20,7 +20,7 @@ enum ComposeScaleCommand {
         counts[name] = number
       }
       var project = try call.loadProject(services: counts.keys)
-      if call.flags.isOn("no-deps") { project = try project.selectingServices(counts.keys, including: .none) }
+      if call.flags.boolValue("no-deps") { project = try project.selectingServices(counts.keys, including: .none) }
       for (name, count) in counts {
         _ = try project.service(name)
         project.services[name]?.scale = count

@@ -4,7 +4,7 @@ import SimBase
 
 /// `docker compose stop`: stops the containers of services without removing them.
 enum ComposeStopCommand {
-  static let timeout = Option("timeout", "t", .int, "Specify a shutdown timeout in seconds")
+  static let timeout = CLIOption("timeout", "t", .int, "Specify a shutdown timeout in seconds")
 
   static let command = ComposeCommand(
     use: "stop [OPTIONS] [SERVICE...]", short: "Stop services", options: [timeout],
@@ -22,7 +22,7 @@ enum ComposeStopCommand {
   ) throws(CLIError) {
     let replicas = try invocation.engine.listComposeContainers(ComposeContainerQuery(project: project.name))
     let timeout = ["up", "stop"].contains(invocation.command) ? invocation.timeout : nil
-    let containers = ContainerStopper(engine: invocation.engine, progress: progress, timeout: timeout)
+    let containers = ContainerStopperAndRemover(engine: invocation.engine, progress: progress, timeout: timeout)
     for wave in project.dependencyLevels.reversed() {
       let names = services.isEmpty ? wave : wave.filter(services.contains)
       try containers.stop(replicas.filter { names.contains($0.service) })
@@ -35,7 +35,7 @@ enum ComposeStartCommand {
   static let command = ComposeCommand(
     use: "start [SERVICE...]", short: "Start services",
     run: { (call: ComposeInvocation) throws(CLIError) in
-      let (file, name) = try call.loadProjectUnlessOnlyNamed(services: call.arguments)
+      let (file, name) = try call.loadProjectOrJustItsName(services: call.arguments)
       var project = file
       if project == nil {
         let replicas = try call.engine.listComposeContainers(ComposeContainerQuery(project: name))
@@ -57,7 +57,8 @@ enum ComposeStartCommand {
 enum ComposeRestartCommand {
   static let command = ComposeCommand(
     use: "restart [OPTIONS] [SERVICE...]", short: "Restart service containers",
-    options: [Option("no-deps", nil, .bool, "Don't restart dependent services"), ComposeStopCommand.timeout], run: run)
+    options: [CLIOption("no-deps", nil, .bool, "Don't restart dependent services"), ComposeStopCommand.timeout],
+    run: run)
 
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
     var project = try call.loadOrReconstructProject(services: []).enablingServices(call.arguments)
@@ -66,11 +67,11 @@ enum ComposeRestartCommand {
       let bound = (project.services[name]?.dependencies ?? SortedMap()).filter { $0.value.restarts }
       project.services[name]?.dependencies = SortedMap(bound.map { ($0.key, $0.value) })
     }
-    if call.flags.isOn("no-deps") { project = try project.selectingServices(call.arguments, including: .none) }
+    if call.flags.boolValue("no-deps") { project = try project.selectingServices(call.arguments, including: .none) }
     if !call.arguments.isEmpty { project = try project.selectingServices(call.arguments, including: .dependents) }
     let replicas = try call.engine.listComposeContainers(ComposeContainerQuery(project: project.name))
     try call.withProgress("Restarting") { (progress) throws(CLIError) in
-      let containers = ContainerStopper(engine: call.engine, progress: progress)
+      let containers = ContainerStopperAndRemover(engine: call.engine, progress: progress)
       for wave in project.dependencyLevels {
         for name in wave {
           try ServiceDependencyWaiter(call: call, project: project, progress: progress)
@@ -80,8 +81,8 @@ enum ComposeRestartCommand {
         let own = replicas.filter { wave.contains($0.service) }
         progress.reportInitialStatus(ofContainers: own.map(\.name), status: "Restarting")
         let query: URLQueryParameters = call.timeout.map { ["t": $0] } ?? [:]
-        try containers.sendRequestToEach(
-          own, method: "POST", action: "/restart", query: query, doneStatus: "Started",
+        try containers.sendRequestForEachContainer(
+          own, method: "POST", pathSuffix: "/restart", query: query, doneStatus: "Started",
           failedStatus: "Error while Restarting")
       }
     }
@@ -93,20 +94,22 @@ enum ComposeKillCommand {
   static let command = ComposeCommand(
     use: "kill [OPTIONS] [SERVICE...]", short: "Force stop service containers",
     options: [
-      Option("remove-orphans", nil, .bool, "Remove containers for services not defined in the Compose file"),
-      Option("signal", "s", default: "SIGKILL", "SIGNAL to send to the container"),
+      CLIOption("remove-orphans", nil, .bool, "Remove containers for services not defined in the Compose file"),
+      CLIOption("signal", "s", default: "SIGKILL", "SIGNAL to send to the container"),
     ],
     run: { (call: ComposeInvocation) throws(CLIError) in
       let project = try call.loadOrReconstructProject(services: call.arguments)
       let query = ComposeContainerQuery(
         project: project.name, oneOffs: .with, includesStopped: false, services: call.arguments)
       var replicas = try call.engine.listComposeContainers(query)
-      if !call.flags.isOn("remove-orphans") { replicas = replicas.filter { project.services.contains($0.service) } }
+      if !call.flags.boolValue("remove-orphans") {
+        replicas = replicas.filter { project.services.contains($0.service) }
+      }
       if replicas.isEmpty { return call.session.host.write(Array("no container to kill".utf8), to: .error) }
       try call.withProgress("Killing") { (progress) throws(CLIError) in
         progress.reportInitialStatus(ofContainers: replicas.map(\.name), status: "Killing")
-        try ContainerStopper(engine: call.engine, progress: progress).sendRequestToEach(
-          replicas, method: "POST", action: "/kill", query: ["signal": call.flags.stringValue("signal")],
+        try ContainerStopperAndRemover(engine: call.engine, progress: progress).sendRequestForEachContainer(
+          replicas, method: "POST", pathSuffix: "/kill", query: ["signal": call.flags.stringValue("signal")],
           doneStatus: "Killed",
           failedStatus: "Error while Killing")
       }
@@ -124,7 +127,7 @@ enum ComposePauseCommand {
     name: String, summary short: String, progressTitle title: String, doneStatus done: String
   ) -> ComposeCommand {
     ComposeCommand(use: "\(name) [SERVICE...]", short: short) { (call: ComposeInvocation) throws(CLIError) in
-      let (project, projectName) = try call.loadProjectUnlessOnlyNamed(services: call.arguments)
+      let (project, projectName) = try call.loadProjectOrJustItsName(services: call.arguments)
       var replicas = try call.engine.listComposeContainers(
         ComposeContainerQuery(project: projectName, includesStopped: false, services: call.arguments))
       if let project { replicas = replicas.filter { project.services.contains($0.service) } }
@@ -141,7 +144,7 @@ enum ComposePauseCommand {
 extension ComposeInvocation {
   /// Loads the project from its files or, given only `-p`, reconstructs it from labels on the engine.
   func loadOrReconstructProject(services: [String]) throws(CLIError) -> ComposeProject {
-    let (project, name) = try loadProjectUnlessOnlyNamed(services: services)
+    let (project, name) = try loadProjectOrJustItsName(services: services)
     if let project { return project }
     let replicas = try engine.listComposeContainers(ComposeContainerQuery(project: name.lowercased()))
     return try ComposeProject(name: name.lowercased(), from: replicas, with: engine)

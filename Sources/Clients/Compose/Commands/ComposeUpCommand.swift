@@ -10,42 +10,42 @@ enum ComposeUpCommand {
   static let command = ComposeCommand(
     use: "up [OPTIONS] [SERVICE...]", short: "Create and start containers",
     options: ComposeCreateFlags.options + [
-      Option(
+      CLIOption(
         "abort-on-container-exit", nil, .bool,
         "Stops all containers if any container was stopped. Incompatible with -d"),
-      Option(
+      CLIOption(
         "abort-on-container-failure", nil, .bool,
         "Stops all containers if any container exited with failure. Incompatible with -d"),
-      Option(
+      CLIOption(
         "always-recreate-deps", nil, .bool, "Recreate dependent containers. Incompatible with --no-recreate."),
-      Option(
+      CLIOption(
         "attach", nil, .texts,
         "Restrict attaching to the specified services. Incompatible with --attach-dependencies."),
-      Option("attach-dependencies", nil, .bool, "Automatically attach to log output of dependent services"),
-      Option("detach", "d", .bool, "Detached mode: Run containers in the background"),
-      Option(
+      CLIOption("attach-dependencies", nil, .bool, "Automatically attach to log output of dependent services"),
+      CLIOption("detach", "d", .bool, "Detached mode: Run containers in the background"),
+      CLIOption(
         "exit-code-from", nil,
         "Return the exit code of the selected service container. Implies --abort-on-container-exit"),
-      Option(
+      CLIOption(
         "menu", nil, .bool,
         "Enable interactive shortcuts when running attached. Incompatible with --detach. Can also be enable/disable by"
           + " setting COMPOSE_MENU environment var."),
-      Option("no-attach", nil, .texts, "Do not attach (stream logs) to the specified services"),
-      Option("no-color", nil, .bool, "Produce monochrome output"),
-      Option("no-deps", nil, .bool, "Don't start linked services"),
-      Option("no-log-prefix", nil, .bool, "Don't print prefix in logs"),
-      Option("no-start", nil, .bool, "Don't start the services after creating them"),
-      Option("quiet-build", nil, .bool, "Suppress the build output"),
-      Option(
+      CLIOption("no-attach", nil, .texts, "Do not attach (stream logs) to the specified services"),
+      CLIOption("no-color", nil, .bool, "Produce monochrome output"),
+      CLIOption("no-deps", nil, .bool, "Don't start linked services"),
+      CLIOption("no-log-prefix", nil, .bool, "Don't print prefix in logs"),
+      CLIOption("no-start", nil, .bool, "Don't start the services after creating them"),
+      CLIOption("quiet-build", nil, .bool, "Suppress the build output"),
+      CLIOption(
         "renew-anon-volumes", "V", .bool,
         "Recreate anonymous volumes instead of retrieving data from the previous containers"),
-      Option(
+      CLIOption(
         "timeout", "t", .int,
         "Use this timeout in seconds for container shutdown when attached or when containers are already running"),
-      Option("timestamps", nil, .bool, "Show timestamps"),
-      Option("wait", nil, .bool, "Wait for services to be running|healthy. Implies detached mode."),
-      Option("wait-timeout", nil, .int, "Maximum duration in seconds to wait for the project to be running|healthy"),
-      Option(
+      CLIOption("timestamps", nil, .bool, "Show timestamps"),
+      CLIOption("wait", nil, .bool, "Wait for services to be running|healthy. Implies detached mode."),
+      CLIOption("wait-timeout", nil, .int, "Maximum duration in seconds to wait for the project to be running|healthy"),
+      CLIOption(
         "watch", "w", .bool, "Watch source code and rebuild/refresh containers when files are updated."),
     ], legacy: LegacyComposeUpCommand.run, run: run)
 
@@ -54,39 +54,41 @@ enum ComposeUpCommand {
     var project = try call.loadProject(services: call.arguments)
     if project.services.isEmpty { throw CLIError("no service selected") }
     try ComposeCreateFlags.applyFlags(of: call, to: &project)
-    if call.flags.isOn("no-deps") { project = try project.selectingServices(call.arguments, including: .none) }
+    if call.flags.boolValue("no-deps") { project = try project.selectingServices(call.arguments, including: .none) }
     let code = call.flags.stringValue("exit-code-from")
     if !code.isEmpty { _ = try project.service(code) }
-    if call.flags.isOn("no-start") {
+    if call.flags.boolValue("no-start") {
       return try ComposeCreateCommand.createContainers(of: project, invocation: call, progressTitle: "Creating")
     }
-    if call.flags.isOn("detach") || call.flags.isOn("wait") { return try startDetached(project, invocation: call) }
+    if call.flags.boolValue("detach") || call.flags.boolValue("wait") {
+      return try startDetached(project, invocation: call)
+    }
     try startAttached(project, invocation: call)
   }
 
   private static func validateFlags(_ flags: ParsedFlags) throws(CLIError) {
-    let abortsOnExit = flags.isOn("abort-on-container-exit") || flags.isSet("exit-code-from")
-    let abortsOnFailure = flags.isOn("abort-on-container-failure")
-    if flags.isOn("watch") { throw CLIError("the built-in docker compose has no --watch") }
-    if flags.isOn("abort-on-container-exit"), abortsOnFailure {
+    let abortsOnExit = flags.boolValue("abort-on-container-exit") || flags.isSet("exit-code-from")
+    let abortsOnFailure = flags.boolValue("abort-on-container-failure")
+    if flags.boolValue("watch") { throw CLIError("the built-in docker compose has no --watch") }
+    if flags.boolValue("abort-on-container-exit"), abortsOnFailure {
       throw CLIError("--abort-on-container-failure cannot be combined with --abort-on-container-exit")
     }
     let isBound =
-      flags.isOn("attach-dependencies") || abortsOnExit || abortsOnFailure || !flags.allValues("attach").isEmpty
-    if flags.isOn("wait"), isBound {
+      flags.boolValue("attach-dependencies") || abortsOnExit || abortsOnFailure || !flags.allValues("attach").isEmpty
+    if flags.boolValue("wait"), isBound {
       throw CLIError("--wait cannot be combined with --abort-on-container-exit, --attach or --attach-dependencies")
     }
-    if flags.isOn("detach"), isBound {
+    if flags.boolValue("detach"), isBound {
       throw CLIError(
         "--detach cannot be combined with --abort-on-container-exit, --abort-on-container-failure, --attach,"
           + " --attach-dependencies or --watch")
     }
-    if !flags.allValues("attach").isEmpty, flags.isOn("attach-dependencies") {
+    if !flags.allValues("attach").isEmpty, flags.boolValue("attach-dependencies") {
       throw CLIError("cannot combine --attach and --attach-dependencies")
     }
     for (a, b) in [
       ("no-recreate", "renew-anon-volumes"), ("always-recreate-deps", "no-recreate"),
-    ] where flags.isOn(a) && flags.isOn(b) { throw CLIError("--\(a) and --\(b) are incompatible") }
+    ] where flags.boolValue(a) && flags.boolValue(b) { throw CLIError("--\(a) and --\(b) are incompatible") }
   }
 
   private static func startDetached(_ project: ComposeProject, invocation: ComposeInvocation) throws(CLIError) {
@@ -95,7 +97,7 @@ enum ComposeUpCommand {
         invocation, project, ComposeCreateFlags.makeCreateOptions(from: invocation), progress)
       try convergence.createMissingResources()
       var starting = ComposeServiceStarter(call: invocation, project: convergence.project, progress: progress)
-      starting.waitsForAll = invocation.flags.isOn("wait")
+      starting.waitsForAll = invocation.flags.boolValue("wait")
       if invocation.flags.intValue("wait-timeout") > 0 {
         starting.timeout = .seconds(invocation.flags.intValue("wait-timeout"))
       }
@@ -116,8 +118,8 @@ enum ComposeUpCommand {
     var firstExit: Int32?
     var chosenExit: Int32?
     let chosen = invocation.flags.stringValue("exit-code-from")
-    let onlyFailures = invocation.flags.isOn("abort-on-container-failure")
-    let aborts = invocation.flags.isOn("abort-on-container-exit") || onlyFailures || !chosen.isEmpty
+    let onlyFailures = invocation.flags.boolValue("abort-on-container-failure")
+    let aborts = invocation.flags.boolValue("abort-on-container-exit") || onlyFailures || !chosen.isEmpty
     follower.onExit = { service, code in
       if service == chosen, chosenExit == nil { chosenExit = code }
       if firstExit == nil, !(onlyFailures && code == 0) { firstExit = code }
@@ -125,18 +127,18 @@ enum ComposeUpCommand {
     try follower.subscribeToEvents()
     let quiet = ComposeProgressDisplay(session: invocation.session, mode: .quiet, title: "")
     var starting = ComposeServiceStarter(call: invocation, project: project, progress: quiet)
-    starting.onPoll = { () throws(CLIError) in while try follower.tryPrintAvailableOutput() {} }
+    starting.onPoll = { () throws(CLIError) in while try follower.printAvailableOutputReturningDidRead() {} }
     do throws(CLIError) { try starting.startAllServices() } catch { if error.status != 130 { throw error } }
     var isStopping = false
     while !follower.isFinished {
-      if try follower.tryPrintAvailableOutput() { continue }
+      if try follower.printAvailableOutputReturningDidRead() { continue }
       let isInterrupted = invocation.session.host.isInterrupted
       if !isStopping, isInterrupted || aborts && firstExit != nil {
         isStopping = true
         if isInterrupted {
           invocation.session.print("Gracefully Stopping... press Ctrl+C again to force")
         } else {
-          invocation.session.warn("Aborting on container exit...")
+          invocation.session.printError("Aborting on container exit...")
         }
         let progress = ComposeProgressDisplay(session: invocation.session, mode: .plain, title: "")
         try ComposeStopCommand.stopServices(
@@ -160,7 +162,7 @@ enum ComposeUpCommand {
       throw CLIError("cannot attach to services not included in up: \(unknown)")
     }
     if names.isEmpty {
-      let reach: ComposeProject.SelectionScope = flags.isOn("attach-dependencies") ? .dependencies : .none
+      let reach: ComposeProject.RelatedServiceSelection = flags.boolValue("attach-dependencies") ? .dependencies : .none
       names = try project.serviceNames(startingFrom: invocation.arguments, includingRelated: reach)
         .filter { project.services[$0]?["attach"].bool != false }
     }
@@ -175,6 +177,6 @@ enum ComposeUpCommand {
       .filter { services.contains($0.service) }.sorted { $0.name < $1.name }
     if replicas.isEmpty { return }
     follower.printAttachingMessage(replicas)
-    for replica in replicas { try follower.attach(replica) }
+    for replica in replicas { try follower.attachToContainer(replica) }
   }
 }

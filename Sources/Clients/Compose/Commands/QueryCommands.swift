@@ -31,7 +31,8 @@ enum ComposeTopCommand {
       if let index = titles.firstIndex(of: "CMD") { titles.append(titles.remove(at: index)) }
       let lines = [titles] + rows.map { row in titles.map { row[$0] ?? "-" } }
       call.session.write(
-        TabWriter(minimum: 4, padding: 2).alignColumns(lines.map { $0.joined(separator: "\t") + "\n" }.joined()))
+        TabWriter(minimum: 4, padding: 2).alignTabSeparatedColumns(
+          lines.map { $0.joined(separator: "\t") + "\n" }.joined()))
     })
 }
 
@@ -41,8 +42,8 @@ enum ComposePortCommand {
     use: "port [OPTIONS] SERVICE PRIVATE_PORT", short: "Print the public port for a port binding",
     minimumArgumentCount: 2,
     options: [
-      Option("index", nil, .int, "Index of the container if service has multiple replicas"),
-      Option("protocol", nil, default: "tcp", "tcp or udp"),
+      CLIOption("index", nil, .int, "Index of the container if service has multiple replicas"),
+      CLIOption("protocol", nil, default: "tcp", "tcp or udp"),
     ],
     run: { (call: ComposeInvocation) throws(CLIError) in
       let port: UInt64
@@ -68,8 +69,8 @@ enum ComposeImagesCommand {
   static let command = ComposeCommand(
     use: "images [OPTIONS] [SERVICE...]", short: "List images used by the created containers",
     options: [
-      Option("format", nil, default: "table", "Format the output. Values: [table | json]"),
-      Option("quiet", "q", .bool, "Only display IDs"),
+      CLIOption("format", nil, default: "table", "Format the output. Values: [table | json]"),
+      CLIOption("quiet", "q", .bool, "Only display IDs"),
     ], run: run)
 
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
@@ -84,7 +85,7 @@ enum ComposeImagesCommand {
       let image = try call.engine.get("/images/\(pathEscaped(name))/json")
       let id = image["Id"].string ?? ""
       if !ids.contains(id) { ids.append(id) }
-      let reference = isImageID(name) ? nil : (try? ImageReference(name))?.withDefaultTag
+      let reference = isFullImageID(name) ? nil : (try? ImageReference(name))?.withDefaultTag
       let tagged = image["Metadata"]["LastTagTime"].string.flatMap { Timestamp(rfc3339: $0) }
       let platform = [image["Os"], image["Architecture"], image["Variant"]].compactMap(\.string).filter { !$0.isEmpty }
       rows.append([
@@ -93,7 +94,7 @@ enum ComposeImagesCommand {
         formatAgeSince(tagged, now: call.session.now) + " ago",
       ])
     }
-    if call.flags.isOn("quiet") {
+    if call.flags.boolValue("quiet") {
       for id in ids { call.session.print(id.splitOnce(":")?.after ?? id) }
       return
     }
@@ -108,12 +109,12 @@ enum ComposeVersionCommand {
   static let command = ComposeCommand(
     use: "version [OPTIONS]", short: "Show the Docker Compose version information",
     options: [
-      Option("format", "f", "Format the output. Values: [pretty | json]. (Default: pretty)"),
-      Option("short", nil, .bool, "Shows only Compose's version number"),
+      CLIOption("format", "f", "Format the output. Values: [pretty | json]. (Default: pretty)"),
+      CLIOption("short", nil, .bool, "Shows only Compose's version number"),
     ],
     run: { (call: ComposeInvocation) throws(CLIError) in
       let version = ComposeCommandLine.version
-      if call.flags.isOn("short") { return call.session.print(version) }
+      if call.flags.boolValue("short") { return call.session.print(version) }
       if call.flags.stringValue("format") == "json" { return call.session.print("{\"version\":\"v\(version)\"}") }
       call.session.print("Docker Compose version v\(version)")
     })

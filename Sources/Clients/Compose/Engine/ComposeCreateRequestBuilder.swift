@@ -7,7 +7,7 @@ import SimBase
 /// Source: docker/compose `pkg/compose/create.go` (`getCreateConfigs`).
 struct ComposeCreateRequestBuilder {
   let project: ComposeProject
-  let service: ComposeProjectService
+  let service: ComposeService
   /// The container's number within its service; nil for a one-off container of `run`.
   let number: Int?
   /// The container's final name. A replacement container is created under a temporary name first.
@@ -113,7 +113,7 @@ struct ComposeCreateRequestBuilder {
   // MARK: Host configuration
 
   private func makeHostConfig() throws(CLIError) -> JSON {
-    var host = HostConfigResourceEncoder(service: service).json
+    var host = ContainerResourceLimitsEncoder(service: service).json
     let (binds, mounts) = try ServiceMountConverter(project: project, service: service, inherited: inheritedMounts)
       .bindsAndMounts()
     if !binds.isEmpty { host[field: "Binds"] = .array(binds.map { .string($0) }) }

@@ -53,7 +53,7 @@ struct ComposeImageProvisioner {
     }
   }
 
-  private func mustPull(_ service: ComposeProjectService) -> Bool {
+  private func mustPull(_ service: ComposeService) -> Bool {
     guard let image = service.image else { return false }
     // docker-compose 1.29 did not pull an image that it could build.
     if call.form == .standalone, service.hasBuild { return false }
@@ -64,7 +64,7 @@ struct ComposeImageProvisioner {
     }
   }
 
-  private mutating func pullImages(_ services: [ComposeProjectService]) throws(CLIError) {
+  private mutating func pullImages(_ services: [ComposeService]) throws(CLIError) {
     let images = localImageIDs
     localImageIDs = try call.withProgress { (progress) throws(CLIError) in
       var images = images
@@ -83,10 +83,10 @@ struct ComposeImageProvisioner {
 
   /// Pulls a service's image and returns its ID.
   @discardableResult
-  func pullImageReturningID(of service: ComposeProjectService, progress: ComposeProgressDisplay) throws(CLIError)
+  func pullImageReturningID(of service: ComposeService, progress: ComposeProgressDisplay) throws(CLIError)
     -> String?
   {
-    if call.form == .standalone { return try pullLegacyStyleReturningID(service) }
+    if call.form == .standalone { return try pullLikeComposeV1ReturningImageID(service) }
     let name = service.image ?? ""
     progress.reportProgress(of: service.name, status: "", text: "Pulling")
     do throws(CLIError) {
@@ -97,7 +97,7 @@ struct ComposeImageProvisioner {
       let login = HTTPHeader(
         "X-Registry-Auth", RegistryCredentialLookup(session: call.session).authHeader(for: reference.name))
       let stream = try call.engine.openStream(method: "POST", path: "/images/create", query: query, headers: [login])
-      try ImageProgressMessageReader(stream).forEachMessage { message throws(CLIError) in
+      try PullOrPushProgressReader(stream).forEachMessage { message throws(CLIError) in
         if !isQuiet { progress.showLayerProgress(message, underRow: service.name, in: call.session) }
       }
     } catch {
@@ -114,7 +114,7 @@ struct ComposeImageProvisioner {
 }
 
 /// Reads the progress messages of an image pull or push, which the engine sends as one JSON object per line.
-struct ImageProgressMessageReader {
+struct PullOrPushProgressReader {
   private let stream: any EngineStream
   init(_ stream: any EngineStream) { self.stream = stream }
 

@@ -65,7 +65,7 @@ final class ComposeLogFollower {
   }
 
   /// Attaches to a container before it starts, so that none of its output is lost.
-  func attach(_ replica: ComposeContainer) throws(CLIError) {
+  func attachToContainer(_ replica: ComposeContainer) throws(CLIError) {
     let isTerminal = try engine.get("/containers/\(replica.id)/json")["Config"]["Tty"].bool == true
     let attachment = ContainerStreamAttacher(
       id: replica.id, hasInput: true, hasOutput: true, hasErrors: true, isTerminal: isTerminal)
@@ -88,7 +88,7 @@ final class ComposeLogFollower {
 
   /// Prints the available output and events without blocking. Returns whether anything was read.
   @discardableResult
-  func tryPrintAvailableOutput() throws(CLIError) -> Bool {
+  func printAvailableOutputReturningDidRead() throws(CLIError) -> Bool {
     var hasRead = false
     var left: [ContainerOutputStream] = []
     for var source in sources {
@@ -97,7 +97,7 @@ final class ComposeLogFollower {
         printOutput(bytes, of: &source)
         left.append(source)
       } else {
-        flushAndClose(&source)
+        flushAndCloseStream(&source)
         hasRead = true
       }
       if let failure = source.frames.failure { throw failure }
@@ -119,7 +119,7 @@ final class ComposeLogFollower {
   /// Follows until all containers have exited or the user interrupts.
   func followUntilExit() throws(CLIError) {
     while !isFinished, !call.session.host.isInterrupted {
-      if try !tryPrintAvailableOutput() { engine.sleep(.milliseconds(50)) }
+      if try !printAvailableOutputReturningDidRead() { engine.sleep(.milliseconds(50)) }
     }
   }
 
@@ -127,7 +127,7 @@ final class ComposeLogFollower {
   func printRemainingOutput() throws(CLIError) {
     for var source in sources {
       while let bytes = source.stream.read() { printOutput(bytes, of: &source) }
-      flushAndClose(&source)
+      flushAndCloseStream(&source)
       if let failure = source.frames.failure { throw failure }
     }
     sources = []
@@ -149,7 +149,7 @@ final class ComposeLogFollower {
     }
   }
 
-  private func flushAndClose(_ source: inout ContainerOutputStream) {
+  private func flushAndCloseStream(_ source: inout ContainerOutputStream) {
     if let line = source.output.takeUnterminatedLine() { printer.printLine(line, ofContainer: source.name) }
     if let line = source.errors.takeUnterminatedLine() { printer.printLine(line, ofContainer: source.name, to: .error) }
     source.stream.close()

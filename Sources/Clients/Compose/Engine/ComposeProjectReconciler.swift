@@ -48,28 +48,28 @@ final class ComposeProjectReconciler {
   }
 
   private var engine: DaemonClient { call.engine }
-  private var containers: ContainerStopper {
-    ContainerStopper(engine: engine, progress: progress, timeout: options.timeout)
+  private var containers: ContainerStopperAndRemover {
+    ContainerStopperAndRemover(engine: engine, progress: progress, timeout: options.timeout)
   }
 
   /// Creates missing images, networks, volumes and containers, but starts nothing.
   func createMissingResources() throws(CLIError) {
-    try project.checkContainerNames()
+    try project.rejectDuplicateContainerNames()
     // docker-compose 1.29 created networks before it pulled images.
-    if call.form == .standalone { try ensureResources() }
+    if call.form == .standalone { try ensureNetworksAndVolumes() }
     var supply = ComposeImageProvisioner(call: call, project: project)
     supply.builds = options.builds
     supply.isQuiet = options.isQuiet
     images = try supply.ensureImagesReturningIDs(progress: progress)
-    if call.form == .plugin { try ensureResources() }
+    if call.form == .plugin { try ensureNetworksAndVolumes() }
     let found = try engine.listComposeContainers(ComposeContainerQuery(project: project.name, oneOffs: .with))
     try removeOrWarnAboutOrphans(found)
     for replica in found where !replica.isOneOff { replicas[replica.service, default: []].append(replica) }
     for wave in project.dependencyLevels { for name in wave { try reconcileService(named: name) } }
   }
 
-  private func ensureResources() throws(CLIError) {
-    var resources = ProjectResourceProvisioner(call: call, project: project, progress: progress)
+  private func ensureNetworksAndVolumes() throws(CLIError) {
+    var resources = NetworkAndVolumeProvisioner(call: call, project: project, progress: progress)
     resources.assumesYes = options.assumesYes
     networks = try resources.ensureNetworksReturningIDs()
     volumes = try resources.ensureVolumesReturningNames()
@@ -122,13 +122,12 @@ final class ComposeProjectReconciler {
     replicas[name] = kept
   }
 
-  private func createContainers(_ service: ComposeProjectService, numbers: [Int]) throws(CLIError) -> [ComposeContainer]
-  {
+  private func createContainers(_ service: ComposeService, numbers: [Int]) throws(CLIError) -> [ComposeContainer] {
     let names = numbers.map { project.containerName(of: service, containerNumber: $0) }
     progress.reportInitialStatus(ofContainers: names, status: "Creating")
     var result: [ComposeContainer] = []
     for (number, name) in zip(numbers, names) {
-      var request = makeCreateRequest(for: service, containerNumber: number)
+      var request = makeCreateRequestBuilder(for: service, containerNumber: number)
       request.links = containerLinks(of: service, containerNumber: number)
       do throws(CLIError) {
         result.append(try createContainer(request, named: name))
@@ -141,7 +140,7 @@ final class ComposeProjectReconciler {
     return result
   }
 
-  private func makeCreateRequest(for service: ComposeProjectService, containerNumber number: Int?)
+  private func makeCreateRequestBuilder(for service: ComposeService, containerNumber number: Int?)
     -> ComposeCreateRequestBuilder
   {
     var request = ComposeCreateRequestBuilder(
@@ -160,14 +159,14 @@ final class ComposeProjectReconciler {
   }
 
   /// Creates a replacement under a temporary name, removes the old container, and renames the replacement.
-  private func recreateContainer(_ old: ComposeContainer, of service: ComposeProjectService) throws(CLIError)
+  private func recreateContainer(_ old: ComposeContainer, of service: ComposeService) throws(CLIError)
     -> ComposeContainer
   {
     progress.reportContainer(named: old.name, status: "Recreate")
     do throws(CLIError) {
       let name = project.containerName(of: service, containerNumber: old.number)
       let passing = "\(old.id.prefix(12))_\(name)"
-      var request = makeCreateRequest(for: service, containerNumber: old.number)
+      var request = makeCreateRequestBuilder(for: service, containerNumber: old.number)
       request.links = containerLinks(of: service, containerNumber: old.number)
       request.labels = [
         (ComposeLabel.replaces, service.containerName ?? "\(service.name)\(project.separator)\(old.number)")
@@ -189,7 +188,7 @@ final class ComposeProjectReconciler {
 
   /// Returns a container's anonymous volumes: the volumes that its image declares, and the service's volumes that have
   /// no source.
-  private func anonymousVolumes(of old: ComposeContainer, service: ComposeProjectService) throws(CLIError) -> [JSON] {
+  private func anonymousVolumes(of old: ComposeContainer, service: ComposeService) throws(CLIError) -> [JSON] {
     let mounts = (old.json["Mounts"].array ?? []).filter { $0["Type"].string == "volume" }
     if mounts.isEmpty { return [] }
     let image = try engine.get("/images/\(pathEscaped(project.imageName(of: service)))/json")
@@ -220,7 +219,7 @@ final class ComposeProjectReconciler {
   // MARK: Comparing
 
   private func needsRecreation(
-    _ replica: ComposeContainer, service: ComposeProjectService, policy: ComposeCreateOptions.RecreatePolicy
+    _ replica: ComposeContainer, service: ComposeService, policy: ComposeCreateOptions.RecreatePolicy
   ) -> Bool {
     switch policy {
     case .always: return true
@@ -241,8 +240,9 @@ final class ComposeProjectReconciler {
   }
 
   /// Replaces service names with container IDs in `network_mode`, `ipc`, `pid` and `volumes_from`.
-  private func resolveServiceReferences(_ service: inout ComposeProjectService) throws(CLIError) {
-    func firstContainerID(ofService name: String, sharedResource: String) throws(CLIError) -> String {
+  private func resolveServiceReferences(_ service: inout ComposeService) throws(CLIError) {
+    func firstContainerID(ofService name: String, resourceNameInError sharedResource: String) throws(CLIError) -> String
+    {
       guard let found = (replicas[name] ?? []).min(by: { $0.name < $1.name }) else {
         throw CLIError("cannot share \(sharedResource) with service \(name): container missing")
       }
@@ -252,7 +252,8 @@ final class ComposeProjectReconciler {
       guard let text = service[key].string, text.hasPrefix("service:") else { continue }
       service.setField(
         key,
-        to: .string("container:" + (try firstContainerID(ofService: String(text.dropFirst(8)), sharedResource: what))))
+        to: .string(
+          "container:" + (try firstContainerID(ofService: String(text.dropFirst(8)), resourceNameInError: what))))
     }
     if !service["volumes_from"].isNull {
       service.setField(
@@ -261,12 +262,12 @@ final class ComposeProjectReconciler {
           let parts = (entry.string ?? "").splitKeepingEmpty(separatedBy: ":")
           return .string(
             parts[0] == "container" && parts.count > 1
-              ? parts[1] : try firstContainerID(ofService: parts[0], sharedResource: "volume"))
+              ? parts[1] : try firstContainerID(ofService: parts[0], resourceNameInError: "volume"))
         })
     }
   }
 
-  private func containerLinks(of service: ComposeProjectService, containerNumber number: Int) -> [String] {
+  private func containerLinks(of service: ComposeService, containerNumber number: Int) -> [String] {
     var result: [String] = []
     for text in service["links"].stringElements {
       let (name, alias) = text.splitOnce(":") ?? (text, text)
@@ -280,7 +281,7 @@ final class ComposeProjectReconciler {
 
 extension ComposeProject {
   /// Returns the name of a service's container. Numbers start at 1.
-  func containerName(of service: ComposeProjectService, containerNumber number: Int) -> String {
+  func containerName(of service: ComposeService, containerNumber number: Int) -> String {
     service.containerName ?? [name, service.name, String(number)].joined(separator: separator)
   }
 

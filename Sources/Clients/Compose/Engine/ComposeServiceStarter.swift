@@ -33,7 +33,9 @@ struct ComposeServiceStarter {
       var failure: CLIError?
       for name in wave {
         guard let service = project.services[name], failure?.status != 130 else { continue }
-        do throws(CLIError) { try start(service, among: replicas) } catch { failure = failure ?? error }
+        do throws(CLIError) { try startService(service, projectContainers: replicas) } catch {
+          failure = failure ?? error
+        }
       }
       if let failure { throw failure }
     }
@@ -51,7 +53,8 @@ struct ComposeServiceStarter {
     try waiting.waitForDependencies(all, ofService: project.name, amongContainers: replicas)
   }
 
-  private func start(_ service: ComposeProjectService, among replicas: [ComposeContainer]) throws(CLIError) {
+  private func startService(_ service: ComposeService, projectContainers replicas: [ComposeContainer]) throws(CLIError)
+  {
     if service["deploy"]["replicas"].int == 0 { return }
     try ServiceDependencyWaiter(call: call, project: project, progress: progress, meanwhile: onPoll)
       .waitForDependencies(service.dependencies, ofService: service.name, amongContainers: replicas)
@@ -74,7 +77,7 @@ struct ComposeServiceStarter {
 struct InlineSecretAndConfigCopier {
   let call: ComposeInvocation
   let project: ComposeProject
-  let service: ComposeProjectService
+  let service: ComposeService
 
   func copySecretsAndConfigs(intoContainer id: String) throws(CLIError) {
     try copyInlineFiles(

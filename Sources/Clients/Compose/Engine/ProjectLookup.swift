@@ -14,7 +14,7 @@ extension ComposeProject {
         services[key]?.scale += 1
         continue
       }
-      var service = ComposeProjectService(name: key, json: ["image": .string(replica.json["Image"].string ?? "")])
+      var service = ComposeService(name: key, json: ["image": .string(replica.json["Image"].string ?? "")])
       service.scale = 1
       service.dependencies = Self.parseDependsOnLabel(replica.labelValue(ComposeLabel.dependencies))
       services[key] = service

@@ -55,12 +55,12 @@ struct ServiceDependencyWaiter {
     while !waits.isEmpty {
       for _ in 0..<5 {
         call.engine.sleep(.milliseconds(100))
-        progress.refresh()
+        progress.redrawElapsedTimes()
       }
       try onPoll()
       if call.session.host.isInterrupted { throw CLIError("", status: 130) }
       var left: [PendingDependency] = []
-      for wait in waits { if try !isConditionMetReportingStatus(of: wait) { left.append(wait) } }
+      for wait in waits { if try !checkAndReportIfConditionIsMet(of: wait) { left.append(wait) } }
       waits = left
       if let end, !waits.isEmpty, call.session.now > end {
         throw CLIError(
@@ -69,7 +69,7 @@ struct ServiceDependencyWaiter {
     }
   }
 
-  private func isConditionMetReportingStatus(of wait: PendingDependency) throws(CLIError) -> Bool {
+  private func checkAndReportIfConditionIsMet(of wait: PendingDependency) throws(CLIError) -> Bool {
     func reportStatus(_ status: String, state: ComposeProgressDisplay.ResourceProgressState) {
       for replica in wait.replicas { progress.reportContainer(named: replica.name, status: status, state: state) }
     }
@@ -100,22 +100,22 @@ struct ServiceDependencyWaiter {
         return code == 0 ? .done("Exited") : .failed("service \(message)", skips: message)
       }
       let isLenient = wait.dependency.condition == "running_or_healthy"
-      func failedStatus(_ reason: String) -> ConditionStatus {
+      func makeFailedStatus(reason: String) -> ConditionStatus {
         let message = "container \(replica.name) \(reason)"
         return .failed(
           isLenient ? message : "dependency failed to start: \(message)", skips: "\(name) failed to start: \(message)")
       }
-      if status == "exited" { return failedStatus("exited (\(code))") }
+      if status == "exited" { return makeFailedStatus(reason: "exited (\(code))") }
       if isLenient, container["Config"]["Healthcheck"]["Test"].isNull {
         if status != "running" { return .waiting }
         continue
       }
       switch state["Health"]["Status"].string {
       case "healthy": continue
-      case "unhealthy": return failedStatus("is unhealthy")
+      case "unhealthy": return makeFailedStatus(reason: "is unhealthy")
       case "starting": return .waiting
-      case nil: return failedStatus("has no healthcheck configured")
-      case let other?: return failedStatus("had unexpected health status \(other.goQuoted)")
+      case nil: return makeFailedStatus(reason: "has no healthcheck configured")
+      case let other?: return makeFailedStatus(reason: "had unexpected health status \(other.goQuoted)")
       }
     }
     return wait.dependency.condition == "service_completed_successfully" ? .waiting : .done("Healthy")

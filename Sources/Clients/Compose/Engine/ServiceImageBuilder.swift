@@ -37,7 +37,7 @@ struct ServiceImageBuilder {
       let isLegacy = call.form == .standalone
       try buildImage(of: service, addingLabels: !isLegacy)
       progress.reportProgress(of: "Service \(name)", status: "Built", state: .done)
-      if isLegacy, !(["up", "create", "run"].contains(call.command) && call.flags.isOn("build")) {
+      if isLegacy, !(["up", "create", "run"].contains(call.command) && call.flags.boolValue("build")) {
         call.notices.warn(
           "Image for service \(name) was built because it did not already exist. To rebuild this image you must use"
             + " `docker-compose build` or `docker-compose up --build`.")
@@ -51,7 +51,7 @@ struct ServiceImageBuilder {
   }
 
   /// Builds one image by running `docker build`, which prints its usual output.
-  func buildImage(of service: ComposeProjectService, addingLabels labelled: Bool = true) throws(CLIError) {
+  func buildImage(of service: ComposeService, addingLabels labelled: Bool = true) throws(CLIError) {
     let build = service["build"]
     for (key, what) in [
       ("privileged", "privileged mode"), ("additional_contexts", "additional contexts"), ("ssh", "SSH keys"),

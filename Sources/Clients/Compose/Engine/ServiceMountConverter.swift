@@ -8,7 +8,7 @@ import SimBase
 /// Source: docker/compose `pkg/compose/create.go` (`buildContainerVolumes`).
 struct ServiceMountConverter {
   let project: ComposeProject
-  let service: ComposeProjectService
+  let service: ComposeService
   /// Anonymous volumes of the container that is being replaced.
   var inherited: [JSON] = []
 

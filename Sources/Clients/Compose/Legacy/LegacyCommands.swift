@@ -28,7 +28,7 @@ enum LegacyComposePushCommand {
     for (name, service) in try call.loadProject(services: call.arguments).services where service.hasBuild {
       guard let image = service.image else { continue }
       let reference = try ImageReference(argument: image).withDefaultTag
-      call.session.warn("Pushing \(name) (\(reference.familiarName):\(reference.tag ?? "latest"))...")
+      call.session.printError("Pushing \(name) (\(reference.familiarName):\(reference.tag ?? "latest"))...")
       let login = HTTPHeader(
         "X-Registry-Auth", RegistryCredentialLookup(session: call.session).authHeader(for: reference.name))
       let answer = try call.engine.openStream(
@@ -36,7 +36,7 @@ enum LegacyComposePushCommand {
         query: ["tag": reference.tag ?? "latest"],
         headers: [login])
       var printer = ProgressPrinter(session: call.session)
-      try printer.printMessageStream(answer)
+      try printer.printJSONProgressStream(answer)
     }
   }
 }
@@ -47,7 +47,7 @@ enum LegacyComposeBuildCommand {
     let project = try call.loadProject(services: call.arguments)
     for (name, service) in project.services {
       if !call.arguments.isEmpty, !call.arguments.contains(name) { continue }
-      call.session.warn(service.hasBuild ? "Building \(name)" : "\(name) uses an image, skipping")
+      call.session.printError(service.hasBuild ? "Building \(name)" : "\(name) uses an image, skipping")
       if service.hasBuild {
         try ComposeBuildCommand.makeImageBuilder(call, project: project).buildImage(of: service, addingLabels: false)
       }
@@ -57,9 +57,9 @@ enum LegacyComposeBuildCommand {
 
 extension ComposeImageProvisioner {
   /// Pulls as docker-compose 1.29 did: prints the service's name, then the output of `docker pull`.
-  func pullLegacyStyleReturningID(_ service: ComposeProjectService) throws(CLIError) -> String? {
+  func pullLikeComposeV1ReturningImageID(_ service: ComposeService) throws(CLIError) -> String? {
     let image = service.image ?? ""
-    call.session.warn("Pulling \(service.name) (\(image))...")
+    call.session.printError("Pulling \(service.name) (\(image))...")
     let reference = try ImageReference(argument: image).withDefaultTag
     try ImagePullCommand.pullImage(reference, platform: "", in: call.session, to: .output, isQuiet: isQuiet)
     return try call.engine.get("/images/\(pathEscaped(image))/json")["Id"].string
@@ -77,11 +77,11 @@ enum LegacyComposePsCommand {
       ComposeContainerQuery(project: project.name, services: call.arguments)
     )
     .sorted { $0.name < $1.name }
-    if call.flags.isOn("quiet") {
+    if call.flags.boolValue("quiet") {
       for replica in replicas { call.session.print(replica.id) }
       return
     }
-    if call.flags.isOn("services") {
+    if call.flags.boolValue("services") {
       for name in project.services.keys { call.session.print(name) }
       return
     }

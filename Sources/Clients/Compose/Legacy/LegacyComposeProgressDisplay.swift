@@ -31,11 +31,12 @@ final class LegacyComposeProgressDisplay: ComposeProgressDisplay {
   ) {
     guard let (kind, name) = id.splitOnce(" ") else { return }
     switch (kind, status) {
-    case ("Network", "Creating"): call.session.warn("Creating network \(name.goQuoted) with the default driver")
-    case ("Volume", "Creating"): call.session.warn("Creating volume \(name.goQuoted) with default driver")
-    case ("Network", "Removing"), ("Volume", "Removing"): call.session.warn("Removing \(kind.lowercased()) \(name)")
-    case ("Service", "Building"): call.session.warn("Building \(name)")
-    case ("Container", "Running"): call.session.warn("\(name) is up-to-date")
+    case ("Network", "Creating"): call.session.printError("Creating network \(name.goQuoted) with the default driver")
+    case ("Volume", "Creating"): call.session.printError("Creating volume \(name.goQuoted) with default driver")
+    case ("Network", "Removing"), ("Volume", "Removing"):
+      call.session.printError("Removing \(kind.lowercased()) \(name)")
+    case ("Service", "Building"): call.session.printError("Building \(name)")
+    case ("Container", "Running"): call.session.printError("\(name) is up-to-date")
     case ("Container", _): updateLine(named: displayName(name), status: status, state: state)
     default: break
     }

@@ -109,9 +109,9 @@ struct ComposeFileMerger {
     for reset in resets.paths {
       document = ComposeResetTagCollector.removingValue(atPath: reset.parts[...], from: document)
     }
-    document = try ComposeListDeduplicator.deduplicated(try ComposeOverrideRules.merged(base: document, override: file))
+    document = try ComposeListDeduplicator.deduplicated(try ComposeMergeRules.merged(base: document, override: file))
     if !isExtendedFile {
-      if let message = ComposeSchemaValidator.validationError(about: document) {
+      if let message = ComposeSchemaValidator.mostSpecificError(in: document) {
         throw CLIError("validating \(path): \(message)")
       }
       if document[field: "version"] != nil, !isLegacy {
@@ -166,7 +166,7 @@ struct ComposeFileMerger {
     for reset in resets where reset.parts.count > 2 && reset.parts[1] == name {
       whole = ComposeResetTagCollector.removingValue(atPath: reset.parts[2...], from: whole)
     }
-    var merged = try ComposeOverrideRules.merged(base: whole, override: service, at: ComposeKeyPath(["services", "x"]))
+    var merged = try ComposeMergeRules.merged(base: whole, override: service, at: ComposeKeyPath(["services", "x"]))
     merged[field: "extends"] = nil
     return merged
   }
@@ -192,7 +192,7 @@ struct ComposeFileMerger {
     var file = file
     file[field: "include"] = nil
     for entry in list {
-      let paths = (entry.string.map { [$0] } ?? ComposeValueNormalizer.toStringList(entry["path"])).map {
+      let paths = (entry.string.map { [$0] } ?? ComposeValueConverter.toStringList(entry["path"])).map {
         absolutePath($0, relativeTo: folder)
       }
       guard let main = paths.first else { continue }
@@ -202,7 +202,7 @@ struct ComposeFileMerger {
       }
       let home = entry["project_directory"].string.map { absolutePath($0, relativeTo: folder) } ?? parentFolder(main)
       var variables = environment
-      let named = ComposeValueNormalizer.toStringList(entry["env_file"]).map { absolutePath($0, relativeTo: folder) }
+      let named = ComposeValueConverter.toStringList(entry["env_file"]).map { absolutePath($0, relativeTo: folder) }
       let own = home + "/.env"
       try variables.loadEnvFiles(named.isEmpty && session.host.fileExists(own) ? [own] : named)
       var other = ComposeFileMerger(session: session, notices: notices, environment: variables, folder: home)
@@ -211,7 +211,7 @@ struct ComposeFileMerger {
       other.including = chain
       for path in paths { try other.mergeFile(try ProjectLoader.readComposeFile(at: path, in: session), from: path) }
       let resolved = try ComposePathResolver(folder: home, home: session.host.environmentVariable("HOME") ?? "")
-        .resolvingPaths(ComposeFileDefaults.applyingDefaults(other.document))
+        .resolvingPaths(ComposeDefaultsApplier.applyingDefaults(other.document))
       try mergeIncluded(resolved, into: &file)
     }
     return file

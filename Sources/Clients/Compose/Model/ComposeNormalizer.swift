@@ -49,12 +49,12 @@ struct ComposeNormalizer {
         build[field: "dockerfile"] = "Dockerfile"
       }
       if let arguments = build[field: "args"] {
-        build[field: "args"] = resolveValuelessVariables(arguments, keepsUnresolved: false)
+        build[field: "args"] = fillValuelessVariablesFromEnvironment(arguments, keepsUnresolved: false)
       }
       service[field: "build"] = build
     }
     if let variables = service[field: "environment"] {
-      service[field: "environment"] = resolveValuelessVariables(variables, keepsUnresolved: true)
+      service[field: "environment"] = fillValuelessVariablesFromEnvironment(variables, keepsUnresolved: true)
     }
     let found = impliedDependencies(service)
     if !found.isEmpty {
@@ -82,9 +82,9 @@ struct ComposeNormalizer {
 
   /// Gives each variable that is listed without a value its value from the project's environment. A variable that is
   /// not set there is kept as null if `keepsUnresolved` is true, and is removed otherwise.
-  private func resolveValuelessVariables(_ json: JSON, keepsUnresolved keepsEmpty: Bool) -> JSON {
+  private func fillValuelessVariablesFromEnvironment(_ json: JSON, keepsUnresolved keepsEmpty: Bool) -> JSON {
     var result: [JSON.Field] = []
-    for field in ComposeValueNormalizer.keyValuePairsAsObject(json).fields ?? [] {
+    for field in ComposeValueConverter.keyValuePairsAsObject(json).fields ?? [] {
       if !field.value.isNull {
         result.append(field)
       } else if let value = environment[field.key] {

@@ -11,9 +11,9 @@ struct ComposeProject: Sendable {
   var files: [String] = []
   /// The `--env-file` paths as given.
   var environmentFiles: [String] = []
-  var services = SortedMap<String, ComposeProjectService>()
+  var services = SortedMap<String, ComposeService>()
   /// Services whose profile is inactive, or that were not selected on the command line.
-  var disabled = SortedMap<String, ComposeProjectService>()
+  var disabled = SortedMap<String, ComposeService>()
   var profiles: [String] = []
   /// The networks by their key in the file; each has a `name`.
   var networks = SortedMap<String, JSON>()
@@ -30,7 +30,7 @@ struct ComposeProject: Sendable {
   init(name: String) { self.name = name }
 
   /// Returns the named service. Throws if it is unknown or disabled.
-  func service(_ name: String) throws(CLIError) -> ComposeProjectService {
+  func service(_ name: String) throws(CLIError) -> ComposeService {
     guard let found = services[name] else {
       let isDisabled = disabled.contains(name)
       throw CLIError("no such service: \(name)\(isDisabled ? ": disabled" : "")")
@@ -39,7 +39,7 @@ struct ComposeProject: Sendable {
   }
 
   /// Returns a service's image name: its `image`, or else the project and service names joined.
-  func imageName(of service: ComposeProjectService) -> String { service.image ?? "\(name)\(separator)\(service.name)" }
+  func imageName(of service: ComposeService) -> String { service.image ?? "\(name)\(separator)\(service.name)" }
 
   // MARK: Selection
 
@@ -68,16 +68,16 @@ struct ComposeProject: Sendable {
 
   /// Which related services are selected along with those that the user names: their dependencies, their dependents or
   /// none.
-  enum SelectionScope { case dependencies, dependents, none }
+  enum RelatedServiceSelection { case dependencies, dependents, none }
 
   /// Returns the names in `roots`, preceded by the names of their related services. `includingRelated` selects those
   /// services, such as dependencies. An empty `roots` means all services.
-  func serviceNames(startingFrom roots: [String], includingRelated reach: SelectionScope = .dependencies)
+  func serviceNames(startingFrom roots: [String], includingRelated reach: RelatedServiceSelection = .dependencies)
     throws(CLIError) -> [String]
   {
     var seen: Set<String> = []
     var order: [String] = []
-    func selectServiceAndRelated(named name: String, isRequired: Bool) throws(CLIError) {
+    func selectServiceAndRelated(named name: String, throwsIfMissing isRequired: Bool) throws(CLIError) {
       guard let service = services[name] else {
         if isRequired { throw CLIError("no such service: \(name)") }
         return
@@ -86,23 +86,25 @@ struct ComposeProject: Sendable {
       switch reach {
       case .dependencies:
         for (other, dependency) in service.dependencies {
-          try selectServiceAndRelated(named: other, isRequired: dependency.isRequired)
+          try selectServiceAndRelated(named: other, throwsIfMissing: dependency.isRequired)
         }
       case .dependents:
         for (other, value) in services where value.dependencies.contains(name) {
-          try selectServiceAndRelated(named: other, isRequired: true)
+          try selectServiceAndRelated(named: other, throwsIfMissing: true)
         }
       case .none: break
       }
       order.append(name)
     }
-    for name in roots.isEmpty ? services.keys : roots { try selectServiceAndRelated(named: name, isRequired: true) }
+    for name in roots.isEmpty ? services.keys : roots {
+      try selectServiceAndRelated(named: name, throwsIfMissing: true)
+    }
     return order
   }
 
   /// Returns a copy of the project in which only the named services and their related services are enabled. `including`
   /// selects the related services, such as dependencies.
-  func selectingServices(_ roots: [String], including reach: SelectionScope = .dependencies) throws(CLIError)
+  func selectingServices(_ roots: [String], including reach: RelatedServiceSelection = .dependencies) throws(CLIError)
     -> ComposeProject
   {
     if roots.isEmpty { return self }
@@ -132,7 +134,7 @@ struct ComposeProject: Sendable {
   var withoutUnusedResources: ComposeProject {
     var result = self
     func resourcesUsedByServices(
-      _ table: SortedMap<String, JSON>, referencedKeys used: (ComposeProjectService) -> [String]
+      _ table: SortedMap<String, JSON>, referencedKeys used: (ComposeService) -> [String]
     )
       -> SortedMap<
         String, JSON

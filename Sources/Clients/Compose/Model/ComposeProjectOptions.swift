@@ -28,7 +28,7 @@ struct ComposeProjectOptions {
 /// Finds a project's Compose files, directory and environment variables.
 ///
 /// Source: compose-spec/compose-go `cli/options.go`; docker/compose `cmd/compose/compose.go` (`toProjectOptions`).
-struct ComposeProjectLocation {
+struct ComposeFileLocator {
   static let names = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"]
   static let overrides = [
     "compose.override.yml", "compose.override.yaml", "docker-compose.override.yml", "docker-compose.override.yaml",
@@ -75,7 +75,7 @@ struct ComposeProjectLocation {
   /// Searches `start` and its parents for a Compose file, and for an override file beside it.
   private mutating func findComposeFiles(from start: String, warningPrinter: WarningPrinter) {
     var parts = start.split(separator: "/")
-    func firstExistingFileAsList(among names: [String], fileKind title: String) -> [String] {
+    func findFirstExistingFile(named names: [String], fileKindInWarning title: String) -> [String] {
       let folder = parts.isEmpty ? "/" : "/" + parts.joined(separator: "/") + "/"
       let all = names.map { folder + $0 }.filter { host.fileExists($0) }
       if all.count > 1 {
@@ -85,9 +85,9 @@ struct ComposeProjectLocation {
       return Array(all.prefix(1))
     }
     while true {
-      files = firstExistingFileAsList(among: Self.names, fileKind: "config")
+      files = findFirstExistingFile(named: Self.names, fileKindInWarning: "config")
       if !files.isEmpty {
-        files += firstExistingFileAsList(among: Self.overrides, fileKind: "override")
+        files += findFirstExistingFile(named: Self.overrides, fileKindInWarning: "override")
         return
       }
       if parts.popLast() == nil { return }

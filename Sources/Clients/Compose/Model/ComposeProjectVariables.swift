@@ -49,7 +49,7 @@ struct DotEnvParser {
     at path: String, into values: inout SortedMap<String, String>, host: any CLIHost,
     externalLookup known: @escaping (String) -> String?
   ) throws(CLIError) {
-    let saved = DecodedTextFile(try host.contents(of: path))
+    let saved = DecodedTextFile(try host.readFileOrThrowCLIError(at: path))
     // Real Compose fails on the first character of a UTF-16 file.
     if saved.encoding.isUTF16 { throw CLIError("line 1: unexpected character of UTF-16: save the file as UTF-8") }
     var reader = DotEnvParser(rest: saved.text[...], known: known)
@@ -62,19 +62,19 @@ struct DotEnvParser {
   }
 
   private mutating func parse(into values: inout SortedMap<String, String>) throws(CLIError) {
-    while trySkipToNextAssignment() {
+    while skipBlanksReturningHasMoreInput() {
       let (key, isInherited) = try parseName()
       if key.contains(" ") { throw CLIError("line \(line): key cannot contain a space") }
       if isInherited {
         if let value = known(key) { values[key] = value }
       } else {
-        values[key] = try parseValue(with: values)
+        values[key] = try parseValue(expandingVariables: values)
       }
     }
   }
 
   /// Skips blank lines and comments. Returns whether any input remains.
-  private mutating func trySkipToNextAssignment() -> Bool {
+  private mutating func skipBlanksReturningHasMoreInput() -> Bool {
     while let first = rest.first {
       if first == "#" {
         rest = rest.drop { $0 != "\n" }
@@ -107,7 +107,7 @@ struct DotEnvParser {
     return (String(key).trimmed(), isInherited)
   }
 
-  private mutating func parseValue(with values: SortedMap<String, String>) throws(CLIError) -> String {
+  private mutating func parseValue(expandingVariables values: SortedMap<String, String>) throws(CLIError) -> String {
     guard let quote = rest.first, quote == "\"" || quote == "'" else {
       var text = String(rest.prefix { $0 != "\n" })
       rest = rest.dropFirst(text.count + 1)

@@ -10,7 +10,7 @@ struct ComposeSchemaValidator {
   private var errorMessage = ""
 
   /// Returns the most specific schema error in a document, or nil if the document is valid.
-  static func validationError(about document: JSON) -> String? {
+  static func mostSpecificError(in document: JSON) -> String? {
     var check = ComposeSchemaValidator()
     check.checkStructure(named: "Project", value: document, at: ComposeKeyPath())
     return check.depth < 0 ? nil : check.errorMessage
@@ -107,7 +107,7 @@ struct ComposeSchemaValidator {
     case "text", "span": if !isText { recordError(at: path, message: "must be a string") }
     case "name":
       guard let text = value.string else { return recordError(at: path, message: "must be a string") }
-      if !containsValidResourceName(text) {
+      if !matchesResourceNamePattern(text) {
         recordError(at: path, message: "'\(text)' does not match pattern '[a-zA-Z0-9][a-zA-Z0-9_.-]+'")
       }
     case "truth": if !isText, value.bool == nil { recordError(at: path, message: "must be a boolean or string") }
@@ -157,7 +157,7 @@ struct ComposeSchemaValidator {
   }
 
   /// Returns whether `[a-zA-Z0-9][a-zA-Z0-9_.-]+` matches anywhere in `text`; the schema's pattern is not anchored.
-  private func containsValidResourceName(_ text: String) -> Bool {
+  private func matchesResourceNamePattern(_ text: String) -> Bool {
     let bytes = Array(text.utf8)
     return bytes.indices.dropLast().contains { index in
       isWordByte(bytes[index]) && (isWordByte(bytes[index + 1]) || "_.-".utf8.contains(bytes[index + 1]))

@@ -14,7 +14,7 @@ enum ComposeShortSyntaxExpander {
         return try entries.mapValues { (name, entry) throws(CLIError) in try expandService(entry, named: name) }
       case "networks", "volumes", "secrets", "configs":
         return try entries.mapValues { (name, entry) throws(CLIError) in
-          try expandExternal(entry, at: "\(section).\(name)", warn: warn)
+          try expandDeprecatedExternalName(entry, at: "\(section).\(name)", warn: warn)
         }
       default: return entries
       }
@@ -32,7 +32,7 @@ enum ComposeShortSyntaxExpander {
       case "depends_on": return expandDependsOn(value)
       case "networks":
         return value.array == nil ? value : .object(value.stringElements.map { .init($0, .null) })
-      case "env_file": return .array(ComposeValueNormalizer.toList(value).map(expandEnvFile))
+      case "env_file": return .array(ComposeValueConverter.toList(value).map(expandEnvFile))
       case "ports": return .array(try expandPorts(value))
       case "volumes": return try value.mapElements(parseMount)
       case "devices": return try value.mapElements(expandDevice)
@@ -80,7 +80,9 @@ enum ComposeShortSyntaxExpander {
   }
 
   /// Converts the deprecated `external: {name: x}` to `name: x` and `external: true`.
-  private static func expandExternal(_ json: JSON, at path: String, warn: (String) -> Void) throws(CLIError) -> JSON {
+  private static func expandDeprecatedExternalName(_ json: JSON, at path: String, warn: (String) -> Void)
+    throws(CLIError) -> JSON
+  {
     guard json["external"].fields != nil else { return json }
     var result = json
     result[field: "external"] = true
@@ -101,7 +103,7 @@ enum ComposeShortSyntaxExpander {
       if entry.fields != nil {
         result.append(entry)
       } else {
-        result += try parsePorts(ComposeValueNormalizer.scalarToString(entry))
+        result += try parsePorts(ComposeValueConverter.scalarToString(entry))
       }
     }
     return result

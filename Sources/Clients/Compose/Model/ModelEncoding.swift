@@ -5,7 +5,7 @@ import SimBase
 /// Converts Compose values to canonical form: fields in schema order, each value in its declared type.
 ///
 /// Source: compose-spec/compose-go `types/` (`DecodeMapstructure`, `MarshalJSON`, `MarshalYAML`).
-struct CanonicalComposeEncoder {
+struct ComposeValueCanonicalizer {
   /// Whether the output is JSON, which has `null` or `{}` for some fields that YAML omits.
   var isJSON: Bool
 
@@ -18,7 +18,7 @@ struct CanonicalComposeEncoder {
       let settled = try written.map { (json) throws(CLIError) in
         try encodeValue(ofType: field.kind, value: json, at: "\(keyPath).\(field.name)")
       }
-      if let settled, isEncodedDespiteOmitEmpty(settled, field: field) {
+      if let settled, isWrittenUnderOmitEmpty(settled, field: field) {
         result.append(.init(field.name, settled))
       } else if field.isAlwaysInJSON, isJSON {
         result.append(
@@ -32,7 +32,7 @@ struct CanonicalComposeEncoder {
 
   /// Returns whether Go's JSON encoder would write this value in a field tagged `omitempty`. The encoder omits a zero
   /// value unless the Go field is a pointer.
-  private func isEncodedDespiteOmitEmpty(_ value: JSON, field: ComposeSpecSchema.Field) -> Bool {
+  private func isWrittenUnderOmitEmpty(_ value: JSON, field: ComposeSpecSchema.Field) -> Bool {
     switch value {
     case .null: return false
     case .bool(let truth): return truth || field.keepsZero
@@ -62,7 +62,7 @@ struct CanonicalComposeEncoder {
       }
     }
     if kind.first?.isUppercase == true { return try encodeStructure(named: kind, value: value, at: keyPath) }
-    do throws(CLIError) { return try canonicalBasicValue(ofType: kind, value: value) } catch {
+    do throws(CLIError) { return try canonicalizeBasicValue(ofType: kind, value: value) } catch {
       throw CLIError("decoding failed due to the following error(s):\n\n'\(keyPath)' \(error.message)")
     }
   }
@@ -73,7 +73,7 @@ struct CanonicalComposeEncoder {
     isJSON ? .object(fields) : YAMLWriter.sortedMapping(fields)
   }
 
-  private func canonicalBasicValue(ofType kind: String, value: JSON) throws(CLIError) -> JSON {
+  private func canonicalizeBasicValue(ofType kind: String, value: JSON) throws(CLIError) -> JSON {
     func jsonArray(_ strings: [String]) -> JSON { .array(strings.map { .string($0) }) }
     switch kind {
     case "truth": return value.string.map { .bool(["true", "yes", "y", "on", "1"].contains($0.lowercased())) } ?? value
@@ -96,12 +96,12 @@ struct CanonicalComposeEncoder {
     case "mode":
       let bits = value.int ?? value.string.flatMap { Int64($0, radix: 8) } ?? 0
       return .string("0" + String(bits, radix: 8))
-    case "textOrNumber", "text", "name": return .string(ComposeValueNormalizer.scalarToString(value))
-    case "texts", "textOrTexts", "textsOrNumbers": return jsonArray(ComposeValueNormalizer.toStringList(value))
+    case "textOrNumber", "text", "name": return .string(ComposeValueConverter.scalarToString(value))
+    case "texts", "textOrTexts", "textsOrNumbers": return jsonArray(ComposeValueConverter.toStringList(value))
     case "files":
       // A required file is written as just its path.
       return .array(
-        ComposeValueNormalizer.toList(value).map { file in
+        ComposeValueConverter.toList(value).map { file in
           file["required"].bool == false ? ["path": file["path"], "required": false] : file[field: "path"] ?? file
         })
     case "command": return jsonArray(try splitCommandIntoArguments(value))
@@ -110,19 +110,19 @@ struct CanonicalComposeEncoder {
       return value
     case "map", "options":
       return makeOrderedMapping(
-        ComposeValueNormalizer.keyValuePairsAsStringMap(value).map { .init($0.key, .string($0.value)) })
+        ComposeValueConverter.keyValuePairsAsStringMap(value).map { .init($0.key, .string($0.value)) })
     case "environment":
       return makeOrderedMapping(
-        (ComposeValueNormalizer.keyValuePairsAsObject(value).fields ?? []).sorted { $0.key < $1.key }.map {
-          .init($0.key, $0.value.isNull ? .null : .string(ComposeValueNormalizer.scalarToString($0.value)))
+        (ComposeValueConverter.keyValuePairsAsObject(value).fields ?? []).sorted { $0.key < $1.key }.map {
+          .init($0.key, $0.value.isNull ? .null : .string(ComposeValueConverter.scalarToString($0.value)))
         })
     case "hosts": return jsonArray(try formatExtraHosts(value).sorted())
     case "ulimits":
       return try JSON.object(value.sortedFields).mapValues { (_, limit) throws(CLIError) in
-        if limit.fields == nil { return try canonicalBasicValue(ofType: "whole", value: limit) }
+        if limit.fields == nil { return try canonicalizeBasicValue(ofType: "whole", value: limit) }
         return [
-          "soft": try canonicalBasicValue(ofType: "whole", value: limit["soft"]),
-          "hard": try canonicalBasicValue(ofType: "whole", value: limit["hard"]),
+          "soft": try canonicalizeBasicValue(ofType: "whole", value: limit["soft"]),
+          "hard": try canonicalizeBasicValue(ofType: "whole", value: limit["hard"]),
         ]
       }
     default: return value
@@ -138,13 +138,13 @@ struct CanonicalComposeEncoder {
 
   /// Returns `extra_hosts` as `name=address` strings, one for each address.
   private func formatExtraHosts(_ value: JSON) throws(CLIError) -> [String] {
-    func strippingBrackets(_ address: String) -> String {
+    func strippingIPv6Brackets(_ address: String) -> String {
       address.count > 2 && address.hasPrefix("[") && address.hasSuffix("]")
         ? String(address.dropFirst().dropLast()) : address
     }
     if let fields = value.fields {
       return fields.flatMap { field in
-        ComposeValueNormalizer.toStringList(field.value).map { "\(field.key)=\(strippingBrackets($0))" }
+        ComposeValueConverter.toStringList(field.value).map { "\(field.key)=\(strippingIPv6Brackets($0))" }
       }
     }
     var result: [String] = []
@@ -152,7 +152,7 @@ struct CanonicalComposeEncoder {
       guard let (name, addresses) = text.splitOnce("=") ?? text.splitOnce(":") else {
         throw CLIError("invalid additional host, missing IP: \(text)")
       }
-      result += addresses.split(separator: ",").map { "\(name)=\(strippingBrackets(String($0)))" }
+      result += addresses.split(separator: ",").map { "\(name)=\(strippingIPv6Brackets(String($0)))" }
     }
     return result
   }

@@ -10,7 +10,7 @@ struct ProjectLoader {
   let session: CLISession
   let notices: WarningPrinter
   let options: ComposeProjectOptions
-  private(set) var projectLocation: ComposeProjectLocation
+  private(set) var projectLocation: ComposeFileLocator
   private var environment: ComposeProjectVariables
   private let name: String
 
@@ -20,7 +20,7 @@ struct ProjectLoader {
     self.session = session
     self.notices = warningPrinter
     if let name = options.name, normalizeProjectName(name) != name { throw Self.invalidNameError(name) }
-    projectLocation = try ComposeProjectLocation(options, session, warningPrinter)
+    projectLocation = try ComposeFileLocator(options, session, warningPrinter)
     environment = projectLocation.environment
     var contents: [String: [UInt8]] = [:]
     for path in projectLocation.files { contents[path] = try Self.readComposeFile(at: path, in: session) }
@@ -49,7 +49,7 @@ struct ProjectLoader {
 
   /// Returns the project name from `-p`, else `COMPOSE_PROJECT_NAME`, else a file's `name`, else the directory.
   private static func resolveProjectName(
-    options: ComposeProjectOptions, location projectLocation: ComposeProjectLocation,
+    options: ComposeProjectOptions, location projectLocation: ComposeFileLocator,
     fileContents contents: [String: [UInt8]],
     environment: ComposeProjectVariables,
     warningPrinter: WarningPrinter
@@ -101,8 +101,8 @@ struct ProjectLoader {
     file.interpolates = options.interpolates
     file.isLegacy = options.isLegacy
     for path in projectLocation.files { try file.mergeFile(contents[path] ?? [], from: path) }
-    var document = ComposeFileDefaults.applyingDefaults(file.document)
-    try ComposeFileDefaults.validateAttributes(document)
+    var document = ComposeDefaultsApplier.applyingDefaults(file.document)
+    try ComposeDefaultsApplier.validateAttributes(document)
     if options.resolvesPaths {
       document = try ComposePathResolver(
         folder: projectLocation.folder, home: session.host.environmentVariable("HOME") ?? ""
@@ -121,8 +121,10 @@ struct ProjectLoader {
     if options.isLegacy || options.isCompatible || environment.isVariableTrue("COMPOSE_COMPATIBILITY") {
       project.separator = "_"
     }
-    let writer = CanonicalComposeEncoder(isJSON: true)
-    func decodeSection(_ section: String, schemaName structure: String) throws(CLIError) -> SortedMap<String, JSON> {
+    let writer = ComposeValueCanonicalizer(isJSON: true)
+    func canonicalizeSection(_ section: String, schemaName structure: String) throws(CLIError) -> SortedMap<
+      String, JSON
+    > {
       var result = SortedMap<String, JSON>()
       for field in document[section].fields ?? [] {
         result[field.key] = try writer.encodeStructure(
@@ -133,12 +135,12 @@ struct ProjectLoader {
     for field in document["services"].fields ?? [] {
       var json = try writer.encodeStructure(named: "Service", value: field.value, at: "services[\(field.key)]")
       for other in field.value.sortedFields where other.key.hasPrefix("x-") { json[field: other.key] = other.value }
-      project.services[field.key] = ComposeProjectService(name: field.key, json: json)
+      project.services[field.key] = ComposeService(name: field.key, json: json)
     }
-    project.networks = try decodeSection("networks", schemaName: "Network")
-    project.volumes = try decodeSection("volumes", schemaName: "Volume")
-    project.secrets = try decodeSection("secrets", schemaName: "Secret")
-    project.configs = try decodeSection("configs", schemaName: "Config")
+    project.networks = try canonicalizeSection("networks", schemaName: "Network")
+    project.volumes = try canonicalizeSection("volumes", schemaName: "Volume")
+    project.secrets = try canonicalizeSection("secrets", schemaName: "Secret")
+    project.configs = try canonicalizeSection("configs", schemaName: "Config")
     for (section, objects) in [("secrets", project.secrets), ("configs", project.configs)] {
       for (key, object) in objects {
         if let variable = object["environment"].string { project.contents["\(section).\(key)"] = environment[variable] }
@@ -183,7 +185,7 @@ struct ProjectLoader {
         let known = environment
         do throws(CLIError) {
           if file["format"].string == "raw" {
-            for (name, value) in parseKeyValuePairs(try EnvVariableReader.readEnvFile(path, in: session.host)) {
+            for (name, value) in parseKeyValuePairs(try EnvFileAndFlagReader.readEnvFile(path, in: session.host)) {
               variables[name] = value
             }
           } else {

@@ -11,17 +11,17 @@ struct ProjectValidator {
   func validate() throws(CLIError) {
     for (_, service) in project.services {
       try checkImage(service)
-      try checkReferences(service)
-      try checkScale(service)
-      try checkMountTargets(service)
+      try validateReferencedObjectsExist(service)
+      try validateReplicaCount(service)
+      try rejectDuplicateMountTargets(service)
     }
     var cleared: Set<String> = []
-    for name in project.services.keys { try detectDependencyCycle(path: [name], acyclicServices: &cleared) }
+    for name in project.services.keys { try throwIfDependencyCycle(path: [name], knownAcyclicServices: &cleared) }
   }
 
   private func invalidProjectError(_ text: String) -> CLIError { CLIError(text + ": invalid compose project") }
 
-  private func checkImage(_ service: ComposeProjectService) throws(CLIError) {
+  private func checkImage(_ service: ComposeService) throws(CLIError) {
     let name = service.name
     if !service.hasBuild, service.image == nil, service.json[field: "provider"] == nil {
       throw invalidProjectError("service \(name.goQuoted) has neither an image nor a build context specified")
@@ -39,7 +39,7 @@ struct ProjectValidator {
     }
   }
 
-  private func checkReferences(_ service: ComposeProjectService) throws(CLIError) {
+  private func validateReferencedObjectsExist(_ service: ComposeService) throws(CLIError) {
     let name = service.name.goQuoted
     if service["network_mode"].string != nil, !service.networks.isEmpty {
       throw invalidProjectError("service \(service.name) declares mutually exclusive `network_mode` and `networks`")
@@ -62,7 +62,7 @@ struct ProjectValidator {
     }
   }
 
-  private func checkScale(_ service: ComposeProjectService) throws(CLIError) {
+  private func validateReplicaCount(_ service: ComposeService) throws(CLIError) {
     let name = service.name
     let scale = service["scale"].int
     let replicas = service["deploy"]["replicas"].int
@@ -80,29 +80,31 @@ struct ProjectValidator {
     }
   }
 
-  private func checkMountTargets(_ service: ComposeProjectService) throws(CLIError) {
+  private func rejectDuplicateMountTargets(_ service: ComposeService) throws(CLIError) {
     var mounts: [String: String] = [:]
-    func recordMount(target: String, declaredAt keyPath: String) throws(CLIError) {
+    func recordUniqueMountTarget(target: String, declaredAt keyPath: String) throws(CLIError) {
       if let other = mounts[target] { throw CLIError("\(keyPath): target \(target) already mounted as \(other)") }
       mounts[target] = keyPath
     }
     for (index, text) in service["tmpfs"].stringElements.enumerated() {
-      try recordMount(
+      try recordUniqueMountTarget(
         target: text.splitOnce(":")?.before ?? text, declaredAt: "services.\(service.name).tmpfs[\(index)]")
     }
     for (index, volume) in (service["volumes"].array ?? []).enumerated() {
-      try recordMount(target: volume["target"].string ?? "", declaredAt: "services.\(service.name).volumes[\(index)]")
+      try recordUniqueMountTarget(
+        target: volume["target"].string ?? "", declaredAt: "services.\(service.name).volumes[\(index)]")
     }
   }
 
-  private func detectDependencyCycle(path: [String], acyclicServices cleared: inout Set<String>) throws(CLIError) {
+  private func throwIfDependencyCycle(path: [String], knownAcyclicServices cleared: inout Set<String>) throws(CLIError)
+  {
     guard let last = path.last, !cleared.contains(last), let service = project.services[last] else { return }
     if path.count > InputLimits.nesting { throw CLIError("depends_on of \(path[0]) is \(InputLimits.tooDeep)") }
     for name in service.dependencies.keys {
       if let index = path.firstIndex(of: name) {
         throw CLIError("dependency cycle detected: \(path[index...].joined(separator: " -> ")) -> \(name)")
       }
-      try detectDependencyCycle(path: path + [name], acyclicServices: &cleared)
+      try throwIfDependencyCycle(path: path + [name], knownAcyclicServices: &cleared)
     }
     cleared.insert(last)
   }
@@ -110,7 +112,7 @@ struct ProjectValidator {
 
 extension ComposeProject {
   /// Rejects two services with the same `container_name`. The message copies Compose's, including its typos.
-  func checkContainerNames() throws(CLIError) {
+  func rejectDuplicateContainerNames() throws(CLIError) {
     var names: Set<String> = []
     for (name, service) in services {
       guard let own = service.containerName, !names.insert(own).inserted else { continue }

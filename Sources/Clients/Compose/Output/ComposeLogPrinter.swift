@@ -13,13 +13,13 @@ struct ComposeLogPrinter {
 
   init(_ call: ComposeInvocation) {
     session = call.session
-    hasColours = call.hasColours && !call.flags.isOn("no-color")
-    hasPrefix = !call.flags.isOn("no-log-prefix")
+    hasColours = call.hasColours && !call.flags.boolValue("no-color")
+    hasPrefix = !call.flags.boolValue("no-log-prefix")
   }
 
   private static let colours = ["36", "33", "32", "35", "34", "36;1", "33;1", "32;1", "35;1", "34;1"]
 
-  private func coloured(_ text: String, forContainer name: String) -> String {
+  private func applyingContainerColour(to text: String, container name: String) -> String {
     guard hasColours, let index = names.firstIndex(of: name) else { return text }
     return "\u{1B}[\(Self.colours[index % Self.colours.count])m\(text)\u{1B}[0m"
   }
@@ -31,14 +31,14 @@ struct ComposeLogPrinter {
   mutating func printLine(_ text: String, ofContainer name: String, to stream: CLIStandardStream = .output) {
     registerContainer(name)
     let width = (names.map(\.count).max() ?? 0) + 1
-    let prefix = hasPrefix ? coloured(name.padded(to: width) + " | ", forContainer: name) : ""
+    let prefix = hasPrefix ? applyingContainerColour(to: name.padded(to: width) + " | ", container: name) : ""
     session.host.write(Array((prefix + text + "\n").utf8), to: stream)
   }
 
   /// Prints a container's status change, such as "exited with code 0".
   mutating func printStatus(_ text: String, ofContainer name: String) {
     registerContainer(name)
-    session.write(coloured("\r\u{1B}[K\(name) \(text)\n", forContainer: name))
+    session.write(applyingContainerColour(to: "\r\u{1B}[K\(name) \(text)\n", container: name))
   }
 }
 

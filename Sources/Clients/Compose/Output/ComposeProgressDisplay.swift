@@ -61,7 +61,7 @@ class ComposeProgressDisplay {
   ) {
     switch mode {
     case .quiet: return
-    case .plain: session.warn(" \(id) \(text) \(status)")
+    case .plain: session.printError(" \(id) \(text) \(status)")
     case .terminal:
       let now = session.now
       if let index = entries.firstIndex(where: { $0.id == id }) {
@@ -75,7 +75,7 @@ class ComposeProgressDisplay {
             id: id, parent: parent, text: text, status: status, state: state, start: now,
             end: state == .working ? nil : now))
       }
-      draw()
+      drawProgressRows()
     }
   }
 
@@ -86,21 +86,23 @@ class ComposeProgressDisplay {
 
   /// Prints a message. On a terminal, the message is held until `finish()`, which prints it after the progress rows.
   func printMessage(_ line: String) {
-    if mode == .terminal { deferredLines.append(line) } else if mode == .plain { session.warn(line) }
+    if mode == .terminal { deferredLines.append(line) } else if mode == .plain { session.printError(line) }
   }
 
   /// Redraws the progress rows on the terminal, to update the elapsed time of each unfinished row.
-  func refresh() { if mode == .terminal, entries.contains(where: { $0.state == .working }) { draw() } }
+  func redrawElapsedTimes() {
+    if mode == .terminal, entries.contains(where: { $0.state == .working }) { drawProgressRows() }
+  }
 
   /// Ends the display and prints the deferred messages.
   func finish() {
-    for line in deferredLines { session.warn(line) }
+    for line in deferredLines { session.printError(line) }
     deferredLines = []
   }
 
   // MARK: On a terminal
 
-  private func draw() {
+  private func drawProgressRows() {
     let width = session.host.terminalSize?.columns ?? 80
     var text =
       String(repeating: "\u{1B}[1A", count: (drawnLineCount ?? 0) + 1) + (drawnLineCount == nil ? "\u{1B}[1B" : "")
@@ -129,7 +131,7 @@ class ComposeProgressDisplay {
     let room = width - displayWidth(text) - column - 15
     let status = room > 0 && entry.status.count > room ? entry.status.prefix(room) + "..." : entry.status
     let duration = (entry.end ?? session.now) - entry.start
-    let (mark, colour) = markAndColour(entry.state, after: duration)
+    let (mark, colour) = statusSymbolAndColour(entry.state, elapsed: duration)
     let left = " \(coloured(mark, colour: entry.state == .working ? "33" : colour)) \(text.padded(to: column)) "
     let shown = colour.isEmpty ? status : coloured(status, colour: colour)
     let time = "\(formatFixedPoint(Double(duration.milliseconds) / 1000, decimals: 1))s "
@@ -137,8 +139,9 @@ class ComposeProgressDisplay {
     return left + shown + String(repeating: " ", count: max(0, width - used)) + coloured(time, colour: "34")
   }
 
-  private func markAndColour(_ state: ResourceProgressState, after duration: Duration) -> (mark: String, colour: String)
-  {
+  private func statusSymbolAndColour(_ state: ResourceProgressState, elapsed duration: Duration) -> (
+    mark: String, colour: String
+  ) {
     let wheel = ["⠋", "⠙", "⠹", "⠸", "⠼", "⠴", "⠦", "⠧", "⠇", "⠏"]
     switch state {
     case .working: return (wheel[Int(max(0, duration.milliseconds) / 100) % wheel.count], "")

@@ -13,7 +13,7 @@ final class WarningPrinter {
   }
 
   func warn(_ text: String) {
-    if isLegacy { return session.warn((session.host.isTerminal(.error) ? "WARNING: " : "") + text) }
+    if isLegacy { return session.printError((session.host.isTerminal(.error) ? "WARNING: " : "") + text) }
     session.logWarning(text)
   }
 }

@@ -42,7 +42,7 @@ struct BuildContextArchive {
       dockerfile = String(file.dropFirst(root.count + 1))
     } else {
       // An outside Dockerfile gets a unique name and is added to `.dockerignore`, so that no `COPY` sees it.
-      let text = file == "-" ? session.readAllInput() : try host.contents(of: file)
+      let text = file == "-" ? session.readAllInput() : try host.readFileOrThrowCLIError(at: file)
       dockerfile = ".dockerfile." + SHA256.hexDigest(root).prefix(20)
       let extended = Array("\(rules ?? ".dockerignore")\n\(dockerfile)\n".utf8)
       archive.add(TarArchive.Item(path: dockerfile, kind: .file(text), mode: 0o600))

@@ -41,20 +41,20 @@ enum BuilderPruneCommand {
   static let command = CLICommand(
     use: "prune", short: "Remove build cache",
     options: [
-      Option("all", "a", .bool, "Remove all unused build cache, not just dangling ones"),
-      Option("filter", nil, .filter, "Provide filter values (e.g. \"until=24h\")"), CommonCommandFlags.force,
-      Option("keep-storage", nil, .bytes, "Amount of disk space to keep for cache"),
+      CLIOption("all", "a", .bool, "Remove all unused build cache, not just dangling ones"),
+      CLIOption("filter", nil, .filter, "Provide filter values (e.g. \"until=24h\")"), SharedCLIFlags.force,
+      CLIOption("keep-storage", nil, .bytes, "Amount of disk space to keep for cache"),
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    let takesAll = call.flags.isOn("all")
+    let takesAll = call.flags.boolValue("all")
     let what = takesAll ? "all build cache" : "all dangling build cache"
     let question = "WARNING! This will remove \(what). Are you sure you want to continue?"
-    if !call.flags.isOn("force"), !call.session.askForConfirmation(question) { return }
+    if !call.flags.boolValue("force"), !call.session.askForConfirmation(question) { return }
     var query = call.flags.filters().query
     if takesAll { query["all"] = "1" }
     if call.flags.isSet("keep-storage") { query["keep-storage"] = String(call.flags.byteSizeValue("keep-storage")) }
-    let answer = try call.session.engine().post("/build/prune", query: query)
+    let answer = try call.session.daemonClient().post("/build/prune", query: query)
     let lines = (answer["CachesDeleted"].array ?? []).compactMap(\.string)
     if !lines.isEmpty { call.session.print("Deleted build cache objects:\n" + lines.joined(separator: "\n") + "\n") }
     call.session.print(PruneReportFormatter.formatReclaimedSpace(answer["SpaceReclaimed"].int ?? 0))

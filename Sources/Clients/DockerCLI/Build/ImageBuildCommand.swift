@@ -13,7 +13,7 @@ package enum ImageBuildCommand {
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     let session = call.session
-    let isQuiet = call.flags.isOn("quiet")
+    let isQuiet = call.flags.boolValue("quiet")
     let path = call.arguments[0]
     var query = ImageBuildFlags.makeBuildQuery(call.flags)
     let named = call.flags.stringValue("file")
@@ -33,10 +33,10 @@ package enum ImageBuildCommand {
     if sends && !isQuiet { session.write(sending) }
     var printer = ProgressPrinter(session: session, holdsBack: isQuiet)
     do throws(CLIError) {
-      let answer = try session.engine().openStream(
+      let answer = try session.daemonClient().openStream(
         method: "POST", path: "/build", query: query, bytes: context,
         headers: [HTTPHeader("Content-Type", "application/x-tar")])
-      try printer.printMessageStream(answer)
+      try printer.printJSONProgressStream(answer)
     } catch {
       // A quiet build prints its buffered output if it fails.
       if isQuiet {
@@ -57,37 +57,37 @@ package enum ImageBuildCommand {
 
 /// The flags of `docker build`, and their conversion into query parameters.
 enum ImageBuildFlags {
-  static let all: [Option] = [
-    Option("add-host", nil, .list, "Add a custom host-to-IP mapping (\"host:ip\")"),
-    Option("build-arg", nil, .list, "Set build-time variables"),
-    Option("cache-from", nil, .strings, "Images to consider as cache sources"),
-    Option("cgroup-parent", nil, "Set the parent cgroup for the \"RUN\" instructions during build"),
-    Option("compress", nil, .bool, "Compress the build context using gzip"),
-    Option("cpu-period", nil, .int, "Limit the CPU CFS (Completely Fair Scheduler) period"),
-    Option("cpu-quota", nil, .int, "Limit the CPU CFS (Completely Fair Scheduler) quota"),
-    Option("cpu-shares", "c", .int, "CPU shares (relative weight)"),
-    Option("cpuset-cpus", nil, "CPUs in which to allow execution (0-3, 0,1)"),
-    Option("cpuset-mems", nil, "MEMs in which to allow execution (0-3, 0,1)"),
-    Option("disable-content-trust", nil, .bool, default: "true", "Skip image verification"),
-    Option("file", "f", "Name of the Dockerfile (Default is \"PATH/Dockerfile\")"),
-    Option("force-rm", nil, .bool, "Always remove intermediate containers"),
-    Option("iidfile", nil, "Write the image ID to the file"),
-    Option("isolation", nil, "Container isolation technology"),
-    Option("label", nil, .list, "Set metadata for an image"),
-    Option("memory", "m", .bytes, "Memory limit"),
-    Option("memory-swap", nil, .swapBytes, "Swap limit equal to memory plus swap: -1 to enable unlimited swap"),
-    Option("network", nil, default: "default", "Set the networking mode for the RUN instructions during build"),
-    Option("no-cache", nil, .bool, "Do not use cache when building the image"),
-    Option("platform", nil, "Set platform if server is multi-platform capable"),
-    Option("pull", nil, .bool, "Always attempt to pull a newer version of the image"),
-    Option("quiet", "q", .bool, "Suppress the build output and print image ID on success"),
-    Option("rm", nil, .bool, default: "true", "Remove intermediate containers after a successful build"),
-    Option("security-opt", nil, .strings, "Security options"),
-    Option("shm-size", nil, .bytes, "Size of \"/dev/shm\""),
-    Option("squash", nil, .bool, hidden: true, "Squash newly built layers into a single new layer"),
-    Option("tag", "t", .tag, "Name and optionally a tag in the \"name:tag\" format"),
-    Option("target", nil, "Set the target build stage to build."),
-    Option("ulimit", nil, .ulimit, shows: "[]", "Ulimit options"),
+  static let all: [CLIOption] = [
+    CLIOption("add-host", nil, .list, "Add a custom host-to-IP mapping (\"host:ip\")"),
+    CLIOption("build-arg", nil, .list, "Set build-time variables"),
+    CLIOption("cache-from", nil, .strings, "Images to consider as cache sources"),
+    CLIOption("cgroup-parent", nil, "Set the parent cgroup for the \"RUN\" instructions during build"),
+    CLIOption("compress", nil, .bool, "Compress the build context using gzip"),
+    CLIOption("cpu-period", nil, .int, "Limit the CPU CFS (Completely Fair Scheduler) period"),
+    CLIOption("cpu-quota", nil, .int, "Limit the CPU CFS (Completely Fair Scheduler) quota"),
+    CLIOption("cpu-shares", "c", .int, "CPU shares (relative weight)"),
+    CLIOption("cpuset-cpus", nil, "CPUs in which to allow execution (0-3, 0,1)"),
+    CLIOption("cpuset-mems", nil, "MEMs in which to allow execution (0-3, 0,1)"),
+    CLIOption("disable-content-trust", nil, .bool, default: "true", "Skip image verification"),
+    CLIOption("file", "f", "Name of the Dockerfile (Default is \"PATH/Dockerfile\")"),
+    CLIOption("force-rm", nil, .bool, "Always remove intermediate containers"),
+    CLIOption("iidfile", nil, "Write the image ID to the file"),
+    CLIOption("isolation", nil, "Container isolation technology"),
+    CLIOption("label", nil, .list, "Set metadata for an image"),
+    CLIOption("memory", "m", .bytes, "Memory limit"),
+    CLIOption("memory-swap", nil, .swapBytes, "Swap limit equal to memory plus swap: -1 to enable unlimited swap"),
+    CLIOption("network", nil, default: "default", "Set the networking mode for the RUN instructions during build"),
+    CLIOption("no-cache", nil, .bool, "Do not use cache when building the image"),
+    CLIOption("platform", nil, "Set platform if server is multi-platform capable"),
+    CLIOption("pull", nil, .bool, "Always attempt to pull a newer version of the image"),
+    CLIOption("quiet", "q", .bool, "Suppress the build output and print image ID on success"),
+    CLIOption("rm", nil, .bool, default: "true", "Remove intermediate containers after a successful build"),
+    CLIOption("security-opt", nil, .strings, "Security options"),
+    CLIOption("shm-size", nil, .bytes, "Size of \"/dev/shm\""),
+    CLIOption("squash", nil, .bool, hidden: true, "Squash newly built layers into a single new layer"),
+    CLIOption("tag", "t", .tag, "Name and optionally a tag in the \"name:tag\" format"),
+    CLIOption("target", nil, "Set the target build stage to build."),
+    CLIOption("ulimit", nil, .ulimit, shows: "[]", "Ulimit options"),
   ]
 
   /// Converts the build flags into the query parameters of `POST /build`.
@@ -97,7 +97,7 @@ enum ImageBuildFlags {
     }
     var query: URLQueryParameters = [
       "buildargs": encodeFlagAsJSON("build-arg"), "dockerfile": "Dockerfile", "labels": encodeFlagAsJSON("label"),
-      "networkmode": flags.stringValue("network"), "rm": flags.isOn("rm") ? "1" : "0", "version": "1",
+      "networkmode": flags.stringValue("network"), "rm": flags.boolValue("rm") ? "1" : "0", "version": "1",
     ]
     for (key, flag) in [
       ("cgroupparent", "cgroup-parent"), ("cpuperiod", "cpu-period"), ("cpuquota", "cpu-quota"),
@@ -106,7 +106,7 @@ enum ImageBuildFlags {
     for (key, flag) in [("memory", "memory"), ("memswap", "memory-swap"), ("shmsize", "shm-size")]
     where flags.isSet(flag) { query[key] = flags.stringValue(flag) == "-1" ? "-1" : String(flags.byteSizeValue(flag)) }
     for (key, flag) in [("nocache", "no-cache"), ("forcerm", "force-rm"), ("q", "quiet"), ("pull", "pull")]
-    where flags.isOn(flag) { query[key] = "1" }
+    where flags.boolValue(flag) { query[key] = "1" }
     let sources = flags.allValues("cache-from")
     if !sources.isEmpty { query["cachefrom"] = JSON.array(sources.map { .string($0) }).text }
     if flags.isSet("platform") { query["platform"] = flags.stringValue("platform") }
@@ -116,9 +116,9 @@ enum ImageBuildFlags {
   }
 }
 
-extension Option.ValueKind {
+extension CLIOption.ValueKind {
   /// The flag value type for an image reference, such as the value of `docker build --tag`.
-  static let tag = Option.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
+  static let tag = CLIOption.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
     _ = try ImageReference(flag: text)
   }
 }

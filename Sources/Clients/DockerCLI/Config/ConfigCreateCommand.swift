@@ -17,22 +17,22 @@ enum ConfigCreateCommand {
   static let command = CLICommand(
     use: "create [OPTIONS] CONFIG file|-", short: "Create a config from a file or STDIN", arity: .exactly(2),
     options: [
-      Option("label", "l", .labels, "Config labels"), Option("template-driver", nil, "Template driver"),
+      CLIOption("label", "l", .labels, "Config labels"), CLIOption("template-driver", nil, "Template driver"),
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    var spec = GoValue.zero("swarm.ConfigSpec")
+    var spec = GoValue.zero(ofStruct: "swarm.ConfigSpec")
     spec["Name"] = .string(call.arguments[0])
     spec["Labels"] = .goStringMap(call.flags.keyValueMap("label"))
     let path = call.arguments[1]
     do throws(CLIError) {
-      spec["Data"] = .bytes(try SecretOrConfigCommands.readData(of: path, in: call.session))
+      spec["Data"] = .bytes(try SecretOrConfigCommands.readFileOrStdin(at: path, in: call.session))
     } catch {
       throw CLIError("Error reading content from \(path.goQuoted): \(error.message)")
     }
     if call.flags.isSet("template-driver") {
       spec["Templating"]["Name"] = .string(call.flags.stringValue("template-driver"))
     }
-    call.session.print(try call.session.engine().post("/configs/create", body: spec.json)["ID"].string ?? "")
+    call.session.print(try call.session.daemonClient().post("/configs/create", body: spec.json)["ID"].string ?? "")
   }
 }

@@ -9,13 +9,13 @@ package enum ContainerAttachCommand {
     short: "Attach local standard input, output, and error streams to a running container",
     aliases: ["docker container attach", "docker attach"], arity: .exactly(1),
     options: [
-      Option("no-stdin", nil, .bool, "Do not attach STDIN"),
-      Option("sig-proxy", nil, .bool, default: "true", "Proxy all received signals to the process"),
+      CLIOption("no-stdin", nil, .bool, "Do not attach STDIN"),
+      CLIOption("sig-proxy", nil, .bool, default: "true", "Proxy all received signals to the process"),
       ContainerExecCommand.detachKeys,
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    let engine = call.session.engine()
+    let engine = call.session.daemonClient()
     let name = call.arguments[0]
     let wait = try engine.openStream(method: "POST", path: "/containers/\(pathEscaped(name))/wait")
     let container = try engine.get("/containers/\(pathEscaped(name))/json")
@@ -30,9 +30,9 @@ package enum ContainerAttachCommand {
     }
     let config = container["Config"]
     var attachment = ContainerStreamAttacher(
-      id: container["Id"].string ?? "", hasInput: !call.flags.isOn("no-stdin") && config["OpenStdin"].bool == true,
+      id: container["Id"].string ?? "", hasInput: !call.flags.boolValue("no-stdin") && config["OpenStdin"].bool == true,
       hasOutput: true, hasErrors: true, isTerminal: config["Tty"].bool == true)
-    attachment.forwardsInterrupt = call.flags.isOn("sig-proxy")
+    attachment.forwardsInterrupt = call.flags.boolValue("sig-proxy")
     let status = try attachment.relayStreamsReturningExitStatus(
       attachment.openAttachStream(in: call.session), waitResponse: wait, in: call.session)
     if status != 0 { throw CLIError("", status: status) }

@@ -8,10 +8,10 @@ package enum ContainerCommitCommand {
     use: "commit [OPTIONS] CONTAINER [REPOSITORY[:TAG]]", short: "Create a new image from a container's changes",
     aliases: ["docker container commit", "docker commit"], arity: .between(1, 2),
     options: [
-      Option("author", "a", "Author (e.g., \"John Hannibal Smith <hannibal@a-team.com>\")"),
-      Option("change", "c", .list, "Apply Dockerfile instruction to the created image"),
-      Option("message", "m", "Commit message"),
-      Option("pause", "p", .bool, default: "true", "Pause container during commit"),
+      CLIOption("author", "a", "Author (e.g., \"John Hannibal Smith <hannibal@a-team.com>\")"),
+      CLIOption("change", "c", .list, "Apply Dockerfile instruction to the created image"),
+      CLIOption("message", "m", "Commit message"),
+      CLIOption("pause", "p", .bool, default: "true", "Pause container during commit"),
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
@@ -27,9 +27,9 @@ package enum ContainerCommitCommand {
       query["repo"] = reference.familiarName
       query["tag"] = reference.tag
     }
-    if !call.flags.isOn("pause") { query["pause"] = "0" }
+    if !call.flags.boolValue("pause") { query["pause"] = "0" }
     query.append("changes", values: call.flags.allValues("change"))
-    let answer = try call.session.engine().post("/commit", query: query)
+    let answer = try call.session.daemonClient().post("/commit", query: query)
     call.session.print(answer["Id"].string ?? "")
   }
 }

@@ -23,9 +23,9 @@ package enum ContainerCopyCommand {
       """,
     aliases: ["docker container cp", "docker cp"], arity: .exactly(2),
     options: [
-      Option("archive", "a", .bool, "Archive mode (copy all uid/gid information)"),
-      Option("follow-link", "L", .bool, "Always follow symbol link in SRC_PATH"),
-      Option(
+      CLIOption("archive", "a", .bool, "Archive mode (copy all uid/gid information)"),
+      CLIOption("follow-link", "L", .bool, "Always follow symbol link in SRC_PATH"),
+      CLIOption(
         "quiet", "q", .bool,
         "Suppress progress output during copy. Progress output is automatically suppressed if no terminal is attached"),
     ], run: run)
@@ -60,7 +60,7 @@ package enum ContainerCopyCommand {
   }
 
   /// The state of the destination path before the copy.
-  private struct CopyDestination {
+  private struct DestinationPathStatus {
     var path: String
     var isThere = false
     var isFolder = false
@@ -80,7 +80,7 @@ package enum ContainerCopyCommand {
         throw CLIError("invalid output path: directory \(folder.goQuoted) does not exist")
       }
     }
-    let stream = try invocation.session.engine().openStream(
+    let stream = try invocation.session.daemonClient().openStream(
       method: "GET", path: "/containers/\(pathEscaped(container))/archive", query: ["path": path])
     defer { stream.close() }
     var bytes: [UInt8] = []
@@ -91,7 +91,7 @@ package enum ContainerCopyCommand {
     guard let archive = TarArchive(bytes), let first = archive.items.first else {
       throw CLIError("unexpected EOF")
     }
-    let destination = CopyDestination(
+    let destination = DestinationPathStatus(
       path: host.absolutePath(target), isThere: host.fileExists(host.absolutePath(target)),
       isFolder: host.isFolder(host.absolutePath(target)))
     let root = try destinationPath(of: path, isFolder: first.isDirectory, at: destination)
@@ -110,7 +110,8 @@ package enum ContainerCopyCommand {
   }
 
   /// Returns the path that the source file or directory will have after the copy.
-  private static func destinationPath(of path: String, isFolder: Bool, at target: CopyDestination) throws(CLIError)
+  private static func destinationPath(of path: String, isFolder: Bool, at target: DestinationPathStatus)
+    throws(CLIError)
     -> String
   {
     let name = cleanPath("/" + path).split(separator: "/").last.map(String.init) ?? ""
@@ -147,10 +148,10 @@ package enum ContainerCopyCommand {
     localPath path: String, container: String, targetPath target: String, invocation: CommandInvocation
   ) throws(CLIError) {
     let host = invocation.session.host
-    let engine = invocation.session.engine()
+    let engine = invocation.session.daemonClient()
     let resource = "/containers/\(pathEscaped(container))/archive"
-    var destination = CopyDestination(path: target)
-    if let mode = try? engine.fetchFileModeInContainer(endpoint: resource, path: target) {
+    var destination = DestinationPathStatus(path: target)
+    if let mode = try? engine.fetchFileModeInContainer(apiPath: resource, filePath: target) {
       destination.isThere = true
       destination.isFolder = mode & 1 << 31 != 0
     }
@@ -191,14 +192,14 @@ package enum ContainerCopyCommand {
 
   private static func printCopySummary(byteCount count: Int, messageSuffix rest: String, invocation: CommandInvocation)
   {
-    if invocation.flags.isOn("quiet") || !invocation.session.host.isTerminal(.output) { return }
-    invocation.session.warn("Successfully copied \(formatDecimalSize(Double(count), digits: 3)) \(rest)")
+    if invocation.flags.boolValue("quiet") || !invocation.session.host.isTerminal(.output) { return }
+    invocation.session.printError("Successfully copied \(formatDecimalSize(Double(count), digits: 3)) \(rest)")
   }
 }
 
 extension DaemonClient {
   /// Returns the mode of a path in a container, as Go `os.FileMode` bits.
-  fileprivate func fetchFileModeInContainer(endpoint resource: String, path: String) throws(CLIError) -> Int64 {
+  fileprivate func fetchFileModeInContainer(apiPath resource: String, filePath path: String) throws(CLIError) -> Int64 {
     let answer = try send(method: "HEAD", path: resource, query: ["path": path])
     let stat = Base64.decode(answer.header("X-Docker-Container-Path-Stat") ?? "") ?? []
     return (try? JSON.parse(stat))?["mode"].int ?? 0

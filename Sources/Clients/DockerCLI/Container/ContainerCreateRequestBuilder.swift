@@ -18,21 +18,21 @@ struct ContainerCreateRequestBuilder {
     var config = GoType.structure(containerStructs["container.CreateRequest"]).zero
     let attached = flags.allValues("attach").map { $0.lowercased() }
     try validateFlags()
-    let hasInput = flags.isOn("interactive")
+    let hasInput = flags.boolValue("interactive")
     config["Hostname"] = .string(flags.stringValue("hostname"))
     config["Domainname"] = .string(flags.stringValue("domainname"))
     config["User"] = .string(flags.stringValue("user"))
     config["AttachStdin"] = .bool(isAttached && (attached.contains("stdin") || attached.isEmpty && hasInput))
     config["AttachStdout"] = .bool(isAttached && (attached.isEmpty || attached.contains("stdout")))
     config["AttachStderr"] = .bool(isAttached && (attached.isEmpty || attached.contains("stderr")))
-    config["Tty"] = .bool(flags.isOn("tty"))
+    config["Tty"] = .bool(flags.boolValue("tty"))
     config["OpenStdin"] = .bool(hasInput)
     config["StdinOnce"] = .bool(hasInput && config["AttachStdin"].isTrue)
-    let environment = try EnvVariableReader.collectVariables(
+    let environment = try EnvFileAndFlagReader.collectVariables(
       files: flags.allValues("env-file"), flags: flags.allValues("env"), in: host)
     config["Env"] = goStringSliceOrNil(environment)
     config["Cmd"] = goStringSliceOrNil(command)
-    if let health = try ServiceSpecFieldBuilder.makeHealthcheck(flags) { config["Healthcheck"] = health }
+    if let health = try ServiceSpecFlagConverter.makeHealthcheck(flags) { config["Healthcheck"] = health }
     config["Image"] = .string(image)
     config["WorkingDir"] = .string(flags.stringValue("workdir"))
     if flags.isSet("entrypoint") {
@@ -138,10 +138,10 @@ struct ContainerCreateRequestBuilder {
       throw CLIError("invalid logging opts for driver none")
     }
     config["RestartPolicy"] = try Self.parseRestartPolicy(flags.stringValue("restart"))
-    if flags.isOn("rm"), !["no", ""].contains(config["RestartPolicy"]["Name"].string ?? "") {
+    if flags.boolValue("rm"), !["no", ""].contains(config["RestartPolicy"]["Name"].string ?? "") {
       throw CLIError("conflicting options: cannot specify both --restart and --rm")
     }
-    config["AutoRemove"] = .bool(flags.isOn("rm"))
+    config["AutoRemove"] = .bool(flags.boolValue("rm"))
     setStringField("VolumeDriver", fromFlag: "volume-driver")
     setListField("VolumesFrom", fromFlag: "volumes-from")
     config["ConsoleSize"] = .slice(.int, [.int(0), .int(0)])
@@ -162,9 +162,9 @@ struct ContainerCreateRequestBuilder {
     ] { setStringField(field, fromFlag: flag) }
     setListField("Links", fromFlag: "link")
     setIntField("OomScoreAdj", fromFlag: "oom-score-adj")
-    config["Privileged"] = .bool(flags.isOn("privileged"))
-    config["PublishAllPorts"] = .bool(flags.isOn("publish-all"))
-    config["ReadonlyRootfs"] = .bool(flags.isOn("read-only"))
+    config["Privileged"] = .bool(flags.boolValue("privileged"))
+    config["PublishAllPorts"] = .bool(flags.boolValue("publish-all"))
+    config["ReadonlyRootfs"] = .bool(flags.boolValue("read-only"))
     // The CLI translates this option into empty `MaskedPaths` and `ReadonlyPaths`.
     let unconfined = "systempaths=unconfined"
     config["SecurityOpt"] = goStringSliceOrNil(flags.allValues("security-opt").filter { $0 != unconfined })
@@ -194,11 +194,11 @@ struct ContainerCreateRequestBuilder {
     setSizeField("MemoryReservation", fromFlag: "memory-reservation")
     setSizeField("MemorySwap", fromFlag: "memory-swap")
     config["MemorySwappiness"] = .int(flags.intValue("memory-swappiness"))
-    config["OomKillDisable"] = .bool(flags.isOn("oom-kill-disable"))
+    config["OomKillDisable"] = .bool(flags.boolValue("oom-kill-disable"))
     config["PidsLimit"] = .int(flags.intValue("pids-limit"))
     config["Ulimits"] = .slice(.any, flags.allValues("ulimit").compactMap { try? parseUlimit($0) })
     config["Mounts"] = .slice(.any, flags.allValues("mount").compactMap { try? MountFlagParser.parse($0, host: host) })
-    if flags.isSet("init") { config["Init"] = .bool(flags.isOn("init")) }
+    if flags.isSet("init") { config["Init"] = .bool(flags.boolValue("init")) }
     return config
   }
 
@@ -219,7 +219,7 @@ struct ContainerCreateRequestBuilder {
   private func readLabelFiles() throws(CLIError) -> [String] {
     var lines: [String] = []
     for path in flags.allValues("label-file") {
-      lines += try EnvVariableReader.readEnvFile(path, in: host, inheritsMissingValues: false)
+      lines += try EnvFileAndFlagReader.readEnvFile(path, in: host, inheritsMissingValues: false)
     }
     return lines
   }
@@ -293,7 +293,7 @@ struct ContainerCreateRequestBuilder {
     let all = networks.isEmpty ? [nil] : networks.map(Optional.init)
     var fields: [JSON.Field] = []
     for (index, network) in all.enumerated() {
-      var endpoint = GoValue.zero("network.EndpointSettings")
+      var endpoint = GoValue.zero(ofStruct: "network.EndpointSettings")
       let aliases = (network?.aliases ?? []) + (index == 0 ? flags.allValues("network-alias") : [])
       endpoint["Aliases"] = goStringSliceOrNil(aliases)
       if let options = network?.driverOptions, !options.isEmpty { endpoint["DriverOpts"] = .goStringMap(options) }

@@ -5,32 +5,32 @@ import SimBase
 ///
 /// Source: docker/cli `cli/command/container/exec.go`.
 package enum ContainerExecCommand {
-  package static let detachKeys = Option(
+  package static let detachKeys = CLIOption(
     "detach-keys", nil, "Override the key sequence for detaching a container")
 
   package static let command = CLICommand(
     use: "exec [OPTIONS] CONTAINER COMMAND [ARG...]", short: "Execute a command in a running container",
     aliases: ["docker container exec", "docker exec"], arity: .atLeast(2),
     options: [
-      detachKeys, Option("interactive", "i", .bool, "Keep STDIN open even if not attached"),
-      Option("tty", "t", .bool, "Allocate a pseudo-TTY"),
-      Option("detach", "d", .bool, "Detached mode: run command in the background"),
-      Option("user", "u", "Username or UID (format: \"<name|uid>[:<group|gid>]\")"),
-      Option("privileged", nil, .bool, "Give extended privileges to the command"),
-      Option("env", "e", .variables, "Set environment variables"),
-      Option("env-file", nil, .list, "Read in a file of environment variables"),
-      Option("workdir", "w", "Working directory inside the container"),
+      detachKeys, CLIOption("interactive", "i", .bool, "Keep STDIN open even if not attached"),
+      CLIOption("tty", "t", .bool, "Allocate a pseudo-TTY"),
+      CLIOption("detach", "d", .bool, "Detached mode: run command in the background"),
+      CLIOption("user", "u", "Username or UID (format: \"<name|uid>[:<group|gid>]\")"),
+      CLIOption("privileged", nil, .bool, "Give extended privileges to the command"),
+      CLIOption("env", "e", .variables, "Set environment variables"),
+      CLIOption("env-file", nil, .list, "Read in a file of environment variables"),
+      CLIOption("workdir", "w", "Working directory inside the container"),
     ], endsFlagsAtArgument: true, run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     let flags = call.flags
     let session = call.session
-    let engine = session.engine()
+    let engine = session.daemonClient()
     let path = "/containers/\(pathEscaped(call.arguments[0]))"
-    let isDetached = flags.isOn("detach")
-    let isTerminal = flags.isOn("tty")
-    let hasInput = flags.isOn("interactive") && !isDetached
-    let environment = try EnvVariableReader.collectVariables(
+    let isDetached = flags.boolValue("detach")
+    let isTerminal = flags.boolValue("tty")
+    let hasInput = flags.boolValue("interactive") && !isDetached
+    let environment = try EnvFileAndFlagReader.collectVariables(
       files: flags.allValues("env-file"), flags: flags.allValues("env"), in: session.host)
     _ = try engine.get("\(path)/json")
     if hasInput, isTerminal, !session.host.isTerminal(.input) { throw CLIError("the input device is not a TTY") }
@@ -40,7 +40,7 @@ package enum ContainerExecCommand {
     let created = try engine.post(
       "\(path)/exec",
       body: makeJSONObject([
-        .init("User", .string(flags.stringValue("user"))), .init("Privileged", .bool(flags.isOn("privileged"))),
+        .init("User", .string(flags.stringValue("user"))), .init("Privileged", .bool(flags.boolValue("privileged"))),
         .init("Tty", .bool(isTerminal)), consoleSize, .init("AttachStdin", .bool(hasInput)),
         .init("AttachStderr", .bool(!isDetached)), .init("AttachStdout", .bool(!isDetached)),
         .init("Detach", .bool(isDetached)), .init("DetachKeys", .string(flags.stringValue("detach-keys"))),

@@ -7,10 +7,10 @@ package enum ContainerExportCommand {
   package static let command = CLICommand(
     use: "export [OPTIONS] CONTAINER", short: "Export a container's filesystem as a tar archive",
     aliases: ["docker container export", "docker export"], arity: .exactly(1),
-    options: [Option("output", "o", "Write to a file, instead of STDOUT")],
+    options: [CLIOption("output", "o", "Write to a file, instead of STDOUT")],
     run: { (call: CommandInvocation) throws(CLIError) in
       let output = try TarOutputDestination(call, errorPrefix: "failed to export container", verb: "export")
-      let stream = try call.session.engine().openStream(
+      let stream = try call.session.daemonClient().openStream(
         method: "GET", path: "/containers/\(pathEscaped(call.arguments[0]))/export")
       try output.writeStream(stream)
     })

@@ -5,14 +5,14 @@ enum ContainerInspectCommand {
   static let command = CLICommand(
     use: "inspect [OPTIONS] CONTAINER [CONTAINER...]",
     short: "Display detailed information on one or more containers", arity: .atLeast(1),
-    options: [InspectOutputPrinter.formatOption, Option("size", "s", .bool, "Display total file sizes")],
+    options: [InspectOutputPrinter.formatOption, CLIOption("size", "s", .bool, "Display total file sizes")],
     run: { (call: CommandInvocation) throws(CLIError) in
-      let query: URLQueryParameters = call.flags.isOn("size") ? ["size": "1"] : [:]
+      let query: URLQueryParameters = call.flags.boolValue("size") ? ["size": "1"] : [:]
       try InspectOutputPrinter.printObjects(
-        call.arguments, format: call.flags.stringValue("format"), badFormatStatus: 64, in: call.session
+        call.arguments, format: call.flags.stringValue("format"), exitStatusIfBadFormat: 64, in: call.session
       ) { (name: String) throws(CLIError) in
         InspectOutputPrinter.InspectedObject(
-          ordered: try call.session.engine().getRaw("/containers/\(pathEscaped(name))/json", query: query),
+          ordered: try call.session.daemonClient().getRaw("/containers/\(pathEscaped(name))/json", query: query),
           named: "container.InspectResponse")
       }
     })
@@ -23,6 +23,7 @@ extension InspectOutputPrinter.InspectedObject {
   /// the response converted to a Go value, or on the raw JSON if that fails.
   init(ordered document: [UInt8], named name: String) {
     self.init(
-      typed: (try? JSON.parse(document)).map { InspectResponseConverter.makeGoValue($0, named: name) }, raw: document)
+      typed: (try? JSON.parse(document)).map { InspectJSONToGoValueConverter.makeGoValue($0, fieldName: name) },
+      raw: document)
   }
 }

@@ -6,10 +6,10 @@ import SimBase
 /// Source: docker/cli `cli/command/container` (`stop.go`, `restart.go`, `kill.go`, `pause.go`, `unpause.go`, `wait.go`,
 /// `rename.go`).
 enum ContainerLifecycleCommands {
-  private static let signal = Option("signal", "s", "Signal to send to the container")
-  private static let timeout = Option("timeout", "t", .int, "Seconds to wait before killing the container")
+  private static let signal = CLIOption("signal", "s", "Signal to send to the container")
+  private static let timeout = CLIOption("timeout", "t", .int, "Seconds to wait before killing the container")
   /// The deprecated name of `--timeout`.
-  private static let time = Option("time", nil, .int, hidden: true, "Seconds to wait before killing the container")
+  private static let time = CLIOption("time", nil, .int, hidden: true, "Seconds to wait before killing the container")
     .markingDeprecated("use --timeout instead")
 
   static let stop = makeCommand(
@@ -28,7 +28,7 @@ enum ContainerLifecycleCommands {
     aliases: ["docker container wait", "docker wait"], arity: .atLeast(1),
     run: { (call: CommandInvocation) throws(CLIError) in
       try call.forEachArgument { (name: String) throws(CLIError) in
-        let answer = try call.session.engine().post("/containers/\(pathEscaped(name))/wait")
+        let answer = try call.session.daemonClient().post("/containers/\(pathEscaped(name))/wait")
         call.session.print(String(answer["StatusCode"].int ?? 0))
       }
     })
@@ -41,15 +41,15 @@ enum ContainerLifecycleCommands {
       let new = call.arguments[1].trimmed()
       if old.isEmpty || new.isEmpty { throw CLIError("Error: Neither old nor new names may be empty") }
       do throws(CLIError) {
-        try call.session.engine().post("/containers/\(pathEscaped(old))/rename", query: ["name": new])
+        try call.session.daemonClient().post("/containers/\(pathEscaped(old))/rename", query: ["name": new])
       } catch {
-        call.session.warn(error.message)
+        call.session.printError(error.message)
         throw CLIError("Error: failed to rename container named \(old)")
       }
     })
 
   private static func makeCommand(
-    name verb: String, optionsUsage hint: String = "", summary short: String, options: [Option] = []
+    name verb: String, optionsUsage hint: String = "", summary short: String, options: [CLIOption] = []
   ) -> CLICommand {
     CLICommand(
       use: "\(verb) \(hint)CONTAINER [CONTAINER...]", short: short,
@@ -64,7 +64,7 @@ enum ContainerLifecycleCommands {
           query["t"] = call.flags.valueIfGiven("timeout") ?? call.flags.valueIfGiven("time")
         }
         try call.forEachArgument { (name: String) throws(CLIError) in
-          try call.session.engine().post("/containers/\(pathEscaped(name))/\(verb)", query: query)
+          try call.session.daemonClient().post("/containers/\(pathEscaped(name))/\(verb)", query: query)
           call.session.print(name)
         }
       })

@@ -10,12 +10,13 @@ package enum ContainerListCommand {
     aliases: ["docker container ls", "docker container list", "docker container ps", "docker ps"],
     otherNames: ["ps", "list"],
     options: [
-      Option("quiet", "q", .bool, "Only display container IDs"), Option("size", "s", .bool, "Display total file sizes"),
-      Option("all", "a", .bool, "Show all containers (default shows just running)"),
-      Option("no-trunc", nil, .bool, "Don't truncate output"),
-      Option("latest", "l", .bool, "Show the latest created container (includes all states)"),
-      Option("last", "n", .int, default: "-1", "Show n last created containers (includes all states)"),
-      CommonCommandFlags.tableFormat, CommonCommandFlags.filter,
+      CLIOption("quiet", "q", .bool, "Only display container IDs"),
+      CLIOption("size", "s", .bool, "Display total file sizes"),
+      CLIOption("all", "a", .bool, "Show all containers (default shows just running)"),
+      CLIOption("no-trunc", nil, .bool, "Don't truncate output"),
+      CLIOption("latest", "l", .bool, "Show the latest created container (includes all states)"),
+      CLIOption("last", "n", .int, default: "-1", "Show n last created containers (includes all states)"),
+      SharedCLIFlags.tableFormat, SharedCLIFlags.filter,
     ], run: run)
 
   package static let listing = ListCommandFormatter(
@@ -33,26 +34,26 @@ package enum ContainerListCommand {
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     let flags = call.flags
-    let isQuiet = flags.isOn("quiet")
+    let isQuiet = flags.boolValue("quiet")
     var format = flags.stringValue("format")
     if format.isEmpty {
       format = call.session.settings["psFormat"].string ?? ""
     } else if isQuiet {
-      call.session.warn("WARNING: Ignoring custom format, because both --format and --quiet are set.")
+      call.session.printError("WARNING: Ignoring custom format, because both --format and --quiet are set.")
     }
     var query = flags.filters().query
-    let count = flags.isOn("latest") && flags.intValue("last") == -1 ? 1 : flags.intValue("last")
-    if flags.isOn("all") { query["all"] = "1" }
+    let count = flags.boolValue("latest") && flags.intValue("last") == -1 ? 1 : flags.intValue("last")
+    if flags.boolValue("all") { query["all"] = "1" }
     if count > 0 { query["limit"] = String(count) }
     let asksForSize = try templateUsesSize(format) && !isQuiet && !flags.isSet("size")
-    if flags.isOn("size") || asksForSize { query["size"] = "1" }
+    if flags.boolValue("size") || asksForSize { query["size"] = "1" }
     if isQuiet, format != "raw" { format = "" }
-    let containers = try call.session.engine().get("/containers/json", query: query).array ?? []
-    let isTruncated = !flags.isOn("no-trunc")
+    let containers = try call.session.daemonClient().get("/containers/json", query: query).array ?? []
+    let isTruncated = !flags.boolValue("no-trunc")
     let now = call.session.now
     let rows = containers.map { makeTableRow($0, isTruncated: isTruncated, now: now) }
     var listing = listing
-    if flags.isOn("size") {
+    if flags.boolValue("size") {
       listing.table += "\t{{.Size}}"
       listing.raw?.append("size: {{.Size}}\n")
     }

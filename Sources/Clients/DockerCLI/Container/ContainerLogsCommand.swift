@@ -6,12 +6,12 @@ enum ContainerLogsCommand {
     use: "logs [OPTIONS] CONTAINER", short: "Fetch the logs of a container",
     aliases: ["docker container logs", "docker logs"], arity: .exactly(1),
     options: LogsCommandFlags.options + [
-      Option(
+      CLIOption(
         "until", nil,
         "Show logs before a timestamp (e.g. \"2013-01-02T13:23:37Z\") or relative (e.g. \"42m\" for 42 minutes)")
     ],
     run: { (call: CommandInvocation) throws(CLIError) in
-      let engine = call.session.engine()
+      let engine = call.session.daemonClient()
       let container = try engine.get("/containers/\(pathEscaped(call.arguments[0]))/json")
       var query = try LogsCommandFlags.makeLogsQuery(call)
       if let until = call.flags.valueIfGiven("until") {

@@ -12,7 +12,7 @@ enum ContainerPortCommand {
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     let name = call.arguments[0]
-    let container = try call.session.engine().get("/containers/\(pathEscaped(name))/json")
+    let container = try call.session.daemonClient().get("/containers/\(pathEscaped(name))/json")
     let ports = container["NetworkSettings"]["Ports"].fields ?? []
     func formatHostAddresses(_ bindings: JSON) -> [String] {
       (bindings.array ?? []).map { binding in

@@ -10,14 +10,14 @@ enum ContainerRemoveCommand {
     aliases: ["docker container rm", "docker container remove", "docker rm"], otherNames: ["remove"],
     arity: .atLeast(1),
     options: [
-      Option("volumes", "v", .bool, "Remove anonymous volumes associated with the container"),
-      Option("link", "l", .bool, "Remove the specified link"),
-      Option("force", "f", .bool, "Force the removal of a running container (uses SIGKILL)"),
+      CLIOption("volumes", "v", .bool, "Remove anonymous volumes associated with the container"),
+      CLIOption("link", "l", .bool, "Remove the specified link"),
+      CLIOption("force", "f", .bool, "Force the removal of a running container (uses SIGKILL)"),
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     var query = URLQueryParameters()
-    for (flag, key) in [("volumes", "v"), ("link", "link"), ("force", "force")] where call.flags.isOn(flag) {
+    for (flag, key) in [("volumes", "v"), ("link", "link"), ("force", "force")] where call.flags.boolValue(flag) {
       query[key] = "1"
     }
     var failures = CLIErrorCollector()
@@ -28,12 +28,12 @@ enum ContainerRemoveCommand {
         continue
       }
       do throws(CLIError) {
-        try call.session.engine().delete("/containers/\(pathEscaped(name))", query: query)
+        try call.session.daemonClient().delete("/containers/\(pathEscaped(name))", query: query)
         call.session.print(argument)
       } catch {
         // With `--force`, a missing container is not an error.
-        if call.flags.isOn("force"), error.isNotFound {
-          call.session.warn(error.message)
+        if call.flags.boolValue("force"), error.isNotFound {
+          call.session.printError(error.message)
         } else {
           failures.record(error)
         }

@@ -5,7 +5,7 @@ import SimBase
 ///
 /// Source: docker/cli `cli/command/container/run.go`, `create.go`.
 enum ContainerRunCommand {
-  private static let help = Option("help", nil, .bool, "Print usage")
+  private static let help = CLIOption("help", nil, .bool, "Print usage")
 
   static let run = CLICommand(
     use: "run [OPTIONS] IMAGE [COMMAND] [ARG...]", short: "Create and run a new container from an image",
@@ -23,7 +23,7 @@ enum ContainerRunCommand {
     options: ContainerRunFlags.shared + ContainerRunFlags.create + [help], endsFlagsAtArgument: true,
     run: { (call: CommandInvocation) throws(CLIError) in
       do throws(CLIError) {
-        call.session.print(try createContainerReturningID(call, isAttached: true))
+        call.session.print(try createContainerReturningID(call, attachesStreams: true))
       } catch {
         // Flag errors get the `docker:` prefix and a usage hint; engine errors are printed unchanged.
         throw error.status == 125 ? addingUsageHint(to: error, invocation: call) : error
@@ -56,16 +56,16 @@ enum ContainerRunCommand {
   private static func createAndStartContainer(_ invocation: CommandInvocation) throws(CLIError) {
     let flags = invocation.flags
     let session = invocation.session
-    let isDetached = flags.isOn("detach")
+    let isDetached = flags.boolValue("detach")
     if isDetached, !flags.allValues("attach").isEmpty {
       throw attachDetachConflict
     }
-    if flags.isOn("interactive"), flags.isOn("tty"), !isDetached, !session.host.isTerminal(.input) {
+    if flags.boolValue("interactive"), flags.boolValue("tty"), !isDetached, !session.host.isTerminal(.input) {
       throw notTerminal
     }
-    let id = try createContainerReturningID(invocation, isAttached: !isDetached)
-    let condition = flags.isOn("rm") ? "removed" : "next-exit"
-    let engine = session.engine()
+    let id = try createContainerReturningID(invocation, attachesStreams: !isDetached)
+    let condition = flags.boolValue("rm") ? "removed" : "next-exit"
+    let engine = session.daemonClient()
     if isDetached {
       let wait = try engine.openStream(method: "POST", path: "/containers/\(id)/wait", query: ["condition": condition])
       defer { wait.close() }
@@ -76,10 +76,10 @@ enum ContainerRunCommand {
     }
     let chosen = flags.allValues("attach").map { $0.lowercased() }
     var attachment = ContainerStreamAttacher(
-      id: id, hasInput: flags.isOn("interactive"), hasOutput: chosen.isEmpty || chosen.contains("stdout"),
-      hasErrors: chosen.isEmpty || chosen.contains("stderr"), isTerminal: flags.isOn("tty"))
-    attachment.forwardsInterrupt = flags.isOn("sig-proxy")
-    let status = try attachment.runAttachedReturningExitStatus(waitingFor: condition, in: session) {
+      id: id, hasInput: flags.boolValue("interactive"), hasOutput: chosen.isEmpty || chosen.contains("stdout"),
+      hasErrors: chosen.isEmpty || chosen.contains("stderr"), isTerminal: flags.boolValue("tty"))
+    attachment.forwardsInterrupt = flags.boolValue("sig-proxy")
+    let status = try attachment.attachAndRunReturningExitStatus(waitCondition: condition, in: session) {
       () throws(CLIError) in
       try engine.post("/containers/\(id)/start")
     }
@@ -87,7 +87,8 @@ enum ContainerRunCommand {
   }
 
   /// Creates the container and returns its ID.
-  private static func createContainerReturningID(_ invocation: CommandInvocation, isAttached: Bool) throws(CLIError)
+  private static func createContainerReturningID(_ invocation: CommandInvocation, attachesStreams isAttached: Bool)
+    throws(CLIError)
     -> String
   {
     let flags = invocation.flags
@@ -114,19 +115,19 @@ enum ContainerRunCommand {
     if policy == "always" { try pullImage(image, invocation: invocation) }
     let answer: JSON
     do throws(CLIError) {
-      answer = try session.engine().post("/containers/create", query: query, body: body)
+      answer = try session.daemonClient().post("/containers/create", query: query, body: body)
     } catch {
       // Any 404 is assumed to mean that the image is missing.
       guard error.isNotFound, policy == "missing" else { throw error }
-      if !flags.isOn("quiet") {
+      if !flags.boolValue("quiet") {
         var reference = try? ImageReference(image)
         reference = reference?.withDefaultTag
-        session.warn("Unable to find image '\(reference?.familiar ?? image)' locally")
+        session.printError("Unable to find image '\(reference?.familiar ?? image)' locally")
       }
       try pullImage(image, invocation: invocation)
-      answer = try session.engine().post("/containers/create", query: query, body: body)
+      answer = try session.daemonClient().post("/containers/create", query: query, body: body)
     }
-    for warning in answer["Warnings"].array ?? [] { session.warn("WARNING: \(warning.string ?? "")") }
+    for warning in answer["Warnings"].array ?? [] { session.printError("WARNING: \(warning.string ?? "")") }
     let id = answer["Id"].string ?? ""
     if !idFile.isEmpty {
       do throws(HostFileError) {
@@ -165,6 +166,6 @@ enum ContainerRunCommand {
     reference = reference.withDefaultTag
     try ImagePullCommand.pullImage(
       reference, platform: invocation.flags.stringValue("platform"), in: invocation.session, to: .error,
-      isQuiet: invocation.flags.isOn("quiet"))
+      isQuiet: invocation.flags.boolValue("quiet"))
   }
 }

@@ -9,9 +9,9 @@ package enum ContainerStatsCommand {
     use: "stats [OPTIONS] [CONTAINER...]", short: "Display a live stream of container(s) resource usage statistics",
     aliases: ["docker container stats", "docker stats"], arity: .any,
     options: [
-      Option("all", "a", .bool, "Show all containers (default shows just running)"),
-      Option("no-stream", nil, .bool, "Disable streaming stats and only pull the first result"),
-      Option("no-trunc", nil, .bool, "Do not truncate output"), CommonCommandFlags.tableFormat,
+      CLIOption("all", "a", .bool, "Show all containers (default shows just running)"),
+      CLIOption("no-stream", nil, .bool, "Disable streaming stats and only pull the first result"),
+      CLIOption("no-trunc", nil, .bool, "Do not truncate output"), SharedCLIFlags.tableFormat,
     ], run: run)
 
   private static let listing = ListCommandFormatter(
@@ -23,14 +23,14 @@ package enum ContainerStatsCommand {
     table: "{{.ID}}\t{{.Name}}\t{{.CPUPerc}}\t{{.MemUsage}}\t{{.MemPerc}}\t{{.NetIO}}\t{{.BlockIO}}\t{{.PIDs}}")
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    let engine = call.session.engine()
+    let engine = call.session.daemonClient()
     var format = call.flags.stringValue("format")
     if format.isEmpty { format = call.session.settings["statsFormat"].string ?? "" }
-    let isOneShot = call.flags.isOn("no-stream")
+    let isOneShot = call.flags.boolValue("no-stream")
     repeat {
       var names = call.arguments
       if names.isEmpty {
-        let query: URLQueryParameters = call.flags.isOn("all") ? ["all": "1"] : [:]
+        let query: URLQueryParameters = call.flags.boolValue("all") ? ["all": "1"] : [:]
         names = (try engine.get("/containers/json", query: query).array ?? []).map {
           truncatedID($0["Id"].string ?? "")
         }
@@ -48,7 +48,7 @@ package enum ContainerStatsCommand {
         stream.close()
         rows.append(
           makeTableRow(
-            container: name, stats: (try? JSON.parse(bytes)) ?? .null, isTruncated: !call.flags.isOn("no-trunc")))
+            container: name, stats: (try? JSON.parse(bytes)) ?? .null, isTruncated: !call.flags.boolValue("no-trunc")))
       }
       if !isOneShot { call.session.write("\u{1B}[H") }
       let text = try listing.formatRows(rows, format: format, quiet: false)
@@ -83,10 +83,10 @@ package enum ContainerStatsCommand {
 
   /// Returns the CPU usage in percent since the previous sample.
   private static func cpuPercent(_ stats: JSON) -> Double {
-    func containerCPUTime(sampleKey key: String) -> Double { stats[key]["cpu_usage"]["total_usage"].double ?? 0 }
-    func systemCPUTime(sampleKey key: String) -> Double { stats[key]["system_cpu_usage"].double ?? 0 }
-    let own = containerCPUTime(sampleKey: "cpu_stats") - containerCPUTime(sampleKey: "precpu_stats")
-    let whole = systemCPUTime(sampleKey: "cpu_stats") - systemCPUTime(sampleKey: "precpu_stats")
+    func containerCPUTime(inSampleNamed key: String) -> Double { stats[key]["cpu_usage"]["total_usage"].double ?? 0 }
+    func systemCPUTime(inSampleNamed key: String) -> Double { stats[key]["system_cpu_usage"].double ?? 0 }
+    let own = containerCPUTime(inSampleNamed: "cpu_stats") - containerCPUTime(inSampleNamed: "precpu_stats")
+    let whole = systemCPUTime(inSampleNamed: "cpu_stats") - systemCPUTime(inSampleNamed: "precpu_stats")
     var count = stats["cpu_stats"]["online_cpus"].double ?? 0
     if count == 0 { count = Double(stats["cpu_stats"]["cpu_usage"]["percpu_usage"].array?.count ?? 0) }
     return own > 0 && whole > 0 ? own / whole * count * 100 : 0

@@ -25,12 +25,12 @@ package struct ContainerStreamAttacher {
 
   /// Runs a container with the CLI attached, and returns its exit status. It attaches and begins waiting for the
   /// container before it calls `start`. It then copies the container's streams until they end.
-  package func runAttachedReturningExitStatus(
-    waitingFor condition: String, in session: CLISession, start: () throws(CLIError) -> Void
+  package func attachAndRunReturningExitStatus(
+    waitCondition condition: String, in session: CLISession, start: () throws(CLIError) -> Void
   ) throws(CLIError) -> Int32 {
     if session.host.isInterrupted { throw CLIError("", status: 130) }
     let streams = try openAttachStream(in: session)
-    let wait = try session.engine().openStream(
+    let wait = try session.daemonClient().openStream(
       method: "POST", path: "/containers/\(id)/wait", query: ["condition": condition])
     do throws(CLIError) {
       try start()
@@ -56,7 +56,7 @@ package struct ContainerStreamAttacher {
     let rest = try? ContainerStreamAttacher(id: id, hasOutput: hasOutput, hasErrors: hasErrors).openAttachStream(
       in: session)
     defer { rest?.close() }
-    if (try? session.engine().post("/containers/\(id)/kill", query: ["signal": "INT"])) != nil, let rest {
+    if (try? session.daemonClient().post("/containers/\(id)/kill", query: ["signal": "INT"])) != nil, let rest {
       try ContainerOutputReader(stream: rest, isFramed: !isTerminal).forEachChunk { bytes, target in
         session.host.write(bytes, to: target)
         return true
@@ -72,7 +72,7 @@ package struct ContainerStreamAttacher {
     if hasOutput { query["stdout"] = "1" }
     if hasErrors { query["stderr"] = "1" }
     let headers = [HTTPHeader("Connection", "Upgrade"), HTTPHeader("Upgrade", "tcp")]
-    return try session.engine().openStream(
+    return try session.daemonClient().openStream(
       method: "POST", path: "/containers/\(id)/attach", query: query, headers: headers)
   }
 

@@ -9,23 +9,23 @@ enum ContainerUpdateCommand {
     use: "update [OPTIONS] CONTAINER [CONTAINER...]", short: "Update configuration of one or more containers",
     aliases: ["docker container update", "docker update"], arity: .atLeast(1),
     options: [
-      Option(
+      CLIOption(
         "blkio-weight", nil, .uint16, shows: "0",
         "Block IO (relative weight), between 10 and 1000, or 0 to disable"),
-      Option("cpu-period", nil, .int, "Limit CPU CFS (Completely Fair Scheduler) period"),
-      Option("cpu-quota", nil, .int, "Limit CPU CFS (Completely Fair Scheduler) quota"),
-      Option("cpu-rt-period", nil, .int, "Limit the CPU real-time period in microseconds"),
-      Option("cpu-rt-runtime", nil, .int, "Limit the CPU real-time runtime in microseconds"),
-      Option("cpu-shares", "c", .int, "CPU shares (relative weight)"),
-      Option("cpus", nil, .cpus, "Number of CPUs"),
-      Option("cpuset-cpus", nil, "CPUs in which to allow execution (0-3, 0,1)"),
-      Option("cpuset-mems", nil, "MEMs in which to allow execution (0-3, 0,1)"),
-      Option("memory", "m", .bytes, "Memory limit"),
-      Option("memory-reservation", nil, .bytes, "Memory soft limit"),
-      Option(
+      CLIOption("cpu-period", nil, .int, "Limit CPU CFS (Completely Fair Scheduler) period"),
+      CLIOption("cpu-quota", nil, .int, "Limit CPU CFS (Completely Fair Scheduler) quota"),
+      CLIOption("cpu-rt-period", nil, .int, "Limit the CPU real-time period in microseconds"),
+      CLIOption("cpu-rt-runtime", nil, .int, "Limit the CPU real-time runtime in microseconds"),
+      CLIOption("cpu-shares", "c", .int, "CPU shares (relative weight)"),
+      CLIOption("cpus", nil, .cpus, "Number of CPUs"),
+      CLIOption("cpuset-cpus", nil, "CPUs in which to allow execution (0-3, 0,1)"),
+      CLIOption("cpuset-mems", nil, "MEMs in which to allow execution (0-3, 0,1)"),
+      CLIOption("memory", "m", .bytes, "Memory limit"),
+      CLIOption("memory-reservation", nil, .bytes, "Memory soft limit"),
+      CLIOption(
         "memory-swap", nil, .swapBytes, "Swap limit equal to memory plus swap: -1 to enable unlimited swap"),
-      Option("pids-limit", nil, .int, "Tune container pids limit (set -1 for unlimited)"),
-      Option("restart", nil, "Restart policy to apply when a container exits"),
+      CLIOption("pids-limit", nil, .int, "Tune container pids limit (set -1 for unlimited)"),
+      CLIOption("restart", nil, "Restart policy to apply when a container exits"),
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
@@ -35,7 +35,7 @@ enum ContainerUpdateCommand {
     var failures = CLIErrorCollector()
     for name in call.arguments {
       do throws(CLIError) {
-        let answer = try call.session.engine().post("/containers/\(pathEscaped(name))/update", body: body)
+        let answer = try call.session.daemonClient().post("/containers/\(pathEscaped(name))/update", body: body)
         call.session.print(name)
         warnings += (answer["Warnings"].array ?? []).compactMap(\.string)
       } catch {

@@ -7,21 +7,26 @@ import SimBase
 /// URL, shows no progress meter, follows no redirects, and holds the whole body in memory.
 /// Source: curl 8 `man curl`; `src/tool_operate.c` for exit statuses and messages.
 public enum CurlCommandLine {
-  private static let options: [Option] = [
-    Option("silent", "s", .bool, "Silent mode"), Option("show-error", "S", .bool, "Show error even when -s is used"),
-    Option("fail", "f", .bool, "Fail fast with no output on HTTP errors"),
-    Option("include", "i", .bool, "Include response headers in output"),
-    Option("head", "I", .bool, "Show document info only"),
-    Option("verbose", "v", .bool, "Make the operation talkative"),
-    Option("location", "L", .bool, "Follow redirects"), Option("insecure", "k", .bool, "Allow insecure connections"),
-    Option("no-buffer", "N", .bool, "Disable buffering"), Option("globoff", "g", .bool, "Disable globbing"),
-    Option("get", "G", .bool, "Put the post data in the URL and use GET"),
-    Option("request", "X", "Specify request method to use"), Option("header", "H", .list, "Pass custom header"),
-    Option("data", "d", .list, "HTTP POST data"), Option("data-raw", nil, .list, "HTTP POST data, '@' allowed"),
-    Option("data-binary", nil, .list, "HTTP POST binary data"), Option("data-urlencode", nil, .list, "HTTP POST data"),
-    Option("json", nil, .list, "HTTP POST JSON"), Option("output", "o", "Write to file instead of stdout"),
-    Option("write-out", "w", "Output FORMAT after completion"), Option("max-time", "m", "Maximum time for transfer"),
-    Option("connect-timeout", nil, "Maximum time for connecting"), Option("unix-socket", nil, "Connect through socket"),
+  private static let options: [CLIOption] = [
+    CLIOption("silent", "s", .bool, "Silent mode"),
+    CLIOption("show-error", "S", .bool, "Show error even when -s is used"),
+    CLIOption("fail", "f", .bool, "Fail fast with no output on HTTP errors"),
+    CLIOption("include", "i", .bool, "Include response headers in output"),
+    CLIOption("head", "I", .bool, "Show document info only"),
+    CLIOption("verbose", "v", .bool, "Make the operation talkative"),
+    CLIOption("location", "L", .bool, "Follow redirects"),
+    CLIOption("insecure", "k", .bool, "Allow insecure connections"),
+    CLIOption("no-buffer", "N", .bool, "Disable buffering"), CLIOption("globoff", "g", .bool, "Disable globbing"),
+    CLIOption("get", "G", .bool, "Put the post data in the URL and use GET"),
+    CLIOption("request", "X", "Specify request method to use"), CLIOption("header", "H", .list, "Pass custom header"),
+    CLIOption("data", "d", .list, "HTTP POST data"), CLIOption("data-raw", nil, .list, "HTTP POST data, '@' allowed"),
+    CLIOption("data-binary", nil, .list, "HTTP POST binary data"),
+    CLIOption("data-urlencode", nil, .list, "HTTP POST data"),
+    CLIOption("json", nil, .list, "HTTP POST JSON"), CLIOption("output", "o", "Write to file instead of stdout"),
+    CLIOption("write-out", "w", "Output FORMAT after completion"),
+    CLIOption("max-time", "m", "Maximum time for transfer"),
+    CLIOption("connect-timeout", nil, "Maximum time for connecting"),
+    CLIOption("unix-socket", nil, "Connect through socket"),
   ]
 
   /// A failed transfer, with curl's exit status and error message.
@@ -37,7 +42,7 @@ public enum CurlCommandLine {
 
   /// Runs a command line, given without the program name, and returns its exit status.
   public static func run(_ arguments: [String], in host: any CLIHost) -> Int32 {
-    let parser = CommandParser(options: options, endsAtArgument: false, host: host)
+    let parser = CommandLineParser(options: options, endsAtArgument: false, host: host)
     guard case .parsed(let flags, let urls)? = try? parser.parse(arguments), let url = urls.first else {
       host.write(Array("curl: try 'curl --help' or 'curl --manual' for more information\n".utf8), to: .error)
       return 2
@@ -46,7 +51,7 @@ public enum CurlCommandLine {
       try performTransfer(url: url, flags: flags, host: host)
       return 0
     } catch {
-      if !flags.isOn("silent") || flags.isOn("show-error") {
+      if !flags.boolValue("silent") || flags.boolValue("show-error") {
         host.write(Array("curl: (\(error.status)) \(error.text)\n".utf8), to: .error)
       }
       return error.status
@@ -62,12 +67,12 @@ public enum CurlCommandLine {
     var target = String(bare.dropFirst(authority.count).prefix { $0 != "#" })
     if !target.hasPrefix("/") { target = "/" + target }
     let body = try makeRequestBody(flags: flags, host: host)
-    if flags.isOn("get"), !body.isEmpty {
+    if flags.boolValue("get"), !body.isEmpty {
       target += (target.contains("?") ? "&" : "?") + String(decoding: body, as: UTF8.self)
     }
-    let sends = !flags.isOn("get") && flags.isAnySet("data", "data-raw", "data-binary", "data-urlencode", "json")
+    let sends = !flags.boolValue("get") && flags.isAnySet("data", "data-raw", "data-binary", "data-urlencode", "json")
     let dataMethod = sends ? "POST" : "GET"
-    let method = flags.valueIfGiven("request") ?? (flags.isOn("head") ? "HEAD" : dataMethod)
+    let method = flags.valueIfGiven("request") ?? (flags.boolValue("head") ? "HEAD" : dataMethod)
     var headers = [HTTPHeader("Host", authority), HTTPHeader("User-Agent", "curl/8.14.1"), HTTPHeader("Accept", "*/*")]
     if sends {
       let type = flags.isSet("json") ? "application/json" : "application/x-www-form-urlencoded"
@@ -80,11 +85,11 @@ public enum CurlCommandLine {
     }
     let answer = try sendRequest(
       EngineRequest(method, target, headers: headers, body: sends ? body : []), to: authority, flags: flags, host: host)
-    if flags.isOn("fail"), answer.status >= 400 {
+    if flags.boolValue("fail"), answer.status >= 400 {
       throw TransferError(status: 22, text: "The requested URL returned error: \(answer.status)")
     }
     var output: [UInt8] = []
-    if flags.isOn("include") || flags.isOn("head") {
+    if flags.boolValue("include") || flags.boolValue("head") {
       let lines =
         ["HTTP/1.1 \(answer.status) \(reasonPhrase(answer.status))"] + answer.headers.map { "\($0.name): \($0.value)" }
       output = Array((lines.joined(separator: "\r\n") + "\r\n\r\n").utf8)

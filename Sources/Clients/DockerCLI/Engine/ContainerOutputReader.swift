@@ -3,21 +3,21 @@ import SimBase
 
 /// The flags shared by the `logs` commands, and their conversion into query parameters.
 package enum LogsCommandFlags {
-  package static let options: [Option] = [
-    Option("follow", "f", .bool, "Follow log output"),
-    Option(
+  package static let options: [CLIOption] = [
+    CLIOption("follow", "f", .bool, "Follow log output"),
+    CLIOption(
       "since", nil,
       "Show logs since timestamp (e.g. \"2013-01-02T13:23:37Z\") or relative (e.g. \"42m\" for 42 minutes)"),
-    Option("timestamps", "t", .bool, "Show timestamps"),
-    Option("details", nil, .bool, "Show extra details provided to logs"),
-    Option("tail", "n", default: "all", "Number of lines to show from the end of the logs"),
+    CLIOption("timestamps", "t", .bool, "Show timestamps"),
+    CLIOption("details", nil, .bool, "Show extra details provided to logs"),
+    CLIOption("tail", "n", default: "all", "Number of lines to show from the end of the logs"),
   ]
 
   package static func makeLogsQuery(_ call: CommandInvocation) throws(CLIError) -> URLQueryParameters {
     var query: URLQueryParameters = ["stdout": "1", "stderr": "1", "tail": call.flags.stringValue("tail")]
-    if call.flags.isOn("follow") { query["follow"] = "1" }
-    if call.flags.isOn("timestamps") { query["timestamps"] = "1" }
-    if call.flags.isOn("details") { query["details"] = "1" }
+    if call.flags.boolValue("follow") { query["follow"] = "1" }
+    if call.flags.boolValue("timestamps") { query["timestamps"] = "1" }
+    if call.flags.boolValue("details") { query["details"] = "1" }
     if let since = call.flags.valueIfGiven("since") {
       query["since"] = try parseTimeFlag(since, now: call.session.now, flagName: "since")
     }

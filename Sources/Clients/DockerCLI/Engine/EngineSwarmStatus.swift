@@ -6,7 +6,7 @@ import SimBase
 /// Source: docker/docker `client/ping.go`; docker/cli `cmd/docker/docker.go` (`hideUnsupportedFeatures`).
 package struct EngineSwarmStatus: Equatable {
   /// The swarm role that a command or flag requires of the engine.
-  package enum RoleRequirement: Sendable {
+  package enum RequiredSwarmRole: Sendable {
     case manager
     /// The engine must belong to a swarm, in any role or state.
     case member
@@ -23,7 +23,7 @@ package struct EngineSwarmStatus: Equatable {
   }
 
   /// Returns whether the engine has the required swarm role.
-  package func meets(_ requirement: RoleRequirement) -> Bool {
+  package func meets(_ requirement: RequiredSwarmRole) -> Bool {
     switch requirement {
     case .manager: isManager
     case .member: state != "inactive"

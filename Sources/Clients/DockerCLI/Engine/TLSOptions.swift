@@ -11,8 +11,8 @@ package struct TLSOptions: Sendable {
 
   /// Reads the global flags, or returns nil if TLS is off. Any use of `--tlsverify`, even `=false`, enables TLS.
   init?(_ flags: ParsedFlags, in host: any CLIHost) {
-    isVerifying = flags.isOn("tlsverify")
-    guard flags.isOn("tls") || isVerifying || flags.isSet("tlsverify") else { return nil }
+    isVerifying = flags.boolValue("tlsverify")
+    guard flags.boolValue("tls") || isVerifying || flags.isSet("tlsverify") else { return nil }
     paths = ["tlscacert", "tlscert", "tlskey"].map { name in
       let path = TLSOptions.unquoted(flags.stringValue(name))
       // The client certificate and key are optional unless a flag names them.

@@ -4,7 +4,7 @@ import SimBase
 /// The template functions that Docker adds to Go's built-in ones.
 ///
 /// Source: docker/cli `templates/templates.go` (`basicFunctions`, `HeaderFunctions`).
-struct DockerTemplateFunctions: TemplateFunctions {
+struct DockerTemplateFunctions: TemplateFunctionProvider {
   /// Whether a table's header line is being rendered. In a header, all string functions except `pad` return their first
   /// argument unchanged.
   let isForHeaders: Bool
@@ -72,7 +72,7 @@ extension Template {
   /// unchanged.
   ///
   /// If the template fails, the text rendered before the error is returned, because the real CLI ignores that error.
-  func renderAsTableHeader(on value: GoValue) -> String {
+  func renderAsTableHeader(columnTitles value: GoValue) -> String {
     outputUntilFirstError(on: value, functions: DockerTemplateFunctions.headers)
   }
 }

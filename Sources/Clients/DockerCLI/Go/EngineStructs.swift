@@ -63,5 +63,5 @@ extension GoValue {
   init(_ json: JSON, as name: String) { self.init(json, as: .structure(engineStructs[name])) }
 
   /// Returns the zero value of the Go struct `name`.
-  static func zero(_ name: String) -> GoValue { GoType.structure(engineStructs[name]).zero }
+  static func zero(ofStruct name: String) -> GoValue { GoType.structure(engineStructs[name]).zero }
 }

@@ -8,20 +8,24 @@ enum ImageArchiveCommands {
     use: "save [OPTIONS] IMAGE [IMAGE...]",
     short: "Save one or more images to a tar archive (streamed to STDOUT by default)",
     aliases: ["docker image save", "docker save"], arity: .atLeast(1),
-    options: [Option("output", "o", "Write to a file, instead of STDOUT"), makePlatformOption(helpVerb: "Save")],
+    options: [
+      CLIOption("output", "o", "Write to a file, instead of STDOUT"), makePlatformOption(verbInHelpText: "Save"),
+    ],
     run: { (call: CommandInvocation) throws(CLIError) in
       let output = try TarOutputDestination(call, errorPrefix: "failed to save image", verb: "save")
       var query = URLQueryParameters()
       query.append("names", values: call.arguments)
-      try output.writeStream(try call.session.engine().openStream(method: "GET", path: "/images/get", query: query))
+      try output.writeStream(
+        try call.session.daemonClient().openStream(method: "GET", path: "/images/get", query: query))
     })
 
   static let load = CLICommand(
     use: "load [OPTIONS]", short: "Load an image from a tar archive or STDIN",
     aliases: ["docker image load", "docker load"],
     options: [
-      Option("input", "i", "Read from tar archive file, instead of STDIN"), makePlatformOption(helpVerb: "Load"),
-      Option("quiet", "q", .bool, "Suppress the load output"),
+      CLIOption("input", "i", "Read from tar archive file, instead of STDIN"),
+      makePlatformOption(verbInHelpText: "Load"),
+      CLIOption("quiet", "q", .bool, "Suppress the load output"),
     ], run: runLoad)
 
   static let `import` = CLICommand(
@@ -29,13 +33,13 @@ enum ImageArchiveCommands {
     short: "Import the contents from a tarball to create a filesystem image",
     aliases: ["docker image import", "docker import"], arity: .atLeast(1),
     options: [
-      Option("change", "c", .list, "Apply Dockerfile instruction to the created image"),
-      Option("message", "m", "Set commit message for imported image"),
-      Option("platform", nil, "Set platform if server is multi-platform capable"),
+      CLIOption("change", "c", .list, "Apply Dockerfile instruction to the created image"),
+      CLIOption("message", "m", "Set commit message for imported image"),
+      CLIOption("platform", nil, "Set platform if server is multi-platform capable"),
     ], run: runImport)
 
-  private static func makePlatformOption(helpVerb verb: String) -> Option {
-    Option(
+  private static func makePlatformOption(verbInHelpText verb: String) -> CLIOption {
+    CLIOption(
       "platform", nil,
       "\(verb) only the given platform variant. Formatted as \"os[/arch[/variant]]\" (e.g., \"linux/amd64\")")
   }
@@ -46,13 +50,13 @@ enum ImageArchiveCommands {
     if path.isEmpty, session.host.isTerminal(.input) {
       throw CLIError("requested load from stdin, but stdin is empty")
     }
-    let isQuiet = call.flags.isOn("quiet") || !session.host.isTerminal(.output)
-    let bytes = path.isEmpty ? session.readAllInput() : try readArchive(of: path, in: session)
-    let answer = try session.engine().openStream(
+    let isQuiet = call.flags.boolValue("quiet") || !session.host.isTerminal(.output)
+    let bytes = path.isEmpty ? session.readAllInput() : try readArchive(atPath: path, in: session)
+    let answer = try session.daemonClient().openStream(
       method: "POST", path: "/images/load", query: ["quiet": isQuiet ? "1" : "0"], bytes: bytes,
       headers: [HTTPHeader("Content-Type", "application/x-tar")])
     var printer = ProgressPrinter(session: session)
-    try printer.printMessageStream(answer)
+    try printer.printJSONProgressStream(answer)
   }
 
   private static func runImport(_ call: CommandInvocation) throws(CLIError) {
@@ -63,7 +67,7 @@ enum ImageArchiveCommands {
     if source == "-" {
       bytes = session.readAllInput()
     } else if !source.hasPrefix("http://"), !source.hasPrefix("https://") {
-      bytes = try readArchive(of: source, in: session)
+      bytes = try readArchive(atPath: source, in: session)
       query["fromSrc"] = "-"
     }
     if call.arguments.count > 1 {
@@ -73,12 +77,13 @@ enum ImageArchiveCommands {
     }
     for flag in ["message", "platform"] where call.flags.isSet(flag) { query[flag] = call.flags.stringValue(flag) }
     query.append("changes", values: call.flags.allValues("change"))
-    let answer = try session.engine().openStream(method: "POST", path: "/images/create", query: query, bytes: bytes)
+    let answer = try session.daemonClient().openStream(
+      method: "POST", path: "/images/create", query: query, bytes: bytes)
     var printer = ProgressPrinter(session: session)
-    try printer.printMessageStream(answer)
+    try printer.printJSONProgressStream(answer)
   }
 
-  private static func readArchive(of path: String, in session: CLISession) throws(CLIError) -> [UInt8] {
+  private static func readArchive(atPath path: String, in session: CLISession) throws(CLIError) -> [UInt8] {
     do throws(HostFileError) {
       return try session.host.readFile(session.host.absolutePath(path))
     } catch {

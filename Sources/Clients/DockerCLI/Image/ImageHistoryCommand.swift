@@ -9,10 +9,10 @@ enum ImageHistoryCommand {
     use: "history [OPTIONS] IMAGE", short: "Show the history of an image",
     aliases: ["docker image history", "docker history"], arity: .exactly(1),
     options: [
-      Option("human", "H", .bool, default: "true", "Print sizes and dates in human readable format"),
-      Option("quiet", "q", .bool, "Only show image IDs"),
-      Option("no-trunc", nil, .bool, "Don't truncate output"), CommonCommandFlags.tableFormat,
-      Option(
+      CLIOption("human", "H", .bool, default: "true", "Print sizes and dates in human readable format"),
+      CLIOption("quiet", "q", .bool, "Only show image IDs"),
+      CLIOption("no-trunc", nil, .bool, "Don't truncate output"), SharedCLIFlags.tableFormat,
+      CLIOption(
         "platform", nil,
         "Show history for the given platform. Formatted as \"os[/arch[/variant]]\" (e.g., \"linux/amd64\")"),
     ], run: run)
@@ -25,9 +25,9 @@ enum ImageHistoryCommand {
     table: "{{.ID}}\t{{.CreatedSince}}\t{{.CreatedBy}}\t{{.Size}}\t{{.Comment}}")
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    let layers = try call.session.engine().get("/images/\(pathEscaped(call.arguments[0]))/history").array ?? []
-    let isTruncated = !call.flags.isOn("no-trunc")
-    let isHuman = call.flags.isOn("human")
+    let layers = try call.session.daemonClient().get("/images/\(pathEscaped(call.arguments[0]))/history").array ?? []
+    let isTruncated = !call.flags.boolValue("no-trunc")
+    let isHuman = call.flags.boolValue("human")
     let now = call.session.now
     let rows = layers.map { layer in
       let created = Timestamp(unixNanoseconds: (layer["Created"].int ?? 0) * 1_000_000_000)
@@ -49,6 +49,6 @@ enum ImageHistoryCommand {
     let format = call.flags.stringValue("format")
     var listing = listing
     if !isHuman { listing.table = listing.table.replacing("CreatedSince", with: "CreatedAt") }
-    call.session.write(try listing.formatRows(rows, format: format, quiet: call.flags.isOn("quiet")))
+    call.session.write(try listing.formatRows(rows, format: format, quiet: call.flags.boolValue("quiet")))
   }
 }

@@ -7,7 +7,7 @@ enum ImageInspectCommand {
     arity: .atLeast(1),
     options: [
       InspectOutputPrinter.formatOption,
-      Option(
+      CLIOption(
         "platform", nil,
         """
         Inspect a specific platform of the multi-platform image.
@@ -18,10 +18,11 @@ enum ImageInspectCommand {
     ],
     run: { (call: CommandInvocation) throws(CLIError) in
       try InspectOutputPrinter.printObjects(
-        call.arguments, format: call.flags.stringValue("format"), badFormatStatus: 64, in: call.session
+        call.arguments, format: call.flags.stringValue("format"), exitStatusIfBadFormat: 64, in: call.session
       ) { (name: String) throws(CLIError) in
         InspectOutputPrinter.InspectedObject(
-          ordered: try call.session.engine().getRaw("/images/\(pathEscaped(name))/json"), named: "image.InspectResponse"
+          ordered: try call.session.daemonClient().getRaw("/images/\(pathEscaped(name))/json"),
+          named: "image.InspectResponse"
         )
       }
     })

@@ -10,11 +10,11 @@ enum ImageListCommand {
     use: "ls [OPTIONS] [REPOSITORY[:TAG]]", short: "List images",
     aliases: ["docker image ls", "docker image list", "docker images"], otherNames: ["list"], arity: .atMost(1),
     options: [
-      Option("quiet", "q", .bool, "Only show image IDs"),
-      Option("all", "a", .bool, "Show all images (default hides intermediate images)"),
-      Option("no-trunc", nil, .bool, "Don't truncate output"), Option("digests", nil, .bool, "Show digests"),
-      CommonCommandFlags.tableFormat, CommonCommandFlags.filter,
-      Option("tree", nil, .bool, "List multi-platform images as a tree (EXPERIMENTAL)"),
+      CLIOption("quiet", "q", .bool, "Only show image IDs"),
+      CLIOption("all", "a", .bool, "Show all images (default hides intermediate images)"),
+      CLIOption("no-trunc", nil, .bool, "Don't truncate output"), CLIOption("digests", nil, .bool, "Show digests"),
+      SharedCLIFlags.tableFormat, SharedCLIFlags.filter,
+      CLIOption("tree", nil, .bool, "List multi-platform images as a tree (EXPERIMENTAL)"),
     ], run: run)
 
   private static let headers = [
@@ -32,26 +32,28 @@ enum ImageListCommand {
     var filters = call.flags.filters()
     if let name = call.arguments.first { filters.add(key: "reference", value: name) }
     var query = filters.query
-    if call.flags.isOn("all") { query["all"] = "1" }
-    let images = try call.session.engine().get("/images/json", query: query).array ?? []
+    if call.flags.boolValue("all") { query["all"] = "1" }
+    let images = try call.session.daemonClient().get("/images/json", query: query).array ?? []
     let format = call.listOutputFormat(configKey: "imagesFormat")
-    let showsDigest = call.flags.isOn("digests") || format.includes("{{.Digest}}")
+    let showsDigest = call.flags.boolValue("digests") || format.includes("{{.Digest}}")
     let now = call.session.now
-    let isTruncated = !call.flags.isOn("no-trunc")
+    let isTruncated = !call.flags.boolValue("no-trunc")
     let rows = images.flatMap { self.makeTableRows($0, isTruncated: isTruncated, showsDigest: showsDigest, now: now) }
     var listing = listing
-    if call.flags.isOn("digests") {
+    if call.flags.boolValue("digests") {
       listing.table = "{{.Repository}}\t{{.Tag}}\t{{.Digest}}\t{{.ID}}\t{{.CreatedSince}}\t{{.Size}}"
       listing.raw = listing.raw?.replacing("image_id", with: "digest: {{.Digest}}\nimage_id")
     }
-    call.session.write(try listing.formatRows(rows, format: format, quiet: call.flags.isOn("quiet")))
-    if images.isEmpty, let name = call.arguments.first, isSubcommand(name) {
-      call.session.warn(
+    call.session.write(try listing.formatRows(rows, format: format, quiet: call.flags.boolValue("quiet")))
+    if images.isEmpty, let name = call.arguments.first, isDockerImageSubcommand(name) {
+      call.session.printError(
         "\nNo images found matching \(name.goQuoted): did you mean \"docker image \(name)\"?")
     }
   }
 
-  private static func isSubcommand(_ name: String) -> Bool { DockerCommandTree.image.subcommand(name) != nil }
+  private static func isDockerImageSubcommand(_ name: String) -> Bool {
+    DockerCommandTree.image.subcommand(name) != nil
+  }
 
   /// Returns a row for each tag of an image. An untagged image has a row per digest, or a single row.
   static func makeTableRows(_ image: JSON, isTruncated: Bool, showsDigest: Bool, now: Timestamp) -> [TableRow] {
@@ -86,7 +88,7 @@ enum ImageListCommand {
     let size = image["Size"].int ?? 0
     let shared = image["SharedSize"].int ?? -1
     let containers = image["Containers"].int ?? -1
-    func formatUnlessUnknown(value: Int64, formattedText text: String) -> GoValue {
+    func formatOrNotAvailable(value: Int64, formattedText text: String) -> GoValue {
       .string(value == -1 ? "N/A" : text)
     }
     return TableRow(
@@ -99,9 +101,9 @@ enum ImageListCommand {
           .string(created.unixNanoseconds <= 0 ? "N/A" : formatAgeSince(created, now: now) + " ago")
         ),
         ("CreatedAt", .string(formatGoTime(created))), ("Size", .string(formatDecimalSize(Double(size), digits: 3))),
-        ("Containers", formatUnlessUnknown(value: containers, formattedText: String(containers))),
+        ("Containers", formatOrNotAvailable(value: containers, formattedText: String(containers))),
         ("VirtualSize", .string(formatDecimalSize(Double(size)))),
-        ("SharedSize", formatUnlessUnknown(value: shared, formattedText: formatDecimalSize(Double(shared)))),
+        ("SharedSize", formatOrNotAvailable(value: shared, formattedText: formatDecimalSize(Double(shared)))),
         (
           "UniqueSize",
           .string(shared == -1 ? "N/A" : formatDecimalSize(Double(size - shared)))

@@ -7,17 +7,18 @@ enum ImagePruneCommand {
   static let command = CLICommand(
     use: "prune [OPTIONS]", short: "Remove unused images",
     options: [
-      CommonCommandFlags.force, Option("all", "a", .bool, "Remove all unused images, not just dangling ones"),
-      Option("filter", nil, .filter, "Provide filter values (e.g. \"until=<timestamp>\")"),
+      SharedCLIFlags.force, CLIOption("all", "a", .bool, "Remove all unused images, not just dangling ones"),
+      CLIOption("filter", nil, .filter, "Provide filter values (e.g. \"until=<timestamp>\")"),
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    let takesAll = call.flags.isOn("all")
+    let takesAll = call.flags.boolValue("all")
     let what =
       takesAll ? "all images without at least one container associated to them." : "all dangling images."
     let question = "WARNING! This will remove \(what)\nAre you sure you want to continue?"
-    if !call.flags.isOn("force"), !call.session.askForConfirmation(question) { return }
-    let (text, space) = try pruneImages(matching: call.flags.filters(), all: takesAll, engine: call.session.engine())
+    if !call.flags.boolValue("force"), !call.session.askForConfirmation(question) { return }
+    let (text, space) = try pruneImages(
+      matching: call.flags.filters(), all: takesAll, engine: call.session.daemonClient())
     call.session.write(text)
     call.session.print(PruneReportFormatter.formatReclaimedSpace(space))
   }

@@ -9,16 +9,16 @@ package enum ImagePullCommand {
     use: "pull [OPTIONS] NAME[:TAG|@DIGEST]", short: "Download an image from a registry",
     aliases: ["docker image pull", "docker pull"], arity: .exactly(1),
     options: [
-      Option("all-tags", "a", .bool, "Download all tagged images in the repository"),
-      Option("quiet", "q", .bool, "Suppress verbose output"),
-      Option("platform", nil, "Set platform if server is multi-platform capable"),
-      Option("disable-content-trust", nil, .bool, default: "true", "Skip image verification"),
+      CLIOption("all-tags", "a", .bool, "Download all tagged images in the repository"),
+      CLIOption("quiet", "q", .bool, "Suppress verbose output"),
+      CLIOption("platform", nil, "Set platform if server is multi-platform capable"),
+      CLIOption("disable-content-trust", nil, .bool, default: "true", "Skip image verification"),
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     var reference = try ImageReference(argument: call.arguments[0])
-    let takesAll = call.flags.isOn("all-tags")
-    let isQuiet = call.flags.isOn("quiet")
+    let takesAll = call.flags.boolValue("all-tags")
+    let isQuiet = call.flags.boolValue("quiet")
     if takesAll, reference.tag != nil || reference.digest != nil {
       throw CLIError("tag can't be used with --all-tags/-a")
     }
@@ -40,8 +40,9 @@ package enum ImagePullCommand {
     if !platform.isEmpty { query["platform"] = platform }
     let login = HTTPHeader(
       "X-Registry-Auth", RegistryCredentialLookup(session: session).authHeader(for: reference.name))
-    let answer = try session.engine().openStream(method: "POST", path: "/images/create", query: query, headers: [login])
+    let answer = try session.daemonClient().openStream(
+      method: "POST", path: "/images/create", query: query, headers: [login])
     var printer = ProgressPrinter(session: session, isQuiet: isQuiet, stream: stream)
-    try printer.printMessageStream(answer)
+    try printer.printJSONProgressStream(answer)
   }
 }

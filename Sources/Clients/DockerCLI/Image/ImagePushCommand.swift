@@ -9,22 +9,22 @@ enum ImagePushCommand {
     use: "push [OPTIONS] NAME[:TAG]", short: "Upload an image to a registry",
     aliases: ["docker image push", "docker push"], arity: .exactly(1),
     options: [
-      Option("all-tags", "a", .bool, "Push all tags of an image to the repository"),
-      Option("quiet", "q", .bool, "Suppress verbose output"),
-      Option(
+      CLIOption("all-tags", "a", .bool, "Push all tags of an image to the repository"),
+      CLIOption("quiet", "q", .bool, "Suppress verbose output"),
+      CLIOption(
         "platform", nil,
         """
         Push a platform-specific manifest as a single-platform image to the registry.
         Image index won't be pushed, meaning that other manifests, including attestations won't be preserved.
         'os[/arch[/variant]]': Explicit platform (eg. linux/amd64)
         """),
-      Option("disable-content-trust", nil, .bool, default: "true", "Skip image signing"),
+      CLIOption("disable-content-trust", nil, .bool, default: "true", "Skip image signing"),
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     var reference = try ImageReference(argument: call.arguments[0])
-    let takesAll = call.flags.isOn("all-tags")
-    let isQuiet = call.flags.isOn("quiet")
+    let takesAll = call.flags.boolValue("all-tags")
+    let isQuiet = call.flags.boolValue("quiet")
     if takesAll, reference.tag != nil || reference.digest != nil {
       throw CLIError("tag can't be used with --all-tags/-a")
     }
@@ -36,10 +36,10 @@ enum ImagePushCommand {
     if let tag = reference.tag { query["tag"] = tag }
     let login = HTTPHeader(
       "X-Registry-Auth", RegistryCredentialLookup(session: call.session).authHeader(for: reference.name))
-    let answer = try call.session.engine().openStream(
+    let answer = try call.session.daemonClient().openStream(
       method: "POST", path: "/images/\(pathEscaped(reference.familiarName))/push", query: query, headers: [login])
     var printer = ProgressPrinter(session: call.session, isQuiet: isQuiet)
-    try printer.printMessageStream(answer)
+    try printer.printJSONProgressStream(answer)
     if isQuiet { call.session.print(reference.canonical) }
   }
 }

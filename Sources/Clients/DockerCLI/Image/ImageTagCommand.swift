@@ -17,11 +17,11 @@ enum ImageTagCommand {
           throw CLIError("Error parsing reference: \(text.goQuoted) is not a valid repository/tag: \(error.reason)")
         }
       }
-      if !isImageID(source) { _ = try parseReference(source) }
+      if !isFullImageID(source) { _ = try parseReference(source) }
       var reference = try parseReference(target)
       if reference.digest != nil { throw CLIError("refusing to create a tag with a digest reference") }
       reference = reference.withDefaultTag
-      try call.session.engine().post(
+      try call.session.daemonClient().post(
         "/images/\(pathEscaped(source))/tag", query: ["repo": reference.familiarName, "tag": reference.tag ?? ""])
     })
 }

@@ -10,8 +10,8 @@ enum RegistryLoginCommands {
     use: "login [OPTIONS] [SERVER]", short: "Authenticate to a registry",
     long: "Authenticate to a registry.\nDefaults to Docker Hub if no server is specified.", arity: .atMost(1),
     options: [
-      Option("username", "u", "Username"), Option("password", "p", "Password or Personal Access Token (PAT)"),
-      Option("password-stdin", nil, .bool, "Take the Password or Personal Access Token (PAT) from stdin"),
+      CLIOption("username", "u", "Username"), CLIOption("password", "p", "Password or Personal Access Token (PAT)"),
+      CLIOption("password-stdin", nil, .bool, "Take the Password or Personal Access Token (PAT) from stdin"),
     ], run: runLogin)
 
   static let logout = CLICommand(
@@ -32,7 +32,7 @@ enum RegistryLoginCommands {
     let flags = call.flags
     let session = call.session
     var password = flags.stringValue("password")
-    if flags.isOn("password-stdin") {
+    if flags.boolValue("password-stdin") {
       if flags.isSet("password") {
         throw CLIError(
           "conflicting options: cannot specify both --password and --password-stdin")
@@ -44,7 +44,7 @@ enum RegistryLoginCommands {
       password = String(decoding: session.readAllInput(), as: UTF8.self)
       while let last = password.last, last.isNewline { password.removeLast() }
     } else if flags.isSet("password") {
-      session.warn("WARNING! Using --password via the CLI is insecure. Use --password-stdin.")
+      session.printError("WARNING! Using --password via the CLI is insecure. Use --password-stdin.")
     }
     var user = flags.stringValue("username")
     if user.isEmpty {
@@ -63,12 +63,12 @@ enum RegistryLoginCommands {
       session.write("\n")
     }
     let server = registryServerAddress(call)
-    let answer = try session.engine().post(
+    let answer = try session.daemonClient().post(
       "/auth",
       body: ["username": .string(user), "password": .string(password), "serveraddress": .string(server)])
     let token = base64Text(Array("\(user):\(password)".utf8))
-    try saveOrRemoveCredentials(server: server, entry: ["auth": .string(token)], in: session)
-    session.warn(
+    try setStoredCredentials(server: server, to: ["auth": .string(token)], in: session)
+    session.printError(
       "\nWARNING! Your credentials are stored unencrypted in '\(session.configFolder)/config.json'.\n"
         + "Configure a credential helper to remove this warning. See\nhttps://docs.docker.com/go/credential-store/\n")
     if let status = answer["Status"].string, !status.isEmpty { session.print(status) }
@@ -77,11 +77,11 @@ enum RegistryLoginCommands {
   private static func runLogout(_ call: CommandInvocation) throws(CLIError) {
     let server = registryServerAddress(call)
     call.session.print("Removing login credentials for \(server)")
-    try saveOrRemoveCredentials(server: server, entry: nil, in: call.session)
+    try setStoredCredentials(server: server, to: nil, in: call.session)
   }
 
   /// Stores a registry's credentials in `config.json`, or removes them if `entry` is nil.
-  private static func saveOrRemoveCredentials(server: String, entry: JSON?, in session: CLISession) throws(CLIError) {
+  private static func setStoredCredentials(server: String, to entry: JSON?, in session: CLISession) throws(CLIError) {
     var entries = (session.settings["auths"].fields ?? []).filter { $0.key != server }
     if let entry { entries.append(.init(server, entry)) }
     let others = (session.settings.fields ?? []).filter { $0.key != "auths" }

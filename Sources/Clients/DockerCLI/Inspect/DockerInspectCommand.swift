@@ -10,8 +10,8 @@ enum DockerInspectCommand {
     use: "inspect [OPTIONS] NAME|ID [NAME|ID...]", short: "Return low-level information on Docker objects",
     arity: .atLeast(1),
     options: [
-      InspectOutputPrinter.formatOption, Option("type", nil, "Only inspect objects of the given type"),
-      Option("size", "s", .bool, "Display total file sizes if the type is container"),
+      InspectOutputPrinter.formatOption, CLIOption("type", nil, "Only inspect objects of the given type"),
+      CLIOption("size", "s", .bool, "Display total file sizes if the type is container"),
     ], run: run)
 
   /// A kind of object that `docker inspect` can look up: its API path, its Go struct for templates, and whether the
@@ -44,7 +44,7 @@ enum DockerInspectCommand {
       throw CLIError("unknown type: \(wanted.goQuoted): must be one of \(list)")
     }
     let format = call.flags.stringValue("format")
-    try InspectOutputPrinter.printObjects(call.arguments, format: format, badFormatStatus: 64, in: call.session) {
+    try InspectOutputPrinter.printObjects(call.arguments, format: format, exitStatusIfBadFormat: 64, in: call.session) {
       (name: String) throws(CLIError) in
       try findObject(named: name, ofType: wanted, invocation: call)
     }
@@ -54,7 +54,7 @@ enum DockerInspectCommand {
     throws(CLIError)
     -> InspectOutputPrinter.InspectedObject
   {
-    let engine = invocation.session.engine()
+    let engine = invocation.session.daemonClient()
     var isManager: Bool?
     for kind in kinds where requestedType.isEmpty || kind.name == requestedType {
       if requestedType.isEmpty, kind.isOfSwarm {
@@ -63,11 +63,11 @@ enum DockerInspectCommand {
       }
       var query = URLQueryParameters()
       if kind.name == "service" { query["insertDefaults"] = "true" }
-      if kind.name == "container", invocation.flags.isOn("size") { query["size"] = "1" }
+      if kind.name == "container", invocation.flags.boolValue("size") { query["size"] = "1" }
       do throws(CLIError) {
         let document = try engine.getRaw(kind.path + pathEscaped(name) + kind.suffix, query: query)
-        if invocation.flags.isOn("size"), kind.name != "container" {
-          invocation.session.warn("WARNING: --size ignored for \(kind.name)")
+        if invocation.flags.boolValue("size"), kind.name != "container" {
+          invocation.session.printError("WARNING: --size ignored for \(kind.name)")
         }
         guard let type = kind.type else {
           return InspectOutputPrinter.InspectedObject(ordered: document, named: kind.name)

@@ -13,7 +13,7 @@ struct InspectOutputPrinter {
     var raw: [UInt8]?
   }
 
-  static let formatOption = Option(
+  static let formatOption = CLIOption(
     "format", "f",
     """
     Format output using a custom template:
@@ -24,7 +24,7 @@ struct InspectOutputPrinter {
 
   /// Looks up each name with `find` and prints the objects found. Then throws the errors of the failed lookups.
   static func printObjects(
-    _ names: [String], format: String, badFormatStatus: Int32 = 1, in session: CLISession,
+    _ names: [String], format: String, exitStatusIfBadFormat badFormatStatus: Int32 = 1, in session: CLISession,
     find: (String) throws(CLIError) -> InspectedObject
   ) throws(CLIError) {
     var template: Template?

@@ -8,45 +8,45 @@ enum NetworkCreateCommand {
   static let command = CLICommand(
     use: "create [OPTIONS] NETWORK", short: "Create a network", arity: .exactly(1),
     options: [
-      Option("driver", "d", default: "bridge", "Driver to manage the Network"),
-      Option("opt", "o", .map, shows: "map[]", "Set driver specific options"),
-      Option("label", nil, .labels, "Set metadata on a network"),
-      Option("internal", nil, .bool, "Restrict external access to the network"),
-      Option("ipv4", nil, .bool, default: "true", "Enable or disable IPv4 address assignment"),
-      Option("ipv6", nil, .bool, "Enable or disable IPv6 address assignment"),
-      Option("attachable", nil, .bool, "Enable manual container attachment"),
-      Option("ingress", nil, .bool, "Create swarm routing-mesh network"),
-      Option("scope", nil, "Control the network's scope"),
-      Option("config-only", nil, .bool, "Create a configuration only network"),
-      Option("config-from", nil, "The network from which to copy the configuration"),
-      Option("ipam-driver", nil, default: "default", "IP Address Management Driver"),
-      Option("subnet", nil, .strings, "Subnet in CIDR format that represents a network segment"),
-      Option("ip-range", nil, .strings, "Allocate container ip from a sub-range"),
-      Option("gateway", nil, .strings, "IPv4 or IPv6 Gateway for the master subnet"),
-      Option("aux-address", nil, .map, shows: "map[]", "Auxiliary IPv4 or IPv6 addresses used by Network driver"),
-      Option("ipam-opt", nil, .map, shows: "map[]", "Set IPAM driver specific options"),
+      CLIOption("driver", "d", default: "bridge", "Driver to manage the Network"),
+      CLIOption("opt", "o", .map, shows: "map[]", "Set driver specific options"),
+      CLIOption("label", nil, .labels, "Set metadata on a network"),
+      CLIOption("internal", nil, .bool, "Restrict external access to the network"),
+      CLIOption("ipv4", nil, .bool, default: "true", "Enable or disable IPv4 address assignment"),
+      CLIOption("ipv6", nil, .bool, "Enable or disable IPv6 address assignment"),
+      CLIOption("attachable", nil, .bool, "Enable manual container attachment"),
+      CLIOption("ingress", nil, .bool, "Create swarm routing-mesh network"),
+      CLIOption("scope", nil, "Control the network's scope"),
+      CLIOption("config-only", nil, .bool, "Create a configuration only network"),
+      CLIOption("config-from", nil, "The network from which to copy the configuration"),
+      CLIOption("ipam-driver", nil, default: "default", "IP Address Management Driver"),
+      CLIOption("subnet", nil, .strings, "Subnet in CIDR format that represents a network segment"),
+      CLIOption("ip-range", nil, .strings, "Allocate container ip from a sub-range"),
+      CLIOption("gateway", nil, .strings, "IPv4 or IPv6 Gateway for the master subnet"),
+      CLIOption("aux-address", nil, .map, shows: "map[]", "Auxiliary IPv4 or IPv6 addresses used by Network driver"),
+      CLIOption("ipam-opt", nil, .map, shows: "map[]", "Set IPAM driver specific options"),
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     let flags = call.flags
-    var request = GoValue.zero("network.CreateRequest")
+    var request = GoValue.zero(ofStruct: "network.CreateRequest")
     request["Name"] = .string(call.arguments[0])
     request["Driver"] = .string(flags.stringValue("driver"))
     request["Scope"] = .string(flags.stringValue("scope"))
     for (flag, field) in [("ipv4", "EnableIPv4"), ("ipv6", "EnableIPv6")] where flags.isSet(flag) {
-      request[field] = .pointer(.bool, .bool(flags.isOn(flag)))
+      request[field] = .pointer(.bool, .bool(flags.boolValue(flag)))
     }
     for (flag, field) in [
       ("internal", "Internal"), ("attachable", "Attachable"), ("ingress", "Ingress"), ("config-only", "ConfigOnly"),
-    ] { request[field] = .bool(flags.isOn(flag)) }
+    ] { request[field] = .bool(flags.boolValue(flag)) }
     request["Options"] = .goStringMap(flags.keyValueMap("opt"))
     request["Labels"] = .goStringMap(flags.keyValueMap("label"))
     if flags.isSet("config-from") { request["ConfigFrom"]["Network"] = .string(flags.stringValue("config-from")) }
     request["IPAM"]["Driver"] = .string(flags.stringValue("ipam-driver"))
     request["IPAM"]["Options"] = .goStringMap(flags.keyValueMap("ipam-opt"))
     request["IPAM"]["Config"] = try makeIPAMConfigs(flags)
-    let answer = try call.session.engine().post("/networks/create", body: request.json)
-    if let warning = answer["Warning"].string, !warning.isEmpty { call.session.warn(warning) }
+    let answer = try call.session.daemonClient().post("/networks/create", body: request.json)
+    if let warning = answer["Warning"].string, !warning.isEmpty { call.session.printError(warning) }
     call.session.print(answer["Id"].string ?? "")
   }
 

@@ -2,7 +2,8 @@ extension DockerCommandTree {
   static let network = CLICommand.group(
     name: "network", summary: "Manage networks",
     subcommands: [
-      NetworkConnectCommands.connect, NetworkCreateCommand.command, NetworkConnectCommands.disconnect,
+      NetworkConnectDisconnectCommands.connect, NetworkCreateCommand.command,
+      NetworkConnectDisconnectCommands.disconnect,
       NetworkInspectCommand.command,
       NetworkListCommand.command, NetworkPruneCommand.command, NetworkRemoveCommand.command,
     ])

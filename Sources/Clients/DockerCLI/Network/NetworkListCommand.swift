@@ -9,9 +9,9 @@ enum NetworkListCommand {
     use: "ls [OPTIONS]", short: "List networks", aliases: ["docker network ls", "docker network list"],
     otherNames: ["list"],
     options: [
-      Option("quiet", "q", .bool, "Only display network IDs"),
-      Option("no-trunc", nil, .bool, "Do not truncate the output"), CommonCommandFlags.tableFormat,
-      Option("filter", "f", .filter, "Provide filter values (e.g. \"driver=bridge\")"),
+      CLIOption("quiet", "q", .bool, "Only display network IDs"),
+      CLIOption("no-trunc", nil, .bool, "Do not truncate the output"), SharedCLIFlags.tableFormat,
+      CLIOption("filter", "f", .filter, "Provide filter values (e.g. \"driver=bridge\")"),
     ], run: run)
 
   private static let listing = ListCommandFormatter(
@@ -23,14 +23,14 @@ enum NetworkListCommand {
     raw: "network_id: {{.ID}}\nname: {{.Name}}\ndriver: {{.Driver}}\nscope: {{.Scope}}\n")
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    let networks = try call.session.engine().get("/networks", query: call.flags.filters().query).array ?? []
-    let isTruncated = !call.flags.isOn("no-trunc")
+    let networks = try call.session.daemonClient().get("/networks", query: call.flags.filters().query).array ?? []
+    let isTruncated = !call.flags.boolValue("no-trunc")
     let rows = networks.sorted(naturallyBy: { $0["Name"].string ?? "" }).map {
       makeTableRow($0, isTruncated: isTruncated)
     }
     call.session.write(
       try listing.formatRows(
-        rows, format: call.listOutputFormat(configKey: "networksFormat"), quiet: call.flags.isOn("quiet")))
+        rows, format: call.listOutputFormat(configKey: "networksFormat"), quiet: call.flags.boolValue("quiet")))
   }
 
   private static func makeTableRow(_ network: JSON, isTruncated: Bool) -> TableRow {
@@ -43,7 +43,7 @@ enum NetworkListCommand {
         ("Driver", .string(network["Driver"].string ?? "")), ("Scope", .string(network["Scope"].string ?? "")),
         ("IPv4", .string(String(network["EnableIPv4"].bool ?? false))),
         ("IPv6", .string(String(network["EnableIPv6"].bool ?? false))),
-        ("Internal", .string(String(network["Internal"].bool ?? false))), ("Labels", .string(joinedLabels(labels))),
+        ("Internal", .string(String(network["Internal"].bool ?? false))), ("Labels", .string(formatLabelList(labels))),
         ("CreatedAt", .string(formatGoTime(parseGoTime(network["Created"].string ?? "")))),
       ], labels: labels)
   }
@@ -55,6 +55,6 @@ func parseLabelMap(_ json: JSON) -> SortedMap<String, String> {
 }
 
 /// Formats labels for listings: `a=b,c=d`.
-func joinedLabels(_ labels: SortedMap<String, String>) -> String {
+func formatLabelList(_ labels: SortedMap<String, String>) -> String {
   labels.map { "\($0.key)=\($0.value)" }.joined(separator: ",")
 }

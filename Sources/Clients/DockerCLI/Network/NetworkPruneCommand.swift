@@ -5,14 +5,14 @@ enum NetworkPruneCommand {
   static let command = CLICommand(
     use: "prune [OPTIONS]", short: "Remove all unused networks",
     options: [
-      CommonCommandFlags.force, Option("filter", nil, .filter, "Provide filter values (e.g. \"until=<timestamp>\")"),
+      SharedCLIFlags.force, CLIOption("filter", nil, .filter, "Provide filter values (e.g. \"until=<timestamp>\")"),
     ],
     run: { (call: CommandInvocation) throws(CLIError) in
       let question =
         "WARNING! This will remove all custom networks not used by at least one container.\n"
         + "Are you sure you want to continue?"
-      if !call.flags.isOn("force"), !call.session.askForConfirmation(question) { return }
-      let answer = try call.session.engine().post("/networks/prune", query: call.flags.filters().query)
+      if !call.flags.boolValue("force"), !call.session.askForConfirmation(question) { return }
+      let answer = try call.session.daemonClient().post("/networks/prune", query: call.flags.filters().query)
       call.session.write(
         PruneReportFormatter.formatDeletedList(title: "Deleted Networks:", names: answer["NetworksDeleted"]))
     })

@@ -7,7 +7,7 @@ enum NetworkRemoveCommand {
   static let command = CLICommand(
     use: "rm NETWORK [NETWORK...]", short: "Remove one or more networks",
     aliases: ["docker network rm", "docker network remove"], otherNames: ["remove"], arity: .atLeast(1),
-    options: [Option("force", "f", .bool, "Do not error if the network does not exist")], run: run)
+    options: [CLIOption("force", "f", .bool, "Do not error if the network does not exist")], run: run)
 
   private static let warning =
     "WARNING! Before removing the routing-mesh network, make sure all the nodes in your swarm run the same docker"
@@ -15,7 +15,7 @@ enum NetworkRemoveCommand {
     + " will be impaired.\nAre you sure you want to continue?"
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    let engine = call.session.engine()
+    let engine = call.session.daemonClient()
     var hasFailed = false
     for name in call.arguments {
       let path = "/networks/\(pathEscaped(name))"
@@ -25,8 +25,8 @@ enum NetworkRemoveCommand {
         try engine.delete(path)
         call.session.print(name)
       } catch {
-        if call.flags.isOn("force"), error.isNotFound { continue }
-        call.session.warn(error.message)
+        if call.flags.boolValue("force"), error.isNotFound { continue }
+        call.session.printError(error.message)
         hasFailed = true
       }
     }

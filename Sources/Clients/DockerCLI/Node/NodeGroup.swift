@@ -4,7 +4,8 @@ extension DockerCommandTree {
   static let node = CLICommand.group(
     name: "node", summary: "Manage Swarm nodes", requiredRole: .manager,
     subcommands: [
-      NodeRoleCommands.demote, NodeInspectCommand.command, NodeListCommand.command, NodeRoleCommands.promote,
+      NodePromoteDemoteCommands.demote, NodeInspectCommand.command, NodeListCommand.command,
+      NodePromoteDemoteCommands.promote,
       NodePsCommand.command, NodeRemoveCommand.command,
       NodeUpdateCommand.command,
     ])

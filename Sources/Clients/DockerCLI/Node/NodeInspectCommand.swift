@@ -7,17 +7,17 @@ import SimBase
 enum NodeInspectCommand {
   static let command = CLICommand(
     use: "inspect [OPTIONS] self|NODE [NODE...]", short: "Display detailed information on one or more nodes",
-    arity: .atLeast(1), options: [InspectOutputPrinter.formatOption, CommonCommandFlags.pretty], run: run)
+    arity: .atLeast(1), options: [InspectOutputPrinter.formatOption, SharedCLIFlags.pretty], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    let engine = call.session.engine()
-    let format = try call.inspectFormat()
+    let engine = call.session.daemonClient()
+    let format = try call.inspectOutputFormat()
     func fetchNode(_ name: String) throws(CLIError) -> InspectOutputPrinter.InspectedObject {
       let node = try engine.get("/nodes/\(pathEscaped(try resolveNodeReference(name, engine: engine)))")
       return InspectOutputPrinter.InspectedObject(typed: GoValue(node, as: "swarm.Node"), raw: nil)
     }
     let write = { (node: GoValue) in String(formatPrettyNode(node).dropLast()) }
-    try PrettyInspectPrinter.printObjects(call, format: format, find: fetchNode, pretty: write)
+    try InspectPrettyPrinter.printObjects(call, format: format, lookUpObject: fetchNode, formatPretty: write)
   }
 
   private static func formatPrettyNode(_ node: GoValue) -> String {

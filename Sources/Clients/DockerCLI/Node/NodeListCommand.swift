@@ -8,7 +8,7 @@ enum NodeListCommand {
   static let command = CLICommand(
     use: "ls [OPTIONS]", short: "List nodes in the swarm",
     aliases: ["docker node ls", "docker node list"], otherNames: ["list"],
-    options: [CommonCommandFlags.quietIDs, CommonCommandFlags.tableFormat, CommonCommandFlags.filter], run: run)
+    options: [SharedCLIFlags.quietIDs, SharedCLIFlags.tableFormat, SharedCLIFlags.filter], run: run)
 
   private static let listing = ListCommandFormatter(
     headers: [
@@ -21,9 +21,9 @@ enum NodeListCommand {
       + "manager_status: {{.ManagerStatus}}\n")
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    let engine = call.session.engine()
+    let engine = call.session.daemonClient()
     let nodes = try engine.get("/nodes", query: call.flags.filters().query).array ?? []
-    let isQuiet = call.flags.isOn("quiet")
+    let isQuiet = call.flags.boolValue("quiet")
     let swarm = nodes.isEmpty || isQuiet ? JSON.null : try engine.get("/info")["Swarm"]
     let rows = nodes.sorted(naturallyBy: { $0["Description"]["Hostname"].string ?? "" }).map {
       makeTableRow(node: $0, swarm: swarm)

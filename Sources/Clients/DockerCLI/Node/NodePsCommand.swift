@@ -8,11 +8,11 @@ enum NodePsCommand {
     use: "ps [OPTIONS] [NODE...]", short: "List tasks running on one or more nodes, defaults to current node",
     arity: .any,
     options: TaskTablePrinter.options + [
-      CommonCommandFlags.taskFormat, Option("quiet", "q", .bool, "Only display task IDs"),
+      SharedCLIFlags.taskFormat, CLIOption("quiet", "q", .bool, "Only display task IDs"),
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    let engine = call.session.engine()
+    let engine = call.session.daemonClient()
     var tasks: [JSON] = []
     var failures = CLIErrorCollector()
     // The filter accumulates across nodes, so earlier nodes' tasks are listed repeatedly, as in the real CLI.
@@ -27,7 +27,7 @@ enum NodePsCommand {
       }
     }
     if !(tasks.isEmpty && !failures.all.isEmpty) {
-      try TaskTablePrinter(call, isTruncated: !call.flags.isOn("no-trunc")).print(tasks)
+      try TaskTablePrinter(call, isTruncated: !call.flags.boolValue("no-trunc")).print(tasks)
     }
     try failures.throwIfAny()
   }

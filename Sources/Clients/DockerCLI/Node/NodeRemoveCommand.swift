@@ -5,11 +5,11 @@ enum NodeRemoveCommand {
   static let command = CLICommand(
     use: "rm [OPTIONS] NODE [NODE...]", short: "Remove one or more nodes from the swarm",
     aliases: ["docker node rm", "docker node remove"], otherNames: ["remove"], arity: .atLeast(1),
-    options: [Option("force", "f", .bool, "Force remove a node from the swarm")],
+    options: [CLIOption("force", "f", .bool, "Force remove a node from the swarm")],
     run: { (call: CommandInvocation) throws(CLIError) in
       try call.forEachArgument { (name: String) throws(CLIError) in
-        try call.session.engine().delete(
-          "/nodes/\(pathEscaped(name))", query: call.flags.isOn("force") ? ["force": "1"] : [:])
+        try call.session.daemonClient().delete(
+          "/nodes/\(pathEscaped(name))", query: call.flags.boolValue("force") ? ["force": "1"] : [:])
         call.session.print(name)
       }
     })

@@ -8,15 +8,15 @@ enum NodeUpdateCommand {
   static let command = CLICommand(
     use: "update [OPTIONS] NODE", short: "Update a node", arity: .exactly(1),
     options: [
-      Option("role", nil, "Role of the node (\"worker\", \"manager\")"),
-      Option("availability", nil, "Availability of the node (\"active\", \"pause\", \"drain\")"),
-      Option("label-add", nil, .list, "Add or update a node label (\"key=value\")"),
-      Option("label-rm", nil, .list, "Remove a node label if exists"),
+      CLIOption("role", nil, "Role of the node (\"worker\", \"manager\")"),
+      CLIOption("availability", nil, "Availability of the node (\"active\", \"pause\", \"drain\")"),
+      CLIOption("label-add", nil, .list, "Add or update a node label (\"key=value\")"),
+      CLIOption("label-rm", nil, .list, "Remove a node label if exists"),
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     let flags = call.flags
-    let engine = call.session.engine()
+    let engine = call.session.daemonClient()
     let name = call.arguments[0]
     var node = GoValue(try engine.get("/nodes/\(pathEscaped(name))"), as: "swarm.Node")
     if flags.isSet("role") { node["Spec"]["Role"] = .string(flags.stringValue("role")) }

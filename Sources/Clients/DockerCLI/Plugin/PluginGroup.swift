@@ -17,18 +17,18 @@ extension DockerCommandTree {
 /// **Differs from Docker:** `install` and `upgrade` grant a plugin's permissions without prompting.
 /// Source: docker/cli `cli/command/plugin`.
 enum PluginCommands {
-  private static let unverified = Option(
+  private static let unverified = CLIOption(
     "disable-content-trust", nil, .bool, default: "true", "Skip image verification")
-  private static let grant = Option(
+  private static let grant = CLIOption(
     "grant-all-permissions", nil, .bool, "Grant all permissions necessary to run the plugin")
 
   static let list = CLICommand(
     use: "ls [OPTIONS]", short: "List plugins", aliases: ["docker plugin ls", "docker plugin list"],
     otherNames: ["list"],
     options: [
-      Option("quiet", "q", .bool, "Only display plugin IDs"),
-      Option("no-trunc", nil, .bool, "Don't truncate output"), CommonCommandFlags.tableFormat,
-      Option("filter", "f", .filter, "Provide filter values (e.g. \"enabled=true\")"),
+      CLIOption("quiet", "q", .bool, "Only display plugin IDs"),
+      CLIOption("no-trunc", nil, .bool, "Don't truncate output"), SharedCLIFlags.tableFormat,
+      CLIOption("filter", "f", .filter, "Provide filter values (e.g. \"enabled=true\")"),
     ], run: runList)
 
   static let inspect = CLICommand(
@@ -39,32 +39,32 @@ enum PluginCommands {
       {
         (name: String) throws(CLIError) in
         try InspectOutputPrinter.InspectedObject(
-          ordered: call.session.engine().getRaw("/plugins/\(pathEscaped(name))/json"), named: "types.Plugin")
+          ordered: call.session.daemonClient().getRaw("/plugins/\(pathEscaped(name))/json"), named: "types.Plugin")
       }
     })
 
   static let enable = CLICommand(
     use: "enable [OPTIONS] PLUGIN", short: "Enable a plugin", arity: .exactly(1),
-    options: [Option("timeout", nil, .int, default: "30", "HTTP client timeout (in seconds)")],
+    options: [CLIOption("timeout", nil, .int, default: "30", "HTTP client timeout (in seconds)")],
     run: { (call: CommandInvocation) throws(CLIError) in
       try postPluginAction(call, action: "enable", query: ["timeout": String(call.flags.intValue("timeout"))])
     })
 
   static let disable = CLICommand(
     use: "disable [OPTIONS] PLUGIN", short: "Disable a plugin", arity: .exactly(1),
-    options: [Option("force", "f", .bool, "Force the disable of an active plugin")],
+    options: [CLIOption("force", "f", .bool, "Force the disable of an active plugin")],
     run: { (call: CommandInvocation) throws(CLIError) in
-      try postPluginAction(call, action: "disable", query: call.flags.isOn("force") ? ["force": "1"] : [:])
+      try postPluginAction(call, action: "disable", query: call.flags.boolValue("force") ? ["force": "1"] : [:])
     })
 
   static let remove = CLICommand(
     use: "rm [OPTIONS] PLUGIN [PLUGIN...]", short: "Remove one or more plugins",
     aliases: ["docker plugin rm", "docker plugin remove"], otherNames: ["remove"], arity: .atLeast(1),
-    options: [Option("force", "f", .bool, "Force the removal of an active plugin")],
+    options: [CLIOption("force", "f", .bool, "Force the removal of an active plugin")],
     run: { (call: CommandInvocation) throws(CLIError) in
       try call.forEachArgument { (name: String) throws(CLIError) in
-        try call.session.engine().delete(
-          "/plugins/\(pathEscaped(name))", query: call.flags.isOn("force") ? ["force": "1"] : [:])
+        try call.session.daemonClient().delete(
+          "/plugins/\(pathEscaped(name))", query: call.flags.boolValue("force") ? ["force": "1"] : [:])
         call.session.print(name)
       }
     })
@@ -73,18 +73,18 @@ enum PluginCommands {
     use: "set PLUGIN KEY=VALUE [KEY=VALUE...]", short: "Change settings for a plugin", arity: .atLeast(2),
     run: { (call: CommandInvocation) throws(CLIError) in
       let settings = JSON.array(call.arguments.dropFirst().map { .string($0) })
-      try call.session.engine().post("/plugins/\(pathEscaped(call.arguments[0]))/set", body: settings)
+      try call.session.daemonClient().post("/plugins/\(pathEscaped(call.arguments[0]))/set", body: settings)
     })
 
   static let create = CLICommand(
     use: "create [OPTIONS] PLUGIN PLUGIN-DATA-DIR",
     short: "Create a plugin from a rootfs and configuration. Plugin data directory must contain config.json and rootfs"
       + " directory.",
-    arity: .exactly(2), options: [Option("compress", nil, .bool, "Compress the context using gzip")], run: runCreate)
+    arity: .exactly(2), options: [CLIOption("compress", nil, .bool, "Compress the context using gzip")], run: runCreate)
 
   static let push = CLICommand(
     use: "push [OPTIONS] PLUGIN[:TAG]", short: "Push a plugin to a registry", arity: .exactly(1),
-    options: [Option("disable-content-trust", nil, .bool, default: "true", "Skip image signing")],
+    options: [CLIOption("disable-content-trust", nil, .bool, default: "true", "Skip image signing")],
     run: { (call: CommandInvocation) throws(CLIError) in
       let name = try parsePluginReference(call.arguments[0])
       try postWithProgress(
@@ -94,16 +94,16 @@ enum PluginCommands {
   static let install = CLICommand(
     use: "install [OPTIONS] PLUGIN [KEY=VALUE...]", short: "Install a plugin", arity: .atLeast(1),
     options: [
-      Option("alias", nil, "Local name for plugin"),
-      Option("disable", nil, .bool, "Do not enable the plugin on install"), unverified, grant,
+      CLIOption("alias", nil, "Local name for plugin"),
+      CLIOption("disable", nil, .bool, "Do not enable the plugin on install"), unverified, grant,
     ],
     run: { (call: CommandInvocation) throws(CLIError) in
       let remote = try parsePluginReference(call.arguments[0])
       let name = call.flags.isSet("alias") ? call.flags.stringValue("alias") : remote.familiar
       try postWithProgress(
         path: "/plugins/pull", query: ["remote": remote.familiar, "name": name], plugin: remote, invocation: call)
-      if !call.flags.isOn("disable") {
-        try call.session.engine().post("/plugins/\(pathEscaped(name))/enable", query: ["timeout": "0"])
+      if !call.flags.boolValue("disable") {
+        try call.session.daemonClient().post("/plugins/\(pathEscaped(name))/enable", query: ["timeout": "0"])
       }
       call.session.print("Installed plugin \(call.arguments[0])")
     })
@@ -112,12 +112,12 @@ enum PluginCommands {
     use: "upgrade [OPTIONS] PLUGIN [REMOTE]", short: "Upgrade an existing plugin", arity: .between(1, 2),
     options: [
       unverified, grant,
-      Option(
+      CLIOption(
         "skip-remote-check", nil, .bool, "Do not check if specified remote plugin matches existing plugin image"),
     ],
     run: { (call: CommandInvocation) throws(CLIError) in
       let name = call.arguments[0]
-      let plugin = try call.session.engine().get("/plugins/\(pathEscaped(name))/json")
+      let plugin = try call.session.daemonClient().get("/plugins/\(pathEscaped(name))/json")
       if plugin["Enabled"].bool == true { throw CLIError("the plugin must be disabled before upgrading") }
       let remote = try parsePluginReference(
         call.arguments.count > 1 ? call.arguments[1] : plugin["PluginReference"].string ?? "")
@@ -136,8 +136,8 @@ enum PluginCommands {
     rawQuiet: "plugin_id: {{.ID}}")
 
   private static func runList(_ call: CommandInvocation) throws(CLIError) {
-    let plugins = try call.session.engine().get("/plugins", query: call.flags.filters().query).array ?? []
-    let isTruncated = !call.flags.isOn("no-trunc")
+    let plugins = try call.session.daemonClient().get("/plugins", query: call.flags.filters().query).array ?? []
+    let isTruncated = !call.flags.boolValue("no-trunc")
     let rows = plugins.sorted(naturallyBy: { $0["Name"].string ?? "" }).map { plugin in
       let id = plugin["Id"].string ?? ""
       let text = (plugin["Config"]["Description"].string ?? "").replacing("\n", with: "").replacing("\r", with: "")
@@ -151,7 +151,7 @@ enum PluginCommands {
         ])
     }
     let format = call.listOutputFormat(configKey: "pluginsFormat")
-    call.session.write(try listing.formatRows(rows, format: format, quiet: call.flags.isOn("quiet")))
+    call.session.write(try listing.formatRows(rows, format: format, quiet: call.flags.boolValue("quiet")))
   }
 
   private static func runCreate(_ call: CommandInvocation) throws(CLIError) {
@@ -163,7 +163,7 @@ enum PluginCommands {
     }
     var archive = TarArchive()
     for name in host.listDirectory(folder) { try archive.addLocalPath(folder + "/" + name, as: name, from: host) }
-    try call.session.engine().send(
+    try call.session.daemonClient().send(
       method: "POST", path: "/plugins/create", query: ["name": call.arguments[0]], bytes: archive.bytes,
       headers: [HTTPHeader("Content-Type", "application/x-tar")])
     call.session.print(call.arguments[0])
@@ -172,7 +172,7 @@ enum PluginCommands {
   private static func postPluginAction(_ invocation: CommandInvocation, action verb: String, query: URLQueryParameters)
     throws(CLIError)
   {
-    try invocation.session.engine().post("/plugins/\(pathEscaped(invocation.arguments[0]))/\(verb)", query: query)
+    try invocation.session.daemonClient().post("/plugins/\(pathEscaped(invocation.arguments[0]))/\(verb)", query: query)
     invocation.session.print(invocation.arguments[0])
   }
 
@@ -185,8 +185,9 @@ enum PluginCommands {
   ) throws(CLIError) {
     let login = HTTPHeader(
       "X-Registry-Auth", RegistryCredentialLookup(session: invocation.session).authHeader(for: reference.name))
-    let answer = try invocation.session.engine().openStream(method: "POST", path: path, query: query, headers: [login])
+    let answer = try invocation.session.daemonClient().openStream(
+      method: "POST", path: path, query: query, headers: [login])
     var printer = ProgressPrinter(session: invocation.session)
-    try printer.printMessageStream(answer)
+    try printer.printJSONProgressStream(answer)
   }
 }

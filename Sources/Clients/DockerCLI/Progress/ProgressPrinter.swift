@@ -7,7 +7,7 @@ import SimBase
 /// Source: docker/docker `pkg/jsonmessage/jsonmessage.go` (`Display`, `DisplayJSONMessagesStream`).
 package struct ProgressPrinter {
   /// The progress of one operation: its current and total amounts.
-  package struct ProgressAmounts {
+  package struct ProgressCounts {
     package var current: Int64 = 0
     package var total: Int64 = 0
     package var units = ""
@@ -53,7 +53,7 @@ package struct ProgressPrinter {
   package mutating func showStatus(
     id: String, status: String, current: Int = 0, total: Int = 0, units: String = "", hidesCounts: Bool = false
   ) {
-    let detail = ProgressAmounts(current: Int64(current), total: Int64(total), units: units, hidesCounts: hidesCounts)
+    let detail = ProgressCounts(current: Int64(current), total: Int64(total), units: units, hidesCounts: hidesCounts)
     showMessage(id: id, status: status, detail: detail)
   }
 
@@ -61,7 +61,7 @@ package struct ProgressPrinter {
   package mutating func printLine(id: String, status: String) { showMessage(id: id, status: status, detail: nil) }
 
   /// Prints one progress message. If `detail` is nil, it has no progress bar, and the bars above it stop being redrawn.
-  package mutating func showMessage(id: String, status: String, detail: ProgressAmounts?) {
+  package mutating func showMessage(id: String, status: String, detail: ProgressCounts?) {
     if isQuiet { return }
     if session.host.hasPrintedNotice, !isBelowNotice {
       isBelowNotice = true
@@ -92,13 +92,13 @@ package struct ProgressPrinter {
   }
 
   /// Prints text unchanged. The progress lines above it are no longer redrawn.
-  package mutating func printRaw(_ text: String) {
+  package mutating func printUnformatted(_ text: String) {
     lines = [:]
     if !isQuiet { writeOrBuffer(text) }
   }
 
   /// Formats progress as a bar and counts.
-  package func formatProgressBar(_ detail: ProgressAmounts) -> String {
+  package func formatProgressBar(_ detail: ProgressCounts) -> String {
     if detail.current <= 0 && detail.total <= 0 { return "" }
     func formatAmount(_ value: Int64) -> String {
       detail.units.isEmpty ? formatDecimalSize(Double(value)) : String(value)
@@ -126,7 +126,7 @@ package struct ProgressPrinter {
 
 extension ProgressPrinter {
   /// Prints an engine's stream of JSON progress messages until it ends. Throws if the stream reports an error.
-  package mutating func printMessageStream(_ stream: any EngineStream) throws(CLIError) {
+  package mutating func printJSONProgressStream(_ stream: any EngineStream) throws(CLIError) {
     var pending: [UInt8] = []
     while let more = stream.read() {
       pending += more
@@ -146,14 +146,14 @@ extension ProgressPrinter {
       throw CLIError(error, status: message["errorDetail"]["code"].int.map { Int32(clamping: $0) } ?? 1)
     }
     if let id = message["aux"]["ID"].string { builtID = id }
-    if let text = message["stream"].string { return printRaw(text) }
+    if let text = message["stream"].string { return printUnformatted(text) }
     guard let status = message["status"].string else { return }
     let detail = message["progressDetail"]
     showMessage(
       id: message["id"].string ?? "", status: status,
       detail: detail.isNull
         ? nil
-        : ProgressAmounts(
+        : ProgressCounts(
           current: detail["current"].int ?? 0, total: detail["total"].int ?? 0, units: detail["units"].string ?? "",
           hidesCounts: detail["hidecounts"].bool ?? false))
   }

@@ -24,7 +24,7 @@ struct ServiceConvergenceWaiter {
   init(of service: String, in session: CLISession, isQuiet: Bool) {
     self.service = service
     self.session = session
-    engine = session.engine()
+    engine = session.daemonClient()
     printer = ProgressPrinter(session: session, isQuiet: isQuiet)
   }
 
@@ -36,8 +36,8 @@ struct ServiceConvergenceWaiter {
       if let duration = object["Spec"]["UpdateConfig"]["Monitor"].int, duration != 0 {
         monitor = .nanoseconds(duration)
       }
-      if updater == nil { updater = try makeTaskProgressDisplay(of: object) }
-      if try checkUpdateHasCompleted(object["UpdateStatus"]) { return }
+      if updater == nil { updater = try makeTaskProgressDisplay(forService: object) }
+      if try trackUpdateReturningIsComplete(object["UpdateStatus"]) { return }
       if isConverged, let since = convergedAt, engine.now - since >= monitor {
         printer.showStatus(id: "verify", status: "Service \(service) converged")
         if let rollbackMessage { printer.printLine(id: "rollback", status: rollbackMessage) }
@@ -62,7 +62,7 @@ struct ServiceConvergenceWaiter {
 
   /// Records whether the service is rolling back, according to its `UpdateStatus`. Returns true if the update has
   /// completed and the wait should end. Throws if the update or rollback is paused.
-  private mutating func checkUpdateHasCompleted(_ status: JSON) throws(CLIError) -> Bool {
+  private mutating func trackUpdateReturningIsComplete(_ status: JSON) throws(CLIError) -> Bool {
     let message = status["Message"].string ?? ""
     switch status["State"].string ?? "" {
     case "updating": isRollingBack = false
@@ -88,7 +88,7 @@ struct ServiceConvergenceWaiter {
     for node in try engine.get("/nodes").array ?? [] where node["Status"]["State"].string != "down" {
       activeNodes.insert(node["ID"].string ?? "")
     }
-    let states = tasks.map(TaskProgressSnapshot.init)
+    let states = tasks.map(DisplayedTaskStatus.init)
     return try updater?.showProgressAndCheckConvergence(
       service: object, tasks: states, activeNodes: activeNodes, isRollingBack: isRollingBack, printer: &printer) ?? true
   }

@@ -6,13 +6,13 @@ import SimBase
 /// Source: docker/cli `cli/command/service/progress/progress.go` (`replicatedProgressUpdater` and its siblings).
 protocol TaskProgressDisplay {
   mutating func showProgressAndCheckConvergence(
-    service: JSON, tasks: [TaskProgressSnapshot], activeNodes: Set<String>, isRollingBack: Bool,
+    service: JSON, tasks: [DisplayedTaskStatus], activeNodes: Set<String>, isRollingBack: Bool,
     printer: inout ProgressPrinter
   ) throws(CLIError) -> Bool
 }
 
 /// Returns the progress display for the service's mode.
-func makeTaskProgressDisplay(of service: JSON) throws(CLIError) -> any TaskProgressDisplay {
+func makeTaskProgressDisplay(forService service: JSON) throws(CLIError) -> any TaskProgressDisplay {
   let mode = service["Spec"]["Mode"]
   if !mode["Replicated"]["Replicas"].isNull { return ReplicatedServiceProgressDisplay() }
   if !mode["Global"].isNull { return GlobalServiceProgressDisplay() }
@@ -22,7 +22,7 @@ func makeTaskProgressDisplay(of service: JSON) throws(CLIError) -> any TaskProgr
 }
 
 /// The fields of a task that the progress display uses.
-struct TaskProgressSnapshot {
+struct DisplayedTaskStatus {
   var slot: Int64
   var node: String
   var state: String
@@ -66,7 +66,7 @@ struct TaskProgressSnapshot {
   /// Returns whether the progress display should show this task instead of `other`, a task in the same slot. It shows
   /// the task whose desired state comes earlier in the task lifecycle. If those are equal, the current states are
   /// compared in the same way.
-  func shouldBeShown(insteadOf other: TaskProgressSnapshot) -> Bool {
+  func shouldBeShown(insteadOf other: DisplayedTaskStatus) -> Bool {
     let mine = Self.lifecyclePosition(ofState: desired)
     let theirs = Self.lifecyclePosition(ofState: other.desired)
     return mine == theirs
@@ -81,7 +81,7 @@ struct TaskProgressSnapshot {
 
   /// Shows the task's error if it has one, and otherwise a progress bar. The bar is full when the task's state reaches
   /// `finalLifecyclePosition`.
-  func showProgress(id: String, finalStateRank end: Int, printer: inout ProgressPrinter) {
+  func showProgress(id: String, finalLifecyclePosition end: Int, printer: inout ProgressPrinter) {
     if !error.isEmpty { return printer.showStatus(id: id, status: shortError) }
     printer.showStatus(
       id: id, status: state.padded(to: 9), current: Self.lifecyclePosition(ofState: state), total: end,
@@ -105,7 +105,7 @@ private struct ReplicatedServiceProgressDisplay: TaskProgressDisplay {
   private var isDone = false
 
   mutating func showProgressAndCheckConvergence(
-    service: JSON, tasks: [TaskProgressSnapshot], activeNodes: Set<String>, isRollingBack: Bool,
+    service: JSON, tasks: [DisplayedTaskStatus], activeNodes: Set<String>, isRollingBack: Bool,
     printer: inout ProgressPrinter
   ) throws(CLIError) -> Bool {
     guard let replicas = service["Spec"]["Mode"]["Replicated"]["Replicas"].int.map(Int.init) else {
@@ -116,7 +116,7 @@ private struct ReplicatedServiceProgressDisplay: TaskProgressDisplay {
       if replicas <= barLimit { for i in 0..<replicas { printer.showStatus(id: "\(i + 1)/\(replicas)", status: " ") } }
       isInitialized = true
     }
-    var bySlot = SortedMap<Int64, TaskProgressSnapshot>()
+    var bySlot = SortedMap<Int64, DisplayedTaskStatus>()
     for task in tasks where task.isKnown {
       if let other = bySlot[task.slot], !task.shouldBeShown(insteadOf: other) { continue }
       if !task.node.isEmpty, !activeNodes.contains(task.node) { continue }
@@ -130,7 +130,7 @@ private struct ReplicatedServiceProgressDisplay: TaskProgressDisplay {
       if task.isRunning { running += 1 }
       if isDone || replicas > barLimit || row > replicas { continue }
       if !task.error.isEmpty || !(task.isMeantToEnd || task.isEnded) {
-        task.showProgress(id: "\(row)/\(replicas)", finalStateRank: 9, printer: &printer)
+        task.showProgress(id: "\(row)/\(replicas)", finalLifecyclePosition: 9, printer: &printer)
       }
     }
     if !isDone {
@@ -147,10 +147,10 @@ private struct GlobalServiceProgressDisplay: TaskProgressDisplay {
   private var isDone = false
 
   mutating func showProgressAndCheckConvergence(
-    service: JSON, tasks: [TaskProgressSnapshot], activeNodes: Set<String>, isRollingBack: Bool,
+    service: JSON, tasks: [DisplayedTaskStatus], activeNodes: Set<String>, isRollingBack: Bool,
     printer: inout ProgressPrinter
   ) throws(CLIError) -> Bool {
-    var byNode = SortedMap<String, TaskProgressSnapshot>()
+    var byNode = SortedMap<String, DisplayedTaskStatus>()
     for task in tasks where task.isKnown {
       if let other = byNode[task.node], !task.shouldBeShown(insteadOf: other) { continue }
       byNode[task.node] = task
@@ -170,7 +170,7 @@ private struct GlobalServiceProgressDisplay: TaskProgressDisplay {
       if task.isRunning { running += 1 }
       if isDone || byNode.count > barLimit { continue }
       if !task.error.isEmpty || !(task.isMeantToEnd || task.isEnded) {
-        task.showProgress(id: truncatedID(task.node), finalStateRank: 9, printer: &printer)
+        task.showProgress(id: truncatedID(task.node), finalLifecyclePosition: 9, printer: &printer)
       }
     }
     if !isDone {
@@ -196,7 +196,7 @@ private struct ReplicatedJobProgressDisplay: TaskProgressDisplay {
   }
 
   mutating func showProgressAndCheckConvergence(
-    service: JSON, tasks: [TaskProgressSnapshot], activeNodes: Set<String>, isRollingBack: Bool,
+    service: JSON, tasks: [DisplayedTaskStatus], activeNodes: Set<String>, isRollingBack: Bool,
     printer: inout ProgressPrinter
   ) -> Bool {
     if !isInitialized {
@@ -204,11 +204,11 @@ private struct ReplicatedJobProgressDisplay: TaskProgressDisplay {
       if total <= barLimit { for i in 0..<total { printer.showStatus(id: "\(i + 1)/\(total)", status: " ") } }
       isInitialized = true
     }
-    var bySlot: [Int64: TaskProgressSnapshot] = [:]
+    var bySlot: [Int64: DisplayedTaskStatus] = [:]
     for task in tasks where task.iteration == iteration && task.isKnown {
       if let other = bySlot[task.slot],
-        TaskProgressSnapshot.lifecyclePosition(ofState: other.state)
-          <= TaskProgressSnapshot.lifecyclePosition(ofState: task.state)
+        DisplayedTaskStatus.lifecyclePosition(ofState: other.state)
+          <= DisplayedTaskStatus.lifecyclePosition(ofState: task.state)
       {
         continue
       }
@@ -217,9 +217,11 @@ private struct ReplicatedJobProgressDisplay: TaskProgressDisplay {
     var active = 0
     var complete = 0
     for slot in 0..<Int64(bySlot.count) {
-      let task = bySlot[slot] ?? TaskProgressSnapshot(missingSlot: slot)
-      if total <= barLimit { task.showProgress(id: "\(task.slot + 1)/\(total)", finalStateRank: 10, printer: &printer) }
-      if TaskProgressSnapshot.lifecyclePosition(ofState: task.state) < 10 { active += 1 }
+      let task = bySlot[slot] ?? DisplayedTaskStatus(missingSlot: slot)
+      if total <= barLimit {
+        task.showProgress(id: "\(task.slot + 1)/\(total)", finalLifecyclePosition: 10, printer: &printer)
+      }
+      if DisplayedTaskStatus.lifecyclePosition(ofState: task.state) < 10 { active += 1 }
       if task.state == "complete" { complete += 1 }
     }
     showOverallProgress(active: active, complete: complete, printer: &printer)
@@ -249,7 +251,7 @@ private struct GlobalJobProgressDisplay: TaskProgressDisplay {
   private var isInitialized = false
 
   mutating func showProgressAndCheckConvergence(
-    service: JSON, tasks: [TaskProgressSnapshot], activeNodes: Set<String>, isRollingBack: Bool,
+    service: JSON, tasks: [DisplayedTaskStatus], activeNodes: Set<String>, isRollingBack: Bool,
     printer: inout ProgressPrinter
   ) -> Bool {
     if !isInitialized {
@@ -262,11 +264,11 @@ private struct GlobalJobProgressDisplay: TaskProgressDisplay {
       showOverallProgress(complete: 0, printer: &printer)
       isInitialized = true
     }
-    var byNode = SortedMap<String, TaskProgressSnapshot>()
+    var byNode = SortedMap<String, DisplayedTaskStatus>()
     for task in tasks where task.iteration == iteration && task.isKnown && nodes.contains(task.node) {
       if let other = byNode[task.node],
-        TaskProgressSnapshot.lifecyclePosition(ofState: other.state)
-          <= TaskProgressSnapshot.lifecyclePosition(ofState: task.state)
+        DisplayedTaskStatus.lifecyclePosition(ofState: other.state)
+          <= DisplayedTaskStatus.lifecyclePosition(ofState: task.state)
       {
         continue
       }
@@ -274,7 +276,7 @@ private struct GlobalJobProgressDisplay: TaskProgressDisplay {
     }
     var complete = 0
     for task in byNode.values {
-      if nodes.count <= barLimit { task.showProgress(id: task.node, finalStateRank: 10, printer: &printer) }
+      if nodes.count <= barLimit { task.showProgress(id: task.node, finalLifecyclePosition: 10, printer: &printer) }
       if task.state == "complete" { complete += 1 }
     }
     showOverallProgress(complete: complete, printer: &printer)

@@ -9,12 +9,12 @@ enum SecretCreateCommand {
     use: "create [OPTIONS] SECRET [file|-]", short: "Create a secret from a file or STDIN as content",
     arity: .between(1, 2),
     options: [
-      Option("label", "l", .labels, "Secret labels"), Option("driver", "d", "Secret driver"),
-      Option("template-driver", nil, "Template driver"),
+      CLIOption("label", "l", .labels, "Secret labels"), CLIOption("driver", "d", "Secret driver"),
+      CLIOption("template-driver", nil, "Template driver"),
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    var spec = GoValue.zero("swarm.SecretSpec")
+    var spec = GoValue.zero(ofStruct: "swarm.SecretSpec")
     spec["Name"] = .string(call.arguments[0])
     spec["Labels"] = .goStringMap(call.flags.keyValueMap("label"))
     let driver = call.flags.stringValue("driver")
@@ -23,11 +23,11 @@ enum SecretCreateCommand {
       spec["Driver"]["Name"] = .string(driver)
     } else {
       guard call.arguments.count > 1 else { throw CLIError("secret file is required") }
-      spec["Data"] = .bytes(try SecretOrConfigCommands.readData(of: call.arguments[1], in: call.session))
+      spec["Data"] = .bytes(try SecretOrConfigCommands.readFileOrStdin(at: call.arguments[1], in: call.session))
     }
     if call.flags.isSet("template-driver") {
       spec["Templating"]["Name"] = .string(call.flags.stringValue("template-driver"))
     }
-    call.session.print(try call.session.engine().post("/secrets/create", body: spec.json)["ID"].string ?? "")
+    call.session.print(try call.session.daemonClient().post("/secrets/create", body: spec.json)["ID"].string ?? "")
   }
 }

@@ -20,14 +20,14 @@ struct SecretOrConfigCommands: Sendable {
     CLICommand(
       use: "ls [OPTIONS]", short: "List \(kind)s", aliases: ["docker \(kind) ls", "docker \(kind) list"],
       otherNames: ["list"],
-      options: [CommonCommandFlags.quietIDs, CommonCommandFlags.tableFormat, CommonCommandFlags.filter],
+      options: [SharedCLIFlags.quietIDs, SharedCLIFlags.tableFormat, SharedCLIFlags.filter],
       run: { (call: CommandInvocation) throws(CLIError) in try runList(call) })
   }
 
   var inspect: CLICommand {
     CLICommand(
       use: "inspect [OPTIONS] \(title) [\(title)...]", short: "Display detailed information on one or more \(kind)s",
-      arity: .atLeast(1), options: [InspectOutputPrinter.formatOption, CommonCommandFlags.pretty],
+      arity: .atLeast(1), options: [InspectOutputPrinter.formatOption, SharedCLIFlags.pretty],
       run: { (call: CommandInvocation) throws(CLIError) in try runInspect(call) })
   }
 
@@ -37,14 +37,14 @@ struct SecretOrConfigCommands: Sendable {
       aliases: ["docker \(kind) rm", "docker \(kind) remove"], otherNames: ["remove"], arity: .atLeast(1),
       run: { (call: CommandInvocation) throws(CLIError) in
         try call.forEachArgument { (name: String) throws(CLIError) in
-          try call.session.engine().delete("/\(kind)s/\(pathEscaped(name))")
+          try call.session.daemonClient().delete("/\(kind)s/\(pathEscaped(name))")
           call.session.print(name)
         }
       })
   }
 
   /// Reads a file, or standard input for `-`. Throws if the data is empty.
-  static func readData(of path: String, in session: CLISession) throws(CLIError) -> [UInt8] {
+  static func readFileOrStdin(at path: String, in session: CLISession) throws(CLIError) -> [UInt8] {
     let location = path == "-" ? "STDIN" : path
     let bytes: [UInt8]
     if path == "-" {
@@ -61,7 +61,7 @@ struct SecretOrConfigCommands: Sendable {
   }
 
   private func runList(_ call: CommandInvocation) throws(CLIError) {
-    let objects = try call.session.engine().get("/\(kind)s", query: call.flags.filters().query).array ?? []
+    let objects = try call.session.daemonClient().get("/\(kind)s", query: call.flags.filters().query).array ?? []
     let now = call.session.now
     let rows = objects.sorted(naturallyBy: { $0["Spec"]["Name"].string ?? "" }).map { object in
       let labels = parseLabelMap(object["Spec"]["Labels"])
@@ -71,7 +71,7 @@ struct SecretOrConfigCommands: Sendable {
       var fields: [(String, GoValue)] = [
         ("ID", .string(object["ID"].string ?? "")), ("Name", .string(object["Spec"]["Name"].string ?? "")),
         ("CreatedAt", formatAge(ofField: "CreatedAt")), ("UpdatedAt", formatAge(ofField: "UpdatedAt")),
-        ("Labels", .string(joinedLabels(labels))),
+        ("Labels", .string(formatLabelList(labels))),
       ]
       if isSecret { fields.append(("Driver", .string(object["Spec"]["Driver"]["Name"].string ?? ""))) }
       return TableRow("\(kind).\(kind)Context", fields, labels: labels)
@@ -83,20 +83,20 @@ struct SecretOrConfigCommands: Sendable {
       ],
       table: "{{.ID}}\t{{.Name}}\t\(isSecret ? "{{.Driver}}\t" : ""){{.CreatedAt}}\t{{.UpdatedAt}}")
     let format = call.listOutputFormat(configKey: "\(kind)Format")
-    call.session.write(try listing.formatRows(rows, format: format, quiet: call.flags.isOn("quiet")))
+    call.session.write(try listing.formatRows(rows, format: format, quiet: call.flags.boolValue("quiet")))
   }
 
   private func runInspect(_ call: CommandInvocation) throws(CLIError) {
-    let format = try call.inspectFormat()
+    let format = try call.inspectOutputFormat()
     func fetchObject(_ name: String) throws(CLIError) -> InspectOutputPrinter.InspectedObject {
       try InspectOutputPrinter.InspectedObject(
-        document: call.session.engine().getRaw("/\(kind)s/\(pathEscaped(name))"), as: type)
+        document: call.session.daemonClient().getRaw("/\(kind)s/\(pathEscaped(name))"), as: type)
     }
     let pretty = { (object: GoValue) in isSecret ? formatPrettySecret(object) : formatPrettyConfig(object) }
-    try PrettyInspectPrinter.printObjects(call, format: format, find: fetchObject, pretty: pretty)
+    try InspectPrettyPrinter.printObjects(call, format: format, lookUpObject: fetchObject, formatPretty: pretty)
   }
 
-  private func formatDates(of object: GoValue, separator gap: String) -> String {
+  private func formatCreatedAndUpdatedDates(of object: GoValue, gapAfterTitle gap: String) -> String {
     func formatDateLine(title: String, field: String) -> String {
       guard case .time(let date) = object[field] else { return "" }
       return title + gap + formatPrettyDate(date)
@@ -113,7 +113,7 @@ struct SecretOrConfigCommands: Sendable {
     "ID:              \(secret["ID"].printed)\nName:              \(secret["Spec"]["Name"].printed)\n"
       + (secret["Spec"]["Labels"].isTrue ? "Labels:\n" + formatLabelLines(secret) : "")
       + "Driver:            \(secret["Spec"]["Driver"]["Name"].printed)\n"
-      + formatDates(of: secret, separator: "        ")
+      + formatCreatedAndUpdatedDates(of: secret, gapAfterTitle: "        ")
   }
 
   private func formatPrettyConfig(_ config: GoValue) -> String {
@@ -121,7 +121,7 @@ struct SecretOrConfigCommands: Sendable {
     if case .bytes(let bytes) = config["Spec"]["Data"] { data = String(decoding: bytes, as: UTF8.self) }
     return "ID:\t\t\t\(config["ID"].printed)\nName:\t\t\t\(config["Spec"]["Name"].printed)\n"
       + (config["Spec"]["Labels"].isTrue ? "Labels:\n" + formatLabelLines(config) : "")
-      + formatDates(of: config, separator: "            \t")
+      + formatCreatedAndUpdatedDates(of: config, gapAfterTitle: "            \t")
       + "\nData:\n" + data
   }
 }

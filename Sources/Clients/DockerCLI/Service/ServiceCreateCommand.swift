@@ -18,16 +18,16 @@ enum ServiceCreateCommand {
       flags: flags, session: session, image: call.arguments[0], arguments: Array(call.arguments.dropFirst()))
     var spec = try builder.makeServiceSpec()
     for (flag, field) in [("secret", "Secrets"), ("config", "Configs")] {
-      let references = try ServiceSpecFieldBuilder.parseSecretOrConfigReferences(
+      let references = try ServiceSpecFlagConverter.parseSecretOrConfigReferences(
         flags.allValues(flag), kind: flag, in: session)
-      spec["TaskTemplate"]["ContainerSpec"][field] = ServiceSpecFieldBuilder.makeReferenceSlice(references, kind: flag)
+      spec["TaskTemplate"]["ContainerSpec"][field] = ServiceSpecFlagConverter.makeReferenceSlice(references, kind: flag)
     }
-    try ServiceSpecFieldBuilder.resolveCredentialSpec(
+    try ServiceSpecFlagConverter.resolveCredentialSpec(
       flags: flags, containerSpec: &spec["TaskTemplate"]["ContainerSpec"], in: session)
     let id = try sendCreateRequest(spec: spec, flags: flags, in: session)
     session.print(id)
-    if flags.isOn("detach") { return }
-    var progress = ServiceConvergenceWaiter(of: id, in: session, isQuiet: flags.isOn("quiet"))
+    if flags.boolValue("detach") { return }
+    var progress = ServiceConvergenceWaiter(of: id, in: session, isQuiet: flags.boolValue("quiet"))
     try progress.waitUntilConverged()
   }
 
@@ -35,17 +35,17 @@ enum ServiceCreateCommand {
     -> String
   {
     var spec = spec
-    let engine = session.engine()
+    let engine = session.daemonClient()
     let image = spec["TaskTemplate"]["ContainerSpec"]["Image"].string ?? ""
     let authorization =
-      flags.isOn("with-registry-auth") ? RegistryCredentialLookup(session: session).authHeader(for: image) : nil
+      flags.boolValue("with-registry-auth") ? RegistryCredentialLookup(session: session).authHeader(for: image) : nil
     let warning = ImageDigestResolver.pinImageDigestReturningWarning(
-      in: &spec["TaskTemplate"], queryRegistry: !flags.isOn("no-resolve-image"), authorization: authorization,
+      in: &spec["TaskTemplate"], queryRegistry: !flags.boolValue("no-resolve-image"), authorization: authorization,
       engine: engine)
     let headers = authorization.map { [HTTPHeader("X-Registry-Auth", $0)] } ?? []
     let answer = try engine.post("/services/create", body: spec.json, headers: headers)
-    for text in answer["Warnings"].array ?? [] { session.warn(text.string ?? "") }
-    if let warning { session.warn(warning) }
+    for text in answer["Warnings"].array ?? [] { session.printError(text.string ?? "") }
+    if let warning { session.printError(warning) }
     return answer["ID"].string ?? ""
   }
 }

@@ -7,11 +7,11 @@ import SimBase
 enum ServiceInspectCommand {
   static let command = CLICommand(
     use: "inspect [OPTIONS] SERVICE [SERVICE...]", short: "Display detailed information on one or more services",
-    arity: .atLeast(1), options: [InspectOutputPrinter.formatOption, CommonCommandFlags.pretty], run: run)
+    arity: .atLeast(1), options: [InspectOutputPrinter.formatOption, SharedCLIFlags.pretty], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    let engine = call.session.engine()
-    let isPretty = call.flags.isOn("pretty")
+    let engine = call.session.daemonClient()
+    let isPretty = call.flags.boolValue("pretty")
     let format = call.flags.stringValue("format")
     if isPretty, !format.isEmpty { throw CLIError("--format is incompatible with human friendly format") }
     func fetchService(_ name: String) throws(CLIError) -> InspectOutputPrinter.InspectedObject {
@@ -26,8 +26,8 @@ enum ServiceInspectCommand {
     let pretty = { (service: GoValue) throws(CLIError) in
       ServicePrettyPrinter(service: service, networks: fetchNetworkNames(of: service, engine: engine), now: now).text
     }
-    try PrettyInspectPrinter.printObjects(
-      call, format: isPretty ? "pretty" : format, find: fetchService, pretty: pretty)
+    try InspectPrettyPrinter.printObjects(
+      call, format: isPretty ? "pretty" : format, lookUpObject: fetchService, formatPretty: pretty)
   }
 
   private static func fetchNetworkNames(of service: GoValue, engine: DaemonClient) -> [String] {

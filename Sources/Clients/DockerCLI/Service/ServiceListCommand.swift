@@ -8,7 +8,7 @@ enum ServiceListCommand {
   static let command = CLICommand(
     use: "ls [OPTIONS]", short: "List services", aliases: ["docker service ls", "docker service list"],
     otherNames: ["list"],
-    options: [CommonCommandFlags.quietIDs, CommonCommandFlags.tableFormat, CommonCommandFlags.filter], run: run)
+    options: [SharedCLIFlags.quietIDs, SharedCLIFlags.tableFormat, SharedCLIFlags.filter], run: run)
 
   static let listing = ListCommandFormatter(
     headers: [
@@ -20,10 +20,10 @@ enum ServiceListCommand {
       + "ports: {{.Ports}}\n")
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    let isQuiet = call.flags.isOn("quiet")
+    let isQuiet = call.flags.boolValue("quiet")
     var query = call.flags.filters().query
     if !isQuiet { query["status"] = "true" }
-    let services = try call.session.engine().get("/services", query: query).array ?? []
+    let services = try call.session.daemonClient().get("/services", query: query).array ?? []
     let rows = services.sorted(naturallyBy: { $0["Spec"]["Name"].string ?? "" }).map(makeTableRow)
     call.session.write(
       try listing.formatRows(rows, format: call.listOutputFormat(configKey: "servicesFormat"), quiet: isQuiet))

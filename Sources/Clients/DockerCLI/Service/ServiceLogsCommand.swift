@@ -8,16 +8,16 @@ enum ServiceLogsCommand {
   static let command = CLICommand(
     use: "logs [OPTIONS] SERVICE|TASK", short: "Fetch the logs of a service or task", arity: .exactly(1),
     options: [
-      Option("no-resolve", nil, .bool, "Do not map IDs to Names in output"),
-      Option("no-trunc", nil, .bool, "Do not truncate output"),
-      Option("raw", nil, .bool, "Do not neatly format logs"),
-      Option("no-task-ids", nil, .bool, "Do not include task IDs in output"),
+      CLIOption("no-resolve", nil, .bool, "Do not map IDs to Names in output"),
+      CLIOption("no-trunc", nil, .bool, "Do not truncate output"),
+      CLIOption("raw", nil, .bool, "Do not neatly format logs"),
+      CLIOption("no-task-ids", nil, .bool, "Do not include task IDs in output"),
     ] + LogsCommandFlags.options, run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    let engine = call.session.engine()
+    let engine = call.session.daemonClient()
     let name = call.arguments[0]
-    let isRaw = call.flags.isOn("raw")
+    let isRaw = call.flags.boolValue("raw")
     var padding = 1
     var isTTY = false
     var path = "services"
@@ -68,12 +68,12 @@ private struct ServiceLogFormatter {
   init(call: CommandInvocation, padding: Int) {
     self.call = call
     self.padding = padding
-    resolver = SwarmObjectNameResolver(engine: call.session.engine(), isOff: call.flags.isOn("no-resolve"))
+    resolver = SwarmObjectNameResolver(engine: call.session.daemonClient(), isOff: call.flags.boolValue("no-resolve"))
   }
 
   /// Formats one log line. The input is `[time ]details text`, where the details name the node, service and task.
   mutating func formatLine(_ bytes: [UInt8]) throws(CLIError) -> [UInt8] {
-    let parts = call.flags.isOn("timestamps") ? 3 : 2
+    let parts = call.flags.boolValue("timestamps") ? 3 : 2
     var fields: [[UInt8]] = bytes.split(separator: 32, maxSplits: parts - 1, omittingEmptySubsequences: false).map(
       Array.init)
     guard fields.count == parts else {
@@ -92,7 +92,7 @@ private struct ServiceLogFormatter {
     var head = ""
     if parts == 3 { head += String(decoding: fields[0], as: UTF8.self) + " " }
     head += try taskLogPrefix(task: task, service: service, node: node) + "    | "
-    if call.flags.isOn("details") {
+    if call.flags.boolValue("details") {
       head += details.map { "\($0.key)=\($0.value)" }.joined(separator: ",") + " "
     }
     return Array(head.utf8) + fields.removeLast()
@@ -102,9 +102,11 @@ private struct ServiceLogFormatter {
     if let known = titles[task] { return known }
     let nodeName = try resolver.resolveNodeName(node)
     var name = try resolver.resolveServiceName(service)
-    let slot = try call.session.engine().get("/tasks/\(pathEscaped(task))")["Slot"].int ?? 0
+    let slot = try call.session.daemonClient().get("/tasks/\(pathEscaped(task))")["Slot"].int ?? 0
     name += ".\(slot)"
-    if !call.flags.isOn("no-task-ids") { name += "." + (call.flags.isOn("no-trunc") ? task : truncatedID(task)) }
+    if !call.flags.boolValue("no-task-ids") {
+      name += "." + (call.flags.boolValue("no-trunc") ? task : truncatedID(task))
+    }
     let title = name + "@" + nodeName + String(repeating: " ", count: max(0, padding - String(slot).count))
     titles[task] = title
     return title

@@ -17,14 +17,15 @@ struct ServicePrettyPrinter {
       for (key, value) in labels { out += " \(key)\(value.isEmpty ? "" : "=" + value)\n" }
     }
     out += mode + updateStatus + placement
-    out += formatUpdateConfig(title: "UpdateConfig", config: spec["UpdateConfig"], orderTitle: "Update order:      ")
+    out += formatUpdateConfig(title: "UpdateConfig", config: spec["UpdateConfig"], orderLabel: "Update order:      ")
     out += formatUpdateConfig(
-      title: "RollbackConfig", config: spec["RollbackConfig"], orderTitle: "Rollback order:    ")
+      title: "RollbackConfig", config: spec["RollbackConfig"], orderLabel: "Rollback order:    ")
     out +=
       containerSpec + mounts
-      + formatFileReferences(title: "Configs", sourceField: "ConfigName", references: container["Configs"])
+      + formatSecretOrConfigReferences(title: "Configs", sourceField: "ConfigName", references: container["Configs"])
     out +=
-      formatFileReferences(title: "Secrets", sourceField: "SecretName", references: container["Secrets"]) + logDriver
+      formatSecretOrConfigReferences(title: "Secrets", sourceField: "SecretName", references: container["Secrets"])
+      + logDriver
       + resources
     if !networks.isEmpty { out += "Networks:" + networks.map { " " + $0 }.joined() + " \n" }
     out += "Endpoint Mode:\t\(spec["EndpointSpec"]["Mode"].string ?? "")\n"
@@ -71,7 +72,7 @@ struct ServicePrettyPrinter {
     return "Placement:\n" + out
   }
 
-  private func formatUpdateConfig(title: String, config: GoValue, orderTitle: String) -> String {
+  private func formatUpdateConfig(title: String, config: GoValue, orderLabel orderTitle: String) -> String {
     guard config.isTrue else { return "" }
     var out = "\(title):\n Parallelism:\t\(config["Parallelism"].printed)\n"
     if config["Delay"].isTrue { out += " Delay:\t\t\(config["Delay"].printed)\n" }
@@ -123,7 +124,7 @@ struct ServicePrettyPrinter {
       }.joined()
   }
 
-  private func formatFileReferences(title: String, sourceField name: String, references: GoValue) -> String {
+  private func formatSecretOrConfigReferences(title: String, sourceField name: String, references: GoValue) -> String {
     let references = references.elements
     if references.isEmpty { return "" }
     return title + ":\n"

@@ -7,11 +7,11 @@ enum ServicePsCommand {
   static let command = CLICommand(
     use: "ps [OPTIONS] SERVICE [SERVICE...]", short: "List the tasks of one or more services", arity: .atLeast(1),
     options: TaskTablePrinter.options + [
-      CommonCommandFlags.taskFormat, Option("quiet", "q", .bool, "Only display task IDs"),
+      SharedCLIFlags.taskFormat, CLIOption("quiet", "q", .bool, "Only display task IDs"),
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    let engine = call.session.engine()
+    let engine = call.session.daemonClient()
     var byID = APIListFilters()
     var byName = APIListFilters()
     for name in call.arguments {
@@ -24,7 +24,7 @@ enum ServicePsCommand {
     var failures = CLIErrorCollector()
     for name in call.arguments {
       do throws(CLIError) {
-        if let id = try findServiceID(name, byID: found, byName: named) {
+        if let id = try findServiceID(name, idMatches: found, nameMatches: named) {
           filters.add(key: "service", value: id)
         } else {
           failures.record(CLIError("no such service: \(name)"))
@@ -40,14 +40,16 @@ enum ServicePsCommand {
       for node in nodes { filters.add(key: "node", value: try resolveNodeReference(node, engine: engine)) }
     }
     let tasks = try engine.get("/tasks", query: filters.query).array ?? []
-    let isTruncated = !call.flags.isOn("no-trunc") && !call.flags.isOn("quiet")
+    let isTruncated = !call.flags.boolValue("no-trunc") && !call.flags.boolValue("quiet")
     try TaskTablePrinter(call, isTruncated: isTruncated).print(tasks)
     try failures.throwIfAny()
   }
 
   /// Returns the ID of the service that `name` identifies, or nil if there is none. `name` is tried as a full ID, then
   /// as a service name, then as an ID prefix.
-  private static func findServiceID(_ name: String, byID: [JSON], byName: [JSON]) throws(CLIError) -> String? {
+  private static func findServiceID(_ name: String, idMatches byID: [JSON], nameMatches byName: [JSON]) throws(CLIError)
+    -> String?
+  {
     if let exact = byID.first(where: { $0["ID"].string == name }) { return exact["ID"].string }
     if let exact = byName.first(where: { $0["Spec"]["Name"].string == name }) { return exact["ID"].string }
     let prefixed = byID.filter { ($0["ID"].string ?? "").hasPrefix(name) }

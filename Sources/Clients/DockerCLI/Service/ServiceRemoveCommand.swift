@@ -5,7 +5,7 @@ enum ServiceRemoveCommand {
     aliases: ["docker service rm", "docker service remove"], otherNames: ["remove"], arity: .atLeast(1),
     run: { (call: CommandInvocation) throws(CLIError) in
       try call.forEachArgument { (name: String) throws(CLIError) in
-        try call.session.engine().delete("/services/\(pathEscaped(name))")
+        try call.session.daemonClient().delete("/services/\(pathEscaped(name))")
         call.session.print(name)
       }
     })

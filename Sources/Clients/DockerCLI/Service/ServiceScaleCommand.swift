@@ -7,7 +7,7 @@ import SimBase
 enum ServiceScaleCommand {
   static let command = CLICommand(
     use: "scale SERVICE=REPLICAS [SERVICE=REPLICAS...]", short: "Scale one or multiple replicated services",
-    arity: .atLeast(1), options: [CommonCommandFlags.detach], run: run)
+    arity: .atLeast(1), options: [SharedCLIFlags.detach], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     func isScaleSpecifier(_ text: String) -> Bool {
@@ -30,7 +30,7 @@ enum ServiceScaleCommand {
         failures.record(CLIError("\(name): \(error.message)"))
       }
     }
-    if !call.flags.isOn("detach") {
+    if !call.flags.boolValue("detach") {
       for name in scaled {
         do throws(CLIError) {
           var progress = ServiceConvergenceWaiter(of: name, in: call.session, isQuiet: false)
@@ -51,7 +51,7 @@ enum ServiceScaleCommand {
     } catch {
       throw CLIError("invalid replicas value \(text): \(error.reason)")
     }
-    let engine = session.engine()
+    let engine = session.daemonClient()
     var service = GoValue(
       try engine.get("/services/\(pathEscaped(name))", query: ["insertDefaults": "false"]), as: "swarm.Service")
     let mode = service["Spec"]["Mode"]
@@ -63,7 +63,7 @@ enum ServiceScaleCommand {
       throw CLIError("scale can only be used with replicated or replicated-job mode")
     }
     let answer = try ServiceUpdateCommand.sendServiceUpdate(service, to: engine)
-    for warning in answer["Warnings"].array ?? [] { session.warn(warning.string ?? "") }
+    for warning in answer["Warnings"].array ?? [] { session.printError(warning.string ?? "") }
     session.print("\(name) scaled to \(count)")
   }
 }

@@ -12,15 +12,17 @@ struct ServiceSpecBuilder {
 
   /// Returns the service spec, looking up network IDs on the engine.
   func makeServiceSpec() throws(CLIError) -> GoValue {
-    var spec = GoValue.zero("swarm.ServiceSpec")
+    var spec = GoValue.zero(ofStruct: "swarm.ServiceSpec")
     spec["Name"] = .string(flags.stringValue("name"))
     spec["Labels"] = .goStringMap(flags.keyValueMap("label"))
     spec["Mode"] = try makeServiceMode()
-    var task = GoValue.zero("swarm.TaskSpec")
+    var task = GoValue.zero(ofStruct: "swarm.TaskSpec")
     task["ContainerSpec"] = try makeContainerSpec()
     task["Resources"]["Limits"] = makeResourceLimits()
     task["Resources"]["Reservations"] = try makeResourceReservations()
-    if let policy = ServiceSpecFieldBuilder.makeRestartPolicy(flags, over: nil) { task["RestartPolicy"] = policy }
+    if let policy = ServiceSpecFlagConverter.makeRestartPolicy(flags, startingFrom: nil) {
+      task["RestartPolicy"] = policy
+    }
     task["Placement"] = makePlacement()
     task["Networks"] = try makeNetworkAttachments()
     if flags.isSet("log-driver"), !flags.stringValue("log-driver").isEmpty {
@@ -28,7 +30,9 @@ struct ServiceSpecBuilder {
       task["LogDriver"]["Options"] = .goStringMap(flags.keyValueMap("log-opt"))
     }
     spec["TaskTemplate"] = task
-    let changes = ["update", "rollback"].map { ServiceSpecFieldBuilder.makeUpdateConfig(flags, prefix: $0, over: nil) }
+    let changes = ["update", "rollback"].map {
+      ServiceSpecFlagConverter.makeUpdateConfig(flags, flagPrefix: $0, startingFrom: nil)
+    }
     if flags.stringValue("mode").hasSuffix("-job"), changes.contains(where: { $0 != nil }) {
       throw CLIError("update and rollback configuration is not supported for jobs")
     }
@@ -42,29 +46,29 @@ struct ServiceSpecBuilder {
   }
 
   private func makeServiceMode() throws(CLIError) -> GoValue {
-    var mode = GoValue.zero("swarm.ServiceMode")
+    var mode = GoValue.zero(ofStruct: "swarm.ServiceMode")
     let replicas: GoValue? = flags.isSet("replicas") ? .uint(flags.uintValue("replicas")) : nil
     let concurrent: GoValue? = flags.isSet("max-concurrent") ? .uint(flags.uintValue("max-concurrent")) : nil
     let word = flags.stringValue("mode")
-    func rejectModeSpecificFlag(isGiven: Bool, flag: String, allowedModes modes: String) throws(CLIError) {
+    func throwIfModeSpecificFlagIsGiven(_ isGiven: Bool, flag: String, allowedModes modes: String) throws(CLIError) {
       if isGiven { throw CLIError("\(flag) can only be used with \(modes) mode") }
     }
     switch word {
     case "global", "global-job":
-      try rejectModeSpecificFlag(
-        isGiven: replicas != nil, flag: "replicas", allowedModes: "replicated or replicated-job")
-      try rejectModeSpecificFlag(
-        isGiven: flags.uintValue("replicas-max-per-node") > 0, flag: "replicas-max-per-node",
+      try throwIfModeSpecificFlagIsGiven(
+        replicas != nil, flag: "replicas", allowedModes: "replicated or replicated-job")
+      try throwIfModeSpecificFlagIsGiven(
+        flags.uintValue("replicas-max-per-node") > 0, flag: "replicas-max-per-node",
         allowedModes: "replicated or replicated-job")
-      try rejectModeSpecificFlag(isGiven: concurrent != nil, flag: "max-concurrent", allowedModes: "replicated-job")
+      try throwIfModeSpecificFlagIsGiven(concurrent != nil, flag: "max-concurrent", allowedModes: "replicated-job")
       mode[word == "global" ? "Global" : "GlobalJob"] = .zero(
-        word == "global" ? "swarm.GlobalService" : "swarm.GlobalJob")
+        ofStruct: word == "global" ? "swarm.GlobalService" : "swarm.GlobalJob")
     case "replicated":
-      try rejectModeSpecificFlag(isGiven: concurrent != nil, flag: "max-concurrent", allowedModes: "replicated-job")
-      mode["Replicated"] = .zero("swarm.ReplicatedService")
+      try throwIfModeSpecificFlagIsGiven(concurrent != nil, flag: "max-concurrent", allowedModes: "replicated-job")
+      mode["Replicated"] = .zero(ofStruct: "swarm.ReplicatedService")
       if let replicas { mode["Replicated"]["Replicas"] = replicas }
     case "replicated-job":
-      mode["ReplicatedJob"] = .zero("swarm.ReplicatedJob")
+      mode["ReplicatedJob"] = .zero(ofStruct: "swarm.ReplicatedJob")
       if let count = concurrent ?? replicas { mode["ReplicatedJob"]["MaxConcurrent"] = count }
       if let replicas { mode["ReplicatedJob"]["TotalCompletions"] = replicas }
     default: throw CLIError("Unknown mode: \(word), only replicated and global supported")
@@ -73,7 +77,7 @@ struct ServiceSpecBuilder {
   }
 
   private func makeContainerSpec() throws(CLIError) -> GoValue {
-    var spec = GoValue.zero("swarm.ContainerSpec")
+    var spec = GoValue.zero(ofStruct: "swarm.ContainerSpec")
     func setListField(_ field: String, to texts: [String]) { spec[field] = .stringSlice(texts.isEmpty ? nil : texts) }
     spec["Image"] = .string(image)
     setListField("Args", to: arguments)
@@ -85,12 +89,12 @@ struct ServiceSpecBuilder {
     spec["User"] = .string(flags.stringValue("user"))
     setListField("Groups", to: flags.allValues("group"))
     spec["StopSignal"] = .string(flags.stringValue("stop-signal"))
-    spec["TTY"] = .bool(flags.isOn("tty"))
-    spec["ReadOnly"] = .bool(flags.isOn("read-only"))
+    spec["TTY"] = .bool(flags.boolValue("tty"))
+    spec["ReadOnly"] = .bool(flags.boolValue("read-only"))
     spec["Mounts"] = .slice(
       .structure(engineStructs["mount.Mount"]),
       flags.allValues("mount").compactMap { try? MountFlagParser.parse($0, host: session.host) })
-    spec["DNSConfig"] = .zero("swarm.DNSConfig")
+    spec["DNSConfig"] = .zero(ofStruct: "swarm.DNSConfig")
     spec["DNSConfig"]["Nameservers"] = .stringSlice(flags.allValues("dns"))
     spec["DNSConfig"]["Search"] = .stringSlice(flags.allValues("dns-search"))
     spec["DNSConfig"]["Options"] = .stringSlice(flags.allValues("dns-option"))
@@ -98,7 +102,7 @@ struct ServiceSpecBuilder {
     if flags.isSet("stop-grace-period") {
       spec["StopGracePeriod"] = .duration(flags.durationValue("stop-grace-period"))
     }
-    if let health = try ServiceSpecFieldBuilder.makeHealthcheck(flags) { spec["Healthcheck"] = health }
+    if let health = try ServiceSpecFlagConverter.makeHealthcheck(flags) { spec["Healthcheck"] = health }
     spec["Isolation"] = .string(flags.stringValue("isolation"))
     spec["Sysctls"] = .goStringMap(flags.keyValueMap("sysctl"))
     let capabilities = effectiveCapabilities(add: flags.allValues("cap-add"), drop: flags.allValues("cap-drop"))
@@ -109,8 +113,8 @@ struct ServiceSpecBuilder {
       .pointer(.structure(engineStructs["units.Ulimit"])),
       limits.sorted { ($0["Name"].string ?? "") < ($1["Name"].string ?? "") })
     spec["OomScoreAdj"] = .int(flags.intValue("oom-score-adj"))
-    spec["Init"] = .bool(flags.isOn("init"))
-    if let credential = ServiceSpecFieldBuilder.parseCredentialSpec(flags) {
+    spec["Init"] = .bool(flags.boolValue("init"))
+    if let credential = ServiceSpecFlagConverter.parseCredentialSpec(flags) {
       spec["Privileges"]["CredentialSpec"] = credential
     }
     return spec
@@ -119,7 +123,7 @@ struct ServiceSpecBuilder {
   /// Returns the service's environment variables in the order given. If a variable is given more than once, only its
   /// last occurrence is kept.
   private func environmentVariables() throws(CLIError) -> [String] {
-    let given = try EnvVariableReader.collectVariables(
+    let given = try EnvFileAndFlagReader.collectVariables(
       files: flags.allValues("env-file"), flags: flags.allValues("env"), in: session.host)
     var result: [String] = []
     for variable in given {
@@ -131,7 +135,7 @@ struct ServiceSpecBuilder {
   }
 
   private func makeResourceLimits() -> GoValue {
-    var limits = GoValue.zero("swarm.Limit")
+    var limits = GoValue.zero(ofStruct: "swarm.Limit")
     limits["NanoCPUs"] = .int((try? parseCPUCount(flags.stringValue("limit-cpu"))) ?? 0)
     limits["MemoryBytes"] = .int(flags.byteSizeValue("limit-memory"))
     limits["Pids"] = .int(flags.intValue("limit-pids"))
@@ -139,18 +143,18 @@ struct ServiceSpecBuilder {
   }
 
   private func makeResourceReservations() throws(CLIError) -> GoValue {
-    var reservations = GoValue.zero("swarm.Resources")
+    var reservations = GoValue.zero(ofStruct: "swarm.Resources")
     reservations["NanoCPUs"] = .int((try? parseCPUCount(flags.stringValue("reserve-cpu"))) ?? 0)
     reservations["MemoryBytes"] = .int(flags.byteSizeValue("reserve-memory"))
-    reservations["GenericResources"] = try ServiceSpecFieldBuilder.parseGenericResources(
+    reservations["GenericResources"] = try ServiceSpecFlagConverter.parseGenericResources(
       flags.allValues("generic-resource"))
     return reservations
   }
 
   private func makePlacement() -> GoValue {
-    var placement = GoValue.zero("swarm.Placement")
+    var placement = GoValue.zero(ofStruct: "swarm.Placement")
     placement["Constraints"] = .stringSlice(flags.allValues("constraint"))
-    placement["Preferences"] = ServiceSpecFieldBuilder.parsePlacementPreferences(flags.allValues("placement-pref"))
+    placement["Preferences"] = ServiceSpecFlagConverter.parsePlacementPreferences(flags.allValues("placement-pref"))
     placement["MaxReplicas"] = .uint(flags.uintValue("replicas-max-per-node"))
     return placement
   }
@@ -158,7 +162,7 @@ struct ServiceSpecBuilder {
   private func makeNetworkAttachments() throws(CLIError) -> GoValue {
     var attachments: [GoValue] = []
     for text in flags.allValues("network") {
-      attachments.append(try ServiceSpecFieldBuilder.makeNetworkAttachment(text, in: session))
+      attachments.append(try ServiceSpecFlagConverter.makeNetworkAttachment(text, in: session))
     }
     attachments.sort { ($0["Target"].string ?? "") < ($1["Target"].string ?? "") }
     return .slice(.structure(engineStructs["swarm.NetworkAttachmentConfig"]), attachments)

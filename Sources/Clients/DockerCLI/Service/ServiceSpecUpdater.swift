@@ -22,8 +22,8 @@ struct ServiceSpecUpdater {
       spec["Mode"]["Replicated"]["Replicas"] = .uint(flags.uintValue("replicas"))
     }
     for (prefix, field) in [("update", "UpdateConfig"), ("rollback", "RollbackConfig")] {
-      if let config = ServiceSpecFieldBuilder.makeUpdateConfig(
-        flags, prefix: prefix, over: dereferencedIfNonEmpty(spec[field]))
+      if let config = ServiceSpecFlagConverter.makeUpdateConfig(
+        flags, flagPrefix: prefix, startingFrom: dereferencedIfNonEmpty(spec[field]))
       {
         spec[field] = config
       }
@@ -34,7 +34,7 @@ struct ServiceSpecUpdater {
       let current = spec["TaskTemplate"]["ContainerSpec"][field]
       spec["TaskTemplate"]["ContainerSpec"][field] = try updatedSecretOrConfigReferences(current, kind: kind)
     }
-    try ServiceSpecFieldBuilder.resolveCredentialSpec(
+    try ServiceSpecFlagConverter.resolveCredentialSpec(
       flags: flags, containerSpec: &spec["TaskTemplate"]["ContainerSpec"], in: session)
   }
 
@@ -53,7 +53,7 @@ struct ServiceSpecUpdater {
       spec[field] = .stringSlice((try? splitShellWords(flags.stringValue(flag))) ?? [])
     }
     for (flag, field) in [("tty", "TTY"), ("read-only", "ReadOnly"), ("init", "Init")] where flags.isSet(flag) {
-      spec[field] = .bool(flags.isOn(flag))
+      spec[field] = .bool(flags.boolValue(flag))
     }
     try updateEnvironment(&spec)
     try updateMounts(&spec)
@@ -69,9 +69,9 @@ struct ServiceSpecUpdater {
       updateListField(flagPrefix: flag, field: &spec["DNSConfig"][field], removingDuplicates: true)
     }
     if flags.isAnySet("host-add", "host-rm") { updateExtraHosts(&spec) }
-    if ServiceSpecFieldBuilder.hasHealthFlags(flags) { try updateHealthcheck(&spec) }
+    if ServiceSpecFlagConverter.hasHealthFlags(flags) { try updateHealthcheck(&spec) }
     if flags.isAnySet("cap-add", "cap-drop") { updateCapabilities(&spec) }
-    if let credential = ServiceSpecFieldBuilder.parseCredentialSpec(flags) {
+    if let credential = ServiceSpecFlagConverter.parseCredentialSpec(flags) {
       spec["Privileges"]["CredentialSpec"] = credential
     }
   }
@@ -89,8 +89,8 @@ struct ServiceSpecUpdater {
       task["Resources"]["Reservations"]["MemoryBytes"] = .int(flags.byteSizeValue("reserve-memory"))
     }
     if flags.isAnySet("generic-resource-add", "generic-resource-rm") { try updateGenericResources(&task) }
-    if let policy = ServiceSpecFieldBuilder.makeRestartPolicy(
-      flags, over: dereferencedIfNonEmpty(task["RestartPolicy"]))
+    if let policy = ServiceSpecFlagConverter.makeRestartPolicy(
+      flags, startingFrom: dereferencedIfNonEmpty(task["RestartPolicy"]))
     {
       task["RestartPolicy"] = policy
     }
@@ -102,12 +102,12 @@ struct ServiceSpecUpdater {
       task["Placement"]["MaxReplicas"] = .uint(flags.uintValue("replicas-max-per-node"))
     }
     if flags.isSet("log-driver"), !flags.stringValue("log-driver").isEmpty {
-      var driver = GoValue.zero("swarm.Driver")
+      var driver = GoValue.zero(ofStruct: "swarm.Driver")
       driver["Name"] = .string(flags.stringValue("log-driver"))
       driver["Options"] = .goStringMap(flags.keyValueMap("log-opt"))
       task["LogDriver"] = driver
     }
-    if flags.isOn("force") { task["ForceUpdate"] = .uint(UInt64(task["ForceUpdate"].integer ?? 0) + 1) }
+    if flags.boolValue("force") { task["ForceUpdate"] = .uint(UInt64(task["ForceUpdate"].integer ?? 0) + 1) }
   }
 
   private func parseNanoCPUs(fromFlag flag: String) -> GoValue {
@@ -135,13 +135,15 @@ struct ServiceSpecUpdater {
 
   private func updateEnvironment(_ spec: inout GoValue) throws(CLIError) {
     guard flags.isAnySet("env-add", "env-rm") else { return }
-    func variableName(_ variable: String) -> String { variable.splitOnce("=")?.before ?? variable }
+    func variableName(inAssignment variable: String) -> String { variable.splitOnce("=")?.before ?? variable }
     let removed = flags.allValues("env-rm")
-    var variables = spec["Env"].texts.filter { !removed.contains(variableName($0)) }
-    for variable in try EnvVariableReader.collectVariables(
+    var variables = spec["Env"].texts.filter { !removed.contains(variableName(inAssignment: $0)) }
+    for variable in try EnvFileAndFlagReader.collectVariables(
       files: [], flags: flags.allValues("env-add"), in: session.host)
     {
-      if let index = variables.firstIndex(where: { variableName($0) == variableName(variable) }) {
+      if let index = variables.firstIndex(where: {
+        variableName(inAssignment: $0) == variableName(inAssignment: variable)
+      }) {
         variables[index] = variable
       } else {
         variables.append(variable)
@@ -203,13 +205,13 @@ struct ServiceSpecUpdater {
   }
 
   private func updateHealthcheck(_ spec: inout GoValue) throws(CLIError) {
-    if flags.isOn("no-healthcheck") {
-      if let none = try ServiceSpecFieldBuilder.makeHealthcheck(flags) { spec["Healthcheck"] = none }
+    if flags.boolValue("no-healthcheck") {
+      if let none = try ServiceSpecFlagConverter.makeHealthcheck(flags) { spec["Healthcheck"] = none }
       return
     }
-    var health = dereferencedIfNonEmpty(spec["Healthcheck"]) ?? .zero("container.HealthConfig")
+    var health = dereferencedIfNonEmpty(spec["Healthcheck"]) ?? .zero(ofStruct: "container.HealthConfig")
     if health["Test"].texts.first == "NONE" { health["Test"] = .slice(.string, nil) }
-    ServiceSpecFieldBuilder.applyHealthTimingFlags(flags, to: &health)
+    ServiceSpecFlagConverter.applyHealthTimingFlags(flags, to: &health)
     if flags.isSet("health-cmd") {
       let command = flags.stringValue("health-cmd")
       health["Test"] = .stringSlice(command.isEmpty ? nil : ["CMD-SHELL", command])
@@ -241,7 +243,7 @@ struct ServiceSpecUpdater {
   private func updateGenericResources(_ task: inout GoValue) throws(CLIError) {
     var resources = task["Resources"]["Reservations"]["GenericResources"].elements
     func genericResourceKind(_ resource: GoValue) -> String { resource["DiscreteResourceSpec"]["Kind"].string ?? "" }
-    let added = try ServiceSpecFieldBuilder.parseGenericResources(flags.allValues("generic-resource-add")).elements
+    let added = try ServiceSpecFlagConverter.parseGenericResources(flags.allValues("generic-resource-add")).elements
     resources.removeAll { added.map(genericResourceKind).contains(genericResourceKind($0)) }
     resources += added
     for name in flags.allValues("generic-resource-rm") {
@@ -258,7 +260,7 @@ struct ServiceSpecUpdater {
     let kept = task["Placement"]["Preferences"].elements.filter { preference in
       !removed.contains(preference["Spread"]["SpreadDescriptor"].string ?? "")
     }
-    let added = ServiceSpecFieldBuilder.parsePlacementPreferences(flags.allValues("placement-pref-add")).elements
+    let added = ServiceSpecFlagConverter.parsePlacementPreferences(flags.allValues("placement-pref-add")).elements
     task["Placement"]["Preferences"].elements = kept + added
   }
 
@@ -267,11 +269,11 @@ struct ServiceSpecUpdater {
     if networks.isEmpty { networks = spec["Networks"].elements }
     spec["Networks"] = .slice(.structure(engineStructs["swarm.NetworkAttachmentConfig"]), nil)
     for name in flags.allValues("network-rm") {
-      let id = try ServiceSpecFieldBuilder.fetchNetworkID(name, in: session)
+      let id = try ServiceSpecFlagConverter.fetchNetworkID(name, in: session)
       networks.removeAll { $0["Target"].string == id }
     }
     for text in flags.allValues("network-add") {
-      let attachment = try ServiceSpecFieldBuilder.makeNetworkAttachment(text, in: session)
+      let attachment = try ServiceSpecFlagConverter.makeNetworkAttachment(text, in: session)
       if networks.contains(where: { $0["Target"].string == attachment["Target"].string }) {
         throw CLIError("service is already attached to network \((try? NetworkFlagValue(text))?.name ?? text)")
       }
@@ -312,8 +314,8 @@ struct ServiceSpecUpdater {
     let removed = flags.allValues("\(kind)-rm")
     let name = kind == "secret" ? "SecretName" : "ConfigName"
     let kept = current.elements.filter { !removed.contains($0[name].string ?? "") }
-    let added = try ServiceSpecFieldBuilder.parseSecretOrConfigReferences(
+    let added = try ServiceSpecFlagConverter.parseSecretOrConfigReferences(
       flags.allValues("\(kind)-add"), kind: kind, in: session)
-    return ServiceSpecFieldBuilder.makeReferenceSlice(kept + added, kind: kind)
+    return ServiceSpecFlagConverter.makeReferenceSlice(kept + added, kind: kind)
   }
 }

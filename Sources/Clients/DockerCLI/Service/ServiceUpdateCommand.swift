@@ -13,12 +13,12 @@ enum ServiceUpdateCommand {
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     let flags = call.flags
     let session = call.session
-    let engine = session.engine()
+    let engine = session.daemonClient()
     let name = call.arguments[0]
     var service = GoValue(
       try engine.get("/services/\(pathEscaped(name))", query: ["insertDefaults": "false"]), as: "swarm.Service")
     var query = URLQueryParameters()
-    if flags.isOn("rollback") {
+    if flags.boolValue("rollback") {
       if flags.names.contains(where: { !["rollback", "detach", "quiet"].contains($0) }) {
         throw CLIError("other flags may not be combined with --rollback")
       }
@@ -27,21 +27,21 @@ enum ServiceUpdateCommand {
     var change = ServiceSpecUpdater(flags: flags, session: session)
     try change.applyUpdateFlags(to: &service["Spec"])
     var headers: [HTTPHeader] = []
-    if flags.isOn("with-registry-auth") {
+    if flags.boolValue("with-registry-auth") {
       let image = service["Spec"]["TaskTemplate"]["ContainerSpec"]["Image"].string ?? ""
       headers = [HTTPHeader("X-Registry-Auth", RegistryCredentialLookup(session: session).authHeader(for: image))]
     } else {
       query["registryAuthFrom"] = "spec"
     }
     let warning = ImageDigestResolver.pinImageDigestReturningWarning(
-      in: &service["Spec"]["TaskTemplate"], queryRegistry: flags.isSet("image") && !flags.isOn("no-resolve-image"),
+      in: &service["Spec"]["TaskTemplate"], queryRegistry: flags.isSet("image") && !flags.boolValue("no-resolve-image"),
       authorization: headers.first?.value, engine: engine)
     let answer = try sendServiceUpdate(service, to: engine, query: query, headers: headers)
-    for text in answer["Warnings"].array ?? [] { session.warn(text.string ?? "") }
-    if let warning { session.warn(warning) }
+    for text in answer["Warnings"].array ?? [] { session.printError(text.string ?? "") }
+    if let warning { session.printError(warning) }
     session.print(name)
-    if flags.isOn("detach") { return }
-    var progress = ServiceConvergenceWaiter(of: name, in: session, isQuiet: flags.isOn("quiet"))
+    if flags.boolValue("detach") { return }
+    var progress = ServiceConvergenceWaiter(of: name, in: session, isQuiet: flags.boolValue("quiet"))
     try progress.waitUntilConverged()
   }
 

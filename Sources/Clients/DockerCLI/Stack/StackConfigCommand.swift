@@ -9,17 +9,18 @@ enum StackConfigCommand {
     use: "config [OPTIONS]", short: "Outputs the final config file, after doing merges and interpolations",
     options: [
       StackDeployCommand.composeFile,
-      Option("skip-interpolation", nil, .bool, "Skip interpolation and output only merged config"),
+      CLIOption("skip-interpolation", nil, .bool, "Skip interpolation and output only merged config"),
     ],
     run: { (call: CommandInvocation) throws(CLIError) in
       let file = try MergedStackFile(
-        call.flags.allValues("compose-file"), in: call.session, interpolates: !call.flags.isOn("skip-interpolation"),
+        call.flags.allValues("compose-file"), in: call.session,
+        interpolates: !call.flags.boolValue("skip-interpolation"),
         explainsErrors: false)
       call.session.write(YAMLWriter.serialize(makeComposeDocument(file)))
     })
 
   private static func makeComposeDocument(_ file: MergedStackFile) -> JSON {
-    func encodeSection(_ entries: SortedMap<String, JSON>, schema record: StackMappingSchema) -> JSON {
+    func encodeSection(_ entries: SortedMap<String, JSON>, schema record: StackFileMappingSchema) -> JSON {
       YAMLWriter.sortedMapping(entries.map { .init($0.key, canonicalValue($0.value, as: .record(record))) })
     }
     var fields: [JSON.Field] = [
@@ -33,7 +34,7 @@ enum StackConfigCommand {
   }
 
   /// Returns a value as Docker prints it: keys in schema order, with empty values omitted.
-  private static func canonicalValue(_ value: JSON, as valueType: StackValueType) -> JSON {
+  private static func canonicalValue(_ value: JSON, as valueType: StackFileValueType) -> JSON {
     switch valueType {
     case .text, .truth, .signed, .unsigned, .command, .test, .textOrTexts, .exposed, .hosts, .external: return value
     case .fraction: return .double(Double(Float(value.double ?? 0).description) ?? 0)

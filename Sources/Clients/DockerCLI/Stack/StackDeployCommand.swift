@@ -6,56 +6,57 @@ import SimBase
 /// Networks are deployed first, then secrets and configs, then services, each in name order.
 /// Source: docker/cli `cli/command/stack/deploy.go`, `deploy_composefile.go`.
 enum StackDeployCommand {
-  static let composeFile = Option("compose-file", "c", .strings, "Path to a Compose file, or \"-\" to read from stdin")
+  static let composeFile = CLIOption(
+    "compose-file", "c", .strings, "Path to a Compose file, or \"-\" to read from stdin")
 
   static let command = CLICommand(
     use: "deploy [OPTIONS] STACK", short: "Deploy a new stack or update an existing stack",
     aliases: ["docker stack deploy", "docker stack up"], otherNames: ["up"], arity: .exactly(1),
     options: [
-      composeFile, Option("with-registry-auth", nil, .bool, "Send registry authentication details to Swarm agents"),
-      Option("prune", nil, .bool, "Prune services that are no longer referenced"),
-      Option(
+      composeFile, CLIOption("with-registry-auth", nil, .bool, "Send registry authentication details to Swarm agents"),
+      CLIOption("prune", nil, .bool, "Prune services that are no longer referenced"),
+      CLIOption(
         "resolve-image", nil, default: "always",
         "Query the registry to resolve image digest and supported platforms (\"always\", \"changed\", \"never\")"),
-      Option(
+      CLIOption(
         "detach", "d", .bool, default: "true",
         "Exit immediately instead of waiting for the stack services to converge"),
-      CommonCommandFlags.quietProgress,
+      SharedCLIFlags.quietProgress,
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     let session = call.session
     let namespace = try StackNamespace(call.arguments[0])
     let file = try MergedStackFile(call.flags.allValues("compose-file"), in: session)
-    for warning in file.unsupportedKeys.warnings { session.warn(warning) }
-    try file.checkImages()
+    for warning in file.unsupportedKeys.warnings { session.printError(warning) }
+    try file.validateImageReferences()
     let policy = call.flags.stringValue("resolve-image")
     guard ["always", "changed", "never"].contains(policy) else {
       throw CLIError("Invalid option \(policy) for flag --resolve-image")
     }
     if !call.flags.isSet("detach") {
-      session.warn(
+      session.printError(
         "Since --detach=false was not specified, tasks will be created in the background.\n"
           + "In a future release, --detach=false will become the default.")
     }
-    let engine = session.engine()
+    let engine = session.daemonClient()
     guard try engine.get("/info")["Swarm"]["ControlAvailable"].bool == true else {
       throw CLIError(
         "this node is not a swarm manager. Use \"docker swarm init\" or \"docker swarm join\" to connect this node to"
           + " swarm and try again")
     }
-    if call.flags.isOn("prune") { try removeUndeclaredServices(of: namespace, notIn: file, session: session) }
+    if call.flags.boolValue("prune") { try removeUndeclaredServices(of: namespace, notIn: file, session: session) }
     let deployment = StackDeployer(namespace: namespace, file: file, session: session, call: call)
     try deployment.checkExternalNetworks()
     try deployment.createNetworks()
     try deployment.deploySecretsOrConfigs(kind: "secret", definitions: file.secrets)
     try deployment.deploySecretsOrConfigs(kind: "config", definitions: file.configs)
     let services = try deployment.deployServicesReturningIDs()
-    if call.flags.isOn("detach") { return }
+    if call.flags.boolValue("detach") { return }
     var failures = CLIErrorCollector()
     for id in services {
       do throws(CLIError) {
-        var progress = ServiceConvergenceWaiter(of: id, in: session, isQuiet: call.flags.isOn("quiet"))
+        var progress = ServiceConvergenceWaiter(of: id, in: session, isQuiet: call.flags.boolValue("quiet"))
         try progress.waitUntilConverged()
       } catch {
         failures.record(CLIError("\(id): \(error.message)"))
@@ -67,7 +68,7 @@ enum StackDeployCommand {
   private static func removeUndeclaredServices(
     of namespace: StackNamespace, notIn file: MergedStackFile, session: CLISession
   ) throws(CLIError) {
-    let services = try session.engine().get("/services", query: namespace.filters.query).array ?? []
+    let services = try session.daemonClient().get("/services", query: namespace.filters.query).array ?? []
     let gone = services.filter { !file.services.contains(namespace.unprefixedName($0["Spec"]["Name"].string ?? "")) }
     _ = StackRemoveCommand.tryRemoveServices(gone, in: session)
   }
@@ -80,7 +81,7 @@ private struct StackDeployer {
   let session: CLISession
   let call: CommandInvocation
 
-  private var engine: DaemonClient { session.engine() }
+  private var engine: DaemonClient { session.daemonClient() }
 
   /// The networks that the services use, including `default` for a service that names none.
   private var usedNetworks: [String] {
@@ -95,7 +96,7 @@ private struct StackDeployer {
 
   func checkExternalNetworks() throws(CLIError) {
     for name in usedNetworks {
-      let full = namespace.fullName(of: file.networks[name], key: name)
+      let full = namespace.fullName(ofDefinition: file.networks[name], key: name)
       guard file.networks[name]?["external"].bool == true, StackServiceConverter.isUserDefined(network: full) else {
         continue
       }
@@ -123,7 +124,7 @@ private struct StackDeployer {
       // An undeclared network is created anyway; the service that names it is rejected later.
       let json = file.networks[name] ?? .object([])
       if json["external"].bool == true { continue }
-      let full = namespace.fullName(of: json, key: name)
+      let full = namespace.fullName(ofDefinition: json, key: name)
       if existing.contains(full) { continue }
       existing.append(full)
       session.print("Creating network \(full)")
@@ -136,7 +137,7 @@ private struct StackDeployer {
   }
 
   private func makeNetworkCreateBody(_ json: JSON, named name: String) -> JSON {
-    var request = GoValue.zero("network.CreateRequest")
+    var request = GoValue.zero(ofStruct: "network.CreateRequest")
     request["Name"] = .string(name)
     request["Driver"] = .string(json["driver"].string ?? "overlay")
     request["Labels"] = .goStringMap(namespace.addingStackLabel(toLabels: json["labels"]))
@@ -166,15 +167,15 @@ private struct StackDeployer {
     var specs: [(name: String, spec: GoValue)] = []
     for (name, json) in objects {
       if json["external"].bool == true { continue }
-      let full = namespace.fullName(of: json, key: name)
-      var spec = GoValue.zero(kind == "secret" ? "swarm.SecretSpec" : "swarm.ConfigSpec")
+      let full = namespace.fullName(ofDefinition: json, key: name)
+      var spec = GoValue.zero(ofStruct: kind == "secret" ? "swarm.SecretSpec" : "swarm.ConfigSpec")
       spec["Name"] = .string(full)
       spec["Labels"] = .goStringMap(namespace.addingStackLabel(toLabels: json["labels"]))
       if let driver = json["driver"].string, kind == "secret" {
         spec["Driver"]["Name"] = .string(driver)
         spec["Driver"]["Options"] = .goStringMap(json["driver_opts"].stringMap)
       } else {
-        spec["Data"] = .bytes(try session.host.contents(of: json["file"].string ?? ""))
+        spec["Data"] = .bytes(try session.host.readFileOrThrowCLIError(at: json["file"].string ?? ""))
       }
       if let template = json["template_driver"].string { spec["Templating"]["Name"] = .string(template) }
       specs.append((full, spec))
@@ -220,7 +221,8 @@ private struct StackDeployer {
       let full = namespace.prefixedName(name)
       let image = spec["TaskTemplate"]["ContainerSpec"]["Image"].string ?? ""
       let login =
-        call.flags.isOn("with-registry-auth") ? RegistryCredentialLookup(session: session).authHeader(for: image) : nil
+        call.flags.boolValue("with-registry-auth")
+        ? RegistryCredentialLookup(session: session).authHeader(for: image) : nil
       if let old = existing.first(where: { $0["Spec"]["Name"].string == full }) {
         ids.append(try updateService(old, with: spec, registryAuth: login))
       } else {
@@ -267,8 +269,8 @@ private struct StackDeployer {
     do throws(CLIError) {
       let answer = try ServiceUpdateCommand.sendServiceUpdate(
         service, to: engine, headers: registryAuthHeaders(encodedAuth: login))
-      for text in answer["Warnings"].array ?? [] { session.warn(text.string ?? "") }
-      if let warning { session.warn(warning) }
+      for text in answer["Warnings"].array ?? [] { session.printError(text.string ?? "") }
+      if let warning { session.printError(warning) }
     } catch {
       throw CLIError("failed to update service \(name): \(error.message)")
     }

@@ -5,7 +5,7 @@ extension DockerCommandTree {
   static let stack = CLICommand(
     use: "stack COMMAND", short: "Manage Swarm stacks",
     options: [
-      Option("orchestrator", nil, hidden: true, "Orchestrator to use (swarm|all)").markingDeprecated(
+      CLIOption("orchestrator", nil, hidden: true, "Orchestrator to use (swarm|all)").markingDeprecated(
         "option will be ignored")
     ], need: .manager,
     children: [
@@ -32,7 +32,7 @@ struct StackNamespace {
   func prefixedName(_ short: String) -> String { name + "_" + short }
 
   /// Returns a declared object's full name: its explicit `name`, or else its key with the stack's prefix.
-  func fullName(of declared: JSON?, key: String) -> String { declared?["name"].string ?? prefixedName(key) }
+  func fullName(ofDefinition declared: JSON?, key: String) -> String { declared?["name"].string ?? prefixedName(key) }
 
   /// Returns a full name without the stack's prefix.
   func unprefixedName(_ full: String) -> String {

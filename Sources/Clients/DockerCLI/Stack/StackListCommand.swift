@@ -7,7 +7,7 @@ import SimBase
 enum StackListCommand {
   static let command = CLICommand(
     use: "ls [OPTIONS]", short: "List stacks", aliases: ["docker stack ls", "docker stack list"],
-    otherNames: ["list"], options: [CommonCommandFlags.tableFormat], run: run)
+    otherNames: ["list"], options: [SharedCLIFlags.tableFormat], run: run)
 
   private static let listing = ListCommandFormatter(
     headers: [("Name", "NAME"), ("Services", "SERVICES")], table: "{{.Name}}\t{{.Services}}")
@@ -15,7 +15,7 @@ enum StackListCommand {
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     let filters = APIListFilters(("label", StackNamespace.label))
     var counts = SortedMap<String, Int>()
-    for service in try call.session.engine().get("/services", query: filters.query).array ?? [] {
+    for service in try call.session.daemonClient().get("/services", query: filters.query).array ?? [] {
       guard let name = service["Spec"]["Labels"][StackNamespace.label].string else { continue }
       counts[name, default: 0] += 1
     }

@@ -9,10 +9,10 @@ enum StackRemoveCommand {
     use: "rm [OPTIONS] STACK [STACK...]", short: "Remove one or more stacks",
     aliases: ["docker stack rm", "docker stack remove", "docker stack down"], otherNames: ["remove", "down"],
     arity: .atLeast(1),
-    options: [Option("detach", "d", .bool, default: "true", "Do not wait for stack removal")], run: run)
+    options: [CLIOption("detach", "d", .bool, default: "true", "Do not wait for stack removal")], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    let engine = call.session.engine()
+    let engine = call.session.daemonClient()
     var failures = CLIErrorCollector()
     for name in call.arguments {
       let namespace = try StackNamespace(name)
@@ -22,7 +22,7 @@ enum StackRemoveCommand {
       let secrets = try engine.get("/secrets", query: query).array ?? []
       let configs = try engine.get("/configs", query: query).array ?? []
       if services.isEmpty, networks.isEmpty, secrets.isEmpty, configs.isEmpty {
-        call.session.warn("Nothing found in stack: \(name)")
+        call.session.printError("Nothing found in stack: \(name)")
         continue
       }
       var removedAll = tryRemoveServices(services, in: call.session)
@@ -42,7 +42,7 @@ enum StackRemoveCommand {
       }
       if !removedAll {
         failures.record(CLIError("failed to remove some resources from stack: \(name)"))
-      } else if !call.flags.isOn("detach") {
+      } else if !call.flags.boolValue("detach") {
         try waitUntilTasksEnd(for: namespace, in: call.session)
       }
     }
@@ -64,7 +64,7 @@ enum StackRemoveCommand {
   private static func tryRemoveObject(kind: String, id: String, name: String, in session: CLISession) -> Bool {
     session.print("Removing \(kind) \(name)")
     do throws(CLIError) {
-      try session.engine().delete("/\(kind)s/\(id)")
+      try session.daemonClient().delete("/\(kind)s/\(id)")
       return true
     } catch {
       session.host.write(Array("Failed to remove \(kind) \(id): \(error.message)".utf8), to: .error)
@@ -74,10 +74,10 @@ enum StackRemoveCommand {
 
   /// Waits until the stack's tasks have ended.
   private static func waitUntilTasksEnd(for namespace: StackNamespace, in session: CLISession) throws(CLIError) {
-    let engine = session.engine()
+    let engine = session.daemonClient()
     while !session.host.isInterrupted {
       let tasks = try engine.get("/tasks", query: namespace.filters.query).array ?? []
-      let isOver = tasks.allSatisfy { TaskProgressSnapshot($0).isEnded }
+      let isOver = tasks.allSatisfy { DisplayedTaskStatus($0).isEnded }
       if isOver { return }
       engine.sleep(.milliseconds(200))
     }

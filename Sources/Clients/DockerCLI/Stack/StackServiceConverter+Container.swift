@@ -5,7 +5,7 @@ import SimBase
 extension StackServiceConverter {
   /// Returns a service's container spec, without its mounts, health check and privileges.
   func makeContainerSpec(_ service: JSON) throws(CLIError) -> GoValue {
-    var spec = GoValue.zero("swarm.ContainerSpec")
+    var spec = GoValue.zero(ofStruct: "swarm.ContainerSpec")
     func copyStringField(fromKey key: String, toField field: String) {
       spec[field] = .string(service[key].string ?? "")
     }
@@ -45,8 +45,8 @@ extension StackServiceConverter {
     var configs = try resolveSecretOrConfigReferences(service["configs"], kind: "config", definitions: file.configs)
     if let key = service["credential_spec"]["config"].string {
       configs.append(
-        try ServiceSpecFieldBuilder.makeRuntimeConfigReference(
-          try fullObjectName(ofKey: key, kind: "config", definitions: file.configs), in: session))
+        try ServiceSpecFlagConverter.makeRuntimeConfigReference(
+          try fullSecretOrConfigName(ofKey: key, kind: "config", definitions: file.configs), in: session))
     }
     spec["Configs"] = makeSortedReferenceSlice(configs, kind: "config")
     return spec
@@ -58,7 +58,7 @@ extension StackServiceConverter {
 
   /// Converts a `credential_spec` into `swarm.Privileges`. A config is referred to by its ID.
   func convertPrivileges(_ json: JSON, configs: [GoValue]) throws(CLIError) -> GoValue {
-    var privileges = GoValue.zero("swarm.Privileges")
+    var privileges = GoValue.zero(ofStruct: "swarm.Privileges")
     let given = ["Config", "File", "Registry"].filter { !json.field($0).isNull }
     guard let last = given.last, var value = json.field(last).string else { return privileges }
     if given.count > 1 {
@@ -79,7 +79,7 @@ extension StackServiceConverter {
 
   func convertHealthcheck(_ json: JSON) throws(CLIError) -> GoValue? {
     if json.isNull { return nil }
-    var health = GoValue.zero("container.HealthConfig")
+    var health = GoValue.zero(ofStruct: "container.HealthConfig")
     if json["disable"].bool == true {
       if !json["test"].isZero { throw CLIError("test and disable can't be set at the same time") }
       health["Test"] = .stringSlice(["NONE"])
@@ -119,27 +119,28 @@ extension StackServiceConverter {
     var values: [SecretOrConfigFlagValue] = []
     for entry in json.array ?? [] {
       let source = entry["source"].string ?? ""
-      var value = SecretOrConfigFlagValue(source: try fullObjectName(ofKey: source, kind: kind, definitions: declared))
+      var value = SecretOrConfigFlagValue(
+        source: try fullSecretOrConfigName(ofKey: source, kind: kind, definitions: declared))
       value.target = entry["target"].string ?? source
       value.uid = entry["uid"].string ?? "0"
       value.gid = entry["gid"].string ?? "0"
       value.mode = entry["mode"].int.map { UInt64(clamping: $0) } ?? 0o444
       values.append(value)
     }
-    return try ServiceSpecFieldBuilder.resolveSecretOrConfigReferences(values, kind: kind, in: session)
+    return try ServiceSpecFlagConverter.resolveSecretOrConfigReferences(values, kind: kind, in: session)
   }
 
-  private func fullObjectName(ofKey key: String, kind: String, definitions declared: SortedMap<String, JSON>)
+  private func fullSecretOrConfigName(ofKey key: String, kind: String, definitions declared: SortedMap<String, JSON>)
     throws(CLIError)
     -> String
   {
     guard let object = declared[key] else { throw CLIError("undefined \(kind) \(key.goQuoted)") }
-    return namespace.fullName(of: object, key: key)
+    return namespace.fullName(ofDefinition: object, key: key)
   }
 
   private func makeSortedReferenceSlice(_ references: [GoValue], kind: String) -> GoValue {
     let name = capitalizedWord(kind) + "Name"
-    return ServiceSpecFieldBuilder.makeReferenceSlice(
+    return ServiceSpecFlagConverter.makeReferenceSlice(
       references.sorted { ($0[name].string ?? "") < ($1[name].string ?? "") }, kind: kind)
   }
 }

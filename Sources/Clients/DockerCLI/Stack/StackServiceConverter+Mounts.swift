@@ -13,21 +13,21 @@ extension StackServiceConverter {
   func convertMount(_ json: JSON) throws(CLIError) -> GoValue {
     let type = json["type"].string ?? "volume"
     try validateMount(json, as: type)
-    var mount = GoValue.zero("mount.Mount")
+    var mount = GoValue.zero(ofStruct: "mount.Mount")
     for key in ["type", "source", "target", "consistency"] {
       mount[capitalizedWord(key)] = .string(json[key].string ?? "")
     }
     mount["ReadOnly"] = .bool(json["read_only"].bool ?? false)
     if !json["bind"].isNull { mount["BindOptions"]["Propagation"] = .string(json["bind"]["propagation"].string ?? "") }
     if !json["tmpfs"].isNull { mount["TmpfsOptions"]["SizeBytes"] = .int(json["tmpfs"]["size"].int ?? 0) }
-    if type == "cluster" { mount["ClusterOptions"] = .zero("mount.ClusterOptions") }
+    if type == "cluster" { mount["ClusterOptions"] = .zero(ofStruct: "mount.ClusterOptions") }
     guard let source = json["source"].string, type == "volume" || type == "cluster" && !source.hasPrefix("group:")
     else {
       return mount
     }
     guard let declared = file.volumes[source] else { throw CLIError("undefined volume \(source.goQuoted)") }
-    mount["Source"] = .string(namespace.fullName(of: declared, key: source))
-    if type == "volume" { mount["VolumeOptions"] = convertVolumeOptions(json["volume"], of: declared) }
+    mount["Source"] = .string(namespace.fullName(ofDefinition: declared, key: source))
+    if type == "volume" { mount["VolumeOptions"] = convertVolumeOptions(json["volume"], volumeDefinition: declared) }
     return mount
   }
 
@@ -41,8 +41,8 @@ extension StackServiceConverter {
     for key in foreign where !json[key].isNull { throw CLIError("\(key) options are incompatible with type \(type)") }
   }
 
-  private func convertVolumeOptions(_ json: JSON, of declared: JSON) -> GoValue {
-    var options = GoValue.zero("mount.VolumeOptions")
+  private func convertVolumeOptions(_ json: JSON, volumeDefinition declared: JSON) -> GoValue {
+    var options = GoValue.zero(ofStruct: "mount.VolumeOptions")
     options["NoCopy"] = .bool(json["nocopy"].bool ?? false)
     options["Subpath"] = .string(json["subpath"].string ?? "")
     if declared["external"].bool == true { return options }

@@ -13,7 +13,7 @@ struct StackServiceConverter {
   /// Returns the `swarm.ServiceSpec` for a service.
   func makeServiceSpec(name: String, definition service: JSON) throws(CLIError) -> GoValue {
     let deploy = service["deploy"]
-    var spec = GoValue.zero("swarm.ServiceSpec")
+    var spec = GoValue.zero(ofStruct: "swarm.ServiceSpec")
     var labels = namespace.addingStackLabel(toLabels: deploy["labels"])
     labels[StackNamespace.imageLabel] = service["image"].string ?? ""
     spec["Name"] = .string(namespace.prefixedName(name))
@@ -22,7 +22,7 @@ struct StackServiceConverter {
     var container = try makeContainerSpec(service)
     spec["Mode"] = try convertServiceMode(deploy)
     container["Mounts"].elements = try (service["volumes"].array ?? []).map(convertMount)
-    var task = GoValue.zero("swarm.TaskSpec")
+    var task = GoValue.zero(ofStruct: "swarm.TaskSpec")
     task["Resources"] = try convertResources(deploy["resources"])
     if let policy = try convertRestartPolicy(service) { task["RestartPolicy"] = policy }
     if let health = try convertHealthcheck(service["healthcheck"]) { container["Healthcheck"] = health }
@@ -38,29 +38,29 @@ struct StackServiceConverter {
     spec["TaskTemplate"] = task
     if let config = convertUpdateConfig(deploy["update_config"]) { spec["UpdateConfig"] = config }
     if let config = convertUpdateConfig(deploy["rollback_config"]) { spec["RollbackConfig"] = config }
-    spec["EndpointSpec"] = .zero("swarm.EndpointSpec")
+    spec["EndpointSpec"] = .zero(ofStruct: "swarm.EndpointSpec")
     spec["EndpointSpec"]["Mode"] = .string(deploy["endpoint_mode"].string?.lowercased() ?? "")
     spec["EndpointSpec"]["Ports"].elements = convertPorts(service["ports"])
     return spec
   }
 
   private func convertServiceMode(_ deploy: JSON) throws(CLIError) -> GoValue {
-    var mode = GoValue.zero("swarm.ServiceMode")
+    var mode = GoValue.zero(ofStruct: "swarm.ServiceMode")
     let replicas = deploy["replicas"].int.map { GoValue.uint(UInt64(clamping: $0)) }
     let word = deploy["mode"].string ?? ""
     switch word {
     case "global", "global-job":
       if replicas != nil { throw CLIError("replicas can only be used with replicated or replicated-job mode") }
       mode[word == "global" ? "Global" : "GlobalJob"] = .zero(
-        word == "global" ? "swarm.GlobalService" : "swarm.GlobalJob")
+        ofStruct: word == "global" ? "swarm.GlobalService" : "swarm.GlobalJob")
     case "replicated-job":
-      mode["ReplicatedJob"] = .zero("swarm.ReplicatedJob")
+      mode["ReplicatedJob"] = .zero(ofStruct: "swarm.ReplicatedJob")
       if let replicas {
         mode["ReplicatedJob"]["MaxConcurrent"] = replicas
         mode["ReplicatedJob"]["TotalCompletions"] = replicas
       }
     case "", "replicated":
-      mode["Replicated"] = .zero("swarm.ReplicatedService")
+      mode["Replicated"] = .zero(ofStruct: "swarm.ReplicatedService")
       if let replicas { mode["Replicated"]["Replicas"] = replicas }
     default: throw CLIError("Unknown mode: \(word)")
     }
@@ -70,9 +70,9 @@ struct StackServiceConverter {
   func decodeDuration(_ json: JSON) -> Duration? { json.int.map { .nanoseconds($0) } }
 
   private func convertResources(_ json: JSON) throws(CLIError) -> GoValue {
-    var resources = GoValue.zero("swarm.ResourceRequirements")
+    var resources = GoValue.zero(ofStruct: "swarm.ResourceRequirements")
     func convertCPUAndMemory(_ json: JSON, goTypeName type: String) throws(CLIError) -> GoValue {
-      var value = GoValue.zero(type)
+      var value = GoValue.zero(ofStruct: type)
       do throws(FlagError) {
         if let cpus = json["cpus"].string { value["NanoCPUs"] = .int(try parseCPUCount(cpus)) }
       } catch {
@@ -98,7 +98,7 @@ struct StackServiceConverter {
 
   private func convertRestartPolicy(_ service: JSON) throws(CLIError) -> GoValue? {
     let json = service["deploy"]["restart_policy"]
-    var policy = GoValue.zero("swarm.RestartPolicy")
+    var policy = GoValue.zero(ofStruct: "swarm.RestartPolicy")
     if !json.isNull {
       policy["Condition"] = .string(json["condition"].string ?? "")
       if let delay = decodeDuration(json["delay"]) { policy["Delay"] = .duration(delay) }
@@ -120,9 +120,9 @@ struct StackServiceConverter {
   }
 
   private func convertPlacement(_ json: JSON) -> GoValue {
-    var placement = GoValue.zero("swarm.Placement")
+    var placement = GoValue.zero(ofStruct: "swarm.Placement")
     placement["Constraints"] = .stringSlice(json["constraints"].stringElements)
-    placement["Preferences"] = ServiceSpecFieldBuilder.parsePlacementPreferences(
+    placement["Preferences"] = ServiceSpecFlagConverter.parsePlacementPreferences(
       (json["preferences"].array ?? []).map { "spread=" + ($0["spread"].string ?? "") })
     placement["MaxReplicas"] = .uint(UInt64(clamping: json["max_replicas_per_node"].int ?? 0))
     return placement
@@ -130,7 +130,7 @@ struct StackServiceConverter {
 
   private func convertUpdateConfig(_ json: JSON) -> GoValue? {
     if json.isNull { return nil }
-    var config = GoValue.zero("swarm.UpdateConfig")
+    var config = GoValue.zero(ofStruct: "swarm.UpdateConfig")
     config["Parallelism"] = .uint(UInt64(clamping: json["parallelism"].int ?? 1))
     config["Delay"] = .duration(decodeDuration(json["delay"]) ?? .zero)
     config["FailureAction"] = .string(json["failure_action"].string ?? "")
@@ -148,7 +148,7 @@ struct StackServiceConverter {
     for network in wanted {
       let declared = file.networks[network.key]
       if declared == nil, network.key != "default" { throw CLIError("undefined network \(network.key.goQuoted)") }
-      let target = namespace.fullName(of: declared, key: network.key)
+      let target = namespace.fullName(ofDefinition: declared, key: network.key)
       var aliases = network.value["aliases"].stringElements
       if Self.isUserDefined(network: target) { aliases.append(service) }
       var attachment = type.zero

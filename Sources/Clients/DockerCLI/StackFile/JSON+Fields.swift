@@ -39,10 +39,10 @@ extension JSON {
   package var sortedFields: [Field] { (fields ?? []).sorted { $0.key < $1.key } }
 
   /// The array's elements as strings.
-  package var stringElements: [String] { (array ?? []).map { ComposeValueNormalizer.scalarToString($0) } }
+  package var stringElements: [String] { (array ?? []).map { ComposeValueConverter.scalarToString($0) } }
 
   /// The object's fields as a map of strings.
   package var stringMap: SortedMap<String, String> {
-    SortedMap((fields ?? []).map { ($0.key, ComposeValueNormalizer.scalarToString($0.value)) })
+    SortedMap((fields ?? []).map { ($0.key, ComposeValueConverter.scalarToString($0.value)) })
   }
 }

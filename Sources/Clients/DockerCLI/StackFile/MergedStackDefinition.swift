@@ -20,9 +20,9 @@ package struct MergedStackDefinition: Sendable {
   package init(_ name: String, files: [String], in host: any CLIHost) throws(CLIError) {
     let namespace = try StackNamespace(name)
     let file = try MergedStackFile(files, in: CLISession(host: host, globals: GlobalOptions()))
-    try file.checkImages()
+    try file.validateImageReferences()
     func keyedByFullName(_ entries: SortedMap<String, JSON>) -> SortedMap<String, JSON> {
-      SortedMap(entries.map { (namespace.fullName(of: $0.value, key: $0.key), $0.value) })
+      SortedMap(entries.map { (namespace.fullName(ofDefinition: $0.value, key: $0.key), $0.value) })
     }
     self.name = name
     version = file.version
@@ -33,7 +33,8 @@ package struct MergedStackDefinition: Sendable {
     configs = keyedByFullName(file.configs)
     for section in MergedStackFile.sections {
       let entries = file[keyPath: section.entries]
-      fullNames[section.kind + "s"] = SortedMap(entries.map { ($0.key, namespace.fullName(of: $0.value, key: $0.key)) })
+      fullNames[section.kind + "s"] = SortedMap(
+        entries.map { ($0.key, namespace.fullName(ofDefinition: $0.value, key: $0.key)) })
     }
   }
 

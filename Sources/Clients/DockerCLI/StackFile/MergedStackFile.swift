@@ -3,8 +3,8 @@ import SimBase
 
 /// The Compose files of a stack, merged and in long syntax.
 ///
-/// All files are parsed (`ParsedStackFile`). Each is then interpolated (`StackFileInterpolator`), validated
-/// (`StackFileValidator`), decoded (`StackFileDecoder`), resolved (`StackFileEntryResolver`) and merged over the earlier
+/// All files are parsed (`UnvalidatedStackFile`). Each is then interpolated (`StackFileInterpolator`), validated
+/// (`StackFileValidator`), decoded (`StackFileDecoder`), resolved (`StackFileReferenceResolver`) and merged over the earlier
 /// ones (`StackServiceMerger`). The engine is not contacted, so a file that is rejected here has created nothing.
 ///
 /// Source: docker/cli `cli/compose/loader/loader.go`, `cli/command/stack/loader/loader.go`.
@@ -12,7 +12,7 @@ struct MergedStackFile {
   /// Describes a top-level section of a stack file other than `services`. Its `kind` is the singular of its key, such
   /// as `network` for `networks:`.
   typealias Section = (
-    kind: String, record: StackMappingSchema, entries: WritableKeyPath<MergedStackFile, SortedMap<String, JSON>>
+    kind: String, record: StackFileMappingSchema, entries: WritableKeyPath<MergedStackFile, SortedMap<String, JSON>>
   )
 
   let version: String
@@ -24,7 +24,7 @@ struct MergedStackFile {
   private(set) var configs = SortedMap<String, JSON>()
   /// The top-level `x-` extension fields of the first stack file.
   private(set) var extensions: [JSON.Field] = []
-  private(set) var unsupportedKeys = UnsupportedStackKeyChecker()
+  private(set) var unsupportedKeys = UnsupportedServiceKeyChecker()
 
   static var sections: [Section] {
     [
@@ -39,9 +39,11 @@ struct MergedStackFile {
     throws(CLIError)
   {
     if paths.isEmpty { throw CLIError("Specify a Compose file (with --compose-file)") }
-    var documents: [ParsedStackFile] = []
+    var documents: [UnvalidatedStackFile] = []
     for path in paths {
-      documents.append(try ParsedStackFile(path == "-" ? session.readAllInput() : try session.host.contents(of: path)))
+      documents.append(
+        try UnvalidatedStackFile(
+          path == "-" ? session.readAllInput() : try session.host.readFileOrThrowCLIError(at: path)))
     }
     version = documents[0].version
     let folder = cleanPath(session.host.absolutePath(paths[0]) + "/..")
@@ -58,17 +60,18 @@ struct MergedStackFile {
       try StackFileValidator.validateDocument(root, minorVersion: minor)
       let decoder = StackFileDecoder(session: session, dates: document.dates)
       try mergeEntries(
-        of: root, resolver: StackFileEntryResolver(folder: folder, minor: minor, decoder: decoder, session: session))
+        of: root, resolver: StackFileReferenceResolver(folder: folder, minor: minor, decoder: decoder, session: session)
+      )
       if index == 0 { extensions = (root.fields ?? []).filter { $0.key.hasPrefix("x-") } }
     }
   }
 
   /// Throws if a service has no image or an invalid image reference.
-  func checkImages() throws(CLIError) {
+  func validateImageReferences() throws(CLIError) {
     for (name, service) in services {
       do throws(FlagError) {
         guard let image = service["image"].string else { throw FlagError("no image specified") }
-        if !isImageID(image) { _ = try ImageReference(flag: image) }
+        if !isFullImageID(image) { _ = try ImageReference(flag: image) }
       } catch {
         throw CLIError("invalid image reference for service \(name): \(error.reason)")
       }
@@ -77,7 +80,7 @@ struct MergedStackFile {
 
   /// Merges one stack file into the files merged so far. A service is merged with its earlier definition. A network,
   /// volume, secret or config replaces its earlier definition.
-  private mutating func mergeEntries(of root: JSON, resolver: StackFileEntryResolver) throws(CLIError) {
+  private mutating func mergeEntries(of root: JSON, resolver: StackFileReferenceResolver) throws(CLIError) {
     for entry in root["services"].fields ?? [] {
       let service = try resolver.resolveServiceEnvironmentAndMounts(entry.value)
       services[entry.key] =

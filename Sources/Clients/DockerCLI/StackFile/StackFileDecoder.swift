@@ -18,20 +18,20 @@ struct StackFileDecoder {
   }
 
   /// Returns a section's entry in long syntax. Throws all decoding errors together, each with its path.
-  func decodeEntry(_ value: JSON, as record: StackMappingSchema, at keyPath: String = "") throws(CLIError) -> JSON {
+  func decodeEntry(_ value: JSON, as record: StackFileMappingSchema, at keyPath: String = "") throws(CLIError) -> JSON {
     var decoder = self
     let result = decoder.decodeValue(value, as: .record(record), at: keyPath)
     if decoder.errors.isEmpty { return result }
     throw CLIError("decoding failed due to the following error(s):\n\n" + decoder.errors.joined(separator: "\n"))
   }
 
-  private mutating func decodeValue(_ value: JSON, as valueType: StackValueType, at keyPath: String) -> JSON {
+  private mutating func decodeValue(_ value: JSON, as valueType: StackFileValueType, at keyPath: String) -> JSON {
     do throws(FlagError) { return try expandToLongSyntax(value, as: valueType, at: keyPath) } catch {
       return recordDecodingErrorReturningNull(error, at: keyPath)
     }
   }
 
-  private mutating func expandToLongSyntax(_ value: JSON, as valueType: StackValueType, at keyPath: String)
+  private mutating func expandToLongSyntax(_ value: JSON, as valueType: StackFileValueType, at keyPath: String)
     throws(FlagError)
     -> JSON
   {
@@ -40,7 +40,7 @@ struct StackFileDecoder {
     case .text:
       if goTypeName(value) == "string" { return value }
       return recordErrorReturningNull(
-        "'\(keyPath)' expected type 'string', got unconvertible type '\(goTypeName(value))', value: '\(ComposeValueNormalizer.scalarToString(value))'"
+        "'\(keyPath)' expected type 'string', got unconvertible type '\(goTypeName(value))', value: '\(ComposeValueConverter.scalarToString(value))'"
       )
     case .unsigned where value.double ?? 0 < 0:
       return recordErrorReturningNull("cannot parse '\(keyPath)', \(value.text) overflows uint")
@@ -55,18 +55,18 @@ struct StackFileDecoder {
       guard let line = value.string else { return decodeValue(value, as: .list(.text), at: keyPath) }
       return .array(try splitShellWords(line).map(JSON.string))
     case .test: return decodeValue(value.array == nil ? ["CMD-SHELL", value] : value, as: .list(.text), at: keyPath)
-    case .textOrTexts: return decodeValue(.array(ComposeValueNormalizer.toList(value)), as: .list(.text), at: keyPath)
+    case .textOrTexts: return decodeValue(.array(ComposeValueConverter.toList(value)), as: .list(.text), at: keyPath)
     case .exposed: return .array(value.stringElements.map(JSON.string))
     case .labels, .options:
-      return .object(ComposeValueNormalizer.keyValuePairsAsStringMap(value).map { .init($0.key, .string($0.value)) })
+      return .object(ComposeValueConverter.keyValuePairsAsStringMap(value).map { .init($0.key, .string($0.value)) })
     case .variables:
       let variables = SortedMap(
-        (ComposeValueNormalizer.keyValuePairsAsObject(value).fields ?? []).map { ($0.key, $0.value) })
+        (ComposeValueConverter.keyValuePairsAsObject(value).fields ?? []).map { ($0.key, $0.value) })
       return .object(
         variables.map {
-          .init($0.key, $0.value.isNull ? .null : .string(ComposeValueNormalizer.scalarToString($0.value)))
+          .init($0.key, $0.value.isNull ? .null : .string(ComposeValueConverter.scalarToString($0.value)))
         })
-    case .hosts: return .array(expandExtraHosts(value).map(JSON.string))
+    case .hosts: return .array(normalizeExtraHosts(value).map(JSON.string))
     case .ports:
       var all: [JSON] = []
       for entry in value.array ?? [] { all += try expandPortEntry(entry) }
@@ -88,7 +88,7 @@ struct StackFileDecoder {
     }
   }
 
-  private mutating func decodeFields(_ value: JSON, as record: StackMappingSchema, at keyPath: String) -> JSON {
+  private mutating func decodeFields(_ value: JSON, as record: StackFileMappingSchema, at keyPath: String) -> JSON {
     guard value.fields != nil || value.isNull else {
       return recordErrorReturningNull("'\(keyPath)' expected a map, got '\(goTypeName(value))'")
     }
@@ -106,9 +106,9 @@ struct StackFileDecoder {
   // MARK: Short syntax
 
   /// Returns `extra_hosts` as `name:address` strings. List entries split at `=` or `:`; addresses lose their brackets.
-  private func expandExtraHosts(_ value: JSON) -> [String] {
+  private func normalizeExtraHosts(_ value: JSON) -> [String] {
     let mapped = (value.fields ?? []).filter { !$0.value.isNull }.map {
-      "\($0.key):\(ComposeValueNormalizer.scalarToString($0.value))"
+      "\($0.key):\(ComposeValueConverter.scalarToString($0.value))"
     }
     let listed = value.stringElements.compactMap { $0.splitOnce("=") ?? $0.splitOnce(":") }
     return (mapped.sorted().compactMap { $0.splitOnce(":") } + listed).map { name, address in
@@ -121,7 +121,7 @@ struct StackFileDecoder {
   private func expandPortEntry(_ entry: JSON) throws(FlagError) -> [JSON] {
     if entry.fields != nil { return [entry] }
     if case .double = entry { throw FlagError("invalid type float64 for port") }
-    let mapping = try PortMapping(ComposeValueNormalizer.scalarToString(entry))
+    let mapping = try PortMapping(ComposeValueConverter.scalarToString(entry))
     if !["", "0.0.0.0", "::"].contains(mapping.address) {
       let address = mapping.address.contains(":") ? "[\(mapping.address)]" : mapping.address
       for target in mapping.targets {

@@ -40,12 +40,12 @@ struct StackFileInterpolator {
     }
   }
 
-  private enum CastTargetType { case integer, number, truth }
+  private enum ScalarType { case integer, number, truth }
 
   /// The paths in a stack file whose values are converted from strings to numbers or booleans after interpolation. In a
   /// path, `*` matches any key and `[]` matches any list element.
-  private static let kinds: [(path: [String], kind: CastTargetType)] = {
-    let services: [(String, CastTargetType)] = [
+  private static let kinds: [(path: [String], kind: ScalarType)] = {
+    let services: [(String, ScalarType)] = [
       ("configs.[].mode", .integer), ("secrets.[].mode", .integer), ("healthcheck.retries", .integer),
       ("healthcheck.disable", .truth), ("deploy.replicas", .integer), ("deploy.update_config.parallelism", .integer),
       ("deploy.update_config.max_failure_ratio", .number), ("deploy.rollback_config.parallelism", .integer),
@@ -55,7 +55,7 @@ struct StackFileInterpolator {
       ("ulimits.*.soft", .integer), ("privileged", .truth), ("oom_score_adj", .integer), ("read_only", .truth),
       ("stdin_open", .truth), ("tty", .truth), ("volumes.[].read_only", .truth), ("volumes.[].volume.nocopy", .truth),
     ]
-    let others: [(String, CastTargetType)] = [
+    let others: [(String, ScalarType)] = [
       ("networks.*.external", .truth), ("networks.*.internal", .truth), ("networks.*.attachable", .truth),
       ("volumes.*.external", .truth), ("secrets.*.external", .truth), ("configs.*.external", .truth),
     ]
@@ -107,7 +107,7 @@ struct StackFileInterpolator {
       rest = rest[dollar...].dropFirst()
       if rest.first == "$" {
         result.append(rest.removeFirst())
-      } else if let expression = Self.parseExpression(from: &rest) {
+      } else if let expression = Self.consumeVariableReference(from: &rest) {
         failure = nil
         do throws(FlagError) { result += try evaluateVariable(of: expression) } catch { failure = error }
       } else {
@@ -124,7 +124,7 @@ struct StackFileInterpolator {
 
   /// Consumes the variable reference that follows a `$`, such as `NAME` or `{NAME:-default}`, and returns it without
   /// braces. Returns nil if no variable reference follows.
-  private static func parseExpression(from rest: inout Substring) -> Substring? {
+  private static func consumeVariableReference(from rest: inout Substring) -> Substring? {
     let isBraced = rest.first == "{"
     let body = rest.dropFirst(isBraced ? 1 : 0)
     let name = body.prefix { $0 == "_" || $0.isASCII && ($0.isLetter || $0.isNumber) }

@@ -26,7 +26,7 @@ struct StackFileValidator {
     if let first = check.errors.min(by: { $0.rank > $1.rank }) { throw CLIError(first.text) }
   }
 
-  private mutating func validate(_ value: JSON, against rule: StackValidationRule, at path: String) {
+  private mutating func validate(_ value: JSON, against rule: StackFileValidationRule, at path: String) {
     if let last = rule.kinds.last, !rule.kinds.contains(where: value.matchesSchemaType) {
       let others = rule.kinds.dropLast().map(\.rawValue).joined(separator: ", ")
       return recordError(
@@ -69,7 +69,7 @@ struct StackFileValidator {
     score += value.isNull || value.bool != nil ? 3 : 4
   }
 
-  private mutating func validate(_ fields: [JSON.Field], against record: StackMappingSchema, at path: String) {
+  private mutating func validate(_ fields: [JSON.Field], against record: StackFileMappingSchema, at path: String) {
     for key in record.required {
       if fields.contains(where: { $0.key == key }) {
         score += 1
@@ -77,7 +77,7 @@ struct StackFileValidator {
         recordError(at: path, message: "\(key) is required")
       }
     }
-    func supportedField(_ key: String) -> StackSchemaField? { record[key].flatMap { minor >= $0.since ? $0 : nil } }
+    func supportedField(_ key: String) -> StackFileFieldSchema? { record[key].flatMap { minor >= $0.since ? $0 : nil } }
     for field in fields where supportedField(field.key) == nil && minor < record.ignoresUnknownKeysSince {
       if !field.key.hasPrefix("x-") || minor < record.allowsExtensionsSince {
         rejectUnknownProperty(field.key, at: path)
@@ -86,11 +86,11 @@ struct StackFileValidator {
     for field in fields {
       guard let known = supportedField(field.key) else { continue }
       let childPath = path == Self.root ? field.key : "\(path).\(field.key)"
-      validate(field.value, against: known.rule ?? StackValidationRule(for: known.shape), at: childPath)
+      validate(field.value, against: known.rule ?? StackFileValidationRule(for: known.shape), at: childPath)
     }
   }
 
-  private mutating func validate(_ value: JSON, againstOneOf forms: [StackValidationRule], at path: String) {
+  private mutating func validate(_ value: JSON, againstOneOf forms: [StackFileValidationRule], at path: String) {
     var trials: [StackFileValidator] = []
     for form in forms {
       var trial = StackFileValidator(minor: minor)
@@ -126,7 +126,7 @@ struct StackFileValidator {
 }
 
 extension JSON {
-  fileprivate func matchesSchemaType(_ kind: StackValidationRule.JSONSchemaType) -> Bool {
+  fileprivate func matchesSchemaType(_ kind: StackFileValidationRule.JSONSchemaType) -> Bool {
     switch kind {
     case .string: string != nil
     case .integer: int != nil

@@ -9,14 +9,16 @@ import SimBase
 enum StackServiceMerger {
   /// Returns the service definition `override` merged over `base`.
   static func mergeServices(base old: JSON, override new: JSON) -> JSON {
-    var service = mergeRecords(base: old, override: new, schema: StackFileSchema.service)
+    var service = mergeMappingsBySchema(base: old, override: new, schema: StackFileSchema.service)
     if let earlier = old[field: "logging"], let later = new[field: "logging"] {
       service[field: "logging"] = mergeLogging(base: earlier, override: later)
     }
     return service
   }
 
-  private static func mergeRecords(base old: JSON, override new: JSON, schema record: StackMappingSchema) -> JSON {
+  private static func mergeMappingsBySchema(base old: JSON, override new: JSON, schema record: StackFileMappingSchema)
+    -> JSON
+  {
     var result = mergeExtensionValues(base: old, override: .object(record.extensionFields(of: new)))
     for field in record.fields {
       result[field: field.key] =
@@ -26,7 +28,7 @@ enum StackServiceMerger {
     return result
   }
 
-  private static func mergeValues(base old: JSON, override new: JSON, type valueType: StackValueType) -> JSON {
+  private static func mergeValues(base old: JSON, override new: JSON, type valueType: StackFileValueType) -> JSON {
     let both = (old.array ?? []) + (new.array ?? [])
     switch valueType {
     case .text, .truth, .signed, .fraction, .duration, .size, .command, .external: return new.isZero ? old : new
@@ -38,8 +40,8 @@ enum StackServiceMerger {
     case .mounts: return .array(SortedMap(both.map { ($0["target"].string ?? "", $0) }).values)
     case .references: return .array(SortedMap(both.map { ($0["source"].string ?? "", $0) }).values)
     case .attachments: return mergeMappings(base: old, override: new, combine: mergeNetworkAttachments)
-    case .build: return mergeRecords(base: old, override: new, schema: StackFileSchema.build)
-    case .record(let record): return mergeRecords(base: old, override: new, schema: record)
+    case .build: return mergeMappingsBySchema(base: old, override: new, schema: StackFileSchema.build)
+    case .record(let record): return mergeMappingsBySchema(base: old, override: new, schema: record)
     }
   }
 

@@ -7,7 +7,7 @@ import YAML
 extension YAMLWriter {
   /// Formats a string on one line: unquoted if possible, else in single quotes, else in double quotes.
   static func quoteIfNeeded(_ text: String) -> String {
-    guard case .text = YAMLScalar(plain: text), UInt64(text) == nil, !isYAML11Boolean(text), !isSexagesimal(text),
+    guard case .text = YAMLScalar(plain: text), UInt64(text) == nil, !isYAML11Boolean(text), !isBase60Number(text),
       text.unicodeScalars.allSatisfy(isPrintable)
     else { return "\"" + text.unicodeScalars.map(escapeUnicodeScalar).joined() + "\"" }
     let spaced = text + " "
@@ -40,7 +40,7 @@ extension YAMLWriter {
   }
 
   /// Returns whether YAML 1.1 would read `text` as a base-60 number, such as `22:22`.
-  private static func isSexagesimal(_ text: String) -> Bool {
+  private static func isBase60Number(_ text: String) -> Bool {
     let bare = String(text.dropFirst(text.hasPrefix("-") || text.hasPrefix("+") ? 1 : 0))
     let (whole, fraction) = bare.splitOnce(".") ?? (bare, "")
     let parts = whole.splitKeepingEmpty(separatedBy: ":")

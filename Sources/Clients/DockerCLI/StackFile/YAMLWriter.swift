@@ -11,13 +11,13 @@ package enum YAMLWriter {
     case .object(let fields):
       return fields.flatMap { field in
         let key = margin + formatScalar(.string(field.key)) + ":"
-        if let inline = formatInline(field.value) { return [key + " " + inline] }
+        if let inline = formatInlineIfPossible(field.value) { return [key + " " + inline] }
         if case .string(let text) = field.value { return formatBlockScalar(text, after: key, indent: indent + 2) }
         return [key] + formatLines(field.value, indent: indent + 2)
       }
     case .array(let elements):
       return elements.flatMap { element in
-        if let inline = formatInline(element) { return [margin + "- " + inline] }
+        if let inline = formatInlineIfPossible(element) { return [margin + "- " + inline] }
         if case .string(let text) = element { return formatBlockScalar(text, after: margin + "-", indent: indent + 2) }
         var nested = formatLines(element, indent: indent + 2)
         if let first = nested.first { nested[0] = margin + "- " + first.dropFirst(indent + 2) }
@@ -28,7 +28,7 @@ package enum YAMLWriter {
   }
 
   /// Formats a value for output on the same line as its key. Returns nil if the value needs lines of its own.
-  private static func formatInline(_ json: JSON) -> String? {
+  private static func formatInlineIfPossible(_ json: JSON) -> String? {
     switch json {
     case .object(let fields): fields.isEmpty ? "{}" : nil
     case .array(let elements): elements.isEmpty ? "[]" : nil
@@ -70,10 +70,10 @@ package enum YAMLWriter {
     let sharedDigits = String(leftKey.prefix(common).reversed().prefix(while: \.isNumber).reversed())
     if a.isLetter && b.isLetter { return a < b }
     if a.isLetter || b.isLetter { return sharedDigits.isEmpty ? b.isLetter : a.isLetter }
-    func numericSortKey(remainder rest: Substring, firstCharacter first: Character) -> (Double, Int, Character) {
+    func naturalSortKey(remainder rest: Substring, firstCharacter first: Character) -> (Double, Int, Character) {
       let digits = sharedDigits + rest.prefix(while: \.isNumber)
       return (Double(digits) ?? 0, digits.count, first)
     }
-    return numericSortKey(remainder: left, firstCharacter: a) < numericSortKey(remainder: right, firstCharacter: b)
+    return naturalSortKey(remainder: left, firstCharacter: a) < naturalSortKey(remainder: right, firstCharacter: b)
   }
 }

@@ -6,7 +6,7 @@ import SimBase
 ///
 /// Source: docker/cli `cli/command/swarm/ca.go`, `progress/root_rotation.go`.
 enum SwarmCACommand {
-  private static let pemFile = Option.ValueKind.custom("pem-file", .once) { (path, host) throws(FlagError) in
+  private static let pemFile = CLIOption.ValueKind.custom("pem-file", .once) { (path, host) throws(FlagError) in
     let text: String
     do throws(HostFileError) {
       text = String(decoding: try host.readFile(host.absolutePath(path)), as: UTF8.self)
@@ -21,21 +21,21 @@ enum SwarmCACommand {
   static let command = CLICommand(
     use: "ca [OPTIONS]", short: "Display and rotate the root CA",
     options: [
-      Option(
+      CLIOption(
         "rotate", nil, .bool,
         "Rotate the swarm CA - if no certificate or key are provided, new ones will be generated"),
-      Option("ca-cert", nil, pemFile, "Path to the PEM-formatted root CA certificate to use for the new cluster"),
-      Option("ca-key", nil, pemFile, "Path to the PEM-formatted root CA key to use for the new cluster"),
-      Option("detach", "d", .bool, "Exit immediately instead of waiting for the root rotation to converge"),
-      Option("quiet", "q", .bool, "Suppress progress output"), SwarmCommandFlags.certExpiry,
+      CLIOption("ca-cert", nil, pemFile, "Path to the PEM-formatted root CA certificate to use for the new cluster"),
+      CLIOption("ca-key", nil, pemFile, "Path to the PEM-formatted root CA key to use for the new cluster"),
+      CLIOption("detach", "d", .bool, "Exit immediately instead of waiting for the root rotation to converge"),
+      CLIOption("quiet", "q", .bool, "Suppress progress output"), SwarmCommandFlags.certExpiry,
       SwarmCommandFlags.externalCA,
     ], need: .manager, run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    let engine = call.session.engine()
+    let engine = call.session.daemonClient()
     let flags = call.flags
     var cluster = GoValue(try engine.get("/swarm"), as: "swarm.Swarm")
-    guard flags.isOn("rotate") else {
+    guard flags.boolValue("rotate") else {
       for name in ["ca-cert", "ca-key", "cert-expiry", "external-ca"] where flags.isSet(name) {
         throw CLIError("`--\(name)` flag requires the `--rotate` flag to update the CA")
       }
@@ -59,9 +59,9 @@ enum SwarmCACommand {
       cluster["Spec"]["CAConfig"]["ForceRotate"] = .uint(UInt64(rotations) + 1)
     }
     try SwarmUpdateCommand.sendSwarmUpdate(cluster, to: engine)
-    if flags.isOn("detach") { return }
-    try waitForRotation(in: call.session, isQuiet: flags.isOn("quiet"))
-    if flags.isOn("quiet") { return }
+    if flags.boolValue("detach") { return }
+    try waitForRotation(in: call.session, isQuiet: flags.boolValue("quiet"))
+    if flags.boolValue("quiet") { return }
     try printRootCertificate(ofSwarm: GoValue(try engine.get("/swarm"), as: "swarm.Swarm"), in: call.session)
   }
 
@@ -72,11 +72,11 @@ enum SwarmCACommand {
   }
 
   private static func readTextFile(_ path: String, in session: CLISession) throws(CLIError) -> String {
-    String(decoding: try session.host.contents(of: path), as: UTF8.self)
+    String(decoding: try session.host.readFileOrThrowCLIError(at: path), as: UTF8.self)
   }
 
   private static func waitForRotation(in session: CLISession, isQuiet: Bool) throws(CLIError) {
-    let engine = session.engine()
+    let engine = session.daemonClient()
     var progress = ProgressPrinter(session: session, isQuiet: isQuiet)
     let digest = "desired root digest"
     let tls = "  rotated TLS certificates"

@@ -5,30 +5,30 @@ import SimBase
 ///
 /// Source: docker/cli `cli/command/swarm/opts.go`.
 enum SwarmCommandFlags {
-  static let certExpiry = Option(
+  static let certExpiry = CLIOption(
     "cert-expiry", nil, .duration, default: "2160h0m0s", "Validity period for node certificates (ns|us|ms|s|m|h)")
-  static let externalCA = Option(
+  static let externalCA = CLIOption(
     "external-ca", nil,
     .custom("external-ca", .many) { (text, host) throws(FlagError) in _ = try parseExternalCA(text, host: host) },
     "Specifications of one or more certificate signing endpoints")
 
-  static let spec: [Option] = [
-    Option("task-history-limit", nil, .int, default: "5", "Task history retention limit"),
+  static let spec: [CLIOption] = [
+    CLIOption("task-history-limit", nil, .int, default: "5", "Task history retention limit"),
     certExpiry,
-    Option("dispatcher-heartbeat", nil, .duration, default: "5s", "Dispatcher heartbeat period (ns|us|ms|s|m|h)"),
+    CLIOption("dispatcher-heartbeat", nil, .duration, default: "5s", "Dispatcher heartbeat period (ns|us|ms|s|m|h)"),
     externalCA,
-    Option("max-snapshots", nil, .uint, "Number of additional Raft snapshots to retain"),
-    Option("snapshot-interval", nil, .uint, default: "10000", "Number of log entries between Raft snapshots"),
+    CLIOption("max-snapshots", nil, .uint, "Number of additional Raft snapshots to retain"),
+    CLIOption("snapshot-interval", nil, .uint, default: "10000", "Number of log entries between Raft snapshots"),
   ]
 
-  static let listenAddress = Option(
+  static let listenAddress = CLIOption(
     "listen-addr", nil, .custom("node-addr", .once) { (text, _) throws(FlagError) in _ = try parseBindAddress(text) },
     default: "0.0.0.0:2377", "Listen address (format: \"<ip|interface>[:port]\")")
-  static let advertiseAddress = Option(
+  static let advertiseAddress = CLIOption(
     "advertise-addr", nil, "Advertised address (format: \"<ip|interface>[:port]\")")
-  static let dataPathAddress = Option(
+  static let dataPathAddress = CLIOption(
     "data-path-addr", nil, "Address or interface to use for data path traffic (format: \"<ip|interface>\")")
-  static let availability = Option(
+  static let availability = CLIOption(
     "availability", nil, default: "active", "Availability of the node (\"active\", \"pause\", \"drain\")")
 
   /// Applies the swarm flags to a `swarm.Spec`. If an `--external-ca` value has no `cacert` option, `rootCertificate`
@@ -96,7 +96,7 @@ enum SwarmCommandFlags {
   private static func parseExternalCA(
     _ text: String, rootCertificate root: String = "", host: any CLIHost
   ) throws(FlagError) -> GoValue {
-    var authority = GoValue.zero("swarm.ExternalCA")
+    var authority = GoValue.zero(ofStruct: "swarm.ExternalCA")
     authority["CACert"] = .string(root)
     var options = SortedMap<String, String>()
     var hasProtocol = false

@@ -9,11 +9,11 @@ enum SwarmJoinCommand {
     use: "join [OPTIONS] HOST:PORT", short: "Join a swarm as a node and/or manager", arity: .exactly(1),
     options: [
       SwarmCommandFlags.listenAddress, SwarmCommandFlags.advertiseAddress, SwarmCommandFlags.dataPathAddress,
-      Option("token", nil, "Token for entry into the swarm"), SwarmCommandFlags.availability,
+      CLIOption("token", nil, "Token for entry into the swarm"), SwarmCommandFlags.availability,
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    let engine = call.session.engine()
+    let engine = call.session.daemonClient()
     let request: JSON = [
       "ListenAddr": .string(SwarmCommandFlags.parseListenAddress(call.flags)),
       "AdvertiseAddr": .string(call.flags.stringValue("advertise-addr")),

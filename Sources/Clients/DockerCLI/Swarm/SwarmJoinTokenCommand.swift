@@ -8,16 +8,16 @@ enum SwarmJoinTokenCommand {
   static let command = CLICommand(
     use: "join-token [OPTIONS] (worker|manager)", short: "Manage join tokens", arity: .exactly(1),
     options: [
-      Option("rotate", nil, .bool, "Rotate join token"), Option("quiet", "q", .bool, "Only display token"),
+      CLIOption("rotate", nil, .bool, "Rotate join token"), CLIOption("quiet", "q", .bool, "Only display token"),
     ], need: .manager, run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    guard let role = JoinInstructionsPrinter.Role(rawValue: call.arguments[0]) else {
+    guard let role = JoinInstructionsPrinter.JoiningNodeRole(rawValue: call.arguments[0]) else {
       throw CLIError("unknown role \(call.arguments[0])")
     }
-    let engine = call.session.engine()
-    let isQuiet = call.flags.isOn("quiet")
-    if call.flags.isOn("rotate") {
+    let engine = call.session.daemonClient()
+    let isQuiet = call.flags.boolValue("quiet")
+    if call.flags.boolValue("rotate") {
       let cluster = GoValue(try engine.get("/swarm"), as: "swarm.Swarm")
       try engine.post(
         "/swarm/update",
@@ -37,11 +37,13 @@ enum SwarmJoinTokenCommand {
 
 /// Prints the `docker swarm join` instructions.
 enum JoinInstructionsPrinter {
-  enum Role: String { case worker, manager }
+  enum JoiningNodeRole: String { case worker, manager }
 
   /// Prints the join command for each role. The commands show the address of the manager with the given node ID.
-  static func printJoinCommands(managerNodeID node: String, roles: [Role], in session: CLISession) throws(CLIError) {
-    let engine = session.engine()
+  static func printJoinCommands(managerNodeID node: String, roles: [JoiningNodeRole], in session: CLISession)
+    throws(CLIError)
+  {
+    let engine = session.daemonClient()
     let address = try engine.get("/nodes/\(node)")["ManagerStatus"]["Addr"].string
     let cluster = try engine.get("/swarm")
     guard let address else { return }

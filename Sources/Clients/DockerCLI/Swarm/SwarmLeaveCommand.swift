@@ -4,9 +4,9 @@ import EngineTypes
 enum SwarmLeaveCommand {
   static let command = CLICommand(
     use: "leave [OPTIONS]", short: "Leave the swarm",
-    options: [Option("force", "f", .bool, "Force this node to leave the swarm, ignoring warnings")], need: .member,
+    options: [CLIOption("force", "f", .bool, "Force this node to leave the swarm, ignoring warnings")], need: .member,
     run: { (call: CommandInvocation) throws(CLIError) in
-      try call.session.engine().post("/swarm/leave", query: call.flags.isOn("force") ? ["force": "1"] : [:])
+      try call.session.daemonClient().post("/swarm/leave", query: call.flags.boolValue("force") ? ["force": "1"] : [:])
       call.session.print("Node left the swarm.")
     })
 }

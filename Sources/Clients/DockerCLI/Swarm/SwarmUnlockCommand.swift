@@ -8,7 +8,7 @@ enum SwarmUnlockCommand {
   static let command = CLICommand(use: "unlock", short: "Unlock swarm", need: .manager, run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    let engine = call.session.engine()
+    let engine = call.session.daemonClient()
     switch try engine.get("/info")["Swarm"]["LocalNodeState"].string {
     case "inactive": throw CLIError("Error: This node is not part of a swarm")
     case "locked": break

@@ -8,13 +8,13 @@ enum SwarmUnlockKeyCommand {
   static let command = CLICommand(
     use: "unlock-key [OPTIONS]", short: "Manage the unlock key",
     options: [
-      Option("rotate", nil, .bool, "Rotate unlock key"), Option("quiet", "q", .bool, "Only display token"),
+      CLIOption("rotate", nil, .bool, "Rotate unlock key"), CLIOption("quiet", "q", .bool, "Only display token"),
     ], need: .manager, run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    let engine = call.session.engine()
-    let isQuiet = call.flags.isOn("quiet")
-    if call.flags.isOn("rotate") {
+    let engine = call.session.daemonClient()
+    let isQuiet = call.flags.boolValue("quiet")
+    if call.flags.boolValue("rotate") {
       let cluster = GoValue(try engine.get("/swarm"), as: "swarm.Swarm")
       guard cluster["Spec"]["EncryptionConfig"]["AutoLockManagers"].isTrue else {
         throw CLIError("cannot rotate because autolock is not turned on")

@@ -8,7 +8,7 @@ enum SwarmUpdateCommand {
   static let command = CLICommand(
     use: "update [OPTIONS]", short: "Update the swarm",
     options: SwarmCommandFlags.spec + [
-      Option("autolock", nil, .bool, "Change manager autolocking setting (true|false)")
+      CLIOption("autolock", nil, .bool, "Change manager autolocking setting (true|false)")
     ],
     need: .manager, run: run)
 
@@ -16,13 +16,13 @@ enum SwarmUpdateCommand {
     if call.flags.names.isEmpty {
       return call.session.write(call.session.helpText(for: call.command, path: call.path))
     }
-    let engine = call.session.engine()
+    let engine = call.session.daemonClient()
     var cluster = GoValue(try engine.get("/swarm"), as: "swarm.Swarm")
     let wasLocking = cluster["Spec"]["EncryptionConfig"]["AutoLockManagers"].isTrue
     let root = cluster["TLSInfo"]["TrustRoot"].string ?? ""
     SwarmCommandFlags.applyFlags(call.flags, to: &cluster["Spec"], rootCertificate: root, in: call.session.host)
     if call.flags.isSet("autolock") {
-      cluster["Spec"]["EncryptionConfig"]["AutoLockManagers"] = .bool(call.flags.isOn("autolock"))
+      cluster["Spec"]["EncryptionConfig"]["AutoLockManagers"] = .bool(call.flags.boolValue("autolock"))
     }
     try SwarmUpdateCommand.sendSwarmUpdate(cluster, to: engine)
     call.session.print("Swarm updated.")

@@ -6,9 +6,9 @@ extension DockerCommandTree {
   static let context = CLICommand.group(
     name: "context", summary: "Manage contexts",
     subcommands: [
-      ContextCommands.create, ContextUpdateAndTransferCommands.export, ContextUpdateAndTransferCommands.import,
+      ContextCommands.create, ContextUpdateImportExportCommands.export, ContextUpdateImportExportCommands.import,
       ContextCommands.inspect,
-      ContextCommands.list, ContextCommands.remove, ContextCommands.show, ContextUpdateAndTransferCommands.update,
+      ContextCommands.list, ContextCommands.remove, ContextCommands.show, ContextUpdateImportExportCommands.update,
       ContextCommands.use,
     ])
 }
@@ -25,7 +25,7 @@ enum ContextCommands {
     use: "ls [OPTIONS]", short: "List contexts", aliases: ["docker context ls", "docker context list"],
     otherNames: ["list"],
     options: [
-      CommonCommandFlags.tableFormat, Option("quiet", "q", .bool, "Only show context names"),
+      SharedCLIFlags.tableFormat, CLIOption("quiet", "q", .bool, "Only show context names"),
     ], run: runList)
 
   static let use = CLICommand(
@@ -36,17 +36,17 @@ enum ContextCommands {
     long: longHelp(summary: "Create a context", subcommand: "create"),
     arity: .exactly(1),
     options: [
-      Option("description", nil, "Description of the context"),
-      Option(
+      CLIOption("description", nil, "Description of the context"),
+      CLIOption(
         "docker", nil, .pairs, shows: "[]",
         "set the docker endpoint"),
-      Option("from", nil, "create context from a named context"),
+      CLIOption("from", nil, "create context from a named context"),
     ], run: runCreate)
 
   static let remove = CLICommand(
     use: "rm CONTEXT [CONTEXT...]", short: "Remove one or more contexts",
     aliases: ["docker context rm", "docker context remove"], otherNames: ["remove"], arity: .atLeast(1),
-    options: [Option("force", "f", .bool, "Force the removal of a context in use")], run: runRemove)
+    options: [CLIOption("force", "f", .bool, "Force the removal of a context in use")], run: runRemove)
 
   static let inspect = CLICommand(
     use: "inspect [OPTIONS] [CONTEXT] [CONTEXT...]", short: "Display detailed information on one or more contexts",
@@ -100,9 +100,9 @@ enum ContextCommands {
       table: "{{.Name}}{{if .Current}} *{{end}}\t{{.Description}}\t{{.DockerEndpoint}}\t{{.Error}}", quiet: "{{.Name}}")
     let sorted = rows.sorted(naturallyBy: { $0.member("Name", arguments: [])?.string ?? "" })
     session.write(
-      try listing.formatRows(sorted, format: call.flags.stringValue("format"), quiet: call.flags.isOn("quiet")))
+      try listing.formatRows(sorted, format: call.flags.stringValue("format"), quiet: call.flags.boolValue("quiet")))
     if session.host.environmentVariable("DOCKER_HOST")?.isEmpty == false, session.globals.context == nil {
-      session.warn(
+      session.printError(
         "Warning: DOCKER_HOST environment variable overrides the active context. To use a context, either set the"
           + " global --context flag, or unset DOCKER_HOST environment variable.")
     }
@@ -126,9 +126,9 @@ enum ContextCommands {
     if name != "default" { _ = try loadExistingContext(named: name, in: session) }
     try DockerContextStore(session: session).setCurrentContext(name)
     session.print(name)
-    session.warn("Current context is now \(name.goQuoted)")
+    session.printError("Current context is now \(name.goQuoted)")
     if name != "default", session.host.environmentVariable("DOCKER_HOST")?.isEmpty == false {
-      session.warn(
+      session.printError(
         "Warning: DOCKER_HOST environment variable overrides the active context. To use \(name.goQuoted), either set"
           + " the global --context flag, or unset DOCKER_HOST environment variable.")
     }
@@ -156,11 +156,11 @@ enum ContextCommands {
     }
     try writeContextMetadata(copy, as: name, description: call.flags.stringValue("description"), in: session)
     session.print(name)
-    session.warn("Successfully created context \(name.goQuoted)")
+    session.printError("Successfully created context \(name.goQuoted)")
   }
 
   /// Throws if `name` is not a valid context name.
-  static func checkName(_ name: String) throws(CLIError) {
+  static func validateContextName(_ name: String) throws(CLIError) {
     if name == "default" { throw CLIError("\"default\" is a reserved context name") }
     func isAlphanumeric(_ c: Character) -> Bool { c.isASCII && (c.isLetter || c.isNumber) }
     guard name.count > 1, let first = name.first, isAlphanumeric(first),
@@ -175,7 +175,7 @@ enum ContextCommands {
 
   /// Throws if `name` is not a valid context name or is already in use.
   static func checkNameIsAvailable(_ name: String, in session: CLISession) throws(CLIError) {
-    try checkName(name)
+    try validateContextName(name)
     if DockerContextStore(session: session).loadMetadata(of: name) != nil {
       throw CLIError("context \(name.goQuoted) already exists")
     }
@@ -216,7 +216,7 @@ enum ContextCommands {
     let store = DockerContextStore(session: call.session)
     try call.forEachArgument { (name: String) throws(CLIError) in
       if name == "default" { throw CLIError("context \"default\" cannot be removed") }
-      let isForced = call.flags.isOn("force")
+      let isForced = call.flags.boolValue("force")
       if name == call.session.contextName, !isForced {
         throw CLIError("context \(name.goQuoted) is in use, set -f flag to force remove")
       }
@@ -247,7 +247,8 @@ enum ContextCommands {
         ],
       ]
       return InspectOutputPrinter.InspectedObject(
-        typed: InspectResponseConverter.makeGoValue(document, named: "context.contextWithTLSListing"), raw: nil)
+        typed: InspectJSONToGoValueConverter.makeGoValue(document, fieldName: "context.contextWithTLSListing"), raw: nil
+      )
     }
   }
 }

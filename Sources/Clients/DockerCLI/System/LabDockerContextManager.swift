@@ -26,7 +26,7 @@ package struct LabDockerContextManager {
   }
 
   /// Removes all contexts that this lab owns. If one of them is current, Docker reverts to its default context.
-  package func removeAll() throws(CLIError) {
+  package func removeAllOwnedContexts() throws(CLIError) {
     for name in store.records.filter(isOwnedByThisLab).compactMap({ $0["Name"].string }) {
       try store.removeContext(named: name)
     }

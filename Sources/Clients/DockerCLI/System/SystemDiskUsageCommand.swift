@@ -8,7 +8,7 @@ enum SystemDiskUsageCommand {
   static let command = CLICommand(
     use: "df [OPTIONS]", short: "Show docker disk usage",
     options: [
-      Option("verbose", "v", .bool, "Show detailed information on space usage"), CommonCommandFlags.tableFormat,
+      CLIOption("verbose", "v", .bool, "Show detailed information on space usage"), SharedCLIFlags.tableFormat,
     ], run: run)
 
   private static let listing = ListCommandFormatter(
@@ -19,9 +19,9 @@ enum SystemDiskUsageCommand {
     table: "{{.Type}}\t{{.TotalCount}}\t{{.Active}}\t{{.Size}}\t{{.Reclaimable}}")
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    let usage = try call.session.engine().get("/system/df")
+    let usage = try call.session.daemonClient().get("/system/df")
     let format = call.flags.stringValue("format")
-    if call.flags.isOn("verbose") {
+    if call.flags.boolValue("verbose") {
       let isJSON = format == "json" || format == "{{json .}}"
       return try isJSON ? printJSON(usage, in: call.session) : printVerboseUsage(usage, in: call.session)
     }

@@ -9,9 +9,9 @@ enum SystemEventsCommand {
     use: "events [OPTIONS]", short: "Get real time events from the server",
     aliases: ["docker system events", "docker events"],
     options: [
-      Option("since", nil, "Show all events created since timestamp"),
-      Option("until", nil, "Stream events until this timestamp"), CommonCommandFlags.filter,
-      Option("format", nil, InspectOutputPrinter.formatOption.usage),
+      CLIOption("since", nil, "Show all events created since timestamp"),
+      CLIOption("until", nil, "Stream events until this timestamp"), SharedCLIFlags.filter,
+      CLIOption("format", nil, InspectOutputPrinter.formatOption.usage),
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
@@ -35,7 +35,7 @@ enum SystemEventsCommand {
         throw CLIError("Error parsing format: \(error.message)", status: 64)
       }
     }
-    let stream = try call.session.engine().openStream(method: "GET", path: "/events", query: query)
+    let stream = try call.session.daemonClient().openStream(method: "GET", path: "/events", query: query)
     defer { stream.close() }
     var pending: [UInt8] = []
     while !call.session.host.isInterrupted, let more = stream.read() {

@@ -13,9 +13,9 @@ enum SystemInfoCommand {
     let format = call.flags.stringValue("format")
     var info = JSON.object([])
     var failure: CLIError?
-    do throws(CLIError) { info = try call.session.engine().get("/info") } catch { failure = error }
+    do throws(CLIError) { info = try call.session.daemonClient().get("/info") } catch { failure = error }
     if !format.isEmpty { return try printFormattedInfo(info, format: format, serverError: failure, in: call.session) }
-    var text = ServerInfoFormatter(info: info)
+    var text = DockerInfoServerFormatter(info: info)
     call.session.write("Client:\n Version:    \(DockerCommandLine.version)\n Context:    \(call.session.contextName)\n")
     call.session.write(" Debug Mode: \(call.session.globals.isDebug)\n")
     if !call.session.plugins.isEmpty { call.session.write(" Plugins:\n") }
@@ -25,7 +25,7 @@ enum SystemInfoCommand {
     call.session.write("\nServer:\n")
     if let failure { throw failure }
     call.session.write(text.formatServerSection() + "\n")
-    for warning in info["Warnings"].array ?? [] { call.session.warn(warning.string ?? "") }
+    for warning in info["Warnings"].array ?? [] { call.session.printError(warning.string ?? "") }
   }
 
   private static func printFormattedInfo(
@@ -51,7 +51,7 @@ enum SystemInfoCommand {
     var text = ""
     var failure: CLIError?
     do throws(TemplateError) {
-      var info = InspectResponseConverter.makeGoValue(.object(fields), named: "system.dockerInfo")
+      var info = InspectJSONToGoValueConverter.makeGoValue(.object(fields), fieldName: "system.dockerInfo")
       if let swarm = fields.first(where: { $0.key == "Swarm" }) {
         info["Swarm"] = GoValue(swarm.value, as: "swarm.Info")
       }
@@ -65,7 +65,7 @@ enum SystemInfoCommand {
 }
 
 /// Builds the `Server` section of `docker info`.
-private struct ServerInfoFormatter {
+private struct DockerInfoServerFormatter {
   let info: JSON
   private var out = ""
 

@@ -8,22 +8,22 @@ enum SystemPruneCommand {
   static let command = CLICommand(
     use: "prune [OPTIONS]", short: "Remove unused data",
     options: [
-      CommonCommandFlags.force, Option("all", "a", .bool, "Remove all unused images not just dangling ones"),
-      Option("volumes", nil, .bool, "Prune anonymous volumes"),
-      Option("filter", nil, .filter, "Provide filter values (e.g. \"label=<key>=<value>\")"),
+      SharedCLIFlags.force, CLIOption("all", "a", .bool, "Remove all unused images not just dangling ones"),
+      CLIOption("volumes", nil, .bool, "Prune anonymous volumes"),
+      CLIOption("filter", nil, .filter, "Provide filter values (e.g. \"label=<key>=<value>\")"),
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    let engine = call.session.engine()
+    let engine = call.session.daemonClient()
     let filters = call.flags.filters()
-    let takesAll = call.flags.isOn("all")
-    let takesVolumes = call.flags.isOn("volumes")
+    let takesAll = call.flags.boolValue("all")
+    let takesVolumes = call.flags.boolValue("volumes")
     if takesVolumes, filters.contains("until") {
       throw CLIError("ERROR: The \"until\" filter is not supported with \"--volumes\"")
     }
-    if !call.flags.isOn("force"),
+    if !call.flags.boolValue("force"),
       !call.session.askForConfirmation(
-        confirmationPrompt(prunesAll: takesAll, prunesVolumes: takesVolumes, filters: filters))
+        confirmationPrompt(prunesAllUnusedImages: takesAll, prunesVolumes: takesVolumes, filters: filters))
     {
       return
     }
@@ -54,7 +54,7 @@ enum SystemPruneCommand {
   }
 
   private static func confirmationPrompt(
-    prunesAll takesAll: Bool, prunesVolumes takesVolumes: Bool, filters: APIListFilters
+    prunesAllUnusedImages takesAll: Bool, prunesVolumes takesVolumes: Bool, filters: APIListFilters
   ) -> String {
     var lines = ["all stopped containers", "all networks not used by at least one container"]
     if takesVolumes { lines.append("all anonymous volumes not used by at least one container") }

@@ -14,14 +14,16 @@ enum SystemVersionCommand {
   private static let built = "Wed Nov  5 14:43:33 2025"
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    let engine = call.session.engine()
+    let engine = call.session.daemonClient()
     var server: JSON?
     var failure: CLIError?
     do throws(CLIError) { server = try engine.get("/version") } catch { failure = error }
     let format = call.flags.stringValue("format")
     if format.isEmpty {
-      call.session.write(TabWriter(minimum: 20, padding: 1).alignColumns(formatClientSection(call.session)))
-      if let server { call.session.write(TabWriter(minimum: 20, padding: 1).alignColumns(formatServerSection(server))) }
+      call.session.write(TabWriter(minimum: 20, padding: 1).alignTabSeparatedColumns(formatClientSection(call.session)))
+      if let server {
+        call.session.write(TabWriter(minimum: 20, padding: 1).alignTabSeparatedColumns(formatServerSection(server)))
+      }
     } else {
       let document = JSON.object([
         .init("Client", clientVersionJSON(call.session)),
@@ -29,9 +31,10 @@ enum SystemVersionCommand {
       ])
       do throws(CLIError) {
         call.session.write(
-          try renderFormat(
-            format, value: InspectResponseConverter.makeGoValue(document, named: "system.versionInfo"),
-            document: document))
+          try renderVersion(
+            format: format,
+            templateValue: InspectJSONToGoValueConverter.makeGoValue(document, fieldName: "system.versionInfo"),
+            json: document))
       } catch {
         call.session.print("")
         throw error
@@ -40,7 +43,9 @@ enum SystemVersionCommand {
     if let failure { throw failure }
   }
 
-  private static func renderFormat(_ format: String, value: GoValue, document: JSON) throws(CLIError) -> String {
+  private static func renderVersion(format: String, templateValue value: GoValue, json document: JSON) throws(CLIError)
+    -> String
+  {
     if format == "json" { return document.text + "\n" }
     let template: Template
     do throws(TemplateError) { template = try Template(format, name: "version") } catch {
@@ -51,7 +56,7 @@ enum SystemVersionCommand {
 
   private static func clientVersionJSON(_ session: CLISession) -> JSON {
     [
-      "Version": .string(DockerCommandLine.version), "ApiVersion": .string(session.engine().version),
+      "Version": .string(DockerCommandLine.version), "ApiVersion": .string(session.daemonClient().version),
       "DefaultAPIVersion": .string(DaemonClient.newestVersion), "GitCommit": .string(commit),
       "GoVersion": .string(goVersion),
       "Os": "linux", "Arch": "amd64", "BuildTime": .string(built), "Context": .string(session.contextName),
@@ -59,7 +64,7 @@ enum SystemVersionCommand {
   }
 
   private static func formatClientSection(_ session: CLISession) -> String {
-    let version = session.engine().version
+    let version = session.daemonClient().version
     let note = version == DaemonClient.newestVersion ? "" : " (downgraded from \(DaemonClient.newestVersion))"
     return
       "Client:\n Version:\t\(DockerCommandLine.version)\n API version:\t\(version)\(note)\n Go version:\t\(goVersion)\n"

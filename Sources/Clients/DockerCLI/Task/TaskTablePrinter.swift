@@ -5,10 +5,10 @@ import SimBase
 ///
 /// Source: docker/cli `cli/command/task/print.go`, `formatter.go`.
 struct TaskTablePrinter {
-  static let options: [Option] = [
-    Option("no-trunc", nil, .bool, "Do not truncate output"),
-    Option("no-resolve", nil, .bool, "Do not map IDs to Names"),
-    Option("filter", "f", .filter, "Filter output based on conditions provided"),
+  static let options: [CLIOption] = [
+    CLIOption("no-trunc", nil, .bool, "Do not truncate output"),
+    CLIOption("no-resolve", nil, .bool, "Do not map IDs to Names"),
+    CLIOption("filter", "f", .filter, "Filter output based on conditions provided"),
   ]
 
   private static let listing = ListCommandFormatter(
@@ -29,9 +29,9 @@ struct TaskTablePrinter {
 
   init(_ call: CommandInvocation, isTruncated: Bool) {
     session = call.session
-    resolver = SwarmObjectNameResolver(engine: call.session.engine(), isOff: call.flags.isOn("no-resolve"))
+    resolver = SwarmObjectNameResolver(engine: call.session.daemonClient(), isOff: call.flags.boolValue("no-resolve"))
     self.isTruncated = isTruncated
-    isQuiet = call.flags.isOn("quiet")
+    isQuiet = call.flags.boolValue("quiet")
     format = call.flags.stringValue("format")
     if format.isEmpty, !isQuiet { format = call.session.settings["tasksFormat"].string ?? "" }
   }

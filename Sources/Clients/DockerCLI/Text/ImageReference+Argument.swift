@@ -14,6 +14,6 @@ extension ImageReference {
 }
 
 /// Returns whether `text` is 64 hexadecimal digits, which is always an image ID and never a name.
-package func isImageID(_ text: String) -> Bool {
+package func isFullImageID(_ text: String) -> Bool {
   text.utf8.count == 64 && text.utf8.allSatisfy { (48...57).contains($0) || (97...102).contains($0) }
 }

@@ -14,7 +14,7 @@ package struct TabWriter {
   }
 
   /// Returns the text with its tabs replaced by padding spaces.
-  package func alignColumns(_ text: String) -> String {
+  package func alignTabSeparatedColumns(_ text: String) -> String {
     var lines = text.split(separator: "\n", omittingEmptySubsequences: false).map { line in
       line.split(separator: "\t", omittingEmptySubsequences: false).map(String.init)
     }

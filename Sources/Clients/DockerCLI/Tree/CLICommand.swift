@@ -22,7 +22,7 @@ package struct CLICommand: Sendable {
   /// Alternative names for the command within its group.
   package var otherNames: [String] = []
   package var arity = Arity.none
-  package var options: [Option] = []
+  package var options: [CLIOption] = []
   /// Whether flag parsing stops at the first argument, because the rest is another program's command line.
   package var endsFlagsAtArgument = false
   package var isHidden = false
@@ -31,14 +31,15 @@ package struct CLICommand: Sendable {
   /// Whether the command requires an engine with experimental features, which no simulated engine has.
   package var needsExperimentalEngine = false
   /// The swarm role that the engine must have for the help to show the command.
-  package var requiredRole: EngineSwarmStatus.RoleRequirement?
+  package var requiredRole: EngineSwarmStatus.RequiredSwarmRole?
   package var children: [CLICommand] = []
   package var run: Implementation?
 
   package init(
     use: String, short: String, long: String? = nil, aliases: [String] = [], otherNames: [String] = [],
-    arity: Arity = .none, options: [Option] = [], endsFlagsAtArgument: Bool = false, isHidden: Bool = false,
-    isExperimental: Bool = false, needsExperimentalEngine: Bool = false, need: EngineSwarmStatus.RoleRequirement? = nil,
+    arity: Arity = .none, options: [CLIOption] = [], endsFlagsAtArgument: Bool = false, isHidden: Bool = false,
+    isExperimental: Bool = false, needsExperimentalEngine: Bool = false,
+    need: EngineSwarmStatus.RequiredSwarmRole? = nil,
     children: [CLICommand] = [], run: Implementation? = nil
   ) {
     self.use = use
@@ -115,7 +116,7 @@ extension CLICommand {
   /// Creates a command group with the given subcommands.
   package static func group(
     name: String, summary short: String, otherNames: [String] = [],
-    requiredRole need: EngineSwarmStatus.RoleRequirement? = nil,
+    requiredRole need: EngineSwarmStatus.RequiredSwarmRole? = nil,
     subcommands children: [CLICommand]
   ) -> CLICommand {
     CLICommand(use: name + " COMMAND", short: short, otherNames: otherNames, need: need, children: children)

@@ -27,12 +27,12 @@ package final class CLISession {
   package let host: any CLIHost
   package let globals: GlobalOptions
   /// Additional commands, such as `compose`.
-  package let plugins: [DockerPlugin]
+  package let plugins: [DockerCLIPlugin]
   private var connected: DaemonClient?
   private var firstLogged: Timestamp?
   private var credentials: DockerTLSCredentials?
 
-  package init(host: any CLIHost, globals: GlobalOptions, plugins: [DockerPlugin] = []) {
+  package init(host: any CLIHost, globals: GlobalOptions, plugins: [DockerCLIPlugin] = []) {
     self.host = host
     self.globals = globals
     self.plugins = plugins
@@ -40,8 +40,8 @@ package final class CLISession {
 
   /// Parses the arguments and runs a built-in `docker` command, so that tools such as Compose can reuse it.
   package func runCommand(_ command: CLICommand, path: String, arguments commandLine: [String]) throws(CLIError) {
-    let parser = CommandParser(options: command.options, endsAtArgument: command.endsFlagsAtArgument, host: host)
-    let outcome: CommandParser.ParseResult
+    let parser = CommandLineParser(options: command.options, endsAtArgument: command.endsFlagsAtArgument, host: host)
+    let outcome: CommandLineParser.ParseResult
     do throws(FlagError) { outcome = try parser.parse(commandLine) } catch { throw error.failure }
     guard case .parsed(let flags, let arguments) = outcome else { return }
     try command.run?(
@@ -53,7 +53,7 @@ package final class CLISession {
   /// Writes a line to standard output.
   package func print(_ line: String) { write(line + "\n") }
   /// Writes a line to standard error.
-  package func warn(_ line: String) { host.write(Array((line + "\n").utf8), to: .error) }
+  package func printError(_ line: String) { host.write(Array((line + "\n").utf8), to: .error) }
 
   /// Prints a warning in logrus format: `key=value` fields in a pipe, or a coloured `WARN` on a terminal.
   ///
@@ -62,16 +62,17 @@ package final class CLISession {
     // Files can be read without an engine, so the time comes from the client's clock without sending a request.
     let now = (try? host.makeEngineClient(for: engineAddress))?.now ?? Timestamp(unixNanoseconds: 0)
     guard host.isTerminal(.error) else {
-      return warn("time=\"\(now.dateAndTime(separator: "T"))Z\" level=warning msg=\(text.goQuoted)")
+      return printError("time=\"\(now.dateAndTime(separator: "T"))Z\" level=warning msg=\(text.goQuoted)")
     }
     let begin = firstLogged ?? now
     firstLogged = begin
     let seconds = String((now - begin).seconds)
-    warn("\u{1B}[33mWARN\u{1B}[0m[\(String(repeating: "0", count: max(0, 4 - seconds.count)) + seconds)] \(text) ")
+    printError(
+      "\u{1B}[33mWARN\u{1B}[0m[\(String(repeating: "0", count: max(0, 4 - seconds.count)) + seconds)] \(text) ")
   }
 
   /// Returns the client for the session's engine. The first call pings the engine.
-  package func engine() -> DaemonClient {
+  package func daemonClient() -> DaemonClient {
     if let connected { return connected }
     let engine = DaemonClient(
       address: engineAddress, host: host, usesTLS: credentials != nil, client: makeTransportClient)
@@ -83,7 +84,7 @@ package final class CLISession {
   private func makeTransportClient() throws(EngineUnreachableError) -> any EngineClient {
     guard let credentials else { return try host.makeEngineClient(for: engineAddress) }
     return try host.makeEngineClient(
-      for: engineAddress, credentials: credentials, verifying: globals.tls?.isVerifying == true)
+      for: engineAddress, credentials: credentials, verifyingServerCertificate: globals.tls?.isVerifying == true)
   }
 
   /// The unparsed engine address from `-H`, a non-default context or `DOCKER_HOST`; nil if none is set.
@@ -111,7 +112,7 @@ package final class CLISession {
 
   /// Returns a command's `--help` text, omitting what the engine does not support.
   package func helpText(for command: CLICommand, path: String) -> String {
-    HelpTextFormatter(path: path, command: command, swarmStatus: engine().swarmStatus, width: helpWidth).text
+    HelpTextFormatter(path: path, command: command, swarmStatus: daemonClient().swarmStatus, width: helpWidth).text
   }
 
   /// Validates the engine address and loads the TLS certificates. Throws if either is invalid or missing.
@@ -149,7 +150,7 @@ package final class CLISession {
   }
 
   /// The current time on the engine's clock, from which ages are computed.
-  package var now: Timestamp { engine().now }
+  package var now: Timestamp { daemonClient().now }
 
   /// The CLI's config directory, by default `~/.docker`.
   package var configFolder: String {

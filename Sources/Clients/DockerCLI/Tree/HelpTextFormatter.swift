@@ -45,7 +45,7 @@ package struct HelpTextFormatter {
   }
 
   /// Formats the list of flags and their descriptions, without a trailing newline.
-  package static func formatOptionList(_ options: [Option], width: Int) -> String {
+  package static func formatOptionList(_ options: [CLIOption], width: Int) -> String {
     let sorted = options.sorted { $0.name < $1.name }
     let heads = sorted.map { option in
       let word = option.typeName.isEmpty ? "" : " " + option.typeName
@@ -71,10 +71,10 @@ package struct HelpTextFormatter {
     }
     if room < 24 { return text.replacing("\n", with: result) }
     let indent = "\n" + String(repeating: " ", count: column)
-    var (line, rest) = splitFirstLine(text, width: room - 5, tolerance: 5)
+    var (line, rest) = splitOffFirstLine(text, maxWidth: room - 5, allowedOverflow: 5)
     result += line.replacing("\n", with: indent)
     while !rest.isEmpty {
-      (line, rest) = splitFirstLine(rest, width: room - 5, tolerance: 5)
+      (line, rest) = splitOffFirstLine(rest, maxWidth: room - 5, allowedOverflow: 5)
       result += indent + line.replacing("\n", with: indent)
     }
     return result
@@ -82,7 +82,9 @@ package struct HelpTextFormatter {
 
   /// Splits text into a first line of at most `maxWidth` columns, and the remainder. Text that exceeds `maxWidth` by
   /// less than `allowedOverflow` columns is not split.
-  private static func splitFirstLine(_ text: String, width room: Int, tolerance slop: Int) -> (String, String) {
+  private static func splitOffFirstLine(_ text: String, maxWidth room: Int, allowedOverflow slop: Int) -> (
+    String, String
+  ) {
     if room + slop > text.count { return (text, "") }
     let window = text.prefix(room)
     guard let blank = window.lastIndex(where: { " \t\n".contains($0) }), blank > text.startIndex else {

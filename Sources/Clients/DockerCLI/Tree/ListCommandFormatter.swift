@@ -85,7 +85,8 @@ package struct ListCommandFormatter {
       if !showsHeader { return body }
       var header = TableRow("formatter.SubHeaderContext", headers.map { ($0.field, .string($0.header)) })
       header.isHeader = true
-      return TabWriter().alignColumns(template.renderAsTableHeader(on: .object(header)) + "\n" + body)
+      return TabWriter().alignTabSeparatedColumns(
+        template.renderAsTableHeader(columnTitles: .object(header)) + "\n" + body)
     } catch {
       throw CLIError("template parsing error: \(error.message)")
     }

@@ -3,13 +3,13 @@ import SimBase
 
 /// The parsed flags of a command line. A flag that was not given has its declared default.
 package struct ParsedFlags: Sendable {
-  private let options: [Option]
+  private let options: [CLIOption]
   private var given: [String: [String]] = [:]
 
-  package init(_ options: [Option]) { self.options = options }
+  package init(_ options: [CLIOption]) { self.options = options }
 
   /// Records a validated value for a flag.
-  package mutating func add(_ text: String, to option: Option) {
+  package mutating func addValue(_ text: String, for option: CLIOption) {
     let name = option.aliasedFlagName ?? option.name
     if option.isRepeatable { given[name, default: []].append(text) } else { given[name] = [text] }
   }
@@ -30,7 +30,7 @@ package struct ParsedFlags: Sendable {
   package func valueIfGiven(_ name: String) -> String? { given[declaredOption(name).name]?.last }
 
   /// Returns the value of a boolean flag.
-  package func isOn(_ name: String) -> Bool { (try? parseGoBool(stringValue(name))) ?? false }
+  package func boolValue(_ name: String) -> Bool { (try? parseGoBool(stringValue(name))) ?? false }
 
   /// Returns a flag's value as an integer, or zero if it has none.
   package func intValue(_ name: String) -> Int64 { (try? parseGoInt(stringValue(name))) ?? 0 }
@@ -68,7 +68,7 @@ package struct ParsedFlags: Sendable {
     return filters
   }
 
-  private func declaredOption(_ name: String) -> Option {
+  private func declaredOption(_ name: String) -> CLIOption {
     guard let option = options.first(where: { $0.name == name }) else { preconditionFailure("no flag --\(name)") }
     return option
   }

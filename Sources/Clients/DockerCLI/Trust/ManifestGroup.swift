@@ -29,37 +29,39 @@ extension DockerCommandTree {
 /// manifest.
 /// Source: docker/cli `cli/command/manifest`.
 enum ImageManifestCommands {
-  private static let insecure = Option(
+  private static let insecure = CLIOption(
     "insecure", nil, .bool, "Allow communication with an insecure registry")
 
   static let inspect = makeCommand(
     usage: "inspect [OPTIONS] [MANIFEST_LIST] MANIFEST", summary: "Display an image manifest, or manifest list",
     arity: .between(1, 2),
-    options: [insecure, Option("verbose", "v", .bool, "Output additional info including layers and platform")])
+    options: [insecure, CLIOption("verbose", "v", .bool, "Output additional info including layers and platform")])
   static let create = makeCommand(
     usage: "create MANIFEST_LIST MANIFEST [MANIFEST...]",
     summary: "Create a local manifest list for annotating and pushing to a registry", arity: .atLeast(2),
-    options: [Option("amend", "a", .bool, "Amend an existing manifest list"), insecure])
+    options: [CLIOption("amend", "a", .bool, "Amend an existing manifest list"), insecure])
   static let annotate = makeCommand(
     usage: "annotate [OPTIONS] MANIFEST_LIST MANIFEST", summary: "Add additional information to a local image manifest",
     arity: .exactly(2),
     options: [
-      Option("arch", nil, "Set architecture"), Option("os", nil, "Set operating system"),
-      Option("os-features", nil, .strings, "Set operating system feature"),
-      Option("os-version", nil, "Set operating system version"),
-      Option("variant", nil, "Set architecture variant"),
+      CLIOption("arch", nil, "Set architecture"), CLIOption("os", nil, "Set operating system"),
+      CLIOption("os-features", nil, .strings, "Set operating system feature"),
+      CLIOption("os-version", nil, "Set operating system version"),
+      CLIOption("variant", nil, "Set architecture variant"),
     ])
   static let push = makeCommand(
     usage: "push [OPTIONS] MANIFEST_LIST", summary: "Push a manifest list to a repository", arity: .exactly(1),
     options: [
-      Option("insecure", nil, .bool, "Allow push to an insecure registry"),
-      Option("purge", "p", .bool, "Remove the local manifest list after push"),
+      CLIOption("insecure", nil, .bool, "Allow push to an insecure registry"),
+      CLIOption("purge", "p", .bool, "Remove the local manifest list after push"),
     ])
   static let remove = makeCommand(
     usage: "rm MANIFEST_LIST [MANIFEST_LIST...]", summary: "Delete one or more manifest lists from local storage",
     arity: .atLeast(1), options: [])
 
-  private static func makeCommand(usage use: String, summary short: String, arity: CLICommand.Arity, options: [Option])
+  private static func makeCommand(
+    usage use: String, summary short: String, arity: CLICommand.Arity, options: [CLIOption]
+  )
     -> CLICommand
   {
     CLICommand(

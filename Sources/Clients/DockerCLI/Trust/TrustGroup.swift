@@ -21,9 +21,9 @@ extension DockerCommandTree {
 enum ImageTrustCommands {
   static let inspect = CLICommand(
     use: "inspect IMAGE[:TAG] [IMAGE[:TAG]...]", short: "Return low-level information about keys and signatures",
-    arity: .atLeast(1), options: [CommonCommandFlags.pretty],
+    arity: .atLeast(1), options: [SharedCLIFlags.pretty],
     run: { (call: CommandInvocation) throws(CLIError) in
-      let isPretty = call.flags.isOn("pretty")
+      let isPretty = call.flags.boolValue("pretty")
       if !isPretty { call.session.print("[]") }
       let names = isPretty ? Array(call.arguments.prefix(1)) : call.arguments
       throw CLIError(names.map { "no signatures or cannot access \($0)" }.joined(separator: "\n"))
@@ -31,25 +31,25 @@ enum ImageTrustCommands {
 
   static let revoke = makeUnsupportedCommand(
     usage: "revoke [OPTIONS] IMAGE[:TAG]", summary: "Remove trust for an image", arity: .exactly(1),
-    options: [Option("yes", "y", .bool, "Do not prompt for confirmation")])
+    options: [CLIOption("yes", "y", .bool, "Do not prompt for confirmation")])
   static let sign = makeUnsupportedCommand(
     usage: "sign IMAGE:TAG", summary: "Sign an image", arity: .exactly(1),
-    options: [Option("local", nil, .bool, "Sign a locally tagged image")])
+    options: [CLIOption("local", nil, .bool, "Sign a locally tagged image")])
   static let generateKey = makeUnsupportedCommand(
     usage: "generate NAME", summary: "Generate and load a signing key-pair", arity: .exactly(1),
-    options: [Option("dir", nil, "Directory to generate key in, defaults to current directory")])
+    options: [CLIOption("dir", nil, "Directory to generate key in, defaults to current directory")])
   static let loadKey = makeUnsupportedCommand(
     usage: "load [OPTIONS] KEYFILE", summary: "Load a private key file for signing", arity: .exactly(1),
-    options: [Option("name", nil, default: "signer", "Name for the loaded key")])
+    options: [CLIOption("name", nil, default: "signer", "Name for the loaded key")])
   static let addSigner = makeUnsupportedCommand(
     usage: "add OPTIONS NAME REPOSITORY [REPOSITORY...] ", summary: "Add a signer", arity: .atLeast(2),
-    options: [Option("key", nil, .list, "Path to the signer's public key file")])
+    options: [CLIOption("key", nil, .list, "Path to the signer's public key file")])
   static let removeSigner = makeUnsupportedCommand(
     usage: "remove [OPTIONS] NAME REPOSITORY [REPOSITORY...]", summary: "Remove a signer", arity: .atLeast(2),
-    options: [Option("force", "f", .bool, "Do not prompt for confirmation before removing the most recent signer")])
+    options: [CLIOption("force", "f", .bool, "Do not prompt for confirmation before removing the most recent signer")])
 
   private static func makeUnsupportedCommand(
-    usage use: String, summary short: String, arity: CLICommand.Arity, options: [Option]
+    usage use: String, summary short: String, arity: CLICommand.Arity, options: [CLIOption]
   )
     -> CLICommand
   {

@@ -5,16 +5,18 @@ import SimBase
 ///
 /// Source: docker/cli `opts/mount.go`.
 enum MountFlagParser {
-  static let kind = Option.ValueKind.custom("mount", .many) { (text, host) throws(FlagError) in
+  static let kind = CLIOption.ValueKind.custom("mount", .many) { (text, host) throws(FlagError) in
     _ = try parse(text, host: host)
   }
 
   /// Parses a value into a `mount.Mount`. A source that begins with `.` is made absolute.
   static func parse(_ text: String, host: any CLIHost) throws(FlagError) -> GoValue {
-    var mount = GoValue.zero("mount.Mount")
+    var mount = GoValue.zero(ofStruct: "mount.Mount")
     mount["Type"] = "volume"
     // Any `volume-*` option also adds an empty driver config.
-    if text.lowercased().includes("volume-") { mount["VolumeOptions"]["DriverConfig"] = .zero("swarm.Driver") }
+    if text.lowercased().includes("volume-") {
+      mount["VolumeOptions"]["DriverConfig"] = .zero(ofStruct: "swarm.Driver")
+    }
     var families = Set<String>()
     for field in try parseCSVFields(text) {
       let (rawKey, given) = field.splitOnce("=").map { ($0.before, Optional($0.after)) } ?? (field, nil)

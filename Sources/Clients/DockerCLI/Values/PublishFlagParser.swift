@@ -5,7 +5,7 @@ import SimBase
 ///
 /// Source: docker/cli `opts/swarmopts/port.go`; docker/go-connections `nat/nat.go`.
 enum PublishFlagParser {
-  static let kind = Option.ValueKind.custom("port", .many) { (text, _) throws(FlagError) in _ = try parse(text) }
+  static let kind = CLIOption.ValueKind.custom("port", .many) { (text, _) throws(FlagError) in _ = try parse(text) }
 
   /// Parses one `--publish` value into its port configurations.
   static func parse(_ text: String) throws(FlagError) -> [GoValue] {
@@ -18,7 +18,7 @@ enum PublishFlagParser {
   }
 
   static func makePortConfig(target: UInt64, published: UInt64, transport: String, mode: String) -> GoValue {
-    var port = GoValue.zero("swarm.PortConfig")
+    var port = GoValue.zero(ofStruct: "swarm.PortConfig")
     port["Protocol"] = .string(transport)
     port["TargetPort"] = .uint(target)
     port["PublishedPort"] = .uint(published)

@@ -11,7 +11,7 @@ struct NetworkFlagValue {
   var aliases: [String] = []
   var driverOptions = SortedMap<String, String>()
 
-  static let kind = Option.ValueKind.custom("network", .many) { (text, _) throws(FlagError) in
+  static let kind = CLIOption.ValueKind.custom("network", .many) { (text, _) throws(FlagError) in
     _ = try NetworkFlagValue(text)
   }
 
@@ -56,10 +56,10 @@ struct SecretOrConfigFlagValue {
   /// Creates a reference with Docker's default owner and mode.
   init(source: String) { self.source = source }
 
-  static let secret = Option.ValueKind.custom("secret", .many) { (text, _) throws(FlagError) in
+  static let secret = CLIOption.ValueKind.custom("secret", .many) { (text, _) throws(FlagError) in
     _ = try SecretOrConfigFlagValue(text, kind: "secret")
   }
-  static let config = Option.ValueKind.custom("config", .many) { (text, _) throws(FlagError) in
+  static let config = CLIOption.ValueKind.custom("config", .many) { (text, _) throws(FlagError) in
     _ = try SecretOrConfigFlagValue(text, kind: "config")
   }
 
@@ -94,9 +94,9 @@ struct SecretOrConfigFlagValue {
   }
 }
 
-extension Option.ValueKind {
+extension CLIOption.ValueKind {
   /// The flag value type for a placement preference, as in `--placement-pref spread=node.labels.zone`.
-  static let placementPreference = Option.ValueKind.custom("pref", .many) { (text, _) throws(FlagError) in
+  static let placementPreference = CLIOption.ValueKind.custom("pref", .many) { (text, _) throws(FlagError) in
     guard let (strategy, _) = text.splitOnce("=") else {
       throw FlagError("placement preference must be of the format \"<strategy>=<arg>\"")
     }
@@ -106,41 +106,41 @@ extension Option.ValueKind {
   }
 
   /// The flag value type for a number of CPUs, such as `0.5` or `1/2`.
-  static let cpus = Option.ValueKind.custom("decimal", .once) { (text, _) throws(FlagError) in
+  static let cpus = CLIOption.ValueKind.custom("decimal", .once) { (text, _) throws(FlagError) in
     _ = try parseCPUCount(text)
   }
 
   /// The flag value type for a ulimit, written as `name=soft:hard`.
-  static let ulimit = Option.ValueKind.custom("ulimit", .many) { (text, _) throws(FlagError) in
+  static let ulimit = CLIOption.ValueKind.custom("ulimit", .many) { (text, _) throws(FlagError) in
     _ = try parseUlimit(text)
   }
 
   /// The flag value type for a command line given as a single string.
-  static let commandLine = Option.ValueKind.custom("command", .once) { (text, _) throws(FlagError) in
+  static let commandLine = CLIOption.ValueKind.custom("command", .once) { (text, _) throws(FlagError) in
     _ = try splitShellWords(text)
   }
 
   /// The flag value type for the location of a Windows credential spec.
-  static let credentialSpec = Option.ValueKind.custom("credential-spec", .once) { (text, _) throws(FlagError) in
+  static let credentialSpec = CLIOption.ValueKind.custom("credential-spec", .once) { (text, _) throws(FlagError) in
     if text.isEmpty || ["config://", "file://", "registry://"].contains(where: text.hasPrefix) { return }
     throw FlagError(
       #"invalid credential spec: value must be prefixed with "config://", "file://", or "registry://""#)
   }
 
   /// The flag value type for labels, written as `key` or `key=value`.
-  static let labels = Option.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
+  static let labels = CLIOption.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
     let key = (text.splitOnce("=")?.before ?? text).drop { $0.isWhitespace }
     if key.isEmpty { throw FlagError("invalid label '\(text)': empty name") }
     if key.contains(where: \.isWhitespace) { throw FlagError("label '\(key)' contains whitespaces") }
   }
 
   /// The flag value type for environment variables: `key=value`, or just `key` to use the CLI's own value.
-  static let variables = Option.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
+  static let variables = CLIOption.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
     if (text.splitOnce("=")?.before ?? text).isEmpty { throw FlagError("invalid environment variable: \(text)") }
   }
 
   /// The flag value type for `host:address` pairs.
-  static let hosts = Option.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
+  static let hosts = CLIOption.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
     guard let (name, address) = parseHostMapping(text), !name.isEmpty else {
       throw FlagError("bad format for add-host: \(text.goQuoted)")
     }
@@ -150,12 +150,12 @@ extension Option.ValueKind {
   }
 
   /// The flag value type for the IP addresses of name servers.
-  static let addresses = Option.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
+  static let addresses = CLIOption.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
     if DualStackIPAddress(text.trimmed()) == nil { throw FlagError("IP address is not correctly formatted: \(text)") }
   }
 
   /// The flag value type for an amount of a generic resource that nodes advertise, such as `gpu=2`.
-  static let genericResources = Option.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
+  static let genericResources = CLIOption.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
     guard let (kind, amount) = text.splitOnce("="), !kind.isEmpty, !amount.isEmpty else {
       throw FlagError("invalid generic-resource format `\(text)` expected `name=value`")
     }
@@ -164,7 +164,7 @@ extension Option.ValueKind {
   /// The flag value type for DNS search domains. A single dot means no search domain.
   ///
   /// Source: docker/cli `opts/opts.go` (`ValidateDNSSearch`, `validateDomain`).
-  static let searchDomains = Option.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
+  static let searchDomains = CLIOption.ValueKind.custom("list", .many) { (text, _) throws(FlagError) in
     if text.trimmed() == "." { return }
     let name = text.trimmed()
     let labels = (name.hasSuffix(".") ? name.dropLast() : name[...]).split(
@@ -232,7 +232,7 @@ func parseUlimit(_ text: String) throws(FlagError) -> GoValue {
   if hard != -1, soft > hard {
     throw FlagError("ulimit soft limit must be less than or equal to hard limit: \(soft) > \(hard)")
   }
-  var limit = GoValue.zero("units.Ulimit")
+  var limit = GoValue.zero(ofStruct: "units.Ulimit")
   limit["Name"] = .string(name)
   limit["Soft"] = .int(soft)
   limit["Hard"] = .int(hard)

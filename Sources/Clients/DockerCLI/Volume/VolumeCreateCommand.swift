@@ -8,27 +8,27 @@ enum VolumeCreateCommand {
   static let command = CLICommand(
     use: "create [OPTIONS] [VOLUME]", short: "Create a volume", arity: .atMost(1),
     options: [
-      Option("driver", "d", default: "local", "Specify volume driver name"),
-      Option("opt", "o", .map, shows: "map[]", "Set driver specific options"),
-      Option("label", nil, .labels, "Set metadata for a volume"),
-      Option("name", nil, hidden: true, "Specify volume name"),
+      CLIOption("driver", "d", default: "local", "Specify volume driver name"),
+      CLIOption("opt", "o", .map, shows: "map[]", "Set driver specific options"),
+      CLIOption("label", nil, .labels, "Set metadata for a volume"),
+      CLIOption("name", nil, hidden: true, "Specify volume name"),
     ] + clusterOptions.map { $0.requiringRole(.manager) }, run: run)
 
   /// The flags of cluster volumes.
   private static let clusterOptions = [
-    Option("group", nil, "Cluster Volume group (cluster volumes)"),
-    Option("scope", nil, default: "single", "Cluster Volume access scope (\"single\", \"multi\")"),
-    Option(
+    CLIOption("group", nil, "Cluster Volume group (cluster volumes)"),
+    CLIOption("scope", nil, default: "single", "Cluster Volume access scope (\"single\", \"multi\")"),
+    CLIOption(
       "sharing", nil, default: "none",
       "Cluster Volume access sharing (\"none\", \"readonly\", \"onewriter\", \"all\")"),
-    Option(
+    CLIOption(
       "availability", nil, default: "active", "Cluster Volume availability (\"active\", \"pause\", \"drain\")"),
-    Option("type", nil, default: "block", "Cluster Volume access type (\"mount\", \"block\")"),
-    Option("secret", nil, .map, shows: "map[]", "Cluster Volume secrets"),
-    Option("limit-bytes", nil, .bytes, "Minimum size of the Cluster Volume in bytes"),
-    Option("required-bytes", nil, .bytes, "Maximum size of the Cluster Volume in bytes"),
-    Option("topology-required", nil, .list, "A topology that the Cluster Volume must be accessible from"),
-    Option("topology-preferred", nil, .list, "A topology that the Cluster Volume would be preferred in"),
+    CLIOption("type", nil, default: "block", "Cluster Volume access type (\"mount\", \"block\")"),
+    CLIOption("secret", nil, .map, shows: "map[]", "Cluster Volume secrets"),
+    CLIOption("limit-bytes", nil, .bytes, "Minimum size of the Cluster Volume in bytes"),
+    CLIOption("required-bytes", nil, .bytes, "Maximum size of the Cluster Volume in bytes"),
+    CLIOption("topology-required", nil, .list, "A topology that the Cluster Volume must be accessible from"),
+    CLIOption("topology-preferred", nil, .list, "A topology that the Cluster Volume would be preferred in"),
   ]
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
@@ -49,7 +49,7 @@ enum VolumeCreateCommand {
     if clusterFlags.contains(where: flags.isSet) {
       request.append(.init("ClusterVolumeSpec", makeClusterVolumeSpec(flags)))
     }
-    let answer = try call.session.engine().post("/volumes/create", body: .object(request))
+    let answer = try call.session.daemonClient().post("/volumes/create", body: .object(request))
     call.session.print(answer["Name"].string ?? "")
   }
 

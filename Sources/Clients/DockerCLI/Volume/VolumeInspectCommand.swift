@@ -5,10 +5,10 @@ enum VolumeInspectCommand {
     arity: .atLeast(1), options: [InspectOutputPrinter.formatOption],
     run: { (call: CommandInvocation) throws(CLIError) in
       try InspectOutputPrinter.printObjects(
-        call.arguments, format: call.flags.stringValue("format"), badFormatStatus: 64, in: call.session
+        call.arguments, format: call.flags.stringValue("format"), exitStatusIfBadFormat: 64, in: call.session
       ) { (name: String) throws(CLIError) in
         try InspectOutputPrinter.InspectedObject(
-          document: call.session.engine().getRaw("/volumes/\(pathEscaped(name))"), as: "volume.Volume")
+          document: call.session.daemonClient().getRaw("/volumes/\(pathEscaped(name))"), as: "volume.Volume")
       }
     })
 }

@@ -9,9 +9,9 @@ package enum VolumeListCommand {
     use: "ls [OPTIONS]", short: "List volumes", aliases: ["docker volume ls", "docker volume list"],
     otherNames: ["list"],
     options: [
-      Option("quiet", "q", .bool, "Only display volume names"), CommonCommandFlags.tableFormat,
-      Option("filter", "f", .filter, "Provide filter values (e.g. \"dangling=true\")"),
-      Option("cluster", nil, .bool, "Display only cluster volumes, and use cluster volume list formatting")
+      CLIOption("quiet", "q", .bool, "Only display volume names"), SharedCLIFlags.tableFormat,
+      CLIOption("filter", "f", .filter, "Provide filter values (e.g. \"dangling=true\")"),
+      CLIOption("cluster", nil, .bool, "Display only cluster volumes, and use cluster volume list formatting")
         .requiringRole(.manager),
     ], run: run)
 
@@ -26,11 +26,12 @@ package enum VolumeListCommand {
   private static let clusterTable = "table {{.Name}}\t{{.Group}}\t{{.Driver}}\t{{.Availability}}\t{{.Status}}"
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
-    let volumes = try call.session.engine().get("/volumes", query: call.flags.filters().query)["Volumes"].array ?? []
-    let isCluster = call.flags.isOn("cluster")
+    let volumes =
+      try call.session.daemonClient().get("/volumes", query: call.flags.filters().query)["Volumes"].array ?? []
+    let isCluster = call.flags.boolValue("cluster")
     let shown = isCluster ? volumes.filter { !$0["ClusterVolume"].isNull } : volumes
     let rows = shown.sorted(naturallyBy: { $0["Name"].string ?? "" }).map(makeTableRow)
-    let isQuiet = call.flags.isOn("quiet")
+    let isQuiet = call.flags.boolValue("quiet")
     // `--cluster` overrides `--format`.
     let clusterFormat = isQuiet ? "table" : clusterTable
     let format = isCluster ? clusterFormat : call.listOutputFormat(configKey: "volumesFormat")
@@ -43,18 +44,18 @@ package enum VolumeListCommand {
     let labels = parseLabelMap(volume["Labels"])
     let unknown = GoValue.string("N/A")
     let cluster = volume["ClusterVolume"]
-    func clusterColumnValue(_ value: String) -> GoValue { cluster.isNull ? unknown : .string(value) }
+    func valueIfClusterVolume(_ value: String) -> GoValue { cluster.isNull ? unknown : .string(value) }
     return TableRow(
       "formatter.volumeContext",
       [
         ("Name", .string(volume["Name"].string ?? "")), ("Driver", .string(volume["Driver"].string ?? "")),
         ("Scope", .string(volume["Scope"].string ?? "")), ("Mountpoint", .string(volume["Mountpoint"].string ?? "")),
-        ("Labels", .string(joinedLabels(labels))),
+        ("Labels", .string(formatLabelList(labels))),
         ("Links", usage["RefCount"].int.map { .string(String($0)) } ?? unknown),
         ("Size", usage["Size"].int.map { .string(formatDecimalSize(Double($0))) } ?? unknown),
-        ("Availability", clusterColumnValue(cluster["Spec"]["Availability"].string ?? "")),
-        ("Group", clusterColumnValue(cluster["Spec"]["Group"].string ?? "")),
-        ("Status", clusterColumnValue(formatClusterStatus(cluster))),
+        ("Availability", valueIfClusterVolume(cluster["Spec"]["Availability"].string ?? "")),
+        ("Group", valueIfClusterVolume(cluster["Spec"]["Group"].string ?? "")),
+        ("Status", valueIfClusterVolume(formatClusterStatus(cluster))),
       ], labels: labels)
   }
 

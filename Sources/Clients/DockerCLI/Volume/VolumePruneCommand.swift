@@ -7,13 +7,13 @@ enum VolumePruneCommand {
   static let command = CLICommand(
     use: "prune [OPTIONS]", short: "Remove unused local volumes",
     options: [
-      Option("all", "a", .bool, "Remove all unused volumes, not just anonymous ones"), CommonCommandFlags.force,
-      Option("filter", nil, .filter, "Provide filter values (e.g. \"label=<label>\")"),
+      CLIOption("all", "a", .bool, "Remove all unused volumes, not just anonymous ones"), SharedCLIFlags.force,
+      CLIOption("filter", nil, .filter, "Provide filter values (e.g. \"label=<label>\")"),
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     var filters = call.flags.filters()
-    let takesAll = call.flags.isOn("all")
+    let takesAll = call.flags.boolValue("all")
     if takesAll {
       if filters.contains("all") {
         throw CLIError("conflicting options: cannot specify both --all and --filter all=1")
@@ -23,8 +23,8 @@ enum VolumePruneCommand {
     let question =
       "WARNING! This will remove \(takesAll ? "all" : "anonymous") local volumes not used by at least one container.\n"
       + "Are you sure you want to continue?"
-    if !call.flags.isOn("force"), !call.session.askForConfirmation(question) { return }
-    let answer = try call.session.engine().post("/volumes/prune", query: filters.query)
+    if !call.flags.boolValue("force"), !call.session.askForConfirmation(question) { return }
+    let answer = try call.session.daemonClient().post("/volumes/prune", query: filters.query)
     call.session.write(
       PruneReportFormatter.formatDeletedList(title: "Deleted Volumes:", names: answer["VolumesDeleted"]))
     call.session.print(PruneReportFormatter.formatReclaimedSpace(answer["SpaceReclaimed"].int ?? 0))

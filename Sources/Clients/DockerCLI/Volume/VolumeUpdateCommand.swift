@@ -7,14 +7,14 @@ enum VolumeUpdateCommand {
   static let command = CLICommand(
     use: "update [OPTIONS] [VOLUME]", short: "Update a volume (cluster volumes only)", arity: .exactly(1),
     options: [
-      Option(
+      CLIOption(
         "availability", nil, default: "active", "Cluster Volume availability (\"active\", \"pause\", \"drain\")"
       ).requiringRole(.manager)
     ],
     need: .manager,
     run: { (call: CommandInvocation) throws(CLIError) in
       let name = call.arguments[0]
-      let volume = try call.session.engine().get("/volumes/\(pathEscaped(name))")["ClusterVolume"]
+      let volume = try call.session.daemonClient().get("/volumes/\(pathEscaped(name))")["ClusterVolume"]
       if volume.isNull { throw CLIError("can only update cluster volumes") }
       var spec = volume["Spec"].fields ?? []
       if call.flags.isSet("availability") {
@@ -23,7 +23,7 @@ enum VolumeUpdateCommand {
       }
       let id = pathEscaped(volume["ID"].string ?? "")
       let version = String(volume["Version"]["Index"].int ?? 0)
-      try call.session.engine().send(
+      try call.session.daemonClient().send(
         method: "PUT", path: "/volumes/\(id)", query: ["version": version], body: ["Spec": .object(spec)])
     })
 }

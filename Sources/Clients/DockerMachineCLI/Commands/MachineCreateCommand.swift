@@ -75,7 +75,7 @@ enum MachineCreateCommand {
     guard let name = invocation.arguments.first, !name.isEmpty else {
       throw invocation.usageError("Error: No machine name specified")
     }
-    if !Machine.isValidName(name) {
+    if !DockerMachine.isValidName(name) {
       throw CLIError(
         "Error creating machine: Invalid hostname specified. Allowed hostname chars are: 0-9a-zA-Z . -")
     }
@@ -88,10 +88,10 @@ enum MachineCreateCommand {
   }
 
   /// Returns a machine for an external engine (driver `none`), of which only the URL is recorded.
-  private static func makeExternalMachine(_ name: String, _ flags: MachineFlags) -> Machine {
+  private static func makeExternalMachine(_ name: String, _ flags: ParsedMachineFlags) -> DockerMachine {
     let url = flags.stringValue("url")
     let address = url.firstRange(of: "://").map { String(url[$0.upperBound...].prefix { $0 != "/" }) } ?? ""
-    return Machine(name: name, driver: "none", state: .running, address: address, url: url, flags: flags)
+    return DockerMachine(name: name, driver: "none", state: .running, address: address, url: url, flags: flags)
   }
 
   private static func createAndProvisionMachine(
@@ -111,9 +111,9 @@ enum MachineCreateCommand {
       session.log([text], ofMachine: name)
     }
     session.log(formatDriverMessages(driver.createMessages), ofMachine: name)
-    let maker = MachineDindContainerCreator(name: name, driver: driver, flags: invocation.flags, inventory: inventory)
+    let maker = MachineContainerLauncher(name: name, driver: driver, flags: invocation.flags, inventory: inventory)
     do throws(CLIError) {
-      if let notice = try maker.createAndStartReturningNotice() { session.log([notice], ofMachine: name) }
+      if let notice = try maker.launchReturningAddressWarning() { session.log([notice], ofMachine: name) }
     } catch {
       throw CLIError("Error creating machine: Error in driver during machine creation: \(error.message)")
     }
@@ -128,7 +128,7 @@ enum MachineCreateCommand {
     } catch {
       throw CLIError("Error creating machine: Error running provisioning: \(error.message)")
     }
-    if invocation.flags.isOn("swarm") || invocation.flags.isOn("swarm-master") {
+    if invocation.flags.boolValue("swarm") || invocation.flags.boolValue("swarm-master") {
       session.log("The lab has no standalone Swarm: make a swarm of the machines with `docker swarm init`.")
     }
     session.log("Checking connection to Docker...")

@@ -6,7 +6,7 @@ import SimBase
 /// Both fetch the machine's certificates again, so that they are valid even if the store or the lab has changed.
 /// Source: docker/machine v0.16.2 `commands/env.go`, `commands/config.go`, `libmachine/check/check.go`.
 enum MachineEnvCommand {
-  private static let swarm = MachineFlag(
+  private static let swarm = MachineFlagDefinition(
     .bool, "swarm", usage: "Display the Swarm config instead of the Docker daemon")
 
   static let config = MachineCommand(
@@ -31,24 +31,24 @@ enum MachineEnvCommand {
     description: MachineCommand.oneName,
     flags: [
       swarm,
-      MachineFlag(
+      MachineFlagDefinition(
         .text, "shell",
         usage:
           "Force environment to be configured for a specified shell: [fish, cmd, powershell, tcsh, emacs], default is"
           + " auto-detect"),
-      MachineFlag(.bool, "unset", "u", usage: "Unset variables instead of setting them"),
-      MachineFlag(.bool, "no-proxy", usage: "Add machine IP to NO_PROXY environment variable"),
+      MachineFlagDefinition(.bool, "unset", "u", usage: "Unset variables instead of setting them"),
+      MachineFlagDefinition(.bool, "no-proxy", usage: "Add machine IP to NO_PROXY environment variable"),
     ]
   ) { (call) throws(CLIError) in
     call.session.messages = .error
     var lines: [String] = []
     let syntax: ShellSyntax
-    if call.flags.isOn("unset") {
+    if call.flags.boolValue("unset") {
       if !call.arguments.isEmpty { throw CLIError("Error: Expected no machine name when the -u flag is present") }
       syntax = try detectShellSyntax(of: call)
       lines = makeUnsetStatements(for: call, syntax: syntax)
     } else {
-      let machine = try call.singleTargetMachineOrDefault()
+      let machine = try call.requireSingleTargetMachine()
       let url: String
       do throws(CLIError) { url = try saveCertificatesAndGetEngineURL(of: machine, in: call) } catch {
         throw CLIError("Error checking TLS connection: \(error.message)")
@@ -56,7 +56,7 @@ enum MachineEnvCommand {
       syntax = try detectShellSyntax(of: call)
       let values = ["1", url, call.session.store.machineFolder(of: machine.name), machine.name]
       lines = zip(names, values).map { syntax.exportStatement($0, to: $1) }
-      if call.flags.isOn("no-proxy") {
+      if call.flags.boolValue("no-proxy") {
         var (name, value) = noProxyVariable(in: call)
         if !value.includes(machine.address) { value += (value.isEmpty ? "" : ",") + machine.address }
         lines.append(syntax.exportStatement(name, to: value))
@@ -72,7 +72,7 @@ enum MachineEnvCommand {
   /// Inside `swarmlab shell`, unsetting `DOCKER_HOST` would select the user's real Docker. There, the statements point
   /// it at the lab's simulated client machine instead.
   private static func makeUnsetStatements(for invocation: MachineInvocation, syntax: ShellSyntax) -> [String] {
-    let names = names + (invocation.flags.isOn("no-proxy") ? [noProxyVariable(in: invocation).name] : [])
+    let names = names + (invocation.flags.boolValue("no-proxy") ? [noProxyVariable(in: invocation).name] : [])
     guard invocation.session.host.environmentVariable("SWARMLAB_LAB") != nil, let laptop = invocation.session.address
     else {
       return names.map(syntax.unsetStatement)
@@ -82,12 +82,12 @@ enum MachineEnvCommand {
   }
 
   /// Saves a machine's certificates and returns the URL of its engine.
-  private static func saveCertificatesAndGetEngineURL(of machine: Machine, in invocation: MachineInvocation)
+  private static func saveCertificatesAndGetEngineURL(of machine: DockerMachine, in invocation: MachineInvocation)
     throws(CLIError) -> String
   {
     if !machine.isRunning { throw CLIError("Host is not running") }
-    if invocation.flags.isOn("swarm") {
-      if !machine.flags.isOn("swarm-master") {
+    if invocation.flags.boolValue("swarm") {
+      if !machine.flags.boolValue("swarm-master") {
         throw CLIError(
           "\(machine.name.goQuoted) is not a swarm master. The --swarm flag is intended for use with swarm masters")
       }

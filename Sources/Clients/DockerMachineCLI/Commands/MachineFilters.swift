@@ -18,13 +18,13 @@ struct MachineFilters {
   }
 
   /// Returns the machines that match the filters.
-  func matchingMachines(of machines: [Machine]) throws(CLIError) -> [Machine] {
-    var kept: [Machine] = []
+  func matchingMachines(of machines: [DockerMachine]) throws(CLIError) -> [DockerMachine] {
+    var kept: [DockerMachine] = []
     for machine in machines {
       var fits = true
       for (key, values) in wanted {
         var hasHit = false
-        for value in values where try matches(machine, filterKey: key, filterValue: value, among: machines) {
+        for value in values where try matchesFilter(machine, key: key, value: value, allMachines: machines) {
           hasHit = true
         }
         fits = fits && hasHit
@@ -34,13 +34,13 @@ struct MachineFilters {
     return kept
   }
 
-  private func matches(
-    _ machine: Machine, filterKey key: String, filterValue value: String, among all: [Machine]
+  private func matchesFilter(
+    _ machine: DockerMachine, key: String, value: String, allMachines all: [DockerMachine]
   ) throws(CLIError) -> Bool {
-    func matchesIgnoringCase(_ text: String) -> Bool { text.lowercased() == value.lowercased() }
+    func equalsFilterValueIgnoringCase(_ text: String) -> Bool { text.lowercased() == value.lowercased() }
     switch key {
-    case "driver": return matchesIgnoringCase(machine.driver)
-    case "state": return matchesIgnoringCase(machine.state.rawValue)
+    case "driver": return equalsFilterValueIgnoringCase(machine.driver)
+    case "state": return equalsFilterValueIgnoringCase(machine.state.rawValue)
     case "label":
       let (name, wanted) = value.splitOnce("=") ?? (value, "")
       return machine.flags.allValues("engine-label").contains {
@@ -49,8 +49,8 @@ struct MachineFilters {
     case "swarm":
       let discovery = machine.flags.stringValue("swarm-discovery")
       return all.contains {
-        $0.flags.isOn("swarm-master") && $0.flags.stringValue("swarm-discovery") == discovery
-          && matchesIgnoringCase($0.name)
+        $0.flags.boolValue("swarm-master") && $0.flags.stringValue("swarm-discovery") == discovery
+          && equalsFilterValueIgnoringCase($0.name)
       }
     default:
       guard let pattern = try? Regex(value) else { throw CLIError("error parsing regexp: \(value.goQuoted)") }

@@ -8,7 +8,7 @@ import GoTemplate
 enum MachineInspectCommand {
   static let command = MachineCommand(
     name: "inspect", usage: "Inspect information about a machine", description: MachineCommand.oneName,
-    flags: [MachineFlag(.text, "format", "f", usage: "Format the output using the given go template.")]
+    flags: [MachineFlagDefinition(.text, "format", "f", usage: "Format the output using the given go template.")]
   ) { (call) throws(CLIError) in
     if call.arguments.count > 1 { throw call.usageError("Error: Expected one machine name as an argument") }
     let document = MachineConfigBuilder(machine: try call.targetMachine(), store: call.session.store).json
@@ -16,7 +16,7 @@ enum MachineInspectCommand {
     if format.isEmpty { return call.session.print(indentedJSON(Array(document.text.utf8))) }
     let template: Template
     do throws(TemplateError) {
-      template = try Template(format, functions: InspectTemplateFunctions())
+      template = try Template(format, functions: MachineInspectTemplateFunctions())
     } catch {
       throw CLIError("template parsing error: \(error.message)")
     }
@@ -29,7 +29,7 @@ enum MachineInspectCommand {
 }
 
 /// The template functions that `docker-machine inspect` adds to Go's built-in ones.
-struct InspectTemplateFunctions: TemplateFunctions {
+struct MachineInspectTemplateFunctions: TemplateFunctionProvider {
   let names = ["json", "prettyjson"]
 
   func result(of call: TemplateFunctionCall) throws(TemplateFunctionError) -> GoValue {

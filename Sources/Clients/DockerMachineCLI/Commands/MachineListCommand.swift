@@ -8,10 +8,10 @@ enum MachineListCommand {
   static let command = MachineCommand(
     name: "ls", usage: "List machines",
     flags: [
-      MachineFlag(.bool, "quiet", "q", usage: "Enable quiet mode"),
-      MachineFlag(.list, "filter", usage: "Filter output based on conditions provided"),
-      MachineFlag(.int, "timeout", "t", standard: "10", usage: "Timeout in seconds, default to 10s"),
-      MachineFlag(.text, "format", "f", usage: "Pretty-print machines using a Go template"),
+      MachineFlagDefinition(.bool, "quiet", "q", usage: "Enable quiet mode"),
+      MachineFlagDefinition(.list, "filter", usage: "Filter output based on conditions provided"),
+      MachineFlagDefinition(.int, "timeout", "t", standard: "10", usage: "Timeout in seconds, default to 10s"),
+      MachineFlagDefinition(.text, "format", "f", usage: "Pretty-print machines using a Go template"),
     ], run: run)
 
   private static let standard =
@@ -22,7 +22,7 @@ enum MachineListCommand {
     let filters = try MachineFilters(call.flags.allValues("filter"))
     let all = try call.inventory.listMachines()
     let machines = try filters.matchingMachines(of: all)
-    if call.flags.isOn("quiet") {
+    if call.flags.boolValue("quiet") {
       for machine in machines { call.session.print(machine.name) }
       return
     }
@@ -32,9 +32,9 @@ enum MachineListCommand {
     format = (isTable ? String(format.dropFirst(5)) : format).trimmingBlanks
     format = format.replacing("\\t", with: "\t").replacing("\\n", with: "\n")
     var output = ""
-    defer { call.session.write(isTable ? TabWriter(minimum: 5, padding: 3).alignColumns(output) : output) }
+    defer { call.session.write(isTable ? TabWriter(minimum: 5, padding: 3).alignTabSeparatedColumns(output) : output) }
     do throws(TemplateError) {
-      let template = try Template(format + "\n", functions: EmptyTemplateFunctionSet())
+      let template = try Template(format + "\n", functions: NoCustomTemplateFunctions())
       if isTable { output += try template.execute(on: MachineListRow.headers) }
       for machine in machines {
         let row = MachineListRow(
@@ -48,7 +48,7 @@ enum MachineListCommand {
 }
 
 /// An empty function set: the templates of `ls` have only Go's built-in functions.
-private struct EmptyTemplateFunctionSet: TemplateFunctions {
+private struct NoCustomTemplateFunctions: TemplateFunctionProvider {
   let names: [String] = []
   func result(of call: TemplateFunctionCall) throws(TemplateFunctionError) -> GoValue { .none }
 }

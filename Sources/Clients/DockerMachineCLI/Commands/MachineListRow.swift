@@ -11,7 +11,7 @@ struct MachineListRow {
   let value: GoValue
 
   /// Builds a machine's row, querying its engine for the version. `host` is the value of `DOCKER_HOST`.
-  init(_ machine: Machine, among all: [Machine], host: String, in inventory: LabMachineController) {
+  init(_ machine: DockerMachine, among all: [DockerMachine], host: String, in inventory: DockerMachineManager) {
     let begin = inventory.engine.now
     var version = "Unknown"
     var failure = ""
@@ -23,7 +23,7 @@ struct MachineListRow {
     let document = MachineConfigBuilder(machine: machine, store: inventory.store).json["HostOptions"]
     let isActive = machine.isActive(dockerHost: host)
     let milliseconds = (inventory.engine.now.unixNanoseconds - begin.unixNanoseconds) / 1_000_000
-    value = MachineListRow.makeHostListItem([
+    value = MachineListRow.makeRowGoStruct([
       ("Name", .string(machine.name)), ("Active", .string(isActive ? "*" : "-")), ("ActiveHost", .bool(isActive)),
       ("ActiveSwarm", .bool(false)), ("DriverName", .string(machine.driver)),
       ("State", .named("state.State", .string(machine.state.rawValue))), ("URL", .string(machine.url)),
@@ -45,7 +45,7 @@ struct MachineListRow {
       ("ResponseTime", "RESPONSE"),
     ]))
 
-  private static func makeHostListItem(_ fields: [(name: String, value: GoValue)]) -> GoValue {
+  private static func makeRowGoStruct(_ fields: [(name: String, value: GoValue)]) -> GoValue {
     let type = GoStruct(name: "commands.HostListItem", fields: fields.map { GoStruct.Field($0.name, .any) })
     return .record(type, fields.map(\.value))
   }
@@ -59,10 +59,10 @@ struct MachineListRow {
 
   /// Returns the name of the master machine that has the same discovery URL as `machine`. This concerns standalone
   /// Swarm, the predecessor of swarm mode.
-  private static func swarmMasterName(of machine: Machine, among all: [Machine]) -> String {
+  private static func swarmMasterName(of machine: DockerMachine, among all: [DockerMachine]) -> String {
     let discovery = machine.flags.stringValue("swarm-discovery")
     if discovery.isEmpty { return "" }
-    let master = all.last { $0.flags.isOn("swarm-master") && $0.flags.stringValue("swarm-discovery") == discovery }
-    return (master?.name ?? "") + (machine.flags.isOn("swarm-master") ? " (master)" : "")
+    let master = all.last { $0.flags.boolValue("swarm-master") && $0.flags.stringValue("swarm-discovery") == discovery }
+    return (master?.name ?? "") + (machine.flags.boolValue("swarm-master") ? " (master)" : "")
   }
 }

@@ -7,7 +7,7 @@ enum MachineMountCommand {
   static let command = MachineCommand(
     name: "mount", usage: "Mount or unmount a directory from a machine with SSHFS.",
     description: "Arguments are [machine:][path] [mountpoint]",
-    flags: [MachineFlag(.bool, "unmount", "u", usage: "Unmount instead of mount")]
+    flags: [MachineFlagDefinition(.bool, "unmount", "u", usage: "Unmount instead of mount")]
   ) { (call) throws(CLIError) in
     if !(1...2).contains(call.arguments.count) { throw call.usageError("Improper number of arguments") }
     throw CLIError(

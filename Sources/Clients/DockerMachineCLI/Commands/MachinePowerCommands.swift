@@ -59,7 +59,7 @@ enum MachinePowerCommands {
     "machines may have new IP addresses. You may need to re-run the `docker-machine env` command."
 
   /// Starts a machine and waits for its engine.
-  static func startMachine(_ machine: Machine, in invocation: MachineInvocation) throws(CLIError) {
+  static func startMachine(_ machine: DockerMachine, in invocation: MachineInvocation) throws(CLIError) {
     invocation.session.log("Starting \(machine.name.goQuoted)...")
     if machine.isRunning { throw CLIError("Machine \(machine.name.goQuoted) is already running.") }
     try checkDriverSupports(machine, operation: "start")
@@ -70,19 +70,21 @@ enum MachinePowerCommands {
   }
 
   /// Prints the driver's messages for starting a machine.
-  static func printStartMessages(_ machine: Machine, in invocation: MachineInvocation) {
+  static func printStartMessages(_ machine: DockerMachine, in invocation: MachineInvocation) {
     let driver = MachineDriver.forMachine(machine)
     let lines = driver.fillPlaceholders(
       in: driver.startMessages, machineName: machine.name, flags: machine.flags, store: invocation.session.store)
     invocation.session.log(lines, ofMachine: machine.name)
   }
 
-  private static func stopMessages(_ machine: Machine) -> [String] { MachineDriver.forMachine(machine).stopMessages }
+  private static func stopMessages(_ machine: DockerMachine) -> [String] {
+    MachineDriver.forMachine(machine).stopMessages
+  }
 
   private static func powerOffMachine(
-    _ machine: Machine, operation verb: String, statusTexts: (now: String, done: String),
+    _ machine: DockerMachine, operation verb: String, statusTexts: (now: String, done: String),
     in invocation: MachineInvocation,
-    by action: (Machine) throws(CLIError) -> Void
+    using action: (DockerMachine) throws(CLIError) -> Void
   ) throws(CLIError) {
     invocation.session.log("\(statusTexts.now) \(machine.name.goQuoted)...")
     if machine.state == .stopped { throw CLIError("Machine \(machine.name.goQuoted) is already stopped.") }
@@ -93,7 +95,7 @@ enum MachinePowerCommands {
   }
 
   /// Throws if the machine's driver does not support the power operation, such as `start`.
-  private static func checkDriverSupports(_ machine: Machine, operation verb: String) throws(CLIError) {
+  private static func checkDriverSupports(_ machine: DockerMachine, operation verb: String) throws(CLIError) {
     if let refusal = MachineDriver.forMachine(machine).unsupportedMessage { throw CLIError(refusal(verb)) }
   }
 }

@@ -18,18 +18,18 @@ enum MachineProvisionCommands {
     name: "regenerate-certs", usage: "Regenerate TLS Certificates for a machine",
     description: MachineCommand.someNames,
     flags: [
-      MachineFlag(.bool, "force", "f", usage: "Force rebuild and do not prompt"),
-      MachineFlag(.bool, "client-certs", usage: "Also regenerate client certificates and CA."),
+      MachineFlagDefinition(.bool, "force", "f", usage: "Force rebuild and do not prompt"),
+      MachineFlagDefinition(.bool, "client-certs", usage: "Also regenerate client certificates and CA."),
     ]
   ) { (call) throws(CLIError) in
     let session = call.session
-    if !call.flags.isOn("force") {
+    if !call.flags.boolValue("force") {
       let question = "Regenerate TLS machine certs?  Warning: this is irreversible."
       if try !session.askForConfirmation(question) { return }
     }
     session.log("Regenerating TLS certificates")
     try call.mapCollectingErrors(try call.targetMachines()) { (machine) throws(CLIError) in
-      if call.flags.isOn("client-certs") {
+      if call.flags.boolValue("client-certs") {
         session.log("Regenerating local certificates")
         try session.store.saveTLSFiles(
           try call.inventory.downloadClientCertificates(of: machine), in: session.store.certificates)
@@ -49,7 +49,7 @@ enum MachineProvisionCommands {
   /// Waits for a machine's engine to respond, and saves its certificates. If `driverIfNewMachine` is given, that
   /// driver's provisioning messages are printed too.
   static func provisionMachine(
-    _ machine: Machine, in invocation: MachineInvocation, driverIfNewMachine driver: MachineDriver? = nil
+    _ machine: DockerMachine, in invocation: MachineInvocation, driverIfNewMachine driver: MachineDriver? = nil
   ) throws(CLIError) {
     let session = invocation.session
     if driver == nil, !machine.isRunning { throw CLIError("Host is not running") }
@@ -65,13 +65,13 @@ enum MachineProvisionCommands {
   }
 
   /// Prints docker-machine's waiting messages and waits until the machine's engine responds.
-  static func waitForEngine(of machine: Machine, in invocation: MachineInvocation) throws(CLIError) {
+  static func waitForEngine(of machine: DockerMachine, in invocation: MachineInvocation) throws(CLIError) {
     invocation.session.log("Waiting for SSH to be available...")
     invocation.session.log("Detecting the provisioner...")
     try invocation.inventory.waitForEngine(of: machine)
   }
 
-  private static func upgradeMachine(_ machine: Machine, in invocation: MachineInvocation) throws(CLIError) {
+  private static func upgradeMachine(_ machine: DockerMachine, in invocation: MachineInvocation) throws(CLIError) {
     let session = invocation.session
     let driver = MachineDriver.forMachine(machine)
     if !machine.isRunning {

@@ -8,10 +8,10 @@ enum MachineRemoveCommand {
   static let command = MachineCommand(
     name: "rm", usage: "Remove a machine", description: MachineCommand.someNames,
     flags: [
-      MachineFlag(
+      MachineFlagDefinition(
         .bool, "force", "f",
         usage: "Remove local configuration even if machine cannot be removed, also implies an automatic yes (`-y`)"),
-      MachineFlag(
+      MachineFlagDefinition(
         .bool, "y", usage: "Assumes automatic yes to proceed with remove, without prompting further user confirmation"),
     ], run: run)
 
@@ -22,8 +22,8 @@ enum MachineRemoveCommand {
     let session = call.session
     session.log("About to remove \(call.arguments.joined(separator: ", "))")
     session.log("WARNING: This action will delete both local reference and remote instance.")
-    let isForced = call.flags.isOn("force")
-    if !isForced, !call.flags.isOn("y"), (try? session.askForConfirmation("Are you sure?")) != true { return }
+    let isForced = call.flags.boolValue("force")
+    if !isForced, !call.flags.boolValue("y"), (try? session.askForConfirmation("Are you sure?")) != true { return }
     var complaints: [String] = []
     for name in call.arguments {
       do throws(CLIError) {

@@ -12,11 +12,11 @@ enum MachineSCPCommand {
     name: "scp", usage: "Copy files between machines",
     description: "Arguments are [[user@]machine:][path] [[user@]machine:][path].",
     flags: [
-      MachineFlag(.bool, "recursive", "r", usage: "Copy files recursively (required to copy directories)"),
-      MachineFlag(
+      MachineFlagDefinition(.bool, "recursive", "r", usage: "Copy files recursively (required to copy directories)"),
+      MachineFlagDefinition(
         .bool, "delta", "d",
         usage: "Reduce amount of data sent over network by sending only the differences (uses rsync)"),
-      MachineFlag(
+      MachineFlagDefinition(
         .bool, "quiet", "q",
         usage: "Disables the progress meter as well as warning and diagnostic messages from ssh"),
     ], run: run)
@@ -28,13 +28,13 @@ enum MachineSCPCommand {
     do throws(CLIError) {
       var archive = try source.makeArchive()
       guard let first = archive.items.first else { throw CLIError("\(source.path): No such file or directory") }
-      if first.isDirectory, !call.flags.isOn("recursive") { throw CLIError("\(source.path): not a regular file") }
+      if first.isDirectory, !call.flags.boolValue("recursive") { throw CLIError("\(source.path): not a regular file") }
       let (folder, name) = try target.destinationForCopy(ofItemNamed: source.name, isFolder: first.isDirectory)
       archive = archive.renamingRoot(to: name)
       try target.extractArchive(archive, in: folder)
     } catch {
       // The error is printed as scp's own; docker-machine only adds the exit status.
-      call.session.writeError("scp: \(error.message)")
+      call.session.printError("scp: \(error.message)")
       throw CLIError("exit status 1")
     }
   }
@@ -43,7 +43,7 @@ enum MachineSCPCommand {
     guard let (owner, path) = text.splitOnce(":") else { return .here(invocation.session.host, path: text) }
     let name = owner.splitOnce("@")?.after ?? owner
     if name == "localhost" { return .here(invocation.session.host, path: path) }
-    let machine: Machine
+    let machine: DockerMachine
     do throws(CLIError) { machine = try invocation.inventory.requireMachine(name) } catch {
       throw CLIError("Error loading host: Error loading host: \(error.message)")
     }

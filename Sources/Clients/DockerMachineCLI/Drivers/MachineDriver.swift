@@ -7,7 +7,7 @@ import DockerCLI
 /// Source: docker/machine v0.16.2 `drivers/*`.
 struct MachineDriver: Sendable {
   var name: String
-  var flags: [MachineFlag]
+  var flags: [MachineFlagDefinition]
   /// The name of the machine's operating system, as shown in docker-machine's provisioning messages.
   var system = "ubuntu(systemd)"
   /// The messages printed during the pre-create checks.
@@ -30,7 +30,7 @@ struct MachineDriver: Sendable {
 
   init(_ name: String, _ flags: String) {
     self.name = name
-    self.flags = flags.split(separator: "\n").compactMap { MachineFlag(line: $0) }
+    self.flags = flags.split(separator: "\n").compactMap { MachineFlagDefinition(line: $0) }
   }
 
   /// Returns the named driver, or nil if there is none.
@@ -49,7 +49,7 @@ struct MachineDriver: Sendable {
   static let lab = MachineDriver("swarmlab", "")
 
   /// Returns the driver of an existing machine.
-  static func forMachine(_ machine: Machine) -> MachineDriver { named(machine.driver) ?? lab }
+  static func forMachine(_ machine: DockerMachine) -> MachineDriver { named(machine.driver) ?? lab }
 
   private static func makeDriver(
     name: String, flagTable flags: String, configure change: (inout MachineDriver) -> Void = { _ in }
@@ -62,12 +62,12 @@ struct MachineDriver: Sendable {
   }
 
   static let all: [MachineDriver] = [
-    makeDriver(name: "virtualbox", flagTable: MachineDriverFlagTables.virtualbox) {
+    makeDriver(name: "virtualbox", flagTable: MachineDriverFlagDefinitions.virtualbox) {
       $0.system = "boot2docker"
       $0.startMessages = ["Check network to re-create if needed...", "Waiting for an IP..."]
       $0.createMessages = [copying, "Creating VirtualBox VM...", "Creating SSH key...", "Starting the VM..."]
     },
-    makeDriver(name: "hyperv", flagTable: MachineDriverFlagTables.hyperv) {
+    makeDriver(name: "hyperv", flagTable: MachineDriverFlagDefinitions.hyperv) {
       $0.system = "boot2docker"
       $0.startMessages = ["Waiting for host to start..."]
       $0.stopMessages = ["Waiting for host to stop..."]
@@ -76,23 +76,23 @@ struct MachineDriver: Sendable {
         "Starting VM...",
       ]
     },
-    makeDriver(name: "generic", flagTable: MachineDriverFlagTables.generic) {
+    makeDriver(name: "generic", flagTable: MachineDriverFlagDefinitions.generic) {
       $0.requiredFlags = [(["generic-ip-address"], "generic driver requires the --generic-ip-address option")]
       $0.unsupportedMessage = { "generic driver does not support \($0)" }
     },
-    makeDriver(name: "none", flagTable: MachineDriverFlagTables.none) {
+    makeDriver(name: "none", flagTable: MachineDriverFlagDefinitions.none) {
       $0.requiredFlags = [(["url"], "--url option is required when no driver is selected")]
       let past = ["start": "started", "stop": "stopped", "kill": "killed", "restart": "restarted"]
       $0.unsupportedMessage = { "hosts without a driver cannot be \(past[$0] ?? $0)" }
     },
-    makeDriver(name: "amazonec2", flagTable: MachineDriverFlagTables.amazonec2) {
+    makeDriver(name: "amazonec2", flagTable: MachineDriverFlagDefinitions.amazonec2) {
       $0.createMessages = ["Launching instance..."]
     },
-    makeDriver(name: "azure", flagTable: MachineDriverFlagTables.azure) {
+    makeDriver(name: "azure", flagTable: MachineDriverFlagDefinitions.azure) {
       $0.preCreateMessages = ["Completed machine pre-create checks."]
       $0.requiredFlags = [(["azure-subscription-id"], "azure driver requires the \"azure-subscription-id\" option.")]
     },
-    makeDriver(name: "digitalocean", flagTable: MachineDriverFlagTables.digitalocean) {
+    makeDriver(name: "digitalocean", flagTable: MachineDriverFlagDefinitions.digitalocean) {
       $0.requiredFlags = [
         (["digitalocean-access-token"], "digitalocean driver requires the --digitalocean-access-token option")
       ]
@@ -101,7 +101,7 @@ struct MachineDriver: Sendable {
         "Waiting for IP address to be assigned to the Droplet...",
       ]
     },
-    makeDriver(name: "exoscale", flagTable: MachineDriverFlagTables.exoscale) {
+    makeDriver(name: "exoscale", flagTable: MachineDriverFlagDefinitions.exoscale) {
       $0.requiredFlags = [
         (
           ["exoscale-api-key", "exoscale-api-secret-key"],
@@ -112,13 +112,13 @@ struct MachineDriver: Sendable {
         "Querying exoscale for the requested parameters...", "Generate an SSH keypair...", "Spawn exoscale host...",
       ]
     },
-    makeDriver(name: "google", flagTable: MachineDriverFlagTables.google) {
+    makeDriver(name: "google", flagTable: MachineDriverFlagDefinitions.google) {
       $0.requiredFlags = [(["google-project"], "no Google Cloud Project name specified (--google-project)")]
       $0.preCreateMessages = ["Check that the project exists", "Check if the instance already exists"]
       $0.createMessages = ["Generating SSH Key", "Creating host..."]
     },
-    makeDriver(name: "openstack", flagTable: MachineDriverFlagTables.openstack),
-    makeDriver(name: "rackspace", flagTable: MachineDriverFlagTables.rackspace) {
+    makeDriver(name: "openstack", flagTable: MachineDriverFlagDefinitions.openstack),
+    makeDriver(name: "rackspace", flagTable: MachineDriverFlagDefinitions.rackspace) {
       $0.requiredFlags = [("Region", "OS_REGION_NAME", "region"), ("Username", "OS_USERNAME", "username")].map {
         (
           ["rackspace-\($0.2)"],
@@ -126,18 +126,18 @@ struct MachineDriver: Sendable {
         )
       }
     },
-    makeDriver(name: "softlayer", flagTable: MachineDriverFlagTables.softlayer) {
+    makeDriver(name: "softlayer", flagTable: MachineDriverFlagDefinitions.softlayer) {
       $0.createMessages = [
         "Creating SSH key...", "Waiting for host to become available", "Getting Host IP",
         "Waiting for host setup transactions to complete",
       ]
     },
-    makeDriver(name: "vmwarefusion", flagTable: MachineDriverFlagTables.vmwarefusion) {
+    makeDriver(name: "vmwarefusion", flagTable: MachineDriverFlagDefinitions.vmwarefusion) {
       $0.system = "boot2docker"
       $0.startMessages = ["Starting NAME...", "Waiting for VM to come online..."]
       $0.createMessages = [copying, "Creating SSH key...", "Creating VM..."]
     },
-    makeDriver(name: "vmwarevcloudair", flagTable: MachineDriverFlagTables.vmwarevcloudair) {
+    makeDriver(name: "vmwarevcloudair", flagTable: MachineDriverFlagDefinitions.vmwarevcloudair) {
       $0.requiredFlags = [
         (
           ["username", "password", "vdcid", "publicip"].map { "vmwarevcloudair-" + $0 },
@@ -150,7 +150,7 @@ struct MachineDriver: Sendable {
         "Waiting for the VM to power on and run the customization script...",
       ]
     },
-    makeDriver(name: "vmwarevsphere", flagTable: MachineDriverFlagTables.vmwarevsphere) {
+    makeDriver(name: "vmwarevsphere", flagTable: MachineDriverFlagDefinitions.vmwarevsphere) {
       $0.system = "boot2docker"
       $0.startMessages = ["Waiting for VMware Tools to come online..."]
       $0.createMessages = [
@@ -163,7 +163,7 @@ struct MachineDriver: Sendable {
 
   /// Returns the driver's messages with a machine's name, paths and flag values filled in.
   func fillPlaceholders(
-    in lines: [String], machineName name: String, flags: MachineFlags, store: MachineStorageDirectory
+    in lines: [String], machineName name: String, flags: ParsedMachineFlags, store: MachineStorageDirectory
   )
     -> [String]
   {
@@ -177,4 +177,4 @@ struct MachineDriver: Sendable {
 }
 
 /// The flag definitions of each driver, one flag per line.
-enum MachineDriverFlagTables {}
+enum MachineDriverFlagDefinitions {}

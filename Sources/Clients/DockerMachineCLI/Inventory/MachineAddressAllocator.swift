@@ -10,11 +10,11 @@ struct MachineAddressAllocator {
   private var taken: Set<IPv4Address> = []
 
   /// Reads the network's subnet and its used addresses from the engine.
-  init(in inventory: LabMachineController) throws(CLIError) {
-    let network = try inventory.engine.get("/networks/\(Machine.network)")
+  init(in inventory: DockerMachineManager) throws(CLIError) {
+    let network = try inventory.engine.get("/networks/\(DockerMachine.network)")
     let pool = network["IPAM"]["Config"][0]
     guard let text = pool["Subnet"].string, let subnet = IPv4Subnet(text) else {
-      throw CLIError("the network \(Machine.network) has no IPv4 subnet")
+      throw CLIError("the network \(DockerMachine.network) has no IPv4 subnet")
     }
     self.subnet = subnet
     // If the network has no gateway configured, the subnet's first address is assumed.

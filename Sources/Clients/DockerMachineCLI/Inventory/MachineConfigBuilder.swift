@@ -6,15 +6,15 @@ import SimBase
 ///
 /// Source: docker/machine v0.16.2 `libmachine/host/host.go`, `drivers/virtualbox/virtualbox.go` (`Driver`).
 struct MachineConfigBuilder {
-  let machine: Machine
+  let machine: DockerMachine
   let store: MachineStorageDirectory
 
   /// The flags that the machine was created with, plus docker-machine's defaults for all other flags.
-  private var flags: MachineFlags {
-    var flags = MachineFlags(MachineCreateFlags.shared + MachineDriver.forMachine(machine).flags)
+  private var flags: ParsedMachineFlags {
+    var flags = ParsedMachineFlags(MachineCreateFlags.shared + MachineDriver.forMachine(machine).flags)
     for given in machine.flags.given {
       for value in given.value {
-        flags.set(MachineFlag(.list, given.key, usage: ""), to: value)
+        flags.set(MachineFlagDefinition(.list, given.key, usage: ""), to: value)
       }
     }
     return flags
@@ -34,10 +34,10 @@ struct MachineConfigBuilder {
     ]
   }
 
-  private func driverFields(_ flags: MachineFlags) -> [JSON.Field] {
+  private func driverFields(_ flags: ParsedMachineFlags) -> [JSON.Field] {
     func stringFlagValueAsJSON(_ name: String) -> JSON { .string(flags.stringValue(name)) }
     func intFlagValueAsJSON(_ name: String) -> JSON { .int(Int64(flags.intValue(name))) }
-    func boolFlagValueAsJSON(_ name: String) -> JSON { .bool(flags.isOn(name)) }
+    func boolFlagValueAsJSON(_ name: String) -> JSON { .bool(flags.boolValue(name)) }
     let isLocal = ["virtualbox", "hyperv", "swarmlab"].contains(machine.driver)
     let folder = store.machineFolder(of: machine.name)
     let base: [JSON.Field] = [
@@ -66,7 +66,7 @@ struct MachineConfigBuilder {
         .init("UIType", stringFlagValueAsJSON("virtualbox-ui-type")),
         .init("HostOnlyNoDHCP", boolFlagValueAsJSON("virtualbox-hostonly-no-dhcp")),
         .init("NoShare", boolFlagValueAsJSON("virtualbox-no-share")),
-        .init("DNSProxy", .bool(!flags.isOn("virtualbox-no-dns-proxy"))),
+        .init("DNSProxy", .bool(!flags.boolValue("virtualbox-no-dns-proxy"))),
         .init("NoVTXCheck", boolFlagValueAsJSON("virtualbox-no-vtx-check")),
         .init("ShareFolder", stringFlagValueAsJSON("virtualbox-share-folder")),
       ]
@@ -91,7 +91,7 @@ struct MachineConfigBuilder {
     }
   }
 
-  private func engineOptionsJSON(_ flags: MachineFlags) -> JSON {
+  private func engineOptionsJSON(_ flags: ParsedMachineFlags) -> JSON {
     [
       "ArbitraryFlags": listFlagValuesAsJSON(in: flags, named: "engine-opt"), "Dns": .null, "GraphDir": "",
       "Env": listFlagValuesAsJSON(in: flags, named: "engine-env"),
@@ -103,22 +103,22 @@ struct MachineConfigBuilder {
     ]
   }
 
-  private func swarmOptionsJSON(_ flags: MachineFlags) -> JSON {
+  private func swarmOptionsJSON(_ flags: ParsedMachineFlags) -> JSON {
     func swarmFlagValueAsJSON(_ name: String) -> JSON { .string(flags.stringValue("swarm-" + name)) }
-    let isMaster = flags.isOn("swarm-master")
+    let isMaster = flags.boolValue("swarm-master")
     return [
-      "IsSwarm": .bool(flags.isOn("swarm") || isMaster), "Address": swarmFlagValueAsJSON("addr"),
+      "IsSwarm": .bool(flags.boolValue("swarm") || isMaster), "Address": swarmFlagValueAsJSON("addr"),
       "Discovery": swarmFlagValueAsJSON("discovery"),
-      "Agent": .bool(flags.isOn("swarm")), "Master": .bool(isMaster), "Host": swarmFlagValueAsJSON("host"),
+      "Agent": .bool(flags.boolValue("swarm")), "Master": .bool(isMaster), "Host": swarmFlagValueAsJSON("host"),
       "Image": swarmFlagValueAsJSON("image"),
       "Strategy": swarmFlagValueAsJSON("strategy"), "Heartbeat": 0, "Overcommit": 0,
       "ArbitraryFlags": listFlagValuesAsJSON(in: flags, named: "swarm-opt"),
       "ArbitraryJoinFlags": listFlagValuesAsJSON(in: flags, named: "swarm-join-opt"), "Env": .null,
-      "IsExperimental": .bool(flags.isOn("swarm-experimental")),
+      "IsExperimental": .bool(flags.boolValue("swarm-experimental")),
     ]
   }
 
-  private func authOptionsJSON(_ flags: MachineFlags) -> JSON {
+  private func authOptionsJSON(_ flags: ParsedMachineFlags) -> JSON {
     let certificates = store.certificates
     let folder = store.machineFolder(of: machine.name)
     return [
@@ -132,7 +132,7 @@ struct MachineConfigBuilder {
     ]
   }
 
-  private func listFlagValuesAsJSON(in flags: MachineFlags, named name: String) -> JSON {
+  private func listFlagValuesAsJSON(in flags: ParsedMachineFlags, named name: String) -> JSON {
     .array(flags.allValues(name).map { .string($0) })
   }
 }

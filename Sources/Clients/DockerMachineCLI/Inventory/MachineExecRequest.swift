@@ -18,7 +18,8 @@ struct MachineExecRequest {
   /// Runs the command in the machine and returns its exit status. The caller's `handleStream` must relay the command's
   /// input and output until they end.
   func run(
-    in machine: Machine, of inventory: LabMachineController, handleStream: (any EngineStream) throws(CLIError) -> Void
+    in machine: DockerMachine, of inventory: DockerMachineManager,
+    handleStream: (any EngineStream) throws(CLIError) -> Void
   ) throws(CLIError) -> Int {
     let path = try inventory.containerAPIPath(of: machine)
     let consoleSize = size.map { JSON.Field("ConsoleSize", [.int(Int64($0.rows)), .int(Int64($0.columns))]) }
@@ -40,7 +41,7 @@ struct MachineExecRequest {
   }
 
   /// Runs the command and returns its output and exit status.
-  func runCapturingOutput(on machine: Machine, in inventory: LabMachineController) throws(CLIError) -> (
+  func runCapturingOutput(on machine: DockerMachine, in inventory: DockerMachineManager) throws(CLIError) -> (
     output: String, errors: String, status: Int
   ) {
     var output: [UInt8] = []

@@ -7,8 +7,8 @@ import SimBase
 struct MachineHomeDirectory {
   static let path = "/home/docker"
 
-  let machine: Machine
-  let inventory: LabMachineController
+  let machine: DockerMachine
+  let inventory: DockerMachineManager
 
   /// Creates the home directory if it is missing; the `docker:dind` image does not have it.
   func createIfMissing() throws(CLIError) {

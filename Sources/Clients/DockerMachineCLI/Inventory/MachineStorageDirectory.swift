@@ -19,7 +19,7 @@ struct MachineStorageDirectory {
   var hasAuthority: Bool { host.fileExists(certificates + "/ca.pem") }
 
   /// Writes a machine's `config.json` into the storage directory.
-  func saveConfig(of machine: Machine) throws(CLIError) {
+  func saveConfig(of machine: DockerMachine) throws(CLIError) {
     let text = indentedJSON(Array(MachineConfigBuilder(machine: machine, store: self).json.text.utf8))
     try writePrivateFile(Array(text.utf8), inFolder: machineFolder(of: machine.name), named: "config.json")
   }
@@ -53,16 +53,16 @@ struct MachineStorageDirectory {
   }
 
   /// The machines outside the lab, which were added with `docker-machine create --driver none`.
-  var externalMachines: [Machine] { host.listDirectory(root + "/machines").compactMap(externalMachine) }
+  var externalMachines: [DockerMachine] { host.listDirectory(root + "/machines").compactMap(externalMachine) }
 
   /// Returns the named machine if it was recorded with the driver `none`, as an engine outside the lab; otherwise nil.
-  func externalMachine(_ name: String) -> Machine? {
+  func externalMachine(_ name: String) -> DockerMachine? {
     guard let bytes = try? host.readFile(machineFolder(of: name) + "/config.json"),
       let document = try? JSON.parse(bytes),
       document["DriverName"] == "none"
     else { return nil }
     let driver = document["Driver"]
-    return Machine(
+    return DockerMachine(
       name: name, driver: "none", state: .running, address: driver["IPAddress"].string ?? "",
       url: driver["URL"].string ?? "")
   }

@@ -14,12 +14,12 @@ struct GoStyleFlagParser {
     var isDuplicateFlag = false
   }
 
-  let flags: [MachineFlag]
+  let flags: [MachineFlagDefinition]
   let environment: (String) -> String?
 
   /// Parses the leading flags and returns them with the remaining arguments.
-  func parse(_ commandLine: [String]) throws(UsageError) -> (flags: MachineFlags, rest: [String]) {
-    var values = MachineFlags(flags, environment: environment)
+  func parse(_ commandLine: [String]) throws(UsageError) -> (flags: ParsedMachineFlags, rest: [String]) {
+    var values = ParsedMachineFlags(flags, environment: environment)
     var rest = commandLine[...]
     var seen = SortedMap<String, String>()
     while let word = rest.first, word.hasPrefix("-"), word != "-" {
@@ -47,7 +47,7 @@ struct GoStyleFlagParser {
   }
 
   /// Parses flags that may follow positional arguments, by moving those arguments after the flags.
-  func parseInterspersed(_ commandLine: [String]) throws(UsageError) -> (flags: MachineFlags, rest: [String]) {
+  func parseInterspersed(_ commandLine: [String]) throws(UsageError) -> (flags: ParsedMachineFlags, rest: [String]) {
     let end = commandLine.firstIndex(of: "--") ?? commandLine.endIndex
     guard let first = commandLine[..<end].firstIndex(where: { $0.hasPrefix("-") }) else {
       return try parse(commandLine)
@@ -56,7 +56,7 @@ struct GoStyleFlagParser {
   }
 
   private func parseValue(
-    of flag: MachineFlag, typedName name: String, inlineValue written: String?,
+    of flag: MachineFlagDefinition, typedName name: String, inlineValue written: String?,
     remainingArguments rest: inout ArraySlice<String>
   ) throws(UsageError) -> String {
     if flag.kind == .bool {

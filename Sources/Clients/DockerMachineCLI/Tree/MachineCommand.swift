@@ -7,22 +7,22 @@ struct MachineCommand: Sendable {
   var name: String
   var usage: String
   var description = ""
-  var flags: [MachineFlag] = []
+  var flags: [MachineFlagDefinition] = []
   /// Whether the arguments after the command's name are passed on without parsing flags.
   var skipsFlagParsing = false
   var run: Implementation
 
   /// All commands, in the order that the help lists them.
   static let all: [MachineCommand] = [
-    MachineQueryCommands.active, MachineEnvCommand.config, MachineCreateCommand.command, MachineEnvCommand.command,
+    MachineStatusCommands.active, MachineEnvCommand.config, MachineCreateCommand.command, MachineEnvCommand.command,
     MachineInspectCommand.command,
-    MachineQueryCommands.address, MachinePowerCommands.kill, MachineListCommand.command,
+    MachineStatusCommands.address, MachinePowerCommands.kill, MachineListCommand.command,
     MachineProvisionCommands.provision,
     MachineProvisionCommands.regenerate, MachinePowerCommands.restart, MachineRemoveCommand.command,
     MachineSSHCommand.command,
-    MachineSCPCommand.command, MachineMountCommand.command, MachinePowerCommands.start, MachineQueryCommands.status,
+    MachineSCPCommand.command, MachineMountCommand.command, MachinePowerCommands.start, MachineStatusCommands.status,
     MachinePowerCommands.stop,
-    MachineProvisionCommands.upgrade, MachineQueryCommands.url, MachineQueryCommands.version,
+    MachineProvisionCommands.upgrade, MachineStatusCommands.url, MachineStatusCommands.version,
   ]
 
   static let oneName = "Argument is a machine name."
@@ -33,10 +33,10 @@ struct MachineCommand: Sendable {
 struct MachineInvocation {
   var session: MachineSession
   var command: MachineCommand
-  var flags: MachineFlags
+  var flags: ParsedMachineFlags
   var arguments: [String]
 
-  var inventory: LabMachineController { session.inventory }
+  var inventory: DockerMachineManager { session.inventory }
 
   /// Prints the command's help to standard output and returns an error with the given message.
   func usageError(_ message: String) -> CLIError {
@@ -45,7 +45,7 @@ struct MachineInvocation {
   }
 
   /// Returns the machine named by the first argument, or the machine called `default` if there is no argument.
-  func targetMachine() throws(CLIError) -> Machine {
+  func targetMachine() throws(CLIError) -> DockerMachine {
     if let name = arguments.first { return try inventory.requireMachine(name) }
     if let machine = try inventory.findMachine("default") { return machine }
     throw CLIError("Error: No machine name(s) specified and no \"default\" machine exists")
@@ -53,13 +53,13 @@ struct MachineInvocation {
 
   /// Returns the machine named by the only argument, or the machine called `default` if there is no argument. Throws if
   /// there are several arguments.
-  func singleTargetMachineOrDefault() throws(CLIError) -> Machine {
+  func requireSingleTargetMachine() throws(CLIError) -> DockerMachine {
     if arguments.count > 1 { throw CLIError("Error: Expected one machine name as an argument") }
     return try targetMachine()
   }
 
   /// Returns the machines for a command that accepts several names. Throws the errors for all unknown names together.
-  func targetMachines() throws(CLIError) -> [Machine] {
+  func targetMachines() throws(CLIError) -> [DockerMachine] {
     if arguments.isEmpty { return [try targetMachine()] }
     return try mapCollectingErrors(arguments) { (name) throws(CLIError) in try inventory.requireMachine(name) }
   }

@@ -16,7 +16,7 @@ enum MachineHelpFormatter {
     if !command.flags.isEmpty {
       text += "\n\nOptions:\n   " + command.flags.map { "\n   " + $0.helpLine }.joined()
     }
-    return alignWithTabs(text + "\n")
+    return alignColumnsWithTabs(text + "\n")
   }
 
   /// Returns the text of `docker-machine --help`. `program` is the base name under which it was invoked.
@@ -24,7 +24,7 @@ enum MachineHelpFormatter {
     let options = MachineSession.globalFlags(in: host).map { $0.helpLine + "\n  " }.joined()
     let commands = (MachineCommand.all.map { "\($0.name)\t\($0.usage)" } + ["help\t" + helpUsage])
       .map { $0 + "\n  " }.joined()
-    return alignWithTabs(
+    return alignColumnsWithTabs(
       """
       Usage: \(program) [OPTIONS] COMMAND [arg...]
 
@@ -47,7 +47,7 @@ enum MachineHelpFormatter {
   /// Aligns the text after each line's tab in one column, by padding with more tabs. A tab stop is eight columns wide.
   ///
   /// Source: Go `text/tabwriter` with a tab for padding.
-  private static func alignWithTabs(_ text: String) -> String {
+  private static func alignColumnsWithTabs(_ text: String) -> String {
     let lines = text.split(separator: "\n", omittingEmptySubsequences: false)
     var result: [String] = []
     var start = 0

@@ -28,7 +28,7 @@ extension ImageConfigEditor {
   /// Returns an instruction's title in the progress output: its name in capitals, with known variables expanded.
   public func progressTitle(of instruction: DockerfileInstruction) -> String {
     var text = instruction.text
-    var behavior = DockerfileWordExpander.Options()
+    var behavior = DockerfileWordExpander.ExpansionOptions()
     if case .run = instruction.kind { behavior = .init(keepsQuotes: true, keepsUnset: true) }
     if let lines = instruction.script?.content.trimmed().split(separator: "\n") {
       text += " (\(lines.first ?? "")\(lines.count > 1 ? "..." : ""))"
@@ -45,8 +45,8 @@ extension ImageConfigEditor {
   ///
   /// If the whole command is a here-document that starts with `#!`, it runs as a script. The result then also has the
   /// script's path and text.
-  public func runStepCommandLine(
-    _ command: DockerfileInstruction.Command, of instruction: DockerfileInstruction
+  public func commandLineAndScript(
+    forRun command: DockerfileInstruction.Command, of instruction: DockerfileInstruction
   ) -> (words: [String], file: (path: String, text: String)?) {
     if let script = instruction.script {
       let path = "/dev/pipes/" + script.name

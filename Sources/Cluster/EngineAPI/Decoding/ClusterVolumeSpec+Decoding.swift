@@ -21,8 +21,8 @@ extension ClusterVolumeSpec {
     }
     if let fields = try fields.nestedObject("AccessibilityRequirements", goType: "TopologyRequirement") {
       var topology = TopologyRequirements()
-      topology.requisite = try TopologySegments.decodeTopologies(from: fields, key: "Requisite")
-      topology.preferred = try TopologySegments.decodeTopologies(from: fields, key: "Preferred")
+      topology.requisite = try CSITopology.decodeTopologies(from: fields, key: "Requisite")
+      topology.preferred = try CSITopology.decodeTopologies(from: fields, key: "Preferred")
       self.topology = topology
     }
     if let fields = try fields.nestedObject("CapacityRange", goType: "CapacityRange") {
@@ -50,7 +50,7 @@ extension ClusterVolumeSpec.AccessMode {
   }
 }
 
-extension ClusterVolumeSpec.TopologySegments {
+extension ClusterVolumeSpec.CSITopology {
   fileprivate static func decodeTopologies(from fields: JSONObjectDecoder, key: String) throws(JSONDecodingError)
     -> [Self]
   {

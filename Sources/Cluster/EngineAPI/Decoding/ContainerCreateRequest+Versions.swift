@@ -11,7 +11,7 @@ import Workloads
 extension ContainerCreateRequest {
   /// Applies the restrictions of older API versions. Before 1.44, a container can be created on only one network.
   /// Before 1.48, gateway priorities are not supported.
-  mutating func applyLegacyNetworkRules(for version: APIVersion) throws(JSONDecodingError) {
+  mutating func enforceOldAPINetworkLimits(for version: APIVersion) throws(JSONDecodingError) {
     if version < APIVersion("1.44"), spec.networks.count > 1 {
       throw .malformed(
         "Container cannot be created with multiple network endpoints: "
@@ -24,7 +24,7 @@ extension ContainerCreateRequest {
 
   /// Moves the container-wide MAC address, which older clients send, to the container's main network. Returns a
   /// deprecation warning if a newer client has sent it.
-  mutating func migrateMACAddressReturningWarning(_ address: String, for version: APIVersion) throws(JSONDecodingError)
+  mutating func moveMACAddressToEndpoint(_ address: String, for version: APIVersion) throws(JSONDecodingError)
     -> String?
   {
     let isOld = version < APIVersion("1.44")
@@ -37,7 +37,7 @@ extension ContainerCreateRequest {
     let hasOwnAddress = !["host", "none"].contains(mode) && !mode.hasPrefix("container:")
     if isOld, !hasOwnAddress { throw .malformed("conflicting options: mac-address and the network mode") }
     if hasOwnAddress {
-      guard let index = indexOfNetworkNamedByMode(for: version) else {
+      guard let index = indexOfPrimaryNetwork(for: version) else {
         throw .malformed("unable to migrate container-wide MAC address to a specific network: \(Self.noMatch)")
       }
       var settings = spec.networks[index].settings ?? EndpointSettings()
@@ -56,7 +56,7 @@ extension ContainerCreateRequest {
 
   /// Moves the sysctls for `eth0` into the driver options of the container's main network. They cannot be applied with
   /// the other sysctls, because the interface does not exist yet. Returns a warning if any were moved.
-  mutating func migrateSysctlsReturningWarning(for version: APIVersion) throws(JSONDecodingError) -> String? {
+  mutating func moveInterfaceSysctlsToEndpoint(for version: APIVersion) throws(JSONDecodingError) -> String? {
     let option = "com.docker.network.endpoint.sysctls"
     let mode = spec.host.value.effectiveNetworkMode
     if mode == "host" || mode.hasPrefix("container:") { return nil }
@@ -77,7 +77,7 @@ extension ContainerCreateRequest {
       moved.append((key, "net.\(parts[1]).\(parts[2]).IFNAME.\(parts[4])=\(value)"))
     }
     guard let first = moved.first else { return nil }
-    guard let index = indexOfNetworkNamedByMode(for: version) else {
+    guard let index = indexOfPrimaryNetwork(for: version) else {
       throw .malformed("unable to find a network for sysctl \(first.key): \(Self.noMatch)")
     }
     let added = moved.map(\.setting).joined(separator: ",")
@@ -94,10 +94,10 @@ extension ContainerCreateRequest {
 
   /// Returns the index of the requested network that `HostConfig.NetworkMode` names; nil if no requested network has
   /// that name.
-  private mutating func indexOfNetworkNamedByMode(for version: APIVersion) -> Int? {
+  private mutating func indexOfPrimaryNetwork(for version: APIVersion) -> Int? {
     let requested = spec.host.value.networkMode
     let mode = requested.isEmpty ? "default" : requested
-    if spec.networks.isEmpty { spec.networks.append(EngineContainerSpec.NetworkRequest(mode)) }
+    if spec.networks.isEmpty { spec.networks.append(EngineContainerSpec.RequestedNetwork(mode)) }
     if version < APIVersion("1.44") { return 0 }
     let isBridge = spec.host.value.effectiveNetworkMode == "bridge"
     return spec.networks.firstIndex { $0.network == mode || isBridge && ["default", "bridge"].contains($0.network) }

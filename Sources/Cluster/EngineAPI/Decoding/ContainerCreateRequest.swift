@@ -41,16 +41,15 @@ struct ContainerCreateRequest {
     let networking = try fields.nestedObject("NetworkingConfig")
     for (network, settings) in networking?.sortedEntries(forKey: "EndpointsConfig") ?? [] {
       spec.networks.append(
-        EngineContainerSpec.NetworkRequest(network, settings: try EndpointSettings(settings, networkName: network)))
+        EngineContainerSpec.RequestedNetwork(network, settings: try EndpointSettings(settings, networkName: network)))
     }
     warnings += try hostFields.blockIOWeightWarnings()
-    try applyLegacyNetworkRules(for: version)
+    try enforceOldAPINetworkLimits(for: version)
     if let warning = host.volumeDriverWarning(for: version) { warnings.append(warning) }
-    if let warning = try migrateMACAddressReturningWarning(try fields.embedded.decodeString("MacAddress"), for: version)
-    {
+    if let warning = try moveMACAddressToEndpoint(try fields.embedded.decodeString("MacAddress"), for: version) {
       warnings.append(warning)
     }
-    if let warning = try migrateSysctlsReturningWarning(for: version) { warnings.append(warning) }
+    if let warning = try moveInterfaceSysctlsToEndpoint(for: version) { warnings.append(warning) }
   }
 }
 
@@ -81,7 +80,7 @@ extension ContainerCreateRequest {
   ]
 
   /// Rejects a request body that contains no `container.Config` field.
-  static func checkHasConfig(_ json: JSON) throws(JSONDecodingError) {
+  static func requireContainerConfigFields(in json: JSON) throws(JSONDecodingError) {
     let fields = try JSONObjectDecoder(json, goType: "container.CreateRequest")
     if !configNames.contains(where: { fields.hasField($0) }) {
       throw .malformed("config cannot be empty in order to create a container")

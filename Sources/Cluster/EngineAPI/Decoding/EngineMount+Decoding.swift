@@ -17,7 +17,7 @@ extension EngineMount {
     details.consistency = try fields.decodeString("Consistency")
     if kind == .bind, let options = try fields.nestedObject("BindOptions") {
       propagation = try options.decodeString("Propagation")
-      for name in ExtraMountOptions.bindSwitches where try options.decodeBool(name) { details.switches.append(name) }
+      for name in AdvancedMountOptions.bindSwitches where try options.decodeBool(name) { details.switches.append(name) }
       if version < APIVersion("1.42") { details.switches.removeAll { $0 != "NonRecursive" } }
     }
     // Options for another mount type reach this point only with older API versions, which ignore them.

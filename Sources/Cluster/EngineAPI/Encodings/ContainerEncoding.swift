@@ -58,7 +58,7 @@ struct ContainerResponseModel {
   /// A container's endpoint and its network. For a network that has not been resolved yet, only the name is known.
   struct NetworkEndpoint {
     let name: String
-    let record: EngineNetworkState?
+    let record: EngineNetwork?
     let endpoint: EngineEndpoint
     /// The network's ID. For a standalone container, it is empty until the endpoint is first set up.
     let networkID: String

@@ -32,7 +32,7 @@ extension JSONWriter {
       writer.field("AppArmorProfile", "")
       writer.writeNonEmptyArrayOrNull(
         "ExecIDs", strings: view.engine.runningExecIDs(in: container.id).map(\.description))
-      let links = view.engine.links(of: container).map { "/\($0.target.name):/\(container.name)/\($0.alias)" }
+      let links = view.engine.legacyLinks(of: container).map { "/\($0.target.name):/\(container.name)/\($0.alias)" }
       writer.object("HostConfig") { $0.writeHostConfig(container.host.value, links: links) }
       writer.object("GraphDriver") { $0.writeGraphDriver(id: container.id.description, isContainer: true) }
       if let sizes {

@@ -56,14 +56,15 @@ extension JSONWriter {
     field("Isolation", host.isolation)
     writeResourceLimits(of: host)
     if let mounts = host.mounts, !mounts.isEmpty { writeObjectArray("Mounts", mounts) { $0.writeRequestedMount($1) } }
-    writePathsUnlessPrivileged(
+    writePathsOrNullIfPrivileged(
       "MaskedPaths", paths: host.displayOnly.maskedPaths ?? HostConfigDefaults.maskedPaths, hostConfig: host)
-    writePathsUnlessPrivileged(
+    writePathsOrNullIfPrivileged(
       "ReadonlyPaths", paths: host.displayOnly.readonlyPaths ?? HostConfigDefaults.readonlyPaths, hostConfig: host)
     if let usesInit = host.usesInit { field("Init", usesInit) }
   }
 
-  private mutating func writePathsUnlessPrivileged(_ key: StaticString, paths: [String], hostConfig host: HostConfig) {
+  private mutating func writePathsOrNullIfPrivileged(_ key: StaticString, paths: [String], hostConfig host: HostConfig)
+  {
     if host.isPrivileged { writeNullField(key) } else { field(key, paths) }
   }
 
@@ -140,7 +141,7 @@ extension JSONWriter {
   }
 
   /// Writes the extra options of a tmpfs mount.
-  mutating func writeTmpfsOptions(_ details: ExtraMountOptions) {
+  mutating func writeTmpfsOptions(_ details: AdvancedMountOptions) {
     if details.memoryOptions.isEmpty { return }
     field("Options") { writer in
       writer.array(details.memoryOptions) {

@@ -57,8 +57,8 @@ extension Image {
   func withComputedID() -> Image {
     var image = self
     // An image derived from a persona's image no longer has the registry's digest.
-    image.setConfigDocument(with: [])
-    image.setConfigDocument(with: ImageConfigCodec.encodeDocument(of: image))
+    image.setConfigJSON([])
+    image.setConfigJSON(ImageConfigCodec.encodeDocument(of: image))
     return image
   }
 }

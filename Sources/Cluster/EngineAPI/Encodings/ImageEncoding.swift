@@ -33,7 +33,7 @@ struct ImageResponseModel {
   }
 
   /// Returns a copy with only the tags and digests for which the predicate returns true.
-  func filteringNames(_ isIncluded: (String) -> Bool) -> ImageResponseModel {
+  func filteringTagsAndDigests(_ isIncluded: (String) -> Bool) -> ImageResponseModel {
     ImageResponseModel(self, tags: tags.filter(isIncluded), digests: digests.filter(isIncluded))
   }
 
@@ -104,7 +104,7 @@ extension JSONWriter {
       writer.field("Config") { writer in
         writer.writeSortedObject { writer in
           writer.writeImageConfig(view)
-          if version < APIVersion("1.50") { writer.writeUnusedContainerConfigFields() }
+          if version < APIVersion("1.50") { writer.writeConstantContainerConfigFields() }
         }
       }
     }
@@ -124,7 +124,7 @@ extension JSONWriter {
     for key in ["Entrypoint", "OnBuild", "Labels"] as [StaticString] { writeNullField(key) }
   }
 
-  private mutating func writeUnusedContainerConfigFields() {
+  private mutating func writeConstantContainerConfigFields() {
     for key in ["AttachStderr", "AttachStdin", "AttachStdout", "OpenStdin", "StdinOnce", "Tty"] as [StaticString] {
       field(key, false)
     }

@@ -99,7 +99,7 @@ public struct NetworkResponseModel: Sendable, Equatable {
   /// The other nodes that are connected to this network. The JSON field is omitted if there are none.
   public var peers: [Peer] = []
   /// The services on the network, by name; left out where there are none.
-  var services: [NetworkServiceResponseModel] = []
+  var services: [NetworkInspectServiceEntry] = []
 
   /// Creates an unnamed local network with default settings.
   public init() {}
@@ -149,8 +149,8 @@ extension JSONWriter {
       writer.object("ConfigFrom") { $0.field("Network", network.configFrom) }
       writer.field("ConfigOnly", network.isConfigOnly)
       writer.writeEndpoints(network.containers)
-      writer.writeFieldOrNull("Options", map: network.options)
-      writer.writeFieldOrNull("Labels", map: network.labels)
+      writer.writeStringMapOrNull("Options", map: network.options)
+      writer.writeStringMapOrNull("Labels", map: network.labels)
       writer.writeUnlessEmpty("Peers", network.peers) { writer, peer in
         writer.field("Name", peer.name)
         writer.field("IP", peer.address)
@@ -159,7 +159,7 @@ extension JSONWriter {
     }
   }
 
-  private mutating func writeNetworkServices(_ services: [NetworkServiceResponseModel]) {
+  private mutating func writeNetworkServices(_ services: [NetworkInspectServiceEntry]) {
     for service in services {
       field(named: service.name) { writer in
         writer.object { writer in
@@ -179,7 +179,7 @@ extension JSONWriter {
 
   private mutating func writeIPAM(_ network: NetworkResponseModel) {
     field("Driver", network.ipamDriver)
-    writeFieldOrNull("Options", map: network.ipamOptions)
+    writeStringMapOrNull("Options", map: network.ipamOptions)
     guard let subnets = network.subnets else { return writeNullField("Config") }
     writeObjectArray("Config", subnets) { writer, subnet in
       writer.writeUnlessEmpty("Subnet", subnet.subnet)
@@ -206,7 +206,7 @@ extension JSONWriter {
     }
   }
 
-  private mutating func writeFieldOrNull(_ key: StaticString, map: Labels?) {
+  private mutating func writeStringMapOrNull(_ key: StaticString, map: Labels?) {
     if let map { field(key, map) } else { writeNullField(key) }
   }
 

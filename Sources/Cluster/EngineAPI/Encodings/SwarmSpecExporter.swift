@@ -13,7 +13,7 @@ package enum SwarmSpecExporter {
   /// SHA-256.
   package static func exportObjectSpecs(in store: Store) -> [JSON] {
     var objects: [JSON] = []
-    func appendObject(
+    func appendExportedObject(
       kind: String, id: some CustomStringConvertible, name: String, fields: JSON, data: [UInt8]? = nil
     ) {
       objects.append([
@@ -23,25 +23,25 @@ package enum SwarmSpecExporter {
     }
     if let cluster = store.cluster?.value {
       let keys = ["Spec", "DefaultAddrPool", "SubnetSize", "DataPathPort"]
-      appendObject(
+      appendExportedObject(
         kind: "swarm", id: cluster.id, name: cluster.spec.annotations.name,
         fields: selectJSONFields(keys) { $0.writeSwarm(cluster) })
     }
     for node in store.nodes.values {
-      appendObject(
+      appendExportedObject(
         kind: "node", id: node.value.id, name: node.value.description?.hostname ?? "",
         fields: selectJSONFields { $0.writeNode(NodeWithManagerStatus(node)) })
     }
     for service in store.services.values.map(\.value) {
       let spec = service.spec.value
       let written = selectJSONFields { writer in writer.object { $0.object("Spec") { $0.writeServiceSpec(spec) } } }
-      appendObject(kind: "service", id: service.id, name: spec.annotations.name, fields: written)
+      appendExportedObject(kind: "service", id: service.id, name: spec.annotations.name, fields: written)
     }
     for network in store.networks.values.map(\.value) {
       let written = selectJSONFields(["Spec", "IPAMOptions"]) { writer in
         writer.object { $0.writeSwarmNetwork(network) }
       }
-      appendObject(kind: "network", id: network.id, name: network.spec.annotations.name, fields: written)
+      appendExportedObject(kind: "network", id: network.id, name: network.spec.annotations.name, fields: written)
     }
     for volume in store.volumes.values.map(\.value) {
       let whole = makeJSONDocument { writer in writer.object { $0.writeVolume(volume) } }
@@ -49,17 +49,17 @@ package enum SwarmSpecExporter {
         "Spec": whole["ClusterVolume"]["Spec"], "Driver": whole["Driver"], "Labels": whole["Labels"],
         "Options": whole["Options"],
       ]
-      appendObject(kind: "volume", id: volume.id, name: volume.spec.annotations.name, fields: written)
+      appendExportedObject(kind: "volume", id: volume.id, name: volume.spec.annotations.name, fields: written)
     }
     for config in store.configs.values.map(\.value) {
       var withoutData = config
       withoutData.data = []
-      appendObject(
+      appendExportedObject(
         kind: "config", id: config.id, name: config.annotations.name,
         fields: selectJSONFields { $0.writeConfig(withoutData) }, data: config.data)
     }
     for secret in store.secrets.values.map(\.value) where !secret.isInternal {
-      appendObject(
+      appendExportedObject(
         kind: "secret", id: secret.id, name: secret.annotations.name,
         fields: selectJSONFields { $0.writeSecret(secret) },
         data: secret.data)

@@ -11,7 +11,7 @@ import SwarmNode
 /// a Linux host with cgroup v1, whatever machine the lab runs on.
 ///
 /// Source: moby/moby `api/types/system/info.go`, `daemon/info.go`, `api/server/router/system/system_routes.go`.
-public struct EngineInfo: Sendable, Equatable {
+public struct DockerInfoResponse: Sendable, Equatable {
   /// The engine's own UUID.
   public var id = ""
   /// The hostname of the engine's machine.
@@ -42,20 +42,20 @@ public struct EngineInfo: Sendable, Equatable {
   /// The daemon's command-line flags. Their `hosted` property is set if the daemon runs as a real process on the user's
   /// machine.
   public var daemon: DaemonFlags = DaemonFlags()
-  public var hosted: DaemonProcessSettings? { daemon.hosted }
+  public var hosted: StandaloneDaemonSettings? { daemon.hosted }
   /// The number of clients subscribed to events.
   public var eventListeners = 0
   /// The engine's clock.
   public var now = Instant.zero
   /// The engine's swarm membership.
-  public var swarm = EngineSwarmInfo()
+  public var swarm = DockerInfoSwarmSection()
 
   /// Creates an `EngineInfo` with default values.
   public init() {}
 }
 
 /// The `Swarm` part of `GET /info`. Source: moby/moby `daemon/cluster/swarm.go` (`Info`).
-public struct EngineSwarmInfo: Sendable, Equatable {
+public struct DockerInfoSwarmSection: Sendable, Equatable {
   /// The JSON that Docker writes when there is no cluster information: a Go struct with every field at its zero value.
   static let noCluster =
     #"{"ID":"","Version":{},"CreatedAt":"0001-01-01T00:00:00Z","UpdatedAt":"0001-01-01T00:00:00Z","#
@@ -103,7 +103,7 @@ public struct EngineSwarmInfo: Sendable, Equatable {
   /// The managers that the node knows.
   public var remoteManagers: [Peer] = []
   /// The cluster summary from the control API; nil on workers, and when there is no leader.
-  public var summary: SwarmInfoSummary?
+  public var summary: DockerInfoSwarmSummary?
 
   /// Creates the info of a node that is not in a swarm.
   public init() {}
@@ -148,36 +148,39 @@ extension SimulatedAPIResponse {
         writer.object("Platform") { $0.field("Name", "Docker Engine - Community") }
         writer.field("Components") { writer in
           writer.array { writer in
-            writer.writeVersionComponent(name: "Engine", version: EngineBuildInfo.version) {
-              $0.writeEngineDetails(architecture: architecture)
+            writer.writeVersionComponent(name: "Engine", version: DockerReleaseConstants.version) {
+              $0.writeEngineVersionDetails(architecture: architecture)
             }
-            writer.writeVersionComponent(name: "containerd", version: EngineBuildInfo.containerd.version) { writer in
-              writer.field("GitCommit", EngineBuildInfo.containerd.commit)
+            writer.writeVersionComponent(name: "containerd", version: DockerReleaseConstants.containerd.version) {
+              writer in
+              writer.field("GitCommit", DockerReleaseConstants.containerd.commit)
             }
-            writer.writeVersionComponent(name: "runc", version: EngineBuildInfo.runc.version) {
-              $0.field("GitCommit", EngineBuildInfo.runc.commit)
+            writer.writeVersionComponent(name: "runc", version: DockerReleaseConstants.runc.version) {
+              $0.field("GitCommit", DockerReleaseConstants.runc.commit)
             }
-            writer.writeVersionComponent(name: "docker-init", version: EngineBuildInfo.dockerInit.version) { writer in
-              writer.field("GitCommit", EngineBuildInfo.dockerInit.commit)
+            writer.writeVersionComponent(name: "docker-init", version: DockerReleaseConstants.dockerInit.version) {
+              writer in
+              writer.field("GitCommit", DockerReleaseConstants.dockerInit.commit)
             }
           }
         }
-        writer.field("Version", EngineBuildInfo.version)
+        writer.field("Version", DockerReleaseConstants.version)
         writer.field("ApiVersion", APIVersion.newest.description)
         writer.field("MinAPIVersion", APIVersion.oldest.description)
-        writer.field("GitCommit", EngineBuildInfo.commit)
-        writer.field("GoVersion", EngineBuildInfo.goVersion)
+        writer.field("GitCommit", DockerReleaseConstants.commit)
+        writer.field("GoVersion", DockerReleaseConstants.goVersion)
         writer.field("Os", "linux")
         writer.field("Arch", architecture)
-        writer.field("KernelVersion", EngineBuildInfo.kernelVersion)
-        writer.field("BuildTime", EngineBuildInfo.buildTime)
+        writer.field("KernelVersion", DockerReleaseConstants.kernelVersion)
+        writer.field("BuildTime", DockerReleaseConstants.buildTime)
       }
     }
   }
 
   /// Returns the `GET /info` response. Before API 1.50, the JSON keys are sorted. Docker adds legacy fields for those
   /// versions by converting the response to a Go map, whose keys Go sorts.
-  public static func infoResponse(_ info: EngineInfo, for version: APIVersion = .newest) -> SimulatedAPIResponse {
+  public static func infoResponse(_ info: DockerInfoResponse, for version: APIVersion = .newest) -> SimulatedAPIResponse
+  {
     .jsonResponse(sortingKeys: version < APIVersion("1.50")) { $0.writeEngineInfo(info, for: version) }
   }
 }
@@ -193,19 +196,19 @@ extension JSONWriter {
     }
   }
 
-  fileprivate mutating func writeEngineDetails(architecture: String) {
+  fileprivate mutating func writeEngineVersionDetails(architecture: String) {
     field("ApiVersion", APIVersion.newest.description)
     field("Arch", architecture)
-    field("BuildTime", EngineBuildInfo.buildTime)
+    field("BuildTime", DockerReleaseConstants.buildTime)
     field("Experimental", "false")
-    field("GitCommit", EngineBuildInfo.commit)
-    field("GoVersion", EngineBuildInfo.goVersion)
-    field("KernelVersion", EngineBuildInfo.kernelVersion)
+    field("GitCommit", DockerReleaseConstants.commit)
+    field("GoVersion", DockerReleaseConstants.goVersion)
+    field("KernelVersion", DockerReleaseConstants.kernelVersion)
     field("MinAPIVersion", APIVersion.oldest.description)
     field("Os", "linux")
   }
 
-  fileprivate mutating func writeEngineInfo(_ info: EngineInfo, for version: APIVersion) {
+  fileprivate mutating func writeEngineInfo(_ info: DockerInfoResponse, for version: APIVersion) {
     object { writer in
       writer.field("ID", info.hosted?.id ?? info.id)
       writer.field("Containers", info.containersRunning + info.containersPaused + info.containersStopped)
@@ -216,17 +219,17 @@ extension JSONWriter {
       writer.writeStorageDriverInfo()
       writer.object("Plugins") { writer in
         writer.field("Volume", info.volumeDrivers)
-        writer.field("Network", EngineVersion.networkDrivers)
+        writer.field("Network", ReportedDockerVersion.networkDrivers)
         writer.writeNullField("Authorization")
         writer.field("Log", Engine.logDrivers)
       }
-      writer.writeKernelFeatures(for: version, isDebugEnabled: info.daemon.settings.isEnabled("debug"))
+      writer.writeKernelFeatures(for: version, isDebugEnabled: info.daemon.settings.isFlagEnabled("debug"))
       writer.field("SystemTime", info.now)
       writer.field("LoggingDriver", info.daemon.logDriver)
       writer.field("CgroupDriver", "cgroupfs")
       writer.field("CgroupVersion", "1")
       writer.field("NEventsListener", info.eventListeners)
-      writer.field("KernelVersion", EngineBuildInfo.kernelVersion)
+      writer.field("KernelVersion", DockerReleaseConstants.kernelVersion)
       writer.field("OperatingSystem", "Debian GNU/Linux 13 (trixie)")
       writer.field("OSVersion", "13")
       writer.field("OSType", "linux")
@@ -243,8 +246,8 @@ extension JSONWriter {
       for key in ["HttpProxy", "HttpsProxy", "NoProxy"] as [StaticString] { writer.field(key, "") }
       writer.field("Name", info.name)
       writer.field("Labels", info.labels)
-      writer.field("ExperimentalBuild", info.daemon.settings.isEnabled("experimental"))
-      writer.field("ServerVersion", EngineBuildInfo.version)
+      writer.field("ExperimentalBuild", info.daemon.settings.isFlagEnabled("experimental"))
+      writer.field("ServerVersion", DockerReleaseConstants.version)
       writer.writeContainerRuntimes(for: version)
       writer.object("Swarm") { $0.writeSwarmInfo(info.swarm) }
       writer.field("LiveRestoreEnabled", info.daemon.restoresLive)
@@ -319,7 +322,7 @@ extension JSONWriter {
         writer.object(key) { writer in
           writer.field("path", "runc")
           if version >= APIVersion("1.44") {
-            writer.field("status", ["org.opencontainers.runtime-spec.features": EngineBuildInfo.runtimeFeatures])
+            writer.field("status", ["org.opencontainers.runtime-spec.features": DockerReleaseConstants.runtimeFeatures])
           }
         }
       }
@@ -327,7 +330,7 @@ extension JSONWriter {
     field("DefaultRuntime", "runc")
   }
 
-  private mutating func writeComponentCommitObject(_ key: StaticString, commitID id: String, for version: APIVersion) {
+  private mutating func writeGitCommitField(_ key: StaticString, commitID id: String, for version: APIVersion) {
     object(key) { writer in
       writer.field("ID", id)
       if version < APIVersion("1.49") { writer.writeUnlessEmpty("Expected", id) }
@@ -337,9 +340,9 @@ extension JSONWriter {
   private mutating func writeRuntimeAndSecurityInfo(for version: APIVersion) {
     field("Isolation", "")
     field("InitBinary", "docker-init")
-    writeComponentCommitObject("ContainerdCommit", commitID: EngineBuildInfo.containerd.commit, for: version)
-    writeComponentCommitObject("RuncCommit", commitID: EngineBuildInfo.runc.commit, for: version)
-    writeComponentCommitObject("InitCommit", commitID: EngineBuildInfo.dockerInit.commit, for: version)
+    writeGitCommitField("ContainerdCommit", commitID: DockerReleaseConstants.containerd.commit, for: version)
+    writeGitCommitField("RuncCommit", commitID: DockerReleaseConstants.runc.commit, for: version)
+    writeGitCommitField("InitCommit", commitID: DockerReleaseConstants.dockerInit.commit, for: version)
     field("SecurityOptions", [version < APIVersion("1.25") ? "seccomp" : "name=seccomp,profile=builtin"])
     if version >= APIVersion("1.49") { object("FirewallBackend") { $0.field("Driver", "iptables") } }
     field("CDISpecDirs", ["/etc/cdi", "/var/run/cdi"])
@@ -353,7 +356,7 @@ extension JSONWriter {
     }
   }
 
-  private mutating func writeSwarmInfo(_ info: EngineSwarmInfo) {
+  private mutating func writeSwarmInfo(_ info: DockerInfoSwarmSection) {
     field("NodeID", info.nodeID?.description ?? "")
     field("NodeAddr", info.nodeAddress)
     field("LocalNodeState", info.state.rawValue)
@@ -369,7 +372,7 @@ extension JSONWriter {
     }
     guard let summary = info.summary else {
       // A manager that cannot reach the control API shows Go's zero value of a cluster.
-      if info.isManager { field("Cluster") { $0.writeRaw(EngineSwarmInfo.noCluster) } }
+      if info.isManager { field("Cluster") { $0.writeRaw(DockerInfoSwarmSection.noCluster) } }
       return
     }
     writeUnlessZero("Nodes", Int64(summary.nodes))

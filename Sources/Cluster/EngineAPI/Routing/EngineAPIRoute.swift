@@ -15,11 +15,11 @@ struct EngineAPIRoute: Sendable {
   let method: String
   let pattern: String
   private let pieces: [PatternPart]
-  let makeCall: @Sendable (RouteMatchedRequest) throws(RouteError) -> EngineCall
+  let makeCall: @Sendable (RequestParameterDecoder) throws(RequestDecodingError) -> EngineAPICall
 
   init(
     _ method: String, _ pattern: String,
-    _ makeCall: @escaping @Sendable (RouteMatchedRequest) throws(RouteError) -> EngineCall
+    _ makeCall: @escaping @Sendable (RequestParameterDecoder) throws(RequestDecodingError) -> EngineAPICall
   ) {
     self.method = method
     self.pattern = pattern
@@ -39,7 +39,7 @@ struct EngineAPIRoute: Sendable {
   }
 
   /// Matches a path and returns the values of the pattern's placeholders; nil if the path does not match.
-  func matchPath(_ segments: [Substring]) -> [String]? {
+  func placeholderValues(matchingPath segments: [Substring]) -> [String]? {
     var names: [String] = []
     var position = 0
     for (index, piece) in pieces.enumerated() {
@@ -66,7 +66,7 @@ struct EngineAPIRoute: Sendable {
 }
 
 /// An error in decoding a routed request. Some cases are reported by every node, and others only by a manager.
-enum RouteError: Error {
+enum RequestDecodingError: Error {
   /// Every node returns this error.
   case refused(APIError)
   /// A manager returns this error; other nodes respond that they are not managers.
@@ -74,7 +74,7 @@ enum RouteError: Error {
 }
 
 /// A matched request, with helpers that decode its parameters and body.
-struct RouteMatchedRequest {
+struct RequestParameterDecoder {
   /// The values of the placeholders in the path pattern.
   let names: [String]
   let query: URLQuery
@@ -85,13 +85,13 @@ struct RouteMatchedRequest {
   var name: String { names[0] }
 
   /// Parses the body as JSON.
-  func parseJSONBody(isRequired isNeeded: Bool = false) throws(RouteError) -> JSON {
+  func parseJSONBody(isRequired isNeeded: Bool = false) throws(RequestDecodingError) -> JSON {
     do { return try RequestBodyParser.parseJSON(of: request, isRequired: isNeeded) } catch { throw .refused(error) }
   }
 
   /// Decodes the JSON request body. Only a manager reports an invalid field value; any other node replies that it is
   /// not a manager.
-  func decodeBody<Value>(_ decode: (JSON) throws(JSONDecodingError) -> Value) throws(RouteError) -> Value {
+  func decodeBody<Value>(_ decode: (JSON) throws(JSONDecodingError) -> Value) throws(RequestDecodingError) -> Value {
     let json = try parseJSONBody()
     do { return try decode(json) } catch {
       switch error {
@@ -104,47 +104,48 @@ struct RouteMatchedRequest {
 
   /// Decodes the JSON request body. If a field has an invalid value, returns a failure instead of throwing. This lets
   /// the caller report other errors first.
-  func decodeBodyReturningValueErrors<Value>(
+  func decodeBodyDeferringFieldErrors<Value>(
     _ decode: (JSON) throws(JSONDecodingError) -> Value
-  ) throws(RouteError) -> Result<Value, APIError> {
+  ) throws(RequestDecodingError) -> Result<Value, APIError> {
     do { return .success(try decodeBody(decode)) } catch {
       if case .refusedByManager(let error) = error { return .failure(error) }
       throw error
     }
   }
 
-  /// Runs `body`, and rethrows its error as a `RouteError.refused`, which any node returns to the client.
-  func rethrowingAsRouteError<Value>(_ body: () throws(APIError) -> Value) throws(RouteError) -> Value {
+  /// Runs `body`, and rethrows its error as a `RequestDecodingError.refused`, which any node returns to the client.
+  func rethrowingAsRouteError<Value>(_ body: () throws(APIError) -> Value) throws(RequestDecodingError) -> Value {
     do { return try body() } catch { throw .refused(error) }
   }
 
-  /// Runs `body`, and rethrows its error as a `RouteError.refusedByManager`, which only a manager returns to the
+  /// Runs `body`, and rethrows its error as a `RequestDecodingError.refusedByManager`, which only a manager returns to the
   /// client.
-  func rethrowingAsManagerOnlyError<Value>(_ body: () throws(APIError) -> Value) throws(RouteError) -> Value {
+  func rethrowingAsManagerOnlyError<Value>(_ body: () throws(APIError) -> Value) throws(RequestDecodingError) -> Value {
     do { return try body() } catch { throw .refusedByManager(error) }
   }
 
   /// Parses the `filters` parameter.
-  func parseFilters() throws(RouteError) -> FilterArguments {
+  func parseFilters() throws(RequestDecodingError) -> FilterArguments {
     try rethrowingAsRouteError { () throws(APIError) in try FilterArguments(query["filters"]) }
   }
 
   /// Parses the `version` parameter: the version of the swarm object that an update is based on.
-  func parseObjectVersion(objectType kind: String) throws(RouteError) -> UInt64 {
+  func parseObjectVersion(objectType kind: String) throws(RequestDecodingError) -> UInt64 {
     try rethrowingAsRouteError { () throws(APIError) in try query.parseObjectVersion(objectType: kind) }
   }
 
   /// Parses a required terminal height or width parameter.
-  func parseTerminalDimension(_ name: String) throws(RouteError) -> UInt32 {
+  func parseTerminalDimension(_ name: String) throws(RequestDecodingError) -> UInt32 {
     let text = query[name]
     switch GoNumberParser.parseUInt(text) {
     case .success(let number) where number <= UInt64(UInt32.max): return UInt32(number)
     case .success:
-      throw .refused(RouteMatchedRequest.invalidResizeError(parameter: name, value: text, reason: "value out of range"))
+      throw .refused(
+        RequestParameterDecoder.invalidResizeError(parameter: name, value: text, reason: "value out of range"))
     case .failure:
       let isNegative = text.hasPrefix("-") && (try? GoNumberParser.parseInt(text).get()) != nil
       throw .refused(
-        RouteMatchedRequest.invalidResizeError(
+        RequestParameterDecoder.invalidResizeError(
           parameter: name, value: text, reason: isNegative ? "value out of range" : "invalid syntax"))
     }
   }

@@ -2,11 +2,11 @@ import EngineTypes
 import SimBase
 
 /// The result of routing a request: the client's API version and the decoded call.
-public struct RoutedRequest: Sendable {
+public struct DecodedAPIRequest: Sendable {
   /// The API version in the request path, or the newest supported version if the path has none.
   public var version: APIVersion
   /// The decoded call.
-  public var call: EngineCall
+  public var call: EngineAPICall
 }
 
 /// Routes and decodes Engine API requests. The router has no access to a node, so it rejects only the requests that are
@@ -28,13 +28,14 @@ public enum EngineRouter {
     systemRoutes + pluginRoutes + swarmRoutes + networkRoutes + containerRoutes + imageRoutes
 
   /// Finds the route for a request and decodes its parameters.
-  public static func route(_ request: EngineRequest) -> RoutedRequest {
+  public static func route(_ request: EngineRequest) -> DecodedAPIRequest {
     let target = HTTPRequestTarget(request.target)
     let version = target.version ?? .newest
-    return RoutedRequest(version: version, call: decodeCall(request, target: target, version: version))
+    return DecodedAPIRequest(version: version, call: decodeCall(request, target: target, version: version))
   }
 
-  private static func decodeCall(_ request: EngineRequest, target: HTTPRequestTarget, version: APIVersion) -> EngineCall
+  private static func decodeCall(_ request: EngineRequest, target: HTTPRequestTarget, version: APIVersion)
+    -> EngineAPICall
   {
     if request.method == "OPTIONS" { return .answered(.emptyResponse()) }
     if let clean = target.cleanTarget {
@@ -46,13 +47,13 @@ public enum EngineRouter {
     }
     let segments = target.path.split(separator: "/", omittingEmptySubsequences: false).dropFirst()
     for route in table[String(segments.first ?? "")] ?? [] where route.method == request.method {
-      guard let names = route.matchPath(Array(segments)) else { continue }
+      guard let names = route.placeholderValues(matchingPath: Array(segments)) else { continue }
       do throws(APIError) { try version.checkSupported() } catch {
         return .answered(.unsupportedVersionResponse(for: version, error: error))
       }
-      do throws(RouteError) {
+      do throws(RequestDecodingError) {
         return try route.makeCall(
-          RouteMatchedRequest(names: names, query: target.query, request: request, version: version))
+          RequestParameterDecoder(names: names, query: target.query, request: request, version: version))
       } catch {
         switch error {
         case .refused(let error): return .answered(.errorResponse(error))

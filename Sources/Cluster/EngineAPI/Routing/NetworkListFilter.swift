@@ -32,7 +32,7 @@ public struct NetworkListFilter: Sendable, Equatable {
   /// The control API request that lists the swarm networks for this filter. The control API matches only whole names,
   /// not substrings.
   public var control: ControlAPIRequest {
-    var filter = NetworkFilter()
+    var filter = SwarmNetworkListFilter()
     filter.names = filters["name"]
     if filter.names.isEmpty { filter.idPrefixes = filters["id"] }
     return .listNetworks(filter)

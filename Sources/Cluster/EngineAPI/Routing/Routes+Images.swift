@@ -10,7 +10,7 @@ extension EngineRouter {
   static let imageRoutes: [EngineAPIRoute] = imageReads + imageChanges + volumeRoutes
 
   private static let imageReads = [
-    EngineAPIRoute("GET", "/images/json") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/images/json") { input throws(RequestDecodingError) in
       let filters = try input.parseFilters()
       try input.rethrowingAsRouteError { () throws(APIError) in
         try filters.validateNames("dangling", "label", "before", "since", "reference", "until")
@@ -19,66 +19,70 @@ extension EngineRouter {
       let query = input.query
       return .image(.list(all: query.boolValue("all"), sharedSize: query.boolValue("shared-size"), filters))
     },
-    EngineAPIRoute("GET", "/images/search") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/images/search") { input throws(RequestDecodingError) in
       .image(.search(try input.rethrowingAsRouteError { () throws(APIError) in try ImageSearchRequest(input.query) }))
     },
-    EngineAPIRoute("GET", "/images/get") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/images/get") { input throws(RequestDecodingError) in
       .image(.save(input.query.allValues(ofParameter: "names")))
     },
-    EngineAPIRoute("GET", "/images/{*}/get") { input throws(RouteError) in .image(.save([input.name])) },
-    EngineAPIRoute("GET", "/images/{*}/json") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/images/{*}/get") { input throws(RequestDecodingError) in .image(.save([input.name])) },
+    EngineAPIRoute("GET", "/images/{*}/json") { input throws(RequestDecodingError) in
       .image(.inspect(input.name, platform: input.version < APIVersion("1.49") ? "" : input.query["platform"]))
     },
-    EngineAPIRoute("GET", "/images/{*}/history") { input throws(RouteError) in .image(.history(input.name)) },
-    EngineAPIRoute("GET", "/distribution/{*}/json") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/images/{*}/history") { input throws(RequestDecodingError) in .image(.history(input.name)) },
+    EngineAPIRoute("GET", "/distribution/{*}/json") { input throws(RequestDecodingError) in
       .image(.distribution(input.name, registryAuth: input.registryAuth))
     },
   ]
 
   private static let imageChanges = [
-    EngineAPIRoute("POST", "/images/create") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/images/create") { input throws(RequestDecodingError) in
       let query = input.query
       if !query["fromImage"].isEmpty { return .image(.pull(ImagePullRequest(query, input.request))) }
       return .image(
         .importArchive(ImageImportRequest(query, changes: input.changes, archive: input.request.body)))
     },
-    EngineAPIRoute("POST", "/images/prune") { input throws(RouteError) in .image(.prune(try input.parseFilters())) },
-    EngineAPIRoute("POST", "/images/{*}/push") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/images/prune") { input throws(RequestDecodingError) in
+      .image(.prune(try input.parseFilters()))
+    },
+    EngineAPIRoute("POST", "/images/{*}/push") { input throws(RequestDecodingError) in
       .image(.push(input.name, tag: input.query["tag"], registryAuth: input.registryAuth))
     },
-    EngineAPIRoute("POST", "/images/{*}/tag") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/images/{*}/tag") { input throws(RequestDecodingError) in
       .image(.tag(input.name, repository: input.query["repo"], tag: input.query["tag"]))
     },
-    EngineAPIRoute("DELETE", "/images/{*}") { input throws(RouteError) in
+    EngineAPIRoute("DELETE", "/images/{*}") { input throws(RequestDecodingError) in
       .image(.remove(input.name, force: input.query.boolValue("force"), keepsParents: input.query.boolValue("noprune")))
     },
-    EngineAPIRoute("POST", "/build") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/build") { input throws(RequestDecodingError) in
       .image(
         .build(
           try input.rethrowingAsRouteError { () throws(APIError) in try ImageBuildRequest(input.query, input.request) })
       )
     },
-    EngineAPIRoute("POST", BuildKitRequest.route) { input throws(RouteError) in .image(.solve(input.request.body)) },
-    EngineAPIRoute("POST", "/commit") { input throws(RouteError) in
+    EngineAPIRoute("POST", BuildKitRequest.route) { input throws(RequestDecodingError) in
+      .image(.solve(input.request.body))
+    },
+    EngineAPIRoute("POST", "/commit") { input throws(RequestDecodingError) in
       .image(.commit(ImageCommitRequest(input.query, changes: input.changes, config: try input.parseJSONBody())))
     },
-    EngineAPIRoute("POST", "/images/load") { input throws(RouteError) in .image(.load(input.request.body)) },
-    EngineAPIRoute("POST", "/build/cancel") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/images/load") { input throws(RequestDecodingError) in .image(.load(input.request.body)) },
+    EngineAPIRoute("POST", "/build/cancel") { input throws(RequestDecodingError) in
       if input.query["id"].isEmpty { throw .refused(APIError(.invalidParameter, "build ID not provided")) }
       return .answered(.emptyResponse())
     },
-    EngineAPIRoute("POST", "/session") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/session") { input throws(RequestDecodingError) in
       throw .refused(
-        input.buildKitUnsupportedError(ifNotUpgradeRequest: APIError(.invalidParameter, "no upgrade proto in request")))
+        input.buildKitUnsupportedError(fallback: APIError(.invalidParameter, "no upgrade proto in request")))
     },
-    EngineAPIRoute("POST", "/grpc") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/grpc") { input throws(RequestDecodingError) in
       throw .refused(
-        input.buildKitUnsupportedError(ifNotUpgradeRequest: APIError(.system, "no upgrade proto in request")))
+        input.buildKitUnsupportedError(fallback: APIError(.system, "no upgrade proto in request")))
     },
   ]
 
   private static let volumeRoutes = [
-    EngineAPIRoute("GET", "/volumes") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/volumes") { input throws(RequestDecodingError) in
       let filters = try input.rethrowingAsRouteError { () throws(APIError) in
         do throws(APIError) { return try FilterArguments(input.query["filters"]) } catch {
           throw APIError(error.cause, "error reading volume filters: \(error.message)")
@@ -90,21 +94,23 @@ extension EngineRouter {
       }
       return .volume(.list(filters, knowsSwarm: input.supportsClusterVolumes))
     },
-    EngineAPIRoute("POST", "/volumes/create") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/volumes/create") { input throws(RequestDecodingError) in
       .volume(
         .create(
           try input.decodeBody { json throws(JSONDecodingError) in
             try VolumeCreateRequest(json, version: input.version)
           }))
     },
-    EngineAPIRoute("POST", "/volumes/prune") { input throws(RouteError) in .volume(.prune(try input.parseFilters())) },
-    EngineAPIRoute("GET", "/volumes/") { _ throws(RouteError) in
+    EngineAPIRoute("POST", "/volumes/prune") { input throws(RequestDecodingError) in
+      .volume(.prune(try input.parseFilters()))
+    },
+    EngineAPIRoute("GET", "/volumes/") { _ throws(RequestDecodingError) in
       throw .refused(APIError(.notFound, "volume  not found"))
     },
-    EngineAPIRoute("GET", "/volumes/{*}") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/volumes/{*}") { input throws(RequestDecodingError) in
       .volume(.inspect(input.name, knowsSwarm: input.supportsClusterVolumes))
     },
-    EngineAPIRoute("PUT", "/volumes/{*}") { input throws(RouteError) in
+    EngineAPIRoute("PUT", "/volumes/{*}") { input throws(RequestDecodingError) in
       let request = try input.decodeBody { json throws(JSONDecodingError) in
         try JSONObjectDecoder(json, goType: "volume.UpdateOptions").nestedObject("Spec", goType: "ClusterVolumeSpec")?
           .decodeString(
@@ -112,14 +118,14 @@ extension EngineRouter {
       }
       return .volume(.update(input.name, version: input.query["version"], request.flatMap(Availability.init(name:))))
     },
-    EngineAPIRoute("DELETE", "/volumes/{*}") { input throws(RouteError) in
+    EngineAPIRoute("DELETE", "/volumes/{*}") { input throws(RequestDecodingError) in
       .volume(
         .remove(input.name, force: input.query.boolValue("force"), knowsSwarm: input.supportsClusterVolumes))
     },
   ]
 }
 
-extension RouteMatchedRequest {
+extension RequestParameterDecoder {
   /// The Dockerfile instructions in the `changes` parameters, one per line.
   fileprivate var changes: [String] {
     query.allValues(ofParameter: "changes").flatMap { $0.split(separator: "\n").map(String.init) }
@@ -127,7 +133,7 @@ extension RouteMatchedRequest {
 
   /// Returns the error for a request to a BuildKit route. A request with an `Upgrade` header is told that BuildKit's
   /// protocol is not supported. Any other request gets the fallback error.
-  fileprivate func buildKitUnsupportedError(ifNotUpgradeRequest plain: APIError) -> APIError {
+  fileprivate func buildKitUnsupportedError(fallback plain: APIError) -> APIError {
     request.header("Upgrade") == nil
       ? plain : APIError(.notImplemented, "building with BuildKit is not supported by this engine")
   }

@@ -11,39 +11,40 @@ extension EngineRouter {
     membershipRoutes + nodeRoutes + serviceRoutes + taskRoutes + secretRoutes + configRoutes
 
   private static let membershipRoutes = [
-    EngineAPIRoute("POST", "/swarm/init") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/swarm/init") { input throws(RequestDecodingError) in
       let version = input.version
       return .swarm(
         .initialize(
-          try input.decodeBodyReturningValueErrors { json throws(JSONDecodingError) in
+          try input.decodeBodyDeferringFieldErrors { json throws(JSONDecodingError) in
             try SwarmInitParameters(json, version: version)
           }))
     },
-    EngineAPIRoute("POST", "/swarm/join") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/swarm/join") { input throws(RequestDecodingError) in
       .swarm(
         .join(
-          try input.decodeBodyReturningValueErrors { json throws(JSONDecodingError) in try SwarmJoinParameters(json) }))
+          try input.decodeBodyDeferringFieldErrors { json throws(JSONDecodingError) in try SwarmJoinParameters(json) }))
     },
-    EngineAPIRoute("POST", "/swarm/leave") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/swarm/leave") { input throws(RequestDecodingError) in
       .swarm(.leave(force: input.query.boolValue("force")))
     },
-    EngineAPIRoute("POST", "/swarm/unlock") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/swarm/unlock") { input throws(RequestDecodingError) in
       let key = try input.decodeBody { json throws(JSONDecodingError) in
         try JSONObjectDecoder(json, goType: "swarm.UnlockRequest").decodeString("UnlockKey")
       }
       return .swarm(.unlock(key: key))
     },
-    EngineAPIRoute("GET", "/swarm") { input throws(RouteError) in .control(.getCluster, .object) },
-    EngineAPIRoute("GET", "/swarm/unlockkey") { input throws(RouteError) in .control(.getUnlockKey, .object) },
-    EngineAPIRoute("POST", "/swarm/update") { input throws(RouteError) in
-      let later = try input.decodeBodyReturningValueErrors { json throws(JSONDecodingError) in
+    EngineAPIRoute("GET", "/swarm") { input throws(RequestDecodingError) in .control(.getCluster, .object) },
+    EngineAPIRoute("GET", "/swarm/unlockkey") { input throws(RequestDecodingError) in .control(.getUnlockKey, .object)
+    },
+    EngineAPIRoute("POST", "/swarm/update") { input throws(RequestDecodingError) in
+      let later = try input.decodeBodyDeferringFieldErrors { json throws(JSONDecodingError) in
         try ClusterSpecPatch(json)
       }
       let version = try input.parseObjectVersion(objectType: "swarm")
       var rotation = KeyRotationOptions()
-      rotation.workerToken = try input.parseKeyRotationParameter("rotateWorkerToken")
-      rotation.managerToken = try input.parseKeyRotationParameter("rotateManagerToken")
-      rotation.unlockKey = try input.parseKeyRotationParameter("rotateManagerUnlockKey")
+      rotation.workerToken = try input.parseKeyRotationFlag(named: "rotateWorkerToken")
+      rotation.managerToken = try input.parseKeyRotationFlag(named: "rotateManagerToken")
+      rotation.unlockKey = try input.parseKeyRotationFlag(named: "rotateManagerUnlockKey")
       switch later {
       case .success(let settings): return .control(.updateCluster(version: version, settings, rotation), .empty)
       case .failure(let error): return .managerRefusal(error)
@@ -52,120 +53,130 @@ extension EngineRouter {
   ]
 
   private static let nodeRoutes = [
-    EngineAPIRoute("GET", "/nodes") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/nodes") { input throws(RequestDecodingError) in
       let filters = try input.parseFilters()
       return .control(
-        .listNodes(try input.rethrowingAsManagerOnlyError { () throws(APIError) in try NodeFilter(filters) }), .object)
+        .listNodes(try input.rethrowingAsManagerOnlyError { () throws(APIError) in try NodeListFilter(filters) }),
+        .object)
     },
-    EngineAPIRoute("GET", "/nodes/{}") { input throws(RouteError) in .control(.getNode(input.name), .object) },
-    EngineAPIRoute("POST", "/nodes/{}/update") { input throws(RouteError) in
-      let later = try input.decodeBodyReturningValueErrors { json throws(JSONDecodingError) in try NodeSpec(json) }
+    EngineAPIRoute("GET", "/nodes/{}") { input throws(RequestDecodingError) in .control(.getNode(input.name), .object)
+    },
+    EngineAPIRoute("POST", "/nodes/{}/update") { input throws(RequestDecodingError) in
+      let later = try input.decodeBodyDeferringFieldErrors { json throws(JSONDecodingError) in try NodeSpec(json) }
       let version = try input.parseObjectVersion(objectType: "node")
       switch later {
       case .success(let spec): return .control(.updateNode(input.name, version: version, spec), .empty)
       case .failure(let error): return .managerRefusal(error)
       }
     },
-    EngineAPIRoute("DELETE", "/nodes/{}") { input throws(RouteError) in
+    EngineAPIRoute("DELETE", "/nodes/{}") { input throws(RequestDecodingError) in
       .control(.removeNode(input.name, force: input.query.boolValue("force")), .empty)
     },
   ]
 
   private static let serviceRoutes = [
-    EngineAPIRoute("GET", "/services") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/services") { input throws(RequestDecodingError) in
       let filters = try input.parseFilters()
       let withStatus =
         input.version >= APIVersion("1.41")
         ? try input.rethrowingAsRouteError { () throws(APIError) in try input.query.parseStrictBool("status") } : false
-      let filter = try input.rethrowingAsManagerOnlyError { () throws(APIError) in try ServiceFilter(filters) }
+      let filter = try input.rethrowingAsManagerOnlyError { () throws(APIError) in try ServiceListFilter(filters) }
       return .control(.listServices(filter, withStatus: withStatus), .object)
     },
-    EngineAPIRoute("POST", "/services/create") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/services/create") { input throws(RequestDecodingError) in
       switch try input.decodeServiceSpecWithRegistryAuth() {
       case .success(let submission): return .control(.createService(submission), .serviceCreated)
       case .failure(let error): return .managerRefusal(error)
       }
     },
-    EngineAPIRoute("GET", "/services/{}") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/services/{}") { input throws(RequestDecodingError) in
       let insertDefaults = try input.rethrowingAsRouteError { () throws(APIError) in
         try input.query.parseStrictBool("insertDefaults")
       }
       return .control(.getService(input.name, insertDefaults: insertDefaults), .object)
     },
-    EngineAPIRoute("POST", "/services/{}/update") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/services/{}/update") { input throws(RequestDecodingError) in
       let later = try input.decodeServiceSpecWithRegistryAuth()
       let version = try input.parseObjectVersion(objectType: "service")
       switch later {
       case .success(let submission):
-        var update = ServiceUpdate(version: version, submission)
+        var update = ServiceUpdateRequest(version: version, submission)
         update.registryAuthFrom = input.query["registryAuthFrom"]
         update.rollback = input.query["rollback"]
         return .control(.updateService(input.name, update), .serviceUpdated)
       case .failure(let error): return .managerRefusal(error)
       }
     },
-    EngineAPIRoute("DELETE", "/services/{}") { input throws(RouteError) in .control(.removeService(input.name), .empty)
+    EngineAPIRoute("DELETE", "/services/{}") { input throws(RequestDecodingError) in
+      .control(.removeService(input.name), .empty)
     },
-    EngineAPIRoute("GET", "/services/{}/logs") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/services/{}/logs") { input throws(RequestDecodingError) in
       try input.makeSwarmLogsCall(.service(input.name))
     },
   ]
 
   private static let taskRoutes = [
-    EngineAPIRoute("GET", "/tasks") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/tasks") { input throws(RequestDecodingError) in
       let filters = try input.parseFilters()
       return .control(
-        .listTasks(try input.rethrowingAsManagerOnlyError { () throws(APIError) in try TaskFilter(filters) }), .object)
+        .listTasks(try input.rethrowingAsManagerOnlyError { () throws(APIError) in try TaskListFilter(filters) }),
+        .object)
     },
-    EngineAPIRoute("GET", "/tasks/{}") { input throws(RouteError) in .control(.getTask(input.name), .object) },
-    EngineAPIRoute("GET", "/tasks/{}/logs") { input throws(RouteError) in try input.makeSwarmLogsCall(.task(input.name))
+    EngineAPIRoute("GET", "/tasks/{}") { input throws(RequestDecodingError) in .control(.getTask(input.name), .object)
+    },
+    EngineAPIRoute("GET", "/tasks/{}/logs") { input throws(RequestDecodingError) in
+      try input.makeSwarmLogsCall(.task(input.name))
     },
   ]
 
   private static let secretRoutes = [
-    EngineAPIRoute("GET", "/secrets") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/secrets") { input throws(RequestDecodingError) in
       let filters = try input.parseFilters()
       let filter = try input.rethrowingAsManagerOnlyError { () throws(APIError) in
         try filters.validateNames("names", "name", "id", "label")
-        return SecretOrConfigFilter(filters)
+        return SecretOrConfigListFilter(filters)
       }
       return .control(.listSecrets(filter), .object)
     },
-    EngineAPIRoute("POST", "/secrets/create") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/secrets/create") { input throws(RequestDecodingError) in
       .control(
         .createSecret(try input.decodeBody { json throws(JSONDecodingError) in try SecretOrConfigSpec(json) }), .created
       )
     },
-    EngineAPIRoute("GET", "/secrets/{}") { input throws(RouteError) in .control(.getSecret(input.name), .object) },
-    EngineAPIRoute("POST", "/secrets/{}/update") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/secrets/{}") { input throws(RequestDecodingError) in
+      .control(.getSecret(input.name), .object)
+    },
+    EngineAPIRoute("POST", "/secrets/{}/update") { input throws(RequestDecodingError) in
       let draft = try input.decodeBody { json throws(JSONDecodingError) in try SecretOrConfigSpec(json) }
       let version = try input.rethrowingAsRouteError { () throws(APIError) in
         try input.query.parseSecretOrConfigVersion(objectType: "secret")
       }
       return .control(.updateSecret(input.name, version: version, draft), .empty)
     },
-    EngineAPIRoute("DELETE", "/secrets/{}") { input throws(RouteError) in
+    EngineAPIRoute("DELETE", "/secrets/{}") { input throws(RequestDecodingError) in
       .control(.removeSecret(input.name), .noContent)
     },
   ]
 
   private static let configRoutes = [
-    EngineAPIRoute("GET", "/configs") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/configs") { input throws(RequestDecodingError) in
       let filters = try input.parseFilters()
       let filter = try input.rethrowingAsManagerOnlyError { () throws(APIError) in
         try filters.validateNames("name", "id", "label")
-        return SecretOrConfigFilter(filters)
+        return SecretOrConfigListFilter(filters)
       }
       return .control(.listConfigs(filter), .object)
     },
-    EngineAPIRoute("POST", "/configs/create") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/configs/create") { input throws(RequestDecodingError) in
       let draft = try input.decodeBody { json throws(JSONDecodingError) in
         try SecretOrConfigSpec(json, goType: "swarm.ConfigSpec")
       }
       return .control(.createConfig(draft), .created)
     },
-    EngineAPIRoute("GET", "/configs/{}") { input throws(RouteError) in .control(.getConfig(input.name), .object) },
-    EngineAPIRoute("POST", "/configs/{}/update") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/configs/{}") { input throws(RequestDecodingError) in
+      .control(.getConfig(input.name), .object)
+    },
+    EngineAPIRoute("POST", "/configs/{}/update") { input throws(RequestDecodingError) in
       let draft = try input.decodeBody { json throws(JSONDecodingError) in
         try SecretOrConfigSpec(json, goType: "swarm.ConfigSpec")
       }
@@ -174,18 +185,18 @@ extension EngineRouter {
       }
       return .control(.updateConfig(input.name, version: version, draft), .empty)
     },
-    EngineAPIRoute("DELETE", "/configs/{}") { input throws(RouteError) in
+    EngineAPIRoute("DELETE", "/configs/{}") { input throws(RequestDecodingError) in
       .control(.removeConfig(input.name), .noContent)
     },
   ]
 }
 
-extension RouteMatchedRequest {
+extension RequestParameterDecoder {
   /// Decodes a service spec and adds the client's registry credentials to it.
-  fileprivate func decodeServiceSpecWithRegistryAuth() throws(RouteError) -> Result<
+  fileprivate func decodeServiceSpecWithRegistryAuth() throws(RequestDecodingError) -> Result<
     ServiceSpecWithLocalNetworks, APIError
   > {
-    try decodeBodyReturningValueErrors { json throws(JSONDecodingError) in
+    try decodeBodyDeferringFieldErrors { json throws(JSONDecodingError) in
       var spec = try ServiceSpec(json, version: version)
       if let auth = request.header("X-Registry-Auth"), case .container(var container) = spec.task.runtime {
         container.registryAuth = auth
@@ -195,23 +206,25 @@ extension RouteMatchedRequest {
     }
   }
 
-  fileprivate func makeSwarmLogsCall(_ subject: SwarmLogsCall.LogSource) throws(RouteError) -> EngineCall {
+  fileprivate func makeSwarmLogsCall(_ subject: SwarmLogsAPICall.LogSource) throws(RequestDecodingError)
+    -> EngineAPICall
+  {
     let options = LogOptions(ignoringTimesIn: query)
     if !options.stdout && !options.stderr {
       throw .refused(APIError(.system, "Bad parameters: you must choose at least one stream"))
     }
     do throws(APIError) {
-      return .swarmLogs(SwarmLogsCall(subject: subject, options: try LogOptions(query)))
+      return .swarmLogs(SwarmLogsAPICall(subject: subject, options: try LogOptions(query)))
     } catch {
       // An invalid time is reported only after the service or task has been found.
       let name = (try? TimeParameterParser.parseInstant(query["since"])) == nil ? "since" : "until"
       let parseError = APIError(error.cause, "could not parse \(name) timestamp: \(error.message)")
-      return .swarmLogs(SwarmLogsCall(subject: subject, options: options, timeParseError: parseError))
+      return .swarmLogs(SwarmLogsAPICall(subject: subject, options: options, timeParseError: parseError))
     }
   }
 
-  fileprivate func parseKeyRotationParameter(_ name: String) throws(RouteError) -> Bool {
-    if let flag = query.strictBoolValue(name) { return flag }
+  fileprivate func parseKeyRotationFlag(named name: String) throws(RequestDecodingError) -> Bool {
+    if let flag = query.boolValueIfValid(named: name) { return flag }
     throw .refused(APIError(.invalidParameter, "invalid value for \(name): \(query[name])"))
   }
 }
@@ -225,7 +238,7 @@ extension URLQuery {
   }
 }
 
-extension NodeFilter {
+extension NodeListFilter {
   fileprivate init(_ filters: FilterArguments) throws(APIError) {
     try filters.validateNames("name", "id", "label", "role", "membership", "node.label")
     self.init()
@@ -250,7 +263,7 @@ extension NodeFilter {
   }
 }
 
-extension ServiceFilter {
+extension ServiceListFilter {
   fileprivate init(_ filters: FilterArguments) throws(APIError) {
     try filters.validateNames("name", "id", "label", "mode", "runtime")
     self.init()
@@ -262,7 +275,7 @@ extension ServiceFilter {
   }
 }
 
-extension TaskFilter {
+extension TaskListFilter {
   fileprivate init(_ filters: FilterArguments) throws(APIError) {
     try filters.validateNames("name", "id", "label", "service", "node", "desired-state", "_up-to-date", "runtime")
     self.init()
@@ -282,7 +295,7 @@ extension TaskFilter {
   }
 }
 
-extension SecretOrConfigFilter {
+extension SecretOrConfigListFilter {
   fileprivate init(_ filters: FilterArguments) {
     self.init()
     names = filters["names"]

@@ -6,20 +6,20 @@ import SimBase
 extension EngineRouter {
   /// The engine-wide API routes, such as `/_ping`, `/info` and `/events`.
   static let systemRoutes = [
-    EngineAPIRoute("GET", "/_ping") { input throws(RouteError) in .ping },
-    EngineAPIRoute("HEAD", "/_ping") { input throws(RouteError) in .ping },
-    EngineAPIRoute("GET", "/version") { input throws(RouteError) in .version },
-    EngineAPIRoute("GET", "/info") { input throws(RouteError) in .info },
-    EngineAPIRoute("GET", "/events") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/_ping") { input throws(RequestDecodingError) in .ping },
+    EngineAPIRoute("HEAD", "/_ping") { input throws(RequestDecodingError) in .ping },
+    EngineAPIRoute("GET", "/version") { input throws(RequestDecodingError) in .version },
+    EngineAPIRoute("GET", "/info") { input throws(RequestDecodingError) in .info },
+    EngineAPIRoute("GET", "/events") { input throws(RequestDecodingError) in
       .system(.events(try input.rethrowingAsRouteError { () throws(APIError) in try EventsQuery(input.query) }))
     },
-    EngineAPIRoute("GET", "/system/df") { input throws(RouteError) in
+    EngineAPIRoute("GET", "/system/df") { input throws(RequestDecodingError) in
       .system(
         .diskUsage(
           try input.rethrowingAsRouteError { () throws(APIError) in try DiskUsageKind.parseRequestedKinds(input.query) }
         ))
     },
-    EngineAPIRoute("POST", "/auth") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/auth") { input throws(RequestDecodingError) in
       try input.rethrowingAsRouteError { () throws(APIError) in
         let json = try RequestBodyParser.parseFirstJSONDocument(of: input.request)
         do throws(JSONDecodingError) {
@@ -36,10 +36,10 @@ extension EngineRouter {
       }
     },
     // Not a Docker route: the lab server uploads the laptop's files here, for containers on the laptop's engine.
-    EngineAPIRoute("PUT", "/lab/files") { input throws(RouteError) in
+    EngineAPIRoute("PUT", "/lab/files") { input throws(RequestDecodingError) in
       .system(.uploadHostFiles(input.query["path"], archive: input.request.body))
     },
-    EngineAPIRoute("POST", "/build/prune") { input throws(RouteError) in
+    EngineAPIRoute("POST", "/build/prune") { input throws(RequestDecodingError) in
       let filters = try input.parseFilters()
       try input.rethrowingAsRouteError { () throws(APIError) in
         do throws(APIError) {

@@ -20,7 +20,7 @@ public struct SimulatedAPIResponse: Sendable, Equatable {
 
   private static let common = [
     HTTPHeader("Api-Version", APIVersion.newest.description), HTTPHeader("Docker-Experimental", "false"),
-    HTTPHeader("Ostype", "linux"), HTTPHeader("Server", "Docker/\(EngineBuildInfo.version) (linux)"),
+    HTTPHeader("Ostype", "linux"), HTTPHeader("Server", "Docker/\(DockerReleaseConstants.version) (linux)"),
   ]
 
   /// Returns a JSON response, whose body ends with a newline.

@@ -38,13 +38,13 @@ public struct URLQuery: Sendable, Equatable {
   public func boolValue(_ name: String, default absent: Bool) -> Bool { hasParameter(name) ? boolValue(name) : absent }
 
   /// Parses a Boolean parameter as Go's `ParseBool` does; false if absent or empty, nil if invalid.
-  func strictBoolValue(_ name: String) -> Bool? {
+  func boolValueIfValid(named name: String) -> Bool? {
     self[name].isEmpty ? false : Bool(go: self[name])
   }
 
   /// Parses a Boolean parameter strictly. The error message includes that of Go's `ParseBool`.
   func parseStrictBool(_ name: String) throws(APIError) -> Bool {
-    if let flag = strictBoolValue(name) { return flag }
+    if let flag = boolValueIfValid(named: name) { return flag }
     let value = self[name]
     throw APIError(
       .invalidParameter,

@@ -5,16 +5,16 @@ import SwarmManager
 import SwarmNode
 
 /// A control API request in progress, which the node passes to the leader.
-struct ControlAPIOperation: EngineOperation {
+struct ControlAPIOperation: PendingAPIOperation {
   private let request: ControlAPIRequest
-  private let shape: ControlReplyHTTPEncoding
+  private let shape: ControlReplyHTTPFormat
 
-  init(_ request: ControlAPIRequest, _ shape: ControlReplyHTTPEncoding) {
+  init(_ request: ControlAPIRequest, _ shape: ControlReplyHTTPFormat) {
     self.request = request
     self.shape = shape
   }
 
-  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     if let refusal = node.swarmStatus.notManagerError {
       context.respond(.errorResponse(refusal))
     } else {
@@ -27,7 +27,7 @@ struct ControlAPIOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = operationEvent else { return }
     context.respond(SimulatedAPIResponse(completion.controlResult, as: shape))

@@ -41,9 +41,11 @@ extension SwarmNode {
   }
 }
 
-extension APICallOutcome {
+extension ResponseOrPendingOperation {
   /// Returns the result of `body`, or an error response if it throws.
-  static func catchingErrorsAsResponse(_ body: () throws(APIError) -> APICallOutcome) -> APICallOutcome {
+  static func catchingErrorsAsResponse(_ body: () throws(APIError) -> ResponseOrPendingOperation)
+    -> ResponseOrPendingOperation
+  {
     do { return try body() } catch { return .errorResponse(error) }
   }
 }

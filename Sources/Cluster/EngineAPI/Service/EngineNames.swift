@@ -6,4 +6,4 @@ import Engine
 typealias EngineContainerSpec = ContainerSpec
 typealias EngineNetworkSpec = NetworkSpec
 typealias EngineMount = Mount
-typealias EngineEndpoint = Endpoint
+typealias EngineEndpoint = ContainerEndpoint

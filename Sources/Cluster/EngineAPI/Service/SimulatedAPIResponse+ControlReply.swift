@@ -8,14 +8,14 @@ extension SimulatedAPIResponse {
   ///
   /// Traps if `encoding` cannot encode this kind of reply. That would be a programming error, because the router
   /// chooses the request and its encoding together.
-  public init(_ result: Result<ControlAPIReply, APIError>, as encoding: ControlReplyHTTPEncoding) {
+  public init(_ result: Result<ControlAPIReply, APIError>, as encoding: ControlReplyHTTPFormat) {
     switch result {
     case .failure(let error): self = .errorResponse(error)
     case .success(let reply): self = SimulatedAPIResponse.encodeControlReply(reply, as: encoding)
     }
   }
 
-  private static func encodeControlReply(_ reply: ControlAPIReply, as encoding: ControlReplyHTTPEncoding)
+  private static func encodeControlReply(_ reply: ControlAPIReply, as encoding: ControlReplyHTTPFormat)
     -> SimulatedAPIResponse
   {
     switch (encoding, reply) {

@@ -11,18 +11,18 @@ import SwarmNode
 /// indefinitely with `follow`. Each line is one frame, which the Docker CLI relies on.
 ///
 /// Source: moby/moby `daemon/cluster/services.go` (`ServiceLogs`), `daemon/server/router/swarm/helpers.go`.
-struct SwarmLogsOperation: EngineOperation {
-  private let call: SwarmLogsCall
+struct SwarmLogsOperation: PendingAPIOperation {
+  private let call: SwarmLogsAPICall
   private let version: APIVersion
   private var isStreaming = false
   private var isRaw = false
 
-  init(_ call: SwarmLogsCall, for version: APIVersion) {
+  init(_ call: SwarmLogsAPICall, for version: APIVersion) {
     self.call = call
     self.version = version
   }
 
-  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     if let refusal = node.swarmStatus.notManagerError {
       context.respond(.errorResponse(refusal))
       return
@@ -36,7 +36,7 @@ struct SwarmLogsOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = operationEvent else { return }
     if case .logs(let reply) = completion {
@@ -58,7 +58,7 @@ struct SwarmLogsOperation: EngineOperation {
   }
 
   private mutating func subscribeToLogs(
-    taskSpec spec: TaskSpec, _ context: inout EngineOperationContext, on node: inout SwarmNode,
+    taskSpec spec: TaskSpec, _ context: inout APIResponseWriter, on node: inout SwarmNode,
     configureSelector choose: (inout LogSelector) -> Void
   ) {
     do throws(APIError) { try call.options.validateTailParameter() } catch {
@@ -77,7 +77,7 @@ struct SwarmLogsOperation: EngineOperation {
     node.subscribeToLogs(selector, for: context.id, at: context.now)
   }
 
-  private func forwardLogs(_ reply: LogStreamMessage, _ context: inout EngineOperationContext) {
+  private func forwardLogs(_ reply: LogStreamMessage, _ context: inout APIResponseWriter) {
     switch reply {
     case .lines(let lines): for line in lines { context.sendBody(encodeLogFrame(line)) }
     case .ended(let message):

@@ -11,18 +11,18 @@ import SwarmNode
 /// As in Docker, `init` ends by writing the requested cluster spec once the cluster object exists.
 ///
 /// Source: moby/moby `daemon/cluster/swarm.go`.
-struct SwarmMembershipOperation: EngineOperation {
+struct SwarmMembershipOperation: PendingAPIOperation {
   private enum Phase: Sendable {
     case begun
     case settling(NodeID)
   }
 
-  private let call: SwarmMembershipCall
+  private let call: SwarmMembershipAPICall
   private var phase = Phase.begun
 
-  init(_ call: SwarmMembershipCall) { self.call = call }
+  init(_ call: SwarmMembershipAPICall) { self.call = call }
 
-  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     do throws(APIError) {
       switch call {
       case .initialize(let parameters):
@@ -45,7 +45,7 @@ struct SwarmMembershipOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = operationEvent else { return }
     switch (phase, completion) {

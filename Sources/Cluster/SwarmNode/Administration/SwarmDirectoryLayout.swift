@@ -64,17 +64,19 @@ extension SwarmNode {
   public var hasFolderEdits: Bool { disk.recordCount(inFileNamed: Self.editsFile) > 0 }
 
   /// The machine's files as a shell sees them, including the swarm directory.
-  public var filesForShell: FileTree { addingSwarmDirectory(to: engine.filesForShell) }
+  public var filesForShell: FileTree { fileTreeAddingSwarmDirectory(to: engine.filesForShell) }
 
   /// Applies writes to the machine's files. Every change that a shell, `docker cp` or the editor makes to a node goes
   /// through this method.
   public mutating func applyFileChanges(_ changes: FileTreeChanges) {
-    guard changes.touchesPath(overlapping: SwarmDirectoryLayout.root) else { return engine.applyFileChanges(changes) }
+    guard changes.hasChange(overlapping: SwarmDirectoryLayout.root) else {
+      return engine.applyChangesToHostFiles(changes)
+    }
     let edited = editedPaths
     let own = engine.machineFiles
-    let before = addingSwarmDirectory(to: own)
+    let before = fileTreeAddingSwarmDirectory(to: own)
     engine.machineFiles = before
-    engine.applyFileChanges(changes)
+    engine.applyChangesToHostFiles(changes)
     for path in SwarmDirectoryLayout.files where !edited.contains(path) {
       // A file rewritten with identical bytes is not an edit, and keeps tracking the running engine's state.
       if engine.machineFiles.entry(path)?.content != before.entry(path)?.content {
@@ -89,7 +91,7 @@ extension SwarmNode {
     }
   }
 
-  private func addingSwarmDirectory(to machineFiles: FileTree) -> FileTree {
+  private func fileTreeAddingSwarmDirectory(to machineFiles: FileTree) -> FileTree {
     guard let identity = storedIdentity else { return machineFiles }
     var files = machineFiles
     let edited = editedPaths
@@ -111,17 +113,17 @@ extension SwarmNode {
     for (path, name) in SwarmDirectoryLayout.recordFiles where edited.contains(path) {
       fresh.remove(name)
       guard let bytes = try? files.read(path) else { continue }
-      guard let records = SwarmDirectoryLayout.decodeRecords(in: bytes) else { throw Self.damagedFileError(in: path) }
+      guard let records = SwarmDirectoryLayout.decodeRecords(in: bytes) else { throw Self.damagedFileError(path: path) }
       fresh.replaceFileContents(name, with: records)
       fresh.sync(name)
     }
-    var identity = fresh.records(inFile: Self.identityFile).first.flatMap { NodeIdentity(archived: $0) }
+    var identity = fresh.records(inFile: Self.identityFile).first.flatMap { StoredNodeIdentity(archived: $0) }
     for path in [SwarmDirectoryLayout.settings, SwarmDirectoryLayout.managers] where edited.contains(path) {
       if !files.exists(path) {
         if path == SwarmDirectoryLayout.settings { identity = nil }
         continue
       }
-      guard let document = try? JSON.parse(files.read(path)) else { throw Self.damagedFileError(in: path) }
+      guard let document = try? JSON.parse(files.read(path)) else { throw Self.damagedFileError(path: path) }
       identity?.loadAddresses(from: document)
     }
     let isSameNode = identity != nil && identity?.node == storedIdentity?.node
@@ -148,13 +150,13 @@ extension SwarmNode {
     disk.remove(Self.editsFile)
   }
 
-  private static func damagedFileError(in path: String) -> DaemonFlags.ConfigurationError {
+  private static func damagedFileError(path: String) -> DaemonFlags.ConfigurationError {
     .init(
       text:
         "failed to start cluster component: \(path) is damaged: put it back from a lab's backup, or empty the folder")
   }
 
-  func swarmFileContents(of path: String, identity: NodeIdentity) -> [UInt8]? {
+  func swarmFileContents(of path: String, identity: StoredNodeIdentity) -> [UInt8]? {
     if let name = SwarmDirectoryLayout.recordFiles[path] {
       return disk.recordCount(inFileNamed: name) > 0 || name == Self.tasksFile
         ? SwarmDirectoryLayout.encodeRecordFile(of: disk.records(inFile: name)) : nil
@@ -169,7 +171,7 @@ extension SwarmNode {
   }
 }
 
-extension NodeIdentity {
+extension StoredNodeIdentity {
   /// Reads the addresses from a `docker-state.json` or `state.json` document.
   fileprivate mutating func loadAddresses(from document: JSON) {
     listenAddr = document["ListenAddr"].string ?? listenAddr
@@ -178,7 +180,7 @@ extension NodeIdentity {
     remotes = ManagerPicker()
     for manager in managers {
       guard let addr = manager["addr"].string else { continue }
-      remotes.recordListedManager(ManagerPeer(node: manager["node_id"].string.flatMap { NodeID($0) }, addr: addr))
+      remotes.raiseWeight(of: ManagerAddress(node: manager["node_id"].string.flatMap { NodeID($0) }, addr: addr))
     }
   }
 }

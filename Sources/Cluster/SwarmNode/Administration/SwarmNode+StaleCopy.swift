@@ -10,7 +10,7 @@ extension SwarmNode {
   ///
   /// The copy may be a backup that the user meant to restore, so it is saved to a separate directory. Returns the path
   /// of that directory, or nil if nothing was discarded.
-  public mutating func setAsideStaleCopyReturningPath(_ dataRoot: FileTree, at now: Instant) -> String? {
+  public mutating func backUpAndDiscardStaleSwarmFiles(matching dataRoot: FileTree, at now: Instant) -> String? {
     guard hasFolderEdits, let identity = storedIdentity else { return nil }
     let edited = editedPaths
     let isFromCopy = edited.allSatisfy { path in

@@ -76,8 +76,8 @@ struct FaultTimelineEventBuilder {
 extension World {
   /// Returns references to the timeline events of the active faults that may make a machine unreachable on these ports.
   /// If several faults apply, only the most severe ones are included.
-  func unreachabilityFaultKeys(of host: HostID, on ports: [UInt16] = [SwarmNode.managerPort])
-    -> [TimelineEvent.CauseKey]
+  func faultEventsCausingUnreachability(of host: HostID, on ports: [UInt16] = [SwarmNode.managerPort])
+    -> [TimelineEvent.EventReference]
   {
     func severityRank(of fault: Fault) -> Int {
       switch fault {

@@ -14,7 +14,7 @@ struct MachineTimelineEventBuilder {
 
   private var name: String { world.name(of: host) }
 
-  func makeEvents(from old: NodeStateFingerprint, to new: NodeStateFingerprint) -> [TimelineEvent] {
+  func makeEvents(from old: NodeStatusSnapshot, to new: NodeStatusSnapshot) -> [TimelineEvent] {
     var result: [TimelineEvent] = []
     if old.isUp, !new.isUp, !world.faults.isKeptDownByFault(host) {
       result.append(TimelineEvent(.failure, "\(name) is switched off.", keys: [.init(.off, name)]))
@@ -34,9 +34,9 @@ struct MachineTimelineEventBuilder {
     guard let store = world[host].store, let cluster = world[host].clusterID else { return nil }
     let members = world[host].raftMembers
     let majority = "\(members.count / 2 + 1) of \(members.count)"
-    func unreachabilityCauseKeys(of nodeIDs: [NodeID]) -> [TimelineEvent.CauseKey] {
+    func unreachabilityCauseKeys(of nodeIDs: [NodeID]) -> [TimelineEvent.EventReference] {
       (nodeIDs.compactMap { roster.host(of: $0, in: store, world: world) } + [host]).flatMap {
-        world.unreachabilityFaultKeys(of: $0)
+        world.faultEventsCausingUnreachability(of: $0)
       }
     }
     switch new.role {

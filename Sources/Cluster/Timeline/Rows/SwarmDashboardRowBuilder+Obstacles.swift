@@ -7,7 +7,7 @@ import World
 
 /// One reason why some nodes cannot run a task.
 package struct PlacementObstacle {
-  package let filter: NodePlacementFilterKind
+  package let filter: SchedulingFilter
   package var nodes: [Node] = []
   /// The explanation, such as `2 nodes lack 512 MiB of memory: worker1 and worker2.`
   package var message: String = ""
@@ -38,7 +38,7 @@ extension SwarmDashboardRowBuilder {
       var groups = SortedMap<String, (verb: String, obstacle: PlacementObstacle)>()
       for (id, failed) in scheduler.firstFailedFilterPerNode(for: task) where task.nodeID ?? id == id {
         guard let failed, let node = store.nodes[id]?.value else { continue }
-        let (one, many, object) = placementFailurePhrases(of: node, filter: failed, for: task)
+        let (one, many, object) = verbsAndTextForFailedFilter(of: node, filter: failed, for: task)
         let isFirst = !groups.contains(object)
         groups[object, default: (one, PlacementObstacle(filter: failed))].obstacle.nodes.append(node)
         if !isFirst { groups[existing: object].verb = many }
@@ -55,7 +55,7 @@ extension SwarmDashboardRowBuilder {
 
   /// Describes why a node fails a scheduler filter. Returns three parts of a sentence: the singular verb, the plural
   /// verb, and the text that follows the verb.
-  private func placementFailurePhrases(of node: Node, filter: NodePlacementFilterKind, for task: SwarmTask) -> (
+  private func verbsAndTextForFailedFilter(of node: Node, filter: SchedulingFilter, for task: SwarmTask) -> (
     String, String, String
   ) {
     switch filter {
@@ -64,7 +64,9 @@ extension SwarmDashboardRowBuilder {
     case .ready: return ("is", "are", node.status.state.apiName)
     case .resource: return ("lacks", "lack", missingResources(on: node, for: task).englishList)
     case .constraint:
-      let unmet = task.spec.placement?.constraints.first { (try? Constraint($0))?.isSatisfiedByNode(node) == false }
+      let unmet = task.spec.placement?.constraints.first {
+        (try? PlacementConstraint($0))?.isSatisfiedByNode(node) == false
+      }
       return ("fails", "fail", "the constraint \(unmet ?? "")")
     case .plugin: return ("lacks", "lack", "a driver for its networks, volumes or logs")
     case .platform: return ("is", "are", "of another platform than the image")

@@ -4,7 +4,7 @@ import SimKernel
 
 /// Simulates `firewall-cmd` for the zone `public` and the sources of the zone `trusted`. Source: firewalld 1.3.
 extension World {
-  mutating func runFirewallCmd(_ command: NodeAdminCommand) throws(NodeAdminCommandError) -> NodeCommandReply {
+  mutating func runFirewallCmd(_ command: NodeAdminCommand) throws(NodeAdminCommandError) -> NodeAdminCommandResult {
     let host = command.host
     let tool = FirewallTool.firewalld
     // A fault that closes a port makes firewalld appear to be running.
@@ -12,7 +12,7 @@ extension World {
       $0.fault == .firewall(host, tool) || $0.fault.closedPort != nil && $0.fault.hosts == [host]
     }
     if command.arguments == ["--state"] {
-      return NodeCommandReply(output: runs ? "running\n" : "not running\n", code: runs ? 0 : 252)
+      return NodeAdminCommandResult(output: runs ? "running\n" : "not running\n", code: runs ? 0 : 252)
     }
     if !runs {
       throw command.makeError(
@@ -32,21 +32,21 @@ extension World {
     if actions.isEmpty { throw command.makeError("firewall-cmd: No option specified.", exitCode: 2) }
     var rules = readFirewallRules(at: isPermanent ? tool.permanentPath : tool.activePath, on: host)
     var added = [FirewallRule]()
-    var reply = NodeCommandReply(output: "success\n")
+    var reply = NodeAdminCommandResult(output: "success\n")
     for (name, value) in actions {
       switch name {
       case "--reload", "--complete-reload":
         reloadFirewall(tool, on: host)
         return reply
       case "--runtime-to-permanent": saveFirewallRules(rules, at: tool.permanentPath, on: host)
-      case "--get-default-zone": return NodeCommandReply(output: "public\n")
+      case "--get-default-zone": return NodeAdminCommandResult(output: "public\n")
       case "--list-ports", "--list-services", "--list-sources", "--list-all":
-        return NodeCommandReply(output: Self.formatFirewalldRules(ofKind: String(name.dropFirst(7)), in: rules))
+        return NodeAdminCommandResult(output: Self.formatFirewalldRules(ofKind: String(name.dropFirst(7)), in: rules))
       default:
         let rule = try Self.parseFirewalldRule(option: name, value: value, zone: zone, command: command)
         let isThere = rules.contains(rule)
         if name.hasPrefix("--query") {
-          return NodeCommandReply(output: isThere ? "yes\n" : "no\n", code: isThere ? 0 : 1)
+          return NodeAdminCommandResult(output: isThere ? "yes\n" : "no\n", code: isThere ? 0 : 1)
         }
         rules.removeAll { $0 == rule }
         if name.hasPrefix("--add") {

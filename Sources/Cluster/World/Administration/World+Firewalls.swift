@@ -40,7 +40,7 @@ extension World {
     _ rules: [FirewallRule], of tool: FirewallTool, on host: HostID, newlyAdded newRules: [FirewallRule]
   ) {
     saveFirewallRules(rules, at: tool.activePath, on: host)
-    updateRunningMachinesAndGossip { $0.installFirewalls(of: host) }
+    withMachinePowerChanges { $0.applyActiveFirewallRules(on: host) }
     let opened = newRules.filter { $0.action == "allow" }.flatMap { $0.filterRules ?? [] }
     for active in faults.active {
       guard let port = active.fault.closedPort, active.fault.hosts == [host] else { continue }
@@ -52,7 +52,7 @@ extension World {
     }
   }
 
-  mutating func installFirewalls(of host: HostID) {
+  mutating func applyActiveFirewallRules(on host: HostID) {
     let firewalls = FirewallTool.allCases.filter { faults.contains(.firewall(host, $0)) }.map { tool in
       let rules = readFirewallRules(at: tool.activePath, on: host)
       let fallback = rules.last { $0.target == "default" }?.effect ?? (tool == .ufw ? .drop : .prohibit)
@@ -68,7 +68,7 @@ extension World {
   }
 
   /// Drops firewalld's runtime rules at boot, and starts firewalld if it is enabled.
-  mutating func bootFirewalld(of host: HostID) {
+  mutating func startFirewalldAtBootIfEnabled(on host: HostID) {
     setFirewall(.firewalld, isOn: false, on: host)
     if isFirewalldEnabled(on: host) { setFirewall(.firewalld, isOn: true, on: host) }
   }

@@ -17,7 +17,7 @@ struct SystemdJournalLine {
   }
 }
 
-extension EngineJournal.Entry {
+extension DockerdJournal.Entry {
   /// The journal lines that systemd and dockerd write for this entry. Source: systemd 252; a real 28.5.2 engine.
   var lines: [SystemdJournalLine] {
     func makeSystemdLine(_ text: String, isError: Bool = false) -> SystemdJournalLine {
@@ -112,7 +112,7 @@ private struct JournalctlOptions {
 }
 
 extension World {
-  func runJournalctl(_ command: inout NodeAdminCommand) throws(NodeAdminCommandError) -> NodeCommandReply {
+  func runJournalctl(_ command: inout NodeAdminCommand) throws(NodeAdminCommandError) -> NodeAdminCommandResult {
     let query = try JournalctlOptions(command, at: now)
     let entries = self[command.host].journal.entries
     let seen = command.progress
@@ -123,7 +123,7 @@ extension World {
     if query.isReversed { lines.reverse() }
     let text = lines.map { query.isBare ? $0.message + "\n" : $0.formatted(hostname: self[command.host].hostname) }
       .joined()
-    if query.follows { return NodeCommandReply(output: text, code: nil) }
-    return NodeCommandReply(output: text.isEmpty ? "-- No entries --\n" : text)
+    if query.follows { return NodeAdminCommandResult(output: text, code: nil) }
+    return NodeAdminCommandResult(output: text.isEmpty ? "-- No entries --\n" : text)
   }
 }

@@ -44,9 +44,9 @@ extension World {
     guard var command = nodeCommands.removeValue(id), self[laptop].engine.isNodeAdminCommandPending(id: id) else {
       return
     }
-    let reply: NodeCommandReply
+    let reply: NodeAdminCommandResult
     do { reply = try runNodeCommand(&command) } catch {
-      reply = NodeCommandReply(error: error.message + "\n", code: error.code)
+      reply = NodeAdminCommandResult(error: error.message + "\n", code: error.code)
     }
     changeEngine(of: laptop) { $0.answerNodeAdminCommand(id: id, with: reply, at: $1, into: &$2) }
     if reply.code != nil { return }
@@ -55,7 +55,7 @@ extension World {
   }
 
   private mutating func runNodeCommand(_ command: inout NodeAdminCommand) throws(NodeAdminCommandError)
-    -> NodeCommandReply
+    -> NodeAdminCommandResult
   {
     switch command.name {
     case "systemctl", "service": return try runSystemctl(&command)
@@ -63,14 +63,14 @@ extension World {
     case "ufw": return try runUFW(command)
     case "firewall-cmd": return try runFirewallCmd(command)
     case "netstat", "ss":
-      return NodeCommandReply(
-        output: ListeningSocketInfo.formatListing(
+      return NodeAdminCommandResult(
+        output: NetstatRow.formatListing(
           of: listeningSockets(of: command.host), commandLine: [command.name] + command.arguments))
     case "exportfs": return try runExportfs(command)
     case "ip", "ifconfig": applyFault(command.arguments.last == "up" ? .heal(command.host) : .cut(command.host))
     default: try runShutdownCommand(command)
     }
-    return NodeCommandReply()
+    return NodeAdminCommandResult()
   }
 
   private mutating func runShutdownCommand(_ command: NodeAdminCommand) throws(NodeAdminCommandError) {
@@ -87,7 +87,7 @@ extension World {
     applyFault(FaultParser.TimedFault(fault: .stop(host), duration: rebooting ? Self.rebootTime : nil))
   }
 
-  private func runExportfs(_ command: NodeAdminCommand) throws(NodeAdminCommandError) -> NodeCommandReply {
+  private func runExportfs(_ command: NodeAdminCommand) throws(NodeAdminCommandError) -> NodeAdminCommandResult {
     guard command.arguments.allSatisfy({ $0.first == "-" && $0.dropFirst().allSatisfy("arvs".contains) }) else {
       throw command.unsupportedError("this form", use: "a node serves the folders in /etc/exports, so edit that file")
     }
@@ -96,21 +96,21 @@ extension World {
       throw command.makeError("exportfs: Failed to stat \(missing.path): No such file or directory")
     }
     let lists = command.arguments.allSatisfy { $0.contains("v") || $0.contains("s") }
-    return NodeCommandReply(output: lists ? engine.exportedFolders.map { "\($0.path)\t<world>\n" }.joined() : "")
+    return NodeAdminCommandResult(output: lists ? engine.exportedFolders.map { "\($0.path)\t<world>\n" }.joined() : "")
   }
 
-  private mutating func listeningSockets(of host: HostID) -> [ListeningSocketInfo] {
+  private mutating func listeningSockets(of host: HostID) -> [NetstatRow] {
     var survey = OpenPortLister(of: self)
     let published = survey.openPorts(of: host, in: &self).map {
-      ListeningSocketInfo(
+      NetstatRow(
         $0.number, $0.transport, at: $0.address == .any ? "::" : $0.address.description, of: "dockerd")
     }
     let own = self[host].ownPorts.map {
-      ListeningSocketInfo($0, .tcp, at: "::", of: $0 == ExternalServerAddress.nfsPort ? "" : "dockerd")
+      NetstatRow($0, .tcp, at: "::", of: $0 == LogOrFileServerAddress.nfsPort ? "" : "dockerd")
     }
     let datagrams = [
-      ListeningSocketInfo(Self.overlayPort, .udp),
-      ListeningSocketInfo(SwarmNode.gossipPort, .udp, at: "::", of: "dockerd"),
+      NetstatRow(Self.overlayPort, .udp),
+      NetstatRow(SwarmNode.gossipPort, .udp, at: "::", of: "dockerd"),
     ]
     let all = own + published + (self[host].localState == .inactive ? [] : datagrams)
     return all.sorted { ($0.transport, $0.port) < ($1.transport, $1.port) }

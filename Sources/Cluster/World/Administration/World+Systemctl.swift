@@ -21,7 +21,8 @@ extension World {
     }
   }
 
-  mutating func runSystemctl(_ command: inout NodeAdminCommand) throws(NodeAdminCommandError) -> NodeCommandReply {
+  mutating func runSystemctl(_ command: inout NodeAdminCommand) throws(NodeAdminCommandError) -> NodeAdminCommandResult
+  {
     let options = command.arguments.filter { $0.first == "-" }
     let plain = command.arguments.filter { $0.first != "-" }
     if let other = options.first(where: { !["--now", "--no-pager", "-l", "--full", "-q", "--quiet"].contains($0) }) {
@@ -31,21 +32,21 @@ extension World {
     let verb = arguments.first ?? ""
     if ["reboot", "poweroff", "halt"].contains(verb) {
       shutDownMachine(command.host, thenReboot: verb == "reboot")
-      return NodeCommandReply()
+      return NodeAdminCommandResult()
     }
     if verb == "daemon-reload" {
-      return NodeCommandReply(error: self[command.host].engine.unitFileGap.map { "swarmlab: \($0)\n" } ?? "")
+      return NodeAdminCommandResult(error: self[command.host].engine.unitFileGap.map { "swarmlab: \($0)\n" } ?? "")
     }
     if arguments.count < 2 {
       throw command.unsupportedError("this form", use: "name a unit, as in `systemctl status docker`")
     }
-    var reply = NodeCommandReply()
+    var reply = NodeAdminCommandResult()
     for name in arguments.dropFirst() where name != "docker.socket" || arguments.count == 2 {
       guard let unit = SystemdUnit(name) else {
         throw command.makeError(
           "Unit \(name) not found. A node has docker, firewalld, ufw and nfs-server.", exitCode: 5)
       }
-      let one = try runUnitAction(verb, on: unit, hasNowFlag: options.contains("--now"), command: &command)
+      let one = try runSystemctlVerb(verb, on: unit, alsoStartsOrStops: options.contains("--now"), command: &command)
       if one.code == nil { return one }
       reply.output = reply.output + one.output
       reply.code = one.code == 0 ? reply.code : one.code
@@ -54,21 +55,21 @@ extension World {
     return reply
   }
 
-  private mutating func runUnitAction(
-    _ verb: String, on unit: SystemdUnit, hasNowFlag isNow: Bool, command: inout NodeAdminCommand
+  private mutating func runSystemctlVerb(
+    _ verb: String, on unit: SystemdUnit, alsoStartsOrStops isNow: Bool, command: inout NodeAdminCommand
   )
-    throws(NodeAdminCommandError) -> NodeCommandReply
+    throws(NodeAdminCommandError) -> NodeAdminCommandResult
   {
     let host = command.host
     switch (verb, unit) {
     case ("is-active", _), ("status", .containerd), ("status", .nfs), ("status", .firewall):
       let state = unitState(of: unit, on: host)
-      return NodeCommandReply(
+      return NodeAdminCommandResult(
         output: (verb == "status" ? "Active: " : "") + state + "\n", code: state == "active" ? 0 : 3)
-    case ("status", .docker): return dockerStatus(on: host)
+    case ("status", .docker): return systemctlStatusOfDocker(on: host)
     case ("is-enabled", .firewall(.firewalld)) where !isFirewalldEnabled(on: host):
-      return NodeCommandReply(output: "disabled\n", code: 1)
-    case ("is-enabled", _): return NodeCommandReply(output: "enabled\n")
+      return NodeAdminCommandResult(output: "disabled\n", code: 1)
+    case ("is-enabled", _): return NodeAdminCommandResult(output: "enabled\n")
     case ("enable", .firewall(.firewalld)), ("disable", .firewall(.firewalld)):
       setFirewalldEnabled(verb == "enable", on: host)
       if isNow { setFirewall(.firewalld, isOn: verb == "enable", on: host) }
@@ -81,20 +82,20 @@ extension World {
       if !self[host].isUp { throw command.makeError("docker.service is not active, cannot reload.") }
       reloadDaemon(of: host)
     case ("start", .docker), ("stop", .docker), ("restart", .docker):
-      return try runDockerUnitAction(verb, command: &command)
-    case ("enable", .docker) where isNow: return try runDockerUnitAction("start", command: &command)
+      return try startStopOrRestartDocker(verb: verb, command: &command)
+    case ("enable", .docker) where isNow: return try startStopOrRestartDocker(verb: "start", command: &command)
     case ("enable", _), ("start", _), ("restart", .nfs), ("reload", .nfs): break
     default:
       throw command.unsupportedError(
         "`\(verb)` of this unit", use: "there are start, stop, restart and status of docker")
     }
-    return NodeCommandReply()
+    return NodeAdminCommandResult()
   }
 
   /// Starts, stops or restarts the node's engine. A stop waits until the engine is down.
-  private mutating func runDockerUnitAction(_ verb: String, command: inout NodeAdminCommand)
+  private mutating func startStopOrRestartDocker(verb: String, command: inout NodeAdminCommand)
     throws(NodeAdminCommandError)
-    -> NodeCommandReply
+    -> NodeAdminCommandResult
   {
     let host = command.host
     if verb != "start", command.progress == nil, self[host].isUp, !nodeSlots[host].isStopping {
@@ -102,10 +103,10 @@ extension World {
       beginGracefulStop(of: host)
     }
     command.progress = 0
-    if nodeSlots[host].isStopping { return NodeCommandReply(code: nil) }
-    if verb == "stop" || self[host].isUp { return NodeCommandReply() }
-    updateRunningMachinesAndGossip { $0.startMachine(host) }
-    if self[host].isUp { return NodeCommandReply() }
+    if nodeSlots[host].isStopping { return NodeAdminCommandResult(code: nil) }
+    if verb == "stop" || self[host].isUp { return NodeAdminCommandResult() }
+    withMachinePowerChanges { $0.startMachine(host) }
+    if self[host].isUp { return NodeAdminCommandResult() }
     throw command.makeError(
       "Job for docker.service failed because the control process exited with error code.\n"
         + "See \"systemctl status docker.service\" and \"journalctl -xeu docker.service\" for details.")
@@ -113,7 +114,9 @@ extension World {
 
   mutating func reloadDaemon(of host: HostID) {
     let flags = plan.nodes[host.index].daemon
-    stepNode(host, cause: 0) { slot, now, _ in slot.node.reloadDaemonConfiguration(with: flags, at: now) }
+    mutateNodeAndScheduleEffects(host, cause: 0) { slot, now, _ in
+      slot.node.reloadDaemonConfiguration(with: flags, at: now)
+    }
   }
 
   private func unitState(of unit: SystemdUnit, on host: HostID) -> String {
@@ -127,7 +130,7 @@ extension World {
     }
   }
 
-  private func dockerStatus(on host: HostID) -> NodeCommandReply {
+  private func systemctlStatusOfDocker(on host: HostID) -> NodeAdminCommandResult {
     let state = unitState(of: .docker, on: host)
     let (mark, detail) =
       switch state {
@@ -146,7 +149,7 @@ extension World {
 
       """
     let lines = self[host].journal.entries.suffix(10).flatMap { $0.lines }.suffix(10)
-    return NodeCommandReply(
+    return NodeAdminCommandResult(
       output: head + lines.map { $0.formatted(hostname: self[host].hostname) }.joined(), code: state == "active" ? 0 : 3
     )
   }

@@ -4,7 +4,7 @@ import SimKernel
 
 /// Simulates `ufw` for incoming IPv4 traffic. Source: ufw 0.36.
 extension World {
-  mutating func runUFW(_ command: NodeAdminCommand) throws(NodeAdminCommandError) -> NodeCommandReply {
+  mutating func runUFW(_ command: NodeAdminCommand) throws(NodeAdminCommandError) -> NodeAdminCommandResult {
     let host = command.host
     let arguments = command.arguments.filter { $0 != "--force" }
     let isOn = faults.contains(.firewall(host, .ufw))
@@ -13,7 +13,7 @@ extension World {
     let output: String
     switch arguments.first {
     case "status":
-      return NodeCommandReply(
+      return NodeAdminCommandResult(
         output: isOn ? Self.formatUFWStatus(of: rules, outputStyle: arguments.last) : "Status: inactive\n")
     case "enable":
       setFirewall(.ufw, isOn: true, on: host)
@@ -37,7 +37,7 @@ extension World {
     }
     let named = (try? Self.parseUFWRule(arguments[...], command: command)).map { [$0] } ?? []
     activateFirewallRules(rules, of: .ufw, on: host, newlyAdded: named + rules.filter { !before.contains($0) })
-    return NodeCommandReply(output: output + "\n")
+    return NodeAdminCommandResult(output: output + "\n")
   }
 
   private static func editUFWRules(_ all: inout [FirewallRule], arguments: [String], command: NodeAdminCommand)

@@ -88,7 +88,7 @@ public enum Fault: Sendable, Equatable {
   public var isRemedy: Bool { verb?.isRemedy ?? false }
 
   /// Returns whether this is a remedy that ends the given active fault.
-  public func healsFault(_ activeFault: ActiveFault) -> Bool {
+  public func isRemedyFor(_ activeFault: ActiveFault) -> Bool {
     switch (self, activeFault.fault) {
     case (.restart(let host), let fault): fault.downedHost == host
     case (.thaw(let host), let fault): fault == .freeze(host)

@@ -11,13 +11,13 @@ public enum FaultOutcome: Sendable, Equatable {
   case ineffective(String)
 
   /// Predicts the outcome of faults before they are applied.
-  public init(of actions: [FaultParser.TimedFault], in cluster: any FaultTargetCluster) {
+  public init(of actions: [FaultParser.TimedFault], in cluster: any FaultInjectableCluster) {
     let faults = actions.map(\.fault)
     let lasting = cluster.activeFaults
-    if faults.contains(where: { Self.wouldFaultChangeCluster(cluster, fault: $0) }) {
+    if faults.contains(where: { Self.wouldChange(cluster, byApplying: $0) }) {
       self = .effective
     } else if let obstacle = lasting.first(where: { active in
-      faults.contains { Self.doesFault(active.fault, preventRemedy: $0) }
+      faults.contains { Self.doesFault(active.fault, defeatRemedy: $0) }
     }) {
       let commandText = FaultParser.commandText(for: obstacle.fault, in: cluster)
       self = .ineffective("the cause is \(obstacle.id), `\(commandText)`, which `chaos heal \(obstacle.id)` ends")
@@ -40,18 +40,18 @@ public enum FaultOutcome: Sendable, Equatable {
 
   public var isMoot: Bool { if case .ineffective = self { true } else { false } }
 
-  private static func wouldFaultChangeCluster(_ cluster: any FaultTargetCluster, fault: Fault) -> Bool {
+  private static func wouldChange(_ cluster: any FaultInjectableCluster, byApplying fault: Fault) -> Bool {
     let isNew = !cluster.activeFaults.contains { $0.fault == fault }
     return switch fault {
     case .wipe: true
     case .kill(let host), .powerCut(let host), .stop(let host), .freeze(let host): isNew && cluster.isNodeUp(host)
     case .restart(let host) where !cluster.isNodeUp(host): true
-    default: fault.isRemedy ? cluster.activeFaults.contains(where: fault.healsFault) : isNew
+    default: fault.isRemedy ? cluster.activeFaults.contains(where: fault.isRemedyFor) : isNew
     }
   }
 
   /// Returns whether `activeFault` would keep the failure in place even if `remedy` were applied.
-  private static func doesFault(_ activeFault: Fault, preventRemedy remedy: Fault) -> Bool {
+  private static func doesFault(_ activeFault: Fault, defeatRemedy remedy: Fault) -> Bool {
     switch remedy {
     case .unblock(let a, let b):
       activeFault.blocksTraffic(between: a, and: b) || [.cut(a), .cut(b), .blockOneWay(b, a)].contains(activeFault)

@@ -10,7 +10,7 @@ extension FaultParser {
     world.faults.active.map { active in
       [
         active.id.description, commandText(for: active.fault, in: world), "\((world.now - active.since).seconds) s",
-        active.until.map { "\(($0 - world.now).seconds) s" } ?? "", world.describeFaultImpact(of: active).text,
+        active.until.map { "\(($0 - world.now).seconds) s" } ?? "", world.describeImpactSoFar(of: active).text,
       ]
     }
   }
@@ -28,7 +28,7 @@ extension FaultParser {
   }
 
   /// Returns the fault as the command that a user would type, such as `slow worker1 200ms`.
-  public static func commandText(for fault: Fault, in world: any FaultTargetCluster) -> String {
+  public static func commandText(for fault: Fault, in world: any FaultInjectableCluster) -> String {
     func formatHostnames(_ hosts: [HostID]) -> String { hosts.map { world.hostname(of: $0) }.joined(separator: " ") }
     let arguments: String
     switch fault {

@@ -33,7 +33,7 @@ public enum FaultParser {
   }
 
   /// Parses a fault command and resolves its targets in the cluster. The faults are returned in node order.
-  public static func parseCommand(_ arguments: [String], in world: any FaultTargetCluster) throws(ParseError)
+  public static func parseCommand(_ arguments: [String], in world: any FaultInjectableCluster) throws(ParseError)
     -> [TimedFault]
   {
     var (arguments, duration) = try extractDuration(from: arguments)
@@ -55,7 +55,7 @@ public enum FaultParser {
   /// Parses the arguments of a fault verb. `typedVerb` is the verb or alias that the user typed, for error messages.
   private static func parseFaults(
     _ verb: FaultVerb, typedAs typedVerb: String, arguments: [String], resolver targets: inout FaultTargetResolver,
-    in world: any FaultTargetCluster
+    in world: any FaultInjectableCluster
   ) throws(ParseError) -> [Fault] {
     switch verb {
     case .kill: return try resolveNodes(arguments, verb: typedVerb, resolver: &targets).map(Fault.kill)
@@ -174,7 +174,7 @@ public enum FaultParser {
 
   /// Returns the remedies for `chaos heal`, whose arguments are fault IDs, nodes, tasks, registries or `all`.
   private static func parseHealCommand(
-    arguments: [String], in world: any FaultTargetCluster, resolver targets: inout FaultTargetResolver
+    arguments: [String], in world: any FaultInjectableCluster, resolver targets: inout FaultTargetResolver
   ) throws(ParseError) -> [Fault] {
     if arguments == ["all"] { return world.activeFaults.map { .healFault($0.id) } }
     var ids: [FaultID] = []

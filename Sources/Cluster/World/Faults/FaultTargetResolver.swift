@@ -15,7 +15,7 @@ import SimKernel
 /// | `majority(X)`, `minority(X)` | a random smallest majority, or largest minority, of X |
 /// | `node-of(web.2)` | where this task runs; `node-of(web)` for all tasks of a service |
 struct FaultTargetResolver {
-  private let cluster: any FaultTargetCluster
+  private let cluster: any FaultInjectableCluster
   private var rng: SeededRNG
 
   /// Whether the command being parsed heals faults rather than injecting them. If so, role and label selectors also
@@ -24,7 +24,7 @@ struct FaultTargetResolver {
   /// For each selected node, the selectors (such as `leader`) that matched the node.
   private(set) var selectors: SortedMap<HostID, [String]> = [:]
 
-  init(_ cluster: any FaultTargetCluster, forRemedy: Bool = false) {
+  init(_ cluster: any FaultInjectableCluster, forRemedy: Bool = false) {
     self.cluster = cluster
     rng = cluster.targetRNG
     areForRemedy = forRemedy
@@ -46,7 +46,7 @@ struct FaultTargetResolver {
 
   /// Returns the running tasks, with short names, that a selector such as `web`, `web.1` or `random(2,web)` matches.
   mutating func resolveTasks(_ selector: String) throws(FaultParser.ParseError) -> [(
-    name: String, task: FaultTargetTask
+    name: String, task: FaultInjectableTask
   )] {
     var name = selector
     var amount = "100%"
@@ -154,7 +154,7 @@ struct FaultTargetResolver {
 
   /// Returns the running tasks of a service (`web`) or of one of its slots (`web.1`).
   private func runningTasks(named text: String) throws(FaultParser.ParseError) -> [(
-    name: String, task: FaultTargetTask
+    name: String, task: FaultInjectableTask
   )] {
     var name = text
     var tasks = try cluster.runningTasks(ofService: text)

@@ -8,8 +8,8 @@ import SwarmNode
 /// Injects and heals faults.
 extension World {
   /// Returns a description of the fault's effect so far, and whether it has had any effect.
-  public func describeFaultImpact(of active: ActiveFault) -> (text: String, isAny: Bool) {
-    let hits = faultHits[active.id, default: 0] + blockedOrLostMessageCount(of: active.fault)
+  public func describeImpactSoFar(of active: ActiveFault) -> (text: String, isAny: Bool) {
+    let hits = faultHits[active.id, default: 0] + blockedOrLostMessageCount(atTargetsOf: active.fault)
     switch active.fault {
     case .kill, .powerCut, .stop, .wipe: return ("down for \((now - active.since).seconds) s", true)
     case .freeze(let host):
@@ -29,7 +29,7 @@ extension World {
 
   /// Returns the total number of messages that the network has blocked or lost at the nodes that this fault targets.
   /// The count starts when the simulation is created, not when the fault begins.
-  private func blockedOrLostMessageCount(of fault: Fault) -> Int {
+  private func blockedOrLostMessageCount(atTargetsOf fault: Fault) -> Int {
     switch fault {
     case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort, .firewall:
       Int(network.blockedMessageCount(at: fault.hosts))
@@ -42,16 +42,16 @@ extension World {
 
   mutating func applyFault(_ timedFault: FaultParser.TimedFault) {
     recordClusterMembership()
-    dispatchFault(timedFault)
+    performFaultOrRemedy(timedFault)
     updateGossipLinks()
     scheduleNetworkEvents(cause: 0)
   }
 
-  private mutating func dispatchFault(_ timedFault: FaultParser.TimedFault) {
-    if timedFault.fault.isRemedy { healFaults(where: timedFault.fault.healsFault) }
+  private mutating func performFaultOrRemedy(_ timedFault: FaultParser.TimedFault) {
+    if timedFault.fault.isRemedy { healFaults(where: timedFault.fault.isRemedyFor) }
     switch timedFault.fault {
-    case .kill(let host): if tryCrashMachine(host, losingPower: false) { addActiveFault(timedFault) }
-    case .powerCut(let host): if tryCrashMachine(host, losingPower: true) { addActiveFault(timedFault) }
+    case .kill(let host): if crashMachineIfPoweredOn(host, losingPower: false) { addActiveFault(timedFault) }
+    case .powerCut(let host): if crashMachineIfPoweredOn(host, losingPower: true) { addActiveFault(timedFault) }
     case .stop(let host):
       if !isPoweredOn(host) || nodeSlots[host].isStopping { return }
       addActiveFault(timedFault)
@@ -59,8 +59,8 @@ extension World {
       beginGracefulStop(of: host)
     case .wipe(let host):
       // A machine that is already down can be wiped too.
-      let isNew = tryCrashMachine(host, losingPower: false)
-      stepNode(host, cause: 0) { slot, _, _ in slot.node.wipeDisk() }
+      let isNew = crashMachineIfPoweredOn(host, losingPower: false)
+      mutateNodeAndScheduleEffects(host, cause: 0) { slot, _, _ in slot.node.wipeDisk() }
       if isNew { addActiveFault(timedFault) }
       healFaults { if case .firewall(host, _) = $0.fault { true } else { false } }
     case .restart(let host): boot(host)
@@ -68,10 +68,10 @@ extension World {
       if !nodeSlots[host].node.isUp || nodeSlots[host].isFrozen { return }
       freeze(host)
       addActiveFault(timedFault)
-      updateLaptopContainer(of: host, isFrozen: true)
+      setNodeContainerPaused(for: host, isPaused: true)
     case .thaw(let host):
       thaw(host)
-      updateLaptopContainer(of: host, isFrozen: false)
+      setNodeContainerPaused(for: host, isPaused: false)
     case .task(let fault, let host, let container, _):
       if !self[host].engine.isMainProcessRunning(container) || faults.contains(timedFault.fault) { return }
       if fault.isPersistent { addActiveFault(timedFault) }
@@ -101,20 +101,20 @@ extension World {
   mutating func addActiveFault(_ timedFault: FaultParser.TimedFault) {
     let until = timedFault.duration.map { now + $0 }
     let id = faults.addFault(timedFault.fault, since: now, until: until, selectors: timedFault.selectors)
-    faultHits[id] = -blockedOrLostMessageCount(of: timedFault.fault)
+    faultHits[id] = -blockedOrLostMessageCount(atTargetsOf: timedFault.fault)
     if let until { queue.schedule(.faultEnds(id), at: until, causedBy: 0) }
     updateFaultEffects(for: timedFault.fault)
   }
 
   mutating func healFaults(where shouldHeal: (ActiveFault) -> Bool) {
     for ended in faults.remove(where: shouldHeal) {
-      if describeFaultImpact(of: ended).isAny { effectiveFaults += 1 }
+      if describeImpactSoFar(of: ended).isAny { effectiveFaults += 1 }
       faultHits[ended.id] = nil
       switch ended.fault {
       case .kill(let host), .powerCut(let host), .stop(let host), .wipe(let host): boot(host)
       case .freeze(let host):
         thaw(host)
-        updateLaptopContainer(of: host, isFrozen: false)
+        setNodeContainerPaused(for: host, isPaused: false)
       case .task(let fault, let host, let container, _):
         changeEngine(of: host) { $0.healFault(fault, of: container, at: $1, into: &$2) }
       default: updateFaultEffects(for: ended.fault)
@@ -125,7 +125,8 @@ extension World {
   mutating func changeEngine(
     of host: HostID, _ change: (inout Engine, Instant, inout Outbox<EngineClientNotification>) -> Void
   ) {
-    stepNode(host, cause: 0) { slot, now, _ in slot.node.mutateEngineAndDeliverEvents(at: now) { change(&$0, now, &$1) }
+    mutateNodeAndScheduleEffects(host, cause: 0) { slot, now, _ in
+      slot.node.mutateEngineAndDeliverEvents(at: now) { change(&$0, now, &$1) }
     }
   }
 
@@ -135,28 +136,29 @@ extension World {
     switch fault {
     case .cut(let host):
       if faults.contains(fault) { network.disconnect(host) } else { network.reconnect(host, at: now) }
-    case .block(let a, let b): updateLinkBlock(between: a, and: b)
+    case .block(let a, let b): applyLinkBlockingFaults(between: a, and: b)
     case .blockOneWay(let a, let b): network.setOneWayBlock(from: a, to: b, isBlocked: faults.contains(fault), at: now)
     case .partition(let some, let others):
-      for a in some { for b in others where a != b { updateLinkBlock(between: a, and: b) } }
-    case .blockPort(let host, let port, _), .rejectPort(let host, let port, _): updatePortBlock(port: port, of: host)
-    case .slow(let host, _), .lossy(let host, _): updateLinkQuality(of: host)
-    case .fullDisk(let host), .skew(let host, _): updateDiskAndClockFaults(of: host)
-    case .firewall(let host, _): installFirewalls(of: host)
+      for a in some { for b in others where a != b { applyLinkBlockingFaults(between: a, and: b) } }
+    case .blockPort(let host, let port, _), .rejectPort(let host, let port, _):
+      applyPortBlockingFaults(toPort: port, of: host)
+    case .slow(let host, _), .lossy(let host, _): applyLatencyAndLossFaults(to: host)
+    case .fullDisk(let host), .skew(let host, _): applyDiskAndClockFaults(to: host)
+    case .firewall(let host, _): applyActiveFirewallRules(on: host)
     default: break
     }
   }
 
-  mutating func updateDiskAndClockFaults(of host: HostID) {
-    var condition = MachineFaultState()
+  mutating func applyDiskAndClockFaults(to host: HostID) {
+    var condition = ActiveMachineFaults()
     condition.isDiskFull = faults.contains(.fullDisk(host))
     for case .skew(host, let duration) in faults.active.map(\.fault) { condition.clockSkew += duration }
     nodeSlots[host].node.setMachineFaultState(condition)
     guard hasLaptop, let container = fleet.container(of: host) else { return }
-    nodeSlots[laptop].node.modifyFilesOnEngineDisk { $0.setMachineFaults(condition, ofNode: container) }
+    nodeSlots[laptop].node.mutateEngineWithoutEvents { $0.setMachineFaults(condition, ofNode: container) }
   }
 
-  private mutating func updatePortBlock(port: UInt16, of host: HostID) {
+  private mutating func applyPortBlockingFaults(toPort port: UInt16, of host: HostID) {
     let closing = faults.active.map(\.fault).filter { $0.closesPort(port, of: host, over: .tcp) }
     if closing.isEmpty {
       network.unblockPort(port, of: host, at: now)
@@ -169,7 +171,7 @@ extension World {
   }
 
   /// Sets the latency and loss of the node's link to the worst values among its `slow` and `lossy` faults.
-  private mutating func updateLinkQuality(of host: HostID) {
+  private mutating func applyLatencyAndLossFaults(to host: HostID) {
     var slowness = Duration.zero
     var loss = 0
     for active in faults.active {
@@ -182,7 +184,7 @@ extension World {
     network.degradeLink(of: host, addedLatency: slowness, lossPercent: loss)
   }
 
-  private mutating func updateLinkBlock(between a: HostID, and b: HostID) {
+  private mutating func applyLinkBlockingFaults(between a: HostID, and b: HostID) {
     let isBroken = faults.active.contains { $0.fault.blocksTraffic(between: a, and: b) }
     if isBroken == network.isTrafficBlocked(between: a, and: b) { return }
     if isBroken {

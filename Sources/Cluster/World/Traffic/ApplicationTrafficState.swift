@@ -30,11 +30,11 @@ struct ApplicationTrafficState: Sendable {
   var flows = SortedMap<SimulatedConnectionID, SimulatedConnection>()
   var lastFlow: UInt64 = 0
   /// Maps each connection end (a program's socket or an external client) to its connection.
-  var sockets = SortedMap<TrafficConnectionEnd, SimulatedConnectionID>()
+  var sockets = SortedMap<SimulatedConnectionEnd, SimulatedConnectionID>()
   /// Programs that users run directly on machines.
-  var hostCommands = SortedMap<RequestID, MachineNetworkCommand>()
+  var hostCommands = SortedMap<RequestID, RunningHostCommand>()
   /// Engine API requests that programs inside the lab have made to their own machine.
-  var guestRequests = SortedMap<RequestID, ProgramEngineAPIRequest>()
+  var guestRequests = SortedMap<RequestID, SimulatedProgramAPIRequest>()
   var lastGuestRequest: UInt64 = 0
   /// Events in transit to programs and clients.
   var deliveries = SlabAllocator<InFlightNetworkEvent>()
@@ -43,7 +43,7 @@ struct ApplicationTrafficState: Sendable {
   /// A separate RNG, so that application traffic does not change the latency of Swarm's control messages.
   var rng: SeededRNG
   /// The observations made while handling the current event.
-  var observations: [TrafficObservation] = []
+  var observations: [ObservedTrafficEvent] = []
   /// Cached network views, by node and network.
   var cachedViews = SortedMap<NetworkViewCacheKey, CachedNetworkView>()
 
@@ -82,23 +82,23 @@ enum TrafficEvent: BitwiseCopyable, Sendable {
 }
 
 /// One end of a connection.
-enum TrafficConnectionEnd: Hashable, Comparable, Sendable {
+enum SimulatedConnectionEnd: Hashable, Comparable, Sendable {
   /// A program in a container.
-  case program(HostID, NetworkProgramID, SocketNumber)
+  case program(HostID, NetworkProgramID, SocketID)
   /// A program running directly on a machine.
-  case hostCommand(RequestID, SocketNumber)
+  case hostCommand(RequestID, SocketID)
   /// A client outside the simulation. The bytes that it sends are simulation inputs, and the bytes that it receives are
   /// simulation outputs.
   case caller(RequestID)
 
-  private var order: (Int, UInt64, Int, SocketNumber) {
+  private var order: (Int, UInt64, Int, SocketID) {
     switch self {
     case .program(let host, let program, let socket): (0, UInt64(host.number), program.number, socket)
     case .hostCommand(let request, let socket): (1, request.number, 0, socket)
     case .caller(let request): (2, request.number, 0, .outgoing(0))
     }
   }
-  static func < (a: TrafficConnectionEnd, b: TrafficConnectionEnd) -> Bool { a.order < b.order }
+  static func < (a: SimulatedConnectionEnd, b: SimulatedConnectionEnd) -> Bool { a.order < b.order }
 }
 
 /// A network event in transit to a program or an external client.
@@ -124,10 +124,10 @@ struct SimulatedConnection: Sendable {
   let target: SocketAddress
   let transport: TransportProtocol
   /// The end that opened the connection.
-  let caller: TrafficConnectionEnd
+  let caller: SimulatedConnectionEnd
   /// The end that accepted the connection. It is nil until the connection is accepted. It stays nil for a connection to
   /// one of the machine's own ports, where all data is discarded.
-  var answerer: TrafficConnectionEnd?
+  var answerer: SimulatedConnectionEnd?
   /// The container or machine that the last connection attempt was routed to. `path` is the route to it.
   var listener: ConnectionDestination?
   var path = NetworkPath()
@@ -156,7 +156,7 @@ struct SimulatedConnection: Sendable {
 /// One direction of a connection.
 struct ConnectionSendQueue: Sendable {
   /// Segments that wait for a blocked link or for the connection to be established.
-  var waiting: [ConnectionSegment] = []
+  var waiting: [SimulatedTCPSegment] = []
   /// The arrival time of the most recently sent segment. Later segments must not arrive before this time.
   var lastArrival = Instant.zero
   /// How many times the first waiting segment has been retransmitted.
@@ -167,7 +167,7 @@ struct ConnectionSendQueue: Sendable {
 }
 
 /// A unit sent on a connection: data, FIN or RST.
-enum ConnectionSegment: Sendable {
+enum SimulatedTCPSegment: Sendable {
   case bytes([UInt8])
   case finish
   case reset
@@ -175,7 +175,7 @@ enum ConnectionSegment: Sendable {
 
 /// The links that a connection crosses, each with the port that the connection uses on it.
 struct NetworkPath: Sendable, Equatable {
-  struct PathLink: Sendable, Equatable {
+  struct Hop: Sendable, Equatable {
     var from: HostID
     var to: HostID
     var port: UInt16
@@ -184,10 +184,10 @@ struct NetworkPath: Sendable, Equatable {
     var overlay: EngineNetworkID?
   }
 
-  var legs: [PathLink] = []
+  var legs: [Hop] = []
   /// The first link of a connection that comes from outside the cluster. The external client has no host ID, so the
   /// link's `from` and `to` are both the node that the client connects to.
-  var entrance: PathLink?
+  var entrance: Hop?
   /// Whether the path goes through a node's load balancer, which drops idle connections.
   var isBalanced: Bool = false
 
@@ -195,14 +195,14 @@ struct NetworkPath: Sendable, Equatable {
 
   func addingLink(from: HostID, to: HostID, port: UInt16, over transport: TransportProtocol) -> NetworkPath {
     var path = self
-    if from != to { path.legs.append(PathLink(from: from, to: to, port: port, transport: transport)) }
+    if from != to { path.legs.append(Hop(from: from, to: to, port: port, transport: transport)) }
     return path
   }
 
   func addingTunnel(from: HostID, to: HostID, on overlay: EngineNetworkID) -> NetworkPath {
     var path = self
     if from != to {
-      path.legs.append(PathLink(from: from, to: to, port: World.overlayPort, transport: .udp, overlay: overlay))
+      path.legs.append(Hop(from: from, to: to, port: World.overlayPort, transport: .udp, overlay: overlay))
     }
     return path
   }

@@ -39,7 +39,7 @@ struct LoadGenerator: SimulatedNetworkProgram {
 
   /// Records which container accepted the connection on this socket. The simulation must report this, because the
   /// program cannot see it.
-  mutating func recordRespondingContainer(_ containerName: String, on socket: SocketNumber) {
+  mutating func recordRespondingContainer(_ containerName: String, on socket: SocketID) {
     if case .outgoing(let number) = socket { pending.update(number) { $0.answerer = containerName } }
   }
 
@@ -104,7 +104,7 @@ struct LoadGenerator: SimulatedNetworkProgram {
   }
 
   private mutating func handleReceivedBytes(
-    _ bytes: [UInt8], on socket: SocketNumber, at now: Instant, into out: inout Outbox<NetworkProgramAction>
+    _ bytes: [UInt8], on socket: SocketID, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     guard case .outgoing(let number) = socket, pending.contains(number) else { return }
     // A probe needs only the status, and a response arrives in one piece.
@@ -117,7 +117,7 @@ struct LoadGenerator: SimulatedNetworkProgram {
   }
 
   private mutating func finishRequest(
-    on socket: SocketNumber, outcome: String, at now: Instant, into out: inout Outbox<NetworkProgramAction>
+    on socket: SocketID, outcome: String, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     guard case .outgoing(let number) = socket, let request = pending.removeValue(number) else { return }
     out.post(.close(socket))

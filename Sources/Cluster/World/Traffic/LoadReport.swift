@@ -2,15 +2,17 @@ import SimBase
 
 /// The results of a load run: request counts and latencies, grouped by outcome and responding container.
 struct LoadReport: Sendable {
-  private struct OutcomeKey: Hashable, Comparable, Sendable {
+  private struct OutcomeAndResponder: Hashable, Comparable, Sendable {
     var outcome: String
     var answerer: String
-    static func < (a: OutcomeKey, b: OutcomeKey) -> Bool { (a.outcome, a.answerer) < (b.outcome, b.answerer) }
+    static func < (a: OutcomeAndResponder, b: OutcomeAndResponder) -> Bool {
+      (a.outcome, a.answerer) < (b.outcome, b.answerer)
+    }
   }
 
   private let plan: LoadTestOptions
   /// How long each request took, in microseconds.
-  private var times = SortedMap<OutcomeKey, [UInt32]>()
+  private var times = SortedMap<OutcomeAndResponder, [UInt32]>()
   /// When each lost request was sent.
   private var losses: [Duration] = []
 
@@ -27,7 +29,7 @@ struct LoadReport: Sendable {
     _ outcome: String, requestNumber number: Int, responder: String, latency duration: Duration
   ) {
     if Self.countsAsLostRequest(outcome) { losses.append(plan.interval * Int64(number)) }
-    times[OutcomeKey(outcome: outcome, answerer: responder), default: []].append(
+    times[OutcomeAndResponder(outcome: outcome, answerer: responder), default: []].append(
       UInt32(clamping: duration.nanoseconds / 1_000))
   }
 

@@ -25,7 +25,7 @@ extension World {
   mutating func performNetworkAction(
     _ action: NetworkProgramAction, of sender: InFlightNetworkEvent.Recipient, from origin: TrafficOrigin
   ) {
-    if tryForwardToEngine(action, of: sender) { return }
+    if tryForwardToEngineAPI(action, from: sender) { return }
     switch action {
     case .ask(let socket, let request, let streams):
       sendProgramRequestToEngine(request, streamsResponse: streams, for: sender, on: socket, from: origin)
@@ -49,7 +49,7 @@ extension World {
 
   /// Opens a connection. The caller later receives a `connected` or `failed` event.
   mutating func openConnection(
-    _ caller: TrafficConnectionEnd, from origin: TrafficOrigin, to target: SocketAddress,
+    _ caller: SimulatedConnectionEnd, from origin: TrafficOrigin, to target: SocketAddress,
     over transport: TransportProtocol
   ) {
     traffic.lastFlow += 1
@@ -117,19 +117,19 @@ extension World {
     if !isPoweredOn(listener.host) { return scheduleSYNRetry(id) }
     if let container = listener.container {
       let now = now
-      let program = withNodeAttachedToNetwork(listener.host) { slot in
+      let program = withNodeThenFlushSocketOperations(listener.host) { slot in
         slot.node.mutateEngineAndDeliverEvents(at: now) { engine, out in
           engine.listeningProgram(of: container, on: listener.port, at: now, into: &out)
         }
       }
       guard let program else { return failConnection(id, with: .refused, at: now + oneWayLatency(of: flow.path)) }
-      let socket = SocketNumber.accepted(Int(id.number))
-      let end = TrafficConnectionEnd.program(listener.host, program, socket)
+      let socket = SocketID.accepted(Int(id.number))
+      let end = SimulatedConnectionEnd.program(listener.host, program, socket)
       traffic.sockets[end] = id
       traffic.flows.update(id) { $0.answerer = end }
       let caller = SocketAddress(listener.source, UInt16(32_768 + id.number % 28_000))
       if let run = self[listener.host].engine.realMainProcessID(of: container) {
-        let offer = InboundRealContainerConnection(
+        let offer = ConnectionToRealContainer(
           socket, to: ListeningPort(listener.port.number, flow.transport), from: caller)
         realActions.append((listener.host, .offerConnection(run, offer)))
         if flow.transport == .tcp { return traffic.flows.update(id) { $0.isOffered = true } ?? () }
@@ -138,22 +138,22 @@ extension World {
           to: end.recipient, event: .accepted(socket, port: listener.port.number, from: caller), cause: 0)
       }
     }
-    establishConnection(id, flow: flow)
+    establishConnection(id, connection: flow)
   }
 
   /// Establishes or fails a connection that a real container has just accepted or refused.
-  private mutating func completeRealContainerHandshake(
-    _ id: SimulatedConnectionID, flow: SimulatedConnection, reply segment: ConnectionSegment,
-    from end: TrafficConnectionEnd
+  private mutating func completeHandshakeWithRealContainer(
+    _ id: SimulatedConnectionID, connection flow: SimulatedConnection, reply segment: SimulatedTCPSegment,
+    from end: SimulatedConnectionEnd
   ) {
     traffic.flows.update(id) { $0.isOffered = false }
-    if case .bytes = segment { return establishConnection(id, flow: flow) }
+    if case .bytes = segment { return establishConnection(id, connection: flow) }
     traffic.sockets[end] = nil
     if traffic.sockets[flow.caller] == nil { traffic.flows[id] = nil }
     failConnection(id, with: .refused, at: now + oneWayLatency(of: flow.path))
   }
 
-  private mutating func establishConnection(_ id: SimulatedConnectionID, flow: SimulatedConnection) {
+  private mutating func establishConnection(_ id: SimulatedConnectionID, connection flow: SimulatedConnection) {
     let now = now
     traffic.flows.update(id) {
       $0.isOpen = true
@@ -162,16 +162,18 @@ extension World {
     traffic.scheduleDelivery(
       InFlightNetworkEvent(to: flow.caller.recipient, event: .connected(flow.caller.socket), flow: (id, true)),
       at: now + oneWayLatency(of: flow.path))
-    flushSegments(id, fromCaller: true)
+    sendWaitingSegments(on: id, fromClientSide: true)
   }
 
   // MARK: Data transfer
 
   /// Sends data, a FIN or a RST from one end of a connection.
-  mutating func sendSegment(_ segment: ConnectionSegment, from end: TrafficConnectionEnd) {
+  mutating func sendSegment(_ segment: SimulatedTCPSegment, from end: SimulatedConnectionEnd) {
     guard let id = traffic.sockets[end], let flow = traffic.flows[id] else { return }
     let fromCaller = flow.caller == end
-    if flow.isOffered, !fromCaller { return completeRealContainerHandshake(id, flow: flow, reply: segment, from: end) }
+    if flow.isOffered, !fromCaller {
+      return completeHandshakeWithRealContainer(id, connection: flow, reply: segment, from: end)
+    }
     if flow[fromCaller].isFinished { return }
     traffic.flows.update(id) { flow in
       flow[fromCaller].waiting.append(segment)
@@ -181,14 +183,14 @@ extension World {
         flow[fromCaller].isFinished = true
       }
     }
-    flushSegments(id, fromCaller: fromCaller)
+    sendWaitingSegments(on: id, fromClientSide: fromCaller)
   }
 
   /// Closes one end of a connection. That end receives nothing more, and the peer gets a FIN or RST.
-  mutating func closeConnectionEnd(_ end: TrafficConnectionEnd, with segment: ConnectionSegment) {
+  mutating func closeConnectionEnd(_ end: SimulatedConnectionEnd, with segment: SimulatedTCPSegment) {
     sendSegment(segment, from: end)
     guard let id = traffic.sockets.removeValue(end), let flow = traffic.flows[id] else { return }
-    if flow.caller == end, flow.transport == .tcp { recordRequestOutcome(on: id, flow: flow, as: .unanswered) }
+    if flow.caller == end, flow.transport == .tcp { recordRequestOutcome(on: id, connection: flow, as: .unanswered) }
     // Discard the connection once both ends are closed.
     if flow.answerer.map({ traffic.sockets[flow.caller == end ? $0 : flow.caller] == nil }) ?? true {
       traffic.flows[id] = nil
@@ -196,11 +198,11 @@ extension World {
   }
 
   /// Sends the segments waiting in one direction, or schedules a retransmission if the path is blocked.
-  private mutating func flushSegments(_ id: SimulatedConnectionID, fromCaller: Bool) {
+  private mutating func sendWaitingSegments(on id: SimulatedConnectionID, fromClientSide fromCaller: Bool) {
     guard let flow = traffic.flows[id], flow.isOpen, !flow[fromCaller].waiting.isEmpty, !flow[fromCaller].isResending
     else { return }
-    if hasIdleTimedOut(flow) { return handleIdleTimeout(id, flow: flow, fromCaller: fromCaller) }
-    guard isPathOpen(flow.path), !flow.isDead else { return scheduleRetransmission(id, fromCaller: fromCaller) }
+    if hasIdleTimedOut(flow) { return handleDataAfterIdleTimeout(id, connection: flow, fromClientSide: fromCaller) }
+    guard isPathOpen(flow.path), !flow.isDead else { return scheduleRetransmission(on: id, fromClientSide: fromCaller) }
     guard let end = fromCaller ? flow.answerer : flow.caller else {
       // A machine's own port discards all data.
       return traffic.flows.update(id) { $0[fromCaller].waiting = [] } ?? ()
@@ -219,7 +221,7 @@ extension World {
       flow[fromCaller].waiting = Array(waiting)
       if waiting.isEmpty { flow[fromCaller].resends = 0 }
     }
-    if !waiting.isEmpty { scheduleRetransmission(id, fromCaller: fromCaller) }
+    if !waiting.isEmpty { scheduleRetransmission(on: id, fromClientSide: fromCaller) }
   }
 
   /// Returns whether the load balancer has dropped the connection because it was idle for too long.
@@ -238,8 +240,10 @@ extension World {
 
   /// Handles data sent on a connection that the load balancer has dropped for being idle. If the client sent the data,
   /// the client gets a reset. If the server sent it, it is retransmitted but never arrives.
-  private mutating func handleIdleTimeout(_ id: SimulatedConnectionID, flow: SimulatedConnection, fromCaller: Bool) {
-    guard fromCaller else { return scheduleRetransmission(id, fromCaller: false) }
+  private mutating func handleDataAfterIdleTimeout(
+    _ id: SimulatedConnectionID, connection flow: SimulatedConnection, fromClientSide fromCaller: Bool
+  ) {
+    guard fromCaller else { return scheduleRetransmission(on: id, fromClientSide: false) }
     traffic.flows.update(id) { $0.outbound.waiting = [] }
     traffic.scheduleDelivery(
       InFlightNetworkEvent(to: flow.caller.recipient, event: .reset(flow.caller.socket), flow: (id, true)),
@@ -247,7 +251,7 @@ extension World {
   }
 
   /// Schedules a retransmission, after 200 ms at first and then with exponential backoff.
-  private mutating func scheduleRetransmission(_ id: SimulatedConnectionID, fromCaller: Bool) {
+  private mutating func scheduleRetransmission(on id: SimulatedConnectionID, fromClientSide fromCaller: Bool) {
     traffic.flows.update(id) { flow in
       flow[fromCaller].isResending = true
       flow[fromCaller].resends += 1
@@ -257,21 +261,21 @@ extension World {
       (.resend(id, fromCaller: fromCaller), now + .milliseconds(100) * (1 << Int64(min(resends, 10)))))
   }
 
-  mutating func retransmit(_ id: SimulatedConnectionID, isFromCaller fromCaller: Bool) {
+  mutating func retransmitSegments(on id: SimulatedConnectionID, fromClientSide fromCaller: Bool) {
     guard let flow = traffic.flows[id] else { return }
     traffic.flows.update(id) { $0[fromCaller].isResending = false }
     // Once gossip has dropped the peer node, the next packet reaches a host that does not know the connection.
     let isForgotten = flow.path.legs.contains {
-      !traffic.gossip.considersAlive(observer: $0.from, owner: $0.to, at: now)
+      !traffic.gossip.isPeerConsideredAlive(by: $0.from, peer: $0.to, at: now)
     }
     if isForgotten || flow[fromCaller].resends > World.maxRetransmissions {
       let end = fromCaller ? flow.caller : flow.answerer
-      recordRequestOutcome(on: id, flow: flow, as: .reset)
+      recordRequestOutcome(on: id, connection: flow, as: .reset)
       traffic.flows[id] = nil
       guard let end, traffic.sockets.removeValue(end) != nil else { return }
       return deliverNetworkEvent(to: end.recipient, event: .reset(end.socket), cause: 0)
     }
-    flushSegments(id, fromCaller: fromCaller)
+    sendWaitingSegments(on: id, fromClientSide: fromCaller)
   }
 
   /// Delivers a network event to its recipient. If data arrives at a closed end of a connection, the other end is
@@ -290,7 +294,7 @@ extension World {
       }
       return
     }
-    if toCaller { recordOutcomeIfRequestEnded(delivery.event, on: id, flow: flow) }
+    if toCaller { recordOutcomeIfRequestEnded(delivery.event, on: id, connection: flow) }
     switch delivery.event {
     case .failed, .reset:
       traffic.sockets[end] = nil
@@ -304,7 +308,7 @@ extension World {
 
   /// Cleans up after a program exits: closes the connections that it opened, and resets those that it accepted.
   mutating func closeSockets(of owner: InFlightNetworkEvent.Recipient) {
-    disconnectEngineRequests(of: owner)
+    disconnectAPIRequests(madeBy: owner)
     for (end, _) in traffic.sockets.entries(from: owner.connectionEnd(for: .outgoing(.min))) {
       guard end.recipient == owner else { break }
       if case .accepted = end.socket {
@@ -316,8 +320,8 @@ extension World {
   }
 
   /// Ends the connections of a node that has died. Peers get a reset, unless `silently` is set or the path is blocked.
-  mutating func dropConnectionsOfDeadNode(of host: HostID, withoutSendingResets silently: Bool) {
-    func isOnDeadNode(_ end: TrafficConnectionEnd?) -> Bool {
+  mutating func dropConnections(ofDeadNode host: HostID, withoutSendingResets silently: Bool) {
+    func isOnDeadNode(_ end: SimulatedConnectionEnd?) -> Bool {
       if case .program(host, _, _)? = end { true } else { false }
     }
     for (id, flow) in traffic.flows where isOnDeadNode(flow.caller) || isOnDeadNode(flow.answerer) {
@@ -350,7 +354,7 @@ extension World {
 
 extension InFlightNetworkEvent.Recipient {
   /// Returns the connection end for one of this recipient's sockets.
-  func connectionEnd(for socket: SocketNumber) -> TrafficConnectionEnd {
+  func connectionEnd(for socket: SocketID) -> SimulatedConnectionEnd {
     switch self {
     case .program(let host, let program): .program(host, program, socket)
     case .hostCommand(let request): .hostCommand(request, socket)
@@ -359,7 +363,7 @@ extension InFlightNetworkEvent.Recipient {
   }
 }
 
-extension TrafficConnectionEnd {
+extension SimulatedConnectionEnd {
   /// The program or external client at this end.
   var recipient: InFlightNetworkEvent.Recipient {
     switch self {
@@ -369,7 +373,7 @@ extension TrafficConnectionEnd {
     }
   }
   /// This end's socket number.
-  var socket: SocketNumber {
+  var socket: SocketID {
     switch self {
     case .program(_, _, let socket): socket
     case .hostCommand(_, let socket): socket
@@ -378,10 +382,10 @@ extension TrafficConnectionEnd {
   }
 }
 
-extension ConnectionSegment {
+extension SimulatedTCPSegment {
   fileprivate var size: Int { if case .bytes(let bytes) = self { bytes.count } else { 0 } }
 
-  fileprivate func programEvent(on socket: SocketNumber) -> NetworkProgramEvent {
+  fileprivate func programEvent(on socket: SocketID) -> NetworkProgramEvent {
     switch self {
     case .bytes(let bytes): .received(socket, bytes)
     case .finish: .finished(socket)

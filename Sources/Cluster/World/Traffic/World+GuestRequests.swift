@@ -9,9 +9,9 @@ import SwarmNode
 
 /// An Engine API request that a simulated program sends to the engine of its own machine. An example is `docker ps`,
 /// run on a node or in a container that mounts the Docker socket.
-struct ProgramEngineAPIRequest: Sendable {
+struct SimulatedProgramAPIRequest: Sendable {
   let speaker: InFlightNetworkEvent.Recipient
-  let socket: SocketNumber
+  let socket: SocketID
   let streams: Bool
   /// The inputs in transit to the engine, oldest first.
   var inTransit: [SimulationInput]
@@ -35,10 +35,11 @@ extension World {
   /// Sends a program's Engine API request to its machine's engine.
   mutating func sendProgramRequestToEngine(
     _ request: EngineRequest, streamsResponse streams: Bool, for sender: InFlightNetworkEvent.Recipient,
-    on socket: SocketNumber,
+    on socket: SocketID,
     from origin: TrafficOrigin
   ) {
-    guard let host = nodeWithDockerSocket(for: origin) ?? nodeWithSocketProxy(for: request, from: origin) else {
+    guard let host = nodeWithDockerSocket(for: origin) ?? managerRunningDockerSocketProxy(for: request, from: origin)
+    else {
       return traffic.scheduleDelivery(
         InFlightNetworkEvent(to: sender, event: .answered(socket, nil)), at: now + World.socketTime)
     }
@@ -46,7 +47,7 @@ extension World {
     let id = RequestID(RequestID.firstGuestID + traffic.lastGuestRequest)
     let input = SimulationInput.request(
       id, node: host, RequestDateRewriter.convertingDatesToVirtualTime(in: request, epoch: .fixed))
-    traffic.guestRequests[id] = ProgramEngineAPIRequest(
+    traffic.guestRequests[id] = SimulatedProgramAPIRequest(
       speaker: sender, socket: socket, streams: streams, inTransit: [input])
     traffic.schedule.append((.guestInputArrives(id), now + World.socketTime))
   }
@@ -54,7 +55,7 @@ extension World {
   /// Returns the node whose Docker socket is available at the origin. Returns nil for an external machine, and for a
   /// container that does not mount the socket.
   private func nodeWithDockerSocket(for origin: TrafficOrigin) -> HostID? {
-    switch originReplacingNodeContainer(origin) {
+    switch originTreatingNodeContainerAsNode(origin) {
     case .node(let host): return host
     case .container(let host, let id):
       let hasSocket = self[host].engine.container(id)?.mounts.contains { $0.source.hasSuffix("/docker.sock") } ?? false
@@ -68,13 +69,13 @@ extension World {
   ///
   /// The proxy is the service named in the request's `Host` header. It must mount the Docker socket, and its manager
   /// must be reachable from the container. Proxies are looked up only if stand-in programs are configured for images.
-  private func nodeWithSocketProxy(for request: EngineRequest, from origin: TrafficOrigin) -> HostID? {
-    guard case .container(let source, _) = originReplacingNodeContainer(origin),
+  private func managerRunningDockerSocketProxy(for request: EngineRequest, from origin: TrafficOrigin) -> HostID? {
+    guard case .container(let source, _) = originTreatingNodeContainerAsNode(origin),
       !self[source].engine.config.library.value.standIns.isEmpty,
       let name = request.header("Host")?.prefix(while: { $0 != ":" }).split(separator: ".").last
     else { return nil }
     return hosts.first { host in
-      self[host].isUp && self[host].isManager && canReach(from: source, to: host)
+      self[host].isUp && self[host].isManager && canExchangePackets(between: source, and: host)
         && self[host].engine.containers.contains { container in
           container.state.isRunning && ("_" + (container.task?.value.serviceName ?? "")).hasSuffix("_" + name)
             && container.mounts.contains { $0.source.hasSuffix("/docker.sock") }
@@ -83,21 +84,24 @@ extension World {
   }
 
   /// Forwards a program's send or close to the Docker engine. Returns false if the socket is not an Engine API socket.
-  mutating func tryForwardToEngine(_ action: NetworkProgramAction, of sender: InFlightNetworkEvent.Recipient) -> Bool {
+  mutating func tryForwardToEngineAPI(_ action: NetworkProgramAction, from sender: InFlightNetworkEvent.Recipient)
+    -> Bool
+  {
     if traffic.guestRequests.isEmpty { return false }
-    func findRequest(on socket: SocketNumber) -> RequestID? {
+    func findRequest(on socket: SocketID) -> RequestID? {
       traffic.guestRequests.first { $0.value.speaker == sender && $0.value.socket == socket }?.key
     }
     switch action {
-    case .send(let socket, let bytes): return tryEnqueueProgramInput(for: findRequest(on: socket)) { .bytes($0, bytes) }
-    case .finish(let socket): return tryEnqueueProgramInput(for: findRequest(on: socket)) { .closeWriting($0) }
+    case .send(let socket, let bytes):
+      return tryQueueAPIInputFromProgram(for: findRequest(on: socket)) { .bytes($0, bytes) }
+    case .finish(let socket): return tryQueueAPIInputFromProgram(for: findRequest(on: socket)) { .closeWriting($0) }
     case .close(let socket), .reset(let socket):
-      return tryEnqueueProgramInput(for: findRequest(on: socket)) { .hangUp($0) }
+      return tryQueueAPIInputFromProgram(for: findRequest(on: socket)) { .hangUp($0) }
     default: return false
     }
   }
 
-  private mutating func tryEnqueueProgramInput(for id: RequestID?, makeInput input: (RequestID) -> SimulationInput)
+  private mutating func tryQueueAPIInputFromProgram(for id: RequestID?, makeInput input: (RequestID) -> SimulationInput)
     -> Bool
   {
     guard let id else { return false }
@@ -107,15 +111,15 @@ extension World {
   }
 
   /// Disconnects the open Engine API requests of a program that has exited.
-  mutating func disconnectEngineRequests(of sender: InFlightNetworkEvent.Recipient) {
+  mutating func disconnectAPIRequests(madeBy sender: InFlightNetworkEvent.Recipient) {
     for (id, guestRequest) in traffic.guestRequests where guestRequest.speaker == sender {
-      _ = tryEnqueueProgramInput(for: id) { .hangUp($0) }
+      _ = tryQueueAPIInputFromProgram(for: id) { .hangUp($0) }
     }
   }
 
   /// Delivers the next in-transit part of an Engine API request to the Docker engine. The request comes from a program
   /// that runs inside the lab.
-  mutating func deliverProgramInputToEngine(_ id: RequestID) {
+  mutating func deliverNextQueuedAPIInput(of id: RequestID) {
     guard let input = traffic.guestRequests[id]?.inTransit.first else { return }
     traffic.guestRequests.update(id) { $0.inTransit.removeFirst() }
     applyInputOrDeferIfFrozen(input)
@@ -127,49 +131,49 @@ extension World {
     let id = output.request
     guard let guestRequest = traffic.guestRequests[id] else { return }
     if output.isLast { traffic.guestRequests[id] = nil }
-    if guestRequest.streams { return streamResponseToProgram(guestRequest, part: output) }
+    if guestRequest.streams { return streamResponseToProgram(for: guestRequest, part: output) }
     switch output {
     case .answer(_, var response, let bytes):
       response.body = bytes.bytesWithFormattedDates(using: .fixed)
-      scheduleEventForAPICaller(guestRequest, of: .answered(guestRequest.socket, response))
+      scheduleEventForRequester(of: guestRequest, event: .answered(guestRequest.socket, response))
     case .head(_, let head): traffic.guestRequests.update(id) { $0.head = head }
     case .bytes(_, let bytes):
       traffic.guestRequests.update(id) { $0.body += bytes.bytesWithFormattedDates(using: .fixed) }
     case .end:
       var response = guestRequest.head
       response?.body = guestRequest.body
-      scheduleEventForAPICaller(guestRequest, of: .answered(guestRequest.socket, response))
-    case .closed: scheduleEventForAPICaller(guestRequest, of: .answered(guestRequest.socket, nil))
+      scheduleEventForRequester(of: guestRequest, event: .answered(guestRequest.socket, response))
+    case .closed: scheduleEventForRequester(of: guestRequest, event: .answered(guestRequest.socket, nil))
     case .wrote, .saved, .exited: break
     }
   }
 
   private mutating func streamResponseToProgram(
-    _ guestRequest: ProgramEngineAPIRequest, part output: EngineResponsePart
+    for guestRequest: SimulatedProgramAPIRequest, part output: EngineResponsePart
   ) {
     switch output {
     case .answer(_, let head, let bytes):
-      scheduleEventForAPICaller(guestRequest, of: .answered(guestRequest.socket, head))
-      scheduleEventForAPICaller(
-        guestRequest, of: .received(guestRequest.socket, bytes.bytesWithFormattedDates(using: .fixed)))
-      scheduleEventForAPICaller(guestRequest, of: .finished(guestRequest.socket))
+      scheduleEventForRequester(of: guestRequest, event: .answered(guestRequest.socket, head))
+      scheduleEventForRequester(
+        of: guestRequest, event: .received(guestRequest.socket, bytes.bytesWithFormattedDates(using: .fixed)))
+      scheduleEventForRequester(of: guestRequest, event: .finished(guestRequest.socket))
     case .head(let id, let head):
       traffic.guestRequests.update(id) { $0.head = head }
-      scheduleEventForAPICaller(guestRequest, of: .answered(guestRequest.socket, head))
+      scheduleEventForRequester(of: guestRequest, event: .answered(guestRequest.socket, head))
     case .bytes(_, let bytes):
-      scheduleEventForAPICaller(
-        guestRequest, of: .received(guestRequest.socket, bytes.bytesWithFormattedDates(using: .fixed)))
-    case .end: scheduleEventForAPICaller(guestRequest, of: .finished(guestRequest.socket))
+      scheduleEventForRequester(
+        of: guestRequest, event: .received(guestRequest.socket, bytes.bytesWithFormattedDates(using: .fixed)))
+    case .end: scheduleEventForRequester(of: guestRequest, event: .finished(guestRequest.socket))
     case .closed:
-      scheduleEventForAPICaller(
-        guestRequest,
-        of: guestRequest.head == nil ? .answered(guestRequest.socket, nil) : .finished(guestRequest.socket))
+      scheduleEventForRequester(
+        of: guestRequest,
+        event: guestRequest.head == nil ? .answered(guestRequest.socket, nil) : .finished(guestRequest.socket))
     case .wrote, .saved, .exited: break
     }
   }
 
-  private mutating func scheduleEventForAPICaller(
-    _ guestRequest: ProgramEngineAPIRequest, of event: NetworkProgramEvent
+  private mutating func scheduleEventForRequester(
+    of guestRequest: SimulatedProgramAPIRequest, event: NetworkProgramEvent
   ) {
     traffic.scheduleDelivery(InFlightNetworkEvent(to: guestRequest.speaker, event: event), at: now + World.socketTime)
   }

@@ -9,7 +9,7 @@ import SwarmNode
 import Workloads
 
 /// A program, such as `curl`, that a user runs directly on a node or outside the nodes rather than in a container.
-struct MachineNetworkCommand: Sendable {
+struct RunningHostCommand: Sendable {
   let origin: TrafficOrigin
   var machine: any SimulatedNetworkProgram
   /// Whether this command is a `load` test that needs to know which container answered each request.
@@ -39,17 +39,17 @@ extension World {
     } else {
       return failHostCommand(id, reason: "\(commandLine.first ?? ""): command not found", exitCode: 127)
     }
-    traffic.hostCommands[id] = MachineNetworkCommand(origin: origin, machine: machine, wantsAnswerers: wantsAnswerers)
-    stepHostCommand(id, with: .started)
+    traffic.hostCommands[id] = RunningHostCommand(origin: origin, machine: machine, wantsAnswerers: wantsAnswerers)
+    deliverEventToHostCommand(id, event: .started)
   }
 
   private mutating func failHostCommand(_ id: RequestID, reason: String, exitCode code: Int32) {
-    emitNonEngineOutput(.wrote(id, .error, Array((reason + "\n").utf8)))
-    emitNonEngineOutput(.exited(id, code))
+    emitCommandOrConnectionOutput(.wrote(id, .error, Array((reason + "\n").utf8)))
+    emitCommandOrConnectionOutput(.exited(id, code))
   }
 
   /// Reports to a `load` run which container accepted its connection.
-  private mutating func reportRespondingContainer(of id: RequestID, on socket: SocketNumber) {
+  private mutating func tellLoadTestWhichContainerAnswered(of id: RequestID, on socket: SocketID) {
     guard traffic.hostCommands.read(id, { $0.wantsAnswerers }) == true,
       var load = traffic.hostCommands[id]?.machine as? LoadGenerator,
       let flow = traffic.sockets[.hostCommand(id, socket)],
@@ -64,21 +64,22 @@ extension World {
   }
 
   /// Passes an event to a command that runs directly on a machine, and performs the network actions that it returns.
-  mutating func stepHostCommand(_ id: RequestID, with event: NetworkProgramEvent) {
-    if case .connected(let socket) = event { reportRespondingContainer(of: id, on: socket) }
+  mutating func deliverEventToHostCommand(_ id: RequestID, event: NetworkProgramEvent) {
+    if case .connected(let socket) = event { tellLoadTestWhichContainerAnswered(of: id, on: socket) }
     // Read only the origin: copying the whole command would copy its program's state at every event.
     guard let origin = traffic.hostCommands.read(id, { $0.origin }) else { return }
     var actions = Outbox<NetworkProgramAction>()
     let now = now
-    let context = programContext(of: origin)
+    let context = programEnvironment(at: origin)
     traffic.hostCommands.update(id) { $0.machine.step(event, in: context, at: now, into: &actions) }
     for action in actions.drain() {
       switch action {
-      case .write(let stream, let bytes): emitNonEngineOutput(.wrote(id, stream == .output ? .output : .error, bytes))
-      case .save(let path, let bytes): emitNonEngineOutput(.saved(id, path: path, bytes))
+      case .write(let stream, let bytes):
+        emitCommandOrConnectionOutput(.wrote(id, stream == .output ? .output : .error, bytes))
+      case .save(let path, let bytes): emitCommandOrConnectionOutput(.saved(id, path: path, bytes))
       case .exit(let code):
         endHostCommand(id)
-        emitNonEngineOutput(.exited(id, code))
+        emitCommandOrConnectionOutput(.exited(id, code))
       default: performNetworkAction(action, of: .hostCommand(id), from: origin)
       }
     }
@@ -93,7 +94,7 @@ extension World {
   mutating func wakeHostCommandIfDue(_ id: RequestID) {
     guard let armed = traffic.hostCommands.read(id, { $0.armed }), armed <= now else { return }
     traffic.hostCommands.update(id) { $0.armed = nil }
-    stepHostCommand(id, with: .due)
+    deliverEventToHostCommand(id, event: .due)
   }
 
   /// Removes a network command that runs directly on a machine, and closes its sockets. Called when the command exits
@@ -102,7 +103,7 @@ extension World {
     if traffic.hostCommands.removeValue(id) != nil { closeSockets(of: .hostCommand(id)) }
   }
 
-  private func programContext(of origin: TrafficOrigin) -> ProgramEnvironment {
+  private func programEnvironment(at origin: TrafficOrigin) -> ProgramEnvironment {
     switch origin {
     case .container(let host, _), .node(let host):
       ProgramEnvironment(hostname: self[host].hostname, addresses: [address(of: host)], nameserver: .loopback)
@@ -114,10 +115,11 @@ extension World {
 
   /// Passes a client's input to the raw connection or network command that it belongs to. Returns false if it belongs
   /// to neither.
-  mutating func tryRouteClientInput(_ input: SimulationInput) -> Bool {
+  mutating func tryRouteToConnectionOrCommand(_ input: SimulationInput) -> Bool {
     switch input {
-    case .bytes(let id, let bytes): return forwardClientData(of: id, asSegment: .bytes(bytes), orAsEvent: .input(bytes))
-    case .closeWriting(let id): return forwardClientData(of: id, asSegment: .finish, orAsEvent: .inputEnded)
+    case .bytes(let id, let bytes):
+      return tryForwardClientData(of: id, toConnectionAs: .bytes(bytes), orToCommandAs: .input(bytes))
+    case .closeWriting(let id): return tryForwardClientData(of: id, toConnectionAs: .finish, orToCommandAs: .inputEnded)
     case .hangUp(let id):
       if traffic.sockets[.caller(id)] != nil {
         closeConnectionEnd(.caller(id), with: .finish)
@@ -129,8 +131,8 @@ extension World {
     }
   }
 
-  private mutating func forwardClientData(
-    of id: RequestID, asSegment segment: ConnectionSegment, orAsEvent event: NetworkProgramEvent
+  private mutating func tryForwardClientData(
+    of id: RequestID, toConnectionAs segment: SimulatedTCPSegment, orToCommandAs event: NetworkProgramEvent
   )
     -> Bool
   {
@@ -139,18 +141,18 @@ extension World {
       return true
     }
     if traffic.hostCommands[id] == nil { return false }
-    stepHostCommand(id, with: event)
+    deliverEventToHostCommand(id, event: event)
     return true
   }
 
   /// Converts an event on an external client's raw connection into a response part, and queues it for that client.
-  private mutating func queueEventForExternalClient(_ id: RequestID, of event: NetworkProgramEvent) {
+  private mutating func queueEventForExternalClient(_ id: RequestID, event: NetworkProgramEvent) {
     switch event {
-    case .received(_, let bytes): emitNonEngineOutput(.bytes(id, DatePlaceholderBuffer(bytes)))
+    case .received(_, let bytes): emitCommandOrConnectionOutput(.bytes(id, DatePlaceholderBuffer(bytes)))
     case .finished:
-      emitNonEngineOutput(.end(id))
+      emitCommandOrConnectionOutput(.end(id))
       closeConnectionEnd(.caller(id), with: .finish)
-    case .failed, .reset: emitNonEngineOutput(.closed(id))
+    case .failed, .reset: emitCommandOrConnectionOutput(.closed(id))
     default: break
     }
   }
@@ -160,11 +162,11 @@ extension World {
     to recipient: InFlightNetworkEvent.Recipient, event: NetworkProgramEvent, cause: UInt64
   ) {
     switch recipient {
-    case .caller(let id): queueEventForExternalClient(id, of: event)
-    case .hostCommand(let id): stepHostCommand(id, with: event)
+    case .caller(let id): queueEventForExternalClient(id, event: event)
+    case .hostCommand(let id): deliverEventToHostCommand(id, event: event)
     case .program(let host, let program):
       if nodeSlots[host].isFrozen { return nodeSlots[host].deferredEvents.append(.news(program, event)) }
-      stepNode(host, cause: cause) { slot, now, _ in
+      mutateNodeAndScheduleEffects(host, cause: cause) { slot, now, _ in
         slot.node.mutateEngineAndDeliverEvents(at: now) { engine, out in
           engine.handleNetworkEvent(event, for: program, at: now, into: &out)
         }

@@ -11,14 +11,14 @@ extension World {
   mutating func resolveName(_ question: DNSLookup, from origin: TrafficOrigin) -> (DNSLookupResult, after: Duration) {
     let quick = Duration.microseconds(150) + traffic.rng.duration(in: .zero ..< .microseconds(100))
     if question.kind == .host, question.name.lowercased() == "localhost" { return (.addresses([.loopback]), quick) }
-    let origin = originReplacingNodeContainer(origin)
+    let origin = originTreatingNodeContainerAsNode(origin)
     guard case .container(let host, let id) = origin, let container = self[host].engine.networkNamespaceOwner(of: id),
       container.host.value.effectiveNetworkMode != "host"
     else {
       if [.host, .a].contains(question.kind), let found = resolveMachineName(question.name, seenFrom: origin.host) {
         return (.addresses([found]), quick)
       }
-      return resolveExternally(question, from: origin, localLatency: quick, unknownIsServerFailure: true)
+      return resolveViaInternetDNS(question, from: origin, localLatency: quick, reportsUnknownAsServerFailure: true)
     }
     if question.kind == .host,
       let found = self[host].engine.resolveUsingHostsFile(of: container.id, hostname: question.name)
@@ -33,7 +33,8 @@ extension World {
       return (answer, quick)
     }
     guard self[host].engine.hasExternalConnectivity(container) else { return (.failure, quick) }
-    return resolveExternally(question, from: origin, localLatency: quick, unknownIsServerFailure: !networks.isEmpty)
+    return resolveViaInternetDNS(
+      question, from: origin, localLatency: quick, reportsUnknownAsServerFailure: !networks.isEmpty)
   }
 
   /// Resolves a host name as the given machine would. The name may belong to another lab machine, or to a container
@@ -43,7 +44,7 @@ extension World {
       return address(of: node)
     }
     guard let host else { return nil }
-    for record in attachedLaptopNetworks(of: host) {
+    for record in clientMachineNetworks(attachedTo: host) {
       let known = self[laptop].engine.localDNSRecords(of: record.id).first { $0.names.contains(name) }
       if let known { return known.address }
     }
@@ -73,8 +74,9 @@ extension World {
   /// the result is "unknown name", or a server failure if `isRefused` is true.
   ///
   /// **Differs from Docker:** every name with a dot resolves, to an address derived from the name.
-  private mutating func resolveExternally(
-    _ question: DNSLookup, from origin: TrafficOrigin, localLatency: Duration, unknownIsServerFailure isRefused: Bool
+  private mutating func resolveViaInternetDNS(
+    _ question: DNSLookup, from origin: TrafficOrigin, localLatency: Duration,
+    reportsUnknownAsServerFailure isRefused: Bool
   ) -> (DNSLookupResult, after: Duration) {
     guard let address = World.simulatedInternetAddress(of: question.name) else {
       return (isRefused ? .failure : .unknown, localLatency)
@@ -104,7 +106,7 @@ extension World {
     sequenceNumber number: Int, to address: IPv4Address, hops: Int, size: Int,
     for sender: InFlightNetworkEvent.Recipient, from origin: TrafficOrigin
   ) {
-    guard let (path, extra) = pingPath(from: origin, to: address), isPathOpen(path),
+    guard let (path, extra) = pingPathAndExtraLatency(from: origin, to: address), isPathOpen(path),
       fitsMTU(byteCount: size + 28, through: path)
     else {
       return
@@ -120,10 +122,11 @@ extension World {
       at: now + time)
   }
 
-  private mutating func pingPath(from origin: TrafficOrigin, to address: IPv4Address) -> (NetworkPath, extra: Duration)?
-  {
+  private mutating func pingPathAndExtraLatency(from origin: TrafficOrigin, to address: IPv4Address) -> (
+    NetworkPath, extra: Duration
+  )? {
     if address.isLoopback { return (NetworkPath(), .zero) }
-    let origin = originReplacingNodeContainer(origin)
+    let origin = originTreatingNodeContainerAsNode(origin)
     if case .container(let host, let id) = origin, let container = self[host].engine.networkNamespaceOwner(of: id),
       container.host.value.effectiveNetworkMode != "host"
     {
@@ -155,7 +158,7 @@ extension World {
       )
     }
     if address == World.outsideAddress { return (NetworkPath(), .zero) }
-    if let host = origin.host, isOnSharedDockerNetwork(with: host, address: address) { return (NetworkPath(), .zero) }
+    if let host = origin.host, sharesDockerNetwork(host, withAddress: address) { return (NetworkPath(), .zero) }
     if address.isPrivate { return nil }
     if let host = origin.host, faults.contains(.cut(host)) { return nil }
     return (NetworkPath(), World.internetRoundTripTime + traffic.rng.duration(in: .zero ..< .milliseconds(1)))
@@ -166,8 +169,8 @@ extension World {
   /// Returns whether a lab machine is on the same Docker network as the given address. Only the networks of the
   /// simulated client machine are considered. The address must belong to the network's gateway or to one of its
   /// containers.
-  private func isOnSharedDockerNetwork(with host: HostID, address: IPv4Address) -> Bool {
-    attachedLaptopNetworks(of: host).contains { record in
+  private func sharesDockerNetwork(_ host: HostID, withAddress address: IPv4Address) -> Bool {
+    clientMachineNetworks(attachedTo: host).contains { record in
       record.gateway == address || self[laptop].engine.container(at: address, on: record.id) != nil
     }
   }

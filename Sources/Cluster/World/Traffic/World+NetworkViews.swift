@@ -50,9 +50,9 @@ extension World {
     for host in hosts {
       traffic.gossip.setPacketLoss(of: host, percent: network.lossPercent(at: host))
       let isBlocked = network.isPortBlocked(SwarmNode.gossipPort, at: host, isUDP: false)
-      guard traffic.gossip.tryChangeBulkSyncAvailability(of: host, to: !isBlocked, at: now) else { continue }
+      guard traffic.gossip.setBulkSyncEnabledReportingChange(of: host, to: !isBlocked, at: now) else { continue }
       let now = now
-      withNodeAttachedToNetwork(host) {
+      withNodeThenFlushSocketOperations(host) {
         $0.node.mutateEngineAndDeliverEvents(at: now) { engine, _ in engine.isGossipBlocked = isBlocked }
       }
     }

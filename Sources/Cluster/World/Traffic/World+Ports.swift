@@ -42,7 +42,7 @@ extension World {
 
   /// Returns the name of the service or container behind a node's port; nil if there currently is none.
   public mutating func serviceOrContainerName(
-    of port: SocketAddress, over transport: TransportProtocol, at host: HostID
+    listeningOn port: SocketAddress, over transport: TransportProtocol, at host: HostID
   )
     -> String?
   {

@@ -45,13 +45,13 @@ extension World {
   mutating func routeConnection(from origin: TrafficOrigin, to target: SocketAddress, over transport: TransportProtocol)
     -> ConnectionRoutingResult
   {
-    switch originReplacingNodeContainer(origin) {
+    switch originTreatingNodeContainerAsNode(origin) {
     case .container(let host, let id): return routeFromContainer(id, on: host, to: target, over: transport)
     case .node(let host): return routeFromNode(host, to: target, over: transport)
     case .outside:
       if let host = host(at: target.ip) {
         let path = NetworkPath(
-          entrance: NetworkPath.PathLink(from: host, to: host, port: target.port, transport: transport))
+          entrance: NetworkPath.Hop(from: host, to: host, port: target.port, transport: transport))
         return routeToHostPort(host, at: target, over: transport, from: World.outsideAddress, pathSoFar: path)
       }
       // An external caller is on the laptop, if the lab has one.
@@ -62,7 +62,7 @@ extension World {
 
   /// If the traffic origin is a container that represents a node, returns that node as the origin. Returns any other
   /// origin unchanged.
-  func originReplacingNodeContainer(_ origin: TrafficOrigin) -> TrafficOrigin {
+  func originTreatingNodeContainerAsNode(_ origin: TrafficOrigin) -> TrafficOrigin {
     if case .container(let host, let container) = origin, let machine = nodeRepresentedByContainer(container, on: host)
     {
       return .node(machine)
@@ -81,10 +81,11 @@ extension World {
       if target.ip == record.gateway {
         return routeToHostPort(host, at: target, over: transport, from: target.ip, pathSoFar: NetworkPath())
       }
-      return routeToLocalContainer(target, of: record, on: host, over: transport, from: record.gateway ?? target.ip)
+      return routeToLocalContainer(
+        target, onNetwork: record, on: host, over: transport, from: record.gateway ?? target.ip)
     }
     guard let other = self.host(at: target.ip) else {
-      return routeToClientMachineContainer(from: host, to: target, over: transport) ?? .outside
+      return routeToContainerOnClientMachine(from: host, to: target, over: transport) ?? .outside
     }
     return routeToHostPort(
       other, at: target, over: transport, from: address(of: host),
@@ -94,21 +95,21 @@ extension World {
 
   /// Routes a connection from a lab machine to an ordinary container on the simulated client machine. Returns nil
   /// unless the target address is on a Docker network that the lab machine is attached to.
-  private mutating func routeToClientMachineContainer(
+  private mutating func routeToContainerOnClientMachine(
     from host: HostID, to target: SocketAddress, over transport: TransportProtocol
   ) -> ConnectionRoutingResult? {
-    for record in attachedLaptopNetworks(of: host) where record.subnet?.contains(target.ip) ?? false {
+    for record in clientMachineNetworks(attachedTo: host) where record.subnet?.contains(target.ip) ?? false {
       if target.ip == record.gateway {
         return routeToHostPort(laptop, at: target, over: transport, from: address(of: host), pathSoFar: NetworkPath())
       }
-      return routeToLocalContainer(target, of: record, on: laptop, over: transport, from: address(of: host))
+      return routeToLocalContainer(target, onNetwork: record, on: laptop, over: transport, from: address(of: host))
     }
     return nil
   }
 
   /// Returns the Docker networks that a lab machine is attached to. The networks belong to the simulated client
   /// machine, which runs the lab machines as containers.
-  func attachedLaptopNetworks(of host: HostID) -> [EngineNetworkState] {
+  func clientMachineNetworks(attachedTo host: HostID) -> [EngineNetwork] {
     guard hasLaptop, let id = fleet.container(of: host), let container = self[laptop].engine.container(id) else {
       return []
     }
@@ -140,7 +141,7 @@ extension World {
       }
       // Containers cannot reach each other over `docker_gwbridge`, which is for outbound traffic only.
       if record.name == Engine.gatewayBridge { return .silence }
-      return routeToLocalContainer(target, of: record, on: host, over: transport, from: address)
+      return routeToLocalContainer(target, onNetwork: record, on: host, over: transport, from: address)
     }
     guard self[host].engine.hasExternalConnectivity(container) else { return .noRoute }
     if target.ip == address(of: host) {
@@ -179,7 +180,7 @@ extension World {
   /// Returns the next task of a node's load balancer; nil if no task accepts new connections.
   private mutating func pickLoadBalancerBackend(
     from rotation: ServiceBackends, on network: EngineNetworkID, at host: HostID
-  ) -> NodeViewOfSwarmNetwork.KnownEndpoint? {
+  ) -> NodeViewOfSwarmNetwork.GossipedEndpoint? {
     if let before = traffic.previousBackend,
       let endpoint = rotation.endpoints.first(where: { $0.record.container == before })
     {
@@ -192,7 +193,7 @@ extension World {
 
   /// Routes to a container on an overlay network, tunnelling to its node if necessary.
   private mutating func routeToOverlayEndpoint(
-    _ knownEndpoint: NodeViewOfSwarmNetwork.KnownEndpoint, port: UInt16, over transport: TransportProtocol,
+    _ knownEndpoint: NodeViewOfSwarmNetwork.GossipedEndpoint, port: UInt16, over transport: TransportProtocol,
     from source: IPv4Address,
     on host: HostID,
     pathSoFar: NetworkPath
@@ -208,7 +209,7 @@ extension World {
 
   /// Routes to a container on one of a machine's local networks.
   private mutating func routeToLocalContainer(
-    _ target: SocketAddress, of record: EngineNetworkState, on host: HostID, over transport: TransportProtocol,
+    _ target: SocketAddress, onNetwork record: EngineNetwork, on host: HostID, over transport: TransportProtocol,
     from source: IPv4Address
   ) -> ConnectionRoutingResult {
     guard let container = self[host].engine.container(at: target.ip, on: record.id) else { return .noRoute }

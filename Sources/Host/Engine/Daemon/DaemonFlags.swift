@@ -33,14 +33,14 @@ public struct DaemonFlags: Sendable, Equatable {
 
   /// The command-line arguments as given.
   public private(set) var arguments: [String] = []
-  package private(set) var settings: DaemonSettings = DaemonSettings()
+  package private(set) var settings: DaemonOptionValues = DaemonOptionValues()
   /// The generic resources that tasks can reserve, sorted by kind.
   public private(set) var resources: [GenericNodeResource] = []
   public private(set) var cpus: Int?
   public private(set) var memoryBytes: UInt64?
   /// Settings for a daemon that runs as a separate process on the user's machine (`swarmlab dockerd`); nil for a daemon
   /// on a simulated node.
-  public var hosted: DaemonProcessSettings?
+  public var hosted: StandaloneDaemonSettings?
 
   public init() {}
 
@@ -51,11 +51,12 @@ public struct DaemonFlags: Sendable, Equatable {
   /// flags.
   public init(arguments: [String], isLenient: Bool = false) throws(ConfigurationError) {
     let flags = arguments.drop { !$0.hasPrefix("-") && $0.includes("dockerd") }
-    try self.init(DaemonSettings(arguments: Array(flags), isLenient: isLenient || flags.first?.hasPrefix("-") == false))
+    try self.init(
+      DaemonOptionValues(arguments: Array(flags), isLenient: isLenient || flags.first?.hasPrefix("-") == false))
     self.arguments = arguments
   }
 
-  package init(_ settings: DaemonSettings) throws(ConfigurationError) {
+  package init(_ settings: DaemonOptionValues) throws(ConfigurationError) {
     self.settings = settings
     cpus = try parseMachineSizeFlag(named: "lab-cpus", atMost: 1_024)
     memoryBytes = try parseMachineSizeFlag(named: "lab-memory", atMost: 1 << 50).map { UInt64($0) }
@@ -76,7 +77,7 @@ public struct DaemonFlags: Sendable, Equatable {
   /// Labels, `key=value`, in the order given.
   public var labels: [String] { settings.allValues(ofOption: "label") }
   /// Whether `--live-restore` is set. It is incompatible with swarm mode.
-  public var restoresLive: Bool { settings.isEnabled("live-restore") }
+  public var restoresLive: Bool { settings.isFlagEnabled("live-restore") }
   /// The default log driver for containers.
   public var logDriver: String { settings["log-driver"] ?? "json-file" }
 
@@ -98,7 +99,7 @@ public struct DaemonFlags: Sendable, Equatable {
     do throws(ConfigurationError) {
       try all.mergeDaemonJSON(bytes)
       flags = try DaemonFlags(all)
-    } catch { throw ConfigurationError(text: DaemonSettings.errorMessage(forFile: path, reason: error.text)) }
+    } catch { throw ConfigurationError(text: DaemonOptionValues.errorMessage(forFile: path, reason: error.text)) }
     var host = HostConfig()
     host.logDriver = flags.logDriver
     host.logOptions = flags.logOptions

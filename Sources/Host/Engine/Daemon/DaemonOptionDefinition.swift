@@ -52,15 +52,15 @@ package struct DaemonOptionDefinition: Sendable {
       DaemonOptionDefinition("validate", .flag, "Validate daemon configuration and exit"),
       DaemonOptionDefinition("version", .flag, "Print version information and quit"),
     ]
-    + makeIgnoredOptions(
+    + makeUnsimulatedOptions(
       kind: .flag,
-      names: """
+      spaceSeparatedNames: """
         allow-direct-routing cri-containerd icc ip-forward ip-forward-no-drop ip-masq ip6tables iptables ipv6
         no-new-privileges raw-logs rootless selinux-enabled userland-proxy
         """)
-    + makeIgnoredOptions(
+    + makeUnsimulatedOptions(
       kind: .list,
-      names: """
+      spaceSeparatedNames: """
         add-runtime allow-nondistributable-artifacts authorization-plugin bip bip6 bridge bridge-accept-fwmark builder
         cdi-spec-dir cgroup-parent containerd containerd-namespace
         containerd-plugins-namespace cpu-rt-period cpu-rt-runtime default-address-pool default-cgroupns-mode default-gateway
@@ -82,7 +82,8 @@ package struct DaemonOptionDefinition: Sendable {
     "s": "storage-driver", "v": "version",
   ]
 
-  private static func makeIgnoredOptions(kind: Kind, names: String) -> [DaemonOptionDefinition] {
+  private static func makeUnsimulatedOptions(kind: Kind, spaceSeparatedNames names: String) -> [DaemonOptionDefinition]
+  {
     names.split(whereSeparator: \.isWhitespace).map { DaemonOptionDefinition(String($0), kind) }
   }
 

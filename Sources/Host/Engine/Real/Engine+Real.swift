@@ -5,7 +5,7 @@ import Workloads
 
 /// Tracks the processes that this simulated engine runs on the real Docker engine, and the requests queued for them. It
 /// is lost in a crash.
-struct RealDockerProcessTracker: Sendable {
+struct RealDockerProcessTable: Sendable {
   var owners: SortedMap<RealProcessID, ContainerProcessKey> = [:]
   var actions: [RealDockerEngineRequest] = []
 
@@ -30,7 +30,7 @@ extension Engine {
   public var hasRealActions: Bool { !memory.real.actions.isEmpty }
 
   /// Removes and returns the pending requests to the real Docker engine, oldest first.
-  public mutating func drainRealDockerRequests() -> [RealDockerEngineRequest] {
+  public mutating func drainRequestsForRealDocker() -> [RealDockerEngineRequest] {
     defer { memory.real.actions = [] }
     return memory.real.actions
   }
@@ -46,10 +46,10 @@ extension Engine {
     else {
       return false
     }
-    return hasRealEngineLabel(container.config.value) || disk.images[container.image]?.isReal ?? false
+    return hasRunOnRealDockerLabel(container.config.value) || disk.images[container.image]?.isReal ?? false
   }
 
-  func hasRealEngineLabel(_ requestedConfig: ContainerConfig) -> Bool {
+  func hasRunOnRealDockerLabel(_ requestedConfig: ContainerConfig) -> Bool {
     config.real != nil && requestedConfig.labels[RealContainerSelector.label] == "true"
   }
 
@@ -119,7 +119,7 @@ extension Engine {
 
   /// For a container that runs on the real Docker engine, returns the ID of the placeholder program that relays its
   /// traffic to and from the simulated network.
-  func realContainerPlaceholderProgramID(of containerNumber: ContainerNumber) -> NetworkProgramID? {
+  func realContainerRelayProgramID(of containerNumber: ContainerNumber) -> NetworkProgramID? {
     memory.real.process(of: .main(containerNumber)).flatMap { id in
       memory.programs.first { $0.value.role == .real(id) }?.key
     }
@@ -156,7 +156,7 @@ extension Engine {
         ofRealProcess: id, actions: (isOutOfMemory ? [.ranOutOfMemory] : []) + [.exit(code)], at: now, into: &out)
     case .performedNetworkAction(let id, let order):
       guard case .main(let number)? = memory.real.owners[id],
-        let program = realContainerPlaceholderProgramID(of: number)
+        let program = realContainerRelayProgramID(of: number)
       else {
         return
       }
@@ -169,8 +169,8 @@ extension Engine {
     into out: inout Outbox<EngineClientNotification>
   ) {
     guard let owner = memory.real.owners[id] else { return }
-    for action in actions { _ = performActionReturningInputs(action, of: owner, at: now, into: &out) }
-    updateDeadline(of: owner)
+    for action in actions { _ = performProcessAction(action, of: owner, at: now, into: &out) }
+    rescheduleTimer(ofProcess: owner)
   }
 
   private mutating func handleRealProcessFailure(

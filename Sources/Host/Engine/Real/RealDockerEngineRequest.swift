@@ -23,22 +23,22 @@ public enum RealDockerEngineRequest: Sendable {
   /// Delivers an event from the lab's network to a container.
   case deliverNetworkEvent(RealProcessID, NetworkProgramEvent)
   /// Asks a container on the real Docker engine to accept or refuse an incoming connection.
-  case offerConnection(RealProcessID, InboundRealContainerConnection)
+  case offerConnection(RealProcessID, ConnectionToRealContainer)
   /// Stops tracking a process that has ended in the simulation. If its container is still running on the real Docker
   /// engine, that container is killed.
   case end(RealProcessID)
 }
 
 /// An incoming connection to a port of a real container.
-public struct InboundRealContainerConnection: Sendable {
+public struct ConnectionToRealContainer: Sendable {
   /// The socket number that identifies the connection.
-  public var socket: SocketNumber
+  public var socket: SocketID
   /// The destination port.
   public var port: ListeningPort
   /// The client's address.
   public var caller: SocketAddress
 
-  public init(_ socket: SocketNumber, to port: ListeningPort, from caller: SocketAddress) {
+  public init(_ socket: SocketID, to port: ListeningPort, from caller: SocketAddress) {
     self.socket = socket
     self.port = port
     self.caller = caller

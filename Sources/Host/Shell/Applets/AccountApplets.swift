@@ -33,7 +33,7 @@ enum AccountApplets {
     }
   }
 
-  static func addGroup(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func addGroup(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     let parsed = ParsedArguments(invocation.arguments)
     let groups = AccountFile.readGroupFile(in: invocation.files)
     guard let name = parsed.operands.first else { return invocation.failWithError("missing operand") }
@@ -47,7 +47,7 @@ enum AccountApplets {
     return rewriteFileLines(at: "/etc/group", invocation: &invocation) { $0 + ["\(name):x:\(number):"] }
   }
 
-  static func addUser(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func addUser(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     let parsed = ParsedArguments(invocation.arguments)
     let isShadows = invocation.name == "useradd"
     let users = AccountFile.readPasswdFile(in: invocation.files)
@@ -81,7 +81,7 @@ enum AccountApplets {
   }
 
   private static func addUserToGroups(
-    _ user: String, groupNames names: [String], invocation: inout Applet.AppletInvocation
+    _ user: String, groupNames names: [String], invocation: inout Applet.Invocation
   )
     -> Applet.StartResult
   {
@@ -100,7 +100,7 @@ enum AccountApplets {
   /// Runs Apache's `htpasswd`, with the password given as an argument.
   ///
   /// **Differs from Docker:** whichever hash is asked for, it writes SHA-1, which the lab's registries can check.
-  static func runHtpasswd(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runHtpasswd(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var reader = CommandLineOptionReader(invocation.arguments)
     var letters: [String] = []
     while let letter = reader.nextOption() {
@@ -121,7 +121,7 @@ enum AccountApplets {
   }
 
   private static func rewriteFileLines(
-    at path: String, invocation: inout Applet.AppletInvocation, _ transform: ([String]) -> [String]
+    at path: String, invocation: inout Applet.Invocation, _ transform: ([String]) -> [String]
   ) -> Applet.StartResult {
     let lines = transform((invocation.files.readText(path) ?? "").split(separator: "\n").map(String.init))
     do throws(FileError) {

@@ -15,7 +15,7 @@ enum Applet: String, CaseIterable, Sendable {
   static let names: [String] = allCases.map(\.rawValue)
 
   /// The arguments, environment and file system that an applet is started with.
-  struct AppletInvocation {
+  struct Invocation {
     var name: String
     /// The arguments after the command name.
     var arguments: [String]
@@ -45,14 +45,14 @@ enum Applet: String, CaseIterable, Sendable {
     case filter(any StreamFilter, [String])
     /// The applet is `dd`. It reads the file `from` and writes the file `to`. If either is nil, it uses standard input
     /// or standard output instead.
-    case copy(DDApplet, from: DDApplet.FileLocation?, to: DDApplet.FileLocation?)
+    case copy(DDApplet, from: DDApplet.FileAndOffset?, to: DDApplet.FileAndOffset?)
     case sleep(Duration)
     case yes([UInt8])
     /// Another command runs instead of the applet, optionally with different variables, as with `env`.
     case run([String], ShellVariables?)
   }
 
-  func start(_ invocation: inout AppletInvocation) -> StartResult {
+  func start(_ invocation: inout Invocation) -> StartResult {
     switch self {
     case .addgroup, .groupadd: AccountApplets.addGroup(&invocation)
     case .adduser, .useradd: AccountApplets.addUser(&invocation)
@@ -124,7 +124,7 @@ enum Applet: String, CaseIterable, Sendable {
     }
   }
 
-  private static func runSleep(_ invocation: inout AppletInvocation) -> StartResult {
+  private static func runSleep(_ invocation: inout Invocation) -> StartResult {
     if invocation.arguments.isEmpty { return invocation.failWithError("missing operand") }
     var total = Duration.zero
     for word in invocation.arguments {
@@ -135,7 +135,7 @@ enum Applet: String, CaseIterable, Sendable {
     return .sleep(total)
   }
 
-  private static func runUsleep(_ invocation: inout AppletInvocation) -> StartResult {
+  private static func runUsleep(_ invocation: inout Invocation) -> StartResult {
     guard let word = invocation.arguments.first else { return .sleep(.zero) }
     guard let count = Int64(word), count >= 0, count < 4_294_967_296 else {
       return invocation.failWithError("invalid number '\(word)'")

@@ -37,7 +37,7 @@ struct Base64Filter: StreamFilter {
 
   private static let alphabet = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
 
-  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = Base64Filter()
     var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() {

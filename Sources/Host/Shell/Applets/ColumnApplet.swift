@@ -14,7 +14,7 @@ struct ColumnApplet: LineFilter {
   private var printed = 0
   private var heldInRows = 0
 
-  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = ColumnApplet()
     var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() {

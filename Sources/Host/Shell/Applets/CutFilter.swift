@@ -11,7 +11,7 @@ struct CutFilter: LineFilter {
   private var outputDelimiter: [UInt8]?
   private var onlyDelimited = false
 
-  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = CutFilter()
     var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() {

@@ -7,7 +7,7 @@ import SimBase
 /// Source: busybox `coreutils/dd.c`.
 struct DDApplet: StreamFilter {
   /// A file and offset that `dd` uses instead of standard input or output.
-  struct FileLocation: Sendable {
+  struct FileAndOffset: Sendable {
     var path: String
     var offset: Int
   }
@@ -22,7 +22,7 @@ struct DDApplet: StreamFilter {
 
   private enum StatusOutputLevel { case all, records, none }
 
-  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = DDApplet()
     var source = String?.none
     var target = String?.none
@@ -68,8 +68,8 @@ struct DDApplet: StreamFilter {
     }
     if let count { filter.bytesLeft = byteCountOfBlocks(count) }
     filter.bytesToSkip = byteCountOfBlocks(skips)
-    let from = source.map { FileLocation(path: invocation.absolutePath(of: $0), offset: 0) }
-    let to = target.map { FileLocation(path: invocation.absolutePath(of: $0), offset: byteCountOfBlocks(seeks)) }
+    let from = source.map { FileAndOffset(path: invocation.absolutePath(of: $0), offset: 0) }
+    let to = target.map { FileAndOffset(path: invocation.absolutePath(of: $0), offset: byteCountOfBlocks(seeks)) }
     do throws(FileError) {
       if let from, !from.path.hasPrefix("/dev/") { _ = try invocation.files.read(from.path) }
     } catch {
@@ -86,7 +86,7 @@ struct DDApplet: StreamFilter {
   }
 
   private static func prepareOutputFile(
-    _ target: FileLocation, truncates: Bool, invocation: inout Applet.AppletInvocation
+    _ target: FileAndOffset, truncates: Bool, invocation: inout Applet.Invocation
   )
     throws(FileError)
   {

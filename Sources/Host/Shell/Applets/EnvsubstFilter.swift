@@ -7,7 +7,7 @@ struct EnvsubstFilter: LineFilter {
   /// The variables to substitute, from the first argument; nil substitutes all.
   private let variableNames: [String]?
 
-  init(_ call: Applet.AppletInvocation) {
+  init(_ call: Applet.Invocation) {
     environment = call.variables.environment
     variableNames = call.arguments.first.map { $0.matches(of: /\$\{?([A-Za-z_]\w*)/).map { String($0.1) } }
   }

@@ -9,7 +9,7 @@ struct ExprApplet {
   /// The number of open parentheses.
   private var depth = 0
 
-  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var expr = ExprApplet(words: invocation.arguments)
     do throws(EvaluationError) {
       let value = try expr.evaluatePrecedenceLevel(0)

@@ -2,7 +2,7 @@ import SimBase
 
 /// Applets that work on files and directories: `mkdir`, `rm`, `cp`, `mv`, `chmod` and others.
 enum FileApplets {
-  static func runMkdir(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runMkdir(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var parents = false
     var mode: UInt16 = 0o755
     var reader = CommandLineOptionReader(invocation.arguments)
@@ -23,7 +23,7 @@ enum FileApplets {
     }
   }
 
-  static func runRm(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runRm(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var isRecursive = false
     var isForced = false
     var reader = CommandLineOptionReader(invocation.arguments)
@@ -46,7 +46,7 @@ enum FileApplets {
     }
   }
 
-  static func runRmdir(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runRmdir(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     forEachOperand(invocation.arguments.filter { $0 != "-p" }, invocation: &invocation) {
       invocation, word throws(FileError) in
       let path = invocation.absolutePath(of: word)
@@ -57,7 +57,7 @@ enum FileApplets {
     }
   }
 
-  static func runTouch(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runTouch(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var creates = true
     var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() { if option == "c" { creates = false } }
@@ -69,7 +69,7 @@ enum FileApplets {
     }
   }
 
-  static func runCp(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runCp(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var isRecursive = false
     var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() { if ["r", "R", "a"].contains(option) { isRecursive = true } }
@@ -82,7 +82,7 @@ enum FileApplets {
   }
 
   private static func copyEntry(
-    _ source: String, to target: String, isRecursive: Bool, invocation: inout Applet.AppletInvocation
+    _ source: String, to target: String, isRecursive: Bool, invocation: inout Applet.Invocation
   ) throws(FileError) {
     guard let entry = invocation.files.entry(source) else { throw .notFound }
     guard entry.isDirectory else {
@@ -99,7 +99,7 @@ enum FileApplets {
     }
   }
 
-  static func runMv(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runMv(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var reader = CommandLineOptionReader(invocation.arguments)
     while reader.nextOption() != nil {}
     return forEachSourceAndTarget(reader.operands, invocation: &invocation) {
@@ -110,7 +110,7 @@ enum FileApplets {
     }
   }
 
-  static func runLn(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runLn(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var isSymbolic = false
     var isForced = false
     var reader = CommandLineOptionReader(invocation.arguments)
@@ -135,7 +135,7 @@ enum FileApplets {
     }
   }
 
-  static func runChmod(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runChmod(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var arguments = invocation.arguments.filter { !recursionFlags.contains($0) }
     guard arguments.count > 1 else { return invocation.failWithError("missing operand") }
     let mode = arguments.removeFirst()
@@ -153,7 +153,7 @@ enum FileApplets {
     }
   }
 
-  static func runChown(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runChown(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var arguments = invocation.arguments.filter { !recursionFlags.contains($0) }
     guard arguments.count > 1 else { return invocation.failWithError("missing operand") }
     let names = arguments.removeFirst().split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(
@@ -181,7 +181,7 @@ enum FileApplets {
   private static let recursionFlags = ["-R", "-Rf", "-fR", "-hR", "-Rh", "--recursive"]
 
   /// Returns the paths and, if the command has a recursive flag, all their descendants except symbolic links.
-  private static func pathsWithDescendantsIfRecursive(_ paths: [String], invocation: Applet.AppletInvocation)
+  private static func pathsWithDescendantsIfRecursive(_ paths: [String], invocation: Applet.Invocation)
     -> [String]
   {
     guard invocation.arguments.contains(where: { recursionFlags.contains($0) }) else { return paths }
@@ -223,7 +223,7 @@ enum FileApplets {
     return result
   }
 
-  static func runMktemp(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runMktemp(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var isDirectory = false
     var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() { if option == "d" { isDirectory = true } }
@@ -252,7 +252,7 @@ enum FileApplets {
     return invocation.failWithError("\(template): File exists")
   }
 
-  static func runStat(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runStat(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var format = "%n: %F, %s bytes, mode %a"
     var follows = false
     var reader = CommandLineOptionReader(invocation.arguments)
@@ -291,10 +291,10 @@ enum FileApplets {
 
   // MARK: Shared helpers
 
-  private typealias OperandAction = (inout Applet.AppletInvocation, String) throws(FileError) -> Void
+  private typealias OperandAction = (inout Applet.Invocation, String) throws(FileError) -> Void
 
   private static func forEachOperand(
-    _ operands: [String], invocation: inout Applet.AppletInvocation, perform action: OperandAction,
+    _ operands: [String], invocation: inout Applet.Invocation, perform action: OperandAction,
     errorMessage: (String) -> String
   ) -> Applet.StartResult {
     var status = 0
@@ -307,12 +307,12 @@ enum FileApplets {
     return .done(status)
   }
 
-  private typealias TransferAction = (inout Applet.AppletInvocation, String, String) throws(FileError) -> Void
+  private typealias TransferAction = (inout Applet.Invocation, String, String) throws(FileError) -> Void
 
   /// Runs `action` for each source and target pair of `cp`, `mv` or `ln`. If there are several sources, the target must
   /// be a directory.
   private static func forEachSourceAndTarget(
-    _ operands: [String], invocation: inout Applet.AppletInvocation, keepsSourceUnresolved: Bool = false,
+    _ operands: [String], invocation: inout Applet.Invocation, keepsSourceUnresolved: Bool = false,
     perform action: TransferAction,
     errorMessage: (_ source: String, _ target: String, _ isSourceReadable: Bool) -> String
   ) -> Applet.StartResult {
@@ -340,7 +340,7 @@ enum FileApplets {
 
 extension FileEntry {
   /// Applies a `chmod` mode to permission bits. Returns nil for an invalid mode.
-  public static func parseChmodMode(_ text: String, from mode: UInt16) -> UInt16? {
+  public static func applyChmodMode(_ text: String, to mode: UInt16) -> UInt16? {
     FileApplets.permissionBitsAfterChmod(currentBits: mode, modeText: text)
   }
 }

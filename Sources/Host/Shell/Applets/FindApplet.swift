@@ -2,7 +2,7 @@ import SimBase
 
 /// The `find` applet, with `-name`, `-path`, `-type`, `-mindepth` and `-maxdepth`.
 enum FindApplet {
-  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var arguments = invocation.arguments[...]
     var roots: [String] = []
     while let word = arguments.first, !word.hasPrefix("-") { _ = (arguments.removeFirst(), roots.append(word)) }

@@ -25,7 +25,7 @@ struct GrepFilter: LineFilter {
   private var trailing = 0
   private var lastShown = 0
 
-  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = GrepFilter()
     var texts: [String] = []
     var isExtended = invocation.name == "egrep"
@@ -82,7 +82,7 @@ struct GrepFilter: LineFilter {
     }
     if isRecursive {
       operands = (operands.isEmpty ? ["."] : operands).flatMap {
-        invocation.files.filesBelow($0, from: invocation.directory)
+        invocation.files.listFilesRecursively(at: $0, relativeTo: invocation.directory)
       }
     }
     filter.showsName = names ?? (isRecursive || operands.count > 1)

@@ -8,7 +8,7 @@ struct HeadFilter: StreamFilter {
   private var showsNames = false
   private var hasShown = false
 
-  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = HeadFilter()
     var reader = CommandLineOptionReader(invocation.arguments)
     var isQuiet = false
@@ -22,7 +22,7 @@ struct HeadFilter: StreamFilter {
         }
         if count < 0 {
           return .filter(
-            HeadNegativeCountApplet(count: Int(clamping: count.magnitude), countsBytes: option == "c"),
+            HeadAllButLastFilter(count: Int(clamping: count.magnitude), countsBytes: option == "c"),
             reader.remainingOperands())
         }
         filter.count = count
@@ -75,7 +75,7 @@ extension CommandLineOptionReader {
 }
 
 /// Implements `head` with a negative count (`head -n -3`), which prints all but the last lines.
-struct HeadNegativeCountApplet: StreamFilter {
+struct HeadAllButLastFilter: StreamFilter {
   private var ending: TailBuffer
 
   init(count: Int, countsBytes: Bool) { ending = TailBuffer(count: count, countsBytes: countsBytes) }

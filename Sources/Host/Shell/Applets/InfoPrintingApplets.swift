@@ -2,14 +2,14 @@ import SimBase
 
 /// Applets that print information and read no input, such as `echo`, `env`, `id` and `uname`.
 enum InfoPrintingApplets {
-  static func printTextAndExit(_ text: String, invocation: inout Applet.AppletInvocation, status: Int = 0)
+  static func printTextAndExit(_ text: String, invocation: inout Applet.Invocation, status: Int = 0)
     -> Applet.StartResult
   {
     invocation.sink.print(text)
     return .done(status)
   }
 
-  static func runEcho(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runEcho(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var arguments = invocation.arguments[...]
     var endsLine = true
     var resolves = false
@@ -32,7 +32,7 @@ enum InfoPrintingApplets {
     return .done(0)
   }
 
-  static func runEnv(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runEnv(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var reader = CommandLineOptionReader(invocation.arguments, permutes: false)
     var variables = invocation.variables
     while let option = reader.nextOption() {
@@ -53,7 +53,7 @@ enum InfoPrintingApplets {
     return .done(0)
   }
 
-  static func runPrintenv(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runPrintenv(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     let environment = invocation.variables.environment
     if invocation.arguments.isEmpty { for (name, value) in environment { invocation.sink.print("\(name)=\(value)") } }
     var status = 0
@@ -63,7 +63,7 @@ enum InfoPrintingApplets {
     return .done(status)
   }
 
-  static func runId(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runId(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     let users = AccountFile.readPasswdFile(in: invocation.files)
     let groups = AccountFile.readGroupFile(in: invocation.files)
     var user = invocation.user
@@ -97,14 +97,14 @@ enum InfoPrintingApplets {
     return .done(0)
   }
 
-  static func runWhoami(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runWhoami(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     guard let name = AccountFile.readPasswdFile(in: invocation.files).entryForID(invocation.user.userID)?.name else {
       return invocation.failWithError("unknown uid \(invocation.user.userID)")
     }
     return printTextAndExit(name, invocation: &invocation)
   }
 
-  static func runUname(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runUname(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     let host = invocation.variables["HOSTNAME"] ?? invocation.files.readText("/etc/hostname")?.trimmed() ?? "localhost"
     let fields = ["s": "Linux", "n": host, "r": "6.8.0-swarmlab", "v": "#1 SMP", "m": "x86_64", "o": "GNU/Linux"]
     var letters: [String] = []
@@ -120,7 +120,7 @@ enum InfoPrintingApplets {
 
 /// The `basename`, `dirname`, `readlink` and `realpath` applets.
 enum PathApplets {
-  static func runBasename(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runBasename(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     guard let path = invocation.arguments.first else { return invocation.failWithError("missing operand") }
     var name = path.split(separator: "/").last.map(String.init) ?? (path.hasPrefix("/") ? "/" : "")
     if invocation.arguments.count > 1, name != invocation.arguments[1], name.hasSuffix(invocation.arguments[1]) {
@@ -130,7 +130,7 @@ enum PathApplets {
     return .done(0)
   }
 
-  static func runDirname(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runDirname(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     guard let path = invocation.arguments.first else { return invocation.failWithError("missing operand") }
     var parts = path.split(separator: "/").map(String.init)
     _ = parts.popLast()
@@ -141,7 +141,7 @@ enum PathApplets {
     return .done(0)
   }
 
-  static func runRealpath(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runRealpath(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var status = 0
     for word in invocation.arguments where !word.hasPrefix("-") {
       let path = invocation.absolutePath(of: word)

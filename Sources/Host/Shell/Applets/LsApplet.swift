@@ -16,7 +16,7 @@ enum LsApplet {
     var showsNumbers = false
   }
 
-  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var options = Options()
     var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() {
@@ -76,7 +76,7 @@ enum LsApplet {
   private static func listDirectory(
     _ pathArgument: String, options: Options, printsDirectoryHeading showsNames: Bool,
     isFirstListing isFirst: inout Bool,
-    invocation: inout Applet.AppletInvocation
+    invocation: inout Applet.Invocation
   ) {
     let path = invocation.absolutePath(of: pathArgument)
     if showsNames {
@@ -108,7 +108,7 @@ enum LsApplet {
   }
 
   private static func printEntries(
-    _ rows: [(name: String, path: String)], options: Options, invocation: inout Applet.AppletInvocation
+    _ rows: [(name: String, path: String)], options: Options, invocation: inout Applet.Invocation
   ) {
     var sorted = rows.compactMap { row in invocation.files.entryWithoutFollowingLink(row.path).map { (row.name, $0) } }
     if options.byTime { sorted.sort { ($1.1.modified, $0.0) < ($0.1.modified, $1.0) } }
@@ -140,7 +140,7 @@ enum LsApplet {
   }
 
   /// Formats a modification time: with the time of day if it is recent, otherwise with the year.
-  private static func formatModificationTime(_ entry: FileEntry, invocation: Applet.AppletInvocation) -> String {
+  private static func formatModificationTime(_ entry: FileEntry, invocation: Applet.Invocation) -> String {
     let seconds = invocation.zeroSeconds + entry.modified.nanoseconds / 1_000_000_000
     let age = (invocation.now - entry.modified).seconds
     let moment = UTCDateTime(unixSeconds: seconds, nanosecond: 0)

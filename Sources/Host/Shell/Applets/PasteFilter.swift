@@ -11,7 +11,7 @@ struct PasteFilter: LineFilter {
   /// The number of output columns that take their lines from standard input. For example, it is 2 for `paste - -`.
   private var standardInputColumnCount = 1
 
-  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = PasteFilter()
     var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() {

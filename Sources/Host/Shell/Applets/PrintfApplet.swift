@@ -2,7 +2,7 @@ import SimBase
 
 /// The `printf` applet. The format is reused until all arguments are consumed.
 enum PrintfApplet {
-  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var arguments = invocation.arguments[...]
     if arguments.first == "--" { arguments.removeFirst() }
     guard let format = arguments.popFirst() else {
@@ -35,7 +35,7 @@ enum PrintfApplet {
   /// Writes one conversion. Returns false when `\c` in a `%b` argument stops all output.
   private static func writeConversionAndShouldContinue(
     _ conversion: PrintfFormat.Conversion, arguments: inout ArraySlice<String>,
-    invocation: inout Applet.AppletInvocation,
+    invocation: inout Applet.Invocation,
     exitStatus status: inout Int
   ) -> Bool {
     var spec = conversion

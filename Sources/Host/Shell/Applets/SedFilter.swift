@@ -96,7 +96,7 @@ struct SedFilter: LineFilter {
     if isInPlace { initialCommands = commands }
   }
 
-  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var scripts: [String] = []
     var isQuiet = false
     var isExtended = false
@@ -254,7 +254,7 @@ struct SedFilter: LineFilter {
       }
       switch action {
       case .substitute(let substitution):
-        if trySubstitute(substitution, to: &line.space) {
+        if trySubstitute(substitution, in: &line.space) {
           hasChanged = true
           if substitution.prints { output.print(line.space) }
           if let file = substitution.file {
@@ -347,7 +347,7 @@ struct SedFilter: LineFilter {
     guard let first = commands[index].first else { return true }
     let isIn: Bool
     if let second = commands[index].second {
-      isIn = advanceRangeAndCheckLineIsInside(
+      isIn = updateAndTestAddressRange(
         ofCommandAt: index, start: first, end: second, patternSpace: patternSpace, isLastLine: isLast)
     } else {
       isIn = addressMatches(first, patternSpace: patternSpace, isLastLine: isLast)
@@ -355,7 +355,7 @@ struct SedFilter: LineFilter {
     return isIn != commands[index].isNegated
   }
 
-  private mutating func advanceRangeAndCheckLineIsInside(
+  private mutating func updateAndTestAddressRange(
     ofCommandAt index: Int, start first: Address, end second: Address, patternSpace: [UInt8], isLastLine isLast: Bool
   )
     -> Bool
@@ -396,7 +396,7 @@ struct SedFilter: LineFilter {
 
   // MARK: s///
 
-  private mutating func trySubstitute(_ substitution: Substitution, to patternSpace: inout [UInt8]) -> Bool {
+  private mutating func trySubstitute(_ substitution: Substitution, in patternSpace: inout [UInt8]) -> Bool {
     if let regex = substitution.regex { lastRegex = regex }
     guard let regex = lastRegex else { return false }
     unchargedSearchCost += ShellCPUBudget.perLine + patternSpace.count * 8

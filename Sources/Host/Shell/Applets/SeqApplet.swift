@@ -10,7 +10,7 @@ struct SeqApplet: StreamFilter {
   private var next: Int?
   private var hasPrinted = false
 
-  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var arguments = invocation.arguments
     var separator = "\n"
     var isPadded = false

@@ -4,7 +4,7 @@ import SimBase
 struct TeeFilter: StreamFilter {
   private var paths: [String] = []
 
-  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = TeeFilter()
     var appends = false
     var reader = CommandLineOptionReader(invocation.arguments)
@@ -62,7 +62,7 @@ struct NlApplet: LineFilter {
   private var countsAll = false
   private var number = 0
 
-  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = NlApplet()
     var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() { if option == "b" { filter.countsAll = reader.takeOptionValue() == "a" } }
@@ -85,7 +85,7 @@ struct CatFilter: LineFilter {
   private var isNumbered = false
   private var number = 0
 
-  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = CatFilter()
     var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() { if option == "n" { filter.isNumbered = true } }

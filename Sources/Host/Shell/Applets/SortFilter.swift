@@ -22,7 +22,7 @@ struct SortFilter: LineFilter {
   private var number = 0
   private var disorder: String?
 
-  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = SortFilter()
     var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() {

@@ -3,7 +3,7 @@ import SimBase
 /// The `sysctl`, `sudo` and `watch` applets.
 enum SystemApplets {
   /// Prints or sets kernel parameters under `/proc/sys`.
-  static func runSysctl(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runSysctl(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var reader = CommandLineOptionReader(invocation.arguments)
     var letters: [String] = []
     while let letter = reader.nextOption() { letters.append(letter) }
@@ -16,7 +16,7 @@ enum SystemApplets {
         if let value {
           try invocation.files.write("/proc/sys/" + key, contents: Array((value + "\n").utf8), at: invocation.now)
         }
-        for path in invocation.files.filesBelow("/proc/sys/" + key, from: "/") {
+        for path in invocation.files.listFilesRecursively(at: "/proc/sys/" + key, relativeTo: "/") {
           let label = String(path.dropFirst("/proc/sys/".count)).replacing("/", with: ".")
           invocation.sink.print(
             (letters.contains("n") ? "" : "\(label) = ") + (invocation.files.readText(path) ?? "").trimmed())
@@ -31,7 +31,7 @@ enum SystemApplets {
   }
 
   /// Runs the `sudo` applet. Switching users is not modelled, so the shell must already run as root.
-  static func runSudo(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runSudo(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var reader = CommandLineOptionReader(invocation.arguments, permutes: false)
     while let option = reader.nextOption() {
       if option == "u", reader.takeOptionValue() != "root" {
@@ -52,7 +52,7 @@ enum SystemApplets {
   }
 
   /// Runs a command repeatedly, clearing the screen each time.
-  static func runWatch(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func runWatch(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var reader = CommandLineOptionReader(invocation.arguments, permutes: false)
     var pause = "2"
     var title = #"printf 'Every %.1fs: %-47s %s\n\n' "$1" "$2" "$(date '+%Y-%m-%d %H:%M:%S')""#

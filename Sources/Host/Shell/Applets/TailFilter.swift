@@ -16,7 +16,7 @@ struct TailFilter: StreamFilter {
   private var unitsToSkip = 0
   private var block: [UInt8] = []
 
-  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = TailFilter()
     var arguments = invocation.arguments
     if let first = arguments.first, first.hasPrefix("+"), let count = Int(first.dropFirst()) {

@@ -15,7 +15,7 @@ struct TarApplet {
 
   private struct TarCommandError: Error { let text: String }
 
-  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     do throws(TarCommandError) {
       var tar = TarApplet()
       try tar.parseArguments(invocation.arguments)
@@ -64,7 +64,7 @@ struct TarApplet {
     return options + rest
   }
 
-  private func createArchive(_ invocation: inout Applet.AppletInvocation) throws(TarCommandError) {
+  private func createArchive(_ invocation: inout Applet.Invocation) throws(TarCommandError) {
     if names.isEmpty { throw TarCommandError(text: "Cowardly refusing to create an empty archive") }
     if names.contains(where: { $0.hasPrefix("/") }) {
       invocation.sink.writeError("tar: Removing leading `/' from member names")
@@ -92,7 +92,7 @@ struct TarApplet {
     }
   }
 
-  private func extractOrListArchive(_ invocation: inout Applet.AppletInvocation) throws(TarCommandError) {
+  private func extractOrListArchive(_ invocation: inout Applet.Invocation) throws(TarCommandError) {
     if file == "-" {
       throw TarCommandError(text: "reading standard input is not modelled: save the archive, and name it with -f")
     }

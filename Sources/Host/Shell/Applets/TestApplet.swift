@@ -10,9 +10,9 @@ struct TestApplet {
   private var at = 0
   /// The nesting depth of `!` and parentheses at the current argument.
   private var depth = 0
-  private let call: Applet.AppletInvocation
+  private let call: Applet.Invocation
 
-  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var arguments = invocation.arguments
     if invocation.name == "[" {
       guard arguments.last == "]" else { return invocation.failWithError("missing ]", exitStatus: 2) }
@@ -30,7 +30,7 @@ struct TestApplet {
     }
   }
 
-  private init(words: [String], call: Applet.AppletInvocation) {
+  private init(words: [String], call: Applet.Invocation) {
     self.arguments = words
     self.call = call
   }

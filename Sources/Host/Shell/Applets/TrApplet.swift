@@ -7,7 +7,7 @@ struct TrApplet: StreamFilter {
   private var squeezed: [Bool] = Array(repeating: false, count: 256)
   private var last: UInt8?
 
-  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = TrApplet()
     var deletes = false
     var squeezes = false

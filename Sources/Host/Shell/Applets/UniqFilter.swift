@@ -11,7 +11,7 @@ struct UniqFilter: LineFilter {
   private var current: [UInt8]?
   private var count = 0
 
-  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = UniqFilter()
     var reader = CommandLineOptionReader(invocation.arguments)
     while let option = reader.nextOption() {

@@ -18,7 +18,7 @@ struct WordCountFilter: StreamFilter {
   private var isInWord = false
   private var width = 0
 
-  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = WordCountFilter()
     var letters: [String] = []
     var reader = CommandLineOptionReader(invocation.arguments)

@@ -19,7 +19,7 @@ struct XargsFilter: StreamFilter {
   private var isEscaped = false
   private var hasRun = false
 
-  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = XargsFilter()
     var reader = CommandLineOptionReader(invocation.arguments, permutes: false)
     while let option = reader.nextOption() {

@@ -216,8 +216,8 @@ struct AwkCompiler {
       compile(a)
       compile(b)
       emitReturningIndex(.binary(AwkOperator(rawValue: sign) ?? .power))
-    case .both(let a, let b): compileShortCircuit(a, b, shortCircuitsOn: false)
-    case .either(let a, let b): compileShortCircuit(a, b, shortCircuitsOn: true)
+    case .both(let a, let b): compileShortCircuit(a, b, isLogicalOr: false)
+    case .either(let a, let b): compileShortCircuit(a, b, isLogicalOr: true)
     case .choice(let condition, let yes, let no):
       compile(condition)
       let skip = emitReturningIndex(.jumpUnless(0))
@@ -241,7 +241,7 @@ struct AwkCompiler {
   }
 
   /// Compiles `&&` or `||`, evaluating the right side only if the left side does not decide the result.
-  private mutating func compileShortCircuit(_ a: AwkExpression, _ b: AwkExpression, shortCircuitsOn settles: Bool) {
+  private mutating func compileShortCircuit(_ a: AwkExpression, _ b: AwkExpression, isLogicalOr settles: Bool) {
     compile(a)
     let skip = emitReturningIndex(settles ? .jumpIf(0) : .jumpUnless(0))
     compile(b)

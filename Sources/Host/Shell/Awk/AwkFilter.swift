@@ -19,7 +19,7 @@ struct AwkFilter: LineFilter {
     machine = AwkInterpreter(AwkCompiler.bytecode(of: program), directory: directory)
   }
 
-  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var assignments: [String] = []
     var separator: String?
     var text: String?
@@ -111,7 +111,7 @@ struct AwkFilter: LineFilter {
     if !hasEnded && machine.errorMessage == nil {
       // `END` runs even after an `exit` in another block.
       hasEnded = true
-      machine.startSectionEvenIfExited(at: machine.code.end)
+      machine.startSectionIgnoringExit(at: machine.code.end)
       machine.run(into: &output)
       if machine.programCounter != nil { return nil }
     }

@@ -95,7 +95,7 @@ struct AwkInterpreter: Sendable {
 
   /// Starts running the awk section at this instruction even if the program has called `exit`, because the `END` block
   /// must still run then.
-  mutating func startSectionEvenIfExited(at instructionIndex: Int) {
+  mutating func startSectionIgnoringExit(at instructionIndex: Int) {
     hasExited = false
     startProgramSection(at: instructionIndex)
   }
@@ -273,7 +273,7 @@ struct AwkInterpreter: Sendable {
       let count = arrays[storageSlot(of: array)].count
       stack.append(.number(Double(count > 0 ? count : stringValue(value).unicodeScalars.count)))
 
-    case .call(let function, let arrays): callFunction(code.functions[function], arrayArguments: arrays)
+    case .call(let function, let arrays): callUserFunction(code.functions[function], arrayArguments: arrays)
     case .giveBack: returnFromFunction()
     case .fail(let message): haltWithError(message)
     case .next, .end: programCounter = nil
@@ -394,7 +394,7 @@ struct AwkInterpreter: Sendable {
   ///
   /// awk parameters have no declared type, so each one gets both a scalar value and an array. If the argument is a
   /// variable, the parameter shares the caller's array of that name. Otherwise it gets a new, empty array.
-  private mutating func callFunction(_ function: AwkBytecode.Function, arrayArguments given: [AwkArrayReference?]) {
+  private mutating func callUserFunction(_ function: AwkBytecode.Function, arrayArguments given: [AwkArrayReference?]) {
     let values = popValues(given.count)
     let known = given.map { array in array.map { storageSlot(of: $0) } }
     let call = CallFrame(

@@ -5,20 +5,20 @@ import SimBase
 /// Source: Linux `fs/namei.c` (`generic_permission`, `may_delete`), `fs/attr.c`.
 extension FileTree {
   /// A kind of file access; the raw value is its permission bit.
-  enum Access: UInt16 {
+  enum AccessPermission: UInt16 {
     case read = 4
     case write = 2
     case enter = 1
   }
 
   /// Returns whether the current user has the given access to a path.
-  func allowsAccess(_ access: Access, to path: String) -> Bool {
+  func allowsAccess(_ access: AccessPermission, to path: String) -> Bool {
     guard let real = realPath(path), (try? checkAccess(access, to: real)) != nil else { return false }
     return access != .write || (try? checkWritable(real)) != nil
   }
 
   /// Throws if the permissions of the entry or of a parent directory deny the access.
-  func checkAccess(_ access: Access, to resolvedPath: String) throws(FileError) {
+  func checkAccess(_ access: AccessPermission, to resolvedPath: String) throws(FileError) {
     guard let user, !user.capabilities.contains(.overrideModes) else { return }
     if resolvedPath != "/" { try checkAccess(.enter, to: FileTree.parentDirectory(of: resolvedPath)) }
     guard let entry = entryWithoutFollowingLink(resolvedPath) else { return }

@@ -5,7 +5,7 @@ import SimBase
 /// A program works on a copy of the tree, and the original may change meanwhile. Copying back the files that the
 /// program only read would undo such changes.
 extension FileTree {
-  enum LoggedChangeKind: Sendable {
+  enum WriteKind: Sendable {
     /// The entry was created, filled, replaced or removed.
     case content
     /// Only the entry's mode, owner or modification time changed.
@@ -27,7 +27,7 @@ extension FileTree {
     return changes
   }
 
-  mutating func logWrite(_ kind: LoggedChangeKind, at path: String) {
+  mutating func logWrite(_ kind: WriteKind, at path: String) {
     if kind == .content || writeLog?.contains(path) == false { writeLog?[path] = kind }
   }
 }

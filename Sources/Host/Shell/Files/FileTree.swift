@@ -19,7 +19,7 @@ public struct FileTree: Sendable, Equatable {
   /// The virtual files in `/proc` and `/sys`, which stored entries override. Not archived, and ignored by `==`.
   public var kernel: ProcAndSysFiles?
   /// The paths written since `startRecordingWrites()`; nil while writes are not recorded. Not archived, and ignored by `==`.
-  var writeLog: SortedMap<String, LoggedChangeKind>?
+  var writeLog: SortedMap<String, WriteKind>?
 
   /// Creates a tree that contains only the root directory.
   public init() {
@@ -100,11 +100,11 @@ public struct FileTree: Sendable, Equatable {
   }
 
   /// Recursively lists the files under `path`. A relative `path` is resolved against `directory`.
-  func filesBelow(_ path: String, from directory: String) -> [String] {
+  func listFilesRecursively(at path: String, relativeTo directory: String) -> [String] {
     let absolute = FileTree.absolutePath(path, from: directory)
     guard isDirectory(absolute) else { return [path] }
     return ((try? listDirectory(absolute)) ?? []).flatMap {
-      filesBelow(path.hasSuffix("/") ? path + $0 : path + "/" + $0, from: directory)
+      listFilesRecursively(at: path.hasSuffix("/") ? path + $0 : path + "/" + $0, relativeTo: directory)
     }
   }
 
@@ -114,12 +114,12 @@ public struct FileTree: Sendable, Equatable {
   public mutating func write(
     _ path: String, contents bytes: [UInt8], mode: UInt16? = nil, at now: Instant
   ) throws(FileError) {
-    let real = try resolveForWriting(path)
+    let real = try resolvePathForWriting(path)
     switch entries[real]?.content {
     case .directory: throw .isDirectory
     case .file(let before):
       try checkAccess(.write, to: real)
-      try adjustFreeSpace(forGrowthBy: bytes.count - before.count)
+      try accountForSizeChange(ofBytes: bytes.count - before.count)
       entries.update(real) { entry in
         entry.content = .file(bytes)
         entry.modified = now
@@ -132,11 +132,11 @@ public struct FileTree: Sendable, Equatable {
 
   /// Appends bytes to the file at `path`, creating the file if needed.
   public mutating func append(_ path: String, contents bytes: [UInt8], at now: Instant) throws(FileError) {
-    let real = try resolveForWriting(path)
+    let real = try resolvePathForWriting(path)
     guard let entry = entries[real] else { return try write(path, contents: bytes, at: now) }
     if entry.isDirectory { throw .isDirectory }
     try checkAccess(.write, to: real)
-    try adjustFreeSpace(forGrowthBy: bytes.count)
+    try accountForSizeChange(ofBytes: bytes.count)
     entries.update(real) { entry in
       entry.content.append(bytes)
       entry.modified = now
@@ -153,14 +153,14 @@ public struct FileTree: Sendable, Equatable {
       for part in FileTree.normalizedPath(path).split(separator: "/") {
         prefix += "/" + part
         guard let there = entry(prefix) else {
-          try insertEntry(FileEntry(.directory, mode: mode, modified: now), at: try resolveForWriting(prefix))
+          try insertEntry(FileEntry(.directory, mode: mode, modified: now), at: try resolvePathForWriting(prefix))
           continue
         }
         if !there.isDirectory { throw .notDirectory }
       }
       return
     }
-    let real = try resolveForWriting(path)
+    let real = try resolvePathForWriting(path)
     if entries.contains(real) { throw .exists }
     try insertEntry(FileEntry(.directory, mode: mode, modified: now), at: real)
   }
@@ -169,7 +169,7 @@ public struct FileTree: Sendable, Equatable {
   public mutating func createSymlink(_ path: String, to target: String, at now: Instant) throws(FileError) {
     let real = try resolveSymlinks(path, followingFinalSymlink: false)
     if entries.contains(real) { throw .exists }
-    _ = try resolveForWriting(path, followingFinalSymlink: false)
+    _ = try resolvePathForWriting(path, followingFinalSymlink: false)
     try insertEntry(FileEntry(.link(target), mode: 0o777, modified: now), at: real)
   }
 
@@ -193,7 +193,7 @@ public struct FileTree: Sendable, Equatable {
     let from = try resolveSymlinks(source, followingFinalSymlink: false)
     guard let entry = entries[from] else { throw .notFound }
     try checkRemovable(from)
-    let to = try resolveForWriting(target, followingFinalSymlink: false)
+    let to = try resolvePathForWriting(target, followingFinalSymlink: false)
     if from == to { return }
     try checkAccess(.write, to: FileTree.parentDirectory(of: to))
     if to.hasPrefix(from + "/") { throw .invalid }
@@ -256,7 +256,7 @@ public struct FileTree: Sendable, Equatable {
   var freeSpaceForContent: Int? { freeSpace.map { max($0 - FileTree.reservedForEntries, 0) } }
 
   /// Adjusts the free space when a file grows or shrinks. Throws if the disk is full.
-  private mutating func adjustFreeSpace(forGrowthBy count: Int) throws(FileError) {
+  private mutating func accountForSizeChange(ofBytes count: Int) throws(FileError) {
     if count > 0, let available = freeSpaceForContent, count > available { throw .noSpace }
     freeSpace = freeSpace.map { $0 - count }
   }
@@ -276,7 +276,7 @@ public struct FileTree: Sendable, Equatable {
     let bytes = if case .file(let bytes) = entry.content { bytes.count } else { 0 }
     let beside = FileTree.diskUsage(entry, at: resolvedPath) - bytes
     if let available = freeSpace, beside > available { throw .noSpace }
-    try adjustFreeSpace(forGrowthBy: bytes)
+    try accountForSizeChange(ofBytes: bytes)
     freeSpace = freeSpace.map { $0 - beside }
     entries[resolvedPath] = entry
     logWrite(.content, at: resolvedPath)
@@ -290,7 +290,7 @@ public struct FileTree: Sendable, Equatable {
 
   /// Updates the modification time of `path`, creating an empty file if it does not exist.
   public mutating func touch(_ path: String, at now: Instant) throws(FileError) {
-    let real = try resolveForWriting(path)
+    let real = try resolvePathForWriting(path)
     if !currentUserOwns(real) { try checkAccess(.write, to: real) }
     if entries.update(real, { $0.modified = now }) == nil { try write(path, contents: [], at: now) }
     logWrite(.attributes, at: real)
@@ -342,7 +342,7 @@ public struct FileTree: Sendable, Equatable {
   }
 
   /// Resolves a path for writing. Its parent directory must exist, but the file need not.
-  private func resolveForWriting(_ path: String, followingFinalSymlink followingLast: Bool = true) throws(FileError)
+  private func resolvePathForWriting(_ path: String, followingFinalSymlink followingLast: Bool = true) throws(FileError)
     -> String
   {
     let real = try resolveSymlinks(path, followingFinalSymlink: followingLast)

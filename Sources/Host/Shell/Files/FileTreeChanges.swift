@@ -24,7 +24,7 @@ public struct FileTreeChanges: Sendable, Equatable, Archivable {
   public var isEmpty: Bool { entries.isEmpty && attributes.isEmpty }
 
   /// Returns whether any changed path is the given directory, or lies above or below it.
-  public func touchesPath(overlapping directory: String) -> Bool {
+  public func hasChange(overlapping directory: String) -> Bool {
     (entries.keys + attributes.keys).contains { FileTree.pathsOverlap($0, directory) }
   }
 

@@ -55,13 +55,13 @@ struct ArithmeticEvaluator {
 
   private static let loop = EvaluationError(message: "expression recursion loop detected")
 
-  private mutating func increaseDepth() throws(EvaluationError) {
+  private mutating func increaseNestingDepth() throws(EvaluationError) {
     depth += 1
     if depth > 100 { throw ArithmeticEvaluator.loop }
   }
 
   private mutating func evaluateAssignment() throws(EvaluationError) -> Int64 {
-    try increaseDepth()
+    try increaseNestingDepth()
     defer { depth -= 1 }
     let start = at
     skipBlanks()
@@ -159,7 +159,7 @@ struct ArithmeticEvaluator {
   }
 
   private mutating func evaluateUnary() throws(EvaluationError) -> Int64 {
-    try increaseDepth()
+    try increaseNestingDepth()
     defer { depth -= 1 }
     skipBlanks()
     for sign in ["++", "--"] where isAtOperator(sign) {

@@ -4,7 +4,7 @@ import SimBase
 extension ShellProcess {
   mutating func runBuiltin(
     _ builtin: ShellBuiltin, arguments commandArguments: [String], task: inout ShellTask,
-    context: inout ShellStepContext
+    context: inout ShellExecutionContext
   ) {
     let arguments = Array(commandArguments.dropFirst())
     var status = 0
@@ -43,7 +43,7 @@ extension ShellProcess {
     case .wait: return runWait(arguments, task: &task, context: &context)
     case .trap: status = runTrapReturningExitStatus(arguments, task: &task, context: &context)
     case .type, .which:
-      status = printLocationsReturningExitStatus(for: builtin, names: arguments, task: &task, context: &context)
+      status = printCommandPathsReturningStatus(for: builtin, names: arguments, task: &task, context: &context)
     case .command, .builtin: return runCommandBuiltin(arguments, task: &task, context: &context)
     case .kill: return runKill(commandArguments, task: &task, context: &context)
     case .getopts: status = runGetoptsReturningExitStatus(arguments, task: &task, context: &context)
@@ -74,12 +74,12 @@ extension ShellProcess {
     recordCommandExitStatus(&task, exitStatus: status, context: &context)
   }
 
-  mutating func printLine(_ line: String, task: inout ShellTask, context: inout ShellStepContext) {
+  mutating func printLine(_ line: String, task: inout ShellTask, context: inout ShellExecutionContext) {
     write(Array((line + "\n").utf8), to: 1, task: &task, context: &context)
   }
 
   private mutating func runCdReturningExitStatus(
-    _ arguments: [String], task: inout ShellTask, context: inout ShellStepContext
+    _ arguments: [String], task: inout ShellTask, context: inout ShellExecutionContext
   ) -> Int {
     var target = arguments.first { !["-L", "-P", "--"].contains($0) } ?? task.variables["HOME"] ?? "/"
     let isBack = target == "-"
@@ -100,7 +100,7 @@ extension ShellProcess {
 
   // MARK: return, break and continue
 
-  private mutating func runReturn(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) {
+  private mutating func runReturn(_ arguments: [String], task: inout ShellTask, context: inout ShellExecutionContext) {
     task.status = (arguments.first.flatMap { Int($0) } ?? task.status) & 0xFF
     let end = task.frames.lastIndex { frame in
       switch frame {

@@ -4,7 +4,7 @@ import SimBase
 extension ShellProcess {
   /// Runs a command: a function, a builtin, an applet, a script, or a program that the container or node provides.
   mutating func dispatchCommand(
-    _ arguments: [String], task: inout ShellTask, context: inout ShellStepContext, skippingFunctions: Bool = false
+    _ arguments: [String], task: inout ShellTask, context: inout ShellExecutionContext, skippingFunctions: Bool = false
   ) {
     let name = arguments[0]
     task.title = arguments.joined(separator: " ")
@@ -27,8 +27,9 @@ extension ShellProcess {
   }
 
   /// Runs a command given by path: a script, an applet in a standard `bin` directory, or an external program.
-  private mutating func runCommandAtPath(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext)
-  {
+  private mutating func runCommandAtPath(
+    _ arguments: [String], task: inout ShellTask, context: inout ShellExecutionContext
+  ) {
     let path = task.absolutePath(of: arguments[0])
     let slash = path.lastIndex(of: "/") ?? path.startIndex
     let base = String(path[path.index(after: slash)...])
@@ -59,7 +60,7 @@ extension ShellProcess {
     runExternalProgram(arguments, task: &task, context: &context)
   }
 
-  mutating func runExternalProgram(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) {
+  mutating func runExternalProgram(_ arguments: [String], task: inout ShellTask, context: inout ShellExecutionContext) {
     lastExternal += 1
     externals[lastExternal] = ExternalProcess(task: task.processID)
     let id = ExternalProcessID(number: lastExternal)
@@ -88,7 +89,7 @@ extension ShellProcess {
   // MARK: Child shells
 
   /// Runs `sh` with a script from `-c`, from a file or from standard input.
-  mutating func runShell(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) {
+  mutating func runShell(_ arguments: [String], task: inout ShellTask, context: inout ShellExecutionContext) {
     var rest = arguments.dropFirst()
     var script: String?
     var takesScript = false
@@ -129,7 +130,7 @@ extension ShellProcess {
   }
 
   private mutating func runScript(
-    _ script: String, name: String, arguments: [String], task: inout ShellTask, context: inout ShellStepContext
+    _ script: String, name: String, arguments: [String], task: inout ShellTask, context: inout ShellExecutionContext
   ) {
     var options = ShellTask.Options()
     options.expandsBraces = script.hasPrefix("#!") && script.prefix { $0 != "\n" }.hasSuffix("bash")
@@ -140,7 +141,7 @@ extension ShellProcess {
   /// runs in a child task.
   private mutating func startNewShell(
     _ script: String?, name: String, arguments: [String], options: ShellTask.Options, task: inout ShellTask,
-    context: inout ShellStepContext
+    context: inout ShellExecutionContext
   ) {
     let frame = script.map { context.parseScriptIntoFrame($0) } ?? .interactive(pending: "", hasPrompted: false)
     func initializeShell(_ shell: inout ShellTask) {
@@ -155,7 +156,7 @@ extension ShellProcess {
     if task.frames.count == 1, case .leave = task.frames[0] {
       task.frames = [frame]
       initializeShell(&task)
-    } else if checkProcessLimitAllowsFork(&task, context: &context) {
+    } else if allowForkOrAbortCommand(&task, context: &context) {
       let child = spawnChildTaskReturningPID(of: &task, frames: [frame], title: task.title)
       tasks.update(child, initializeShell)
       task.frames.append(.children([child]))
@@ -165,7 +166,7 @@ extension ShellProcess {
   /// Runs `exec`. Without arguments its redirections become permanent; with arguments, the command replaces the shell.
   mutating func runExec(
     _ arguments: [String], savedDescriptors saved: [SavedFileDescriptor], task: inout ShellTask,
-    context: inout ShellStepContext
+    context: inout ShellExecutionContext
   ) {
     for one in saved { if let file = one.file { openFiles.releaseOpenFile(file) } }
     if arguments.isEmpty { return recordCommandExitStatus(&task, exitStatus: 0, context: &context) }
@@ -188,7 +189,7 @@ extension ShellProcess {
 
   /// Writes to a file descriptor. A closed pipe kills the task with SIGPIPE. Returns false if the disk is full.
   @discardableResult
-  mutating func write(_ bytes: [UInt8], to descriptor: Int, task: inout ShellTask, context: inout ShellStepContext)
+  mutating func write(_ bytes: [UInt8], to descriptor: Int, task: inout ShellTask, context: inout ShellExecutionContext)
     -> Bool
   {
     guard !bytes.isEmpty, let file = task.descriptors[descriptor] else { return true }
@@ -203,12 +204,12 @@ extension ShellProcess {
   }
 
   /// Reports on standard error that a command's output could not be written because the disk is full.
-  mutating func reportDiskFull(commandName name: String, task: inout ShellTask, context: inout ShellStepContext) {
+  mutating func reportDiskFull(commandName name: String, task: inout ShellTask, context: inout ShellExecutionContext) {
     write(Array("\(name): write error: \(FileError.noSpace.message)\n".utf8), to: 2, task: &task, context: &context)
   }
 
   /// Writes a message to standard error, prefixed with the shell's name.
-  mutating func writeError(_ message: String, task: ShellTask, context: inout ShellStepContext) {
+  mutating func writeError(_ message: String, task: ShellTask, context: inout ShellExecutionContext) {
     guard let file = task.descriptors[2] else { return }
     let name = task.name.split(separator: "/").last.map(String.init) ?? task.name
     let text = Array("\(name): \(message)\n".utf8)
@@ -239,7 +240,7 @@ extension ShellProcess {
   /// Applies redirections and returns the descriptors that they replaced. If a redirection fails, reports the error,
   /// undoes the earlier ones and returns nil.
   mutating func applyRedirectionsSavingDescriptors(
-    _ redirections: [ResolvedRedirection], task: inout ShellTask, context: inout ShellStepContext
+    _ redirections: [ResolvedRedirection], task: inout ShellTask, context: inout ShellExecutionContext
   ) -> [SavedFileDescriptor]? {
     var saved: [SavedFileDescriptor] = []
     for one in redirections {
@@ -278,7 +279,7 @@ extension ShellProcess {
 
   /// Opens the target of a redirection. Returns nil if the descriptor is to be closed.
   private mutating func openTargetReturningFileID(
-    _ redirection: ResolvedRedirection, task: ShellTask, context: inout ShellStepContext
+    _ redirection: ResolvedRedirection, task: ShellTask, context: inout ShellExecutionContext
   ) throws(RedirectionError) -> Int? {
     switch redirection.kind {
     case .here: return openFiles.openHereDocumentReturningID(Array(redirection.target.utf8))
@@ -315,7 +316,7 @@ extension ShellProcess {
   }
 
   private mutating func openRedirectionReturningFileID(
-    _ name: String, reads: Bool, truncates: Bool, appends: Bool, task: ShellTask, context: inout ShellStepContext
+    _ name: String, reads: Bool, truncates: Bool, appends: Bool, task: ShellTask, context: inout ShellExecutionContext
   ) throws(RedirectionError) -> Int {
     let path = task.absolutePath(of: name)
     if let device = openDeviceReturningFileID(path, task: task) { return device }

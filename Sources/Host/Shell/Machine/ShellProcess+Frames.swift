@@ -2,7 +2,7 @@ import SimBase
 
 /// Executes the frames on a task's stack.
 extension ShellProcess {
-  mutating func executeFrame(_ frame: ShellStackFrame, task: inout ShellTask, context: inout ShellStepContext) {
+  mutating func executeFrame(_ frame: ShellStackFrame, task: inout ShellTask, context: inout ShellExecutionContext) {
     switch frame {
     case .begin(let command): beginCommand(command, task: &task, context: &context)
     case .script(let commands, let next, let error):
@@ -77,7 +77,7 @@ extension ShellProcess {
   // MARK: Beginning commands
 
   private mutating func beginCommand(
-    _ command: ParsedShellCommand, task: inout ShellTask, context: inout ShellStepContext
+    _ command: ParsedShellCommand, task: inout ShellTask, context: inout ShellExecutionContext
   ) {
     switch command {
     case .simple(let simple):
@@ -87,21 +87,21 @@ extension ShellProcess {
       if isNegated { task.frames.append(.negate) }
       if stages.count == 1 {
         task.frames.append(.begin(stages[0]))
-      } else if checkProcessLimitAllowsFork(&task, context: &context, count: stages.count) {
+      } else if allowForkOrAbortCommand(&task, context: &context, count: stages.count) {
         beginPipeline(stages, task: &task)
       }
     case .and(let left, let right): task.frames += [.then(right, onSuccess: true), .begin(left)]
     case .or(let left, let right): task.frames += [.then(right, onSuccess: false), .begin(left)]
     case .sequence(let commands): task.frames.append(.sequence(commands, next: 0))
     case .background(let command):
-      guard checkProcessLimitAllowsFork(&task, context: &context) else { return }
+      guard allowForkOrAbortCommand(&task, context: &context) else { return }
       let null = openFiles.addOpenFileReturningID(.null)
       let child = spawnChildTaskReturningPID(of: &task, frames: [.begin(command)], replacing: [(0, null)])
       openFiles.releaseOpenFile(null)
       task.lastBackground = child
       task.status = 0
     case .subshell(let body):
-      guard checkProcessLimitAllowsFork(&task, context: &context) else { return }
+      guard allowForkOrAbortCommand(&task, context: &context) else { return }
       let child = spawnChildTaskReturningPID(of: &task, frames: [.begin(body)])
       task.frames.append(.children([child]))
     case .conditional(let clauses, let otherwise):
@@ -151,7 +151,7 @@ extension ShellProcess {
     }
   }
 
-  private mutating func awaitChildren(_ childIDs: [Int], task: inout ShellTask, context: inout ShellStepContext) {
+  private mutating func awaitChildren(_ childIDs: [Int], task: inout ShellTask, context: inout ShellExecutionContext) {
     if childIDs.contains(where: task.running.contains) {
       task.frames.append(.children(childIDs))
       task.wait = .children(childIDs)
@@ -165,7 +165,7 @@ extension ShellProcess {
   // MARK: Expansions
 
   private mutating func runWordExpansion(
-    _ expansion: PendingWordExpansion, task: inout ShellTask, context: inout ShellStepContext
+    _ expansion: PendingWordExpansion, task: inout ShellTask, context: inout ShellExecutionContext
   ) {
     var surroundings = task.surroundings
     surroundings.memory = configuration.memory
@@ -213,7 +213,7 @@ extension ShellProcess {
 
   private mutating func handleExpansionError(
     _ stop: WordExpander.ExpansionError, expansion: PendingWordExpansion, task: inout ShellTask,
-    context: inout ShellStepContext
+    context: inout ShellExecutionContext
   ) {
     switch stop {
     case .outOfMemory:
@@ -228,7 +228,7 @@ extension ShellProcess {
       requested.answers.append(String(context.rng.nextBelow(32_768)))
       task.frames.append(.expand(requested))
     case .ask(.output(let command), let variables):
-      guard checkProcessLimitAllowsFork(&task, context: &context) else { return }
+      guard allowForkOrAbortCommand(&task, context: &context) else { return }
       let pipe = openFiles.makePipe(capacity: nil)
       let child = spawnChildTaskReturningPID(of: &task, frames: [.begin(command)], replacing: [(1, pipe.writer)])
       tasks.update(child) { $0.variables = variables.inherited }
@@ -240,7 +240,7 @@ extension ShellProcess {
   /// Waits for a command substitution to end, then reads its output and restarts the expansion.
   private mutating func collectSubstitutionOutput(
     from reader: Int, childID child: Int, expansion: PendingWordExpansion, task: inout ShellTask,
-    context: inout ShellStepContext
+    context: inout ShellExecutionContext
   ) {
     guard !task.running.contains(child) else {
       task.frames.append(.collect(reader: reader, child: child, expansion))
@@ -257,7 +257,7 @@ extension ShellProcess {
   }
 
   private mutating func expandAndRunSimpleCommand(
-    _ command: SimpleCommand, expander: inout WordExpander, task: inout ShellTask, context: inout ShellStepContext
+    _ command: SimpleCommand, expander: inout WordExpander, task: inout ShellTask, context: inout ShellExecutionContext
   ) throws(WordExpander.ExpansionError) {
     let fields = try expander.expandFields(command.words)
     let redirections = try expandRedirections(command.redirections, expander: &expander)
@@ -300,7 +300,7 @@ extension ShellProcess {
 
   private mutating func printCommandTrace(
     _ assignments: [VariableAssignment], fields: [String], variables: ShellVariables, task: inout ShellTask,
-    context: inout ShellStepContext
+    context: inout ShellExecutionContext
   ) {
     let arguments = assignments.map { "\($0.name)=\(variables[$0.name] ?? "")" } + fields.map(quotedForTrace)
     write(
@@ -316,7 +316,7 @@ extension ShellProcess {
   // MARK: Command completion
 
   /// Aborts the current command after a fatal error. A non-interactive shell exits; an interactive shell prompts again.
-  private mutating func abortCommand(_ task: inout ShellTask, context: inout ShellStepContext) {
+  private mutating func abortCommand(_ task: inout ShellTask, context: inout ShellExecutionContext) {
     if let index = task.frames.lastIndex(where: { if case .interactive = $0 { true } else { false } }) {
       unwindStackFrames(&task, toCount: index + 1)
     } else {
@@ -326,7 +326,7 @@ extension ShellProcess {
   }
 
   /// Returns whether `count` more processes may start. If not, reports the error and aborts the command.
-  mutating func checkProcessLimitAllowsFork(_ task: inout ShellTask, context: inout ShellStepContext, count: Int = 1)
+  mutating func allowForkOrAbortCommand(_ task: inout ShellTask, context: inout ShellExecutionContext, count: Int = 1)
     -> Bool
   {
     // The calling task is removed from the table while it runs, so add 1.
@@ -339,7 +339,7 @@ extension ShellProcess {
 
   /// Records a command's exit status and applies `set -e`.
   mutating func recordCommandExitStatus(
-    _ task: inout ShellTask, exitStatus status: Int, context: inout ShellStepContext
+    _ task: inout ShellTask, exitStatus status: Int, context: inout ShellExecutionContext
   ) {
     task.status = status
     if status != 0, task.options.exitsOnError, !task.isInCondition {
@@ -372,7 +372,7 @@ extension ShellProcess {
   // MARK: Interactive use
 
   private mutating func promptAndReadLine(
-    pendingText pending: String, hasPrompted: Bool, task: inout ShellTask, context: inout ShellStepContext
+    pendingText pending: String, hasPrompted: Bool, task: inout ShellTask, context: inout ShellExecutionContext
   ) {
     guard let file = task.descriptors[0] else { return }
     if configuration.isTerminal && !hasPrompted {
@@ -395,7 +395,7 @@ extension ShellProcess {
   }
 
   private mutating func runInteractiveInput(
-    _ text: String, isEndOfInput isLast: Bool, task: inout ShellTask, context: inout ShellStepContext
+    _ text: String, isEndOfInput isLast: Bool, task: inout ShellTask, context: inout ShellExecutionContext
   ) {
     context.work += text.utf8.count * ShellCPUBudget.perParsedByte
     let (commands, error) = ShellParser.parseScript(text)

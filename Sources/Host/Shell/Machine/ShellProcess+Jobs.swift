@@ -2,7 +2,7 @@ import SimBase
 
 /// The builtins for scripts, jobs, signals and command lookup.
 extension ShellProcess {
-  mutating func runSource(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) {
+  mutating func runSource(_ arguments: [String], task: inout ShellTask, context: inout ShellExecutionContext) {
     guard let path = arguments.first else {
       writeError(".: filename argument required", task: task, context: &context)
       return recordCommandExitStatus(&task, exitStatus: 2, context: &context)
@@ -19,7 +19,7 @@ extension ShellProcess {
     task.frames.append(script)
   }
 
-  mutating func runWait(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) {
+  mutating func runWait(_ arguments: [String], task: inout ShellTask, context: inout ShellExecutionContext) {
     var children: [Int] = []
     for word in arguments {
       guard let child = processID(forJob: word, task: task) else {
@@ -43,7 +43,7 @@ extension ShellProcess {
   }
 
   mutating func runTrapReturningExitStatus(
-    _ arguments: [String], task: inout ShellTask, context: inout ShellStepContext
+    _ arguments: [String], task: inout ShellTask, context: inout ShellExecutionContext
   ) -> Int {
     var rest = arguments[...]
     if rest.first == "--" { rest.removeFirst() }
@@ -67,7 +67,7 @@ extension ShellProcess {
   }
 
   /// Runs `kill`. The shell signals its own processes itself, and passes other targets to its container or node.
-  mutating func runKill(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) {
+  mutating func runKill(_ arguments: [String], task: inout ShellTask, context: inout ShellExecutionContext) {
     var rest = arguments.dropFirst()
     var signal = 15
     if let option = rest.first, option.hasPrefix("-"), option.count > 1, option != "--" {
@@ -104,13 +104,13 @@ extension ShellProcess {
     recordCommandExitStatus(&task, exitStatus: 0, context: &context)
   }
 
-  mutating func runCommandBuiltin(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) {
+  mutating func runCommandBuiltin(_ arguments: [String], task: inout ShellTask, context: inout ShellExecutionContext) {
     guard let first = arguments.first else { return recordCommandExitStatus(&task, exitStatus: 0, context: &context) }
     if first == "-v" || first == "-V" {
       let kind: ShellBuiltin = first == "-v" ? .command : .type
       return recordCommandExitStatus(
         &task,
-        exitStatus: printLocationsReturningExitStatus(
+        exitStatus: printCommandPathsReturningStatus(
           for: kind, names: Array(arguments.dropFirst()), task: &task, context: &context), context: &context)
     }
     let arguments = first == "-p" || first == "--" ? Array(arguments.dropFirst()) : arguments
@@ -119,8 +119,8 @@ extension ShellProcess {
   }
 
   /// Prints where a command would be found, for `type`, `which` and `command -v`.
-  mutating func printLocationsReturningExitStatus(
-    for asker: ShellBuiltin, names: [String], task: inout ShellTask, context: inout ShellStepContext
+  mutating func printCommandPathsReturningStatus(
+    for asker: ShellBuiltin, names: [String], task: inout ShellTask, context: inout ShellExecutionContext
   ) -> Int {
     var status = 0
     for name in names where name != "-a" {
@@ -162,7 +162,7 @@ extension ShellProcess {
   }
 
   mutating func runGetoptsReturningExitStatus(
-    _ arguments: [String], task: inout ShellTask, context: inout ShellStepContext
+    _ arguments: [String], task: inout ShellTask, context: inout ShellExecutionContext
   ) -> Int {
     guard arguments.count >= 2 else { return 2 }
     let tokens = arguments.count > 2 ? Array(arguments.dropFirst(2)) : task.positional
@@ -230,7 +230,7 @@ extension ShellProcess {
   }
 
   /// Runs `timeout`: starts the command in a child process and signals it if it is still running at the deadline.
-  mutating func runTimeout(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) {
+  mutating func runTimeout(_ arguments: [String], task: inout ShellTask, context: inout ShellExecutionContext) {
     var rest = arguments[...]
     var signal = 15
     while let word = rest.first, word.hasPrefix("-") {
@@ -242,7 +242,7 @@ extension ShellProcess {
       writeError("timeout: usage: timeout [-s SIG] SECS PROG ARGS", task: task, context: &context)
       return recordCommandExitStatus(&task, exitStatus: 1, context: &context)
     }
-    guard checkProcessLimitAllowsFork(&task, context: &context) else { return }
+    guard allowForkOrAbortCommand(&task, context: &context) else { return }
     let child = spawnChildTaskReturningPID(
       of: &task, frames: [.leave, .dispatch(Array(rest))], title: rest.joined(separator: " "))
     task.frames.append(.awaitTimeoutChild(child: child, until: context.now + limit, signal: signal))

@@ -54,7 +54,7 @@ extension ShellProcess {
   ]
 
   mutating func runUlimitReturningExitStatus(
-    _ arguments: [String], task: inout ShellTask, context: inout ShellStepContext
+    _ arguments: [String], task: inout ShellTask, context: inout ShellExecutionContext
   ) -> Int {
     var reader = CommandLineOptionReader(arguments)
     var letters: [String] = []

@@ -32,7 +32,7 @@ extension ShellProcess {
   /// is low. Reading it does not trigger a measurement.
   public var lastMeasuredMemory: Int { memory.measuredBytes }
   /// The current memory use of the shell's processes in bytes, measured on each access.
-  public var currentMemory: Int { measureMemory().held }
+  public var currentMemory: Int { totalMemoryAndLargestProcess().held }
 
   /// Returns whether a process was OOM-killed since the last call.
   public mutating func takeOOMKillFlag() -> Bool {
@@ -41,16 +41,16 @@ extension ShellProcess {
   }
 
   /// Charges a task's CPU work to the shell's work budget, and checks memory use when a measurement is due.
-  mutating func chargeWorkToCPUBudget(_ context: inout ShellStepContext) {
+  mutating func chargeWorkToCPUBudget(_ context: inout ShellExecutionContext) {
     budgetUsage.work += context.work
     memory.workLeft -= context.work
     context.work = 0
     if memory.workLeft <= 0 { enforceMemoryLimit(&context) }
   }
 
-  private mutating func enforceMemoryLimit(_ context: inout ShellStepContext) {
+  private mutating func enforceMemoryLimit(_ context: inout ShellExecutionContext) {
     while true {
-      let (held, largest) = measureMemory()
+      let (held, largest) = totalMemoryAndLargestProcess()
       memory.measuredBytes = held
       // Measuring also costs work, in proportion to the memory in use.
       budgetUsage.work += memory.measuredBytes / 16
@@ -60,9 +60,9 @@ extension ShellProcess {
     memory.workLeft = max((configuration.memory - memory.measuredBytes) / 4, memory.measuredBytes / 16, 65_536)
   }
 
-  mutating func killLargestProcess(_ context: inout ShellStepContext) {
-    if let largest = measureMemory().largest { oomKillProcess(largest, context: &context) }
-    memory.measuredBytes = measureMemory().held
+  mutating func killLargestProcess(_ context: inout ShellExecutionContext) {
+    if let largest = totalMemoryAndLargestProcess().largest { oomKillProcess(largest, context: &context) }
+    memory.measuredBytes = totalMemoryAndLargestProcess().held
   }
 
   private struct ProcessMemoryUsage {
@@ -72,7 +72,7 @@ extension ShellProcess {
   }
 
   /// Returns the total memory use and the largest process, which is nil if no process is left.
-  private func measureMemory() -> (held: Int, largest: ProcessMemoryUsage?) {
+  private func totalMemoryAndLargestProcess() -> (held: Int, largest: ProcessMemoryUsage?) {
     var largest: ProcessMemoryUsage?
     var held = 0
     for (id, task) in tasks {
@@ -90,7 +90,7 @@ extension ShellProcess {
   }
 
   /// Kills a process as the OOM killer does. If only an applet is killed and its shell continues, prints `Killed`.
-  private mutating func oomKillProcess(_ process: ProcessMemoryUsage, context: inout ShellStepContext) {
+  private mutating func oomKillProcess(_ process: ProcessMemoryUsage, context: inout ShellExecutionContext) {
     guard var task = tasks.removeValue(process.task) else { return }
     memory.hasKilled = true
     if process.isApplet, let index = task.frames.lastIndex(where: { if case .filter = $0 { true } else { false } }) {

@@ -5,7 +5,7 @@ extension ShellProcess {
   /// The number of frames that a task executes before the next task runs.
   private static var framesPerTimeSlice: Int { 128 }
 
-  mutating func handleInput(_ input: ShellInput, context: inout ShellStepContext) {
+  mutating func handleInput(_ input: ShellInput, context: inout ShellExecutionContext) {
     switch input {
     case .start, .wake: break
     case .bytes(let bytes): openFiles.appendStandardInput(bytes)
@@ -31,7 +31,7 @@ extension ShellProcess {
   }
 
   private mutating func forwardExternalOutput(
-    _ bytes: [UInt8], from id: ExternalProcessID, stream: ShellOutputStream, context: inout ShellStepContext
+    _ bytes: [UInt8], from id: ExternalProcessID, stream: ShellOutputStream, context: inout ShellExecutionContext
   ) {
     guard let external = externals[id.number], let task = tasks[external.task],
       let file = task.descriptors[stream == .output ? 1 : 2]
@@ -40,7 +40,7 @@ extension ShellProcess {
     if case .noReader = outcome { context.out.post(.signal(id, Signal.pipe)) }
   }
 
-  private mutating func handleExternalExit(_ id: ExternalProcessID, status: Int, context: inout ShellStepContext) {
+  private mutating func handleExternalExit(_ id: ExternalProcessID, status: Int, context: inout ShellExecutionContext) {
     guard let external = externals.removeValue(id.number) else { return }
     guard var task = tasks.removeValue(external.task) else { return }
     task.wait = nil
@@ -54,7 +54,7 @@ extension ShellProcess {
     tasks[task.processID] = task
   }
 
-  mutating func runReadyTasks(_ context: inout ShellStepContext) {
+  mutating func runReadyTasks(_ context: inout ShellExecutionContext) {
     if budgetUsage.at != context.now { budgetUsage = CPUBudgetUsage(at: context.now) }
     var budget = ShellCPUBudget.frames - budgetUsage.frames
     var hasRun = true
@@ -134,7 +134,7 @@ extension ShellProcess {
 
   /// Runs a task until it blocks, ends or uses up its time slice. Returns the number of frames executed.
   private mutating func runTimeSliceReturningFrameCount(
-    _ task: inout ShellTask, context: inout ShellStepContext, frameLimit: Int
+    _ task: inout ShellTask, context: inout ShellExecutionContext, frameLimit: Int
   ) -> Int {
     var used = 0
     // A signal that a command sends reaches its target before the next command.
@@ -159,7 +159,7 @@ extension ShellProcess {
   }
 
   /// Forwards standard input to the external programs that asked for it. Returns whether anything was forwarded.
-  private mutating func tryForwardStandardInput(_ context: inout ShellStepContext) -> Bool {
+  private mutating func tryForwardStandardInput(_ context: inout ShellExecutionContext) -> Bool {
     var hasFed = false
     for (number, external) in externals where external.wantsInput {
       guard let file = tasks[external.task]?.descriptors[0] else { continue }
@@ -180,7 +180,7 @@ extension ShellProcess {
 
   // MARK: Signals
 
-  private mutating func deliverSignals(_ context: inout ShellStepContext) {
+  private mutating func deliverSignals(_ context: inout ShellExecutionContext) {
     let due = signals
     signals = []
     for (id, signal) in due {
@@ -194,7 +194,7 @@ extension ShellProcess {
     }
   }
 
-  private mutating func handleSignal(_ signal: Int, task: inout ShellTask, context: inout ShellStepContext) {
+  private mutating func handleSignal(_ signal: Int, task: inout ShellTask, context: inout ShellExecutionContext) {
     if signal == Signal.kill { return terminateTask(withSignal: signal, task: &task, context: &context) }
     if let command = task.traps[signal] {
       if command.isEmpty { return }
@@ -215,7 +215,7 @@ extension ShellProcess {
       return
     }
     let isFirst = configuration.isFirstProcess && task.parent == nil
-    if isFirst && !runsSignalHandlingProgram(task) || !Signal.isFatal(signal) { return }
+    if isFirst && !wasReplacedBySignalHandlingProgram(task) || !Signal.isFatal(signal) { return }
     terminateTask(withSignal: signal, task: &task, context: &context)
   }
 
@@ -230,7 +230,7 @@ extension ShellProcess {
 
   /// Returns whether the task's shell has been replaced by an external program that installs its own signal handlers. A
   /// program replaces the shell when it is the initial command, is run by `exec`, or is a script's last command.
-  private func runsSignalHandlingProgram(_ task: ShellTask) -> Bool {
+  private func wasReplacedBySignalHandlingProgram(_ task: ShellTask) -> Bool {
     guard case .external? = task.wait else { return false }
     let program = task.title.prefix { $0 != " " }.split(separator: "/").last.map(String.init) ?? ""
     return configuration.signalHandlingPrograms.contains(program) && task.frames.allSatisfy(\.isExhausted)
@@ -238,7 +238,7 @@ extension ShellProcess {
 
   /// Aborts an interactive shell's command on SIGINT and prompts again. Other signals are ignored.
   private mutating func interruptInteractiveShell(
-    signal: Int, unwindingTo frameCount: Int, task: inout ShellTask, context: inout ShellStepContext
+    signal: Int, unwindingTo frameCount: Int, task: inout ShellTask, context: inout ShellExecutionContext
   ) {
     guard signal == Signal.interrupt else { return }
     if case .external(let id)? = task.wait {
@@ -254,7 +254,7 @@ extension ShellProcess {
   }
 
   /// Runs the trap for a signal, preserving `$?`.
-  private mutating func runTrapHandler(_ signal: Int, task: inout ShellTask, context: inout ShellStepContext) {
+  private mutating func runTrapHandler(_ signal: Int, task: inout ShellTask, context: inout ShellExecutionContext) {
     guard let command = task.traps[signal], !command.isEmpty else { return }
     let (commands, error) = ShellParser.parseScript(command)
     task.frames.append(.status(task.status))
@@ -262,7 +262,7 @@ extension ShellProcess {
   }
 
   /// Terminates a task with a signal, and sends the signal to its children and its external program.
-  mutating func terminateTask(withSignal signal: Int, task: inout ShellTask, context: inout ShellStepContext) {
+  mutating func terminateTask(withSignal signal: Int, task: inout ShellTask, context: inout ShellExecutionContext) {
     if case .external(let id)? = task.wait {
       externals[id.number] = nil
       context.out.post(.signal(id, signal))
@@ -299,7 +299,7 @@ extension ShellProcess {
   }
 
   /// Runs the task's EXIT trap, if it has one, and then ends the task.
-  mutating func exitTask(_ task: inout ShellTask, context: inout ShellStepContext) {
+  mutating func exitTask(_ task: inout ShellTask, context: inout ShellExecutionContext) {
     if let command = task.traps.removeValue(0), !command.isEmpty {
       let (commands, error) = ShellParser.parseScript(command)
       task.frames = [.leave, .status(task.status), .script(commands, next: 0, error: error)]
@@ -309,7 +309,7 @@ extension ShellProcess {
   }
 
   /// Ends a task: closes its descriptors and reports its exit status to its parent.
-  mutating func finishTask(_ task: inout ShellTask, exitStatus status: Int, context: inout ShellStepContext) {
+  mutating func finishTask(_ task: inout ShellTask, exitStatus status: Int, context: inout ShellExecutionContext) {
     unwindStackFrames(&task, toCount: 0)
     task.status = status
     task.wait = .ended

@@ -2,7 +2,9 @@ import SimBase
 
 /// The builtins that set, mark and read variables.
 extension ShellProcess {
-  mutating func runSetReturningExitStatus(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext)
+  mutating func runSetReturningExitStatus(
+    _ arguments: [String], task: inout ShellTask, context: inout ShellExecutionContext
+  )
     -> Int
   {
     if arguments.isEmpty {
@@ -35,7 +37,7 @@ extension ShellProcess {
   }
 
   mutating func runExportOrReadonlyReturningStatus(
-    _ builtin: ShellBuiltin, arguments: [String], task: inout ShellTask, context: inout ShellStepContext
+    _ builtin: ShellBuiltin, arguments: [String], task: inout ShellTask, context: inout ShellExecutionContext
   ) -> Int {
     let isExport = builtin == .export
     var names = arguments
@@ -95,7 +97,7 @@ extension ShellProcess {
 
   // MARK: Reading
 
-  mutating func beginReadBuiltin(_ arguments: [String], task: inout ShellTask, context: inout ShellStepContext) {
+  mutating func beginReadBuiltin(_ arguments: [String], task: inout ShellTask, context: inout ShellExecutionContext) {
     var read = PendingReadBuiltin(names: [])
     var rest = arguments[...]
     while let word = rest.first, word.hasPrefix("-"), word.count > 1 {
@@ -110,8 +112,9 @@ extension ShellProcess {
     task.frames.append(.read(read))
   }
 
-  mutating func continueReadBuiltin(_ read: PendingReadBuiltin, task: inout ShellTask, context: inout ShellStepContext)
-  {
+  mutating func continueReadBuiltin(
+    _ read: PendingReadBuiltin, task: inout ShellTask, context: inout ShellExecutionContext
+  ) {
     guard let file = task.descriptors[0] else {
       return recordCommandExitStatus(&task, exitStatus: 1, context: &context)
     }

@@ -5,7 +5,7 @@ import SimBase
 /// Its remaining work is a stack of frames. Its descriptors refer to the `OpenFileTable` that all tasks share.
 struct ShellTask: Sendable {
   /// The condition that a blocked task is waiting for.
-  enum TaskWaitCondition: Sendable {
+  enum WaitCondition: Sendable {
     case until(Instant)
     /// Waits until an open file has data or reaches end of file.
     case readable(Int)
@@ -49,8 +49,8 @@ struct ShellTask: Sendable {
   var frames: [ShellStackFrame] = []
   /// The stream-processing applet, such as `grep`, that the task is running. It is stored here instead of in a stack
   /// frame so that its buffers can be mutated without being copied.
-  var filter: RunningStreamApplet?
-  var wait: TaskWaitCondition?
+  var filter: RunningStreamFilter?
+  var wait: WaitCondition?
   var variables: ShellVariables
   var functions = SortedMap<String, ParsedShellCommand>()
   var positional: [String] = [] { didSet { hasOwnPositional = true } }
@@ -110,8 +110,8 @@ struct ShellTask: Sendable {
   /// Whether the current command is being tested as a condition, so that `set -e` does not apply.
   var isInCondition: Bool { startedInCondition || frames.contains(where: \.testsStatus) }
 
-  var surroundings: WordExpander.ShellState {
-    WordExpander.ShellState(
+  var surroundings: WordExpander.SpecialParameters {
+    WordExpander.SpecialParameters(
       name: name, positional: positional, status: status, processID: shellID, lastBackground: lastBackground,
       flags: options.flags, directory: directory, isGlobbing: options.isGlobbing,
       expandsBraces: options.expandsBraces, failsOnUnset: options.failsOnUnset)
@@ -153,7 +153,7 @@ enum ShellStackFrame: Sendable {
   case yes([UInt8])
   /// Runs a command whose arguments are fully expanded.
   case dispatch([String])
-  case xargs(XargsBatch)
+  case xargs(XargsCommandQueue)
   case read(PendingReadBuiltin)
   case interactive(pending: String, hasPrompted: Bool)
   /// Sets `$?` to this status. This frame is used to restore `$?` after a trap handler, and to set it just before a
@@ -199,13 +199,13 @@ enum ShellStackFrame: Sendable {
 
 /// A word expansion in progress, with the command substitution results collected so far.
 struct PendingWordExpansion: Sendable {
-  enum CommandAwaitingExpansion: Sendable {
+  enum UnexpandedCommand: Sendable {
     case simple(SimpleCommand)
     case forEach(ForLoop)
     case choice(ShellWord, [CaseBranch])
     case redirect(ParsedShellCommand, [Redirection])
   }
-  var purpose: CommandAwaitingExpansion
+  var purpose: UnexpandedCommand
   var answers: [String] = []
 }
 

@@ -12,7 +12,7 @@ struct ShellVariables: Sendable {
     fileprivate var generation: Int32 = 0
 
     /// Sets the value and returns the change in this process's memory use, in bytes.
-    fileprivate mutating func setValueReturningMemoryChange(_ value: String, atSubshellDepth generation: Int32) -> Int {
+    fileprivate mutating func setValueReturningMemoryDelta(_ value: String, atSubshellDepth generation: Int32) -> Int {
       defer {
         self.value = value
         self.generation = generation
@@ -55,7 +55,7 @@ struct ShellVariables: Sendable {
   }
 
   mutating func set(_ name: String, to value: String) {
-    memoryUsage += table[name, default: Variable()].setValueReturningMemoryChange(value, atSubshellDepth: generation)
+    memoryUsage += table[name, default: Variable()].setValueReturningMemoryDelta(value, atSubshellDepth: generation)
   }
   mutating func unset(_ name: String) { restore(name, to: nil) }
   mutating func export(_ name: String) { table[name, default: Variable()].isExported = true }

@@ -9,7 +9,7 @@ import SimBase
 /// Source: POSIX.1-2017, Shell & Utilities, §2.6.
 struct WordExpander {
   /// A value that the shell must supply before an expansion can continue.
-  enum RequiredShellValue: Sendable {
+  enum ExpansionInputRequest: Sendable {
     case output(of: ParsedShellCommand)
     case random
   }
@@ -18,14 +18,14 @@ struct WordExpander {
   enum ExpansionError: Error {
     /// The expansion needs a value from the shell, such as a command's output, before it can continue. The associated
     /// variables include the assignments made so far, because the command in `${x:=1}$(echo $x)` must see the new `x`.
-    case ask(RequiredShellValue, ShellVariables)
+    case ask(ExpansionInputRequest, ShellVariables)
     case failure(String)
     /// The result would exceed the memory limit.
     case outOfMemory
   }
 
   /// The shell state, other than variables, that an expansion reads.
-  struct ShellState: Sendable {
+  struct SpecialParameters: Sendable {
     var name: String
     var positional: [String]
     var status: Int
@@ -49,7 +49,7 @@ struct WordExpander {
 
   private typealias TextSegment = (text: String, isQuoted: Bool)
 
-  let surroundings: ShellState
+  let surroundings: SpecialParameters
   /// The file tree that glob patterns are matched against. The reference is dropped after expansion, so that later file
   /// writes do not trigger a copy-on-write of the tree.
   private(set) var files: FileTree
@@ -59,7 +59,7 @@ struct WordExpander {
   /// The number of bytes produced so far, including the overhead of each string.
   private(set) var bytesProduced = 0
 
-  init(_ surroundings: ShellState, variables: ShellVariables, files: FileTree, answers: [String]) {
+  init(_ surroundings: SpecialParameters, variables: ShellVariables, files: FileTree, answers: [String]) {
     self.surroundings = surroundings
     self.variables = variables
     self.files = files
@@ -172,7 +172,7 @@ struct WordExpander {
       case .text(let text, let isQuoted): found.append(.text(text, isQuoted: isQuoted))
       case .tilde(let user): found.append(.text(homeDirectory(of: user), isQuoted: true))
       case .command(let command, let isQuoted):
-        let output = try takeShellSuppliedValue(for: .output(of: command)).withoutLastLineFeeds
+        let output = try nextProvidedValueOrThrow(for: .output(of: command)).withoutLastLineFeeds
         found.append(isQuoted ? .text(output, isQuoted: true) : .unquoted(output))
       case .arithmetic(let word, let isQuoted):
         let sum = try expandText(word)
@@ -192,7 +192,7 @@ struct WordExpander {
     }
   }
 
-  private mutating func takeShellSuppliedValue(for request: RequiredShellValue) throws(ExpansionError) -> String {
+  private mutating func nextProvidedValueOrThrow(for request: ExpansionInputRequest) throws(ExpansionError) -> String {
     guard answered < answers.count else { throw .ask(request, variables) }
     answered += 1
     return answers[answered - 1]
@@ -212,7 +212,7 @@ struct WordExpander {
     }
     let value = try self.parameterValue(of: name)
     let isUnset = value == nil
-    func isUnsetOrNull(treatsEmptyAsUnset colon: Bool) -> Bool { isUnset || (colon && value?.isEmpty == true) }
+    func isMissing(treatsEmptyAsUnset colon: Bool) -> Bool { isUnset || (colon && value?.isEmpty == true) }
     var result = value ?? ""
     switch parameter.operation {
     case .plain:
@@ -220,17 +220,17 @@ struct WordExpander {
     case .length:
       result = String(name == "@" || name == "*" ? surroundings.positional.count : result.unicodeScalars.count)
     case .orElse(let word, let colon):
-      if isUnsetOrNull(treatsEmptyAsUnset: colon) { return try expandParameterDefaultWord(word, isQuoted: isQuoted) }
+      if isMissing(treatsEmptyAsUnset: colon) { return try expandParameterDefaultWord(word, isQuoted: isQuoted) }
     case .ifSet(let word, let colon):
       return try expandParameterDefaultWord(
-        isUnsetOrNull(treatsEmptyAsUnset: colon) ? ShellWord() : word, isQuoted: isQuoted)
+        isMissing(treatsEmptyAsUnset: colon) ? ShellWord() : word, isQuoted: isQuoted)
     case .orAssign(let word, let colon):
-      if isUnsetOrNull(treatsEmptyAsUnset: colon) {
+      if isMissing(treatsEmptyAsUnset: colon) {
         result = try expandText(word)
         variables.set(name, to: result)
       }
     case .orFail(let word, let colon):
-      if isUnsetOrNull(treatsEmptyAsUnset: colon) {
+      if isMissing(treatsEmptyAsUnset: colon) {
         let message = try expandText(word)
         let standard = "parameter not set" + (colon ? " or null" : "")
         throw .failure("\(name): \(message.isEmpty ? standard : message)")
@@ -310,7 +310,7 @@ struct WordExpander {
     case "-": return surroundings.flags
     case "0": return surroundings.name
     case "@", "*": return surroundings.positional.isEmpty ? nil : surroundings.positional.joined(separator: " ")
-    case "RANDOM" where variables["RANDOM"] == nil: return try takeShellSuppliedValue(for: .random)
+    case "RANDOM" where variables["RANDOM"] == nil: return try nextProvidedValueOrThrow(for: .random)
     default:
       guard let index = Int(name) else { return variables[name] }
       return index <= surroundings.positional.count ? surroundings.positional[index - 1] : nil

@@ -9,7 +9,7 @@ struct BraceExpansion {
   /// The expansion would exceed the memory limit.
   struct TooLargeError: Error {}
 
-  fileprivate enum Element {
+  fileprivate enum CharacterOrWordPart {
     /// An unquoted character.
     case plain(Character)
     case part(WordPart)
@@ -17,7 +17,7 @@ struct BraceExpansion {
     var character: Character? { if case .plain(let character) = self { character } else { nil } }
   }
 
-  private let elements: [Element]
+  private let elements: [CharacterOrWordPart]
   /// For each element of the word that is a `{`, the index of its matching `}`. It is nil for all other elements and
   /// for an unmatched `{`.
   private let ends: [Int?]
@@ -35,7 +35,7 @@ struct BraceExpansion {
   }
 
   private init(_ word: ShellWord, memory: Int) {
-    var elements: [Element] = []
+    var elements: [CharacterOrWordPart] = []
     for part in word.parts {
       if case .text(let text, isQuoted: false) = part {
         elements += text.map { .plain($0) }
@@ -109,7 +109,9 @@ struct BraceExpansion {
   }
 
   /// Expands a sequence such as `1..5`, `05..1` or `a..e`, with an optional step. Returns nil for other text.
-  private mutating func expandSequence(_ elements: ArraySlice<Element>) throws(TooLargeError) -> [ShellWord]? {
+  private mutating func expandSequence(_ elements: ArraySlice<CharacterOrWordPart>) throws(TooLargeError)
+    -> [ShellWord]?
+  {
     var text = ""
     for element in elements {
       guard let character = element.character else { return nil }
@@ -165,7 +167,7 @@ struct BraceExpansion {
 
 extension ShellWord {
   /// Builds a word, merging adjacent characters into one text part so that glob patterns are recognised.
-  fileprivate init(_ elements: ArraySlice<BraceExpansion.Element>) {
+  fileprivate init(_ elements: ArraySlice<BraceExpansion.CharacterOrWordPart>) {
     var run = ""
     for element in elements {
       switch element {

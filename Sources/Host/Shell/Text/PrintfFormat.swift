@@ -29,7 +29,7 @@ struct PrintfFormat: Sendable {
     let bytes = Array(text.utf8)
     var at = 0
     var plain: [UInt8] = []
-    func unescapePendingText() -> (bytes: [UInt8], isCut: Bool) {
+    func unescapeLiteralText() -> (bytes: [UInt8], isCut: Bool) {
       resolvesEscapes ? BackslashEscapeDecoder.unescape(plain) : (plain, false)
     }
     while at < bytes.count {
@@ -49,7 +49,7 @@ struct PrintfFormat: Sendable {
         at += 2
         continue
       }
-      let end = unescapePendingText()
+      let end = unescapeLiteralText()
       pieces.append(.text(end.bytes))
       if end.isCut {
         pieces.append(.cut)
@@ -59,7 +59,7 @@ struct PrintfFormat: Sendable {
       at += 1
       pieces.append(.conversion(PrintfFormat.parseConversion(bytes, at: &at)))
     }
-    let end = unescapePendingText()
+    let end = unescapeLiteralText()
     pieces.append(.text(end.bytes))
     if end.isCut { pieces.append(.cut) }
   }
@@ -147,10 +147,10 @@ extension PrintfFormat.Conversion {
       if isAlternate && value != 0 { sign = letter == "X" ? "0X" : "0x" }
     }
     if let precision { digits = String(repeating: "0", count: max(0, precision - digits.count)) + digits }
-    return padSignedNumber(sign: sign, digits: digits, allowsZeros: precision == nil)
+    return padSignedNumber(sign: sign, digits: digits, allowsZeroPadding: precision == nil)
   }
 
-  private func padSignedNumber(sign: String, digits: String, allowsZeros: Bool) -> [UInt8] {
+  private func padSignedNumber(sign: String, digits: String, allowsZeroPadding allowsZeros: Bool) -> [UInt8] {
     if hasZeros && !isLeft && allowsZeros {
       let zeros = String(repeating: "0", count: max(0, width - sign.count - digits.count))
       return Array((sign + zeros + digits).utf8)
@@ -172,6 +172,6 @@ extension PrintfFormat.Conversion {
     default: digits = DecimalFormatter.formatFixed(magnitude, precision: precision ?? 6)
     }
     return padSignedNumber(
-      sign: sign, digits: letter == "E" || letter == "G" ? digits.uppercased() : digits, allowsZeros: true)
+      sign: sign, digits: letter == "E" || letter == "G" ? digits.uppercased() : digits, allowsZeroPadding: true)
   }
 }

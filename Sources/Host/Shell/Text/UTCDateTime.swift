@@ -103,7 +103,7 @@ struct UTCDateTime: Sendable {
 
 /// The `date` applet.
 enum DateApplet {
-  static func start(_ invocation: inout Applet.AppletInvocation) -> Applet.StartResult {
+  static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var format = "%a %b %e %H:%M:%S %Z %Y"
     var seconds = invocation.zeroSeconds + invocation.now.nanoseconds / 1_000_000_000
     var nanosecond = Int(invocation.now.nanoseconds % 1_000_000_000)

@@ -88,7 +88,7 @@ struct CaddyConfigParser {
   private mutating func addSiteRoutes(_ site: CaddyfileLine, at address: String, hasHost: Bool) {
     let isPlain = address.hasPrefix("http://")
     let server = UpstreamServerGroup.Server(address.replacing("https://", with: ""), defaultPort: isPlain ? 80 : 443)
-    let host: ProxyRoute.Match = hasHost ? Self.makeHostMatcher(host: server.host) : .all([])
+    let host: ProxyRoute.RequestMatcher = hasHost ? Self.makeHostMatcher(host: server.host) : .all([])
     config.logsRequests = config.logsRequests || site.block.contains { $0.tokens.first == "log" }
     if server.port == 443 || hasHost && !isPlain && server.port != 80 {
       hasTLSSite = true
@@ -111,7 +111,7 @@ struct CaddyConfigParser {
   private mutating func buildRoutes(_ written: [CaddyfileLine], enclosingLines: [CaddyfileLine], port: UInt16)
     -> [ProxyRoute]
   {
-    let lines = config.assumesValidClients ? written.compactMap(Self.lineForValidClient) : written
+    let lines = config.assumesValidClients ? written.compactMap(Self.simplifiedForAuthorizedClient) : written
     let scope = enclosingLines + lines
     func directiveName(of line: CaddyfileLine) -> String { line.tokens.first ?? "" }
     if let unknown = lines.map(directiveName).first(where: {
@@ -137,7 +137,8 @@ struct CaddyConfigParser {
     }) {
       let arguments = line.tokens.dropFirst(matcherToken(of: line) == nil ? 1 : 2).map(Self.convertingCaddyPlaceholders)
       let admitsClient = config.assumesValidClients && Self.servesContent(line)
-      guard let match = Self.parseMatcher(matcherToken(of: line), in: scope, admitsClient: admitsClient) else {
+      guard let match = Self.parseMatcher(matcherToken(of: line), in: scope, assumesClientIPMatches: admitsClient)
+      else {
         // Such a line turns some clients away or redirects them.
         if config.assumesValidClients, !admitsClient { continue }
         return routes + [
@@ -188,7 +189,7 @@ struct CaddyConfigParser {
 
   /// Simplifies a Caddyfile line on the assumption that the client is authorized. Returns nil if the line would only
   /// let the request pass.
-  private static func lineForValidClient(_ line: CaddyfileLine) -> CaddyfileLine? {
+  private static func simplifiedForAuthorizedClient(_ line: CaddyfileLine) -> CaddyfileLine? {
     guard let name = line.tokens.first else { return nil }
     if name == "php_fastcgi" {
       return CaddyfileLine(tokens: ["reverse_proxy"] + line.tokens.dropFirst(), block: line.block)
@@ -204,7 +205,7 @@ struct CaddyConfigParser {
   private mutating func configureForwarding(
     _ route: inout ProxyRoute, to written: [String], options: [CaddyfileLine]
   ) {
-    let addresses = config.assumesValidClients ? written.map(UpstreamServerGroup.Server.plainAddress) : written
+    let addresses = config.assumesValidClients ? written.map(UpstreamServerGroup.Server.addressWithoutScheme) : written
     let servers = addresses.map { address in
       var server = UpstreamServerGroup.Server(address)
       server.resolvesPerRequest = true
@@ -226,28 +227,29 @@ struct CaddyConfigParser {
 
   /// Parses a Caddy request matcher. Returns nil if the simulator does not support it. If `admitsClient` is true, tests
   /// of the client's IP address always succeed.
-  private static func parseMatcher(_ token: String?, in scope: [CaddyfileLine], admitsClient: Bool) -> ProxyRoute.Match?
-  {
+  private static func parseMatcher(
+    _ token: String?, in scope: [CaddyfileLine], assumesClientIPMatches admitsClient: Bool
+  ) -> ProxyRoute.RequestMatcher? {
     guard let token, token != "*" else { return .all([]) }
     if !token.hasPrefix("@") { return .path(token) }
     guard let named = scope.last(where: { $0.tokens.first == token }) else { return nil }
     let tests = named.block.isEmpty ? [Array(named.tokens.dropFirst())] : named.block.map(\.tokens)
-    let kinds: SortedMap<String, @Sendable (String) -> ProxyRoute.Match> = [
+    let kinds: SortedMap<String, @Sendable (String) -> ProxyRoute.RequestMatcher> = [
       "host": { makeHostMatcher(host: $0) }, "path": { .path($0) }, "method": { .method($0) },
     ]
-    let known = tests.compactMap { tokens -> ProxyRoute.Match? in
+    let known = tests.compactMap { tokens -> ProxyRoute.RequestMatcher? in
       if admitsClient {
         if tokens.prefix(2).contains(where: ["remote_ip", "client_ip"].contains) { return .all([]) }
         if tokens.first == "header", tokens.contains(where: { $0.lowercased().includes("upgrade") }) { return .any([]) }
         if tokens.starts(with: ["not", "path"]) { return .not(.any(tokens.dropFirst(2).map { .path($0) })) }
       }
-      return kinds[tokens.first ?? ""].map { ProxyRoute.Match.any(tokens.dropFirst().map($0)) }
+      return kinds[tokens.first ?? ""].map { ProxyRoute.RequestMatcher.any(tokens.dropFirst().map($0)) }
     }
     return known.count == tests.count ? .all(known) : nil
   }
 
   /// Returns the matcher for a host pattern, in which `*` matches one DNS label.
-  private static func makeHostMatcher(host: String) -> ProxyRoute.Match {
+  private static func makeHostMatcher(host: String) -> ProxyRoute.RequestMatcher {
     host.contains("*")
       ? .hostRegex("^" + host.lowercased().replacing(".", with: "\\.").replacing("*", with: "[^.]+") + "$")
       : .host(host)

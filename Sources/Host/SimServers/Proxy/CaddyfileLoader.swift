@@ -81,7 +81,9 @@ struct CaddyfileLoader {
         if depth > 20 || remainingImports < 0 { throw SyntaxError(text: "a cycle of imports exists in \(path)") }
         if line.tokens.last == "{" { _ = Self.takeBlock(from: &rest) }
         for source in try importedSources(of: line, path: path) {
-          let filled = source.lines.map { Self.filling($0, arguments: Array(line.tokens.dropFirst(2))) }
+          let filled = source.lines.map {
+            Self.substitutingImportArguments(in: $0, arguments: Array(line.tokens.dropFirst(2)))
+          }
           result += try expandingImports(in: filled, path: source.path, depth: depth + 1)
         }
       } else {
@@ -104,7 +106,7 @@ struct CaddyfileLoader {
     return block
   }
 
-  private static func filling(_ line: Line, arguments: [String]) -> Line {
+  private static func substitutingImportArguments(in line: Line, arguments: [String]) -> Line {
     var line = line
     for (index, value) in arguments.enumerated() {
       line.tokens = line.tokens.map {
@@ -115,13 +117,15 @@ struct CaddyfileLoader {
   }
 
   private func importedSources(of line: Line, path: String) throws(SyntaxError) -> [(path: String, lines: [Line])] {
-    func folder(of path: String) -> String { String(path[..<(path.lastIndex(of: "/") ?? path.startIndex)]) }
+    func parentDirectory(of path: String) -> String { String(path[..<(path.lastIndex(of: "/") ?? path.startIndex)]) }
     let name = line.tokens[1]
     if let snippet = snippets[name] { return [(path, snippet)] }
-    let pattern = name.hasPrefix("/") ? name : folder(of: path) + "/" + name.trimmingPrefix("./")
+    let pattern = name.hasPrefix("/") ? name : parentDirectory(of: path) + "/" + name.trimmingPrefix("./")
     var files = [pattern]
     if pattern.contains("*") {
-      let entries = (context.list(folder(of: pattern)) ?? []).sorted().map { folder(of: pattern) + "/" + $0 }
+      let entries = (context.list(parentDirectory(of: pattern)) ?? []).sorted().map {
+        parentDirectory(of: pattern) + "/" + $0
+      }
       files = entries.filter { PathPattern(pattern).matches($0) && context.read($0) != nil }
     }
     var sources: [(path: String, lines: [Line])] = []

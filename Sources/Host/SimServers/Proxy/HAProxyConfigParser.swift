@@ -36,7 +36,8 @@ struct HAProxyConfigParser {
         .haproxy, error: "[ALERT]    (1) : Cannot open configuration file/directory \(path) : No such file or directory"
       )
     }
-    if let error = HAProxyConfigCheck.firstError(in: bytes, path: path, isOnlyFile: arguments.count { $0 == "-f" } < 2)
+    if let error = HAProxyConfigValidator.firstError(
+      in: bytes, path: path, isOnlyFile: arguments.count { $0 == "-f" } < 2)
     {
       return ProxyConfig(.haproxy, error: "[ALERT]    (1) : " + error)
     }
@@ -77,7 +78,7 @@ struct HAProxyConfigParser {
         }
         let servers = backends.flatMap { parseUpstream($0).servers }
         if !servers.isEmpty {
-          config.tcpEntryRoutes.append(ProxyEntryRoute(port: port, host: nil, path: "/", servers: servers))
+          config.tcpEntryRoutes.append(SampleProxyRequest(port: port, host: nil, path: "/", servers: servers))
         }
       }
       let refusesTLS = isTLS && !config.assumesValidClients
@@ -182,10 +183,10 @@ struct HAProxyConfigParser {
   }
 
   /// Parses the `if` or `unless` condition of a line. Returns nil if it uses a test that is not modelled.
-  private func parseCondition(in arguments: [String], of section: Section) -> ProxyRoute.Match? {
+  private func parseCondition(in arguments: [String], of section: Section) -> ProxyRoute.RequestMatcher? {
     guard let start = arguments.firstIndex(where: { $0 == "if" || $0 == "unless" }) else { return .all([]) }
     var rest = arguments[(start + 1)...]
-    var alternatives = [[ProxyRoute.Match]()]
+    var alternatives = [[ProxyRoute.RequestMatcher]()]
     var isNegated = false
     while let word = rest.popFirst() {
       if word == "or" || word == "||" { alternatives.append([]) }
@@ -194,17 +195,17 @@ struct HAProxyConfigParser {
       let name = String(word.drop { $0 == "!" })
       let tests = name == "{" ? [Array(rest.prefix { $0 != "}" })] : section.arguments(after: "acl", name)
       if name == "{" { rest = rest.dropFirst(tests[0].count + 1) }
-      let known = tests.compactMap { parseValidClientTest($0) ?? Self.parseACLTest($0) }
+      let known = tests.compactMap { parseACLForAuthorizedClient($0) ?? Self.parseACLTest($0) }
       if tests.isEmpty || known.count < tests.count { return nil }
       alternatives[alternatives.count - 1].append(exchange(&isNegated, with: false) ? .not(.any(known)) : .any(known))
     }
-    let match = ProxyRoute.Match.any(alternatives.map { .all($0) })
+    let match = ProxyRoute.RequestMatcher.any(alternatives.map { .all($0) })
     return arguments[start] == "if" ? match : .not(match)
   }
 
   /// Parses an ACL test, such as `ssl_fc`, whose result is known only if the client is assumed to be authorized and to
   /// send ordinary requests. Returns nil if the configuration does not assume that.
-  private func parseValidClientTest(_ arguments: [String]) -> ProxyRoute.Match? {
+  private func parseACLForAuthorizedClient(_ arguments: [String]) -> ProxyRoute.RequestMatcher? {
     guard config.assumesValidClients else { return nil }
     return switch arguments.first?.lowercased().replacing("req.", with: "") {
     case "ssl_fc": isTLS ? .all([]) : .any([])
@@ -214,7 +215,7 @@ struct HAProxyConfigParser {
     }
   }
 
-  private static func parseACLTest(_ arguments: [String]) -> ProxyRoute.Match? {
+  private static func parseACLTest(_ arguments: [String]) -> ProxyRoute.RequestMatcher? {
     let values = arguments.dropFirst().filter { $0 != "-i" }
     if values.contains(where: { $0.hasPrefix("-") }) { return nil }
     return switch arguments.first?.lowercased().replacing("req.", with: "") {

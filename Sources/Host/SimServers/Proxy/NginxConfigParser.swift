@@ -45,7 +45,7 @@ struct NginxConfigParser {
     var reader = NginxConfigParser(
       programEnvironment: context, fillsTemplates: runsEntryPoint && !hasOwnEntryPoint,
       config: ProxyConfig(.nginx, assumesValidClients: assumesValidClients))
-    guard context.read(reader.sourcePath(of: path)) != nil || given != nil else { return nil }
+    guard context.read(reader.templateOrConfigPath(for: path)) != nil || given != nil else { return nil }
     for name in context.list("/docker-entrypoint.d") ?? []
     where name.hasSuffix(".sh") && context.readTextFile("/docker-entrypoint.d/" + name)?.includes("/etc/nginx") == true
     {
@@ -54,7 +54,7 @@ struct NginxConfigParser {
     do {
       let directives = try reader.parseConfigFile(path, depth: 0)
       try reader.addRoutes(from: directives)
-      try NginxConfigCheck.checkDirectives(directives)
+      try NginxConfigValidator.checkDirectives(directives)
     } catch { return ProxyConfig(.nginx, error: "[emerg] 1#1: \(error.text)") }
     let usual = ProxyRoute.Action.files(root: "/usr/share/nginx/html", index: [], tries: [])
     let isUsual = reader.config.routes.allSatisfy { route in
@@ -70,15 +70,15 @@ struct NginxConfigParser {
 
   /// Returns the path from which an nginx configuration file's content comes. A file in `conf.d` may be generated from a template, as the nginx
   /// image's entrypoint script would do.
-  private func sourcePath(of path: String) -> String {
+  private func templateOrConfigPath(for path: String) -> String {
     let template = path.replacing("/etc/nginx/conf.d/", with: "/etc/nginx/templates/") + ".template"
     return fillsTemplates && programEnvironment.read(template) != nil ? template : path
   }
 
   private func readConfigFile(_ path: String) throws(SyntaxError) -> String? {
-    let source = sourcePath(of: path)
+    let source = templateOrConfigPath(for: path)
     guard let bytes = programEnvironment.read(source) else { return nil }
-    try NginxConfigCheck.checkEncoding(of: bytes, path: path)
+    try NginxConfigValidator.checkEncoding(of: bytes, path: path)
     var text = DecodedTextFile(bytes).text
     // A lone CR is white space to nginx, and does not end a comment.
     if !bytes.contains(UInt8(ascii: "\n")) { text = text.replacing("\n", with: " ") }
@@ -173,7 +173,7 @@ struct NginxConfigParser {
       for listen in listens.isEmpty ? [Directive(name: "listen", arguments: ["80"], block: [], origin: "")] : listens {
         let own = buildListenerRoutes(of: server, listen: listen)
         for name in server.block.filter({ $0.name == "server_name" }).flatMap(\.arguments) {
-          let host: ProxyRoute.Match =
+          let host: ProxyRoute.RequestMatcher =
             if name.hasPrefix("~") { .hostRegex(String(name.dropFirst())) } else if name.hasPrefix(".") {
               .any([.host("*" + name), .host(String(name.dropFirst()))])
             } else { .host(name) }
@@ -189,8 +189,8 @@ struct NginxConfigParser {
     for rank in 0...5 { for route in sites.filter({ $0.rank == rank }).flatMap(\.routes) { config.addRoute(route) } }
   }
 
-  private static func tcpEntryRoutes(inStream stream: [Directive]) -> [ProxyEntryRoute] {
-    stream.filter { $0.name == "server" }.flatMap { server -> [ProxyEntryRoute] in
+  private static func tcpEntryRoutes(inStream stream: [Directive]) -> [SampleProxyRequest] {
+    stream.filter { $0.name == "server" }.flatMap { server -> [SampleProxyRequest] in
       guard let target = server.block.first(where: { $0.name == "proxy_pass" })?.arguments.first else { return [] }
       let group = stream.first { $0.name == "upstream" && $0.arguments == [target] }
       let addresses = group?.block.filter { $0.name == "server" }.compactMap(\.arguments.first) ?? [target]
@@ -198,7 +198,7 @@ struct NginxConfigParser {
         UpstreamServerGroup.Server($0)
       }
       return server.block.filter { $0.name == "listen" && !$0.arguments.contains("udp") }.map {
-        ProxyEntryRoute(port: parseListenPort(of: $0), host: nil, path: "/", servers: servers)
+        SampleProxyRequest(port: parseListenPort(of: $0), host: nil, path: "/", servers: servers)
       }
     }
   }
@@ -212,8 +212,10 @@ struct NginxConfigParser {
     let isTLS =
       listen.arguments.contains("ssl") || listen.arguments.contains("quic")
       || server.block.contains { $0.name == "ssl" && $0.arguments == ["on"] }
-    let routes = buildServerRoutes(of: NginxValidClientRules.simplify(server.block, isTLS: isTLS), port: port)
-    return isTLS ? routes.map(\.overTLS) : NginxValidClientRules.hostRedirects(in: server.block, port: port) + routes
+    let routes = buildServerRoutes(
+      of: NginxConfigSimplifier.rewriteAsProxyPassOrReturn(server.block, isTLS: isTLS), port: port)
+    return isTLS
+      ? routes.map(\.overTLS) : NginxConfigSimplifier.httpsRedirectRoutes(in: server.block, port: port) + routes
   }
 
   private static func parseListenPort(of listen: Directive) -> UInt16 {
@@ -248,7 +250,7 @@ struct NginxConfigParser {
       case "~", "~*":
         regexes.append(ProxyRoute(own, onlyIf: .pathRegex((mark == "~*" ? "(?i)" : "") + locationPath(location))))
       default:
-        let match = ProxyRoute.Match.path(locationPath(location) + "*")
+        let match = ProxyRoute.RequestMatcher.path(locationPath(location) + "*")
         let nested = config.assumesValidClients ? buildLocationRoutes(in: outer + [location.block], port: port) : []
         prefixes.append(
           (
@@ -265,7 +267,7 @@ struct NginxConfigParser {
             port: port, match: .path(bare), action: .redirect(301, to: locationPath(location) + "$is_args$args")))
       }
     }
-    let noRegex = ProxyRoute.Match.not(.any(regexes.map(\.match)))
+    let noRegex = ProxyRoute.RequestMatcher.not(.any(regexes.map(\.match)))
     let longestFirst = prefixes.sorted { $0.path.count > $1.path.count }
     let ordered = longestFirst.flatMap { prefix -> [ProxyRoute] in
       if prefix.isFinal { return prefix.nested + [prefix.route] }
@@ -278,7 +280,8 @@ struct NginxConfigParser {
   /// Builds the route for the innermost of these nested configuration blocks.
   private mutating func buildRoute(nestedBlocks blocks: [[Directive]], prefix: String?, port: UInt16) -> ProxyRoute {
     let levels =
-      config.assumesValidClients ? NginxValidClientRules.followingFallbacks(from: blocks, prefix: prefix) : blocks
+      config.assumesValidClients
+      ? NginxConfigSimplifier.followInternalRedirects(from: blocks, locationPrefix: prefix) : blocks
     let own = levels.last ?? []
     func inheritedArguments(ofDirective name: String) -> [[String]] {
       levels.last { $0.contains { $0.name == name } }?.filter { $0.name == name }.map(\.arguments) ?? []
@@ -295,7 +298,7 @@ struct NginxConfigParser {
       ?? own.first { $0.name.includes("_lua") }?.name
     let fallback = tries.first { $0.hasPrefix("@") || $0.includes(".php") }.map { "try_files " + $0 }
     if let what = config.assumesValidClients
-      ? NginxValidClientRules.unmodelledDirective(in: own) : unknown ?? nested ?? fallback
+      ? NginxConfigSimplifier.firstUnsupportedDirective(in: own) : unknown ?? nested ?? fallback
     {
       route.action = .notModelled("\(what) in nginx")
     } else if let arguments = own.first(where: { $0.name == "return" })?.arguments, let first = arguments.first {
@@ -311,7 +314,9 @@ struct NginxConfigParser {
           "${\(arguments[0].dropFirst())}", with: arguments[1])
       }
       url = url.replacing("$request_uri", with: "")
-      if config.assumesValidClients { url = NginxValidClientRules.plainURL(url, dropsPath: followsName) }
+      if config.assumesValidClients {
+        url = NginxConfigSimplifier.httpProxyPassURL(url, removingPathVariables: followsName)
+      }
       guard url.hasPrefix("http://"), !url.contains("$"), !url.includes("unix:") else {
         return ProxyRoute(port: port, action: .notModelled("proxy_pass \(url) in nginx"))
       }
@@ -391,7 +396,7 @@ struct NginxConfigParser {
 }
 
 extension ProxyRoute {
-  init(_ route: ProxyRoute, onlyIf condition: Match) {
+  init(_ route: ProxyRoute, onlyIf condition: RequestMatcher) {
     self = route
     match = .all([condition, route.match])
   }

@@ -49,7 +49,7 @@ public struct ProxyConfig: Hashable, Sendable {
   var upstreams: [UpstreamServerGroup] = []
   /// The listeners that forward raw TCP connections. They are listed in `entryRoutes`, but the forwarding is not
   /// simulated.
-  var tcpEntryRoutes: [ProxyEntryRoute] = []
+  var tcpEntryRoutes: [SampleProxyRequest] = []
   /// Whether every client is assumed to use TLS and to be authorized.
   var assumesValidClients: Bool = false
   /// Traefik's swarm provider, which discovers additional routes from service labels while the proxy runs; nil if it is
@@ -95,10 +95,10 @@ public struct ProxyConfig: Hashable, Sendable {
 }
 
 struct ProxyRoute: Hashable, Sendable {
-  indirect enum Match: Hashable, Sendable {
-    case all([Match])
-    case any([Match])
-    case not(Match)
+  indirect enum RequestMatcher: Hashable, Sendable {
+    case all([RequestMatcher])
+    case any([RequestMatcher])
+    case not(RequestMatcher)
     /// Matches the host name without its port; `*` at either end is a wildcard.
     case host(String)
     /// Matches the raw `Host` header, including its port; `*` at either end is a wildcard.
@@ -143,7 +143,7 @@ struct ProxyRoute: Hashable, Sendable {
   }
 
   var port: UInt16
-  var match: Match = .all([])
+  var match: RequestMatcher = .all([])
   var action: Action
   /// The prefix that is removed from the request path before forwarding. `addedPrefix` is put in its place.
   var strippedPrefix: String = ""

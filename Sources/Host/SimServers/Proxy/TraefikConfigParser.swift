@@ -102,7 +102,7 @@ struct TraefikConfigParser {
 
   /// Reads Traefik's static configuration from the first of these that is present: a configuration file, command-line
   /// flags, environment variables. They are not merged.
-  private static func staticSettings(in context: ProgramEnvironment) throws(TraefikConfigCheck.FileError)
+  private static func staticSettings(in context: ProgramEnvironment) throws(TraefikConfigValidator.FileError)
     -> TraefikSettings
   {
     let arguments = context.arguments.flatMap { splitConfigLine($0) }
@@ -118,7 +118,7 @@ struct TraefikConfigParser {
     let usual = ["/etc/traefik/traefik", "/traefik"].flatMap { [$0 + ".toml", $0 + ".yaml", $0 + ".yml"] }
     for path in flags.commaSeparatedValues(forKey: "configfile") + usual {
       guard let bytes = context.read(path) else { continue }
-      try TraefikConfigCheck.checkStaticFile(bytes, path: path)
+      try TraefikConfigValidator.checkStaticFile(bytes, path: path)
       return TraefikSettings(file: DecodedTextFile(bytes).text, named: path)
     }
     if !flags.entries.isEmpty { return flags }
@@ -292,7 +292,7 @@ struct TraefikConfigParser {
       .map {
         entry in
         var server = UpstreamServerGroup.Server(
-          config.assumesValidClients ? UpstreamServerGroup.Server.plainAddress(entry.value) : entry.value)
+          config.assumesValidClients ? UpstreamServerGroup.Server.addressWithoutScheme(entry.value) : entry.value)
         server.resolvesPerRequest = true
         server.usesAllAddresses = false
         return server
@@ -304,21 +304,23 @@ struct TraefikConfigParser {
 /// Parses a Traefik router rule, such as ``Host(`a`) && (Path(`/b`) || !Method(`GET`))``.
 enum TraefikRuleParser {
   /// Parses a rule. Returns nil if it is malformed or uses a matcher that is not modelled.
-  static func parse(_ rule: String, isVersion2: Bool) -> ProxyRoute.Match? {
+  static func parse(_ rule: String, isVersion2: Bool) -> ProxyRoute.RequestMatcher? {
     var tokens = rule.matches(of: /`[^`]*`|"[^"]*"|&&|\|\||\w+|[!()]/).map { String($0.0) }[...]
     if tokens.count > 1_000 { return nil }
-    func parseOperands(separatedBy separator: String, _ parseOperand: () -> ProxyRoute.Match?) -> [ProxyRoute.Match]? {
-      var parts: [ProxyRoute.Match] = []
+    func parseOperands(separatedBy separator: String, _ parseOperand: () -> ProxyRoute.RequestMatcher?) -> [ProxyRoute
+      .RequestMatcher]?
+    {
+      var parts: [ProxyRoute.RequestMatcher] = []
       repeat {
         guard let next = parseOperand() else { return nil }
         parts.append(next)
       } while tokens.first == separator && tokens.popFirst() != nil
       return parts
     }
-    func parseExpression() -> ProxyRoute.Match? {
+    func parseExpression() -> ProxyRoute.RequestMatcher? {
       parseOperands(separatedBy: "||") { parseOperands(separatedBy: "&&", parseTerm).map { .all($0) } }.map { .any($0) }
     }
-    func parseTerm() -> ProxyRoute.Match? {
+    func parseTerm() -> ProxyRoute.RequestMatcher? {
       guard let name = tokens.popFirst()?.lowercased() else { return nil }
       if name == "!" { return parseTerm().map { .not($0) } }
       if name == "(" { return parseExpression().flatMap { tokens.popFirst() == ")" ? $0 : nil } }

@@ -51,25 +51,25 @@ struct TraefikSwarmProvider: Hashable, Sendable {
   mutating func pollServicesIfDue(at now: Instant, into out: inout Outbox<NetworkProgramAction>) {
     guard let due = nextPoll, due <= now else { return }
     nextPoll = nil
-    askEngine(for: "/services", into: &out)
+    sendDockerAPIRequest(path: "/services", into: &out)
   }
 
   /// Sends a GET request to the Docker API. The request has a `Host` header only if it goes to a remote endpoint
   /// instead of the container's Docker socket.
-  private func askEngine(for path: String, into out: inout Outbox<NetworkProgramAction>) {
+  private func sendDockerAPIRequest(path: String, into out: inout Outbox<NetworkProgramAction>) {
     let headers = remoteEndpoint.map { [HTTPHeader("Host", $0.replacing("tcp://", with: ""))] } ?? []
     out.post(.ask(.outgoing(0), EngineRequest("GET", path, headers: headers), streams: false))
   }
 
   /// Handles the Docker API's response to the request for services or for tasks. Returns the new proxy configuration
   /// once both responses have arrived.
-  fileprivate mutating func updatedConfigAfterAPIResponse(
+  fileprivate mutating func buildConfigIfResponsesComplete(
     _ response: EngineResponse?, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetworkProgramAction>
   ) -> ProxyConfig? {
     if let response, response.status == 200, services == nil {
       services = response.body
-      askEngine(for: "/tasks?filters=%7B%22desired-state%22:%5B%22running%22%5D%7D", into: &out)
+      sendDockerAPIRequest(path: "/tasks?filters=%7B%22desired-state%22:%5B%22running%22%5D%7D", into: &out)
       return nil
     }
     let period = provider["refreshseconds"] ?? provider["swarmmoderefreshseconds"] ?? "15"
@@ -152,13 +152,13 @@ struct TraefikSwarmProvider: Hashable, Sendable {
 extension ProxyConfig {
   /// Returns a copy of this proxy configuration, updated from the Docker API's list of services or tasks. If the
   /// response is unusable, the routes are unchanged.
-  func applyingSwarmAPIResponse(
+  func updatedWithDockerAPIResponse(
     _ response: EngineResponse?, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetworkProgramAction>
   )
     -> ProxyConfig
   {
     var config = self
-    return config.discovery?.updatedConfigAfterAPIResponse(response, in: context, at: now, into: &out) ?? config
+    return config.discovery?.buildConfigIfResponsesComplete(response, in: context, at: now, into: &out) ?? config
   }
 }

@@ -7,7 +7,7 @@ import SimSockets
 /// complete. There are no health checks; where a real proxy would avoid a dead server, this one tries the next.
 struct ReverseProxyState: Sendable {
   struct ForwardedRequest: Sendable {
-    let client: SocketNumber
+    let client: SocketID
     let request: HTTPWireMessage
     let route: ProxyRoute
     let upstream: UpstreamServerGroup
@@ -46,7 +46,7 @@ extension WebServer {
       handleDNSAnswer(for: question.name, answer: answer, in: context, at: now, into: &out)
     case .answered(_, let response):
       if let config = proxy?.config {
-        proxy?.config = config.applyingSwarmAPIResponse(response, in: context, at: now, into: &out)
+        proxy?.config = config.updatedWithDockerAPIResponse(response, in: context, at: now, into: &out)
       }
       reportUnmodelledFeatures(into: &out)
     case .connected(.outgoing(let number)):
@@ -80,7 +80,7 @@ extension WebServer {
 
   private mutating func startProxy(at now: Instant, into out: inout Outbox<NetworkProgramAction>) {
     guard let config = proxy?.config else { return }
-    if let error = config.error { return reportFatalError(error, into: &out) }
+    if let error = config.error { return reportProxyConfigError(error, into: &out) }
     let early = config.upstreams.flatMap(\.servers).filter { !$0.resolvesPerRequest || $0.unknownNameError != nil }
     let names = early.map(\.host).filter { IPv4Address($0) == nil }
     proxy?.awaitedNames = names
@@ -89,7 +89,7 @@ extension WebServer {
     reportUnmodelledFeatures(into: &out)
   }
 
-  private func reportFatalError(_ error: String, into out: inout Outbox<NetworkProgramAction>) {
+  private func reportProxyConfigError(_ error: String, into out: inout Outbox<NetworkProgramAction>) {
     out.post(.write(.error, Array((error + "\n").utf8)))
     if !site.isReloaded { out.post(.exit(1)) }
   }
@@ -111,7 +111,7 @@ extension WebServer {
     if proxy?.awaitedNames.contains(name) == true {
       proxy?.awaitedNames.removeAll { $0 == name }
       let errors = proxy?.config.upstreams.flatMap(\.servers).filter { $0.host == name }.compactMap(\.unknownNameError)
-      if found.isEmpty, let error = errors?.first { reportFatalError(error, into: &out) }
+      if found.isEmpty, let error = errors?.first { reportProxyConfigError(error, into: &out) }
     }
     for (number, forward) in proxy?.forwards ?? [:] where forward.awaitedNames.contains(name) {
       proxy?.forwards[existing: number].awaitedNames.removeAll { $0 == name }
@@ -124,7 +124,7 @@ extension WebServer {
   // MARK: Requests
 
   mutating func routeProxyRequest(
-    _ templateContext: TemplateRenderingContext, on socket: SocketNumber, into out: inout Outbox<NetworkProgramAction>
+    _ templateContext: TemplateRenderingContext, on socket: SocketID, into out: inout Outbox<NetworkProgramAction>
   ) {
     guard let request = templateContext.request, let kind = proxy?.config.kind else { return }
     let port = connections[existing: socket].port
@@ -163,7 +163,7 @@ extension WebServer {
         templateContext: templateContext, on: socket,
         into: &out)
     case .notModelled(let what):
-      if answerAsStandIn(templateContext, on: socket, into: &out) { return }
+      if tryRespondAsServiceStub(templateContext, on: socket, into: &out) { return }
       sendProxyResponse(
         status: 501, text: "swarmlab: not modelled: \(what)\n", headers: [], templateContext: templateContext,
         on: socket, into: &out)
@@ -187,7 +187,7 @@ extension WebServer {
       proxy?.forwards[number] = ReverseProxyState.ForwardedRequest(
         client: socket, request: passed, route: route, upstream: upstream, awaitedNames: names,
         reader: HTTPMessageReader(isAnswer: true, answersHead: request.method == "HEAD"))
-      exchanges[socket] = PendingHTTPExchange(
+      exchanges[socket] = PendingRequest(
         request: request, route: HTTPServerRoute(nil, "/*", ""), results: [], number: requestCount)
       for name in names { out.post(.resolve(DNSLookup(name))) }
       if names.isEmpty {
@@ -199,7 +199,7 @@ extension WebServer {
   private mutating func serveStaticFileFromProxy(
     _ path: String, documentRoot root: String, indexFiles: [String], candidatePaths: [String],
     templateContext: TemplateRenderingContext,
-    on socket: SocketNumber,
+    on socket: SocketID,
     into out: inout Outbox<NetworkProgramAction>
   ) {
     func existsUnderDocumentRoot(_ name: String) -> Bool {
@@ -239,10 +239,10 @@ extension WebServer {
 
   private mutating func sendProxyResponse(
     status: Int, text: String?, headers: [HTTPWireMessage.Header], templateContext: TemplateRenderingContext,
-    on socket: SocketNumber,
+    on socket: SocketID,
     into out: inout Outbox<NetworkProgramAction>
   ) {
-    let reason = WebServerFlavor.reasons[status] ?? ""
+    let reason = WebServerSoftware.reasons[status] ?? ""
     var page = (type: "text/plain; charset=utf-8", body: Array((text ?? "").utf8))
     switch proxy?.config.kind {
     case _ where text != nil || status < 300: break
@@ -278,17 +278,17 @@ extension WebServer {
     for socketNumber: Int, in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     guard let upstream = proxy?.forwards[socketNumber]?.upstream, let known = proxy?.addresses else { return }
-    func upstreamAddresses(selectingBackupServers backup: Bool) -> [(address: SocketAddress, isUnreachable: Bool)] {
+    func upstreamAddresses(ofBackupServers backup: Bool) -> [(address: SocketAddress, isUnreachable: Bool)] {
       upstream.servers.filter { $0.isBackup == backup }.flatMap { server in
         (IPv4Address(server.host).map { [$0] } ?? known[server.host] ?? []).prefix(server.usesAllAddresses ? .max : 1)
           .map { (SocketAddress($0, server.port), server.isUnreachable) }
       }
     }
-    let main = upstreamAddresses(selectingBackupServers: false)
+    let main = upstreamAddresses(ofBackupServers: false)
     let counter = proxy?.roundRobinCounters[upstream.name] ?? 0
     proxy?.roundRobinCounters[upstream.name] = counter + 1
     let ordered =
-      main.indices.map { main[(counter + $0) % main.count] } + upstreamAddresses(selectingBackupServers: true)
+      main.indices.map { main[(counter + $0) % main.count] } + upstreamAddresses(ofBackupServers: true)
     proxy?.forwards[existing: socketNumber].untried = Array(ordered.prefix(upstream.triesNext ? .max : 1))
     connectToNextUpstreamServer(for: socketNumber, after: nil, in: context, at: now, into: &out)
   }

@@ -35,9 +35,9 @@ public enum RedisReply: Hashable, Sendable {
   /// Appends the value's wire encoding to `bytes`.
   public func write(to bytes: inout [UInt8]) {
     func appendNumberLine(prefix mark: StaticString, number: Int) {
-      bytes.append(static: mark)
+      bytes.append(utf8Literal: mark)
       bytes.append(decimal: number)
-      bytes.append(static: "\r\n")
+      bytes.append(utf8Literal: "\r\n")
     }
     switch self {
     case .status(let text): bytes.append(contentsOf: "+\(text)\r\n".utf8)
@@ -46,7 +46,7 @@ public enum RedisReply: Hashable, Sendable {
     case .bulk(let value):
       appendNumberLine(prefix: "$", number: value.count)
       bytes.append(contentsOf: value)
-      bytes.append(static: "\r\n")
+      bytes.append(utf8Literal: "\r\n")
     case .null: appendNumberLine(prefix: "$", number: -1)
     case .nullArray: appendNumberLine(prefix: "*", number: -1)
     case .array(let values):

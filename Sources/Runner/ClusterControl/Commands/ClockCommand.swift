@@ -73,7 +73,7 @@ package struct ClockCommand: ParsableCommand {
     var command: ControlCommand { .clock(.speed(number ?? 1)) }
 
     func validate() throws {
-      if !ClockCommandLimits.speeds.contains(number ?? 0) {
+      if !VirtualClockLimits.speeds.contains(number ?? 0) {
         throw ValidationError(
           "'\(factor)' is not a speed: a speed is a number from 0.001 to 1000000, such as 10 or 0.5.")
       }
@@ -134,7 +134,7 @@ package struct ClockCommand: ParsableCommand {
     var command: ControlCommand { .clock(.step(events)) }
 
     func validate() throws {
-      if !ClockCommandLimits.steps.contains(events) { throw ValidationError("a step takes 1 to 1000000 events") }
+      if !VirtualClockLimits.steps.contains(events) { throw ValidationError("a step takes 1 to 1000000 events") }
     }
   }
 }

@@ -8,7 +8,7 @@ extension ExperimentReport {
   private static let trialLimit: Int = 24
 
   /// Tries each remedy that changes a critical service, worst finding first, and drops those that do not help.
-  package mutating func tryRemedies(with simulate: PlanSimulator) {
+  package mutating func testRemedies(with simulate: PlanSimulator) {
     let candidates = causes.indices.filter { !causes[$0].finding.change.isEmpty && isCritical(causes[$0]) }
     for (rank, index) in candidates.sorted(by: { causes[$1].finding.harm < causes[$0].finding.harm }).enumerated() {
       let cause = causes[index]
@@ -26,14 +26,14 @@ extension ExperimentReport {
       causes[index].trial = trial
       if case .didNotHelp = trial { causes[index].finding.remedy = trial.text }
     }
-    addTestedRecoveries(with: simulate)
+    testRecoveryCommands(with: simulate)
   }
 
   /// Looks for commands that restore each broken service for which no stack change is suggested. It repeats the
   /// service's worst run, and tests the commands that `swarmlab explain` suggests.
   ///
   /// Services that hold data are skipped, because a command that restores their tasks may lose the data.
-  private mutating func addTestedRecoveries(with simulate: PlanSimulator) {
+  private mutating func testRecoveryCommands(with simulate: PlanSimulator) {
     for (index, cause) in causes.enumerated().prefix(Self.trialLimit) {
       let section = sections[cause.sectionIndex]
       guard [.tasksFail, .updateFailed, .updateStuck].contains(cause.finding.kind), cause.finding.change.isEmpty,
@@ -41,7 +41,7 @@ extension ExperimentReport {
       else { continue }
       var scenario = section.scenario
       scenario.serviceToRecover = cause.finding.service
-      guard let plan = try? section.plan.applying([], scenarios: [scenario]) else { continue }
+      guard let plan = try? section.plan.applyingRemedies(of: [], scenarios: [scenario]) else { continue }
       causes[index].recovery = simulate([plan], [cause.seed]).first?.runs.first?.recovery
     }
   }
@@ -65,7 +65,8 @@ extension ExperimentReport {
         if service.stackName != stack {
           "It belongs to the stack \(service.stackName)."
         } else {
-          cause.finding.change.manualStep ?? plan.obstacleToUpdate(with: accepted + [cause.finding], simulate: simulate)
+          cause.finding.change.manualStep
+            ?? plan.rollingUpdateFailure(afterApplying: accepted + [cause.finding], simulate: simulate)
         }
       notes += ["", cause.finding.evidence, cause.trial?.text ?? ""]
       if let obstacle {
@@ -91,9 +92,10 @@ extension ExperimentReport {
 extension ExperimentPlan {
   /// Deploys the stack with the findings' suggested changes, and runs a rolling update. Returns a description of the
   /// failure, or nil if the update works.
-  fileprivate func obstacleToUpdate(with findings: [ExperimentFinding], simulate: PlanSimulator) -> String? {
+  fileprivate func rollingUpdateFailure(afterApplying findings: [ExperimentFinding], simulate: PlanSimulator) -> String?
+  {
     let update = FaultScenario(name: "rolling update", steps: [.init(action: .update(nil))])
-    guard let changed = try? applying(findings, scenarios: [update]),
+    guard let changed = try? applyingRemedies(of: findings, scenarios: [update]),
       let run = simulate([changed], [1]).first?.runs.first
     else { return "Docker refuses it together with the changes above." }
     let stuck = run.findings.first { $0.kind == .updateStuck && $0.service == findings.last?.service }

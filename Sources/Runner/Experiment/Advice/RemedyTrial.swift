@@ -10,7 +10,7 @@ package typealias PlanSimulator = ([ExperimentPlan], _ seeds: [UInt64]) -> [Seed
 enum RemedyTrial {
   /// The remedy reduced the harm to users. `withSecondReplica` is true if a second replica was added along with the
   /// remedy.
-  case helped(before: UserHarm, after: UserHarm, withSecondReplica: Bool)
+  case helped(before: UserFacingImpact, after: UserFacingImpact, withSecondReplica: Bool)
   case didNotHelp(reason: String)
   case notTried(reason: String)
 
@@ -25,9 +25,9 @@ enum RemedyTrial {
     simulate: PlanSimulator
   ) {
     let runs = runs.prefix(Self.seedLimit)
-    let retried = finding.change.movesTasks ? scenario.aimed(at: finding.service) : scenario
+    let retried = finding.change.movesTasks ? scenario.targetingNode(ofService: finding.service) : scenario
     let changed: ExperimentPlan
-    do { changed = try plan.applying([finding], scenarios: [retried]) } catch {
+    do { changed = try plan.applyingRemedies(of: [finding], scenarios: [retried]) } catch {
       self = .notTried(reason: "the stack file's `version` is too old for this setting.")
       return
     }
@@ -36,8 +36,8 @@ enum RemedyTrial {
       self = .didNotHelp(reason: String(reason.prefix { $0 != "\n" }))
       return
     }
-    let before = runs.map { plan.harm(causedBy: finding.service, in: $0) }.max() ?? UserHarm()
-    let after = trials.map { changed.harm(causedBy: finding.service, in: $0) }.max() ?? UserHarm()
+    let before = runs.map { plan.harm(causedBy: finding.service, in: $0) }.max() ?? UserFacingImpact()
+    let after = trials.map { changed.harm(causedBy: finding.service, in: $0) }.max() ?? UserFacingImpact()
     let knownKinds = Set(runs.flatMap(\.findings).filter { $0.service == finding.service }.map(\.kind))
     let remaining = trials.flatMap(\.findings).first {
       $0.service == finding.service && ($0.kind == finding.kind || $0.breach != nil && !knownKinds.contains($0.kind))
@@ -52,7 +52,9 @@ enum RemedyTrial {
     }
   }
 
-  private static func isImprovement(from before: UserHarm, to after: UserHarm, for finding: ExperimentFinding) -> Bool {
+  private static func isImprovement(
+    from before: UserFacingImpact, to after: UserFacingImpact, for finding: ExperimentFinding
+  ) -> Bool {
     if after < before { return true }
     if after.losesData && !before.losesData || after.isEndless && !before.isEndless { return false }
     return switch finding.kind {
@@ -81,7 +83,7 @@ enum RemedyTrial {
 extension FaultScenario {
   /// Returns a copy of a single-node scenario that instead targets the node that runs the service's first task. Other
   /// scenarios are returned unchanged.
-  fileprivate func aimed(at service: String) -> FaultScenario {
+  fileprivate func targetingNode(ofService service: String) -> FaultScenario {
     guard namesOneNode, var step = steps.first else { return self }
     let selector = "node-of(\(service).1)"
     switch step.action {

@@ -39,10 +39,10 @@ struct ExperimentFinding: Sendable, Archivable {
   var evidence: String = ""
   var remedy: String = ""
   /// The stack file change that fixes the problem. Empty if the remedy is not a change to the stack file.
-  var change: StackChange = StackChange()
+  var change: ServiceOverride = ServiceOverride()
   /// A phrase that names the failure and can start a sentence, such as `Losing the node of db`.
   var trigger: String = ""
-  var harm: UserHarm = UserHarm()
+  var harm: UserFacingImpact = UserFacingImpact()
   /// The reason why this finding fails the experiment whatever its thresholds are, such as an update that never ends.
   /// Nil for other findings.
   var breach: String?

@@ -6,22 +6,24 @@ import SimBase
 /// value.
 extension ExperimentPlan {
   /// Returns the description as YAML. The stacks are deployed once, to see which of the probes work.
-  func describeApplication(seed: UInt64, simulate: PlanSimulator) throws(ExperimentError) -> String {
-    let idle = try applying([], scenarios: [FaultScenario(name: "no fault", window: .seconds(1))])
+  func applicationDescriptionYAML(seed: UInt64, simulate: PlanSimulator) throws(ExperimentError) -> String {
+    let idle = try applyingRemedies(of: [], scenarios: [FaultScenario(name: "no fault", window: .seconds(1))])
     let deployment = simulate([idle], [seed]).first?.runs.first ?? ScenarioResult()
     var lines = [
       "# How swarmlab understands this application. Correct what is wrong, save the file in this folder, and run",
       "# `swarmlab experiment FILE`. A key that you delete is inferred again.",
     ]
-    lines += (deployment.inconclusiveReason.map { [$0] } ?? deployment.unmeasured).map { Self.comment("Note: " + $0) }
+    lines += (deployment.inconclusiveReason.map { [$0] } ?? deployment.unmeasured).map {
+      Self.yamlComment("Note: " + $0)
+    }
     lines += clusterAndStackLines
     let usable = probes.filter { probe in
       deployment.inconclusiveReason != nil || deployment.ports.contains { $0.name == probe.name }
     }
-    if !usable.isEmpty { lines += ["probes:"] + usable.map(Self.line) }
+    if !usable.isEmpty { lines += ["probes:"] + usable.map(Self.yamlLine) }
     lines.append("application:")
     for (name, description) in application.services where name != suppliedProxy?.serviceName {
-      lines += ["  \(Self.scalar(name)):"] + description.yamlLines.map { "    " + $0 }
+      lines += ["  \(Self.yamlScalar(name)):"] + description.yamlLines.map { "    " + $0 }
     }
     return lines.map { $0 + "\n" }.joined()
   }
@@ -30,31 +32,35 @@ extension ExperimentPlan {
     var lines = ["cluster:", "  managers: \(spec.managers)", "  workers: \(spec.workers)"]
     var labels = SortedMap<String, [String]>()
     for label in spec.labels { labels[label.nodes, default: []].append("\(label.key)=\(label.value)") }
-    if !labels.isEmpty { lines += ["  labels:"] + labels.map { "    \(Self.scalar($0.key)): \(Self.list($0.value))" } }
-    lines += ["stacks:"] + spec.stacks.map { "  \(Self.scalar($0.name)): \(Self.list($0.files))" }
-    if !application.ignored.isEmpty { lines.append("ignore: " + Self.list(application.ignored)) }
+    if !labels.isEmpty {
+      lines += ["  labels:"] + labels.map { "    \(Self.yamlScalar($0.key)): \(Self.yamlFlowList($0.value))" }
+    }
+    lines += ["stacks:"] + spec.stacks.map { "  \(Self.yamlScalar($0.name)): \(Self.yamlFlowList($0.files))" }
+    if !application.ignored.isEmpty { lines.append("ignore: " + Self.yamlFlowList(application.ignored)) }
     if !spec.variables.isEmpty {
-      lines += ["env:"] + spec.variables.map { "  \(Self.scalar($0.key)): \(JSON.string($0.value).text)" }
+      lines += ["env:"] + spec.variables.map { "  \(Self.yamlScalar($0.key)): \(JSON.string($0.value).text)" }
     }
     return lines
   }
 
-  private static func line(for probe: AvailabilityProbe) -> String {
+  private static func yamlLine(for probe: AvailabilityProbe) -> String {
     let fields = [
-      ("port", String(probe.port)), ("host", probe.hostHeader.map(scalar)),
-      ("path", probe.path == "/" ? nil : scalar(probe.path)), ("service", probe.routedTo.map(scalar)),
+      ("port", String(probe.port)), ("host", probe.hostHeader.map(yamlScalar)),
+      ("path", probe.path == "/" ? nil : yamlScalar(probe.path)), ("service", probe.routedTo.map(yamlScalar)),
     ]
     let text = fields.compactMap { key, value in value.map { "\(key): \($0)" } }.joined(separator: ", ")
-    return "  - {\(text)}  " + comment(probe.origin.isEmpty ? probe.evidence : probe.origin)
+    return "  - {\(text)}  " + yamlComment(probe.origin.isEmpty ? probe.evidence : probe.origin)
   }
 
-  fileprivate static func scalar(_ text: String) -> String {
+  fileprivate static func yamlScalar(_ text: String) -> String {
     text.wholeMatch(of: /[A-Za-z\/][\w.\/=-]*/) == nil ? JSON.string(text).text : text
   }
 
-  fileprivate static func list(_ texts: [String]) -> String { "[\(texts.map(scalar).joined(separator: ", "))]" }
+  fileprivate static func yamlFlowList(_ texts: [String]) -> String {
+    "[\(texts.map(yamlScalar).joined(separator: ", "))]"
+  }
 
-  fileprivate static func comment(_ text: String) -> String {
+  fileprivate static func yamlComment(_ text: String) -> String {
     "# " + text.split(whereSeparator: \.isNewline).joined(separator: " ").printable
   }
 }
@@ -62,28 +68,28 @@ extension ExperimentPlan {
 extension ServiceDescription {
   fileprivate var yamlLines: [String] {
     var lines: [String] = []
-    func add(_ key: Key, _ value: String) {
-      lines.append("\(key.rawValue): \(value)" + (evidence[key].map { "  " + ExperimentPlan.comment($0) } ?? ""))
+    func appendYAMLLine(key: YAMLKey, value: String) {
+      lines.append("\(key.rawValue): \(value)" + (evidence[key].map { "  " + ExperimentPlan.yamlComment($0) } ?? ""))
     }
-    add(.role, role.rawValue)
-    for key in [Key.needs, .calls] {
+    appendYAMLLine(key: .role, value: role.rawValue)
+    for key in [YAMLKey.needs, .calls] {
       let listed = dependencies.filter { $0.isNeeded == (key == .needs) }
       if listed.isEmpty, key == .calls { continue }
       lines.append(key.rawValue + (listed.isEmpty ? ": []" : ":"))
-      lines += listed.map { "  - \(ExperimentPlan.scalar($0.service))  \(ExperimentPlan.comment($0.evidence))" }
+      lines += listed.map { "  - \(ExperimentPlan.yamlScalar($0.service))  \(ExperimentPlan.yamlComment($0.evidence))" }
     }
-    add(.state, state.rawValue)
+    appendYAMLLine(key: .state, value: state.rawValue)
     if state != .stateless {
-      add(.paths, ExperimentPlan.list(paths))
-      add(.storage, storage.rawValue)
+      appendYAMLLine(key: .paths, value: ExperimentPlan.yamlFlowList(paths))
+      appendYAMLLine(key: .storage, value: storage.rawValue)
     }
-    add(.writers, isSingleWriter ? "one" : "many")
+    appendYAMLLine(key: .writers, value: isSingleWriter ? "one" : "many")
     if !members.isEmpty {
-      add(.members, ExperimentPlan.list(members))
-      add(.quorum, String(quorum))
+      appendYAMLLine(key: .members, value: ExperimentPlan.yamlFlowList(members))
+      appendYAMLLine(key: .quorum, value: String(quorum))
     }
-    if let startup { add(.startup, startup.description) }
-    add(.critical, String(isCritical))
+    if let startup { appendYAMLLine(key: .startup, value: startup.description) }
+    appendYAMLLine(key: .critical, value: String(isCritical))
     return lines
   }
 }

@@ -6,7 +6,7 @@ import SimBase
 /// It is inferred from the stacks' files and the image catalogue, and then corrected by the experiment file. The
 /// stand-ins, the probes, the verdict and the advice all follow from it.
 struct ApplicationDescription: Sendable {
-  let facts: SortedMap<String, ServiceFacts>
+  let facts: SortedMap<String, CatalogedService>
   private(set) var services: SortedMap<String, ServiceDescription>
   /// The routes of each reverse proxy.
   private(set) var routes: SortedMap<String, ProxyRoutes> = [:]
@@ -15,22 +15,24 @@ struct ApplicationDescription: Sendable {
 
   /// Infers and corrects the description. `taskCount` returns how many tasks a service has on the planned cluster.
   init(
-    of all: [ServiceFacts], spec: ExperimentSpec, taskCount: (StackService) -> Int, reading input: ExperimentInputReader
+    of all: [CatalogedService], spec: ExperimentSpec, taskCount: (StackService) -> Int,
+    reading input: ExperimentInputReader
   ) throws(ExperimentError) {
     facts = SortedMap(all.map { ($0.service.name, $0) })
     services = SortedMap(all.map { ($0.service.name, $0.ownDescription) })
-    for fact in all where spec.hasStartup(for: fact) { services[existing: fact.service.name].startup = nil }
-    for name in spec.ignoredServices { ignored.append(try fullName(of: name, origin: "--ignore")) }
+    for fact in all where spec.mayOverrideStartupTime(for: fact) { services[existing: fact.service.name].startup = nil }
+    for name in spec.ignoredServices { ignored.append(try resolveServiceName(name, errorPrefix: "--ignore")) }
     for proxy in all where proxy.known.role == .proxy { addRoutes(of: proxy, among: all, reading: input) }
-    for member in all { inferCluster(of: member, among: all, taskCount: taskCount) }
-    try apply(spec.corrections, keys: ServiceDescription.Key.allCases.filter { ![.needs, .calls].contains($0) })
-    try completeClusters(correctedBy: spec.corrections, taskCount: taskCount)
-    services = DependencyInference(facts: all, routes: routes, descriptions: services).descriptions
-    try apply(spec.corrections, keys: [.needs, .calls])
+    for member in all { inferClusterMembers(of: member, among: all, taskCount: taskCount) }
+    try applyCorrections(
+      spec.corrections, forKeys: ServiceDescription.YAMLKey.allCases.filter { ![.needs, .calls].contains($0) })
+    try propagateClusterMembership(from: spec.corrections, taskCount: taskCount)
+    services = ServiceDependencyAnalyzer(facts: all, routes: routes, descriptions: services).descriptions
+    try applyCorrections(spec.corrections, forKeys: [.needs, .calls])
     try validateNeeds()
     removeCycles()
     inferCriticalServices()
-    try apply(spec.corrections, keys: [.critical])
+    try applyCorrections(spec.corrections, forKeys: [.critical])
   }
 
   subscript(service: String) -> ServiceDescription { services[service] ?? ServiceDescription() }
@@ -56,7 +58,7 @@ struct ApplicationDescription: Sendable {
 
   /// Returns a service's full name, given a name that may lack the stack prefix. Throws if no service matches, or if
   /// several do.
-  func fullName(of name: String, origin: String) throws(ExperimentError) -> String {
+  func resolveServiceName(_ name: String, errorPrefix origin: String) throws(ExperimentError) -> String {
     if facts.contains(name) { return name }
     let matching = facts.values.filter { $0.service.shortName == name }
     if matching.count == 1 { return matching[0].service.name }
@@ -65,21 +67,23 @@ struct ApplicationDescription: Sendable {
     throw .badInput("\(origin): \(problem); write one of \(facts.keys.joined(separator: ", ")).")
   }
 
-  private mutating func apply(_ corrections: [ServiceCorrection], keys: [ServiceDescription.Key])
+  private mutating func applyCorrections(
+    _ corrections: [ServiceDescriptionOverride], forKeys keys: [ServiceDescription.YAMLKey]
+  )
     throws(ExperimentError)
   {
     for correction in corrections {
-      let name = try fullName(of: correction.service, origin: correction.origin)
+      let name = try resolveServiceName(correction.service, errorPrefix: correction.origin)
       var description = self[name]
-      try correction.apply(keys, to: &description) { other throws(ExperimentError) in
-        try fullName(of: other, origin: correction.origin)
+      try correction.apply(keys: keys, to: &description) { other throws(ExperimentError) in
+        try resolveServiceName(other, errorPrefix: correction.origin)
       }
       services[name] = description
     }
   }
 
   private mutating func addRoutes(
-    of proxy: ServiceFacts, among all: [ServiceFacts], reading input: ExperimentInputReader
+    of proxy: CatalogedService, among all: [CatalogedService], reading input: ExperimentInputReader
   ) {
     let found = ProxyRoutes(of: proxy, among: all, reading: input)
     let image = proxy.builtImage?.baseImage ?? proxy.service.image
@@ -93,20 +97,20 @@ struct ApplicationDescription: Sendable {
 
   // MARK: Clustered stores
 
-  private mutating func inferCluster(
-    of store: ServiceFacts, among all: [ServiceFacts], taskCount: (StackService) -> Int
+  private mutating func inferClusterMembers(
+    of store: CatalogedService, among all: [CatalogedService], taskCount: (StackService) -> Int
   ) {
-    func evidence(of member: ServiceFacts) -> String? {
+    func clusterMembershipEvidence(of member: CatalogedService) -> String? {
       if let setting = member.service.firstSetting(matching: member.known.clusterSettings) {
         return "it is started with \(setting.trimmingWildcards)"
       }
       let isNumbered = member.service.definition["hostname"].string?.includes(".Task.Slot") == true
       return isNumbered ? "each replica has a host name of its own" : nil
     }
-    guard let rule = store.known.quorumRule, let reason = evidence(of: store) else { return }
+    guard let rule = store.known.quorumRule, let reason = clusterMembershipEvidence(of: store) else { return }
     let members = all.filter { other in
       other.known.images == store.known.images && other.service.stackName == store.service.stackName
-        && other.service.sharesNetwork(with: store.service) && evidence(of: other) != nil
+        && other.service.sharesNetwork(with: store.service) && clusterMembershipEvidence(of: other) != nil
     }
     let count = members.reduce(0) { $0 + taskCount($1.service) }
     if count < 2 { return }
@@ -120,15 +124,17 @@ struct ApplicationDescription: Sendable {
 
   /// Copies the member list and quorum that the user gave for a clustered data store to each of its members. The quorum
   /// defaults to a majority.
-  private mutating func completeClusters(correctedBy corrections: [ServiceCorrection], taskCount: (StackService) -> Int)
+  private mutating func propagateClusterMembership(
+    from corrections: [ServiceDescriptionOverride], taskCount: (StackService) -> Int
+  )
     throws(ExperimentError)
   {
-    for correction in corrections where correction.sets(.members) || correction.sets(.quorum) {
-      let name = try fullName(of: correction.service, origin: correction.origin)
-      if correction.sets(.members), self[name].members.isEmpty { continue }
+    for correction in corrections where correction.hasValue(forKey: .members) || correction.hasValue(forKey: .quorum) {
+      let name = try resolveServiceName(correction.service, errorPrefix: correction.origin)
+      if correction.hasValue(forKey: .members), self[name].members.isEmpty { continue }
       let members = Set(self[name].members + [name]).sorted()
       let count = members.reduce(0) { $0 + taskCount(facts[existing: $1].service) }
-      let quorum = correction.sets(.quorum) ? self[name].quorum : count / 2 + 1
+      let quorum = correction.hasValue(forKey: .quorum) ? self[name].quorum : count / 2 + 1
       if quorum > count {
         throw .badInput(
           "\(correction.origin): the quorum is \(quorum), but the members have \(formatCount(count, noun: "task")).")
@@ -187,7 +193,7 @@ struct ApplicationDescription: Sendable {
 
 extension ExperimentSpec {
   /// Returns whether `--startup` or `--personas` may set a service's start-up time, so that no estimate is needed.
-  fileprivate func hasStartup(for facts: ServiceFacts) -> Bool {
+  fileprivate func mayOverrideStartupTime(for facts: CatalogedService) -> Bool {
     guard let reference = try? ImageReference(facts.service.image) else { return false }
     return personas != nil
       || ["", facts.service.image, reference.familiarName, reference.lastComponent].contains(where: startups.contains)

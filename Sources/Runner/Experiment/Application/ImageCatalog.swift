@@ -15,8 +15,8 @@ struct ImageCatalog: Sendable {
     var names: [String] = []
     var namesApplyToAnyImage: Bool = false
     var requiredSettings: [String] = []
-    var role: ServiceDescription.Role = .app
-    var state: ServiceDescription.State = .stateless
+    var role: ServiceDescription.ApplicationRole = .app
+    var state: ServiceDescription.Statefulness = .stateless
     var durableSettings: [String] = []
     var paths: [String] = []
     /// Whether only one container of this image may write to its data at a time. If nil, this is inferred from whether
@@ -63,7 +63,7 @@ struct ImageCatalog: Sendable {
 
   /// Returns the first catalogue entry whose name patterns match the service's name. Entries that must not override
   /// `imageEntry`, the entry for the service's image, are skipped.
-  func entry(forNameOf service: StackService, imageEntry: Entry?) -> Entry? {
+  func entry(matchingNameOf service: StackService, overriding imageEntry: Entry?) -> Entry? {
     let name = service.shortName.lowercased()
     return entries.first { entry in
       // A worker is often built from the image of its app.

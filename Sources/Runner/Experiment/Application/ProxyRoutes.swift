@@ -28,12 +28,14 @@ struct ProxyRoutes: Sendable {
   /// probed.
   private static let routeLimit: Int = 20
 
-  init(of proxy: ServiceFacts, among services: [ServiceFacts], reading input: ExperimentInputReader) {
+  init(of proxy: CatalogedService, among services: [CatalogedService], reading input: ExperimentInputReader) {
     let others = services.map(\.service).filter { $0.name != proxy.service.name }
     readConfiguration(of: proxy, backends: others.filter(proxy.service.sharesNetwork), reading: input)
     for backend in others {
       if proxy.isTraefik { routes += Self.traefikRoutes(of: backend) }
-      if proxy.service.sharesNetwork(with: backend) { routes += Self.routes(of: backend, keys: proxy.known.routeKeys) }
+      if proxy.service.sharesNetwork(with: backend) {
+        routes += Self.routes(of: backend, fromSettingsMatching: proxy.known.routeKeys)
+      }
     }
   }
 
@@ -50,7 +52,7 @@ struct ProxyRoutes: Sendable {
 
   /// Returns a proxy route for each of a service's labels and environment variables whose name matches one of the
   /// wildcard patterns in `keys`.
-  private static func routes(of service: StackService, keys: [String]) -> [Route] {
+  private static func routes(of service: StackService, fromSettingsMatching keys: [String]) -> [Route] {
     let settings = service.labels + service.containerLabels + service.variables
     return settings.filter { setting in keys.contains { setting.key.matches(wildcard: $0) } }.map { key, value in
       let path = value.firstMatch(of: /(?:^|Path\w*: ?)(\/[\w.\/-]*)/).map { String($0.1) }
@@ -60,10 +62,10 @@ struct ProxyRoutes: Sendable {
   }
 
   private mutating func readConfiguration(
-    of proxy: ServiceFacts, backends: [StackService], reading input: ExperimentInputReader
+    of proxy: CatalogedService, backends: [StackService], reading input: ExperimentInputReader
   ) {
     let service = proxy.service
-    let files = ContainerFiles(of: service, built: proxy.builtImage, reading: input)
+    let files = ContainerFileView(of: service, built: proxy.builtImage, reading: input)
     isConfigured = files.sources.contains { $0.target.hasPrefix("/etc/") && !$0.target.hasSuffix("time") }
     let image = proxy.builtImage?.baseImage ?? service.image
     guard let reference = try? ImageReference(image),
@@ -78,7 +80,8 @@ struct ProxyRoutes: Sendable {
         let bytes = files.read(path, atMost: Self.fileSizeLimit)
         if let bytes, files.isCopiedIn(path) { copiedFiles[path] = String(decoding: bytes, as: UTF8.self) }
         return bytes ?? (try? imageFiles.read(path))
-      }, list: { folder in files.list(folder, besides: (try? imageFiles.listDirectory(folder)) ?? []) })
+      },
+      list: { folder in files.listFolder(folder, mergingImageEntries: (try? imageFiles.listDirectory(folder)) ?? []) })
     guard let config = kind.parseConfig(in: environment, assumesValidClients: true), config.error == nil else { return }
     var resolvesAllNames = true
     for route in config.entryRoutes {

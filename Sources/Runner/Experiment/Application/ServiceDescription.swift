@@ -5,13 +5,13 @@ import SimBase
 /// `ApplicationDescription` infers these properties from the stack's files. The user can correct them under
 /// `application:` in an experiment file, whose keys are the raw values here.
 struct ServiceDescription: Sendable {
-  enum Key: String, CaseIterable, Comparable, Sendable {
+  enum YAMLKey: String, CaseIterable, Comparable, Sendable {
     case role, needs, calls, state, paths, storage, writers, members, quorum, startup, critical
 
-    static func < (a: Key, b: Key) -> Bool { a.rawValue < b.rawValue }
+    static func < (a: YAMLKey, b: YAMLKey) -> Bool { a.rawValue < b.rawValue }
   }
 
-  enum Role: String, CaseIterable, Sendable {
+  enum ApplicationRole: String, CaseIterable, Sendable {
     case app, proxy, database, cache, queue, storage, tool, worker, exporter, agent, backup, scheduler, setup
 
     var isStore: Bool { [.database, .cache, .queue, .storage].contains(self) }
@@ -19,7 +19,7 @@ struct ServiceDescription: Sendable {
     var isBackground: Bool { [.worker, .exporter, .agent, .backup, .scheduler, .setup].contains(self) }
   }
 
-  enum State: String, CaseIterable, Sendable {
+  enum Statefulness: String, CaseIterable, Sendable {
     case stateless = "none"
     /// The service holds only cached content, so losing that content is acceptable.
     case cache
@@ -28,7 +28,7 @@ struct ServiceDescription: Sendable {
   }
 
   /// Where a service's state is stored. The cases are ordered from the least durable to the most.
-  enum Storage: String, CaseIterable, Sendable {
+  enum StateStorageScope: String, CaseIterable, Sendable {
     /// The state is in the container or in an anonymous volume. Every new task starts empty.
     case task
     /// The state is in a local volume or a bind mount. A task on another node starts empty.
@@ -45,12 +45,12 @@ struct ServiceDescription: Sendable {
     var evidence: String
   }
 
-  var role: Role = .app
+  var role: ApplicationRole = .app
   var dependencies: [Dependency] = []
-  var state: State = .stateless
+  var state: Statefulness = .stateless
   /// The folders in the container that hold the state.
   var paths: [String] = []
-  var storage: Storage = .task
+  var storage: StateStorageScope = .task
   /// Whether two tasks at once would split or corrupt the state, or do the same work twice.
   var isSingleWriter: Bool = false
   /// The services whose tasks form one clustered store, including this one. Empty if it is not clustered.
@@ -62,7 +62,7 @@ struct ServiceDescription: Sendable {
   /// Whether users depend on the service, so that thresholds apply to it.
   var isCritical: Bool = true
   /// For each property that does not have its default value, the reason why it was set.
-  var evidence: SortedMap<Key, String> = [:]
+  var evidence: SortedMap<YAMLKey, String> = [:]
 
   /// The services without which this one cannot answer.
   var needs: [String] { dependencies.filter(\.isNeeded).map(\.service) }

@@ -62,18 +62,21 @@ struct StackService: Sendable {
   var ports: [JSON] { definition["ports"].array ?? [] }
   var hasHostModePort: Bool { ports.contains { $0["mode"] == "host" } }
   var mountsDockerSocket: Bool { mounts.contains { $0.source.hasSuffix("/docker.sock") } }
-  var dependsOn: [String] { Self.strings(definition["depends_on"]).map { "\(stackName)_\($0)" } }
+  var dependsOn: [String] { Self.stringsFromScalarOrList(definition["depends_on"]).map { "\(stackName)_\($0)" } }
   /// The entrypoint followed by the command.
-  var arguments: [String] { Self.strings(definition["entrypoint"]) + Self.strings(definition["command"]) }
-  var variables: [(key: String, value: String)] { Self.pairs(definition["environment"]) }
+  var arguments: [String] {
+    Self.stringsFromScalarOrList(definition["entrypoint"]) + Self.stringsFromScalarOrList(definition["command"])
+  }
+  var variables: [(key: String, value: String)] { Self.keyValuePairs(definition["environment"]) }
   /// The labels of the service, as opposed to those of its containers.
-  var labels: [(key: String, value: String)] { Self.pairs(definition["deploy"]["labels"]) }
-  var containerLabels: [(key: String, value: String)] { Self.pairs(definition["labels"]) }
+  var labels: [(key: String, value: String)] { Self.keyValuePairs(definition["deploy"]["labels"]) }
+  var containerLabels: [(key: String, value: String)] { Self.keyValuePairs(definition["labels"]) }
 
   /// The lowercase names under which other services on its networks find it.
   var hostNames: [String] {
-    let aliases = (definition["networks"].fields ?? []).flatMap { Self.strings($0.value["aliases"]) }
-    let names = [shortName, name].flatMap { [$0, "tasks." + $0] } + aliases + Self.strings(definition["hostname"])
+    let aliases = (definition["networks"].fields ?? []).flatMap { Self.stringsFromScalarOrList($0.value["aliases"]) }
+    let names =
+      [shortName, name].flatMap { [$0, "tasks." + $0] } + aliases + Self.stringsFromScalarOrList(definition["hostname"])
     return names.map { $0.lowercased() }
   }
 
@@ -81,8 +84,9 @@ struct StackService: Sendable {
   var healthCheckTolerance: Duration? {
     let check = definition["healthcheck"]
     if check.isNull || check["disable"].bool == true { return nil }
-    func duration(_ key: String) -> Duration? { check[key].string.flatMap { Duration(go: $0) } }
-    return (duration("start_period") ?? .zero) + (duration("interval") ?? .seconds(30))
+    func healthCheckDuration(forKey key: String) -> Duration? { check[key].string.flatMap { Duration(go: $0) } }
+    return (healthCheckDuration(forKey: "start_period") ?? .zero)
+      + (healthCheckDuration(forKey: "interval") ?? .seconds(30))
       * min(1_000, check["retries"].int ?? 3)
   }
 
@@ -96,9 +100,11 @@ struct StackService: Sendable {
     return patterns.first { pattern in settings.contains { $0.matches(wildcard: pattern) } }
   }
 
-  private static func strings(_ value: JSON) -> [String] { (value.array ?? [value]).compactMap(\.string) }
+  private static func stringsFromScalarOrList(_ value: JSON) -> [String] {
+    (value.array ?? [value]).compactMap(\.string)
+  }
 
-  private static func pairs(_ object: JSON) -> [(key: String, value: String)] {
+  private static func keyValuePairs(_ object: JSON) -> [(key: String, value: String)] {
     (object.fields ?? []).map { ($0.key, $0.value.string ?? "") }
   }
 }

@@ -63,7 +63,7 @@ package struct ExperimentFileParser {
       case "thresholds": try readThresholds(value)
       case "application":
         for (service, entry) in try value.pairs() {
-          spec.corrections.append(try ServiceCorrection(ofService: service, entry))
+          spec.corrections.append(try ServiceDescriptionOverride(ofService: service, entry))
         }
       case "ignore": spec.ignoredServices = try value.stringValues()
       case "update-to": spec.updateFiles = try value.stringValues().map(resolvePath)

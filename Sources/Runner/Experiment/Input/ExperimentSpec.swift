@@ -58,11 +58,11 @@ package struct ExperimentSpec: Sendable {
   package var thresholds: AvailabilityThresholds = AvailabilityThresholds()
   package var seeds: Int?
   /// The user's corrections to the inferred description of the application.
-  var corrections: [ServiceCorrection] = []
+  var corrections: [ServiceDescriptionOverride] = []
   /// The services that the experiment neither monitors nor probes, named as the user wrote them.
   var ignoredServices: [String] = []
   /// The override file of each stack, which holds the changes of the remedy that is being tested.
-  var overrides: SortedMap<String, OverrideFile> = [:]
+  var overrides: SortedMap<String, ComposeOverrideFile> = [:]
 
   package static let managerCounts: ClosedRange<Int> = 1...9
   package static let workerCounts: ClosedRange<Int> = 0...140

@@ -79,7 +79,7 @@ package struct FaultScenario: Sendable {
 
   /// Returns the downtime to compare with `--max-outage`. This is normally the total. For a rolling reboot it is the
   /// longest single outage, because the total would depend on the number of nodes.
-  func judgedOutage(of measurement: ScenarioResult.AvailabilityMeasurement) -> Duration {
+  func outageComparedWithThreshold(of measurement: ScenarioResult.AvailabilityMeasurement) -> Duration {
     guard case .rollingReboot? = steps.first?.action else { return measurement.outages.length }
     return measurement.outages.map { $0.end - $0.start }.max() ?? .zero
   }

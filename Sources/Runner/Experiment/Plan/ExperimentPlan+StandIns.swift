@@ -15,29 +15,30 @@ extension ExperimentPlan {
   }
 
   /// Returns how long a service's server takes to listen.
-  func startup(of service: String) -> Duration {
+  func startupDuration(of service: String) -> Duration {
     let image = application.facts[service]?.service.image
     return application[service].startup ?? images.standIns.first { $0.image == image }?.startup ?? .zero
   }
 
-  static func standIns(for application: ApplicationDescription, probes: [AvailabilityProbe])
+  static func standInBehaviors(for application: ApplicationDescription, probes: [AvailabilityProbe])
     -> SortedMap<String, StandInBehavior>
   {
     /// Returns a simulated container's dependency on a service. If the service belongs to a clustered data store, any
     /// member of that store satisfies the dependency.
-    func need(_ service: String) -> StandInBehavior.Need {
+    func standInDependency(on service: String) -> StandInBehavior.RequiredService {
       let members = application[service].members
-      return StandInBehavior.Need(hosts: members.isEmpty ? [service] : members)
+      return StandInBehavior.RequiredService(hosts: members.isEmpty ? [service] : members)
     }
     var behaviors = SortedMap<String, StandInBehavior>()
     for (name, description) in application.services {
-      var behavior = StandInBehavior(needs: description.needs.map(need), startup: description.startup)
+      var behavior = StandInBehavior(needs: description.needs.map(standInDependency), startup: description.startup)
       if description.quorum > 1 {
         behavior.needs.append(.init(hosts: description.members.map { "tasks." + $0 }, quorum: description.quorum))
       }
       for probe in probes where probe.service == name {
         guard let backend = probe.routedTo else { continue }
-        let route = StandInBehavior.Route(host: probe.hostHeader, path: probe.path, need: need(backend))
+        let route = StandInBehavior.ProxyDependencyRoute(
+          host: probe.hostHeader, path: probe.path, need: standInDependency(on: backend))
         if !behavior.routes.contains(route) { behavior.routes.append(route) }
       }
       behaviors[name] = behavior

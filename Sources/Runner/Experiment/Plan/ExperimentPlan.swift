@@ -7,14 +7,14 @@ import World
 /// they need have been planned. A run depends only on this plan and its seed.
 package struct ExperimentPlan: Sendable {
   package let spec: ExperimentSpec
-  package let cluster: ClusterPlan
-  package let images: SimulatedImagePlan
+  package let cluster: ExperimentNodePlan
+  package let images: StandInImagePlan
   package private(set) var scenarios: [FaultScenario] = []
   /// Whether the experiment runs on real engines, with real images.
   let isReal: Bool
   let application: ApplicationDescription
   let supplies: StackPrerequisites
-  let suppliedProxy: SuppliedProxy?
+  let suppliedProxy: GeneratedTraefikStack?
   /// The names of the services that are watched: the user's long-running ones, unless they are ignored.
   let services: [String]
   let probes: [AvailabilityProbe]
@@ -36,7 +36,7 @@ package struct ExperimentPlan: Sendable {
     }
     self.spec = spec
     self.isReal = isReal
-    let host = ExperimentCLIHost(input, variables: spec.variables)
+    let host = ExperimentDockerCLIEnvironment(input, variables: spec.variables)
     for (stack, file) in spec.overrides { host.addGeneratedFile(file.text, toStack: stack) }
     var deployed: [LoadedStack] = []
     var later: [LoadedStack] = []
@@ -45,26 +45,27 @@ package struct ExperimentPlan: Sendable {
     versions = SortedMap(deployed.map { ($0.definition.name, $0.definition.version) })
 
     let own = deployed.flatMap(\.services)
-    var facts = own.filter(\.keepsRunning).map { ServiceFacts($0, reading: input) }
-    suppliedProxy = isReal || facts.contains(where: \.isTraefik) ? nil : SuppliedProxy(for: own.filter(\.keepsRunning))
-    if let suppliedProxy { facts += try suppliedProxy.load(in: host, reading: input) }
+    var facts = own.filter(\.keepsRunning).map { CatalogedService($0, reading: input) }
+    suppliedProxy =
+      isReal || facts.contains(where: \.isTraefik) ? nil : GeneratedTraefikStack(for: own.filter(\.keepsRunning))
+    if let suppliedProxy { facts += try suppliedProxy.loadProxyServices(in: host, reading: input) }
     let all = own + later.flatMap(\.services)
     let managerServices = facts.filter(\.needsManager).map(\.service.name)
-    let cluster = try ClusterPlan(spec, services: all, managerServices: managerServices, supplies: !isReal)
+    let cluster = try ExperimentNodePlan(spec, services: all, managerServices: managerServices, supplies: !isReal)
     let application = try ApplicationDescription(of: facts, spec: spec, taskCount: cluster.taskCount, reading: input)
     self.cluster = cluster
     self.application = application
     services = own.filter { $0.keepsRunning && !application.ignored.contains($0.name) }.map(\.name).sorted()
     if services.isEmpty { throw .cannotTell("\(spec.stacks[0].files[0]) has no service that keeps running.") }
 
-    let entryPoints = try EntryPoints(of: application, spec: spec)
+    let entryPoints = try EntryPointProbePlan(of: application, spec: spec)
     probes = entryPoints.probes
     unmeasured = entryPoints.unmeasured
     supplies = StackPrerequisites(for: deployed + later, input, reachesNodes: !isReal)
-    images = try SimulatedImagePlan(
+    images = try StandInImagePlan(
       spec, images: isReal ? [] : all.map(\.image), application: application,
-      standIns: Self.standIns(for: application, probes: probes), outsideServers: supplies.servers, input)
-    let pluginNotes = isReal ? [] : deployed.flatMap { Self.replaceVolumePlugins(of: $0, in: host) }
+      standIns: Self.standInBehaviors(for: application, probes: probes), outsideServers: supplies.servers, input)
+    let pluginNotes = isReal ? [] : deployed.flatMap { Self.replacePluginVolumesWithLocal(of: $0, in: host) }
     files = input.recorded
     substitutes = host.substitutes
     generatedFiles = host.generatedFiles
@@ -84,18 +85,22 @@ package struct ExperimentPlan: Sendable {
     spec.variant.isEmpty ? scenario.name : "\(spec.variant): \(scenario.name)"
   }
 
-  func makeCLIHost(on engine: any EngineClient) -> ExperimentCLIHost {
-    let host = ExperimentCLIHost(
+  func makeCLIHost(on engine: any EngineClient) -> ExperimentDockerCLIEnvironment {
+    let host = ExperimentDockerCLIEnvironment(
       ExperimentInputReader(files), variables: spec.variables, substitutes: substitutes, engine: engine)
     host.generatedFiles = generatedFiles
     return host
   }
 
-  func emptyOverrideFile(forStack name: String) -> OverrideFile { OverrideFile(version: versions[name] ?? "3") }
+  func emptyOverrideFile(forStack name: String) -> ComposeOverrideFile {
+    ComposeOverrideFile(version: versions[name] ?? "3")
+  }
 
   /// Returns a copy of this plan that runs the given scenarios. The findings' suggested changes are applied to its
   /// stacks.
-  func applying(_ findings: [ExperimentFinding], scenarios: [FaultScenario]) throws(ExperimentError) -> ExperimentPlan {
+  func applyingRemedies(of findings: [ExperimentFinding], scenarios: [FaultScenario]) throws(ExperimentError)
+    -> ExperimentPlan
+  {
     var changed = spec
     // The nodes keep their labels. Otherwise a second replica would get a guessed label on a second node.
     changed.labels = cluster.nodes.flatMap { node in
@@ -112,10 +117,12 @@ package struct ExperimentPlan: Sendable {
   }
 
   /// Deploys a stack's plugin volumes as local ones, since a lab has no plugins. Returns a report line for each.
-  private static func replaceVolumePlugins(of stack: LoadedStack, in host: ExperimentCLIHost) -> [String] {
+  private static func replacePluginVolumesWithLocal(of stack: LoadedStack, in host: ExperimentDockerCLIEnvironment)
+    -> [String]
+  {
     let keys = stack.pluginVolumeKeys
     if keys.isEmpty { return [] }
-    var file = OverrideFile(version: stack.definition.version)
+    var file = ComposeOverrideFile(version: stack.definition.version)
     file.add(["volumes": .object(keys.map { .init($0, ["driver": "local"]) })])
     host.addGeneratedFile(file.text, toStack: stack.definition.name)
     return keys.map { "the plugin of volume \($0) gives every node its data, at once" }

@@ -10,18 +10,20 @@ struct LoadedStack: Sendable {
   /// The variables that the files use and that are not set.
   let unsetVariables: [String]
 
-  init(_ stack: ExperimentSpec.Stack, in host: ExperimentCLIHost, reading input: ExperimentInputReader)
+  init(_ stack: ExperimentSpec.Stack, in host: ExperimentDockerCLIEnvironment, reading input: ExperimentInputReader)
     throws(ExperimentError)
   {
     var texts: [(path: String, text: String)] = []
     for path in stack.files { texts.append((path, try input.readUnicodeText(path))) }
-    guard let firstFile = host.files(of: stack).first else { throw .badInput("the stack \(stack.name) has no file.") }
+    guard let firstFile = host.composeFilePaths(of: stack).first else {
+      throw .badInput("the stack \(stack.name) has no file.")
+    }
     for (path, text) in texts { host.substitutes[input.absolutePath(path)] = Array(text.utf8) }
     folder = input.absolutePath(firstFile + "/..")
     do throws(CLIError) {
-      let definition = try MergedStackDefinition(stack.name, files: host.files(of: stack), in: host)
+      let definition = try MergedStackDefinition(stack.name, files: host.composeFilePaths(of: stack), in: host)
       for object in definition.secrets.values + definition.configs.values {
-        if let path = object["file"].string { _ = try host.contents(of: path) }
+        if let path = object["file"].string { _ = try host.readFileOrThrowCLIError(at: path) }
       }
       self.definition = definition
     } catch {

@@ -57,7 +57,7 @@ struct StackPrerequisites: Sendable {
     let services = stacks.flatMap(\.services.values)
     let published = services.flatMap { $0["ports"].array ?? [] }.compactMap { $0["published"].int }
     let collectors = services.compactMap {
-      ExternalServerAddress(
+      LogOrFileServerAddress(
         logDriver: $0["logging"]["driver"].string ?? "", options: stringOptions(from: $0["logging"]["options"]))
     }
     let shares = stacks.flatMap(\.volumes.values).compactMap {

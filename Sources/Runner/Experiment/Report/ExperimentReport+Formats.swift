@@ -88,7 +88,7 @@ extension ExperimentReport.AggregatedFinding {
   }
 }
 
-extension UserHarm {
+extension UserFacingImpact {
   fileprivate var json: JSON {
     [
       "entryPoints": .stringArray(entryPoints), "outageSeconds": .double(outage.inSeconds), "endless": .bool(isEndless),

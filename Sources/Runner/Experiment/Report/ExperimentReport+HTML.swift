@@ -7,19 +7,20 @@ extension ExperimentReport {
     let longest = sections.flatMap { $0.ports + $0.services }.map(\.outage.max).max() ?? 0
     let entries = summaryEntries.map { entry in
       let cause = entry.cause
-      return "<li><p><strong>\(entry.title.markupEscaped)</strong></p>\(Self.paragraphs(entry.details))"
+      return "<li><p><strong>\(entry.title.markupEscaped)</strong></p>\(Self.htmlParagraphs(entry.details))"
         + sections[cause.sectionIndex].chartHTML(ofSeed: cause.seed, longestOutage: longest)
         + (cause.command.isEmpty ? "" : "<pre>\(cause.command.markupEscaped)</pre>") + "</li>"
     }
     let scenarios = sections.map { section in
       let seeds = Set(section.breachesBySeed.map(\.seed) + [section.worstRun?.seed].compactMap { $0 }).sorted()
       return seeds.map { section.chartHTML(ofSeed: $0, longestOutage: longest) }.joined()
-        + Self.paragraphs(section.breaches)
+        + Self.htmlParagraphs(section.breaches)
     }
     let drawings = plans.map { plan in
       let own = causes.filter { $0.variant == plan.spec.variant }.map(\.finding)
       let probed = Set(sections.flatMap(\.ports).map(\.name))
-      return Self.paragraphs([plan.spec.variant]) + ApplicationDiagram(of: plan, probeNames: probed, findings: own).svg
+      return Self.htmlParagraphs([plan.spec.variant])
+        + ApplicationDiagram(of: plan, probeNames: probed, findings: own).svg
     }
     return """
       <!doctype html>
@@ -27,37 +28,37 @@ extension ExperimentReport {
       <title>Experiment: \(verdictLine.markupEscaped)</title><style>\(Self.style)</style></head><body><main>
       <h1>Will the stack survive?</h1>
       <div class="verdict code\(verdict.exitCode)\(hasThreshold ? "" : " open")"><strong>\(verdictLine.markupEscaped)</strong>
-      \(Self.paragraphs(openingSentences))</div>
+      \(Self.htmlParagraphs(openingSentences))</div>
       <h2>The application</h2>\(drawings.joined())
       <p class="legend">A solid line is needed for every request, and a dashed one is not.</p>
       <h2>Causes, worst first</h2>
       <p class="legend"><i class="up"></i>working <i class="short"></i>fewer replicas <i class="down"></i>down, or losing requests.
       The dots show the outage of each seed.</p>
-      \(entries.isEmpty ? "<p>None.</p>" : "<ol>\(entries.joined())</ol>")\(Self.list("When a node came back", observationLines))
+      \(entries.isEmpty ? "<p>None.</p>" : "<ol>\(entries.joined())</ol>")\(Self.htmlListSection(title: "When a node came back", items: observationLines))
       <h2>Measured</h2><p>\(measuredLine.markupEscaped)</p>\(tableHTML)
       <details><summary>Timelines of all scenarios</summary>\(scenarios.joined(separator: "\n"))</details>
-      \(Self.list("Why it cannot tell", verdict == .cannotTell ? conclusion.reasons : []))\(Self.list("Not measured", unmeasured))
-      \(Self.list("Assumed", assumptions))\(Self.list("Images", imageLines + [imageAdvice]))\(Self.list("Not covered", minorGaps))
+      \(Self.htmlListSection(title: "Why it cannot tell", items: verdict == .cannotTell ? conclusion.reasons : []))\(Self.htmlListSection(title: "Not measured", items: unmeasured))
+      \(Self.htmlListSection(title: "Assumed", items: assumptions))\(Self.htmlListSection(title: "Images", items: imageLines + [imageAdvice]))\(Self.htmlListSection(title: "Not covered", items: minorGaps))
       </main></body></html>
 
       """
   }
 
   private var tableHTML: String {
-    func row(_ cells: [String], tag: String) -> String {
+    func htmlTableRow(_ cells: [String], cellTag tag: String) -> String {
       "<tr>\(cells.map { "<\(tag)>\($0.markupEscaped)</\(tag)>" }.joined())</tr>"
     }
     let table = table
-    let body = table.dropFirst().map { row($0, tag: "td") }.joined()
-    return "<table><thead>\(row(table[0], tag: "th"))</thead><tbody>\(body)</tbody></table>"
-      + Self.paragraphs([Self.tableNote])
+    let body = table.dropFirst().map { htmlTableRow($0, cellTag: "td") }.joined()
+    return "<table><thead>\(htmlTableRow(table[0], cellTag: "th"))</thead><tbody>\(body)</tbody></table>"
+      + Self.htmlParagraphs([Self.tableNote])
   }
 
-  private static func paragraphs(_ lines: [String]) -> String {
+  private static func htmlParagraphs(_ lines: [String]) -> String {
     lines.filter { !$0.isEmpty }.map { "<p>\($0.markupEscaped)</p>" }.joined()
   }
 
-  private static func list(_ title: String, _ lines: [String]) -> String {
+  private static func htmlListSection(title: String, items lines: [String]) -> String {
     lines.isEmpty ? "" : "<h2>\(title)</h2><ul>\(lines.map { "<li>\($0.markupEscaped)</li>" }.joined())</ul>"
   }
 

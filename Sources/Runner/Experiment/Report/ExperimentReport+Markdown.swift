@@ -5,8 +5,8 @@ import SimBase
 /// sections.
 extension ExperimentReport {
   package var markdown: String {
-    func list(_ lines: [String]) -> String { lines.map { "- " + $0.markdownEscaped }.joined(separator: "\n") }
-    func folded(_ title: String, _ body: String) -> String {
+    func markdownList(_ lines: [String]) -> String { lines.map { "- " + $0.markdownEscaped }.joined(separator: "\n") }
+    func collapsibleSection(title: String, body: String) -> String {
       body.isEmpty ? "" : "<details><summary>\(title)</summary>\n\n\(body)\n\n</details>"
     }
     let entries = summaryEntries.enumerated().map { index, entry in
@@ -18,12 +18,15 @@ extension ExperimentReport {
     }
     rows.insert("|" + String(repeating: "---|", count: table[0].count), at: 1)
     let blocks = [
-      "## " + verdictLine.markdownEscaped, list(openingSentences), entries.isEmpty ? "" : "### Causes",
+      "## " + verdictLine.markdownEscaped, markdownList(openingSentences), entries.isEmpty ? "" : "### Causes",
       entries.joined(separator: "\n"), "**Measured:** " + measuredLine.markdownEscaped,
-      unmeasured.isEmpty ? "" : "**Not measured:**\n\n" + list(unmeasured),
-      folded("Results", rows.count > 2 ? rows.joined(separator: "\n") + "\n\n" + Self.tableNote.markdownEscaped : ""),
-      folded("When a node came back", list(observationLines)), folded("Assumed", list(assumptions + imageLines)),
-      folded("Not covered", list(minorGaps)),
+      unmeasured.isEmpty ? "" : "**Not measured:**\n\n" + markdownList(unmeasured),
+      collapsibleSection(
+        title: "Results",
+        body: rows.count > 2 ? rows.joined(separator: "\n") + "\n\n" + Self.tableNote.markdownEscaped : ""),
+      collapsibleSection(title: "When a node came back", body: markdownList(observationLines)),
+      collapsibleSection(title: "Assumed", body: markdownList(assumptions + imageLines)),
+      collapsibleSection(title: "Not covered", body: markdownList(minorGaps)),
     ]
     return (blocks.filter { !$0.isEmpty }.joined(separator: "\n\n") + "\n").printable
   }

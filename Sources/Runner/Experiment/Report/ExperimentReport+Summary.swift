@@ -6,7 +6,7 @@ import World
 /// Formats the short summary of a report: the verdict, what users will notice, and one entry for each cause.
 extension ExperimentReport {
   /// Findings that share a kind and a remedy, worst first.
-  struct SummaryEntry {
+  struct FindingGroup {
     let title: String
     /// The lines below the title. They give the effect on users, the other affected services, the remedy, and the
     /// result of testing the remedy.
@@ -31,19 +31,21 @@ extension ExperimentReport {
   /// The causes that harm users or their data, worst first.
   private var noticedCauses: [AggregatedFinding] {
     let noticed = causes.filter { isCritical($0) && ![.unbalanced, .dataFound].contains($0.finding.kind) }
-    func rank(_ index: Int) -> [Int64] {
+    func severitySortKey(ofFindingAt index: Int) -> [Int64] {
       let finding = noticed[index].finding
       let flags = [finding.harm.losesData, finding.harm.isEndless, finding.breach != nil]
       return flags.map { $0 ? 0 : 1 } + [-finding.harm.outage.milliseconds, Int64(index)]
     }
-    return noticed.indices.sorted { rank($0).lexicographicallyPrecedes(rank($1)) }.map { noticed[$0] }
+    return noticed.indices.sorted {
+      severitySortKey(ofFindingAt: $0).lexicographicallyPrecedes(severitySortKey(ofFindingAt: $1))
+    }.map { noticed[$0] }
   }
 
   /// The first sentences of the summary, at most three. They describe the worst failures, or say why the experiment is
   /// inconclusive.
   var openingSentences: [String] {
     var seen: Set<String> = []
-    let worst = noticedCauses.map(effectMessage).filter { seen.insert($0).inserted }
+    let worst = noticedCauses.map(userImpactSentence).filter { seen.insert($0).inserted }
     let sentences =
       verdict == .cannotTell ? conclusion.reasons.prefix(Self.openingLimit - min(1, worst.count)) + worst : worst
     return sentences.isEmpty
@@ -51,7 +53,7 @@ extension ExperimentReport {
   }
 
   /// Says what a failure does to users, as in "Losing the node of db takes shop.example.com down until it returns."
-  private func effectMessage(for cause: AggregatedFinding) -> String {
+  private func userImpactSentence(for cause: AggregatedFinding) -> String {
     let finding = cause.finding
     let harm = finding.harm
     let prefix = cause.variant.isEmpty ? "" : cause.variant + ": "
@@ -71,7 +73,7 @@ extension ExperimentReport {
     return "\(prefix)\(finding.trigger) \(effect) \(duration)."
   }
 
-  var summaryEntries: [SummaryEntry] {
+  var summaryEntries: [FindingGroup] {
     var groups: [[AggregatedFinding]] = []
     for cause in noticedCauses {
       let known = groups.firstIndex {
@@ -83,7 +85,7 @@ extension ExperimentReport {
     }
     return groups.map { group in
       let worst = group[0]
-      let effect = effectMessage(for: worst)
+      let effect = userImpactSentence(for: worst)
       let others = group.dropFirst().map { "\($0.finding.service) (\($0.finding.harm.shortText))" }
       let trial = worst.trial.flatMap { $0.text == worst.finding.remedy ? nil : $0.text }
       let details = [
@@ -93,7 +95,7 @@ extension ExperimentReport {
         [worst.finding.remedy.isEmpty ? nil : worst.finding.remedy, trial, worst.recovery],
       ]
       let lines = details.map { $0.compactMap { $0 }.joined(separator: " ") }.filter { !$0.isEmpty }
-      return SummaryEntry(title: worst.finding.evidence, details: lines, cause: worst)
+      return FindingGroup(title: worst.finding.evidence, details: lines, cause: worst)
     }
   }
 
@@ -110,31 +112,33 @@ extension ExperimentReport {
 
   /// The summary as text for a terminal with the given width.
   package func summary(width: Int) -> String {
-    func wrap(_ text: String, first: String = "", rest: String = "  ") -> [String] {
+    func wrapLines(_ text: String, firstIndent first: String = "", indent rest: String = "  ") -> [String] {
       text.split(separator: "\n").enumerated().flatMap { index, line in
         String(line).wrapped(toWidth: max(40, width), firstIndent: index == 0 ? first : rest, indent: rest)
       }
     }
-    func paragraph(_ title: String, _ items: [String], limit: Int = .max) -> [String] {
+    func titledParagraph(_ title: String, items: [String], maxItems limit: Int = .max) -> [String] {
       let more = items.count > limit ? ["and \(items.count - limit) more in --format table"] : []
-      return items.isEmpty ? [] : wrap("\(title): " + (items.prefix(limit) + more).joined(separator: "; ") + ".")
+      return items.isEmpty ? [] : wrapLines("\(title): " + (items.prefix(limit) + more).joined(separator: "; ") + ".")
     }
     let entries = summaryEntries
-    var blocks = [[verdictLine] + openingSentences.flatMap { wrap($0) }]
+    var blocks = [[verdictLine] + openingSentences.flatMap { wrapLines($0) }]
     blocks.append(
       entries.enumerated().flatMap { index, entry in
-        wrap(entry.title, first: "\(index + 1). ", rest: "   ")
-          + entry.details.flatMap { wrap($0, first: "   ", rest: "   ") }
+        wrapLines(entry.title, firstIndent: "\(index + 1). ", indent: "   ")
+          + entry.details.flatMap { wrapLines($0, firstIndent: "   ", indent: "   ") }
       })
-    var footer = paragraph("When a node came back", observationLines.map { String($0.dropLast()) }, limit: 3)
-    footer += wrap("Measured: " + measuredLine) + paragraph("Not measured", unmeasured)
+    var footer = titledParagraph(
+      "When a node came back", items: observationLines.map { String($0.dropLast()) }, maxItems: 3)
+    footer += wrapLines("Measured: " + measuredLine) + titledParagraph("Not measured", items: unmeasured)
     footer +=
-      paragraph("Assumed", assumptions, limit: Self.assumptionLimit) + paragraph("Not covered", minorGaps, limit: 2)
+      titledParagraph("Assumed", items: assumptions, maxItems: Self.assumptionLimit)
+      + titledParagraph("Not covered", items: minorGaps, maxItems: 2)
     blocks.append(footer)
     // A command is not wrapped, so that it can be copied.
     let worstRun = entries.first.flatMap { $0.cause.command.isEmpty ? nil : "Open the worst run: " + $0.cause.command }
     let next = "--describe shows what was inferred, --fix FILE writes the remedies, and --format table has all figures."
-    blocks.append([worstRun].compactMap { $0 } + wrap(next, rest: ""))
+    blocks.append([worstRun].compactMap { $0 } + wrapLines(next, indent: ""))
     return (blocks.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n") + "\n").printable
   }
 }

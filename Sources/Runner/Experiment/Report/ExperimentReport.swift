@@ -167,7 +167,7 @@ package struct ExperimentReport {
 
   /// Merges the report lines of all experiment variants, without duplicates. A line that only some variants have is
   /// labelled with its variant's name.
-  func mergedReportLinesOfVariants(_ lines: (ExperimentPlan) -> [String]) -> [String] {
+  func mergeLinesAcrossVariants(_ lines: (ExperimentPlan) -> [String]) -> [String] {
     var seen = Set<String>()
     return plans.flatMap { plan in
       lines(plan).map { line in plans.allSatisfy { lines($0).contains(line) } ? line : "\(plan.spec.variant): \(line)"
@@ -175,17 +175,17 @@ package struct ExperimentReport {
     }.filter { seen.insert($0).inserted }
   }
 
-  var assumptions: [String] { mergedReportLinesOfVariants(\.assumptions) }
+  var assumptions: [String] { mergeLinesAcrossVariants(\.assumptions) }
 
   /// The lines of the report's "Not covered" section.
   var gaps: [String] { unmeasured + minorGaps }
 
   /// A line for each entry point that was not measured.
-  var unmeasured: [String] { mergedReportLinesOfVariants { $0.unmeasured + runs(of: $0).flatMap(\.unmeasured) } }
+  var unmeasured: [String] { mergeLinesAcrossVariants { $0.unmeasured + runs(of: $0).flatMap(\.unmeasured) } }
 
   /// Report lines about what the experiment did not test, other than published ports and proxy routes.
   var minorGaps: [String] {
-    mergedReportLinesOfVariants { $0.gaps + runs(of: $0).flatMap(\.gaps) } + sections.compactMap(\.skippedStepsSummary)
+    mergeLinesAcrossVariants { $0.gaps + runs(of: $0).flatMap(\.gaps) } + sections.compactMap(\.skippedStepsSummary)
   }
 
   /// Returns the runs of the plan's first scenario that has results. Any scenario will do, because all scenarios of a
@@ -195,7 +195,7 @@ package struct ExperimentReport {
   }
 
   var imageLines: [String] {
-    mergedReportLinesOfVariants {
+    mergeLinesAcrossVariants {
       $0.images.standIns.map { "\($0.image): \($0.kind.rawValue), listens \($0.startup.tenths) s after its start" }
     }
   }
@@ -208,10 +208,10 @@ package struct ExperimentReport {
   }
 
   var headline: String {
-    let clusters = mergedReportLinesOfVariants {
+    let clusters = mergeLinesAcrossVariants {
       ["\(formatCount($0.spec.managers, noun: "manager")) and \(formatCount($0.spec.workers, noun: "worker"))"]
     }
-    let stacks = mergedReportLinesOfVariants { $0.spec.stacks.flatMap(\.files) }
+    let stacks = mergeLinesAcrossVariants { $0.spec.stacks.flatMap(\.files) }
     return
       "\(stacks.joined(separator: ", ")) on \(clusters.joined(separator: "; ")): \(formatCount(sections.count, noun: "scenario")), \(formatCount(seeds.count, noun: "seed")) each."
   }
@@ -261,18 +261,21 @@ extension ExperimentReport.ScenarioSection {
     let criticalPorts = ports.filter { row in plan.probes.first { $0.name == row.name }.map(plan.isCritical) ?? true }
     let criticalServices = services.filter { plan.application[$0.name].isCritical }
     if undecided == nil, !runs.isEmpty, !plan.spec.thresholds.isEmpty {
-      undecided = Self.reasonAgainstPassing(plan, runs: runs, hasProbes: !criticalPorts.isEmpty)
+      undecided = Self.inconclusiveVerdictReason(plan, runs: runs, hasProbes: !criticalPorts.isEmpty)
     }
     var breaches = (criticalPorts + criticalServices).flatMap { row -> [(text: String, seed: UInt64)] in
-      let found = row.samples.sorted { scenario.judgedOutage(of: $0.measure) > scenario.judgedOutage(of: $1.measure) }
-        .lazy.map {
-          seed, measure in
-          plan.spec.thresholds.describeExceededThresholds(
-            outage: scenario.judgedOutage(of: measure), hasEnded: !measure.endsInOutage, lostRequests: measure.lost,
-            totalRequests: measure.requests
-          )
-          .map { (text: "\(row.name): \($0)", seed: seed) }
-        }
+      let found = row.samples.sorted {
+        scenario.outageComparedWithThreshold(of: $0.measure) > scenario.outageComparedWithThreshold(of: $1.measure)
+      }
+      .lazy.map {
+        seed, measure in
+        plan.spec.thresholds.describeExceededThresholds(
+          outage: scenario.outageComparedWithThreshold(of: measure), hasEnded: !measure.endsInOutage,
+          lostRequests: measure.lost,
+          totalRequests: measure.requests
+        )
+        .map { (text: "\(row.name): \($0)", seed: seed) }
+      }
       return found.first { !$0.isEmpty } ?? []
     }
     if !plan.spec.thresholds.isEmpty {
@@ -289,7 +292,9 @@ extension ExperimentReport.ScenarioSection {
 
   /// Returns the reason why the experiment cannot pass even though no threshold was exceeded, such as a port that was
   /// not measured. Returns nil if there is no such reason.
-  private static func reasonAgainstPassing(_ plan: ExperimentPlan, runs: [ScenarioResult], hasProbes: Bool) -> String? {
+  private static func inconclusiveVerdictReason(_ plan: ExperimentPlan, runs: [ScenarioResult], hasProbes: Bool)
+    -> String?
+  {
     if let line = (plan.unmeasured + runs.flatMap(\.unmeasured)).first {
       return line + ". Correct that, name the probes in an experiment file, or use --ignore"
     }

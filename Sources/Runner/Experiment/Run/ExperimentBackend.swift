@@ -8,7 +8,7 @@ import World
 
 /// A cluster that an experiment can measure. Its nodes are numbered as in the experiment's plan.
 package protocol ExperimentBackend: ClusterBackend {
-  var faultContext: any FaultTargetCluster { get }
+  var faultContext: any FaultInjectableCluster { get }
   /// How often the replicas are counted during a scenario.
   var samplingInterval: Duration { get }
   /// Whether any fault so far has stopped, delayed or refused something. Always true if the backend cannot know.
@@ -20,7 +20,7 @@ package protocol ExperimentBackend: ClusterBackend {
   func missingReplicaCauses(of service: String) -> [String]
   /// Returns the commands with which `swarmlab explain` has restored a service in a copy of the cluster, as a report
   /// line. Returns nil if it found none, and on real engines.
-  func testedRecovery(of service: String) -> String?
+  func testedRecoveryCommands(of service: String) -> String?
   func injectFault(_ timedFault: FaultParser.TimedFault) throws(LabError)
   /// Counts the working replicas of each service that are reachable from the `observer` node.
   func countReplicas(of services: [String], from observer: HostID) -> ReplicaCounts
@@ -59,7 +59,7 @@ package struct ReplicaCounts: Equatable {
 }
 
 /// Lets the docker commands that an experiment runs sleep and wait, using the clock of the cluster under test.
-final class ExperimentClockWaiter: BlockingWaiter {
+final class ExperimentBlockingWaiter: InterruptibleWaiter {
   private let backend: any ExperimentBackend
 
   init(_ backend: any ExperimentBackend) { self.backend = backend }
@@ -79,7 +79,7 @@ final class ExperimentClockWaiter: BlockingWaiter {
 extension ExperimentBackend {
   func makeEngineClient(at host: HostID) -> BlockingEngineClient {
     let machine = CommandLocation.node(firstNodeNames[host.index])
-    return BlockingEngineClient(ExperimentClockWaiter(self)) { request throws(EngineUnreachableError) in
+    return BlockingEngineClient(ExperimentBlockingWaiter(self)) { request throws(EngineUnreachableError) in
       try self.startEngineRequest(request, at: machine)
     }
   }

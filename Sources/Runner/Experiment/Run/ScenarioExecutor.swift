@@ -19,7 +19,7 @@ final class ScenarioExecutor {
   private lazy var prompts: LabShellSessionPool = LabShellSessionPool(on: backend)
   private var performedSteps: [ScenarioResult.PerformedStep] = []
   private var skippedSteps: [String] = []
-  private var impact: ScenarioImpact = ScenarioImpact()
+  private var impact: ScenarioDisruptions = ScenarioDisruptions()
   private var drained: Set<HostID> = []
   /// The nodes that are drained or affected by a fault, to which the probes must not connect.
   private var victims: Set<HostID> = []
@@ -77,20 +77,20 @@ final class ScenarioExecutor {
     result.skippedSteps = skippedSteps
     result.hadEffect = hadEffect || backend.haveFaultsHadEffect
     let after = try finalSnapshot()
-    result.markHits(of: plan, hitsEverything: !impact.events.isDisjoint(with: [.update, .other]))
+    result.markAffectedServicesAndPorts(of: plan, faultAffectsAll: !impact.events.isDisjoint(with: [.update, .other]))
     for (index, service) in result.services.enumerated() {
       result.services[index].lostData =
         after.map { steady.hasLostData(service, in: plan.application, after: $0) } ?? false
     }
     result.findings =
-      OutageAnalysis(
+      OutageAnalyzer(
         plan: plan, scenario: scenario, steady: steady, after: after, result: result, monitor: monitor, impact: impact,
         explain: backend.missingReplicaCauses
       ).findings
-    result.extendOutagesOfEmptyServices()
+    result.extendOutagesOfServicesWithDataLoss()
     if let service = scenario.serviceToRecover {
       monitor.stopProbes()
-      result.recovery = backend.testedRecovery(of: service)
+      result.recovery = backend.testedRecoveryCommands(of: service)
     }
     return result
   }

@@ -69,7 +69,7 @@ final class ScenarioMonitor {
     return replicaCounts.isUpdating || counts.notListening + counts.awaitingHealth > 0
   }
 
-  func notListeningTimes(of service: String) -> [Outage] {
+  func periodsNotListening(of service: String) -> [Outage] {
     names.firstIndex(of: service).map { notListeningTimes[$0] } ?? []
   }
 

@@ -5,7 +5,7 @@ import World
 extension ScenarioResult {
   /// Marks the services that the fault affected. Also marks the ports that lost requests or depend on an affected
   /// service.
-  mutating func markHits(of plan: ExperimentPlan, hitsEverything: Bool) {
+  mutating func markAffectedServicesAndPorts(of plan: ExperimentPlan, faultAffectsAll hitsEverything: Bool) {
     for index in services.indices {
       services[index].wasHit = hitsEverything || !services[index].shortages.isEmpty || !services[index].outages.isEmpty
     }
@@ -17,7 +17,7 @@ extension ScenarioResult {
 
   /// Extends the outage of each service that lost its data to the end of the run. Such a service has not recovered,
   /// even if its tasks are running.
-  mutating func extendOutagesOfEmptyServices() {
+  mutating func extendOutagesOfServicesWithDataLoss() {
     for index in services.indices where services[index].lostData {
       let start = (services[index].outages + services[index].shortages).map(\.start).min() ?? .zero
       services[index].outages = [Outage(start: start, end: window)]

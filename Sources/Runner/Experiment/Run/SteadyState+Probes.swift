@@ -4,9 +4,9 @@ import SimBase
 extension SteadyState {
   /// Tests each probe before any fault is injected.
   func testProbes(_ probes: [AvailabilityProbe], on backend: any ExperimentBackend) throws(ExperimentError)
-    -> [ProbeTrial]
+    -> [ProbePreflightResult]
   {
-    var trials: [ProbeTrial] = []
+    var trials: [ProbePreflightResult] = []
     for probe in probes { trials.append(try testProbe(probe, on: backend)) }
     return trials
   }
@@ -14,7 +14,7 @@ extension SteadyState {
   /// Tests a probe by sending one HTTP request for each replica. If the port does not speak HTTP, opens plain TCP
   /// connections instead.
   private func testProbe(_ probe: AvailabilityProbe, on backend: any ExperimentBackend) throws(ExperimentError)
-    -> ProbeTrial
+    -> ProbePreflightResult
   {
     var probe = probe
     var loss: ProbeFailure?
@@ -29,6 +29,6 @@ extension SteadyState {
       loss = running.takeLostRequests().first?.outcome
       if loss == nil || loss?.status != nil { break }
     }
-    return ProbeTrial(probe: probe, loss: loss)
+    return ProbePreflightResult(probe: probe, loss: loss)
   }
 }

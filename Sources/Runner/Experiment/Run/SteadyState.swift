@@ -32,7 +32,7 @@ struct SteadyState {
     replicas = try Self.awaitReplicas(of: plan.services, on: backend, nodeNames: nodeNames)
     try backend.advanceTime(until: backend.now + Self.delayBeforeFaults(of: plan, seed: seed))
     view = try SwarmStateSnapshot(on: backend, at: Self.manager, nodeNames: nodeNames)
-    let selection = try ProbeSelection(from: testProbes(plan.probes, on: backend))
+    let selection = try UsableProbes(from: testProbes(plan.probes, on: backend))
     probes = selection.probes
     gaps = selection.gaps
     unmeasured = selection.unmeasured

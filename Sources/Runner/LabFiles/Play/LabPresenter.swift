@@ -70,7 +70,7 @@ public struct LabPresenter {
       }
       try playStepAndShowOutput()
     case .command(let command), .solution(let command):
-      if try tryTypeCommandUntilEntered(command) { try playStepAndShowOutput() }
+      if try tryTypeAndEnterCommand(command) { try playStepAndShowOutput() }
     case .exercise(let check): try runExercise(check)
     case .file, .verdict: try playStepAndShowOutput()
     }
@@ -95,13 +95,13 @@ public struct LabPresenter {
       case .enter, .forward: return true
       case .letter(let letter) where letter != "!" && endsAtAnyKey: return true
       case .tab where endsAtAnyKey: return true
-      case let key: if try handleKeyAndCheckStepExit(key) { return false }
+      case let key: if try handleKeyReturningWhetherStepEnds(key) { return false }
       }
     }
   }
 
   /// Types a command as keys are pressed. Returns true when it is entered, and false on stepping back or quitting.
-  private mutating func tryTypeCommandUntilEntered(_ command: LabCommand) throws -> Bool {
+  private mutating func tryTypeAndEnterCommand(_ command: LabCommand) throws -> Bool {
     currentMachine = command.machine
     let script = LabCommand.removingTestDirective(performance.displayedScript(of: command))
     var count = 0
@@ -116,7 +116,7 @@ public struct LabPresenter {
         stage.drawInputLine(script, after: currentMachine.prompt.printable)
         stage.finishInputLine()
         return true
-      case let key: if try handleKeyAndCheckStepExit(key) { return false }
+      case let key: if try handleKeyReturningWhetherStepEnds(key) { return false }
       }
     }
   }
@@ -135,13 +135,13 @@ public struct LabPresenter {
         stage.printLines([finding.text.printable])
         if finding.isPassed { return }
       case (let line, .enter): runAdHocCommand(line)
-      case (_, let key): if try handleKeyAndCheckStepExit(key, stepIndex: start) { return }
+      case (_, let key): if try handleKeyReturningWhetherStepEnds(key, stepIndex: start) { return }
       }
     }
   }
 
   /// Handles the keys that work at every step. Returns true if the key makes the presentation leave the current step.
-  private mutating func handleKeyAndCheckStepExit(_ key: PresenterKey, stepIndex: Int? = nil) throws -> Bool {
+  private mutating func handleKeyReturningWhetherStepEnds(_ key: PresenterKey, stepIndex: Int? = nil) throws -> Bool {
     switch key {
     case .quit: ending = .quit
     case .interrupt: ending = .interrupted

@@ -9,7 +9,7 @@ struct PlaybackStep {
     /// A command of the lab file that is not part of a check or a solution.
     case command(LabCommand)
     /// Writes a file. The preceding prose step has already shown the file's contents.
-    case file(WriteFileBlock)
+    case file(FileCodeBlock)
     /// Starts an exercise. It is followed by the commands of the exercise's solution, and then by a `verdict` step.
     case exercise(ExerciseCheck)
     /// A command of a solution.

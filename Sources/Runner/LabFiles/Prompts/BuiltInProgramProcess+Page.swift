@@ -28,7 +28,7 @@ extension BuiltInProgramProcess {
   }
 
   private var helpText: String {
-    let all = Set(shell.machine.programs + ShellLanguageInfo.ownCommands).subtracting(
+    let all = Set(shell.machine.programs + ShellLanguage.ownCommands).subtracting(
       CommandLocation.pagePrograms + ["swarmlab"])
     let docker = all.filter { $0.hasPrefix("docker") }
     func sortedSpaceSeparatedText(of names: some Sequence<String>) -> String { names.sorted().joined(separator: " ") }
@@ -36,7 +36,7 @@ extension BuiltInProgramProcess {
       This is swarmlab's built-in shell on \(shell.machine.name). Tab completes, and Ctrl+C interrupts.
 
       Docker: \(sortedSpaceSeparatedText(of: docker))
-      The lab: swarmlab \(LabShellSwarmlabCommand.completions(after: []).joined(separator: " | ")); `swarmlab help` explains them
+      The lab: swarmlab \(InLabSwarmlabCommand.completions(after: []).joined(separator: " | ")); `swarmlab help` explains them
       Editor: vi FILE, nano FILE
       Network: \(sortedSpaceSeparatedText(of: all.intersection(NetTool.names)))
       Others: \(sortedSpaceSeparatedText(of: all.subtracting(docker).subtracting(NetTool.names)))

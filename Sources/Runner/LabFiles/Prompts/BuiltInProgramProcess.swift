@@ -20,7 +20,7 @@ final class BuiltInProgramProcess {
   private(set) var isInterrupted: Bool = false
   /// Whether the shell has stopped waiting for the program.
   private(set) var isAbandoned: Bool = false
-  private var exchanges: [any EngineHTTPExchange] = []
+  private var exchanges: [any InFlightHTTPRequest] = []
   private var fed: [UInt8] = []
   private var fedCount: Int = 0
   private var terminals: [CLIStandardStream] = []
@@ -51,11 +51,13 @@ final class BuiltInProgramProcess {
     let rest = Array(commandArguments.dropFirst())
     let prompts = shell.prompts
     if isVerb {
-      return LabShellSwarmlabCommand.runCommandLine(
+      return InLabSwarmlabCommand.runCommandLine(
         rest, on: backend, labNames: [prompts.labName].compactMap { $0 }, for: self,
         isReadOnly: shell.console.isReadOnly)
     }
-    if machine == .laptop, let exec = NodeExecInvocation(commandArguments), backend.firstNodeNames.contains(exec.node) {
+    if machine == .laptop, let exec = ParsedNodeExecCommand(commandArguments),
+      backend.firstNodeNames.contains(exec.node)
+    {
       return runOnNode(exec)
     }
     // The runner has already charged the start-up time of a command's first program. Each further one pays its own.
@@ -102,11 +104,11 @@ final class BuiltInProgramProcess {
   }
 
   /// Runs a command in a new shell on a node.
-  private func runOnNode(_ exec: NodeExecInvocation) -> Int {
+  private func runOnNode(_ exec: ParsedNodeExecCommand) -> Int {
     let node = shell.prompts.session(at: .node(exec.node))
     var settings = node.machine.shellSettings(on: backend, for: shell.console)
     settings.isTerminal = exec.takesInput && terminals.contains(.input)
-    let console = exec.takesInput && terminals.contains(.output) ? shell.console : SessionConsole()
+    let console = exec.takesInput && terminals.contains(.output) ? shell.console : ShellSessionTerminal()
     console.isReadOnly = shell.console.isReadOnly
     let inner = ShellProcessRunner(
       exec.makeShellProcess(basedOn: settings), at: node.machine, files: node.files, console: console,
@@ -192,7 +194,7 @@ final class BuiltInProgramProcess {
   }
 }
 
-extension BuiltInProgramProcess: BlockingWaiter {
+extension BuiltInProgramProcess: InterruptibleWaiter {
   var date: Timestamp { backend.date }
 
   func waitUnlessInterrupted(until condition: @escaping () -> Bool) -> Bool {

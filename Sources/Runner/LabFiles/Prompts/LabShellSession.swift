@@ -19,7 +19,7 @@ package struct ShellSessionState: Equatable {
 /// An interactive shell session on one machine, which keeps its state between commands.
 package final class LabShellSession {
   package let machine: CommandLocation
-  package let console: SessionConsole = SessionConsole()
+  package let console: ShellSessionTerminal = ShellSessionTerminal()
   package private(set) var files: MachineFileSystem
   /// The session's shell. Nil before the first command. It is also nil after Ctrl+D, because a shell whose input has
   /// ended cannot be reused.
@@ -136,7 +136,7 @@ extension CommandLocation {
 
   var firstDirectory: String { self == .laptop ? "/home/you/lab" : home }
 
-  func shellSettings(on backend: any ClusterBackend, for console: SessionConsole) -> ShellProcess.Configuration {
+  func shellSettings(on backend: any ClusterBackend, for console: ShellSessionTerminal) -> ShellProcess.Configuration {
     let environment: SortedMap<String, String> = [
       "COLUMNS": "200", "HOME": home, "SHELL": "/bin/bash", "HOSTNAME": name,
       "PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "TERM": "dumb",

@@ -7,7 +7,7 @@ import SimBase
 package final class ShellProcessRunner {
   let machine: CommandLocation
   let files: MachineFileSystem
-  let console: SessionConsole
+  let console: ShellSessionTerminal
   let prompts: LabShellSessionPool
   private(set) var process: ShellProcess
   private let write: (ShellOutputStream, [UInt8]) -> Void
@@ -30,7 +30,7 @@ package final class ShellProcessRunner {
   private static let programLimit: Int = 1_000
 
   init(
-    _ process: ShellProcess, at machine: CommandLocation, files: MachineFileSystem, console: SessionConsole,
+    _ process: ShellProcess, at machine: CommandLocation, files: MachineFileSystem, console: ShellSessionTerminal,
     among prompts: LabShellSessionPool,
     write: @escaping (ShellOutputStream, [UInt8]) -> Void
   ) {
@@ -154,7 +154,7 @@ package final class ShellProcessRunner {
   // MARK: Queries that run on a copy of the shell
 
   /// Whether the shell or one of its programs is waiting for keyboard input.
-  package var isReading: Bool { dryRunShellActions(after: .endOfInput) != dryRunShellActions(after: .wake) }
+  package var isReading: Bool { previewShellActions(after: .endOfInput) != previewShellActions(after: .wake) }
 
   /// Returns whether a program's output stream goes to the shell's terminal, and not to a file or pipe.
   func isConnectedToTerminal(_ stream: ShellOutputStream, of program: BuiltInProgramProcess) -> Bool {
@@ -162,13 +162,15 @@ package final class ShellProcessRunner {
     let isStage = process.processes.dropFirst().contains {
       $0.command == program.command.arguments.joined(separator: " ")
     }
-    if !isStage, case .write(_, [0])? = dryRunShellActions(after: .wrote(program.id, stream, [0])).first { return true }
+    if !isStage, case .write(_, [0])? = previewShellActions(after: .wrote(program.id, stream, [0])).first {
+      return true
+    }
     return false
   }
 
   /// Returns whether a program's standard input is the keyboard.
   func isStandardInputKeyboard(of id: ExternalProcessID) -> Bool {
-    dryRunShellActions(after: .wantsInput(id), .bytes([0])).first == .feed(id, [0])
+    previewShellActions(after: .wantsInput(id), .bytes([0])).first == .feed(id, [0])
   }
 
   /// A shell script that sets this session's variables in another shell.
@@ -182,7 +184,7 @@ package final class ShellProcessRunner {
     return tree.readText("/variables") ?? ""
   }
 
-  private func dryRunShellActions(after inputs: ShellInput...) -> [ShellAction] {
+  private func previewShellActions(after inputs: ShellInput...) -> [ShellAction] {
     var copy = process
     var tree = files.tree
     var rng = rng

@@ -127,7 +127,7 @@ final class DashboardTerminal {
     scheduler.wait { [self] in !isRunningCommand && !isDrainingQueue }
     begun = []
     appendOutput(prompt + script.printable + "\n")
-    runExclusively(script: script, isScripted: true) {
+    runWhileMarkedBusy(script: script, isScripted: true) {
       _ = session.runner?.runCommand(
         command, typedAs: script, timeout: command.isEndless ? LabRunner.Options().commandTimeout : nil)
     }
@@ -139,9 +139,9 @@ final class DashboardTerminal {
     appendOutput(prompt + line.printable + "\n")
     begun.append(line)
     let script = begun.joined(separator: "\n")
-    if !ShellLanguageInfo.isComplete(script) { return }
+    if !ShellLanguage.isComplete(script) { return }
     begun = []
-    runExclusively(script: script, isScripted: false) {
+    runWhileMarkedBusy(script: script, isScripted: false) {
       let command = session.matchingNextCommand(typedAs: script, at: promptSession.machine)
       if let command, pane == 0 {
         _ = session.runner?.runCommand(command, typedAs: script, timeout: nil)
@@ -152,7 +152,7 @@ final class DashboardTerminal {
     }
   }
 
-  private func runExclusively(script: String, isScripted: Bool, body work: () -> Void) {
+  private func runWhileMarkedBusy(script: String, isScripted: Bool, body work: () -> Void) {
     isRunningCommand = true
     interrupts = 0
     promptSession.console.isScripted = isScripted

@@ -32,7 +32,7 @@ package final class DashboardTerminalServer {
   /// number, in click order.
   private var clicks: [Int] = []
   private var lessonStamps: [FileChangeFingerprint?] = []
-  private var shownProgress: StoredLessonProgress.Progress?
+  private var shownProgress: StoredLessonProgress.LessonItemProgress?
   private var isPaused: Bool = false
   private var shownPause = false
 
@@ -207,7 +207,7 @@ package final class DashboardTerminalServer {
 
   /// Runs a lesson item, and appends any error messages or hints to `messages`. Returns false if the user interrupted
   /// the item.
-  private func tryRunLessonItem(_ item: ExecutableLabItem, messages: inout [String]) -> Bool {
+  private func tryRunLessonItem(_ item: RunnableLabItem, messages: inout [String]) -> Bool {
     guard let runner = session.runner else { return false }
     switch item {
     case .command(let command):

@@ -18,9 +18,9 @@ extension Lesson {
   private var solutions: [[LabCommand]] { document.checks.compactMap { document.solution(of: $0)?.commands } }
 
   /// Returns the items to run when the user clicks the block, solution, file or check that begins at a line.
-  func items(atLine line: Int) -> [ExecutableLabItem] {
+  func items(atLine line: Int) -> [RunnableLabItem] {
     let commands = (blocks + solutions).first { $0.first?.line == line }
-    return commands?.map(ExecutableLabItem.command) ?? document.items.filter { $0.firstLine == line }
+    return commands?.map(RunnableLabItem.command) ?? document.items.filter { $0.firstLine == line }
   }
 
   /// Returns the name of the exercise whose solution begins at a line.
@@ -70,7 +70,7 @@ extension Lesson {
   }
 }
 
-extension ExecutableLabItem {
+extension RunnableLabItem {
   var firstLine: Int {
     switch self {
     case .command(let command): command.line

@@ -30,8 +30,8 @@ extension LiveLabSession {
     let rest = Array(arguments.dropFirst())
     switch arguments.first {
     case nil where !prefix.contains("/"):
-      return location.programs + CommandLocation.pagePrograms + ShellLanguageInfo.ownCommands
-    case "swarmlab" where rest.first != "chaos": return LabShellSwarmlabCommand.completions(after: rest)
+      return location.programs + CommandLocation.pagePrograms + ShellLanguage.ownCommands
+    case "swarmlab" where rest.first != "chaos": return InLabSwarmlabCommand.completions(after: rest)
     case "swarmlab" where rest == ["chaos"]: return FaultParser.verbs.map(\.word) + ["ls"]
     case "swarmlab" where rest.first == "chaos":
       return backend.nodeNames + ["all", "followers", "leader", "managers", "workers"]

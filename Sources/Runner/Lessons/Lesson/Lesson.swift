@@ -78,7 +78,7 @@ package struct Lesson: Equatable, Sendable {
   /// Creates a new lab for this lesson, replacing any existing one. `prepare` runs after the old lab is removed.
   package func recreateLab(in folder: LabFolder, plan: LabConfiguration, prepare: () throws -> Void) throws {
     _ = try folder.stopAndRemove()
-    guard let hold = try folder.acquireLock(under: folder.folders.acquireGlobalLock()) else {
+    guard let hold = try folder.acquireLock(holdingGlobalLock: folder.folders.acquireGlobalLock()) else {
       throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
     }
     try folder.create(plan)

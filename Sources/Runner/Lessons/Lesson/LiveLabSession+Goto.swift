@@ -27,7 +27,7 @@ extension LiveLabSession {
     for item in items.prefix(step.firstItem).dropFirst(start) {
       switch item {
       case .command(let command):
-        failedCommands += try runFastForwarded(command, using: runner, reportProgress: reportProgress)
+        failedCommands += try runWithClockFastForwarded(command, using: runner, reportProgress: reportProgress)
       case .file(let file):
         reportProgress("\(file.machine.name): \(file.path)")
         if let failure = runner.writeFileReturningError(file) {
@@ -107,12 +107,14 @@ extension LiveLabSession {
 
   /// Runs a command while fast-forwarding the clock. Returns a message if the command fails. Throws if the swarm is
   /// unusable.
-  private func runFastForwarded(_ command: LabCommand, using runner: LabRunner, reportProgress: (String) -> Void)
+  private func runWithClockFastForwarded(
+    _ command: LabCommand, using runner: LabRunner, reportProgress: (String) -> Void
+  )
     throws(LabError)
     -> [String]
   {
     reportProgress("\(command.machine.prompt) \(LabCommand.removingTestDirective(runner.resolvedScript(of: command)))")
-    let step = backend.fastForwarding(after: .zero) { runner.runCommand(command) }
+    let step = backend.withFastForwardedClock(after: .zero) { runner.runCommand(command) }
     let lines = step.actual
     let status = step.status
     if let failure = backend.failure { throw failure }
@@ -141,11 +143,11 @@ extension LiveLabSession {
     var finding = runner.evaluateCheck(check, fastForwardingAfter: .zero)
     if !finding.isPassed, let solution = lesson?.document.solution(of: check) {
       for command in solution.commands {
-        _ = try runFastForwarded(command, using: runner, reportProgress: reportProgress)
+        _ = try runWithClockFastForwarded(command, using: runner, reportProgress: reportProgress)
       }
       // This lab's history is not the author's, and may take longer to settle.
       for seconds: Int64 in [0, 5, 30] where !finding.isPassed {
-        _ = backend.fastForwarding(after: .zero) { backend.scheduler.wait(atMost: .seconds(seconds)) }
+        _ = backend.withFastForwardedClock(after: .zero) { backend.scheduler.wait(atMost: .seconds(seconds)) }
         finding = runner.evaluateCheck(check, fastForwardingAfter: .zero)
       }
       if !finding.isPassed {

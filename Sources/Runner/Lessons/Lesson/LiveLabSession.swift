@@ -61,9 +61,9 @@ package final class LiveLabSession: LessonProgressStore {
     if stored != before { try stored.write(to: backend.folder, at: backend.exactNow) }
   }
 
-  var items: [ExecutableLabItem] { lesson?.document.items ?? [] }
+  var items: [RunnableLabItem] { lesson?.document.items ?? [] }
   /// The stored progress of this lesson; empty if the stored progress belongs to another lesson.
-  var progress: StoredLessonProgress.Progress {
+  var progress: StoredLessonProgress.LessonItemProgress {
     stored.progress.lesson == lesson?.commandHash ? stored.progress : .init(lesson: lesson?.commandHash ?? "")
   }
   var done: Set<Int> { progress.done }
@@ -103,7 +103,7 @@ package final class LiveLabSession: LessonProgressStore {
 
   // MARK: Stored progress
 
-  package func recordItemRun(_ item: ExecutableLabItem, result step: LabCommandResult?) {
+  package func recordItemRun(_ item: RunnableLabItem, result step: LabCommandResult?) {
     guard case .command(let command) = item, let step else { return saveProgress(completing: item) }
     let binds = command.expected.contains { !OutputMatcher.generatedIDs(in: $0).isEmpty }
     saveProgress(
@@ -124,13 +124,15 @@ package final class LiveLabSession: LessonProgressStore {
   }
 
   /// Persists the state of the shells, and marks `item` as completed.
-  func saveProgress(completing item: ExecutableLabItem? = nil, output printed: [String] = []) {
+  func saveProgress(completing item: RunnableLabItem? = nil, output printed: [String] = []) {
     reloadProgress()
     var progress = progress
     var doneAt: Instant?
     if let index = item.flatMap(items.firstIndex), !progress.done.contains(index) {
       let now = backend.exactNow
-      if progress.done.isEmpty { progress.instants = [StoredLessonProgress.Progress.beginning: min(openedAt, now)] }
+      if progress.done.isEmpty {
+        progress.instants = [StoredLessonProgress.LessonItemProgress.beginning: min(openedAt, now)]
+      }
       progress.done.insert(index)
       progress.instants[index] = now
       doneAt = now
@@ -141,7 +143,7 @@ package final class LiveLabSession: LessonProgressStore {
     saveProgress(progress, at: doneAt)
   }
 
-  func saveProgress(_ progress: StoredLessonProgress.Progress, at instant: Instant? = nil) {
+  func saveProgress(_ progress: StoredLessonProgress.LessonItemProgress, at instant: Instant? = nil) {
     var next = stored
     if progress != self.progress { next.progress = progress }
     for (machine, session) in prompts.sessions { next.prompts[machine] = session.state }

@@ -8,7 +8,7 @@ import SimBase
 
 /// A lab's lesson progress and shell state, which all sessions of the lab share through a file.
 struct StoredLessonProgress: Equatable {
-  struct Progress: Equatable {
+  struct LessonItemProgress: Equatable {
     /// The hash of the commands of the lesson that this progress belongs to (`Lesson.commandHash`).
     var lesson = ""
     /// The indices of the completed items.
@@ -22,7 +22,7 @@ struct StoredLessonProgress: Equatable {
     static let beginning: Int = -1
   }
 
-  var progress = Progress()
+  var progress = LessonItemProgress()
   var prompts: [CommandLocation: ShellSessionState] = [:]
 
   init() {}

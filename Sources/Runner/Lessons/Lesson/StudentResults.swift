@@ -8,7 +8,7 @@ import SimBase
 
 /// One student's results, as reported to the teacher. The file is stored beside the student's lab, and outlives it.
 package struct StudentResults: Equatable, Sendable {
-  package struct Exercise: Equatable, Sendable {
+  package struct ExerciseResult: Equatable, Sendable {
     /// The `Lesson.name` of the exercise's lesson.
     package var lesson: String
     package var name: String
@@ -37,7 +37,7 @@ package struct StudentResults: Equatable, Sendable {
   /// When the student last ran a command or a check, in seconds since 1970.
   package var activeAt: Int64?
   /// The exercises of all lessons that the student has started.
-  package var exercises: [Exercise] = []
+  package var exercises: [ExerciseResult] = []
   /// Whether earlier results were lost because both the file and its copy were unreadable.
   package private(set) var isIncomplete: Bool = false
   /// Messages about crashes, corruption and data loss in the student's current lab.
@@ -49,8 +49,8 @@ package struct StudentResults: Equatable, Sendable {
   /// The problems to show to both the student and the teacher.
   package var problems: [String] { notices + (isIncomplete ? [Self.lossNotice] : []) }
 
-  package static func resultsFile(of folder: LabFolder) -> RedundantJSONFile {
-    RedundantJSONFile(path: folder.absolutePath + ".results")
+  package static func resultsFile(of folder: LabFolder) -> JSONFileWithBackup {
+    JSONFileWithBackup(path: folder.absolutePath + ".results")
   }
 
   /// Writes an empty results file for a new student. A missing file then always means that the student's results were
@@ -78,7 +78,7 @@ package struct StudentResults: Equatable, Sendable {
     failingExercise = stored["failingExercise"].string ?? ""
     activeAt = stored["activeAt"].int
     exercises = (stored["exercises"].array ?? []).map {
-      Exercise(
+      ExerciseResult(
         lesson: $0["lesson"].string ?? "", name: $0["name"].string ?? "", isPassed: $0["result"] == "passed",
         checkCount: Int($0["checks"].int ?? 0), usedSolution: $0["usedSolution"] == true,
         failure: $0["failure"].string ?? "")
@@ -133,7 +133,8 @@ package struct StudentResults: Equatable, Sendable {
     if !isReadable, let remains = try? Files.read(file.path) {
       try Files.write(remains, to: damagedFileBackupPath(of: folder))
     }
-    let isWhole = isReadable && reading.damagedPath == nil && reading.content?["format"].int == RedundantJSONFile.format
+    let isWhole =
+      isReadable && reading.damagedPath == nil && reading.content?["format"].int == JSONFileWithBackup.format
     if isWhole, results == before { return }
     let isMinor =
       results.exercises == before.exercises && results.notices == before.notices && results.lessonID == before.lessonID
@@ -183,9 +184,9 @@ package struct StudentResults: Equatable, Sendable {
     updateResult(exercise: name) { if !$0.isPassed { $0.usedSolution = true } }
   }
 
-  private mutating func updateResult(exercise name: String, using change: (inout Exercise) -> Void) {
+  private mutating func updateResult(exercise name: String, using change: (inout ExerciseResult) -> Void) {
     let known = exercises.firstIndex { $0.lesson == lesson && $0.name == name }
-    if known == nil { exercises.append(Exercise(lesson: lesson, name: name)) }
+    if known == nil { exercises.append(ExerciseResult(lesson: lesson, name: name)) }
     change(&exercises[known ?? exercises.count - 1])
   }
 }

@@ -43,19 +43,19 @@ final class GRPCCall {
     let bytes = message.bytes
     frame.writeInteger(UInt32(bytes.count))
     frame.writeBytes(bytes)
-    connection?.send(.data(.init(data: .byteBuffer(frame))), on: stream)
+    connection?.sendFrame(.data(.init(data: .byteBuffer(frame))), on: stream)
   }
 
   func finish(with message: some Message) {
     send(message)
-    finish()
+    finishWithStatus()
   }
 
-  func finish(_ error: GRPCError? = nil) {
+  func finishWithStatus(_ error: GRPCError? = nil) {
     connection?.finish(self, trailers: error?.trailers ?? [HTTPHeader("grpc-status", "0")])
   }
 
-  func cancel(_ error: GRPCError) { connection?.reset(self, error: error) }
+  func cancel(_ error: GRPCError) { connection?.resetStream(of: self, error: error) }
 
   func receive(_ bytes: ByteBuffer) {
     unread.writeImmutableBuffer(bytes)
@@ -70,7 +70,7 @@ final class GRPCCall {
   }
 
   /// Ends the call locally: passes the error, or nil for success, to the `ended` callback and releases all handlers.
-  func end(_ error: GRPCError?) {
+  func endLocally(_ error: GRPCError?) {
     let onEnd = ended
     decode = { _ in }
     onEndOfInput = {}

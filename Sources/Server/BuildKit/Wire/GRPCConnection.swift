@@ -34,7 +34,7 @@ public final class GRPCConnection {
     try? channel.pipeline.syncOperations.addHandler(
       NIOHTTP2Handler(mode: serve == nil ? .client : .server, connectionConfiguration: configuration))
     channel.pipeline.fireChannelActive()
-    send(.windowUpdate(windowSizeIncrement: 16 << 20), on: .rootStream)
+    sendFrame(.windowUpdate(windowSizeIncrement: 16 << 20), on: .rootStream)
   }
 
   deinit { _ = try? channel.finish() }
@@ -76,7 +76,7 @@ public final class GRPCConnection {
     case .data(let content):
       guard case .byteBuffer(let bytes) = content.data else { break }
       let size = bytes.readableBytes + (content.paddingBytes.map { $0 + 1 } ?? 0)
-      if size > 0 { send(.windowUpdate(windowSizeIncrement: size), on: .rootStream) }
+      if size > 0 { sendFrame(.windowUpdate(windowSizeIncrement: size), on: .rootStream) }
       calls[stream]?.receive(bytes)
       if content.endStream { handleEnd(of: stream, trailers: []) }
     case .rstStream: if let call = calls[stream] { endCall(call, error: .canceled) }
@@ -86,7 +86,7 @@ public final class GRPCConnection {
 
   private func handleEnd(of stream: HTTP2StreamID, trailers: [HTTPHeader]) {
     guard let call = calls[stream] else { return }
-    if serve == nil { reset(call, error: GRPCError(trailers: trailers)) } else { call.onEndOfInput() }
+    if serve == nil { resetStream(of: call, error: GRPCError(trailers: trailers)) } else { call.onEndOfInput() }
   }
 
   // MARK: Calls
@@ -111,18 +111,22 @@ public final class GRPCConnection {
 
   /// Ends this side of a call. A server sends the trailers with the call's status.
   func finish(_ call: GRPCCall, trailers: [HTTPHeader]) {
-    if serve == nil { return send(.data(.init(data: .byteBuffer(ByteBuffer()), endStream: true)), on: call.stream) }
+    if serve == nil {
+      return sendFrame(.data(.init(data: .byteBuffer(ByteBuffer()), endStream: true)), on: call.stream)
+    }
     send(trailers, on: call.stream, endsStream: true)
     endCall(call, error: nil)
   }
 
   /// Cancels a call immediately with RST_STREAM.
-  func reset(_ call: GRPCCall, error: GRPCError?) {
-    send(.rstStream(.cancel), on: call.stream)
+  func resetStream(of call: GRPCCall, error: GRPCError?) {
+    sendFrame(.rstStream(.cancel), on: call.stream)
     endCall(call, error: error)
   }
 
-  private func endCall(_ call: GRPCCall, error: GRPCError?) { calls.removeValue(forKey: call.stream)?.end(error) }
+  private func endCall(_ call: GRPCCall, error: GRPCError?) {
+    calls.removeValue(forKey: call.stream)?.endLocally(error)
+  }
 
   // MARK: Sending
 
@@ -132,10 +136,10 @@ public final class GRPCConnection {
     for header in headers {
       block.add(name: header.name, value: header.value, indexing: serve == nil ? .indexable : .nonIndexable)
     }
-    send(.headers(.init(headers: block, endStream: isLast)), on: stream)
+    sendFrame(.headers(.init(headers: block, endStream: isLast)), on: stream)
   }
 
-  func send(_ payload: HTTP2Frame.FramePayload, on stream: HTTP2StreamID) {
+  func sendFrame(_ payload: HTTP2Frame.FramePayload, on stream: HTTP2StreamID) {
     channel.writeAndFlush(HTTP2Frame(streamID: stream, payload: payload), promise: nil)
     flush()
   }

@@ -168,7 +168,7 @@ extension LabConfiguration {
     guard let document = try? JSON.parse(bytes), let name = document["name"].string,
       let seed = document["seed"].string.flatMap({ UInt64($0) }), let managers = document["managers"].int,
       let speed = document["speed"].double, let block = document["block"].int, let nodes = document["nodes"].array,
-      (0...Int64(nodes.count)).contains(managers), (0...255).contains(block), ClockCommandLimits.speeds.contains(speed)
+      (0...Int64(nodes.count)).contains(managers), (0...255).contains(block), VirtualClockLimits.speeds.contains(speed)
     else { return nil }
     var read: [Node] = []
     for node in nodes {

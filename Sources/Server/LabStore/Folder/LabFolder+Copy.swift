@@ -21,18 +21,20 @@ extension LabFolder {
 
   /// Creates and locks the folder of a new lab that will be a copy of another lab. Returns nil if a lab with that name
   /// already exists.
-  public func createAndLockCopyFolder(_ plan: LabConfiguration, under lock: FileLock) throws(LabError) -> LabLock? {
+  public func createAndLockFolderForCopy(_ plan: LabConfiguration, holdingGlobalLock lock: FileLock) throws(LabError)
+    -> LabLock?
+  {
     if exists { return nil }
-    try removeIfAbandonedCopy(under: lock)
+    try removeIfAbandonedCopy(holdingGlobalLock: lock)
     try Files.makeFolder(path)
     do throws(LabError) {
       try Files.write(Self.copyMarker, to: copiedPath)
-      guard let hold = try LabLock.acquire(self, under: lock) else { return nil }
+      guard let hold = try LabLock.acquire(self, holdingGlobalLock: lock) else { return nil }
       try create(plan)
       return hold
     } catch {
       // If this fails, the folder counts as an abandoned copy and is removed later.
-      _ = try? remove(under: lock)
+      _ = try? remove(holdingGlobalLock: lock)
       throw error
     }
   }
@@ -43,7 +45,7 @@ extension LabFolder {
     try Files.write([], to: formedPath)
   }
 
-  func removeIfAbandonedCopy(under lock: FileLock) throws(LabError) {
-    if isAbandonedCopy { _ = try remove(under: lock) }
+  func removeIfAbandonedCopy(holdingGlobalLock lock: FileLock) throws(LabError) {
+    if isAbandonedCopy { _ = try remove(holdingGlobalLock: lock) }
   }
 }

@@ -11,17 +11,19 @@ import SimBase
 /// | 3 | the same; the state also has the machines that were added after the lab was created |
 /// | 4 | the same; mounts and containers may have more settings (`Archive.field(_:adding:)`), `lab.json` says in which format the lab was made and where its containers are real, and the journal has what a real engine reported |
 /// | 5 | the journal has one epoch and a size limit; logs are stored in segments, blobs with a `ErrorCorrectingChecksum`; `disks.length`; `lab.json` has `tlsSecret` and a copy, `lab.json.copy`; the files of a node's prompt are the node's, and the journal has their changes; the state has more kinds of faults, nodes' changed addresses and the files of outside servers; `lab.json` may have `startups`, `standIns`, `preloadedImages` and `outsideServers` |
-/// | 6 | the same; the journal's writes to a node's files may set attributes alone; the volume at a node container's data root stays empty, and a stale copy from it is set aside (`SwarmNode.setAsideStaleSwarmState`) |
+/// | 6 | the same; the journal's writes to a node's files may set attributes alone; the volume at a node container's data root stays empty, and a stale copy from it is set aside (`SwarmNode.moveOutdatedSwarmStateAside`) |
 public enum LabFolderFormat {
   /// The format that this build writes.
-  public static let current = BuildInfo.folderFormat
+  public static let current = BuildVersion.folderFormat
 
   /// Returns the first line for a file of this kind, such as `swarmlab journal 2`.
   static func headerLine(forFileKind kind: String) -> [UInt8] { Array("swarmlab \(kind) \(current)\n".utf8) }
 
   /// Checks that a file's first line names the expected file kind and a supported format version. Returns the offset at
   /// which the file's content begins.
-  static func validateHeaderLine(in bytes: [UInt8], fileKind kind: String, path: String) throws(LabError) -> Int {
+  static func contentOffsetAfterValidHeader(in bytes: [UInt8], fileKind kind: String, path: String) throws(LabError)
+    -> Int
+  {
     let beginning = Array("swarmlab \(kind) ".utf8)
     guard bytes.starts(with: beginning), let end = bytes.prefix(beginning.count + 8).firstIndex(of: 0x0A),
       let format = Int(String(decoding: bytes[beginning.count..<end], as: UTF8.self))

@@ -47,7 +47,7 @@ public struct LabSocketFolder: Sendable {
   // MARK: Ownership
 
   /// The marker file. Its lines are the lab folder's path, that folder's `FileIdentity`, and the socket names.
-  private struct OwnerMarker {
+  private struct OwnerMarkerFile {
     var lab: String
     var identity: String
     var names: [String]
@@ -81,15 +81,15 @@ public struct LabSocketFolder: Sendable {
 
   /// Returns whether this socket folder belongs to the given lab. While a lab is stopped, another lab with the same
   /// name may take over the folder.
-  package func isOwned(by lab: LabFolder) -> Bool { OwnerMarker(at: markPath)?.identifiesOwner(as: lab) == true }
+  package func isOwned(by lab: LabFolder) -> Bool { OwnerMarkerFile(at: markPath)?.identifiesOwner(as: lab) == true }
 
-  private static func socketNames(_ plan: LabConfiguration) -> [String] {
+  private static func socketNames(for plan: LabConfiguration) -> [String] {
     plan.machines.map { $0.name + ".sock" } + [controlName] + (plan.isConfined ? [pageName, proxyName] : [])
   }
 
   /// Records the socket name of a newly added machine in the marker file.
   package func registerMachineSocket(_ name: String, for lab: LabFolder) throws(LabError) {
-    guard var mark = OwnerMarker(at: markPath), !mark.names.contains(name + ".sock") else { return }
+    guard var mark = OwnerMarkerFile(at: markPath), !mark.names.contains(name + ".sock") else { return }
     mark.names.append(name + ".sock")
     try Files.write(mark.bytes, to: markPath, flushesToDisk: false)
   }
@@ -102,58 +102,58 @@ public struct LabSocketFolder: Sendable {
   /// Returns false if the folder already belongs to a lab of the same name in another state directory. Also returns
   /// false if unrelated files occupy the socket paths.
   package func tryClaimFolder(for lab: LabFolder, plan: LabConfiguration) throws(LabError) -> Bool {
-    let names = LabSocketFolder.socketNames(plan)
+    let names = LabSocketFolder.socketNames(for: plan)
     if Files.exists(folder) {
       if !Files.isFolderOwnedByCurrentUser(folder) || isServed { return false }
-      if let mark = OwnerMarker(at: markPath) {
+      if let mark = OwnerMarkerFile(at: markPath) {
         if !mark.identifiesOwner(as: lab) && mark.ownerExists { return false }
-        _ = try removeSockets(mark.names)
+        _ = try removeSockets(named: mark.names)
       } else if Files.exists(control) {
-        _ = try removeSockets(names)  // Older builds wrote no marker file.
+        _ = try removeSockets(named: names)  // Older builds wrote no marker file.
       }
     }
     try Files.makeFolder(folder)
     let wanted = Set(names)
     if Files.allEntryNames(in: folder).contains(where: wanted.contains) { return false }
-    try Files.write(OwnerMarker(lab: lab, names: names).bytes, to: markPath, flushesToDisk: false)
+    try Files.write(OwnerMarkerFile(lab: lab, names: names).bytes, to: markPath, flushesToDisk: false)
     return true
   }
 
   /// Removes the sockets that a killed server of this lab left behind. Returns a report of any unrelated files in the
   /// socket folder. Does nothing if another lab owns the folder.
-  func removeStaleSockets(for lab: LabFolder) throws(LabError) -> UndeletedFolderReport? {
+  func removeStaleSockets(for lab: LabFolder) throws(LabError) -> UndeletedFolder? {
     if !Files.exists(folder) || isServed { return nil }
-    if let mark = OwnerMarker(at: markPath) {
+    if let mark = OwnerMarkerFile(at: markPath) {
       if !mark.identifiesOwner(as: lab) { return nil }
-      let remainder = try removeSockets(mark.names)
+      let remainder = try removeSockets(named: mark.names)
       // The remaining files belong to no known lab.
       try Files.removeFile(markPath)
       return remainder
     }
     // Older builds wrote no marker file.
     if Files.exists(control), let plan = try? lab.readConfiguration() {
-      return try removeSockets(LabSocketFolder.socketNames(plan))
+      return try removeSockets(named: LabSocketFolder.socketNames(for: plan))
     }
-    return Files.exists(lab.socketsPointerPath) ? UndeletedFolderReport(folder: folder, names: []) : nil
+    return Files.exists(lab.socketsPointerPath) ? UndeletedFolder(folder: folder, names: []) : nil
   }
 
   /// Removes the Unix socket files that this server process created.
   package func removeOwnSockets(_ plan: LabConfiguration) throws(LabError) {
-    _ = try removeSockets(OwnerMarker(at: markPath)?.names ?? LabSocketFolder.socketNames(plan))
+    _ = try removeSockets(named: OwnerMarkerFile(at: markPath)?.names ?? LabSocketFolder.socketNames(for: plan))
   }
 
   /// Removes the named sockets. If no unrelated files remain, also removes the folder and its marker file. Otherwise
   /// returns a report of the remaining files.
-  private func removeSockets(_ names: [String]) throws(LabError) -> UndeletedFolderReport? {
+  private func removeSockets(named names: [String]) throws(LabError) -> UndeletedFolder? {
     for name in names where Files.isSocket(folder + "/" + name) { try Files.removeFile(folder + "/" + name) }
     let others = Files.allEntryNames(in: folder).filter { folder + "/" + $0 != markPath }
-    if !others.isEmpty { return UndeletedFolderReport(folder: folder, names: others.sorted()) }
+    if !others.isEmpty { return UndeletedFolder(folder: folder, names: others.sorted()) }
     try Files.removeFile(markPath)
     return try Files.removeFolderOrListLeftovers(folder)
   }
 }
 
-extension LabFolders {
+extension LabFolderLocator {
   /// The socket folder of each running lab, plus the parent folder in which new labs create their socket folders.
   package var socketFolders: [String] { [runtime] + labs.filter(\.isRunning).map(\.sockets.folder) }
 }

@@ -6,10 +6,11 @@ import SimServers
 extension StandInBehavior {
   init(json: JSON) {
     self.init(
-      needs: (json["needs"].array ?? []).map { Need(json: $0) },
+      needs: (json["needs"].array ?? []).map { RequiredService(json: $0) },
       startup: json["startupNanoseconds"].int.map { Duration.nanoseconds($0) })
     routes = (json["routes"].array ?? []).map {
-      Route(host: $0["host"].string, path: $0["path"].string ?? "/", need: Need(json: $0["need"]))
+      ProxyDependencyRoute(
+        host: $0["host"].string, path: $0["path"].string ?? "/", need: RequiredService(json: $0["need"]))
     }
   }
 
@@ -31,7 +32,7 @@ extension StandInBehavior {
   }
 }
 
-extension StandInBehavior.Need {
+extension StandInBehavior.RequiredService {
   fileprivate init(json: JSON) {
     self.init(hosts: (json["hosts"].array ?? []).compactMap(\.string), quorum: json["quorum"].int.map { Int($0) })
   }

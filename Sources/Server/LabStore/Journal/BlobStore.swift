@@ -90,7 +90,7 @@ package final class BlobStore {
   /// Returns the total size, in bytes, of the freed blobs that were still in use at the previous call. Short-lived
   /// temporary buffers are therefore not counted.
   @discardableResult
-  func releaseBlobsReturningDeletedSize() -> Int {
+  func releaseUnusedAndCountDeletedBytes() -> Int {
     var removedBytes = 0
     for address in Array(known.keys) where known[address]?.bytes.isStorageUniquelyReferenced() == true {
       let size = known.removeValue(forKey: address)?.bytes.count ?? 0
@@ -108,7 +108,7 @@ package final class BlobStore {
 
   /// Returns whether the store already holds this array as a blob. Arrays are compared by memory address, not by
   /// content.
-  package func isKnownBlob(_ bytes: [UInt8]) -> Bool {
+  package func isCachedBlob(_ bytes: [UInt8]) -> Bool {
     bytes.withUnsafeBytes { $0.baseAddress }.flatMap { known[$0] } != nil
   }
 

@@ -60,7 +60,7 @@ struct ChecksummedRecordCodec {
       offset = content.upperBound
       return .record(Array(bytes[content]))
     }
-    if let (content, end) = repairedContent() {
+    if let (content, end) = recordWithFlippedBitRepaired() {
       offset = end
       repairedCount += 1
       return .record(content)
@@ -81,7 +81,7 @@ struct ChecksummedRecordCodec {
 
   /// Tries to repair the record at the current offset, and returns its content and end offset. The repair succeeds only
   /// if the sole defect is one flipped bit in the length, checksum or content.
-  private func repairedContent() -> (content: [UInt8], end: Int)? {
+  private func recordWithFlippedBitRepaired() -> (content: [UInt8], end: Int)? {
     let length = readUInt32(at: offset)
     let check = readUInt32(at: offset + 4)
     for bit in 0..<UInt32(32) {

@@ -175,7 +175,7 @@ package final class Journal {
   /// Returns whether any record from an offset on is damaged, even by one bit. Bodies are not checked.
   static func hasDamage(atPath path: String, from start: Int) -> Bool {
     guard let bytes = try? Files.read(path),
-      let first = try? LabFolderFormat.validateHeaderLine(in: bytes, fileKind: "journal", path: path)
+      let first = try? LabFolderFormat.contentOffsetAfterValidHeader(in: bytes, fileKind: "journal", path: path)
     else {
       return false
     }
@@ -191,7 +191,7 @@ package final class Journal {
 
   /// Parses bytes that were read from the journal at `path`.
   static func parse(_ bytes: [UInt8], path: String, bodies: BlobStore, from start: Int) throws(LabError) -> Contents {
-    let headingEnd = try LabFolderFormat.validateHeaderLine(in: bytes, fileKind: "journal", path: path)
+    let headingEnd = try LabFolderFormat.contentOffsetAfterValidHeader(in: bytes, fileKind: "journal", path: path)
     var frames = ChecksummedRecordCodec(bytes, from: headingEnd)
     guard case .record(let first) = frames.next() else { throw .damaged(path, why: "its header cannot be read") }
     var archive = Archive(reading: first)
@@ -228,7 +228,7 @@ extension Journal {
       archive.field(&kind)
       archive.writeRequestID(id)
       archive.field(&node)
-      request.archiveMethodTargetAndHeaders(&archive)
+      request.encodeOrDecodeHead(&archive)
       try encode(body: request.body, storesAsBlob: request.body.count >= BlobStore.minimumSize, into: &archive)
     case .bytes(let id, let bytes):
       kind = 2
@@ -261,7 +261,7 @@ extension Journal {
       archive.field(&arguments)
     case .real(var node, let report):
       kind = 8
-      var record = RealEngineReportRecord(report)
+      var record = JournaledRealEngineEvent(report)
       archive.field(&kind)
       archive.field(&node)
       archive.field(&record)
@@ -303,7 +303,7 @@ extension Journal {
       var node = 0
       var request = EngineRequest("", "")
       archive.field(&node)
-      request.archiveMethodTargetAndHeaders(&archive)
+      request.encodeOrDecodeHead(&archive)
       request.body = try decodeBody(from: &archive, bodies: bodies)
       record.input = .request(id, node: node, request)
     case 2: record.input = .bytes(id, try decodeBody(from: &archive, bodies: bodies))
@@ -325,7 +325,7 @@ extension Journal {
       record.input = .run(id, node: index == 0 ? nil : index - 1, arguments)
     case 8:
       var node = 0
-      var reportRecord = RealEngineReportRecord()
+      var reportRecord = JournaledRealEngineEvent()
       archive.field(&node)
       archive.field(&reportRecord)
       if let report = reportRecord.report { record.input = .real(node: node, report) } else { archive.markCorrupt() }
@@ -367,7 +367,7 @@ extension NodePortEndpoint: Archivable {
 
 extension EngineRequest {
   /// Encodes or decodes the method, target and headers. The body is stored separately.
-  fileprivate mutating func archiveMethodTargetAndHeaders(_ archive: inout Archive) {
+  fileprivate mutating func encodeOrDecodeHead(_ archive: inout Archive) {
     archive.field(&method)
     archive.field(&target)
     archive.archiveArray(&headers, blank: HTTPHeader("", "")) {

@@ -82,7 +82,7 @@ public struct JournalReplayResult: Sendable {
     }
     let world = past.world
     _ = try JournalReplayer(world: world, build: past.journal.header.build, report: report)
-      .replay(past.journal.records, to: .zero)
+      .replay(past.journal.records, until: .zero)
     return JournalReplayResult(
       inputs: past.journal.records.count, end: world.now(), traceHash: world.eventTraceHash(), seed: plan.seed,
       shortfall: past.journal.isFull ? LabHistorySinceBoot.journalFullNotice : nil)

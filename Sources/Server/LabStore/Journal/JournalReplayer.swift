@@ -45,7 +45,7 @@ package struct JournalReplayer {
   ///
   /// `openRequests` lists the requests that are in progress when the replay starts.
   package func replay(
-    _ records: [JournalRecord], to reached: Instant, onDivergence divergencePolicy: DivergencePolicy = .refused,
+    _ records: [JournalRecord], until reached: Instant, onDivergence divergencePolicy: DivergencePolicy = .refused,
     openRequests open: [RequestID] = []
   ) throws(LabError) -> ReplaySummary {
     let began = SystemTimeSource.system.monotonic()
@@ -53,7 +53,7 @@ package struct JournalReplayer {
     var outcome = ReplaySummary()
     var open = Set(open)
     for (index, record) in records.enumerated() {
-      runEvents(to: record.instant, openRequests: &open)
+      runEvents(until: record.instant, updatingOpenRequests: &open)
       if outcome.divergedAt == nil, world.replayHash() != record.replayHash {
         if divergencePolicy == .refused { throw divergenceError(inputIndex: index, inputCount: records.count) }
         outcome.divergedAt = index
@@ -70,12 +70,12 @@ package struct JournalReplayer {
         report("replaying the journal: \(100 * (index + 1) / records.count) %")
       }
     }
-    runEvents(to: max(reached, world.now()), openRequests: &open)
+    runEvents(until: max(reached, world.now()), updatingOpenRequests: &open)
     outcome.open = open.sorted()
     return outcome
   }
 
-  private func runEvents(to instant: Instant, openRequests open: inout Set<RequestID>) {
+  private func runEvents(until instant: Instant, updatingOpenRequests open: inout Set<RequestID>) {
     while world.run(until: instant, atMost: 1_024) == 1_024 { watch() }
     watch()
     _ = world.drainRealEngineActions()
@@ -84,8 +84,8 @@ package struct JournalReplayer {
 
   private func divergenceError(inputIndex index: Int, inputCount count: Int) -> LabError {
     let other =
-      build == BuildInfo.identity
-      ? "" : " It was written by another build (\(build); this one is \(BuildInfo.identity))."
+      build == BuildVersion.identity
+      ? "" : " It was written by another build (\(build); this one is \(BuildVersion.identity))."
     return .refused(
       "the journal cannot be replayed: the simulation diverges from it before input \(index + 1) of \(count).\(other) "
         + "The lab itself is not touched by that: `swarmlab up` starts it.")

@@ -62,7 +62,7 @@ package final class LabStore {
   package func releaseUnreferencedBlobs() {
     if isStoring { return }
     state.releaseDeletedBlobs()
-    journal.bodies.releaseBlobsReturningDeletedSize()
+    journal.bodies.releaseUnusedAndCountDeletedBytes()
   }
 
   /// Records an input in the journal at the simulation's current instant.
@@ -96,7 +96,7 @@ package final class LabStore {
   package func persist(syncToDisk synced: Bool, on loop: any EventLoop, then resume: @escaping (LabError?) -> Void) {
     if isStoring { return waiting.append((synced, resume)) }
     captureStateForNextWrite()
-    let large = parts.flatMap(\.pieces).filter { $0.count >= StoredBlob.minimumSize && !state.bodies.isKnownBlob($0) }
+    let large = parts.flatMap(\.pieces).filter { $0.count >= StoredBlob.minimumSize && !state.bodies.isCachedBlob($0) }
     if large.isEmpty { return resume(writePendingStateReturningError(synced: synced)) }
     isStoring = true
     let storing = large.map { StoredBlob.store($0, in: state.bodies.folder, for: loop) }
@@ -129,7 +129,8 @@ package final class LabStore {
     marked.hasGap = true
     marked.journalEnd = start
     hasFailed = true
-    try state.writeFullState(serverState: marked, simulationState: world.encodeFullState(), keepingBlobs: startBodies)
+    try state.writeFullState(
+      serverState: marked, simulationState: world.encodeFullState(), keepingBlobsWithDigests: startBodies)
     hasFailed = false
     do { try journal.replaceRecords(from: start, with: records) } catch {
       markJournalIncomplete()
@@ -163,7 +164,7 @@ package final class LabStore {
       for part in parts {
         if part.isWhole {
           try state.writeFullState(
-            serverState: part.serverState, simulationState: part.pieces, keepingBlobs: startBodies)
+            serverState: part.serverState, simulationState: part.pieces, keepingBlobsWithDigests: startBodies)
         } else {
           try state.appendChanges(serverState: part.serverState, changes: part.pieces)
         }

@@ -4,7 +4,7 @@ import SimBase
 
 extension StateFile {
   /// The readable content of a state file.
-  package struct DecodedRecords {
+  package struct ReadableContents {
     /// The server's own state, as stored in the last record.
     package var serverState: PersistedLabServerState = PersistedLabServerState()
     /// The encoded simulation state of each record, in file order. Each state is a list of byte chunks.
@@ -20,12 +20,12 @@ extension StateFile {
   /// Reads the state that was current when the journal was `journalEnd` bytes long. Records that were added to the
   /// state file later are ignored.
   package static func read(_ path: String, bodies: BlobStore, upTo journalEnd: Int = .max) throws(LabError)
-    -> DecodedRecords
+    -> ReadableContents
   {
     var note = ChecksummedRecordCodec((try? Files.read(path + ".length")) ?? [], from: 0)
     let bytes = try Files.read(path)
     var frames = ChecksummedRecordCodec(
-      bytes, from: try LabFolderFormat.validateHeaderLine(in: bytes, fileKind: "disks", path: path))
+      bytes, from: try LabFolderFormat.contentOffsetAfterValidHeader(in: bytes, fileKind: "disks", path: path))
     var reader = StateFileRecordDecoder(bodies: bodies)
     var next = frames.next()
     while case .record(let record) = next {
@@ -51,7 +51,7 @@ extension StateFile {
 /// Decodes the records of a state file. Blobs are cached, so a blob that several records refer to is read only once.
 private struct StateFileRecordDecoder {
   let bodies: BlobStore
-  var content: StateFile.DecodedRecords = StateFile.DecodedRecords()
+  var content: StateFile.ReadableContents = StateFile.ReadableContents()
   var blobs: [[UInt8]: [UInt8]] = [:]
 
   mutating func decode(_ record: [UInt8]) -> (PersistedLabServerState, [[UInt8]])? {
@@ -70,7 +70,7 @@ private struct StateFileRecordDecoder {
       if isBlob, blobs[stored] == nil {
         blobs[stored] =
           (try? bodies.get(stored))
-          ?? repairOrSubstituteDamagedBlob(digest: stored, repairCode: code, precedingChunks: pieces)
+          ?? repairBlobOrMakePlaceholder(digest: stored, repairCode: code, precedingChunks: pieces)
       }
       pieces.append(isBlob ? blobs[stored] ?? [] : stored)
     }
@@ -81,7 +81,7 @@ private struct StateFileRecordDecoder {
   ///
   /// If the blob holds a file's content, the placeholder is padded to the original length, which is stored in the
   /// preceding field. If the blob holds encoded fields, the damaged data is never decoded.
-  private mutating func repairOrSubstituteDamagedBlob(
+  private mutating func repairBlobOrMakePlaceholder(
     digest: [UInt8], repairCode code: ErrorCorrectingChecksum, precedingChunks pieces: [[UInt8]]
   )
     -> [UInt8]

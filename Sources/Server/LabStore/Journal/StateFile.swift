@@ -86,7 +86,7 @@ package final class StateFile {
   ///
   /// If the deleted blobs amount to more than half of the state's size, the next write compacts the state file.
   func releaseDeletedBlobs() {
-    removedBytes += bodies.releaseBlobsReturningDeletedSize()
+    removedBytes += bodies.releaseUnusedAndCountDeletedBytes()
     if removedBytes > max(StateFile.leastLimit, (length + blobBytes) / 2) { limit = 0 }
   }
 
@@ -99,7 +99,8 @@ package final class StateFile {
 
   /// Replaces the file with one that contains the whole state.
   package func writeFullState(
-    serverState: PersistedLabServerState, simulationState whole: [[UInt8]], keepingBlobs others: Set<[UInt8]> = []
+    serverState: PersistedLabServerState, simulationState whole: [[UInt8]],
+    keepingBlobsWithDigests others: Set<[UInt8]> = []
   )
     throws(LabError)
   {
@@ -126,7 +127,7 @@ package final class StateFile {
 
   /// Encodes a complete state file in memory. Returns the file's bytes, and the blobs that it refers to, keyed by
   /// digest.
-  static func encodeFileWithoutWriting(serverState: PersistedLabServerState, simulationState whole: [[UInt8]])
+  static func encodeFileInMemory(serverState: PersistedLabServerState, simulationState whole: [[UInt8]])
     throws(LabError)
     -> (file: [UInt8], blobs: [[UInt8]: [UInt8]])
   {

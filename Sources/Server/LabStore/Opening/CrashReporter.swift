@@ -45,7 +45,7 @@ package enum CrashReporter {
   }
 
   /// Reports a hang as a crash once the process has used this much more CPU time. 0 disables the watchdog.
-  package static func watchForHang(cpuSeconds: Int) {
+  package static func startHangWatchdog(cpuSecondsLimit cpuSeconds: Int) {
     guard path != nil else { return }
     hangSeconds = cpuSeconds
     var timer = itimerval()
@@ -58,7 +58,7 @@ package enum CrashReporter {
   }
 
   /// Resets the hang watchdog's timer. Call it when the virtual clock advances, which shows that the lab is not hung.
-  package static func resetWatchdog() { if hangSeconds > 0 { watchForHang(cpuSeconds: hangSeconds) } }
+  package static func resetWatchdog() { if hangSeconds > 0 { startHangWatchdog(cpuSecondsLimit: hangSeconds) } }
 
   /// Stores a description of the latest input, so that a crash report can name it.
   package static func recordInput(_ input: JournalInput) {

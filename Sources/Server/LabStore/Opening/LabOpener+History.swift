@@ -10,7 +10,7 @@ extension LabOpener {
   package func importHistory(_ history: [TraceRecorder.RecordedInput], end: Instant, traceHash: UInt64) throws(LabError)
   {
     let lab = try open()
-    func advance(to instant: Instant) {
+    func advanceSimulation(to instant: Instant) {
       _ = lab.world.run(until: instant, atMost: .max)
       _ = lab.world.drainOutputs()
     }
@@ -18,11 +18,11 @@ extension LabOpener {
       guard let input = JournalInput(entry.input) else {
         throw .refused("this run has a step before its fault that a lab cannot repeat.")
       }
-      advance(to: entry.instant)
+      advanceSimulation(to: entry.instant)
       try lab.store.recordInput(input)
       lab.world.accept(input)
     }
-    advance(to: end)
+    advanceSimulation(to: end)
     if lab.world.eventTraceHash() != traceHash {
       throw .refused("the lab diverged from the run. This is a bug in swarmlab; please report it.")
     }

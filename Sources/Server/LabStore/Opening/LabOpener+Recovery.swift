@@ -30,15 +30,16 @@ extension LabOpener {
 
   /// Reads the undamaged part of a state file. Corruption or a missing file is reported in the result. Other errors,
   /// such as a newer format or denied access, are thrown.
-  func readState(_ path: String) throws(LabError) -> StateFile.DecodedRecords {
+  func readState(_ path: String) throws(LabError) -> StateFile.ReadableContents {
     do {
       let state = try StateFile.read(path, bodies: blobs)
       for path in state.repaired { remark("\(path) was damaged or missing, and has been repaired: nothing is lost.") }
       return state
     } catch {
       switch error {
-      case .system(_, _, ENOENT): return StateFile.DecodedRecords(damage: "\(Files.absolutePath(path)) is missing.")
-      case .damaged: return StateFile.DecodedRecords(damage: "\(Files.absolutePath(path)) is damaged at its beginning.")
+      case .system(_, _, ENOENT): return StateFile.ReadableContents(damage: "\(Files.absolutePath(path)) is missing.")
+      case .damaged:
+        return StateFile.ReadableContents(damage: "\(Files.absolutePath(path)) is damaged at its beginning.")
       default: throw error
       }
     }
@@ -61,17 +62,17 @@ extension LabOpener {
     else { return }
     remark(
       "the journal's last \(later.changeOffsets.count) changes are missing from \(Files.absolutePath(folder.disksPath)): they "
-        + "were never answered, or the file was cut short. " + backUpFilesReturningNotice())
+        + "were never answered, or the file was cut short. " + backUpFilesAndDescribeBackup())
   }
 
   // MARK: Damage
 
   /// Recovers a lab whose state file is damaged. Recovery first tries to replay the journal, then to use the readable
   /// part of the state file, and finally to use the state saved at the last boot.
-  func recover(damaged state: StateFile.DecodedRecords) throws(LabError) -> OpenedLab {
+  func recover(fromDamagedState state: StateFile.ReadableContents) throws(LabError) -> OpenedLab {
     let damage = ([state.damage].compactMap { $0 } + state.lost.prefix(5).map { "\($0.path) is damaged or missing." })
       .joined(separator: " ")
-    let aside = backUpFilesReturningNotice()
+    let aside = backUpFilesAndDescribeBackup()
     if folder.crashes.isEmpty, let lab = try? replayJournal(state) {
       remark("\(damage) The lab's history has been repeated instead, and nothing is lost that the journal has.")
       return lab
@@ -111,7 +112,7 @@ extension LabOpener {
     if crashes.count == 1 {
       remark(
         "\(last). The lab starts from its last stored state, without replaying that input. "
-          + backUpFilesReturningNotice())
+          + backUpFilesAndDescribeBackup())
       return nil
     }
     let steps = Self.rollbackSteps[min(crashes.count - 2, Self.rollbackSteps.count - 1)]
@@ -137,11 +138,11 @@ extension LabOpener {
 
   /// Backs up the lab's files to the `recovery` folder, and returns a message for the user. `swarmlab replay` can read
   /// the backup.
-  private func backUpFilesReturningNotice() -> String {
+  private func backUpFilesAndDescribeBackup() -> String {
     do throws(LabError) {
       try Files.remove(folder.recoveryPath)
       if !folder.crashes.isEmpty, rename(folder.beforeStartPath, folder.recoveryPath) == 0 { return backupNotice }
-      try copyLabFiles(to: folder.recoveryPath) { source, target throws(LabError) in
+      try copyLabFiles(toFolder: folder.recoveryPath) { source, target throws(LabError) in
         try Files.write(Files.read(source), to: target)
       }
       return backupNotice
@@ -152,7 +153,8 @@ extension LabOpener {
 
   /// Copies the lab's files to another folder. Stored blobs and request bodies never change, so they are hard-linked
   /// instead of copied.
-  func copyLabFiles(to target: String, using copy: (String, String) throws(LabError) -> Void) throws(LabError) {
+  func copyLabFiles(toFolder target: String, copyFile copy: (String, String) throws(LabError) -> Void) throws(LabError)
+  {
     try Files.remove(target)
     for store in ["bodies", "blobs"] {
       try Files.makeFolder("\(target)/\(store)")

@@ -70,14 +70,14 @@ package struct LabOpener {
     if plan.format == 1, !Files.exists(folder.disksPath) { return try openFormat1Folder() }
     if let lab = try rollBackAfterRepeatedCrashes() { return lab }
     let state = try readState(folder.disksPath)
-    if state.damage != nil || !state.lost.isEmpty { return try recover(damaged: state) }
+    if state.damage != nil || !state.lost.isEmpty { return try recover(fromDamagedState: state) }
     let serverState = state.serverState
     let isCopy = Files.exists(folder.copiedPath)
     let limit = isCopy ? LabOpener.replayLimitOfCopy : LabOpener.replayLimit
     if plan.real == nil, !serverState.isStopped, !serverState.hasGap, serverState.work < limit, folder.crashes.isEmpty {
       // Allow for a debug build that replays the history of an optimised one.
-      CrashReporter.watchForHang(cpuSeconds: 10)
-      defer { CrashReporter.watchForHang(cpuSeconds: 0) }
+      CrashReporter.startHangWatchdog(cpuSecondsLimit: 10)
+      defer { CrashReporter.startHangWatchdog(cpuSecondsLimit: 0) }
       if let lab = try? replayJournal(state) { return lab }
     }
     warnIfJournalLengthDiffers(serverState)
@@ -89,7 +89,7 @@ package struct LabOpener {
       remark("the lab's server was killed: its nodes have started again from their disks, as after a power cut.")
     }
     // A start replaces these files or appends to them, so links preserve what they hold.
-    try? copyLabFiles(to: folder.beforeStartPath) { link($0, $1) }
+    try? copyLabFiles(toFolder: folder.beforeStartPath) { link($0, $1) }
     return try bootMachinesFromDisks(state.decodeWorld(plan: plan, path: folder.disksPath), serverState: serverState)
   }
 
@@ -98,7 +98,7 @@ package struct LabOpener {
     try Files.write([], to: folder.unfinishedPath, flushesToDisk: false)
     for path in folder.historyPaths + [folder.formedPath] { try Files.remove(path) }
     let world = LabServerSimulation(plan)
-    let header = JournalHeader(build: BuildInfo.identity, seed: plan.seed)
+    let header = JournalHeader(build: BuildVersion.identity, seed: plan.seed)
     let journal = try Journal(creating: folder.journalPath, bodies: bodies, header: header)
     var serverState = PersistedLabServerState()
     serverState.speed = plan.speed
@@ -112,7 +112,7 @@ package struct LabOpener {
   // MARK: From the history
 
   /// Restores the lab by replaying its journal since the last boot, or throws if an exact replay is impossible.
-  func replayJournal(_ state: StateFile.DecodedRecords) throws(LabError) -> OpenedLab {
+  func replayJournal(_ state: StateFile.ReadableContents) throws(LabError) -> OpenedLab {
     let past = try LabHistorySinceBoot(folder.path, plan)
     var serverState = state.serverState
     // A damaged state may end before this epoch began.
@@ -120,7 +120,7 @@ package struct LabOpener {
       past.number == serverState.epoch ? past.journal.end >= serverState.journalEnd : past.number > serverState.epoch
     if past.journal.isDamaged || past.journal.isFull || !isCovered { throw .refused("the journal is incomplete.") }
     // Only the next record's hash can show whether another build handled a change in the same way.
-    if state.damage == nil, past.journal.header.build != BuildInfo.identity,
+    if state.damage == nil, past.journal.header.build != BuildVersion.identity,
       past.journal.records.last?.input.isChange == true,
       past.journal.end == serverState.journalEnd
     {
@@ -135,7 +135,7 @@ package struct LabOpener {
       watched = past.world.now()
       CrashReporter.resetWatchdog()
     }
-    let outcome = try replay.replay(past.journal.records, to: reached)
+    let outcome = try replay.replay(past.journal.records, until: reached)
     serverState.epoch = past.number
     let journal = try Journal(resuming: folder.journalPath, bodies: past.bodies, at: past.journal.end)
     return OpenedLab(
@@ -159,7 +159,7 @@ package struct LabOpener {
     }
     if past.journal.repairedCount > 0 { remark("\(folder.journalPath) had a flipped bit, which was corrected.") }
     let outcome = try JournalReplayer(world: past.world, build: past.journal.header.build, report: progress)
-      .replay(records, to: folder.reachedInFormat1, onDivergence: .accepted)
+      .replay(records, until: folder.reachedInFormat1, onDivergence: .accepted)
     if let parted = outcome.divergedAt {
       remark(
         "the lab was made by an older swarmlab (\(past.journal.header.build)); from input \(parted + 1) of \(records.count) on "
@@ -200,14 +200,14 @@ package struct LabOpener {
     let whole = persisted.fullEncoding
     try state.writeFullState(serverState: serverState, simulationState: whole)
     try Files.write(Files.read(folder.disksPath), to: folder.startPath)
-    let header = JournalHeader(build: BuildInfo.identity, seed: plan.seed, epoch: serverState.epoch)
+    let header = JournalHeader(build: BuildVersion.identity, seed: plan.seed, epoch: serverState.epoch)
     let journal =
       try start > 0
       ? Journal(resuming: folder.journalPath, bodies: bodies, at: start)
       : Journal(creating: folder.journalPath, bodies: bodies, header: header)
     serverState.hasGap = false
     for store in [bodies, blobs] { store.removeUnusedBlobs() }
-    CrashReporter.watchForHang(cpuSeconds: 60 + whole.reduce(0) { $0 + $1.count } / 50_000)
+    CrashReporter.startHangWatchdog(cpuSecondsLimit: 60 + whole.reduce(0) { $0 + $1.count } / 50_000)
     let world = LabServerSimulation(plan, from: persisted, epoch: serverState.epoch)
     for notice in world.simulation.world.migrationNotices { remark(notice) }
     return OpenedLab(
@@ -226,7 +226,7 @@ package struct LabOpener {
   }
 }
 
-extension StateFile.DecodedRecords {
+extension StateFile.ReadableContents {
   /// Decodes the simulation's persisted state from the records.
   package func decodeWorld(plan: LabConfiguration, path: String) throws(LabError) -> PersistedWorld {
     var stored = PersistedWorld(nodeCount: plan.nodes.count)

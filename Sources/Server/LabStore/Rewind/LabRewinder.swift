@@ -35,7 +35,7 @@ package final class LabRewinder {
     var journalStart: Int
     /// The encoded journal records of this alternative history, starting at the offset `journalStart`.
     var journal: [UInt8]
-    var log: CommandLog
+    var log: UndoableCommandLog
     var progress: LessonProgressFileHistory
   }
 
@@ -45,8 +45,8 @@ package final class LabRewinder {
   private let openRequests: () -> [RequestID]
   /// The snapshots from which rewinds start. Nil once an input is missing from the journal, which makes rewinding
   /// impossible.
-  private var snapshots: SnapshotStore?
-  private var log: CommandLog = CommandLog()
+  private var snapshots: RewindSnapshotStore?
+  private var log: UndoableCommandLog = UndoableCommandLog()
   private var progress: LessonProgressFileHistory
   private var left: AlternativeHistory?
 
@@ -62,7 +62,7 @@ package final class LabRewinder {
     self.folder = folder
     self.openRequests = openRequests
     progress = LessonProgressFileHistory(of: folder)
-    snapshots = SnapshotStore(first: present)
+    snapshots = RewindSnapshotStore(first: present)
     recordLessonProgressIfChanged()
   }
 
@@ -78,7 +78,7 @@ package final class LabRewinder {
   // MARK: Recording
 
   /// Takes a snapshot if one is due. Call this method only when no input is waiting to be applied.
-  package func takeSnapshotIfDue() {
+  package func takeRewindSnapshotIfDue() {
     if store.serverState.hasGap {
       snapshots = nil
       left = nil
@@ -94,7 +94,7 @@ package final class LabRewinder {
 
   /// Records a client's request so that a rewind can undo it. Call this before the simulation accepts the request.
   /// Returns nil if the request is read-only.
-  package func recordUndoableRequest(_ request: EngineRequest, isFromBuildKit: Bool = false) -> CommandLog
+  package func recordUndoableRequest(_ request: EngineRequest, isFromBuildKit: Bool = false) -> UndoableCommandLog
     .TentativeChange?
   {
     let change = log.recordIfModifyingRequest(request, isFromBuildKit: isFromBuildKit, at: position)
@@ -118,10 +118,12 @@ package final class LabRewinder {
   }
 
   /// Removes a recorded request that turned out to have no effect.
-  package func removeIneffectiveChange(_ change: CommandLog.TentativeChange) { log.removeIneffectiveChange(change) }
+  package func removeChangeWithoutEffect(_ change: UndoableCommandLog.TentativeChange) {
+    log.removeChangeWithoutEffect(change)
+  }
 
-  private var position: CommandLog.HistoryPosition {
-    CommandLog.HistoryPosition(instant: served.world.now, journalEnd: store.journal.length)
+  private var position: UndoableCommandLog.HistoryPosition {
+    UndoableCommandLog.HistoryPosition(instant: served.world.now, journalEnd: store.journal.length)
   }
 
   // MARK: Rewinding
@@ -138,7 +140,7 @@ package final class LabRewinder {
         "the lab's history reaches back to \(snapshots.all[0].now) s, when it was last started. That is "
           + "\((served.world.now - snapshots.all[0].now).seconds) s ago: choose a later time.")
     }
-    let index = snapshots.index(atOrBefore: instant, journalEnd: journalEnd)
+    let index = snapshots.lastSnapshotIndex(atOrBefore: instant, journalEnd: journalEnd)
     let start = snapshots.all[index]
     let next = snapshots.all.dropFirst(index + 1).first ?? present
     let share = Double((instant - start.now).nanoseconds) / Double(max(1, (next.now - start.now).nanoseconds))
@@ -148,22 +150,22 @@ package final class LabRewinder {
     let (records, end) = try store.journal.readRecords(
       in: start.journalEnd..<min(journalEnd, next.journalEnd), upTo: instant)
     let copy = LabServerSimulation(start.simulation)
-    let outcome = try JournalReplayer(world: copy, build: BuildInfo.identity, report: { _ in })
-      .replay(records, to: instant, openRequests: start.openRequests)
+    let outcome = try JournalReplayer(world: copy, build: BuildVersion.identity, report: { _ in })
+      .replay(records, until: instant, openRequests: start.openRequests)
     return LabSnapshot(simulation: copy.simulation, journalEnd: end, openRequests: outcome.open)
   }
 
   /// Returns the content that the lesson progress file had at an instant.
   func progressFileContent(at instant: Instant) throws(LabError) -> [UInt8] {
     try progress.recordVersionIfChanged(at: position)
-    return try progress.content(at: CommandLog.HistoryPosition(instant: instant, journalEnd: .max))
+    return try progress.content(at: UndoableCommandLog.HistoryPosition(instant: instant, journalEnd: .max))
   }
 
   /// Replaces the current state with an earlier one, in memory and on disk.
   package func rewind(to target: RewindDestination) throws(LabError) -> CompletedRewind {
     _ = try usableSnapshots()
     try progress.recordVersionIfChanged(at: position)
-    var next = try makeAlternativeHistory(for: target)
+    var next = try makeAlternativeHistory(forRewindTo: target)
     let undone = next.log.removeCommandsReturningEarliest(fromJournalOffset: next.tip.journalEnd)
     let old = AlternativeHistory(
       tip: present, instant: next.instant, journalStart: next.journalStart,
@@ -188,13 +190,13 @@ package final class LabRewinder {
     return CompletedRewind(reached: next.tip, undone: undone?.summary, historyError: historyError)
   }
 
-  private func makeAlternativeHistory(for target: RewindDestination) throws(LabError) -> AlternativeHistory {
-    let end: CommandLog.HistoryPosition
+  private func makeAlternativeHistory(forRewindTo target: RewindDestination) throws(LabError) -> AlternativeHistory {
+    let end: UndoableCommandLog.HistoryPosition
     switch target {
     case .undo:
       guard let left else { throw .refused("there is no rewind to undo since the lab was last started.") }
       return left
-    case .instant(let instant): end = CommandLog.HistoryPosition(instant: instant, journalEnd: .max)
+    case .instant(let instant): end = UndoableCommandLog.HistoryPosition(instant: instant, journalEnd: .max)
     case .beforeLastCommand:
       guard let last = log.commands.last else {
         throw .refused("no command has changed the lab since it was last started. Give a duration: `clock rewind 30s`.")
@@ -208,7 +210,7 @@ package final class LabRewinder {
       tip: tip, instant: tip.now, journalStart: tip.journalEnd, journal: [], log: log, progress: progress)
   }
 
-  private func usableSnapshots() throws(LabError) -> SnapshotStore {
+  private func usableSnapshots() throws(LabError) -> RewindSnapshotStore {
     if store.isStoring { throw .refused("a large change is being stored: try again in a moment.") }
     guard let snapshots, !store.serverState.hasGap else {
       throw .refused(

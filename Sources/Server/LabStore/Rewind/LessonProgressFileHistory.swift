@@ -12,8 +12,8 @@ package struct LessonProgressFileHistory {
   /// The JSON key in the progress file's header whose value is the virtual time of the write, in nanoseconds.
   package static let instantKey: String = "at"
 
-  private struct Version {
-    let position: CommandLog.HistoryPosition
+  private struct FileVersion {
+    let position: UndoableCommandLog.HistoryPosition
     /// The progress file's content. `head` is its JSON header, and `files` holds the files saved from the terminals. If
     /// `files` is unchanged, it shares its memory with the previous version.
     var content: (head: [UInt8], files: [UInt8])?
@@ -22,7 +22,7 @@ package struct LessonProgressFileHistory {
 
   private let path: String
   /// The recorded versions of the progress file, oldest first.
-  private var versions: [Version] = []
+  private var versions: [FileVersion] = []
   private var stamp: FileChangeFingerprint?
 
   /// The maximum total size of the stored versions, in bytes. Above this size, the content of the oldest versions is
@@ -32,7 +32,7 @@ package struct LessonProgressFileHistory {
   init(of folder: LabFolder) { path = folder.progressPath }
 
   /// Adds the file as a version if it has changed.
-  mutating func recordVersionIfChanged(at currentPosition: CommandLog.HistoryPosition) throws(LabError) {
+  mutating func recordVersionIfChanged(at currentPosition: UndoableCommandLog.HistoryPosition) throws(LabError) {
     let found = FileChangeFingerprint(path)
     if found == stamp { return }
     let bytes = found == nil ? [] : try Files.read(path)
@@ -51,12 +51,12 @@ package struct LessonProgressFileHistory {
     let files = Array(bytes.dropFirst(headSize))
     let shared = versions.last?.content.flatMap { $0.files == files ? $0.files : nil }
     let content = (head: Array(bytes.prefix(headSize)), files: shared ?? files)
-    versions.append(Version(position: position, content: content, sharesFiles: shared != nil))
+    versions.append(FileVersion(position: position, content: content, sharesFiles: shared != nil))
     dropOldestVersionsOverSizeLimit()
   }
 
   /// Returns the progress file's content at a position in the lab's history, or no bytes if it did not exist.
-  func content(at position: CommandLog.HistoryPosition) throws(LabError) -> [UInt8] {
+  func content(at position: UndoableCommandLog.HistoryPosition) throws(LabError) -> [UInt8] {
     guard let index = versionIndex(at: position) else { return [] }
     if let content = versions[index].content { return content.head + content.files }
     let oldest = versions.first { $0.content != nil }?.position.instant ?? position.instant
@@ -65,7 +65,7 @@ package struct LessonProgressFileHistory {
 
   /// Discards the file versions recorded after a position in the lab's history. Throws if the version at that position
   /// is no longer stored.
-  mutating func removeAll(after position: CommandLog.HistoryPosition) throws(LabError) {
+  mutating func removeAll(after position: UndoableCommandLog.HistoryPosition) throws(LabError) {
     _ = try content(at: position)
     versions.removeSubrange((versionIndex(at: position).map { $0 + 1 } ?? 0)...)
   }
@@ -79,7 +79,7 @@ package struct LessonProgressFileHistory {
     stamp = FileChangeFingerprint(path)
   }
 
-  private func versionIndex(at position: CommandLog.HistoryPosition) -> Int? {
+  private func versionIndex(at position: UndoableCommandLog.HistoryPosition) -> Int? {
     versions.lastIndex { $0.position.instant <= position.instant && $0.position.journalEnd <= position.journalEnd }
   }
 

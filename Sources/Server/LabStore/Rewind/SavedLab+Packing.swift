@@ -8,7 +8,9 @@ extension SavedLab {
   /// nil. The journal is included unless inputs are missing from it.
   ///
   /// Nothing is written to the lab's folder, so this works even if that disk is full.
-  package static func packRunningLab(_ rewinder: LabRewinder, at instant: Instant?, plan: LabConfiguration)
+  package static func packRunningLab(
+    using rewinder: LabRewinder, at instant: Instant?, configuration plan: LabConfiguration
+  )
     throws(LabError) -> (
       file: [UInt8], instant: Instant
     )
@@ -26,13 +28,13 @@ extension SavedLab {
     }
 
     var world = snapshot.simulation.world
-    let state = try StateFile.encodeFileWithoutWriting(
+    let state = try StateFile.encodeFileInMemory(
       serverState: serverState, simulationState: PersistedWorld.captureAndEncode(of: &world).1)
     var entries = ["disks": state.file]
     for (digest, bytes) in state.blobs { entries["blobs/" + hexText(digest)] = bytes }
     if Files.exists(folder.progressPath) { entries["desk"] = try rewinder.progressFileContent(at: snapshot.now) }
     if Files.exists(folder.lessonPath) {
-      entries["book"] = removingDirectoryFromPath(inLessonJSON: try Files.read(folder.lessonPath))
+      entries["book"] = strippingDirectoryFromLessonPath(inJSON: try Files.read(folder.lessonPath))
     }
 
     var storedNames: [String] = []

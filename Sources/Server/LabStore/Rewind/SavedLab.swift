@@ -58,7 +58,7 @@ public struct SavedLab {
     for path in [folder.blobsPath, folder.bodiesPath] { try Files.makeFolder(path) }
     for (name, bytes) in files where name != "lab.json" {
       try Files.write(
-        name == "book" ? Self.removingDirectoryFromPath(inLessonJSON: bytes) : bytes, to: folder.path + "/" + name)
+        name == "book" ? Self.strippingDirectoryFromLessonPath(inJSON: bytes) : bytes, to: folder.path + "/" + name)
     }
     for path in [\LabFolder.mountsPath, \.lessonPath] {
       guard let original, Files.exists(original[keyPath: path]) else { continue }
@@ -68,7 +68,7 @@ public struct SavedLab {
   }
 
   /// Takes the JSON of a stored lesson, and returns it with the lesson's path shortened to the file name.
-  static func removingDirectoryFromPath(inLessonJSON lesson: [UInt8]) -> [UInt8] {
+  static func strippingDirectoryFromLessonPath(inJSON lesson: [UInt8]) -> [UInt8] {
     let stored = (try? JSON.parse(lesson)) ?? .null
     let name = stored["path"].string?.split(separator: "/").last ?? "lesson"
     return Array((["path": .string(String(name)), "text": stored["text"]] as JSON).text.utf8)

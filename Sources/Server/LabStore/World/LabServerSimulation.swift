@@ -23,10 +23,10 @@ package enum FaultValidationResult: Equatable {
 }
 
 /// Hooks that let the owner of a `LabServerSimulation` delay its inputs and observe its events and outputs.
-package protocol ServedSimulationDelegate: AnyObject {
+package protocol LabServerSimulationDelegate: AnyObject {
   /// Intercepts an input before it reaches the simulation. The delegate may call `accept` at once, later or never.
   func intercept(_ input: JournalInput, accept: @escaping () -> Void)
-  func didHandleEvent()
+  func simulationDidHandleEvent()
   /// Called before the server sends these outputs to its clients.
   func willDeliver(_ outputs: [EngineResponsePart])
 }
@@ -36,7 +36,7 @@ package protocol ServedSimulationDelegate: AnyObject {
 /// Nodes are identified by their index. The class is not final, so that tests can fake the simulation.
 package class LabServerSimulation {
   package final var simulation: Simulation
-  package final weak var delegate: (any ServedSimulationDelegate)?
+  package final weak var delegate: (any LabServerSimulationDelegate)?
   /// The simulation's state as it was last written to disk.
   private var persisted: PersistedWorld
 
@@ -53,7 +53,9 @@ package class LabServerSimulation {
   /// generated twice.
   package init(_ plan: LabConfiguration, from stored: PersistedWorld? = nil, epoch: UInt64 = 0, isFormat1: Bool = false)
   {
-    let nodes = plan.nodes.map { WorldConfiguration.NodePlan(name: $0.name, ip: $0.address, daemon: $0.daemon) }
+    let nodes = plan.nodes.map {
+      WorldConfiguration.NodeConfiguration(name: $0.name, ip: $0.address, daemon: $0.daemon)
+    }
     var rng = SeededRNG(seed: plan.seed, label: "epoch/\(epoch)")
     var whole = WorldConfiguration(seed: epoch == 0 ? plan.seed : rng.next(), nodes: nodes)
     whole.authority = plan.authority
@@ -89,7 +91,7 @@ package class LabServerSimulation {
     var handled = 0
     while handled < count, simulation.run(until: limit, atMost: 1) > 0 {
       handled += 1
-      delegate.didHandleEvent()
+      delegate.simulationDidHandleEvent()
     }
     return handled
   }
@@ -103,7 +105,7 @@ package class LabServerSimulation {
 
   /// Removes and returns the actions that nodes want the real Docker engine to perform.
   package func drainRealEngineActions() -> [(node: Int, order: RealDockerEngineRequest)] {
-    simulation.world.drainRealEngineActions().map { ($0.host.index, $0.order) }
+    simulation.world.drainRequestsToRealDocker().map { ($0.host.index, $0.order) }
   }
 
   /// Shuts down all machines gracefully.
@@ -125,7 +127,7 @@ package class LabServerSimulation {
   // MARK: Machines
 
   /// Returns all machines in node-index order. The machines from the lab's initial configuration come first.
-  package func machines() -> [LabMachine] {
+  package func machines() -> [SimulatedLabMachine] {
     let planned = world.plan.nodes.prefix(world.laptop.index).map(\.name)
     return world.plan.nodes.enumerated().map { number, node in
       let host = HostID(number)
@@ -136,7 +138,7 @@ package class LabServerSimulation {
         if isLaptop { LabSocketFolder.clientMachineName(avoiding: planned) } else if isPlain { node.name } else {
           "machine-\(number)"
         }
-      return LabMachine(name: name, address: node.ip, isLaptop: isLaptop, exists: world.machineExists(host))
+      return SimulatedLabMachine(name: name, address: node.ip, isLaptop: isLaptop, exists: world.machineExists(host))
     }
   }
 
@@ -190,9 +192,9 @@ package class LabServerSimulation {
   }
 
   /// Returns the name of the service or container behind a port.
-  package func serviceOrContainerName(behind port: NodePortEndpoint) -> String? {
+  package func serviceOrContainerName(serving port: NodePortEndpoint) -> String? {
     let address = port.address(in: world)
-    return simulation.world.serviceOrContainerName(of: address, over: port.transport, at: HostID(port.node))
+    return simulation.world.serviceOrContainerName(listeningOn: address, over: port.transport, at: HostID(port.node))
   }
 
   /// Returns whether data that an external client has sent is still crossing the simulated network.

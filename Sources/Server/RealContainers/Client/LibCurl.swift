@@ -15,7 +15,7 @@ struct LibCurl: Sendable {
   private typealias Handle = OpaquePointer?
   private typealias Callback = @convention(c) (UnsafeRawPointer, Int, Int, UnsafeRawPointer) -> Int
 
-  private enum Option: Int32 {
+  private enum EasyHandleOption: Int32 {
     case timeout = 13, noBody = 44, connectTimeout = 78, noSignal = 99, connectOnly = 141, pathAsIs = 234
     case bodyData = 10_001, url = 10_002, proxy = 10_004, body = 10_015, headers = 10_023, headData = 10_029
     case method = 10_036, unixSocket = 10_231, bodyFunction = 20_011, headFunction = 20_079, bodySize = 30_120
@@ -56,7 +56,7 @@ struct LibCurl: Sendable {
     free(make())
   }
 
-  private final class CallbackBox {
+  private final class ReceiveCallbackBox {
     let receive: ([UInt8]) -> Bool
     init(_ hear: @escaping ([UInt8]) -> Bool) { self.receive = hear }
   }
@@ -70,20 +70,20 @@ struct LibCurl: Sendable {
     var headers = append(0, "Expect:")
     for header in request.headers { headers = append(headers, "\(header.name): \(header.value)") }
     var lines: [UInt8] = []
-    let headListener = CallbackBox { line in
+    let headListener = ReceiveCallbackBox { line in
       lines += line
       return line.count > 2 || head(EngineResponse(head: lines))
     }
-    let bodyListener = CallbackBox(body)
+    let bodyListener = ReceiveCallbackBox(body)
     defer {
       withExtendedLifetime((headListener, bodyListener)) { free(handle) }
       freeList(headers)
     }
     let callback: Callback = { bytes, _, count, listener in
-      let listener = Unmanaged<CallbackBox>.fromOpaque(listener).takeUnretainedValue()
+      let listener = Unmanaged<ReceiveCallbackBox>.fromOpaque(listener).takeUnretainedValue()
       return listener.receive(Array(UnsafeRawBufferPointer(start: bytes, count: count))) ? count : 0
     }
-    for option in [Option.headFunction, .bodyFunction] {
+    for option in [EasyHandleOption.headFunction, .bodyFunction] {
       setOption(on: handle, option, to: unsafeBitCast(callback, to: Int.self))
     }
     setOption(on: handle, .headData, to: Int(bitPattern: Unmanaged.passUnretained(headListener).toOpaque()))
@@ -102,7 +102,7 @@ struct LibCurl: Sendable {
   }
 
   /// Returns a connected socket. The caller must close it.
-  func connect(to host: String) throws -> Int32 {
+  func connectedSocketDescriptor(to host: String) throws -> Int32 {
     let handle = makeEasyHandle(host: host, target: "/")
     defer { free(handle) }
     setOption(on: handle, .connectOnly, to: 1)
@@ -134,10 +134,10 @@ struct LibCurl: Sendable {
     )
   }
 
-  private func setOption(on handle: Handle, _ option: Option, to value: Int) {
+  private func setOption(on handle: Handle, _ option: EasyHandleOption, to value: Int) {
     _ = setWord(handle, option.rawValue, value)
   }
-  private func setOption(on handle: Handle, _ option: Option, to text: String) {
+  private func setOption(on handle: Handle, _ option: EasyHandleOption, to text: String) {
     text.withCString { setOption(on: handle, option, to: Int(bitPattern: $0)) }
   }
 }

@@ -69,22 +69,22 @@ extension RealEngineClient {
     try runBlocking {
       // Retry on conflicts: requests from a killed server may still be in progress.
       for _ in 0..<20 {
-        do { return try await removeLabResourcesOnce() } catch let failure as RealEngineError
+        do { return try await removeLabResourcesWithoutRetry() } catch let failure as RealEngineError
           where failure.status == 409
         {
           await sleepFor(milliseconds: 500)
         }
       }
-      try await removeLabResourcesOnce()
+      try await removeLabResourcesWithoutRetry()
     }
   }
 
-  private func removeLabResourcesOnce() async throws {
+  private func removeLabResourcesWithoutRetry() async throws {
     try await remove(containers: listLabContainers())
     for name in try await listLabVolumes() {
       try await requestIgnoringNotFound(method: "DELETE", target: "/volumes/" + name)
     }
-    try await removeAliases(includingPinTags: true)
+    try await removeTemporaryImageTags(includingPinTags: true)
     for id in try await listLabImages().compactMap({ $0["Id"].string }) {
       try await requestIgnoringNotFound(method: "DELETE", target: "/images/" + id)
     }

@@ -22,7 +22,7 @@ extension RealEngineClient {
   }
 
   /// Adds a lab-owned tag to an image so that it is not deleted. Does nothing if the engine has no such image.
-  func pinImage(_ image: String) async throws {
+  func protectImageFromDeletion(_ image: String) async throws {
     guard let id = try await requestIgnoringNotFound(method: "GET", target: "/images/\(image)/json")?["Id"].string
     else { return }
     try await tagImage(id, as: "\(ownRepository):\(id.suffix(64).prefix(16))")
@@ -37,7 +37,7 @@ extension RealEngineClient {
       if let present = images.first(where: { Self.tags(of: $0).contains(name) }) {
         if present["Id"].string != id { conflicts.append(name) }
       } else if images.contains(where: { $0["Id"].string == id }) {
-        try await pinImage(id)
+        try await protectImageFromDeletion(id)
         try await tagImage(id, as: "\(ownRepository):\(Self.markerTagForAlias(name))")
         try await tagImage(id, as: name)
       }
@@ -45,7 +45,7 @@ extension RealEngineClient {
     return conflicts
   }
 
-  func removeAliases(includingPinTags andHolds: Bool = false) async throws {
+  func removeTemporaryImageTags(includingPinTags andHolds: Bool = false) async throws {
     for names in try await listAllImages().map(Self.tags) {
       let aliases = names.filter { names.contains("\(ownRepository):\(Self.markerTagForAlias($0))") }
       let own = names.filter { $0.hasPrefix(ownRepository + (andHolds ? ":" : ":alias-")) }

@@ -80,7 +80,7 @@ public struct RealEngineClient: Sendable {
     async throws
     -> DuplexStream
   {
-    let socket = try await runOnNewThread { try LibCurl.shared.get().connect(to: settings.host) }
+    let socket = try await runOnNewThread { try LibCurl.shared.get().connectedSocketDescriptor(to: settings.host) }
     let connection = try await DuplexStream(on: loop) { $0.withConnectedSocket(socket) }
     var request = request
     request.headers += [HTTPHeader("Connection", "Upgrade"), HTTPHeader("Upgrade", kind)]

@@ -4,11 +4,11 @@ import SimBase
 import SimSockets
 
 /// The lab's connection to the sidecar container that relays a real container's network traffic. The sidecar runs
-/// `SidecarProgram`.
+/// `NetworkSidecarProgram`.
 @RealContainerActor final class NetworkSidecar {
   let router: PacketRouter
   private let connection: DuplexStream
-  private let outside: InternetGateway
+  private let outside: ContainerInternetProxy
   private let lost: (String) -> Void
   private var (streams, frames) = (StreamFrameCodec(), StreamFrameCodec())
   private var errorOutput = ""
@@ -16,14 +16,14 @@ import SimSockets
   private var isClosed = false
 
   init(_ connection: DuplexStream, of container: RealContainer, run: RealProcessID) {
-    let outside = InternetGateway(of: container)
+    let outside = ContainerInternetProxy(of: container)
     self.connection = connection
     self.outside = outside
     lost = { container.sendReportToSimulation(.failed(run, $0)) }
     router = PacketRouter {
       connection.write(StreamFrameCodec.encodeFrame(streamType: $0.rawValue, payload: $1))
     } order: { order in
-      if !outside.tryPerformExternalAction(order) {
+      if !outside.tryPerformIfInternetBound(order) {
         container.sendReportToSimulation(.performedNetworkAction(run, order))
       }
     }
@@ -83,7 +83,7 @@ import SimSockets
 
   /// Delivers an event from the simulated network to the container.
   func deliver(_ event: NetworkProgramEvent) {
-    if !outside.tryHandleExternalDNSEvent(event) { router.handleNetworkEvent(event) }
+    if !outside.tryResolveWithRealDNS(event) { router.handleNetworkEvent(event) }
   }
 
   func close() {

@@ -30,8 +30,8 @@ final class PacketRouter {
   var interfaces: [(address: IPv4Address, subnet: IPv4Subnet)] = []
   private let toPlug: (SidecarFrameKind, [UInt8]) -> Void
   private let order: (NetworkProgramAction) -> Void
-  private var connections: [SocketNumber: Connection] = [:]
-  private var sockets: [ConnectionKey: SocketNumber] = [:]
+  private var connections: [SocketID: Connection] = [:]
+  private var sockets: [ConnectionKey: SocketID] = [:]
   private var questions: [DNSLookup: [(asker: [UInt8], query: DNSQuery)]] = [:]
   private var pings: [Int: IPv4Packet] = [:]
   private var (lastSocket, lastPing) = (0, 0)
@@ -42,7 +42,7 @@ final class PacketRouter {
   }
 
   /// Returns the number of bytes on a connection that the container has not yet acknowledged.
-  func unacknowledgedByteCount(of socket: SocketNumber) -> Int { connections[socket]?.tcp?.backlog ?? 0 }
+  func unacknowledgedByteCount(of socket: SocketID) -> Int { connections[socket]?.tcp?.backlog ?? 0 }
 
   // MARK: From the container
 
@@ -76,17 +76,17 @@ final class PacketRouter {
         _ = openOutgoingConnection(ends, firstPacket: bytes, syn: segment)
       } else if !segment.flags.contains(.reset) {
         sendPacketToContainer(
-          transportBytesAfterPorts: TCPSegment(flags: .reset, number: segment.acknowledged, acknowledged: 0).bytes,
+          bytesAfterPortNumbers: TCPSegment(flags: .reset, number: segment.acknowledged, acknowledged: 0).bytes,
           on: ends)
       }
     }
   }
 
   private func openOutgoingConnection(_ connectionKey: ConnectionKey, firstPacket packet: [UInt8], syn: TCPSegment?)
-    -> SocketNumber
+    -> SocketID
   {
     lastSocket += 1
-    let socket = SocketNumber.outgoing(lastSocket)
+    let socket = SocketID.outgoing(lastSocket)
     sockets[connectionKey] = socket
     connections[socket] = Connection(
       ends: connectionKey, tcp: syn.map { TCPEndpoint(socket, replyingToSYN: $0) }, opening: Array(packet[..<28]))
@@ -115,13 +115,13 @@ final class PacketRouter {
       guard case .received(_, let bytes) = event, bytes.count <= IPv4Packet.mtu - 28 else { return }
       connections[socket]?.quietTicks = 0
       sendPacketToContainer(
-        transportBytesAfterPorts: UInt16(8 + bytes.count).bigEndianBytes + [0, 0] + bytes, on: ends)
+        bytesAfterPortNumbers: UInt16(8 + bytes.count).bigEndianBytes + [0, 0] + bytes, on: ends)
     case .started, .due, .input, .inputEnded, .signal, .answered, .accepted: break
     }
   }
 
   /// Opens an incoming connection to the container.
-  func acceptIncomingConnection(_ incoming: InboundRealContainerConnection) {
+  func acceptIncomingConnection(_ incoming: ConnectionToRealContainer) {
     let socket = incoming.socket
     let caller = incoming.caller
     let port = incoming.port.number
@@ -141,7 +141,7 @@ final class PacketRouter {
   }
 
   /// Reports a failed connection: a TCP reset if it was refused, otherwise an ICMP port or host unreachable.
-  private func reportConnectFailure(on socket: SocketNumber, failure: ConnectFailure) {
+  private func reportConnectFailure(on socket: SocketID, failure: ConnectFailure) {
     guard let connection = connections[socket], case let ends = connection.ends else { return }
     if failure == .refused, ends.kind == .tcp {
       return updateTCPEndpoint(of: socket) { $0.handleNetworkEvent(.failed(socket, failure)) }
@@ -167,23 +167,22 @@ final class PacketRouter {
     }
   }
 
-  private func updateTCPEndpoint(of socket: SocketNumber, using change: (inout TCPEndpoint) -> Void) {
+  private func updateTCPEndpoint(of socket: SocketID, using change: (inout TCPEndpoint) -> Void) {
     // Move the state out of the dictionary, so that mutating it does not copy its buffer.
     guard let ends = connections[socket]?.ends, var tcp = connections[socket]?.tcp.take() else { return }
     change(&tcp)
-    for segment in tcp.segments { sendPacketToContainer(transportBytesAfterPorts: segment.bytes, on: ends) }
+    for segment in tcp.segments { sendPacketToContainer(bytesAfterPortNumbers: segment.bytes, on: ends) }
     tcp.actions.forEach(order)
     tcp.segments = []
     tcp.actions = []
     if tcp.isOver { removeConnection(socket) } else { connections[socket]?.tcp = tcp }
   }
 
-  private func removeConnection(_ socket: SocketNumber) {
+  private func removeConnection(_ socket: SocketID) {
     if let gone = connections.removeValue(forKey: socket) { sockets[gone.ends] = nil }
   }
 
-  private func sendPacketToContainer(transportBytesAfterPorts bytesAfterPorts: [UInt8], on connectionKey: ConnectionKey)
-  {
+  private func sendPacketToContainer(bytesAfterPortNumbers bytesAfterPorts: [UInt8], on connectionKey: ConnectionKey) {
     let body = connectionKey.far.port.bigEndianBytes + connectionKey.near.port.bigEndianBytes + bytesAfterPorts
     toPlug(
       .packet,

@@ -64,11 +64,12 @@ import SimBase
     let request = try await runOnNewThread {
       var archive = TarArchive()
       // Docker 20.10, rootless or on vfs, gives the folders that an archive leaves out mode 0600.
-      let folders = (SidecarImage.libraries + [SidecarProgram.path]).flatMap { path in
+      let folders = (SidecarImage.libraries + [NetworkSidecarProgram.path]).flatMap { path in
         path.indices.dropFirst().filter { path[$0] == "/" }.map { String(path[..<$0].dropFirst()) }
       }
       for path in Set(folders).sorted() { archive.add(TarArchive.Item(path: path, kind: .directory, mode: 0o755)) }
-      for (source, path) in [("/proc/self/exe", SidecarProgram.path)] + SidecarImage.libraries.map({ ($0, $0) }) {
+      for (source, path) in [("/proc/self/exe", NetworkSidecarProgram.path)] + SidecarImage.libraries.map({ ($0, $0) })
+      {
         archive.add(
           TarArchive.Item(path: String(path.dropFirst()), kind: .file(try SidecarImage.readFile(source)), mode: 0o755))
       }

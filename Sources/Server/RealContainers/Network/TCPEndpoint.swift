@@ -21,7 +21,7 @@ struct TCPEndpoint {
   var segments: [TCPSegment] = []
   var actions: [NetworkProgramAction] = []
 
-  private let socket: SocketNumber
+  private let socket: SocketID
   private var phase: ConnectionState
   /// The data destined for the container that the container has not yet acknowledged.
   private var waiting: ArraySlice<UInt8> = []
@@ -40,7 +40,7 @@ struct TCPEndpoint {
 
   /// Creates the endpoint that answers a SYN sent by the container. If `syn` is nil, the endpoint instead opens a new
   /// connection to the container.
-  init(_ socket: SocketNumber, replyingToSYN syn: TCPSegment?) {
+  init(_ socket: SocketID, replyingToSYN syn: TCPSegment?) {
     self.socket = socket
     phase = syn == nil ? .synSent : .synReceived
     if let syn {
@@ -72,7 +72,7 @@ struct TCPEndpoint {
   }
 
   mutating func receive(_ segment: TCPSegment) {
-    if segment.flags.contains(.reset) { return endConnection(reporting: .reset(socket)) }
+    if segment.flags.contains(.reset) { return endConnection(reportingToSimulation: .reset(socket)) }
     switch phase {
     case .synReceived, .over: return
     case .synSent:
@@ -88,7 +88,7 @@ struct TCPEndpoint {
     case .open:
       if segment.flags.contains(.ack) { receiveAcknowledgement(segment) }
       receiveData(segment)
-      if hasFinished && hasHeardFinish { endConnection(reporting: .close(socket)) }
+      if hasFinished && hasHeardFinish { endConnection(reportingToSimulation: .close(socket)) }
     }
     sendBufferedData(upTo: window)
   }
@@ -145,7 +145,7 @@ struct TCPEndpoint {
       TCPSegment(flags: flags, number: sequenceNumber ?? first &+ UInt32(sent), acknowledged: expected, data: data))
   }
 
-  private mutating func endConnection(reporting action: NetworkProgramAction) {
+  private mutating func endConnection(reportingToSimulation action: NetworkProgramAction) {
     phase = .over
     actions.append(action)
   }

@@ -63,13 +63,13 @@ extension AllocationError: CustomStringConvertible {
 
 extension Allocator {
   /// Returns and clears the allocation failures for the manager to log.
-  public mutating func takeAllocationFailures() -> [LoggedError] {
+  public mutating func takeAllocationFailures() -> [DaemonLogError] {
     defer { failures = [] }
     return failures
   }
 
   /// Records a failure. Only the first 20 are kept, because a retry may fail for thousands of tasks at once.
-  mutating func recordAllocationFailure(_ message: @autoclosure () -> String, _ cause: @autoclosure () -> String) {
-    if failures.count < 20 { failures.append(LoggedError(message(), cause: cause())) }
+  mutating func recordAllocationFailure(_ message: @autoclosure () -> String, cause: @autoclosure () -> String) {
+    if failures.count < 20 { failures.append(DaemonLogError(message(), cause: cause())) }
   }
 }

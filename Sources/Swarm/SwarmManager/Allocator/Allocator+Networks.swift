@@ -23,8 +23,8 @@ extension Allocator {
   mutating func handleNetworkRemoved(_ removedNetwork: Shared<Network>, in tx: Transaction) {
     let id = removedNetwork.value.id
     if ingress == id { ingress = nil }
-    pushPriorityWork(.freeNetwork(removedNetwork))
-    for (node, _) in tx.store.nodes.reversed() { pushPriorityWork(.detach(node, from: id)) }
+    pushFollowUpWork(.freeNetwork(removedNetwork))
+    for (node, _) in tx.store.nodes.reversed() { pushFollowUpWork(.detach(node, from: id)) }
   }
 
   /// Releases a node's address on a removed network.
@@ -41,7 +41,7 @@ extension Allocator {
 
   /// Frees a network's subnets and VXLAN IDs.
   mutating func freeNetwork(_ network: Network) {
-    if networks.deallocateIfAllocated(network) { somethingWasFreed = true }
+    if networks.tryDeallocate(network) { somethingWasFreed = true }
     unallocatedNetworks[network.id] = nil
   }
 
@@ -50,7 +50,7 @@ extension Allocator {
   mutating func retryFailedNetworkAllocations(after id: NetworkID?, in tx: inout Transaction) {
     for (candidate, _) in unallocatedNetworks.entries(from: id ?? NetworkID(raw: 0)) where candidate != id {
       if !networks.isAllocated(candidate) { tryAllocateNetwork(candidate, in: &tx) }
-      pushPriorityWork(.retryNetworks(after: candidate))
+      pushFollowUpWork(.retryNetworks(after: candidate))
       return
     }
   }
@@ -62,7 +62,7 @@ extension Allocator {
     do {
       try networks.allocate(&network)
     } catch {
-      recordAllocationFailure("Failed allocation for network \(id)", error.description)
+      recordAllocationFailure("Failed allocation for network \(id)", cause: error.description)
       unallocatedNetworks[id] = error
       return false
     }

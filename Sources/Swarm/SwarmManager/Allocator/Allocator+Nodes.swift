@@ -31,12 +31,12 @@ extension Allocator {
         try networks.allocate(&node.attachments[position], of: id)
         changed = true
       } catch {
-        recordAllocationFailure("Failed to allocate network resources for node \(id)", error.description)
+        recordAllocationFailure("Failed to allocate network resources for node \(id)", cause: error.description)
         // The subnet is full: the node's or a task's next change there tries again.
-        nodesToCheck[id] = SetMembershipMarker()
+        nodesToCheck[id] = EmptyMapValue()
       }
     }
-    if !existingOnly && releaseUnneededAddressesIfAny(of: &node, exceptOn: wanted) { changed = true }
+    if !existingOnly && tryReleaseUnneededAddresses(of: &node, exceptOn: wanted) { changed = true }
     if changed { tx.put(node) }
   }
 
@@ -49,7 +49,7 @@ extension Allocator {
     nodesToCheck[node.id] = nil
   }
 
-  private mutating func releaseUnneededAddressesIfAny(of node: inout Node, exceptOn neededNetworks: [Shared<Network>])
+  private mutating func tryReleaseUnneededAddresses(of node: inout Node, exceptOn neededNetworks: [Shared<Network>])
     -> Bool
   {
     let isWanted = { (attachment: NetworkAttachment) in

@@ -22,7 +22,7 @@ extension Allocator {
     guard var service = tx.store.services[id]?.value else { return }
     if !isAllocated(service) {
       allocateService(service, existingOnly: false, in: &tx)
-    } else if ports.hostPortsNeedUpdate(service) {
+    } else if ports.endpointLacksHostPorts(service) {
       ports.copyHostPortsFromSpec(&service)
       unallocatedServices[id] = nil
       tx.put(service)
@@ -34,7 +34,7 @@ extension Allocator {
   mutating func allocateServiceAtLeaderStart(_ id: ServiceID, existingOnly: Bool, in tx: inout Transaction) {
     guard let service = tx.store.services[id]?.value, !isAllocated(service, atLeaderStart: true) else { return }
     if existingOnly && (service.endpoint?.virtualIPs.isEmpty ?? true) { return }
-    if existingOnly && networks.tryRestorePartialVirtualIPs(of: service) { return }
+    if existingOnly && networks.tryReserveIncompleteVirtualIPs(of: service) { return }
     allocateService(service, existingOnly: existingOnly, in: &tx)
   }
 
@@ -54,7 +54,7 @@ extension Allocator {
   mutating func retryFailedServiceAllocations(after id: ServiceID?, in tx: inout Transaction) {
     for (candidate, failed) in unallocatedServices.entries(from: id ?? ServiceID(raw: 0)) where candidate != id {
       if !isAllocated(failed.service) { allocateService(failed.service, existingOnly: false, in: &tx) }
-      pushPriorityWork(.retryServices(after: candidate))
+      pushFollowUpWork(.retryServices(after: candidate))
       return
     }
   }
@@ -65,7 +65,7 @@ extension Allocator {
     do {
       try allocateEndpoint(for: &service, existingOnly: existingOnly)
     } catch {
-      recordAllocationFailure("Failed allocation for service \(service.id)", error.description)
+      recordAllocationFailure("Failed allocation for service \(service.id)", cause: error.description)
       // Without an ingress network nothing was tried: only the next change of the service helps.
       if error != .ingressMissing { unallocatedServices[service.id] = (service, error) }
       return

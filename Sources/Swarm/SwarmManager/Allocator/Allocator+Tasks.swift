@@ -60,7 +60,7 @@ extension Allocator {
     var ready: Shared<Service>?
     while let entry = pendingTasks.first {
       if tx.isFull {
-        pushPriorityWork(.commit)
+        pushFollowUpWork(.commit)
         return
       }
       pendingTasks.remove(entry.id)
@@ -69,11 +69,11 @@ extension Allocator {
       }
     }
     let retry = isRetryDue(at: tx.now)
-    pushPriorityWork(.settle(retried: retry))
+    pushFollowUpWork(.settle(retried: retry))
     if retry {
-      pushPriorityWork(.retryTasks(after: nil))
-      pushPriorityWork(.retryServices(after: nil))
-      pushPriorityWork(.retryNetworks(after: nil))
+      pushFollowUpWork(.retryTasks(after: nil))
+      pushFollowUpWork(.retryServices(after: nil))
+      pushFollowUpWork(.retryNetworks(after: nil))
     }
   }
 
@@ -83,7 +83,7 @@ extension Allocator {
     var ready: Shared<Service>?
     while let (here, entry) = unallocated.nextQueuedTask(after: queuePosition) {
       if tx.isFull {
-        pushPriorityWork(.retryTasks(after: queuePosition))
+        pushFollowUpWork(.retryTasks(after: queuePosition))
         return
       }
       if let reason = allocateQueuedTask(entry, in: &tx, lastAllocatedService: &ready) {
@@ -96,7 +96,7 @@ extension Allocator {
   }
 
   /// Ends the allocation work for one store commit. Tasks whose allocation failed are queued to be retried later.
-  mutating func finishAllocationRound(didRetryFailures retried: Bool, at now: Instant) {
+  mutating func finishAllocationRound(didRetryFailedAllocations retried: Bool, at now: Instant) {
     if retried {
       lastRetry = now
       somethingWasFreed = false
@@ -120,7 +120,7 @@ extension Allocator {
     } catch {
       let network = task.networks.last.map { " network \($0.network.value.id)" } ?? ""
       let context = error == .noAddress ? "failed to allocate network IP for task \(task.id)\(network): " : ""
-      recordAllocationFailure("task allocation failure", context + error.description)
+      recordAllocationFailure("task allocation failure", cause: context + error.description)
       return error
     }
     if task.status.state < .pending {

@@ -39,7 +39,7 @@ import SwarmStore
 ///   original may give it to others meanwhile.
 ///
 /// Source: moby/swarmkit `manager/allocator/network.go`, `allocator.go`.
-public struct Allocator: LeaderComponent {
+public struct Allocator: LeaderOnlyComponent {
   /// The minimum wait before failed allocations are retried. The retry happens at the first store commit after the
   /// wait. Source: swarmkit's `retryInterval`.
   public static let retryInterval = Duration.minutes(5)
@@ -47,7 +47,7 @@ public struct Allocator: LeaderComponent {
   public static let allocatedMessage = "pending task scheduling"
 
   /// A queued unit of allocator work. Objects that no longer exist when it runs are skipped.
-  enum AllocationWork: Sendable {
+  enum QueuedAllocationStep: Sendable {
     case adoptIngress
     /// Ends the current store transaction, so that the following work is committed separately.
     case boundary
@@ -75,7 +75,7 @@ public struct Allocator: LeaderComponent {
 
   /// The allocation failures since the last call of `takeAllocationFailures()`, for the manager to log. Only the first
   /// 20 are kept.
-  var failures: [LoggedError] = []
+  var failures: [DaemonLogError] = []
   var networks = NetworkAllocator(pools: DefaultAddressPool.swarm)
   var ports = PortAllocator()
   var ingress: NetworkID?
@@ -97,11 +97,11 @@ public struct Allocator: LeaderComponent {
   /// The nodes that may lack a network address, or hold one that they no longer need. Any change of a task on such a
   /// node triggers a check of its addresses. Other nodes are checked only when the node changes or needs different
   /// networks.
-  var nodesToCheck = SortedMap<NodeID, SetMembershipMarker>()
-  private var queue: [AllocationWork] = []
+  var nodesToCheck = SortedMap<NodeID, EmptyMapValue>()
+  private var queue: [QueuedAllocationStep] = []
   private var queueHead = 0
   /// A stack of follow-up work, which runs before the rest of the queue.
-  private var next: [AllocationWork] = []
+  private var next: [QueuedAllocationStep] = []
 
   public init() {}
 
@@ -123,8 +123,8 @@ public struct Allocator: LeaderComponent {
     lastRetry = now
     ingress = store.ingressNetwork?.value.id
     queue = ingress == nil ? [] : [.adoptIngress, .boundary]
-    for (_, box) in store.tasks { _ = adjustCountsReportingNetworkChange(for: box.value, by: 1) }
-    markAllNodesForCheck(in: store)
+    for (_, box) in store.tasks { _ = countTaskReturningNetworksChanged(for: box.value, by: 1) }
+    markAllNodesForAddressCheck(in: store)
     for existingOnly in [true, false] {
       queue += store.networks.keys.map { .network($0, existingOnly: existingOnly) } + [.boundary]
       queue += store.nodes.keys.map { .node($0, existingOnly: existingOnly) } + [.boundary]
@@ -142,19 +142,19 @@ public struct Allocator: LeaderComponent {
   public mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
     switch event {
     case .network(nil, let new?):
-      if new.value.spec.isIngress { markAllNodesForCheck(in: store) }
+      if new.value.spec.isIngress { markAllNodesForAddressCheck(in: store) }
       queue.append(.networkCreated(new.value.id))
     case .network(let old?, nil):
-      markAllNodesForCheck(in: store)
+      markAllNodesForAddressCheck(in: store)
       queue.append(.networkRemoved(old))
     case .service(nil, let new?): queue.append(.serviceCreated(new.value.id))
     case .service(let old?, nil): queue.append(.serviceRemoved(old))
     case .service(_, let new?):
-      if isBusy || !isAllocated(new.value) || ports.hostPortsNeedUpdate(new.value) {
+      if isBusy || !isAllocated(new.value) || ports.endpointLacksHostPorts(new.value) {
         queue.append(.serviceUpdated(new.value.id))
       }
     case .node(let old?, nil): queue.append(.nodeRemoved(old))
-    case .node(_, let new?): enqueueNodeIfAddressesMayDiffer(new.value.id, in: store)
+    case .node(_, let new?): enqueueNodeIfAddressesMayBeStale(new.value.id, in: store)
     case .task(let old, let new): handleTaskChanged(old: old?.value, new: new, sharedOld: old, in: store)
     case .network, .service, .node, .cluster, .secret, .config, .volume: break
     }
@@ -191,9 +191,9 @@ public struct Allocator: LeaderComponent {
 
   /// Pushes follow-up allocation work onto a stack that is processed before the main queue. The work that was pushed
   /// last runs first.
-  mutating func pushPriorityWork(_ work: AllocationWork) { next.append(work) }
+  mutating func pushFollowUpWork(_ work: QueuedAllocationStep) { next.append(work) }
 
-  private mutating func dequeueWork() -> AllocationWork? {
+  private mutating func dequeueWork() -> QueuedAllocationStep? {
     if let work = next.popLast() { return work }
     if queueHead == queue.count { return nil }
     defer {
@@ -206,7 +206,7 @@ public struct Allocator: LeaderComponent {
     return queue[queueHead]
   }
 
-  private mutating func performAllocationWork(_ work: AllocationWork, in tx: inout Transaction) {
+  private mutating func performAllocationWork(_ work: QueuedAllocationStep, in tx: inout Transaction) {
     switch work {
     case .boundary: break
     case .adoptIngress: if let ingress { tryAllocateNetwork(ingress, in: &tx) }
@@ -229,7 +229,7 @@ public struct Allocator: LeaderComponent {
     case .retryNetworks(let after): retryFailedNetworkAllocations(after: after, in: &tx)
     case .retryServices(let after): retryFailedServiceAllocations(after: after, in: &tx)
     case .retryTasks(let after): retryFailedTaskAllocations(after: after, in: &tx)
-    case .settle(let retried): finishAllocationRound(didRetryFailures: retried, at: tx.now)
+    case .settle(let retried): finishAllocationRound(didRetryFailedAllocations: retried, at: tx.now)
     }
   }
 
@@ -238,8 +238,8 @@ public struct Allocator: LeaderComponent {
   private mutating func handleTaskChanged(
     old: SwarmTask?, new: Shared<SwarmTask>?, sharedOld oldBox: Shared<SwarmTask>?, in store: Store
   ) {
-    let hasLost = old.map { adjustCountsReportingNetworkChange(for: $0, by: -1) } ?? false
-    let hasGained = new.map { adjustCountsReportingNetworkChange(for: $0.value, by: 1) } ?? false
+    let hasLost = old.map { countTaskReturningNetworksChanged(for: $0, by: -1) } ?? false
+    let hasGained = new.map { countTaskReturningNetworksChanged(for: $0.value, by: 1) } ?? false
     let moved = hasLost || hasGained
     guard let box = new ?? oldBox else { return }
     let task = box.value
@@ -248,16 +248,18 @@ public struct Allocator: LeaderComponent {
       let wasAlive = old.map { $0.status.state <= .running } ?? true
       if wasAlive && (!task.networks.isEmpty || old?.status.state == .new) { queue.append(.taskEnded(box)) }
       if let node = task.nodeID, moved || nodesToCheck.contains(node) {
-        enqueueNodeIfAddressesMayDiffer(node, in: store)
+        enqueueNodeIfAddressesMayBeStale(node, in: store)
       }
       return
     }
-    if let node = task.nodeID, moved || nodesToCheck.contains(node) { enqueueNodeIfAddressesMayDiffer(node, in: store) }
+    if let node = task.nodeID, moved || nodesToCheck.contains(node) {
+      enqueueNodeIfAddressesMayBeStale(node, in: store)
+    }
     if task.status.state < .pending { queue.append(.taskNew(task.id)) }
   }
 
   /// Queues a node for reallocation if it may lack an address that it needs, or hold an address that it does not need.
-  private mutating func enqueueNodeIfAddressesMayDiffer(_ id: NodeID, in store: Store) {
+  private mutating func enqueueNodeIfAddressesMayBeStale(_ id: NodeID, in store: Store) {
     guard let node = store.nodes[id]?.value else { return }
     if isBusy || !hasRequiredAddresses(node) {
       queue.append(.nodeChanged(id))
@@ -266,8 +268,8 @@ public struct Allocator: LeaderComponent {
     }
   }
 
-  private mutating func markAllNodesForCheck(in store: Store) {
-    for (id, _) in store.nodes { nodesToCheck[id] = SetMembershipMarker() }
+  private mutating func markAllNodesForAddressCheck(in store: Store) {
+    for (id, _) in store.nodes { nodesToCheck[id] = EmptyMapValue() }
   }
 
   /// Returns whether a node has an allocated address on the ingress network and on each overlay network of its tasks,
@@ -287,7 +289,7 @@ public struct Allocator: LeaderComponent {
 
   /// Updates the per-network task counts of the task's node: adds `delta` for each overlay network that the task uses.
   /// Returns true if the node now needs a different set of networks.
-  private mutating func adjustCountsReportingNetworkChange(for task: SwarmTask, by delta: Int) -> Bool {
+  private mutating func countTaskReturningNetworksChanged(for task: SwarmTask, by delta: Int) -> Bool {
     guard let node = task.nodeID, task.status.state <= .running else { return false }
     var changed = false
     for attachment in task.networks where attachment.network.value.isOverlay {

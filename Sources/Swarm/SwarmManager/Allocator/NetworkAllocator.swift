@@ -13,7 +13,7 @@ import SwarmModel
 /// Source: moby/moby `daemon/libnetwork/cnmallocator/networkallocator.go`.
 struct NetworkAllocator: Sendable {
   /// The allocations of one network.
-  private struct NetworkAllocation: Sendable {
+  private struct AllocatedNetworkResources: Sendable {
     var isNodeLocal = false
     var isIngress = false
     var pools: [AddressPoolID] = []
@@ -25,10 +25,10 @@ struct NetworkAllocator: Sendable {
 
   private var space: IPAMAddressSpace
   private var vxlans = VXLANIDAllocator()
-  private var entries = SortedMap<NetworkID, NetworkAllocation>()
-  private var services = SortedMap<ServiceID, SetMembershipMarker>()
-  private var tasks = SortedMap<TaskID, SetMembershipMarker>()
-  private var nodes = SortedMap<NodeNetworkIDPair, SetMembershipMarker>()
+  private var entries = SortedMap<NetworkID, AllocatedNetworkResources>()
+  private var services = SortedMap<ServiceID, EmptyMapValue>()
+  private var tasks = SortedMap<TaskID, EmptyMapValue>()
+  private var nodes = SortedMap<NodeNetworkIDPair, EmptyMapValue>()
 
   /// Creates an empty allocator that takes subnets from the given pools.
   init(pools: [DefaultAddressPool]) { space = IPAMAddressSpace(pools) }
@@ -40,7 +40,7 @@ struct NetworkAllocator: Sendable {
   /// Allocates subnets, gateways and VXLAN IDs, preferring those that the network already has.
   mutating func allocate(_ network: inout Network) throws(AllocationError) {
     let driver = network.spec.driver?.name ?? ""
-    var entry = NetworkAllocation(isIngress: network.spec.isIngress)
+    var entry = AllocatedNetworkResources(isIngress: network.spec.isIngress)
     if network.isNodeLocal {
       entry.isNodeLocal = true
       network.driverState = DriverSpec(name: driver)
@@ -73,7 +73,7 @@ struct NetworkAllocator: Sendable {
   }
 
   /// Frees a network's subnets and VXLAN IDs. Returns false if the network was not allocated.
-  mutating func deallocateIfAllocated(_ network: Network) -> Bool {
+  mutating func tryDeallocate(_ network: Network) -> Bool {
     guard let entry = entries.removeValue(network.id) else { return false }
     vxlans.release(entry.vxlans)
     releasePools(entry.pools, configs: network.ipam?.configs ?? [])
@@ -182,7 +182,7 @@ struct NetworkAllocator: Sendable {
       for address in kept { releaseVirtualIP(address) }
       throw error
     }
-    services[service.id] = kept.isEmpty ? nil : SetMembershipMarker()
+    services[service.id] = kept.isEmpty ? nil : EmptyMapValue()
     endpoint.virtualIPs = kept
     service.endpoint = endpoint
   }
@@ -192,7 +192,7 @@ struct NetworkAllocator: Sendable {
   ///
   /// A new leader calls this while it restores allocations. It does not allocate the missing addresses yet, because
   /// they could belong to a service that is restored later.
-  mutating func tryRestorePartialVirtualIPs(of service: Service) -> Bool {
+  mutating func tryReserveIncompleteVirtualIPs(of service: Service) -> Bool {
     let held = service.endpoint?.virtualIPs ?? []
     let spec = service.spec.value
     let wantsMore =
@@ -200,7 +200,7 @@ struct NetworkAllocator: Sendable {
       && spec.joinedNetworks.contains { wanted in !held.contains { wanted.refersToNetwork($0.network) } }
     if !wantsMore { return false }
     for var address in held { try? reserveVirtualIP(&address) }
-    services[service.id] = SetMembershipMarker()
+    services[service.id] = EmptyMapValue()
     return true
   }
 
@@ -259,7 +259,7 @@ struct NetworkAllocator: Sendable {
         throw error
       }
     }
-    tasks[task.id] = SetMembershipMarker()
+    tasks[task.id] = EmptyMapValue()
   }
 
   /// Frees a task's addresses.
@@ -278,7 +278,7 @@ struct NetworkAllocator: Sendable {
   /// Allocates a node's address on a network.
   mutating func allocate(_ attachment: inout NetworkAttachment, of node: NodeID) throws(AllocationError) {
     try reserveAttachmentAddress(&attachment)
-    nodes[NodeNetworkIDPair(node, attachment.network.value.id)] = SetMembershipMarker()
+    nodes[NodeNetworkIDPair(node, attachment.network.value.id)] = EmptyMapValue()
   }
 
   /// Frees a node's address on a network.
@@ -288,7 +288,7 @@ struct NetworkAllocator: Sendable {
     releaseAttachmentAddresses(&attachment)
   }
 
-  private func hasReservedAddress(in allocation: NetworkAllocation, for attachment: NetworkAttachment) -> Bool {
+  private func hasReservedAddress(in allocation: AllocatedNetworkResources, for attachment: NetworkAttachment) -> Bool {
     guard let text = attachment.addresses.first, let given = IPv4AddressWithPrefix(text) else { return false }
     return allocation.endpoints.contains(given.key)
   }
@@ -352,7 +352,7 @@ struct NetworkAllocator: Sendable {
 }
 
 /// An empty value, stored in a `SortedMap` that is used only as a set of keys.
-struct SetMembershipMarker: Sendable, Equatable {}
+struct EmptyMapValue: Sendable, Equatable {}
 
 /// A pair of a node ID and a network ID, used as a dictionary key.
 struct NodeNetworkIDPair: Comparable, Sendable {

@@ -35,7 +35,7 @@ struct PortAllocator: Sendable {
   }
 
   /// Returns whether the spec has a host-mode published port that the service's endpoint does not list yet.
-  func hostPortsNeedUpdate(_ service: Service) -> Bool {
+  func endpointLacksHostPorts(_ service: Service) -> Bool {
     var held = AllocatedPortSet(service.endpoint?.ports ?? [], mode: .host)
     for port in service.spec.value.endpoint?.ports ?? [] where port.mode == .host && port.publishedPort != 0 {
       if held.removePort(matching: port) == nil { return true }

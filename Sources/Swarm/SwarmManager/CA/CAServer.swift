@@ -24,7 +24,7 @@ public enum CAReply: Sendable {
   /// certificate.
   case status(NodeCertificate, NodeTLSInfo)
   /// The request was rejected.
-  case refused(ControlError)
+  case refused(SwarmControlAPIError)
 }
 
 /// The leader's certificate authority, which admits nodes by join token and signs their certificate requests.
@@ -39,7 +39,7 @@ public enum CAReply: Sendable {
 /// never reachable, so such requests stay pending.
 ///
 /// Source: moby/swarmkit `ca/server.go`.
-public struct CAServer: LeaderComponent {
+public struct CAServer: LeaderOnlyComponent {
   static let backdate = Duration.hours(1)
   static let defaultExpiry = Duration.hours(2160)
   static let shortestExpiry = Duration.hours(1)
@@ -49,7 +49,7 @@ public struct CAServer: LeaderComponent {
   static let signingTime = Duration.microseconds(1500)
 
   private struct IssueCertificateRequest: Sendable {
-    var ref: ManagerCallID
+    var ref: ManagerRPCID
     var csr: [UInt8]
     var role: NodeRole
     var availability: Availability
@@ -57,11 +57,11 @@ public struct CAServer: LeaderComponent {
   }
 
   private var requests: [IssueCertificateRequest] = []
-  private var answered: [(ref: ManagerCallID, node: NodeID)] = []
+  private var answered: [(ref: ManagerRPCID, node: NodeID)] = []
   /// The certificate requests that are being signed, with their completion times, earliest first. If a node changes in
   /// the store while its request is being signed, the request is signed again.
   private var signing: [(node: NodeID, done: Instant)] = []
-  private var waiting: [(ref: ManagerCallID, node: NodeID)] = []
+  private var waiting: [(ref: ManagerRPCID, node: NodeID)] = []
   /// Whether the simulated signing delay of the oldest certificate request has passed, so that its certificate can be
   /// issued.
   private var hasSigned = false
@@ -71,20 +71,20 @@ public struct CAServer: LeaderComponent {
   private var expiry = CAServer.defaultExpiry
   private var rotation = RootRotationReconciler()
   /// The replies that the manager has yet to collect with `drainReplies()` and send.
-  public private(set) var replies: [(ref: ManagerCallID, reply: CAReply)] = []
+  public private(set) var replies: [(ref: ManagerRPCID, reply: CAReply)] = []
 
   public init() {}
 
   /// Removes and returns the pending replies, in order.
-  public mutating func drainReplies() -> [(ref: ManagerCallID, reply: CAReply)] {
+  public mutating func drainReplies() -> [(ref: ManagerRPCID, reply: CAReply)] {
     defer { replies = [] }
     return replies
   }
 
   /// Handles a node's request for the root certificate, for a new certificate, or for a certificate request's status.
-  public mutating func handleRequest(_ call: CARequest, callID ref: ManagerCallID, in store: Store) {
+  public mutating func handleRequest(_ call: CARequest, callID ref: ManagerRPCID, in store: Store) {
     guard let cluster = store.cluster?.value else {
-      replies.append((ref, .refused(ControlError(.aborted, "CA signer is still starting"))))
+      replies.append((ref, .refused(SwarmControlAPIError(.aborted, "CA signer is still starting"))))
       return
     }
     switch call {
@@ -93,7 +93,7 @@ public struct CAServer: LeaderComponent {
       if let renewing {
         guard store.nodes.contains(renewing) else {
           let text = "node \(renewing) not found when attempting to renew certificate"
-          replies.append((ref, .refused(ControlError(.notFound, text))))
+          replies.append((ref, .refused(SwarmControlAPIError(.notFound, text))))
           return
         }
         requests.append(
@@ -102,18 +102,18 @@ public struct CAServer: LeaderComponent {
       }
       guard let role = roleGranted(byJoinToken: token, in: cluster) else {
         let text = "A valid join token is necessary to join this cluster"
-        replies.append((ref, .refused(ControlError(.invalidArgument, text))))
+        replies.append((ref, .refused(SwarmControlAPIError(.invalidArgument, text))))
         return
       }
       requests.append(IssueCertificateRequest(ref: ref, csr: csr, role: role, availability: availability))
     case .status(let node):
       waiting.append((ref, node))
-      replyToFinishedRequests(in: store)
+      replyToWaitingStatusCalls(in: store)
     }
   }
 
   /// Cancels a pending call whose client has disconnected.
-  public mutating func handleDisconnect(of callID: ManagerCallID) {
+  public mutating func handleDisconnect(of callID: ManagerRPCID) {
     waiting.removeAll { $0.ref == callID }
     requests.removeAll { $0.ref == callID }
   }
@@ -176,7 +176,7 @@ public struct CAServer: LeaderComponent {
 
   /// Replies to the status calls whose certificate requests have finished.
   public mutating func didObserveCommit(in store: Store, at now: Instant, rng: inout SeededRNG) {
-    replyToFinishedRequests(in: store)
+    replyToWaitingStatusCalls(in: store)
   }
 
   private func needsSignedCertificate(for node: Node) -> Bool {
@@ -184,12 +184,12 @@ public struct CAServer: LeaderComponent {
       || (node.certificate.state == .pending && node.spec.membership == .accepted)
   }
 
-  private mutating func replyToFinishedRequests(in store: Store) {
+  private mutating func replyToWaitingStatusCalls(in store: Store) {
     if waiting.isEmpty { return }
-    var still: [(ref: ManagerCallID, node: NodeID)] = []
+    var still: [(ref: ManagerRPCID, node: NodeID)] = []
     for call in waiting {
       guard let node = store.nodes[call.node]?.value, let cluster = store.cluster?.value else {
-        replies.append((call.ref, .refused(ControlError(.notFound, "NotFound"))))
+        replies.append((call.ref, .refused(SwarmControlAPIError(.notFound, "NotFound"))))
         continue
       }
       switch node.certificate.state {
@@ -241,7 +241,7 @@ public struct CAServer: LeaderComponent {
     if let id = request.renewing {
       guard var node = tx.store.nodes[id]?.value else {
         let text = "node \(id) not found when attempting to renew certificate"
-        replies.append((request.ref, .refused(ControlError(.notFound, text))))
+        replies.append((request.ref, .refused(SwarmControlAPIError(.notFound, text))))
         return nil
       }
       // The certificate in use stays known until the new one is signed: a removal meanwhile must refuse it.

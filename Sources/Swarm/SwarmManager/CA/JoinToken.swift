@@ -38,7 +38,9 @@ public struct JoinToken: Sendable, Equatable {
 
   /// Returns the digest of a PEM root certificate as it appears in a join token: SHA-256, written as 50 base-36
   /// characters.
-  public static func digest(of rootPEM: String) -> String { base36Text(SHA256.digest(rootPEM.utf8), width: 50) }
+  public static func certificateDigest(of rootPEM: String) -> String {
+    base36Text(SHA256.digest(rootPEM.utf8), width: 50)
+  }
 
   /// The digest in hexadecimal, as error messages show it; nil if it is not a base-36 number of at most 256 bits.
   public var hexDigest: String? {

@@ -17,7 +17,9 @@ enum RootCAUpdater {
   static let minimumValidity = Duration.hours(365 * 24)
 
   /// Applies the spec's CA settings to the cluster. Throws before changing anything if they are invalid.
-  static func applyCASettings(to cluster: inout Cluster, at now: Instant, rng: inout SeededRNG) throws(ControlError) {
+  static func applyCASettings(to cluster: inout Cluster, at now: Instant, rng: inout SeededRNG)
+    throws(SwarmControlAPIError)
+  {
     let spec = cluster.spec
     let certificate = PEM.normalized(spec.signingCACert)
     if !spec.signingCAKey.isEmpty && certificate.isEmpty { throw .signingCertMissing }
@@ -51,7 +53,7 @@ enum RootCAUpdater {
   /// Validates a user-supplied certificate and key, and returns them as a root CA.
   private static func validatedRootCA(
     certificate: String, key: String, at now: Instant
-  ) throws(ControlError) -> RootCA {
+  ) throws(SwarmControlAPIError) -> RootCA {
     guard let bundle = ParsedCACertificate.parseBundle(in: certificate), let first = bundle.first,
       let authority = RootCA(certificate: certificate, key: key)
     else { throw .unreadableRoot }
@@ -71,8 +73,10 @@ enum RootCAUpdater {
   }
 }
 
-extension ControlError {
-  private static func invalidArgumentError(_ text: String) -> ControlError { ControlError(.invalidArgument, text) }
+extension SwarmControlAPIError {
+  private static func invalidArgumentError(_ text: String) -> SwarmControlAPIError {
+    SwarmControlAPIError(.invalidArgument, text)
+  }
 
   /// A signing key was given without its certificate.
   static let signingCertMissing = invalidArgumentError(
@@ -81,11 +85,11 @@ extension ControlError {
   static let unreadableRoot = invalidArgumentError(
     "invalid root certificates: {\"code\":1003,\"message\":\"Failed to parse certificate\"}")
   /// The certificate's signature algorithm is not supported.
-  static func unsupportedAlgorithm(_ name: String) -> ControlError {
+  static func unsupportedAlgorithm(_ name: String) -> SwarmControlAPIError {
     invalidArgumentError("unsupported signature algorithm: \(name)")
   }
   /// The root certificate has expired.
-  static func expiredRootCertificate(expiry end: Timestamp, now: Timestamp) -> ControlError {
+  static func expiredRootCertificate(expiry end: Timestamp, now: Timestamp) -> SwarmControlAPIError {
     invalidArgumentError(
       "error while validating Root CA Certificate: x509: certificate has expired or is not yet valid: "
         + "current time \(now.rfc3339) is after \(end.rfc3339)")
@@ -100,11 +104,11 @@ extension ControlError {
   /// The root certificate expires in less than a year.
   static let rootExpiresTooSoon = invalidArgumentError("CA certificate expires too soon")
   /// The current root CA cannot cross-sign the new root certificate.
-  static let notCrossSigned = ControlError(
+  static let notCrossSigned = SwarmControlAPIError(
     .internal, "unable to generate a cross-signed certificate for root rotation")
   /// Returns the error for a root certificate that was given without its key, when no external CA for that certificate
   /// is reachable.
-  static func noReachableExternalCA(certificateName: String) -> ControlError {
+  static func noReachableExternalCA(certificateName: String) -> SwarmControlAPIError {
     invalidArgumentError(
       "there must be at least one valid, reachable external CA corresponding to the \(certificateName) CA certificate")
   }

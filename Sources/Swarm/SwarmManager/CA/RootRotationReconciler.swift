@@ -34,17 +34,17 @@ struct RootRotationReconciler: Sendable {
     isFinishing = false
     nextCheck = nil
     if cluster.nextRootCA == nil { return }
-    for node in store.nodes.values { trackWhetherNodeUsesNewRoot(node.value) }
+    for node in store.nodes.values { updateRotationProgress(for: node.value) }
     nextCheck = now
   }
 
   mutating func handleNodeChanged(_ node: Node, in store: Store) {
-    if store.cluster?.value.nextRootCA != nil { trackWhetherNodeUsesNewRoot(node) }
+    if store.cluster?.value.nextRootCA != nil { updateRotationProgress(for: node) }
   }
 
   mutating func handleNodeRemoved(_ node: NodeID) { unconverged[node] = nil }
 
-  private mutating func trackWhetherNodeUsesNewRoot(_ node: Node) {
+  private mutating func updateRotationProgress(for node: Node) {
     guard let issuer else { return }
     unconverged[node.id] = node.description?.trust.isCertificateIssued(by: issuer) == true ? nil : true
   }

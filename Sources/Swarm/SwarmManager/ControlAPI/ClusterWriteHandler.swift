@@ -9,9 +9,9 @@ import SwarmStore
 enum ClusterWriteHandler {
   static func prepareUpdate(
     to spec: ClusterSpec, version: UInt64, rotating rotation: KeyRotationOptions, in store: Store
-  ) throws(APIError) -> ValidatedControlAPIWrite {
+  ) throws(APIError) -> ValidatedWriteRequest {
     guard store.cluster != nil else { throw .notInSwarm }
-    try convertingToAPIError { () throws(ControlError) in
+    try mappingControlErrorToAPIError { () throws(SwarmControlAPIError) in
       if let expiry = spec.nodeCertExpiry, expiry < .hours(1) { throw .certExpiryTooShort }
       if let period = spec.heartbeatPeriod, period < .zero { throw .heartbeatNegative }
     }
@@ -21,7 +21,7 @@ enum ClusterWriteHandler {
   static func updateCluster(
     to spec: ClusterSpec, version: UInt64, rotating rotation: KeyRotationOptions, in tx: inout Transaction,
     rng: inout SeededRNG
-  ) throws(ControlError) -> ControlAPIReply {
+  ) throws(SwarmControlAPIError) -> ControlAPIReply {
     guard var cluster = tx.store.cluster?.value else { throw .clusterNotFound("default") }
     let known = cluster.meta.version
     cluster.spec = spec

@@ -18,10 +18,10 @@ import SwarmStore
 /// `forceRotate` differ from the last rotation's.
 ///
 /// Source: moby/swarmkit `manager/controlapi`, `manager/resourceapi`; moby/moby `daemon/cluster`.
-public struct ControlAPI: LeaderComponent {
+public struct ControlAPI: LeaderOnlyComponent {
   private struct QueuedCall: Sendable {
     let id: ControlAPICallID
-    let write: ValidatedControlAPIWrite
+    let write: ValidatedWriteRequest
     let raft: RaftMembershipView
   }
 
@@ -55,7 +55,7 @@ public struct ControlAPI: LeaderComponent {
       {
         answers.append(ControlAPICallResult(id, .success(reply)))
       } else {
-        let write = try ValidatedControlAPIWrite(request, in: store, taskLimit: taskLimit, rng: &rng)
+        let write = try ValidatedWriteRequest(request, in: store, taskLimit: taskLimit, rng: &rng)
         queue.append(QueuedCall(id: id, write: write, raft: raft))
       }
     } catch {
@@ -84,7 +84,7 @@ public struct ControlAPI: LeaderComponent {
     while written == nil, !queue.isEmpty {
       let call = queue.removeFirst()
       let before = tx.changes.count
-      do throws(ControlError) {
+      do throws(SwarmControlAPIError) {
         let reply = try call.write.applyToTransaction(in: &tx, raft: call.raft, rng: &rng)
         let answer = ControlAPICallResult(call.id, .success(reply))
         if tx.changes.count > before { written = answer } else { answers.append(answer) }

@@ -13,21 +13,22 @@ struct ControlAPIReadHandler {
   func answerIfReadOnly(to request: ControlAPIRequest) throws(APIError) -> ControlAPIReply? {
     let lookup = StoreObjectNameResolver(store: store)
     switch request {
-    case .getNode(let text): return .node(makeNodeReport(try lookup.findNode(text)))
+    case .getNode(let text): return .node(nodeWithManagerStatus(try lookup.findNode(text)))
     case .listNodes(let filter):
       return .nodes(
-        candidatesForListing(in: store.nodes, idPrefixes: filter.idPrefixes).filter { filter.includes($0.value) }.map(
-          makeNodeReport))
+        objectsToFilter(in: store.nodes, idPrefixes: filter.idPrefixes).filter { filter.includes($0.value) }.map(
+          nodeWithManagerStatus))
     case .getService(let text, let insertDefaults):
       let service = try lookup.findService(text)
       return .service(insertDefaults ? Shared(service.value.withDefaults) : service)
-    case .listServices(let filter, let withStatus): return .services(listServices(filter, withStatus: withStatus))
+    case .listServices(let filter, let withStatus):
+      return .services(listServices(matching: filter, includingTaskCounts: withStatus))
     case .getTask(let text): return .task(try lookup.findTask(text))
     case .listTasks(let filter): return .tasks(try listTasks(matching: filter, resolver: lookup))
     case .getNetwork(let text): return .network(try lookup.findNetwork(text))
     case .listNetworks(let filter):
       return .networks(
-        candidatesForListing(in: store.networks, idPrefixes: filter.idPrefixes).filter { filter.includes($0.value) })
+        objectsToFilter(in: store.networks, idPrefixes: filter.idPrefixes).filter { filter.includes($0.value) })
     case .getSecret(let text): return .secret(try lookup.findSecret(text))
     case .listSecrets(let filter):
       return .secrets(
@@ -40,12 +41,13 @@ struct ControlAPIReadHandler {
         store.configs.values.filter { filter.includes(id: $0.value.id.description, annotations: $0.value.annotations) })
     case .getVolume(let text): return .volume(try lookup.findVolume(text))
     case .listVolumes: return .volumes(store.volumes.values)
-    case .getCluster: return .cluster(try clusterWithDefaultPoolFilledIn())
-    case .getUnlockKey: return .unlockKey(try clusterWithDefaultPoolFilledIn().value.unlockKey)
+    case .getCluster: return .cluster(try clusterWithDefaultAddressPool())
+    case .getUnlockKey: return .unlockKey(try clusterWithDefaultAddressPool().value.unlockKey)
     case .summarize:
       let managers = store.nodes.keys.count { raft.member(on: $0) != nil }
       return .summary(
-        SwarmInfoSummary(cluster: try clusterWithDefaultPoolFilledIn(), nodes: store.nodes.count, managers: managers))
+        DockerInfoSwarmSummary(
+          cluster: try clusterWithDefaultAddressPool(), nodes: store.nodes.count, managers: managers))
     case .updateNode, .removeNode, .createService, .updateService, .removeService, .removeTask, .createNetwork,
       .removeNetwork, .createSecret, .updateSecret, .removeSecret, .createConfig, .updateConfig, .removeConfig,
       .createVolume, .updateVolume, .removeVolume, .updateCluster, .initializeCluster, .attachNetwork, .detachNetwork:
@@ -53,21 +55,25 @@ struct ControlAPIReadHandler {
     }
   }
 
-  private func makeNodeReport(_ node: Shared<Node>) -> NodeWithManagerStatus {
+  private func nodeWithManagerStatus(_ node: Shared<Node>) -> NodeWithManagerStatus {
     NodeWithManagerStatus(node, manager: raft.member(on: node.value.id))
   }
 
-  private func listServices(_ filter: ServiceFilter, withStatus: Bool) -> [ServiceWithTaskCounts] {
-    candidatesForListing(in: store.services, idPrefixes: filter.idPrefixes).filter { filter.includes($0.value) }.map {
+  private func listServices(matching filter: ServiceListFilter, includingTaskCounts withStatus: Bool)
+    -> [ServiceWithTaskCounts]
+  {
+    objectsToFilter(in: store.services, idPrefixes: filter.idPrefixes).filter { filter.includes($0.value) }.map {
       service in
       ServiceWithTaskCounts(service, status: withStatus ? ServiceTaskCounts(of: service.value, in: store) : nil)
     }
   }
 
   /// Lists the tasks that match a filter. The filter's services and nodes, given by ID or name, must exist.
-  private func listTasks(matching filter: TaskFilter, resolver: StoreObjectNameResolver) throws(APIError) -> [Shared<
-    SwarmTask
-  >] {
+  private func listTasks(matching filter: TaskListFilter, resolver: StoreObjectNameResolver) throws(APIError)
+    -> [Shared<
+      SwarmTask
+    >]
+  {
     var services: [ServiceID] = []
     for text in filter.services { services.append(try resolver.findService(text).value.id) }
     var nodes: [NodeID] = []
@@ -79,9 +85,9 @@ struct ControlAPIReadHandler {
     } else if !nodes.isEmpty {
       candidates = mergeTaskLists(nodes.map { store.tasks(on: $0) })
     } else {
-      candidates = self.candidatesForListing(in: store.tasks, idPrefixes: filter.idPrefixes)
+      candidates = self.objectsToFilter(in: store.tasks, idPrefixes: filter.idPrefixes)
     }
-    return candidates.filter { filter.includes($0.value, services: services, nodes: nodes, in: store) }
+    return candidates.filter { filter.includes($0.value, serviceIDs: services, nodeIDs: nodes, in: store) }
   }
 
   /// Merges task lists into one list sorted by ID, without duplicates.
@@ -92,13 +98,13 @@ struct ControlAPIReadHandler {
 
   /// Returns the objects that a list request has to check against its filter. With exactly one ID prefix, only the
   /// objects with that prefix are returned. Otherwise the whole table is returned.
-  private func candidatesForListing<Object: StoreObject>(
+  private func objectsToFilter<Object: StoreObject>(
     in table: SortedMap<ID<Object.Tag>, Shared<Object>>, idPrefixes prefixes: [String]
   ) -> [Shared<Object>] {
     prefixes.count == 1 ? StoreObjectNameResolver.findObjects(in: table, idPrefix: prefixes[0]) : table.values
   }
 
-  private func clusterWithDefaultPoolFilledIn() throws(APIError) -> Shared<Cluster> {
+  private func clusterWithDefaultAddressPool() throws(APIError) -> Shared<Cluster> {
     guard let cluster = store.cluster else { throw .notInSwarm }
     if !showsDefaultPool || !cluster.value.defaultAddressPool.isEmpty { return cluster }
     var shown = cluster.value

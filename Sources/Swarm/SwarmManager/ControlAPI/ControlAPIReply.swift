@@ -43,7 +43,7 @@ public enum ControlAPIReply: Sendable {
   /// The unlock key's text; empty without autolock.
   case unlockKey(String)
   /// The cluster with its node and manager counts.
-  case summary(SwarmInfoSummary)
+  case summary(DockerInfoSwarmSummary)
   /// The ID of the task that represents a new network attachment.
   case attached(TaskID)
 }
@@ -73,7 +73,7 @@ public struct ServiceWithTaskCounts: Sendable, Equatable {
 }
 
 /// The swarm information that `docker info` shows.
-public struct SwarmInfoSummary: Sendable, Equatable {
+public struct DockerInfoSwarmSummary: Sendable, Equatable {
   public var cluster: Shared<Cluster>
   /// How many nodes there are.
   public var nodes: Int

@@ -9,7 +9,7 @@ public enum ControlAPIRequest: Sendable {
   /// Inspects a node.
   case getNode(String)
   /// Lists the nodes that match a filter.
-  case listNodes(NodeFilter)
+  case listNodes(NodeListFilter)
   /// Replaces a node's spec.
   case updateNode(String, version: UInt64, NodeSpec)
   /// Removes a node from the swarm.
@@ -20,16 +20,16 @@ public enum ControlAPIRequest: Sendable {
   /// Inspects a service, optionally with the spec's defaults filled in.
   case getService(String, insertDefaults: Bool)
   /// Lists the services that match a filter, optionally with their task counts.
-  case listServices(ServiceFilter, withStatus: Bool)
+  case listServices(ServiceListFilter, withStatus: Bool)
   /// Replaces a service's spec, or goes back to the previous one.
-  case updateService(String, ServiceUpdate)
+  case updateService(String, ServiceUpdateRequest)
   /// Removes a service.
   case removeService(String)
 
   /// Inspects a task.
   case getTask(String)
   /// Lists the tasks that match a filter.
-  case listTasks(TaskFilter)
+  case listTasks(TaskListFilter)
   /// Removes a task from the store.
   case removeTask(String)
 
@@ -38,7 +38,7 @@ public enum ControlAPIRequest: Sendable {
   /// Inspects a network.
   case getNetwork(String)
   /// Lists the networks that match a filter.
-  case listNetworks(NetworkFilter)
+  case listNetworks(SwarmNetworkListFilter)
   /// Removes a network.
   case removeNetwork(String)
 
@@ -47,7 +47,7 @@ public enum ControlAPIRequest: Sendable {
   /// Inspects a secret.
   case getSecret(String)
   /// Lists the secrets that match a filter.
-  case listSecrets(SecretOrConfigFilter)
+  case listSecrets(SecretOrConfigListFilter)
   /// Changes a secret's labels.
   case updateSecret(String, version: UInt64, SecretOrConfigSpec)
   /// Removes a secret.
@@ -58,7 +58,7 @@ public enum ControlAPIRequest: Sendable {
   /// Inspects a config.
   case getConfig(String)
   /// Lists the configs that match a filter.
-  case listConfigs(SecretOrConfigFilter)
+  case listConfigs(SecretOrConfigListFilter)
   /// Changes a config's labels.
   case updateConfig(String, version: UInt64, SecretOrConfigSpec)
   /// Removes a config.
@@ -138,7 +138,7 @@ public struct ServiceSpecWithLocalNetworks: Sendable, Equatable {
 }
 
 /// A service update as an engine submits it to the leader.
-public struct ServiceUpdate: Sendable, Equatable {
+public struct ServiceUpdateRequest: Sendable, Equatable {
   /// The service's version when the client last read it, which is used to detect concurrent updates.
   public var version: UInt64
   /// The submitted service spec. It is validated even if the request is a rollback, which does not use it.

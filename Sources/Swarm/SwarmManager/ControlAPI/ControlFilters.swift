@@ -6,7 +6,7 @@ import SwarmStore
 // value only requires that the label exists. Source: moby/swarmkit `manager/controlapi/common.go`.
 
 /// The filters of a request to list nodes.
-public struct NodeFilter: Sendable, Equatable {
+public struct NodeListFilter: Sendable, Equatable {
   public var idPrefixes: [String] = []
   /// Hostname prefixes.
   public var namePrefixes: [String] = []
@@ -31,7 +31,7 @@ public struct NodeFilter: Sendable, Equatable {
 }
 
 /// The filters of a request to list services.
-public struct ServiceFilter: Sendable, Equatable {
+public struct ServiceListFilter: Sendable, Equatable {
   public var idPrefixes: [String] = []
   public var namePrefixes: [String] = []
   /// The labels that the service spec must have.
@@ -55,7 +55,7 @@ public struct ServiceFilter: Sendable, Equatable {
 }
 
 /// The filters of a request to list tasks.
-public struct TaskFilter: Sendable, Equatable {
+public struct TaskListFilter: Sendable, Equatable {
   public var idPrefixes: [String] = []
   /// Task name prefixes, such as `web.1.`.
   public var namePrefixes: [String] = []
@@ -74,7 +74,7 @@ public struct TaskFilter: Sendable, Equatable {
   /// Creates a filter that matches all service tasks.
   public init() {}
 
-  func includes(_ task: SwarmTask, services: [ServiceID], nodes: [NodeID], in store: Store) -> Bool {
+  func includes(_ task: SwarmTask, serviceIDs services: [ServiceID], nodeIDs nodes: [NodeID], in store: Store) -> Bool {
     if !services.isEmpty, !(task.serviceID.map(services.contains) ?? false) { return false }
     if !nodes.isEmpty, !(task.nodeID.map(nodes.contains) ?? false) { return false }
     if !desiredStates.isEmpty && !desiredStates.contains(task.desiredState) { return false }
@@ -92,7 +92,7 @@ public struct TaskFilter: Sendable, Equatable {
 }
 
 /// The filters of a request to list networks.
-public struct NetworkFilter: Sendable, Equatable {
+public struct SwarmNetworkListFilter: Sendable, Equatable {
   public var idPrefixes: [String] = []
   /// Exact network names.
   public var names: [String] = []
@@ -112,7 +112,7 @@ public struct NetworkFilter: Sendable, Equatable {
 /// the labels.
 ///
 /// Source: moby/swarmkit `manager/controlapi/secret.go` (`ListSecrets`).
-public struct SecretOrConfigFilter: Sendable, Equatable {
+public struct SecretOrConfigListFilter: Sendable, Equatable {
   /// Exact names, compared case-insensitively.
   public var names: [String] = []
   /// Name prefixes, compared case-insensitively.
@@ -132,7 +132,7 @@ public struct SecretOrConfigFilter: Sendable, Equatable {
   }
 }
 
-extension TaskRuntime {
+extension TaskWorkload {
   /// The runtime's name in a `runtime` filter.
   var filterName: String {
     switch self {

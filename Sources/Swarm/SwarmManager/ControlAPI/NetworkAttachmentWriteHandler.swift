@@ -10,8 +10,8 @@ import SwarmStore
 enum NetworkAttachmentWriteHandler {
   static func prepareCreate(
     of request: NetworkAttachRequest, in store: Store, rng: inout SeededRNG
-  ) throws(APIError) -> ValidatedControlAPIWrite {
-    let network = try convertingToAPIError { () throws(ControlError) in
+  ) throws(APIError) -> ValidatedWriteRequest {
+    let network = try mappingControlErrorToAPIError { () throws(SwarmControlAPIError) in
       try findAttachableNetwork(nameOrID: request.network, in: store)
     }
     var task = SwarmTask()
@@ -28,11 +28,13 @@ enum NetworkAttachmentWriteHandler {
     return .createAttachment(task)
   }
 
-  private static func findAttachableNetwork(nameOrID text: String, in store: Store) throws(ControlError) -> Network {
+  private static func findAttachableNetwork(nameOrID text: String, in store: Store) throws(SwarmControlAPIError)
+    -> Network
+  {
     guard let network = NetworkID(text).flatMap({ store.networks[$0] }) ?? store.network(named: text) else {
       throw .networkNotFound(text)
     }
-    if !network.value.spec.isAttachable { throw .notAttachable(text) }
+    if !network.value.spec.isAttachable { throw .networkNotAttachable(text) }
     return network.value
   }
 
@@ -43,7 +45,9 @@ enum NetworkAttachmentWriteHandler {
     return .attached(task.id)
   }
 
-  static func remove(_ id: TaskID, node: NodeID, in tx: inout Transaction) throws(ControlError) -> ControlAPIReply {
+  static func remove(_ id: TaskID, node: NodeID, in tx: inout Transaction) throws(SwarmControlAPIError)
+    -> ControlAPIReply
+  {
     guard let task = tx.store.tasks[id]?.value else { throw .attachmentNotFound(id) }
     if task.nodeID != node { throw .attachmentOnOtherNode(id) }
     tx.remove(id, by: .controlAPI)

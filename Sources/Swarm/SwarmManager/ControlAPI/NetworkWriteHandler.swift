@@ -9,21 +9,21 @@ import SwarmStore
 /// Source: moby/swarmkit `manager/controlapi/network.go`; moby/moby `daemon/libnetwork/cnmallocator/provider.go`.
 enum NetworkWriteHandler {
   static func prepareCreate(of spec: NetworkSpec, in store: Store, rng: inout SeededRNG) throws(APIError)
-    -> ValidatedControlAPIWrite
+    -> ValidatedWriteRequest
   {
     // The engine checks for an exact name match before it sends the request to the swarm.
     let name = spec.annotations.name
     if store.network(named: name)?.value.spec.annotations.name == name {
       throw APIError(.conflict, "network with name \(name) already exists")
     }
-    try convertingToAPIError { () throws(ControlError) in try validateSpec(spec) }
+    try mappingControlErrorToAPIError { () throws(SwarmControlAPIError) in try validateSpec(spec) }
     var network = Network()
     network.id = NetworkID(drawnFrom: &rng)
     network.spec = spec
     return .createNetwork(network)
   }
 
-  private static func validateSpec(_ spec: NetworkSpec) throws(ControlError) {
+  private static func validateSpec(_ spec: NetworkSpec) throws(SwarmControlAPIError) {
     if spec.isIngress && spec.isAttachable { throw .ingressAttachable }
     try SwarmObjectNameValidator.validateDNSName(spec.annotations.name)
     if spec.annotations.labels.contains(Network.predefinedLabel) { throw .predefinedLabelReserved }
@@ -43,30 +43,30 @@ enum NetworkWriteHandler {
     for config in spec.ipam?.configs ?? [] { try validateIPAMConfig(config) }
   }
 
-  private static func validateIPAMConfig(_ config: IPAMConfig) throws(ControlError) {
+  private static func validateIPAMConfig(_ config: IPAMConfig) throws(SwarmControlAPIError) {
     guard let subnet = DualStackSubnet(config.subnet) else {
-      throw .invalidIPAMConfig("invalid subnet \(config.subnet)")
+      throw .invalidIPAMConfig(reason: "invalid subnet \(config.subnet)")
     }
     if !config.range.isEmpty {
       let address = config.range.split(separator: "/").first.flatMap { DualStackIPAddress(String($0)) }
       guard let address, DualStackSubnet(config.range) != nil else {
-        throw .invalidIPAMConfig("invalid range \(config.range)")
+        throw .invalidIPAMConfig(reason: "invalid range \(config.range)")
       }
       if !subnet.contains(address) {
-        throw .invalidIPAMConfig("subnet \(config.subnet) does not contain range \(config.range)")
+        throw .invalidIPAMConfig(reason: "subnet \(config.subnet) does not contain range \(config.range)")
       }
     }
     if !config.gateway.isEmpty {
       guard let address = DualStackIPAddress(config.gateway) else {
-        throw .invalidIPAMConfig("invalid gateway \(config.gateway)")
+        throw .invalidIPAMConfig(reason: "invalid gateway \(config.gateway)")
       }
       if !subnet.contains(address) {
-        throw .invalidIPAMConfig("subnet \(config.subnet) does not contain gateway \(config.gateway)")
+        throw .invalidIPAMConfig(reason: "subnet \(config.subnet) does not contain gateway \(config.gateway)")
       }
     }
   }
 
-  static func create(_ network: Network, in tx: inout Transaction) throws(ControlError) -> ControlAPIReply {
+  static func create(_ network: Network, in tx: inout Transaction) throws(SwarmControlAPIError) -> ControlAPIReply {
     if network.spec.isIngress, let present = tx.store.ingressNetwork {
       throw .ingressNetworkAlreadyExists(present.value.id)
     }
@@ -75,17 +75,17 @@ enum NetworkWriteHandler {
     return .created(id: network.id.description, warnings: [])
   }
 
-  static func checkRemovable(_ network: Network) throws(ControlError) {
+  static func checkRemovable(_ network: Network) throws(SwarmControlAPIError) {
     if network.spec.annotations.labels[Network.predefinedLabel] == "true" {
       throw .cannotRemovePredefinedNetwork(network)
     }
   }
 
-  static func remove(_ id: NetworkID, in tx: inout Transaction) throws(ControlError) -> ControlAPIReply {
+  static func remove(_ id: NetworkID, in tx: inout Transaction) throws(SwarmControlAPIError) -> ControlAPIReply {
     guard let network = tx.store.networks[id]?.value else { throw .networkNotFound(id.description) }
     if network.spec.isIngress {
       for (service, object) in tx.store.services where object.value.spec.value.publishesByMesh {
-        throw .ingressNeeded(by: service)
+        throw .ingressNetworkInUse(byService: service)
       }
     } else {
       try checkNetworkIsUnused(id, in: tx.store)
@@ -94,7 +94,7 @@ enum NetworkWriteHandler {
     return .done
   }
 
-  private static func checkNetworkIsUnused(_ id: NetworkID, in store: Store) throws(ControlError) {
+  private static func checkNetworkIsUnused(_ id: NetworkID, in store: Store) throws(SwarmControlAPIError) {
     let text = id.description
     for (service, object) in store.services
     where object.value.spec.value.joinedNetworks.contains(where: { $0.target == text }) {

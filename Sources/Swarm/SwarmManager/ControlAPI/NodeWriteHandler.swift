@@ -10,7 +10,7 @@ enum NodeWriteHandler {
 
   static func update(
     _ id: NodeID, version: UInt64, to spec: NodeSpec, raft: RaftMembershipView, in tx: inout Transaction
-  ) throws(ControlError) -> ControlAPIReply {
+  ) throws(SwarmControlAPIError) -> ControlAPIReply {
     guard var node = tx.store.nodes[id]?.value else { throw .nodeNotFound(id) }
     if node.spec.desiredRole == .manager && spec.desiredRole == .worker {
       try checkDemotionIsAllowed(of: id, raft: raft, in: tx.store)
@@ -22,7 +22,7 @@ enum NodeWriteHandler {
   }
 
   private static func checkDemotionIsAllowed(of id: NodeID, raft: RaftMembershipView, in store: Store)
-    throws(ControlError)
+    throws(SwarmControlAPIError)
   {
     let managers = store.nodes.values.filter { $0.value.role == .manager }
     if managers.count == 1 && managers[0].value.id == id { throw .lastManager }
@@ -33,7 +33,7 @@ enum NodeWriteHandler {
   /// Removes a node, blacklists its certificate and marks its unfinished tasks as orphaned.
   static func remove(
     _ id: NodeID, force: Bool, raft: RaftMembershipView, in tx: inout Transaction
-  ) throws(ControlError) -> ControlAPIReply {
+  ) throws(SwarmControlAPIError) -> ControlAPIReply {
     guard let node = tx.store.nodes[id]?.value else { throw .nodeNotFound(id) }
     if node.spec.desiredRole == .manager && raft.member(on: id) != nil { throw .nodeIsManager(id) }
     if !force && node.status.state == .ready { throw .nodeNotDown(id) }

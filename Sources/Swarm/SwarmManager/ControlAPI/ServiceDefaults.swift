@@ -18,8 +18,8 @@ extension Service {
     var restart = spec.task.restart ?? RestartPolicy()
     restart.delay = restart.delay ?? .seconds(5)
     spec.task.restart = restart
-    spec.update = UpdateConfig.withDefaults(spec.update)
-    spec.rollback = UpdateConfig.withDefaults(spec.rollback)
+    spec.update = UpdateConfig.fillingInDefaults(spec.update)
+    spec.rollback = UpdateConfig.fillingInDefaults(spec.rollback)
     spec.endpoint = spec.endpoint ?? EndpointSpec()
     service.spec = Shared(spec)
     return service
@@ -27,7 +27,7 @@ extension Service {
 }
 
 extension UpdateConfig {
-  fileprivate static func withDefaults(_ config: UpdateConfig?) -> UpdateConfig {
+  fileprivate static func fillingInDefaults(_ config: UpdateConfig?) -> UpdateConfig {
     var config = config ?? UpdateConfig()
     config.monitor = config.monitor ?? .seconds(5)
     return config

@@ -12,7 +12,7 @@ enum ServiceSpecValidator {
   private static let leastMemory: Int64 = 4 << 20
   private static let leastHealthDuration = Duration.milliseconds(1)
 
-  static func validate(_ spec: ServiceSpec) throws(ControlError) {
+  static func validate(_ spec: ServiceSpec) throws(SwarmControlAPIError) {
     try SwarmObjectNameValidator.validateDNSName(spec.annotations.name)
     try validateTaskSpec(spec.task)
     try validateMode(spec.mode)
@@ -24,26 +24,26 @@ enum ServiceSpecValidator {
     if let endpoint = spec.endpoint { try validateEndpointSpec(endpoint) }
   }
 
-  private static func validateTaskSpec(_ task: TaskSpec) throws(ControlError) {
+  private static func validateTaskSpec(_ task: TaskSpec) throws(SwarmControlAPIError) {
     try validateResources(task.resources?.limits)
     try validateResources(task.resources?.reservations)
     if let delay = task.restart?.delay, delay < .zero { throw .restartDelayNegative }
     if let window = task.restart?.window, window < .zero { throw .restartWindowNegative }
-    do { _ = try Constraint.parse(task.placement?.constraints ?? []) } catch {
+    do { _ = try PlacementConstraint.parse(task.placement?.constraints ?? []) } catch {
       throw .unknownCodeError(error.description)
     }
     guard case .container(let container) = task.runtime else { throw .runtimeUnimplemented }
     try validateSecretReferences(in: container)
     try validateConfigReferences(in: container)
     do throws(TemplateError) {
-      _ = try TaskTemplateContext.placeholder.expand(container)
+      _ = try TaskTemplateVariables.placeholder.expand(container)
     } catch {
-      throw .invalidTemplate(error.message)
+      throw .invalidTemplate(message: error.message)
     }
     try validateContainerSpec(container)
   }
 
-  private static func validateResources(_ resources: Resources?) throws(ControlError) {
+  private static func validateResources(_ resources: Resources?) throws(SwarmControlAPIError) {
     guard let resources else { return }
     if resources.nanoCPUs != 0 && resources.nanoCPUs < leastNanoCPUs {
       throw .cpuTooSmall(nanoCPUs: resources.nanoCPUs)
@@ -53,22 +53,22 @@ enum ServiceSpecValidator {
     }
   }
 
-  private static func validateSecretReferences(in container: ContainerSpec) throws(ControlError) {
+  private static func validateSecretReferences(in container: ContainerSpec) throws(SwarmControlAPIError) {
     var targets = SortedMap<String, String>()
     for reference in container.secrets {
-      if reference.secretID.isEmpty || reference.secretName.isEmpty { throw .referenceMalformed(objectKind: "secret") }
+      if reference.secretID.isEmpty || reference.secretName.isEmpty { throw .malformedReference(objectKind: "secret") }
       guard let file = reference.file else { throw .referenceWithoutTarget(objectKind: "secret") }
-      try claimUniqueTargetPath(
+      try recordTargetPathOrThrowIfTaken(
         file.name, forObjectNamed: reference.secretName, objectKind: "secret", usedTargets: &targets)
     }
   }
 
-  private static func validateConfigReferences(in container: ContainerSpec) throws(ControlError) {
+  private static func validateConfigReferences(in container: ContainerSpec) throws(SwarmControlAPIError) {
     var targets = SortedMap<String, String>()
     for reference in container.configs {
-      if reference.configID.isEmpty || reference.configName.isEmpty { throw .referenceMalformed(objectKind: "config") }
+      if reference.configID.isEmpty || reference.configName.isEmpty { throw .malformedReference(objectKind: "config") }
       if let file = reference.file {
-        try claimUniqueTargetPath(
+        try recordTargetPathOrThrowIfTaken(
           file.name, forObjectNamed: reference.configName, objectKind: "config", usedTargets: &targets)
       } else if !reference.isRuntime {
         throw .referenceWithoutTarget(objectKind: "config")
@@ -81,10 +81,10 @@ enum ServiceSpecValidator {
     }
   }
 
-  private static func claimUniqueTargetPath(
+  private static func recordTargetPathOrThrowIfTaken(
     _ file: String, forObjectNamed name: String, objectKind kind: String,
     usedTargets targets: inout SortedMap<String, String>
-  ) throws(ControlError) {
+  ) throws(SwarmControlAPIError) {
     if file.isEmpty { throw .referenceWithoutFileName(objectKind: kind) }
     if let first = targets[file] {
       throw .conflictingReferencesError(objectKind: kind, firstName: first, secondName: name, target: file)
@@ -92,7 +92,7 @@ enum ServiceSpecValidator {
     targets[file] = name
   }
 
-  private static func validateContainerSpec(_ container: ContainerSpec) throws(ControlError) {
+  private static func validateContainerSpec(_ container: ContainerSpec) throws(SwarmControlAPIError) {
     if container.image.isEmpty { throw .imageMissing }
     if !ImageReferenceValidator.isValid(container.image) { throw .imageInvalid(container.image) }
     var mountPoints = SortedMap<String, Bool>()
@@ -103,20 +103,20 @@ enum ServiceSpecValidator {
     if let health = container.healthcheck { try validateHealthConfig(health) }
   }
 
-  private static func validateHealthConfig(_ health: HealthConfig) throws(ControlError) {
+  private static func validateHealthConfig(_ health: HealthConfig) throws(SwarmControlAPIError) {
     let durations = [
       ("Interval", health.interval), ("Timeout", health.timeout), ("StartPeriod", health.startPeriod),
       ("StartInterval", health.startInterval),
     ]
     for (field, duration) in durations where duration != .zero && duration < leastHealthDuration {
-      throw .healthDurationTooShort(field)
+      throw .healthCheckDurationTooShort(field: field)
     }
     if health.retries < 0 { throw .healthRetriesNegative }
   }
 
   /// Rejects a service mode whose replica, concurrency or completion count is negative when read as a signed integer. A
   /// client sends such a count when a negative number wraps around.
-  private static func validateMode(_ mode: ServiceMode) throws(ControlError) {
+  private static func validateMode(_ mode: ServiceMode) throws(SwarmControlAPIError) {
     switch mode {
     case .replicated(let replicas): if Int64(bitPattern: replicas) < 0 { throw .replicasNegative }
     case .replicatedJob(let maxConcurrent, let totalCompletions):
@@ -126,13 +126,13 @@ enum ServiceSpecValidator {
     }
   }
 
-  private static func validateUpdateConfig(_ update: UpdateConfig) throws(ControlError) {
+  private static func validateUpdateConfig(_ update: UpdateConfig) throws(SwarmControlAPIError) {
     if update.delay < .zero { throw .updateDelayNegative }
     if let monitor = update.monitor, monitor < .zero { throw .updateMonitorNegative }
     if update.maxFailureRatio < 0 || update.maxFailureRatio > 1 { throw .updateRatioOutOfRange }
   }
 
-  private static func validateEndpointSpec(_ endpoint: EndpointSpec) throws(ControlError) {
+  private static func validateEndpointSpec(_ endpoint: EndpointSpec) throws(SwarmControlAPIError) {
     var seen: Set<[UInt32]> = []
     for port in endpoint.ports {
       if endpoint.mode == .dnsrr && port.mode == .ingress { throw .ingressPortWithDNSRR }

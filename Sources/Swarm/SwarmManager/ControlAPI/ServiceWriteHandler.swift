@@ -11,9 +11,9 @@ enum ServiceWriteHandler {
 
   static func prepareCreate(
     of submission: ServiceSpecWithLocalNetworks, in store: Store, taskLimit: Int, rng: inout SeededRNG
-  ) throws(APIError) -> ValidatedControlAPIWrite {
+  ) throws(APIError) -> ValidatedWriteRequest {
     let spec = try resolvedSpec(from: submission, in: store, rng: &rng)
-    try convertingToAPIError { () throws(ControlError) in
+    try mappingControlErrorToAPIError { () throws(SwarmControlAPIError) in
       try ServiceSpecValidator.validate(spec)
       try validateNetworkAttachments(of: spec, in: store)
       try checkPortConflicts(of: spec, excludingService: nil, in: store)
@@ -28,15 +28,15 @@ enum ServiceWriteHandler {
   }
 
   static func prepareUpdate(
-    ofService nameOrID: String, with update: ServiceUpdate, in store: Store, taskLimit: Int, rng: inout SeededRNG
-  ) throws(APIError) -> ValidatedControlAPIWrite {
+    ofService nameOrID: String, with update: ServiceUpdateRequest, in store: Store, taskLimit: Int, rng: inout SeededRNG
+  ) throws(APIError) -> ValidatedWriteRequest {
     var spec = try resolvedSpec(from: update.submission, in: store, rng: &rng)
     let service = try StoreObjectNameResolver(store: store).findService(nameOrID).value
     try inheritRegistryAuth(into: &spec, from: service, registryAuthFrom: update.registryAuthFrom)
     guard ["", "none", "previous"].contains(update.rollback) else {
       throw APIError(.system, "unrecognized rollback option \(update.rollback)")
     }
-    try convertingToAPIError { () throws(ControlError) in
+    try mappingControlErrorToAPIError { () throws(SwarmControlAPIError) in
       try ServiceSpecValidator.validate(spec)
       try validateNetworkAttachments(of: spec, in: store)
       if let endpoint = spec.endpoint, endpoint != service.spec.value.endpoint {
@@ -97,14 +97,14 @@ enum ServiceWriteHandler {
     spec.task.runtime = .container(container)
   }
 
-  private static func validateNetworkAttachments(of spec: ServiceSpec, in store: Store) throws(ControlError) {
+  private static func validateNetworkAttachments(of spec: ServiceSpec, in store: Store) throws(SwarmControlAPIError) {
     for attachment in spec.task.networks {
       guard let network = NetworkID(attachment.target).flatMap({ store.networks[$0]?.value }) else { continue }
       if network.spec.isIngress { throw .cannotAttachToIngress(network: network.spec.annotations.name) }
     }
   }
 
-  private static func checkIngressExistsIfNeeded(by spec: ServiceSpec, in store: Store) throws(ControlError) {
+  private static func checkIngressExistsIfNeeded(by spec: ServiceSpec, in store: Store) throws(SwarmControlAPIError) {
     if spec.publishesByMesh && store.ingressNetwork == nil { throw .ingressNetworkMissing }
   }
 
@@ -112,7 +112,7 @@ enum ServiceWriteHandler {
   /// because the scheduler places their tasks on different nodes.
   private static func checkPortConflicts(
     of spec: ServiceSpec, excludingService updated: ServiceID?, in store: Store
-  ) throws(ControlError) {
+  ) throws(SwarmControlAPIError) {
     let mine = (spec.endpoint?.ports ?? []).filter { $0.publishedPort != 0 }
     if mine.isEmpty { return }
     let byNumber = Dictionary(grouping: mine, by: \.publishedPort)
@@ -127,7 +127,7 @@ enum ServiceWriteHandler {
 
   // MARK: In the transaction
 
-  static func create(_ service: Service, in tx: inout Transaction) throws(ControlError) -> ControlAPIReply {
+  static func create(_ service: Service, in tx: inout Transaction) throws(SwarmControlAPIError) -> ControlAPIReply {
     try checkSecretsAndConfigsExist(for: service.spec.value, in: tx.store)
     if tx.store.service(named: service.name) != nil { throw .serviceNameTaken(service.name) }
     var service = service
@@ -138,7 +138,7 @@ enum ServiceWriteHandler {
 
   static func update(
     _ id: ServiceID, version: UInt64, to spec: Shared<ServiceSpec>, isRollback: Bool, in tx: inout Transaction
-  ) throws(ControlError) -> ControlAPIReply {
+  ) throws(SwarmControlAPIError) -> ControlAPIReply {
     guard let old = tx.store.services[id]?.value else { throw .serviceNotFound(id.description) }
     // The deprecated service-level networks may change only together with the task's networks.
     let current = old.spec.value
@@ -156,7 +156,7 @@ enum ServiceWriteHandler {
       guard let previous = old.previousSpec else { throw .noPreviousSpec(id) }
       service.spec = previous
       service.specVersion = old.previousSpecVersion
-      service.updateStatus = .manualRollback(at: tx.now)
+      service.updateStatus = .manualRollbackStarted(at: tx.now)
     } else {
       service.spec = spec
       service.specVersion = version
@@ -171,7 +171,7 @@ enum ServiceWriteHandler {
   }
 
   /// Checks that each referenced secret and config exists with the ID and name that the spec gives.
-  private static func checkSecretsAndConfigsExist(for spec: ServiceSpec, in store: Store) throws(ControlError) {
+  private static func checkSecretsAndConfigsExist(for spec: ServiceSpec, in store: Store) throws(SwarmControlAPIError) {
     guard let container = spec.task.container else { return }
     let secrets = container.secrets.filter { reference in
       SecretID(reference.secretID).flatMap { store.secrets[$0] }?.value.annotations.name != reference.secretName
@@ -192,7 +192,7 @@ extension PortConfig {
 }
 
 extension UpdateStatus {
-  fileprivate static func manualRollback(at now: Instant) -> UpdateStatus {
+  fileprivate static func manualRollbackStarted(at now: Instant) -> UpdateStatus {
     var status = UpdateStatus()
     status.state = .rollbackStarted
     status.startedAt = now

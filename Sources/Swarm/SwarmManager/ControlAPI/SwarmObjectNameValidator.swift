@@ -4,7 +4,7 @@ import SwarmModel
 /// Validates object names. Source: moby/swarmkit `manager/controlapi/common.go`.
 enum SwarmObjectNameValidator {
   /// Validates a service or network name: letters and digits, with `-` and `_` between them.
-  static func validateDNSName(_ name: String) throws(ControlError) {
+  static func validateDNSName(_ name: String) throws(SwarmControlAPIError) {
     if name.isEmpty { throw .nameMissing }
     let bytes = Array(name.utf8)
     guard let first = bytes.first, let last = bytes.last, isAlphanumeric(first), isAlphanumeric(last),
@@ -14,7 +14,7 @@ enum SwarmObjectNameValidator {
   }
 
   /// Validates a secret or config name: letters and digits, with `-`, `_` and `.` between them.
-  static func validateSecretName(_ name: String) throws(ControlError) {
+  static func validateSecretName(_ name: String) throws(SwarmControlAPIError) {
     if name.isEmpty { throw .secretNameMissing }
     let bytes = Array(name.utf8)
     guard bytes.count <= 64, let first = bytes.first, let last = bytes.last, isAlphanumeric(first),

@@ -11,13 +11,15 @@ import SwarmStore
 /// Source: moby/swarmkit `manager/controlapi/volume.go`, `manager/csi/manager.go` (`handleVolume`).
 enum VolumeWriteHandler {
   static func prepareCreate(of spec: ClusterVolumeSpec, rng: inout SeededRNG) throws(APIError)
-    -> ValidatedControlAPIWrite
+    -> ValidatedWriteRequest
   {
-    try convertingToAPIError { () throws(ControlError) in
-      if spec.annotations.name.isEmpty { throw ControlError(.invalidArgument, "meta: name must be provided") }
-      guard let mode = spec.accessMode else { throw ControlError(.invalidArgument, "AccessMode must not be nil") }
+    try mappingControlErrorToAPIError { () throws(SwarmControlAPIError) in
+      if spec.annotations.name.isEmpty { throw SwarmControlAPIError(.invalidArgument, "meta: name must be provided") }
+      guard let mode = spec.accessMode else {
+        throw SwarmControlAPIError(.invalidArgument, "AccessMode must not be nil")
+      }
       if mode.form == .unnamed {
-        throw ControlError(
+        throw SwarmControlAPIError(
           .invalidArgument, "Volume AccessMode must specify either Mount or Block access type")
       }
     }
@@ -27,11 +29,12 @@ enum VolumeWriteHandler {
     return .createVolume(volume)
   }
 
-  static func create(_ volume: ClusterVolume, in tx: inout Transaction) throws(ControlError) -> ControlAPIReply {
+  static func create(_ volume: ClusterVolume, in tx: inout Transaction) throws(SwarmControlAPIError) -> ControlAPIReply
+  {
     let missing = volume.spec.secrets.map(\.secret).filter { SecretID($0).flatMap { tx.store.secrets[$0] } == nil }
     if !missing.isEmpty {
       let kind = missing.count == 1 ? "secret" : "secrets"
-      throw ControlError(.invalidArgument, "\(kind) not found: \(missing.joined(separator: ", "))")
+      throw SwarmControlAPIError(.invalidArgument, "\(kind) not found: \(missing.joined(separator: ", "))")
     }
     if tx.store.volume(named: volume.spec.annotations.name) != nil { throw .nameConflict }
     tx.put(volume)
@@ -40,7 +43,7 @@ enum VolumeWriteHandler {
 
   static func update(
     _ id: VolumeID, version: UInt64, to availability: Availability?, in tx: inout Transaction
-  ) throws(ControlError) -> ControlAPIReply {
+  ) throws(SwarmControlAPIError) -> ControlAPIReply {
     guard var volume = tx.store.volumes[id]?.value else { throw .notFound(objectKind: "volume", id: id.description) }
     guard volume.meta.version == version else { throw .updateOutOfSequence }
     if let availability { volume.spec.availability = availability }
@@ -48,7 +51,9 @@ enum VolumeWriteHandler {
     return .done
   }
 
-  static func remove(_ id: VolumeID, force: Bool, in tx: inout Transaction) throws(ControlError) -> ControlAPIReply {
+  static func remove(_ id: VolumeID, force: Bool, in tx: inout Transaction) throws(SwarmControlAPIError)
+    -> ControlAPIReply
+  {
     guard var volume = tx.store.volumes[id]?.value else { throw .notFound(objectKind: "volume", id: id.description) }
     if force {
       tx.remove(id)

@@ -16,7 +16,7 @@ import SwarmStore
 ///
 /// **Differs from Docker:** a rate-limited registration is refused, as in swarmkit, but the window is kept per node
 /// only.
-public struct Dispatcher: LeaderComponent {
+public struct Dispatcher: LeaderOnlyComponent {
   /// The interval between agent heartbeats if the cluster spec sets none.
   public static let defaultPeriod = Duration.seconds(5)
   static let periodJitter = Duration.milliseconds(500)
@@ -31,7 +31,7 @@ public struct Dispatcher: LeaderComponent {
     var id: SessionID
     var addr: String
     /// The stream of session messages; nil once it has ended.
-    var stream: ManagerCallID?
+    var stream: ManagerRPCID?
     /// The state of the agent's assignments stream; nil until the agent opens that stream.
     var assignments: NodeAssignmentTracker?
   }
@@ -40,22 +40,22 @@ public struct Dispatcher: LeaderComponent {
   private var heartbeats = DeadlineHeap<NodeID>()
   private var downNodes = DeadlineHeap<NodeID>()
   private var rates = RegistrationRateLimiter()
-  private var streams = SortedMap<ManagerCallID, NodeID>()
+  private var streams = SortedMap<ManagerRPCID, NodeID>()
 
   private var batch: DispatcherPendingWrites
   private var period = Dispatcher.defaultPeriod
   private var assignmentDeadlines = DeadlineHeap<NodeID>()
   private var sessionsToNotify = SortedMap<NodeID, Bool>()
 
-  private var managers: [ManagerPeer] = []
+  private var managers: [ManagerAddress] = []
   /// The replies that the manager has yet to collect with `drainReplies()` and send.
-  public private(set) var replies: [(ref: ManagerCallID, reply: DispatcherReply)] = []
+  public private(set) var replies: [(ref: ManagerRPCID, reply: DispatcherReply)] = []
 
   /// Creates the dispatcher for the given leader node.
   public init(leader: NodeID) { batch = DispatcherPendingWrites(leader: leader) }
 
   /// Removes and returns the pending replies, in order.
-  public mutating func drainReplies() -> [(ref: ManagerCallID, reply: DispatcherReply)] {
+  public mutating func drainReplies() -> [(ref: ManagerRPCID, reply: DispatcherReply)] {
     defer { replies = [] }
     return replies
   }
@@ -65,7 +65,7 @@ public struct Dispatcher: LeaderComponent {
   /// Handles an agent's session, heartbeat, assignments or status call. Streams stay open until `handleDisconnect` or
   /// an error.
   public mutating func handleAgentCall(
-    _ call: DispatcherCall, from node: NodeID, address addr: String, callID ref: ManagerCallID, in store: Store,
+    _ call: DispatcherRequest, from node: NodeID, address addr: String, callID ref: ManagerRPCID, in store: Store,
     at now: Instant,
     rng: inout SeededRNG
   ) {
@@ -97,7 +97,7 @@ public struct Dispatcher: LeaderComponent {
   public func isCurrentSession(_ session: SessionID, of node: NodeID) -> Bool { sessions[node]?.id == session }
 
   /// Closes a stream whose agent has disconnected. The node stays READY until it misses its heartbeats.
-  public mutating func handleDisconnect(of callID: ManagerCallID) {
+  public mutating func handleDisconnect(of callID: ManagerRPCID) {
     guard let node = streams.removeValue(callID) else { return }
     sessions.update(node) { session in
       if session.stream == callID { session.stream = nil }
@@ -107,7 +107,7 @@ public struct Dispatcher: LeaderComponent {
   }
 
   /// Updates the list of managers, and queues a session message for every agent if it changed.
-  public mutating func updateManagers(_ managers: [ManagerPeer], at now: Instant) {
+  public mutating func updateManagers(_ managers: [ManagerAddress], at now: Instant) {
     if managers == self.managers { return }
     self.managers = managers
     for node in sessions.keys { sessionsToNotify[node] = true }
@@ -115,7 +115,7 @@ public struct Dispatcher: LeaderComponent {
 
   private mutating func registerAgent(
     on node: NodeID, address addr: String, description: NodeDescription, resuming: SessionID?,
-    callID ref: ManagerCallID,
+    callID ref: ManagerRPCID,
     in store: Store,
     at now: Instant, rng: inout SeededRNG
   ) {
@@ -129,7 +129,8 @@ public struct Dispatcher: LeaderComponent {
       sessions[existing: node].stream = ref
       if known.description != description || known.status.addr != addr {
         batch.addRegistration(
-          NodeRegistration(node: node, ref: ref, addr: addr, description: description, session: resuming), at: now)
+          PendingAgentRegistration(node: node, ref: ref, addr: addr, description: description, session: resuming),
+          at: now)
       } else {
         sendSessionMessage(to: node, in: store)
       }
@@ -138,7 +139,7 @@ public struct Dispatcher: LeaderComponent {
     if !rates.tryAdmitRegistration(node, at: now) {
       streams[ref] = nil
       let text = "node \(node) exceeded rate limit count of registrations"
-      replies.append((ref, .refused(ControlError(.unavailable, text))))
+      replies.append((ref, .refused(SwarmControlAPIError(.unavailable, text))))
       return
     }
     endSession(of: node, error: .sessionInvalid)
@@ -148,10 +149,10 @@ public struct Dispatcher: LeaderComponent {
     let next = jitteredHeartbeatPeriod(rng: &rng)
     heartbeats.set(node, to: now + next * Dispatcher.graceMultiplier)
     batch.addRegistration(
-      NodeRegistration(node: node, ref: ref, addr: addr, description: description, session: session), at: now)
+      PendingAgentRegistration(node: node, ref: ref, addr: addr, description: description, session: session), at: now)
   }
 
-  private mutating func validateSession(of node: NodeID, sessionID session: SessionID, callID ref: ManagerCallID)
+  private mutating func validateSession(of node: NodeID, sessionID session: SessionID, callID ref: ManagerRPCID)
     -> Bool
   {
     guard let known = sessions[node] else {
@@ -166,11 +167,12 @@ public struct Dispatcher: LeaderComponent {
   }
 
   private mutating func handleStatusReports(
-    _ reports: [TaskStatusReport], from node: NodeID, callID ref: ManagerCallID, in store: Store, at now: Instant
+    _ reports: [TaskStatusReport], from node: NodeID, callID ref: ManagerRPCID, in store: Store, at now: Instant
   ) {
     for report in reports {
       if let task = store.tasks[report.task]?.value, task.nodeID != node {
-        replies.append((ref, .refused(ControlError(.permissionDenied, "cannot update a task not assigned this node"))))
+        replies.append(
+          (ref, .refused(SwarmControlAPIError(.permissionDenied, "cannot update a task not assigned this node"))))
         return
       }
     }
@@ -179,7 +181,7 @@ public struct Dispatcher: LeaderComponent {
   }
 
   /// Ends a node's session, and sends the error on its streams.
-  private mutating func endSession(of node: NodeID, error: ControlError) {
+  private mutating func endSession(of node: NodeID, error: SwarmControlAPIError) {
     guard let session = sessions.removeValue(node) else { return }
     for ref in [session.stream, session.assignments?.ref] {
       guard let ref, streams.removeValue(ref) != nil else { continue }
@@ -199,7 +201,7 @@ public struct Dispatcher: LeaderComponent {
 
   /// Marks every node that is not down as UNKNOWN, and gives it six heartbeat periods to register with this leader.
   public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
-    batch.startFlushClock(at: now)
+    batch.setFlushTimerOrigin(at: now)
     loadHeartbeatPeriod(from: store)
     for (id, node) in store.nodes {
       if node.value.status.state == .down {
@@ -208,7 +210,7 @@ public struct Dispatcher: LeaderComponent {
         var status = node.value.status
         status.state = .unknown
         status.message = #"Node moved to "unknown" state due to leadership change in cluster"#
-        batch.enqueueUnknownNodeStatus(status, of: id)
+        batch.enqueueInitialUnknownStatus(status, of: id)
         heartbeats.set(id, to: now + jitteredHeartbeatPeriod(rng: &rng) * Dispatcher.unknownGraceMultiplier)
       }
     }
@@ -232,11 +234,11 @@ public struct Dispatcher: LeaderComponent {
       loadHeartbeatPeriod(from: store)
       if old?.value.rootCA != new?.value.rootCA { for node in sessions.keys { sessionsToNotify[node] = true } }
     case .secret(_, let new?):
-      for (node, session) in sessions where session.assignments?.contains(new.value.id) == true {
+      for (node, session) in sessions where session.assignments?.hasSentSecret(new.value.id) == true {
         scheduleAssignmentsMessage(for: node, at: now)
       }
     case .config(_, let new?):
-      for (node, session) in sessions where session.assignments?.contains(new.value.id) == true {
+      for (node, session) in sessions where session.assignments?.hasSentConfig(new.value.id) == true {
         scheduleAssignmentsMessage(for: node, at: now)
       }
     case .service, .network, .secret, .config, .volume: break
@@ -263,7 +265,7 @@ public struct Dispatcher: LeaderComponent {
   ) {
     guard let node = new?.value.nodeID ?? old?.value.nodeID else { return }
     // Creations are not watched: a task only matters to its agent once the scheduler has touched it.
-    if sessions.update(node, { $0.assignments?.recordTaskChangeIfRelevant(from: old, to: new) }) == true {
+    if sessions.update(node, { $0.assignments?.recordChangeReturningMustSend(from: old, to: new) }) == true {
       scheduleAssignmentsMessage(for: node, at: now)
     }
   }
@@ -275,7 +277,7 @@ public struct Dispatcher: LeaderComponent {
 
   private mutating func sendSessionMessage(to node: NodeID, in store: Store) {
     guard let session = sessions[node], let stream = session.stream, let object = store.nodes[node] else { return }
-    let message = SessionMessage(
+    let message = AgentSessionMessage(
       session: session.id, node: object, managers: managers, trustRoot: store.cluster?.value.rootCA.certificate ?? "")
     replies.append((stream, .session(message)))
   }
@@ -340,9 +342,9 @@ public struct Dispatcher: LeaderComponent {
   }
 }
 
-extension ControlError {
+extension SwarmControlAPIError {
   /// The error for a heartbeat or stream from a node without a session.
-  static let nodeNotRegistered = ControlError(.notFound, "node not registered")
+  static let nodeNotRegistered = SwarmControlAPIError(.notFound, "node not registered")
   /// Another registration has replaced this session.
-  public static let sessionInvalid = ControlError(.invalidArgument, "session invalid")
+  public static let sessionInvalid = SwarmControlAPIError(.invalidArgument, "session invalid")
 }

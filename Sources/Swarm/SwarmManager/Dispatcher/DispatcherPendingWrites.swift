@@ -3,10 +3,10 @@ import SwarmModel
 import SwarmStore
 
 /// An agent's registration, pending until its node is written to the store as READY.
-struct NodeRegistration: Sendable {
+struct PendingAgentRegistration: Sendable {
   var node: NodeID
   /// The ID of the agent's session call, which is answered once this registration has been written to the store.
-  var ref: ManagerCallID
+  var ref: ManagerRPCID
   var addr: String
   var description: NodeDescription
   var session: SessionID
@@ -24,8 +24,8 @@ struct DispatcherPendingWrites: Sendable {
   /// The UNKNOWN statuses that a new leader gives to nodes. They are written in their own transaction, before any other
   /// pending write.
   private var unknownStatuses = SortedMap<NodeID, NodeStatus>()
-  private var registrations: [NodeRegistration] = []
-  private var written: [NodeRegistration] = []
+  private var registrations: [PendingAgentRegistration] = []
+  private var written: [PendingAgentRegistration] = []
   private var nodeStatuses = SortedMap<NodeID, NodeStatus>()
   private var taskStatuses = SortedMap<TaskID, TaskStatus>()
   private var orphanedNodes: [NodeID] = []
@@ -48,10 +48,10 @@ struct DispatcherPendingWrites: Sendable {
   // MARK: Gathering
 
   /// Sets the time from which the flush intervals are counted.
-  mutating func startFlushClock(at now: Instant) { startedAt = now }
+  mutating func setFlushTimerOrigin(at now: Instant) { startedAt = now }
 
   /// Queues a registration, which overrides any pending status of the node.
-  mutating func addRegistration(_ registration: NodeRegistration, at now: Instant) {
+  mutating func addRegistration(_ registration: PendingAgentRegistration, at now: Instant) {
     registrations.append(registration)
     nodeStatuses[registration.node] = nil
     scheduleFlush(at: now)
@@ -64,7 +64,7 @@ struct DispatcherPendingWrites: Sendable {
 
   /// Queues the UNKNOWN status that a new leader gives to a node. The status is written immediately, before all other
   /// pending writes.
-  mutating func enqueueUnknownNodeStatus(_ status: NodeStatus, of node: NodeID) { unknownStatuses[node] = status }
+  mutating func enqueueInitialUnknownStatus(_ status: NodeStatus, of node: NodeID) { unknownStatuses[node] = status }
 
   mutating func addTaskStatuses(_ reports: [TaskStatusReport], at now: Instant) {
     for report in reports { taskStatuses[report.task] = report.status }
@@ -91,7 +91,7 @@ struct DispatcherPendingWrites: Sendable {
   }
 
   /// Cancels the pending node registrations that arrived on a session stream that has since ended.
-  mutating func cancelRegistrations(forCall callID: ManagerCallID) {
+  mutating func cancelRegistrations(forCall callID: ManagerRPCID) {
     registrations.removeAll { $0.ref == callID }
     written.removeAll { $0.ref == callID }
   }
@@ -106,7 +106,7 @@ struct DispatcherPendingWrites: Sendable {
   func hasPendingRegistration(for node: NodeID) -> Bool { registrations.contains { $0.node == node } }
 
   /// Removes and returns the registrations that the last transaction wrote, in order.
-  mutating func takeWrittenRegistrations() -> [NodeRegistration] {
+  mutating func takeWrittenRegistrations() -> [PendingAgentRegistration] {
     defer { written = [] }
     return written
   }

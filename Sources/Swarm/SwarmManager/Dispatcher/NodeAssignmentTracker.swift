@@ -11,7 +11,7 @@ import SwarmStore
 /// Source: moby/swarmkit `manager/dispatcher/assignments.go`.
 struct NodeAssignmentTracker: Sendable {
   /// The ID of the streaming call on which the agent receives its assignments.
-  let ref: ManagerCallID
+  let ref: ManagerRPCID
   private var tasks = SortedMap<TaskID, Shared<SwarmTask>>()
   private var secrets = SortedMap<SecretID, Bool>()
   private var configs = SortedMap<ConfigID, Bool>()
@@ -21,15 +21,15 @@ struct NodeAssignmentTracker: Sendable {
   /// The number of changes at which a message is sent immediately. Source: `modificationBatchLimit`.
   static let modificationLimit = 100
 
-  init(ref: ManagerCallID) { self.ref = ref }
+  init(ref: ManagerRPCID) { self.ref = ref }
 
   /// Whether there are enough unsent changes to send a message immediately.
   var isFull: Bool { changed.count >= NodeAssignmentTracker.modificationLimit }
 
   /// Returns whether this secret has been sent to the agent and not removed since.
-  func contains(_ secret: SecretID) -> Bool { secrets.contains(secret) }
+  func hasSentSecret(_ secret: SecretID) -> Bool { secrets.contains(secret) }
   /// Returns whether this config has been sent to the agent and not removed since.
-  func contains(_ config: ConfigID) -> Bool { configs.contains(config) }
+  func hasSentConfig(_ config: ConfigID) -> Bool { configs.contains(config) }
 
   /// Builds the complete assignments message. It lists the node's tasks in state ASSIGNED or later, including finished
   /// tasks.
@@ -43,7 +43,7 @@ struct NodeAssignmentTracker: Sendable {
   }
 
   /// Records a task change, and returns whether it must be sent to the agent.
-  mutating func recordTaskChangeIfRelevant(from old: Shared<SwarmTask>?, to new: Shared<SwarmTask>?) -> Bool {
+  mutating func recordChangeReturningMustSend(from old: Shared<SwarmTask>?, to new: Shared<SwarmTask>?) -> Bool {
     guard let object = new else {
       guard let old, tasks.contains(old.value.id) else { return false }
       changed[old.value.id] = true

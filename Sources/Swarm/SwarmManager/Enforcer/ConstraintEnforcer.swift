@@ -17,7 +17,7 @@ import SwarmStore
 /// no volume enforcer: cluster volumes are not kept.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/constraintenforcer/constraint_enforcer.go`.
-public struct ConstraintEnforcer: LeaderComponent {
+public struct ConstraintEnforcer: LeaderOnlyComponent {
   private var changedNodes = SortedWorkQueue<NodeID>()
   private var rejected = FIFOQueue<TaskID>()
 
@@ -28,12 +28,12 @@ public struct ConstraintEnforcer: LeaderComponent {
 
   /// Queues all active nodes for a check.
   public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
-    for (_, node) in store.nodes { enqueueCheckIfNodeIsActive(node.value) }
+    for (_, node) in store.nodes { enqueueNodeForCheckIfActive(node.value) }
   }
 
   /// Queues a node for a check of its tasks when the node is updated and its availability is active.
   public mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
-    if case .node(.some, let new?) = event { enqueueCheckIfNodeIsActive(new.value) }
+    if case .node(.some, let new?) = event { enqueueNodeForCheckIfActive(new.value) }
   }
 
   /// Checks the queued nodes and rejects the tasks that no longer fit.
@@ -46,7 +46,7 @@ public struct ConstraintEnforcer: LeaderComponent {
     }
   }
 
-  private mutating func enqueueCheckIfNodeIsActive(_ node: Node) {
+  private mutating func enqueueNodeForCheckIfActive(_ node: Node) {
     if node.spec.availability == .active { changedNodes.insert(node.id) }
   }
 
@@ -73,7 +73,7 @@ private func tasksViolatingPlacement(on node: Node, in store: Store) -> [TaskID]
     if task.desiredState < .assigned || task.desiredState > .complete || task.status.state >= .complete { continue }
     // The task's own spec may be out of date: a change of placement alone leaves fitting tasks as they are.
     let current = task.serviceID.flatMap { store.services[$0] }?.value.spec.value.task ?? task.spec
-    if !Constraint.parseIgnoringErrors(current.placement).areAllSatisfied(by: node) {
+    if !PlacementConstraint.parseIgnoringErrors(current.placement).areAllSatisfied(by: node) {
       misplaced.append(task.id)
       continue
     }

@@ -9,7 +9,7 @@ import SwarmStore
 /// also sent to nodes that get a matching task later. Lines are delivered in order of arrival.
 ///
 /// Source: moby/swarmkit `manager/logbroker/broker.go`, `subscription.go`.
-public struct LogBroker: LeaderComponent {
+public struct LogBroker: LeaderOnlyComponent {
   private struct Subscription: Sendable {
     var selector: LogSelector
     /// The nodes that have not finished publishing.
@@ -22,22 +22,22 @@ public struct LogBroker: LeaderComponent {
     var unscheduled: [String] = []
   }
 
-  private var listeners = SortedMap<NodeID, ManagerCallID>()
-  private var subscriptions = SortedMap<ManagerCallID, Subscription>()
+  private var listeners = SortedMap<NodeID, ManagerRPCID>()
+  private var subscriptions = SortedMap<ManagerRPCID, Subscription>()
   /// The messages for agents that the manager has yet to collect with `drainAgentReplies()` and send.
-  private var toAgents: [(ref: ManagerCallID, reply: DispatcherReply)] = []
-  private var toClients: [(ref: ManagerCallID, reply: LogStreamMessage)] = []
+  private var toAgents: [(ref: ManagerRPCID, reply: DispatcherReply)] = []
+  private var toClients: [(ref: ManagerRPCID, reply: LogStreamMessage)] = []
 
   public init() {}
 
   /// Removes and returns the pending messages for agents.
-  public mutating func drainAgentReplies() -> [(ref: ManagerCallID, reply: DispatcherReply)] {
+  public mutating func drainAgentReplies() -> [(ref: ManagerRPCID, reply: DispatcherReply)] {
     defer { toAgents = [] }
     return toAgents
   }
 
   /// Removes and returns the pending messages for subscribed clients.
-  public mutating func drainClientReplies() -> [(ref: ManagerCallID, reply: LogStreamMessage)] {
+  public mutating func drainClientReplies() -> [(ref: ManagerRPCID, reply: LogStreamMessage)] {
     defer { toClients = [] }
     return toClients
   }
@@ -46,7 +46,7 @@ public struct LogBroker: LeaderComponent {
 
   /// Registers the stream on which an agent receives log subscriptions, and sends the agent the subscriptions that are
   /// pending for its node.
-  public mutating func registerListener(for node: NodeID, callID ref: ManagerCallID) {
+  public mutating func registerListener(for node: NodeID, callID ref: ManagerRPCID) {
     listeners[node] = ref
     for (id, subscription) in subscriptions where subscription.pendingNodes.contains(node) {
       sendSubscription(to: node, subscriptionID: id)
@@ -55,7 +55,7 @@ public struct LogBroker: LeaderComponent {
 
   /// Forwards an agent's log lines to the subscriber. `isDone` marks the end of that node's logs.
   public mutating func publish(_ lines: [TaskLogLine], isDone: Bool, subscriptionID: UInt64, from node: NodeID) {
-    let id = ManagerCallID(subscriptionID)
+    let id = ManagerRPCID(subscriptionID)
     guard subscriptions.contains(id) else { return }
     if !lines.isEmpty { toClients.append((id, .lines(lines))) }
     if isDone {
@@ -65,7 +65,7 @@ public struct LogBroker: LeaderComponent {
   }
 
   /// Starts a log subscription for the tasks that match `selector`. The client's call ID becomes the subscription's ID.
-  public mutating func subscribe(to selector: LogSelector, callID ref: ManagerCallID, in store: Store) {
+  public mutating func subscribe(to selector: LogSelector, callID ref: ManagerRPCID, in store: Store) {
     var subscription = Subscription(selector: selector)
     for task in matchingTasks(selector, in: store) {
       if let node = task.nodeID {
@@ -87,7 +87,7 @@ public struct LogBroker: LeaderComponent {
   }
 
   /// Handles the disconnection of a subscribed client or of an agent's stream.
-  public mutating func handleDisconnect(of callID: ManagerCallID) {
+  public mutating func handleDisconnect(of callID: ManagerRPCID) {
     if let subscription = subscriptions.removeValue(callID) {
       for node in subscription.notifiedNodes.keys {
         if let listener = listeners[node] { toAgents.append((listener, .unsubscription(callID.number))) }
@@ -114,13 +114,13 @@ public struct LogBroker: LeaderComponent {
     return tasks
   }
 
-  private mutating func sendSubscription(to node: NodeID, subscriptionID id: ManagerCallID) {
+  private mutating func sendSubscription(to node: NodeID, subscriptionID id: ManagerRPCID) {
     guard let listener = listeners[node], let subscription = subscriptions[id] else { return }
     subscriptions[existing: id].notifiedNodes[node] = true
     toAgents.append((listener, .subscription(LogSubscription(id: id.number, selector: subscription.selector))))
   }
 
-  private mutating func endSubscriptionIfDone(_ id: ManagerCallID) {
+  private mutating func endSubscriptionIfDone(_ id: ManagerRPCID) {
     guard let subscription = subscriptions[id], !subscription.selector.follow, subscription.pendingNodes.isEmpty else {
       return
     }

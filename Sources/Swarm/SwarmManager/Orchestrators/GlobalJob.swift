@@ -10,7 +10,7 @@ import SwarmStore
 /// left for the constraint enforcer to reject.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/jobs/global/reconciler.go`.
-func planGlobalJob(_ service: Shared<Service>, in store: Store, into writes: inout PlannedTaskWriteQueue) {
+func planGlobalJob(_ service: Shared<Service>, in store: Store, into writes: inout PlannedTaskChangeQueue) {
   let iteration = service.value.jobStatus?.iteration ?? 0
   var current: [NodeID: Shared<SwarmTask>] = [:]
   var failed: [TaskID] = []
@@ -26,7 +26,7 @@ func planGlobalJob(_ service: Shared<Service>, in store: Store, into writes: ino
     }
   }
 
-  let constraints = Constraint.parseIgnoringErrors(service.value.spec.value.task.placement)
+  let constraints = PlacementConstraint.parseIgnoringErrors(service.value.spec.value.task.placement)
   var stranded: SlotTasks = []
   for (id, node) in store.nodes where constraints.areAllSatisfied(by: node.value) {
     if node.value.isDownOrDrained {

@@ -30,9 +30,9 @@ import SwarmStore
 /// next; here it is always the tasks' own service.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/global/global.go`.
-public struct GlobalOrchestrator: LeaderComponent {
+public struct GlobalOrchestrator: LeaderOnlyComponent {
   /// A change to a service, node or task that the global orchestrator has queued and not handled yet.
-  private enum UnhandledStoreEvent: Hashable, Sendable {
+  private enum PendingObjectChange: Hashable, Sendable {
     case serviceChanged(ServiceID)
     case serviceDeleted(ServiceID)
     case nodeChanged(NodeID)
@@ -43,12 +43,12 @@ public struct GlobalOrchestrator: LeaderComponent {
   private var restarts = RestartSupervisor()
   private var updates: UpdateSupervisor
   /// The global services with their parsed constraints.
-  private var services = SortedMap<ServiceID, [Constraint]>()
-  private var queue = FIFOQueue<UnhandledStoreEvent>()
-  private var waiting: Set<UnhandledStoreEvent> = []
-  private var writes = PlannedTaskWriteQueue()
+  private var services = SortedMap<ServiceID, [PlacementConstraint]>()
+  private var queue = FIFOQueue<PendingObjectChange>()
+  private var waiting: Set<PendingObjectChange> = []
+  private var writes = PlannedTaskChangeQueue()
 
-  public init(updating behavior: RollingUpdateRealismLevel = .plain) { updates = UpdateSupervisor(behavior) }
+  public init(updating behavior: RollingUpdateFidelity = .plain) { updates = UpdateSupervisor(behavior) }
 
   /// The time at which the next restart delay or rolling update delay expires.
   public var nextDeadline: Instant? { earliest(restarts.nextDeadline, updates.nextDeadline) }
@@ -63,7 +63,7 @@ public struct GlobalOrchestrator: LeaderComponent {
   public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
     var ended: [TaskID] = []
     var stranded: [TaskID] = []
-    let orphans = LeaderChangeTaskRecovery.recoverTasks(
+    let orphans = NewLeaderTaskRepairer.recoverTasks(
       in: store, at: now, restarts: &restarts, includesService: { $0.isGlobal },
       slotKeyForTask: { TaskSlotIdentifier(service: $1, node: $0.nodeID) },
       repairTask: { task in
@@ -76,10 +76,10 @@ public struct GlobalOrchestrator: LeaderComponent {
       })
     for id in orphans { writes.append(.delete(id)) }
     for id in stranded { writes.append(.raise(id, .shutdown)) }
-    for id in ended { enqueuePendingEvent(.taskEnded(id)) }
+    for id in ended { enqueueChangeIfNotQueued(.taskEnded(id)) }
     for (id, service) in store.services where service.value.isGlobal {
       trackGlobalService(service.value)
-      enqueuePendingEvent(.serviceChanged(id))
+      enqueueChangeIfNotQueued(.serviceChanged(id))
     }
   }
 
@@ -93,16 +93,16 @@ public struct GlobalOrchestrator: LeaderComponent {
       if task.desiredState <= .running, task.status.state > .running, let service = task.serviceID,
         services.contains(service)
       {
-        enqueuePendingEvent(.taskEnded(task.id))
+        enqueueChangeIfNotQueued(.taskEnded(task.id))
       }
     case .service(_, let new?):
       if new.value.isGlobal {
         trackGlobalService(new.value)
-        enqueuePendingEvent(.serviceChanged(new.value.id))
+        enqueueChangeIfNotQueued(.serviceChanged(new.value.id))
       }
     case .service(let old?, nil): if old.value.isGlobal { handleServiceRemoved(old.value.id) }
-    case .node(_, let new?): enqueuePendingEvent(.nodeChanged(new.value.id))
-    case .node(let old?, nil): enqueuePendingEvent(.nodeDeleted(old.value.id))
+    case .node(_, let new?): enqueueChangeIfNotQueued(.nodeChanged(new.value.id))
+    case .node(let old?, nil): enqueueChangeIfNotQueued(.nodeDeleted(old.value.id))
     case .task, .node, .service, .network, .secret, .config, .volume, .cluster: break
     }
   }
@@ -127,13 +127,13 @@ public struct GlobalOrchestrator: LeaderComponent {
     updates.writeChanges(&tx, restarts: &restarts, rng: &rng)
   }
 
-  private mutating func handlePendingEvent(_ pendingEvent: UnhandledStoreEvent, in tx: inout Transaction) {
+  private mutating func handlePendingEvent(_ pendingEvent: PendingObjectChange, in tx: inout Transaction) {
     switch pendingEvent {
     case .serviceChanged(let id): reconcileService(id, in: &tx)
     case .serviceDeleted(let id): writes.enqueueDesiredStateChanges(of: tx.store.tasks(of: id), to: .remove)
     case .nodeChanged(let id): reconcileNode(id, in: tx.store)
     case .nodeDeleted(let id): writes.enqueueDeletions(of: globalTasks(on: id, in: tx.store))
-    case .taskEnded(let id): replaceEndedTask(id, in: tx.store)
+    case .taskEnded(let id): restartOrShutDownEndedTask(id, in: tx.store)
     }
   }
 
@@ -165,14 +165,14 @@ public struct GlobalOrchestrator: LeaderComponent {
   }
 
   private mutating func trackGlobalService(_ service: Service) {
-    services[service.id] = Constraint.parseIgnoringErrors(service.spec.value.task.placement)
+    services[service.id] = PlacementConstraint.parseIgnoringErrors(service.spec.value.task.placement)
   }
 
   private mutating func handleServiceRemoved(_ service: ServiceID) {
     services[service] = nil
     restarts.clearRestartHistory(of: service)
     updates.cancelUpdate(of: service)
-    enqueuePendingEvent(.serviceDeleted(service))
+    enqueueChangeIfNotQueued(.serviceDeleted(service))
   }
 
   // MARK: Nodes
@@ -203,7 +203,7 @@ public struct GlobalOrchestrator: LeaderComponent {
 
   // MARK: Tasks
 
-  private mutating func replaceEndedTask(_ id: TaskID, in store: Store) {
+  private mutating func restartOrShutDownEndedTask(_ id: TaskID, in store: Store) {
     guard let task = store.tasks[id]?.value, task.desiredState <= .running, let service = task.serviceID,
       let constraints = services[service], let node = assignedNode(of: task, in: store), !node.isDownOrDrained
     else { return }
@@ -211,7 +211,7 @@ public struct GlobalOrchestrator: LeaderComponent {
     writes.append(isUnfit ? .raise(id, .shutdown) : .restart(id))
   }
 
-  private mutating func enqueuePendingEvent(_ pendingEvent: UnhandledStoreEvent) {
+  private mutating func enqueueChangeIfNotQueued(_ pendingEvent: PendingObjectChange) {
     if waiting.insert(pendingEvent).inserted { queue.append(pendingEvent) }
   }
 }

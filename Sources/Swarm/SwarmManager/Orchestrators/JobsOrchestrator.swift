@@ -25,11 +25,11 @@ import SwarmStore
 /// manager has lost the leadership. This one stops then, like the other components.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/jobs`.
-public struct JobsOrchestrator: LeaderComponent {
+public struct JobsOrchestrator: LeaderOnlyComponent {
   private var restarts = RestartSupervisor()
   private var deletedServices = SortedWorkQueue<ServiceID>()
   private var changedServices = SortedWorkQueue<ServiceID>()
-  private var writes = PlannedTaskWriteQueue()
+  private var writes = PlannedTaskChangeQueue()
 
   public init() {}
 
@@ -44,7 +44,7 @@ public struct JobsOrchestrator: LeaderComponent {
   /// Resumes the restarts that the previous leader left unfinished, then queues every job for reconciliation.
   public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
     var stranded: [TaskID] = []
-    let orphans = LeaderChangeTaskRecovery.recoverTasks(
+    let orphans = NewLeaderTaskRepairer.recoverTasks(
       in: store, at: now, restarts: &restarts, includesService: { $0.spec.value.mode.isJob },
       slotKeyForTask: { task, id in
         // A replicated job's tasks are grouped by slot number, and a global job's tasks by node.
@@ -92,13 +92,13 @@ public struct JobsOrchestrator: LeaderComponent {
   public mutating func writeChanges(_ tx: inout Transaction, rng: inout SeededRNG) {
     _ = restarts.startTasksWhoseDelayExpired(in: &tx)
     writes.performWrites(in: &tx, restarts: &restarts, rng: &rng)
-    while !tx.isFull, reconcileNextJobIfAny(in: tx.store) {
+    while !tx.isFull, tryReconcileNextJob(in: tx.store) {
       writes.performWrites(in: &tx, restarts: &restarts, rng: &rng)
     }
   }
 
   /// Reconciles the next deleted or changed job. Returns false if none is left.
-  private mutating func reconcileNextJobIfAny(in store: Store) -> Bool {
+  private mutating func tryReconcileNextJob(in store: Store) -> Bool {
     if let id = deletedServices.popFirst() {
       writes.enqueueDesiredStateChanges(of: store.tasks(of: id), to: .remove)
     } else if let id = changedServices.popFirst() {

@@ -16,15 +16,15 @@ func isTaskOutdated(_ task: SwarmTask, of service: Service, on node: Node?) -> B
   let wanted = service.spec.value
   // Tasks share the spec they were made from, so that most comparisons end here.
   let isSameSpec = task.attachmentSpec == nil && task.serviceSpec === service.spec
-  if !isSameSpec && differsOnlyInPlacement(task.spec, wanted.task) && meetsConstraints(node, of: wanted.task) {
+  if !isSameSpec && differsOnlyInPlacement(task.spec, wanted.task) && nodeMeetsConstraints(node, of: wanted.task) {
     return false
   }
   if let endpoint = task.endpoint, endpoint.spec != wanted.endpoint { return true }
-  return !isSameSpec && specDiffers(of: task, from: wanted.task)
+  return !isSameSpec && taskSpecDiffers(of: task, from: wanted.task)
 }
 
-private func meetsConstraints(_ node: Node?, of spec: TaskSpec) -> Bool {
-  node.map { Constraint.parseIgnoringErrors(spec.placement).areAllSatisfied(by: $0) } ?? false
+private func nodeMeetsConstraints(_ node: Node?, of spec: TaskSpec) -> Bool {
+  node.map { PlacementConstraint.parseIgnoringErrors(spec.placement).areAllSatisfied(by: $0) } ?? false
 }
 
 private func differsOnlyInPlacement(_ old: TaskSpec, _ new: TaskSpec) -> Bool {
@@ -34,7 +34,7 @@ private func differsOnlyInPlacement(_ old: TaskSpec, _ new: TaskSpec) -> Bool {
   return moved == old
 }
 
-private func specDiffers(of task: SwarmTask, from spec: TaskSpec) -> Bool {
+private func taskSpecDiffers(of task: SwarmTask, from spec: TaskSpec) -> Bool {
   let hasItsImage = task.desiredState <= .running && task.status.state >= .ready && task.status.state <= .running
   guard hasItsImage, let own = task.spec.container, case .container(var container) = spec.runtime else {
     return task.spec != spec

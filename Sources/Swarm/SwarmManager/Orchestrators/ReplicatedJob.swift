@@ -10,7 +10,7 @@ import SwarmModel
 /// Source: moby/swarmkit `manager/orchestrator/jobs/replicated/reconciler.go`.
 func planReplicatedJob(
   _ service: Shared<Service>, tasks: [Shared<SwarmTask>], maxConcurrent: UInt64, totalCompletions: UInt64,
-  into writes: inout PlannedTaskWriteQueue
+  into writes: inout PlannedTaskChangeQueue
 ) {
   let iteration = service.value.jobStatus?.iteration ?? 0
   var (running, complete): (UInt64, UInt64) = (0, 0)

@@ -30,15 +30,15 @@ import SwarmStore
 /// other.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/replicated`.
-public struct ReplicatedOrchestrator: LeaderComponent {
+public struct ReplicatedOrchestrator: LeaderOnlyComponent {
   private var restarts = RestartSupervisor()
   private var updates: UpdateSupervisor
   private var endedTasks = SortedWorkQueue<TaskID>()
   private var deletedServices = SortedWorkQueue<ServiceID>()
   private var changedServices = SortedWorkQueue<ServiceID>()
-  var writes = PlannedTaskWriteQueue()
+  var writes = PlannedTaskChangeQueue()
 
-  public init(updating behavior: RollingUpdateRealismLevel = .plain) { updates = UpdateSupervisor(behavior) }
+  public init(updating behavior: RollingUpdateFidelity = .plain) { updates = UpdateSupervisor(behavior) }
 
   /// The time at which the next restart delay or rolling update delay expires.
   public var nextDeadline: Instant? { earliest(restarts.nextDeadline, updates.nextDeadline) }
@@ -53,7 +53,7 @@ public struct ReplicatedOrchestrator: LeaderComponent {
   /// reconciliation.
   public mutating func start(with store: Store, at now: Instant, rng: inout SeededRNG) {
     var ended = SortedWorkQueue<TaskID>()
-    let orphans = LeaderChangeTaskRecovery.recoverTasks(
+    let orphans = NewLeaderTaskRepairer.recoverTasks(
       in: store, at: now, restarts: &restarts, includesService: { $0.isReplicated },
       slotKeyForTask: { TaskSlotIdentifier(service: $1, slot: $0.slot) },
       repairTask: { if taskNeedsRestart($0, in: store) { ended.insert($0.id) } })
@@ -100,7 +100,7 @@ public struct ReplicatedOrchestrator: LeaderComponent {
       }
     }
     writes.performWrites(in: &tx, restarts: &restarts, rng: &rng)
-    while !tx.isFull, reconcileNextServiceIfAny(in: &tx) {
+    while !tx.isFull, tryReconcileNextService(in: &tx) {
       writes.performWrites(in: &tx, restarts: &restarts, rng: &rng)
     }
     updates.writeChanges(&tx, restarts: &restarts, rng: &rng)
@@ -109,7 +109,7 @@ public struct ReplicatedOrchestrator: LeaderComponent {
   // MARK: Services
 
   /// Reconciles the next deleted or changed service. Returns false if none is left.
-  private mutating func reconcileNextServiceIfAny(in tx: inout Transaction) -> Bool {
+  private mutating func tryReconcileNextService(in tx: inout Transaction) -> Bool {
     if let id = deletedServices.popFirst() {
       writes.enqueueDesiredStateChanges(of: tx.store.tasks(of: id), to: .remove)
     } else if let id = changedServices.popFirst() {

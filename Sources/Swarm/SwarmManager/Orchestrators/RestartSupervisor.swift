@@ -47,7 +47,7 @@ struct RestartSupervisor: Sendable {
     else { return }
     old.desiredState = .shutdown
     tx.put(old, by: .orchestrator)
-    if !restartPolicyAllowsRestart(old, of: service) { return }
+    if !policyAllowsRestart(of: old, in: service) { return }
 
     let isGlobal = service.spec.value.mode.isGlobal
     var replacement = newTask(
@@ -116,7 +116,7 @@ struct RestartSupervisor: Sendable {
   mutating func clearRestartHistory(of service: ServiceID) { histories[service] = nil }
 
   /// Returns whether the task's restart policy allows a replacement.
-  mutating func restartPolicyAllowsRestart(_ task: SwarmTask, of service: Service) -> Bool {
+  mutating func policyAllowsRestart(of task: SwarmTask, in service: Service) -> Bool {
     let policy = task.spec.restart ?? RestartPolicy()
     let mode = service.spec.value.mode
     switch policy.condition {
@@ -142,6 +142,6 @@ struct RestartSupervisor: Sendable {
     if !wanted.isEmpty || service.updateStatus?.state == .rollbackStarted { return wanted }
     guard var newest = slot.first else { return [] }
     for task in slot.dropFirst() where task.value.timestamp > newest.value.timestamp { newest = task }
-    return restartPolicyAllowsRestart(newest.value, of: service) ? [] : [newest]
+    return policyAllowsRestart(of: newest.value, in: service) ? [] : [newest]
   }
 }

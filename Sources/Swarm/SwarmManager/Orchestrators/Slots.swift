@@ -27,15 +27,15 @@ struct TaskSlotIdentifier: Hashable, Comparable, Sendable {
 
 /// Groups tasks by slot number, in ascending order. Tasks keep their order within a slot.
 func slotsByNumber(_ tasks: [Shared<SwarmTask>]) -> [SlotTasks] {
-  groupTasks(tasks) { $0.slot }.map(\.slot)
+  groupTasksIntoSlots(tasks) { $0.slot }.map(\.slot)
 }
 
 /// Groups tasks by node, in ascending order of node ID. Tasks without a node come first.
 func slotsByNode(_ tasks: [Shared<SwarmTask>]) -> [(node: NodeID?, slot: SlotTasks)] {
-  groupTasks(tasks) { $0.nodeID?.raw ?? 0 }.map { ($0.slot[0].value.nodeID, $0.slot) }
+  groupTasksIntoSlots(tasks) { $0.nodeID?.raw ?? 0 }.map { ($0.slot[0].value.nodeID, $0.slot) }
 }
 
-private func groupTasks<Key: Hashable & Comparable>(
+private func groupTasksIntoSlots<Key: Hashable & Comparable>(
   _ tasks: [Shared<SwarmTask>], by key: (SwarmTask) -> Key
 ) -> [(key: Key, slot: SlotTasks)] {
   var indexByKey: [Key: Int] = [:]

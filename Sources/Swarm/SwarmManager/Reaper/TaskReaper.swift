@@ -18,7 +18,7 @@ import SwarmStore
 /// A new leader also checks for removed and orphaned tasks when it starts.
 ///
 /// Source: moby/swarmkit `manager/orchestrator/taskreaper/task_reaper.go`.
-public struct TaskReaper: LeaderComponent {
+public struct TaskReaper: LeaderOnlyComponent {
   /// How long the reaper collects task events before it runs. Source: `reaperBatchingInterval`.
   static let batchingInterval = Duration.milliseconds(250)
   /// The number of queued items above which the reaper runs immediately. Source: `maxDirty`.
@@ -113,13 +113,13 @@ public struct TaskReaper: LeaderComponent {
       slots[key, default: []].append(task)
     }
     for slot in slotKeys {
-      if !trimHistoryReportingIfRetryNeeded(slots[slot] ?? [], to: Int(clamping: kept)) { dirtySlots.remove(slot) }
+      if !trimHistoryReturningNeedsRecheck(slots[slot] ?? [], to: Int(clamping: kept)) { dirtySlots.remove(slot) }
     }
   }
 
   /// Marks a slot's oldest tasks for deletion if the slot has more tasks than `limit`. Returns true if the slot must be
   /// checked again later.
-  private mutating func trimHistoryReportingIfRetryNeeded(_ slot: SlotTasks, to limit: Int) -> Bool {
+  private mutating func trimHistoryReturningNeedsRecheck(_ slot: SlotTasks, to limit: Int) -> Bool {
     var excess = slot.count - limit
     var others = 0
     let oldestFirst = slot.sorted { ($0.value.timestamp, $0.value.id) < ($1.value.timestamp, $1.value.id) }

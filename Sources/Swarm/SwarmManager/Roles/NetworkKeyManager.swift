@@ -9,7 +9,7 @@ import SwarmStore
 /// simulation never decrypts with them.
 ///
 /// Source: moby/swarmkit `manager/keymanager/keymanager.go`.
-public struct NetworkKeyManager: LeaderComponent {
+public struct NetworkKeyManager: LeaderOnlyComponent {
   static let rotation = Duration.hours(12)
   static let subsystems: UInt64 = 2
   static let keysPerSubsystem: UInt64 = 3

@@ -12,9 +12,9 @@ import SwarmStore
 /// finishes the demotion.
 ///
 /// Source: moby/swarmkit `manager/role_manager.go`.
-public struct RoleManager: LeaderComponent {
+public struct RoleManager: LeaderOnlyComponent {
   /// A Raft membership operation that the role manager asks its node to perform.
-  public enum RaftAction: Sendable, Equatable {
+  public enum RaftMembershipRequest: Sendable, Equatable {
     /// Asks the manager to propose that this node be removed from the Raft group.
     case removeMember(NodeID)
     /// Hand leadership to another member.
@@ -33,7 +33,7 @@ public struct RoleManager: LeaderComponent {
   /// before delivering a node event.
   public var view = RaftMembershipView()
   /// The Raft operations that the manager has yet to collect with `drainActions()` and perform.
-  public private(set) var actions: [RaftAction] = []
+  public private(set) var actions: [RaftMembershipRequest] = []
 
   private let leader: NodeID
 
@@ -41,7 +41,7 @@ public struct RoleManager: LeaderComponent {
   public init(leader: NodeID) { self.leader = leader }
 
   /// Removes and returns the pending Raft operations.
-  public mutating func drainActions() -> [RaftAction] {
+  public mutating func drainActions() -> [RaftMembershipRequest] {
     defer { actions = [] }
     return actions
   }
@@ -100,13 +100,13 @@ public struct RoleManager: LeaderComponent {
     }
     // Nothing is certain until Raft has removed the member, so this node is checked again in any case.
     if retryAt == nil { retryAt = now + RoleManager.reconcileInterval }
-    if !wasAsked { pending[node.id] = requestRemovalIfQuorumRemains(on: node.id) }
+    if !wasAsked { pending[node.id] = tryRequestRaftRemoval(of: node.id) }
   }
 
   /// Requests the removal of a node's Raft member, provided that a quorum would remain. Returns whether the removal was
   /// requested; if not, the caller retries later.
   @discardableResult
-  private mutating func requestRemovalIfQuorumRemains(on node: NodeID) -> Bool {
+  private mutating func tryRequestRaftRemoval(of node: NodeID) -> Bool {
     if !view.canRemove(node) { return false }
     actions.append(node == leader ? .transferLeadership : .removeMember(node))
     return true
@@ -118,7 +118,7 @@ public struct RoleManager: LeaderComponent {
       return
     }
     if retryAt == nil { retryAt = now + RoleManager.reconcileInterval }
-    requestRemovalIfQuorumRemains(on: node)
+    tryRequestRaftRemoval(of: node)
   }
 
   /// Whether any node's role change is waiting to be written to the store.

@@ -6,13 +6,13 @@ import SwarmModel
 /// Source: moby/swarmkit `api/genericresource/resource_management.go`, `helpers.go`, `validate.go`.
 extension [GenericResource] {
   /// Returns the resources of one kind.
-  func resourcesMatching(kind: String) -> [GenericResource] { filter { $0.kind == kind } }
+  func resourcesOfKind(_ kind: String) -> [GenericResource] { filter { $0.kind == kind } }
 
   /// Returns whether this list of free generic resources has enough units for a reservation. A reservation always asks
   /// for a number of units, even if the units have names.
-  func canSatisfyReservation(for request: GenericResource) -> Bool {
+  func hasEnoughResources(for request: GenericResource) -> Bool {
     guard case .discrete(let kind, let wanted) = request else { return false }
-    let held = resourcesMatching(kind: kind)
+    let held = resourcesOfKind(kind)
     switch held.first {
     case .discrete(_, let value)?: return wanted <= value
     case .named?: return wanted <= held.count
@@ -27,7 +27,7 @@ extension [GenericResource] {
     var claimed: [GenericResource] = []
     for request in reservations {
       guard case .discrete(let kind, let wanted) = request else { return [] }
-      let held = resourcesMatching(kind: kind)
+      let held = resourcesOfKind(kind)
       switch held.first {
       case .discrete(_, let value)?: if value >= wanted && wanted != 0 { claimed.append(request) }
       // A request for zero of a named kind claims every name: swarmkit tests the count only after taking the first.
@@ -74,22 +74,22 @@ extension [GenericResource] {
         }
       }
     }
-    resyncResourceKinds(withAdvertised: node)
+    resetInconsistentResourceKinds(withAdvertised: node)
   }
 
   /// Corrects this list of free generic resources against those that the node advertises. If the entries of one kind
   /// contradict what the node advertises, they are replaced with the advertised ones.
-  private mutating func resyncResourceKinds(withAdvertised advertisedResources: [GenericResource]) {
+  private mutating func resetInconsistentResourceKinds(withAdvertised advertisedResources: [GenericResource]) {
     var kept: [GenericResource] = []
     var reset: [GenericResource] = []
     var kindsReset: [String] = []
     for piece in self {
-      let described = advertisedResources.resourcesMatching(kind: piece.kind)
+      let described = advertisedResources.resourcesOfKind(piece.kind)
       if piece.isConsistent(with: described) {
         kept.append(piece)
       } else if !kindsReset.contains(piece.kind) {
         kindsReset.append(piece.kind)
-        if !piece.isNamedUnitMissing(from: described) { reset += described }
+        if !piece.isNameNoLongerAdvertised(in: described) { reset += described }
       }
     }
     self = kept + reset
@@ -116,7 +116,7 @@ extension GenericResource {
   ///
   /// Call this only after `isConsistent(with:)` has returned false. A true result then means that the node has dropped
   /// just this one name.
-  fileprivate func isNamedUnitMissing(from advertisedResources: [GenericResource]) -> Bool {
+  fileprivate func isNameNoLongerAdvertised(in advertisedResources: [GenericResource]) -> Bool {
     guard case .named = self, !advertisedResources.isEmpty else { return false }
     return advertisedResources.allSatisfy { if case .named = $0 { true } else { false } }
   }

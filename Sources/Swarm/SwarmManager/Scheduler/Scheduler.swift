@@ -9,8 +9,8 @@ import SwarmStore
 /// a change may have made room for them, it schedules all other pending tasks.
 ///
 /// **How.** Tasks of one service and spec are placed together (`SchedulingPass`): nodes pass eight filters
-/// (`NodePlacementFilterKind`), are split by spread preferences (`SpreadDecisionTree`), ranked by failures and load
-/// (`RankedPlacementCandidate`), and filled starting with the least loaded. A task is never moved once it has been placed.
+/// (`SchedulingFilter`), are split by spread preferences (`SpreadDecisionTree`), ranked by failures and load
+/// (`RankedCandidateNode`), and filled starting with the least loaded. A task is never moved once it has been placed.
 ///
 /// **Commit.** A pass decides on the scheduler's own copy of the cluster state, and writes its decisions in task ID
 /// order. Store events are deferred until all decisions are committed. A decision about a task that has changed in the
@@ -25,7 +25,7 @@ import SwarmStore
 /// **Differs from Docker**: no cluster volume ever gets ready, as no storage plugin exists.
 ///
 /// Source: moby/swarmkit `manager/scheduler/scheduler.go`.
-public struct Scheduler: LeaderComponent {
+public struct Scheduler: LeaderOnlyComponent {
   /// How long the scheduler waits after the last commit before it starts a pass. Source: `commitDebounceGap`.
   public static let debounceGap = Duration.milliseconds(50)
   /// The longest time by which new store commits can postpone a scheduling pass. Source: swarmkit's `maxLatency`.
@@ -37,7 +37,7 @@ public struct Scheduler: LeaderComponent {
 
   /// The scheduler's decision for one task.
   struct TaskPlacementDecision: Sendable {
-    enum TaskStatusAction: Sendable {
+    enum PlacementOutcome: Sendable {
       /// Assigns the task to the chosen node, and gives it these generic resources.
       case assign([GenericResource])
       /// The task stays pending, with this error message.
@@ -50,8 +50,8 @@ public struct Scheduler: LeaderComponent {
     }
 
     /// The task as it was when the scheduler made this decision, together with its existing or newly chosen node.
-    var record: SchedulerTaskRecord
-    var outcome: TaskStatusAction
+    var record: TaskWithPlacement
+    var outcome: PlacementOutcome
   }
 
   private enum SchedulingStage: Sendable {
@@ -67,7 +67,7 @@ public struct Scheduler: LeaderComponent {
   private var pendingPreassigned = SortedMap<TaskID, Shared<SwarmTask>>()
   /// The tasks that already had a node when they were created, such as global tasks. When one of them fails, the
   /// scheduler does not count the failure against its node.
-  private var preassigned = SortedMap<TaskID, SetMembershipMarker>()
+  private var preassigned = SortedMap<TaskID, EmptyMapValue>()
 
   private var stage = SchedulingStage.idle
   /// The current pass's decisions in task ID order; nil for a task without a decision.
@@ -90,8 +90,8 @@ public struct Scheduler: LeaderComponent {
 
   /// Returns the first scheduling filter that each node would fail for this task, in order of node ID. The filter is
   /// nil for a suitable node. `swarmlab explain` uses this read-only query.
-  public func firstFailedFilterPerNode(for task: SwarmTask) -> [(node: NodeID, failed: NodePlacementFilterKind?)] {
-    let pipeline = NodeFilterPipeline(for: task)
+  public func firstFailedFilterPerNode(for task: SwarmTask) -> [(node: NodeID, failed: SchedulingFilter?)] {
+    let pipeline = SchedulingFilterPipeline(for: task)
     let held = nodes.activeTaskCounts(of: task.serviceID ?? ServiceID(raw: 0))
     return nodes.ids.indices.map {
       (nodes.ids[$0], pipeline.firstFailedFilter(nodeSet: nodes, nodeIndex: $0, serviceTaskCount: held[$0]))
@@ -108,7 +108,7 @@ public struct Scheduler: LeaderComponent {
       let state = box.value.status.state
       let desired = box.value.desiredState
       if state < .pending || state > .running || (state == .pending && desired > .complete) { continue }
-      _ = trackTaskReportingIfQueued(id: id, task: box)
+      _ = trackTaskReturningWasQueued(id: id, task: box)
     }
     hasRelevantChange = true
     beginSchedulingPass(in: store, at: now)
@@ -213,10 +213,10 @@ public struct Scheduler: LeaderComponent {
     passTime = now
     var decided: [TaskPlacementDecision] = []
     for (_, box) in pendingPreassigned {
-      var record = SchedulerTaskRecord(box)
+      var record = TaskWithPlacement(box)
       guard let position = nodes.position(of: record.node) else { continue }
-      var pipeline = NodeFilterPipeline(for: box.value)
-      if pipeline.tryPassFilters(
+      var pipeline = SchedulingFilterPipeline(for: box.value)
+      if pipeline.passesFiltersCountingRejections(
         nodeSet: nodes, nodeIndex: position, serviceTaskCount: nodes.activeTaskCount(of: record.service, at: position))
       {
         nodes.addTask(&record, toNodeAt: position)
@@ -244,7 +244,7 @@ public struct Scheduler: LeaderComponent {
   private mutating func writeDecision(at index: Int, in tx: inout Transaction) {
     guard let decision = decisions[index] else { return }
     guard let stored = tx.store.tasks[decision.record.id] else {
-      removeTaskFromNodeIfPresent(decision.record.id, on: decision.record.node)
+      tryRemoveTaskFromNode(decision.record.id, on: decision.record.node)
       return
     }
     let status = resultingTaskStatus(of: decision)
@@ -283,7 +283,7 @@ public struct Scheduler: LeaderComponent {
   private mutating func rollBackFailedDecisions() {
     for decision in failed {
       let id = decision.record.id
-      if let position = nodes.position(of: decision.record.node) { nodes.removeTaskIfPresent(id, fromNodeAt: position) }
+      if let position = nodes.position(of: decision.record.node) { nodes.tryRemoveTask(id, fromNodeAt: position) }
       if stage == .writingQueue { queue[id] = decision.record.task }
     }
     failed.removeAll()
@@ -297,14 +297,17 @@ public struct Scheduler: LeaderComponent {
       nodes.addOrUpdateNode(new)
       hasRelevantChange = true
     case .node(let old?, nil): nodes.removeNode(old.value.id)
-    case .task(let old, let new?): if handleTaskChanged(from: old, to: new, at: now) { hasRelevantChange = true }
-    case .task(let old?, nil): if removeTaskFromNodeIfPresent(old) { hasRelevantChange = true }
+    case .task(let old, let new?):
+      if handleTaskChangeReturningNeedsPass(from: old, to: new, at: now) { hasRelevantChange = true }
+    case .task(let old?, nil): if tryRemoveTaskFromNode(old) { hasRelevantChange = true }
     case .task, .node, .cluster, .service, .network, .secret, .config, .volume: break
     }
   }
 
   /// Handles a created or updated task. Returns whether another scheduling pass is needed for the queued tasks.
-  private mutating func handleTaskChanged(from old: Shared<SwarmTask>?, to new: Shared<SwarmTask>, at now: Instant)
+  private mutating func handleTaskChangeReturningNeedsPass(
+    from old: Shared<SwarmTask>?, to new: Shared<SwarmTask>, at now: Instant
+  )
     -> Bool
   {
     let state = new.value.status.state
@@ -313,25 +316,25 @@ public struct Scheduler: LeaderComponent {
     if state > .running {
       guard isKnown, let old else { return false }
       if state == .failed || state == .rejected { recordTaskFailureOnItsNode(of: new.value, at: now) }
-      removeTaskFromNodeIfPresent(old)
+      tryRemoveTaskFromNode(old)
       return true
     }
-    if isKnown, let old, new.value.nodeID == nil || state == .pending { removeTaskFromNodeIfPresent(old) }
-    return trackTaskReportingIfQueued(id: new.value.id, task: new)
+    if isKnown, let old, new.value.nodeID == nil || state == .pending { tryRemoveTaskFromNode(old) }
+    return trackTaskReturningWasQueued(id: new.value.id, task: new)
   }
 
   /// Queues a task for scheduling if it has no node; otherwise records the task as belonging to its node. Returns true
   /// if the task was queued.
-  private mutating func trackTaskReportingIfQueued(id: TaskID, task sharedTask: Shared<SwarmTask>) -> Bool {
+  private mutating func trackTaskReturningWasQueued(id: TaskID, task sharedTask: Shared<SwarmTask>) -> Bool {
     guard let node = sharedTask.value.nodeID else {
       queue[id] = sharedTask
       return true
     }
     if sharedTask.value.status.state == .pending {
-      preassigned[id] = SetMembershipMarker()
+      preassigned[id] = EmptyMapValue()
       pendingPreassigned[id] = sharedTask
     } else if let position = nodes.position(of: node) {
-      var record = SchedulerTaskRecord(sharedTask)
+      var record = TaskWithPlacement(sharedTask)
       nodes.addTask(&record, toNodeAt: position)
     }
     return false
@@ -346,17 +349,17 @@ public struct Scheduler: LeaderComponent {
   /// Removes a task from the tasks that the scheduler tracks for its node. Returns whether the task was tracked there.
   /// A task that is waiting to be scheduled stays queued until the next scheduling pass.
   @discardableResult
-  private mutating func removeTaskFromNodeIfPresent(_ sharedTask: Shared<SwarmTask>) -> Bool {
-    removeTaskFromNodeIfPresent(sharedTask.value.id, on: sharedTask.value.nodeID)
+  private mutating func tryRemoveTaskFromNode(_ sharedTask: Shared<SwarmTask>) -> Bool {
+    tryRemoveTaskFromNode(sharedTask.value.id, on: sharedTask.value.nodeID)
   }
 
   @discardableResult
-  private mutating func removeTaskFromNodeIfPresent(_ id: TaskID, on node: NodeID?) -> Bool {
+  private mutating func tryRemoveTaskFromNode(_ id: TaskID, on node: NodeID?) -> Bool {
     if node != nil {
       preassigned[id] = nil
       pendingPreassigned[id] = nil
     }
     guard let position = nodes.position(of: node) else { return false }
-    return nodes.removeTaskIfPresent(id, fromNodeAt: position)
+    return nodes.tryRemoveTask(id, fromNodeAt: position)
   }
 }

@@ -10,7 +10,7 @@ import SwarmModel
 /// Source: moby/swarmkit `manager/scheduler/nodeset.go`, `nodeinfo.go` (`addTask`, `removeTask`).
 struct SchedulerNodeSet: Sendable {
   private(set) var ids: [NodeID] = []
-  private(set) var loads: [NodeResourceAvailability] = []
+  private(set) var loads: [NodeSchedulingCapacity] = []
   private(set) var infos: [SchedulerNodeState] = []
   /// The active task counts by service and node; zero counts are not stored.
   private var active = SortedMap<ServiceID, SortedMap<NodeID, Int32>>()
@@ -32,12 +32,12 @@ struct SchedulerNodeSet: Sendable {
     let index = insertionIndex(of: id)
     if index == ids.count || ids[index] != id {
       ids.insert(id, at: index)
-      loads.insert(NodeResourceAvailability(node.value), at: index)
+      loads.insert(NodeSchedulingCapacity(node.value), at: index)
       infos.insert(SchedulerNodeState(node), at: index)
       return
     }
     let old = loads[index]
-    loads[index] = NodeResourceAvailability(node.value)
+    loads[index] = NodeSchedulingCapacity(node.value)
     loads[index].active = old.active
     loads[index].hasFailures = old.hasFailures
     infos[index].node = node
@@ -79,7 +79,7 @@ struct SchedulerNodeSet: Sendable {
 
   /// Records a task on a node and reserves the task's resources there. If the task is already recorded, this only
   /// updates whether it counts as active.
-  mutating func addTask(_ record: inout SchedulerTaskRecord, toNodeAt position: Int) {
+  mutating func addTask(_ record: inout TaskWithPlacement, toNodeAt position: Int) {
     if let known = infos[position].tasks[record.id] {
       if known.isActive == record.isActive { return }
       infos[position].tasks[record.id] = record
@@ -99,7 +99,7 @@ struct SchedulerNodeSet: Sendable {
 
   /// Removes a task and releases its resources. Returns whether the task was known.
   @discardableResult
-  mutating func removeTaskIfPresent(_ id: TaskID, fromNodeAt position: Int) -> Bool {
+  mutating func tryRemoveTask(_ id: TaskID, fromNodeAt position: Int) -> Bool {
     guard let known = infos[position].tasks.removeValue(id) else { return false }
     if known.isActive { adjustActiveTaskCount(of: known.service, onNodeAt: position, by: -1) }
     let ports = known.hostPorts
@@ -119,7 +119,7 @@ struct SchedulerNodeSet: Sendable {
 
   private mutating func adjustActiveTaskCount(of service: ServiceID, onNodeAt position: Int, by delta: Int32) {
     loads[position].active += delta
-    let isEmpty = active[service, default: SortedMap()].adjustTaskCountReportingIfEmpty(by: delta, for: ids[position])
+    let isEmpty = active[service, default: SortedMap()].adjustTaskCountReturningIsEmpty(by: delta, for: ids[position])
     if isEmpty { active[service] = nil }
   }
 
@@ -137,7 +137,7 @@ struct SchedulerNodeSet: Sendable {
 extension SortedMap<NodeID, Int32> {
   /// Adds `delta` to a node's task count, and removes the node's entry if the count reaches zero. Returns true if that
   /// left the map empty.
-  fileprivate mutating func adjustTaskCountReportingIfEmpty(by delta: Int32, for node: NodeID) -> Bool {
+  fileprivate mutating func adjustTaskCountReturningIsEmpty(by delta: Int32, for node: NodeID) -> Bool {
     self[node, default: 0] += delta
     if delta < 0 && self[node] == 0 {
       self[node] = nil

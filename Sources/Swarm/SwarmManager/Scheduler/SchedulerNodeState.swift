@@ -3,7 +3,7 @@ import SwarmModel
 
 /// A node's readiness, task count and unreserved CPU and memory, which the scheduler reads for every placement. These
 /// fields are stored apart from `SchedulerNodeState`, so that scanning thousands of nodes touches little memory.
-struct NodeResourceAvailability: Sendable {
+struct NodeSchedulingCapacity: Sendable {
   /// Whether the node's state is READY and its availability is active, so that it accepts new tasks.
   var isReady: Bool
   /// Whether tasks have failed on the node recently.
@@ -34,13 +34,13 @@ struct NodeResourceAvailability: Sendable {
 }
 
 /// The scheduler's state for one node: its store object, tasks, generic resources and host ports. The most frequently
-/// read fields are kept separately, in `NodeResourceAvailability`.
+/// read fields are kept separately, in `NodeSchedulingCapacity`.
 ///
 /// Source: moby/swarmkit `manager/scheduler/nodeinfo.go`.
 struct SchedulerNodeState: Sendable {
   var node: Shared<Node>
   /// The node's tasks, with their assigned generic resources.
-  var tasks = SortedMap<TaskID, SchedulerTaskRecord>()
+  var tasks = SortedMap<TaskID, TaskWithPlacement>()
   /// The node's unclaimed generic resources.
   var generic: [GenericResource]
   /// The host-mode ports that the node's tasks use.

@@ -34,7 +34,7 @@ struct SchedulingPass {
 
   // The state for the group that is being placed.
   private var group = TaskGroup(service: ServiceID(raw: 0), specVersion: 0)
-  private var pipeline = NodeFilterPipeline(for: SwarmTask())
+  private var pipeline = SchedulingFilterPipeline(for: SwarmTask())
   private var tree = SpreadDecisionTree(limit: 0)
   /// The number of the current service's active tasks on each node, indexed by node position.
   private var serviceTaskCountsByNode: [Int32] = []
@@ -88,7 +88,7 @@ struct SchedulingPass {
     guard let first = group.members.first else { return }
     // All members are alike in what the filters ask.
     let model = tasks[first].value
-    pipeline = NodeFilterPipeline(for: model)
+    pipeline = SchedulingFilterPipeline(for: model)
     tree = SpreadDecisionTree(limit: group.members.count)
     serviceTaskCountsByNode = nodes.activeTaskCounts(of: group.service)
     let spreads = (model.spec.placement?.preferences ?? []).compactMap(SpreadPreference.init)
@@ -96,35 +96,36 @@ struct SchedulingPass {
       var labels: [String] = []
       for spread in spreads { labels.append(spread.labelValue(of: nodes.infos[position].node.value)) }
       let leaf = tree.findOrCreateLeaf(labelValues: labels, addingTaskCount: Int(serviceTaskCountsByNode[position]))
-      let candidate = RankedPlacementCandidate(rank: rankOfNode(at: position), position: Int32(position))
+      let candidate = RankedCandidateNode(rank: placementRankOfNode(at: position), position: Int32(position))
       if tree.hasRoom(for: candidate, inLeaf: leaf) && nodePassesFilters(at: position) {
         tree.insert(candidate, intoLeaf: leaf)
       }
     }
-    _ = spreadTasks(count: group.members.count, overSubtree: 0)
-    if group.placed < group.members.count { explainAndRequeueUnplacedTasks() }
+    _ = spreadTasks(upTo: group.members.count, overSubtree: 0)
+    if group.placed < group.members.count { requeueUnplacedTasksWithReason() }
   }
 
-  private func rankOfNode(at position: Int) -> UInt64 {
+  private func placementRankOfNode(at position: Int) -> UInt64 {
     let load = nodes.loads[position]
     var failures = 0
     if load.hasFailures {
       failures = nodes.infos[position].failures.recentFailureCount(
         of: group.service, specVersion: group.specVersion, at: now)
     }
-    return RankedPlacementCandidate.placementRank(
+    return RankedCandidateNode.placementRank(
       recentFailures: failures, serviceTaskCount: serviceTaskCountsByNode[position], totalTaskCount: load.active)
   }
 
   private mutating func nodePassesFilters(at position: Int) -> Bool {
-    pipeline.tryPassFilters(nodeSet: nodes, nodeIndex: position, serviceTaskCount: serviceTaskCountsByNode[position])
+    pipeline.passesFiltersCountingRejections(
+      nodeSet: nodes, nodeIndex: position, serviceTaskCount: serviceTaskCountsByNode[position])
   }
 
   /// Spreads `count` tasks evenly over the branches of a subtree of the spread decision tree, taking into account the
   /// tasks that the branches already have. Returns the number of tasks placed.
-  private mutating func spreadTasks(count: Int, overSubtree subtreeIndex: Int) -> Int {
+  private mutating func spreadTasks(upTo count: Int, overSubtree subtreeIndex: Int) -> Int {
     let branches = branchesInRandomOrder(ofSubtree: subtreeIndex)
-    if branches.isEmpty { return placeTasks(inLeaf: subtreeIndex, count: count) }
+    if branches.isEmpty { return placeTasks(inLeaf: subtreeIndex, upTo: count) }
     var isFull = Array(repeating: false, count: branches.count)
     var open = branches.count
     var tasksInOpen = tree.subtrees[subtreeIndex].tasks
@@ -139,7 +140,7 @@ struct SchedulingPass {
         guard had < wanted || (had == wanted && remainder > 0) else { continue }
         isConverging = true
         let share = wanted - had + (remainder > 0 ? 1 : 0)
-        let got = spreadTasks(count: share, overSubtree: branch)
+        let got = spreadTasks(upTo: share, overSubtree: branch)
         if got < share {
           isFull[index] = true
           open -= 1
@@ -171,13 +172,13 @@ struct SchedulingPass {
 
   /// Places up to `count` tasks on the nodes of a leaf of the spread decision tree, starting with the best-ranked node.
   /// Returns the number of tasks placed.
-  private mutating func placeTasks(inLeaf leafIndex: Int, count: Int) -> Int {
+  private mutating func placeTasks(inLeaf leafIndex: Int, upTo count: Int) -> Int {
     let isAgain = tree.subtrees[leafIndex].isUsed
     var candidates = tree.takeCandidates(fromLeaf: leafIndex)
     if isAgain { removeUnsuitableNodes(&candidates) }
     candidates.sort()
-    let placed = placeTasks(on: &candidates, count: count)
-    tree.restoreCandidates(candidates, toLeaf: leafIndex)
+    let placed = placeTasks(on: &candidates, upTo: count)
+    tree.putBackCandidates(candidates, toLeaf: leafIndex)
     return placed
   }
 
@@ -186,7 +187,7 @@ struct SchedulingPass {
   ///
   /// A node receives tasks until its rank is worse than the next node's. Once the last node is reached, the remaining
   /// tasks are assigned round-robin. A node that stops passing the scheduling filters gets no more tasks.
-  private mutating func placeTasks(on candidates: inout [RankedPlacementCandidate], count: Int) -> Int {
+  private mutating func placeTasks(on candidates: inout [RankedCandidateNode], upTo count: Int) -> Int {
     var placed = 0
     var isFull = Array(repeating: false, count: candidates.count)
     var pointer = 0
@@ -194,7 +195,7 @@ struct SchedulingPass {
     while !candidates.isEmpty && group.placed < group.members.count {
       let position = Int(candidates[pointer].position)
       assignTask(at: group.members[group.placed], toNodeAt: position)
-      candidates[pointer].rank = rankOfNode(at: position)
+      candidates[pointer].rank = placementRankOfNode(at: position)
       group.placed += 1
       placed += 1
       if placed == count { return placed }
@@ -221,7 +222,7 @@ struct SchedulingPass {
   ///
   /// As in swarmkit, the last candidate moves into the place of each removed one. The resulting order affects the
   /// counts in the "no suitable node" message.
-  private mutating func removeUnsuitableNodes(_ candidates: inout [RankedPlacementCandidate]) {
+  private mutating func removeUnsuitableNodes(_ candidates: inout [RankedCandidateNode]) {
     var index = 0
     while index < candidates.count {
       if nodePassesFilters(at: Int(candidates[index].position)) {
@@ -234,7 +235,7 @@ struct SchedulingPass {
   }
 
   private mutating func assignTask(at index: Int, toNodeAt position: Int) {
-    var record = SchedulerTaskRecord(tasks[index], on: nodes.ids[position])
+    var record = TaskWithPlacement(tasks[index], on: nodes.ids[position])
     nodes.addTask(&record, toNodeAt: position)
     if record.isActive { serviceTaskCountsByNode[position] += 1 }
     decisions[index] = Scheduler.TaskPlacementDecision(record: record, outcome: .assign(record.assigned))
@@ -242,12 +243,12 @@ struct SchedulingPass {
 
   /// Records why the remaining tasks were not placed, and queues them for a retry. Tasks with an outdated spec or a
   /// deleted service are not retried.
-  private mutating func explainAndRequeueUnplacedTasks() {
+  private mutating func requeueUnplacedTasksWithReason() {
     let reason = pipeline.explanation
     for index in group.members[group.placed...] {
       let box = tasks[index]
       guard let service = box.value.serviceID.flatMap({ store.services[$0] }) else { continue }
-      let outcome: Scheduler.TaskPlacementDecision.TaskStatusAction
+      let outcome: Scheduler.TaskPlacementDecision.PlacementOutcome
       if let version = box.value.specVersion, service.value.specVersion > version {
         // The task is queued again only when it changes.
         let isUnwanted = box.value.status.state == .pending && box.value.desiredState >= .shutdown
@@ -256,7 +257,7 @@ struct SchedulingPass {
         outcome = .explain(reason.isEmpty ? "no suitable node" : "no suitable node (\(reason))")
         requeued.append(box)
       }
-      decisions[index] = Scheduler.TaskPlacementDecision(record: SchedulerTaskRecord(box), outcome: outcome)
+      decisions[index] = Scheduler.TaskPlacementDecision(record: TaskWithPlacement(box), outcome: outcome)
     }
   }
 }

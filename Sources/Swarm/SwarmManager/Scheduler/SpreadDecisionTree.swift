@@ -2,14 +2,14 @@ import SimBase
 import SwarmModel
 
 /// A node with its rank for one group of tasks. A lower rank is better; ties go to the lower node ID.
-struct RankedPlacementCandidate: Comparable, Sendable {
+struct RankedCandidateNode: Comparable, Sendable {
   /// The node's rank; lower is better. Three counts are packed into this number. From most to least significant, they
   /// are the recent task failures (if at least five), the service's tasks on the node, and all tasks on the node.
   var rank: UInt64
   /// The node's position in the node set.
   var position: Int32
 
-  static func < (a: RankedPlacementCandidate, b: RankedPlacementCandidate) -> Bool {
+  static func < (a: RankedCandidateNode, b: RankedCandidateNode) -> Bool {
     a.rank != b.rank ? a.rank < b.rank : a.position < b.position
   }
 
@@ -43,7 +43,7 @@ struct SpreadDecisionTree {
     var branches = SortedMap<String, Int>()
     /// The best-ranked nodes of a leaf. Once the leaf is full, the array is a heap whose first element is the worst
     /// node.
-    var candidates: [RankedPlacementCandidate] = []
+    var candidates: [RankedCandidateNode] = []
     /// Whether the scheduler has already placed tasks on this leaf's nodes.
     var isUsed = false
   }
@@ -75,12 +75,12 @@ struct SpreadDecisionTree {
 
   /// Returns whether a leaf can take a candidate node: either the leaf is not full, or the candidate ranks better than
   /// the leaf's worst node.
-  func hasRoom(for candidate: RankedPlacementCandidate, inLeaf leaf: Int) -> Bool {
+  func hasRoom(for candidate: RankedCandidateNode, inLeaf leaf: Int) -> Bool {
     subtrees[leaf].candidates.count < limit || candidate.rank < subtrees[leaf].candidates[0].rank
   }
 
   /// Inserts a node into a leaf that has room for it, replacing the worst node if the leaf is full.
-  mutating func insert(_ candidate: RankedPlacementCandidate, intoLeaf leaf: Int) {
+  mutating func insert(_ candidate: RankedCandidateNode, intoLeaf leaf: Int) {
     let count = subtrees[leaf].candidates.count
     if count < limit {
       subtrees[leaf].candidates.append(candidate)
@@ -92,21 +92,21 @@ struct SpreadDecisionTree {
   }
 
   /// Moves a leaf's candidates out of the tree, so that they can be mutated in place.
-  mutating func takeCandidates(fromLeaf leaf: Int) -> [RankedPlacementCandidate] {
-    var lent: [RankedPlacementCandidate] = []
+  mutating func takeCandidates(fromLeaf leaf: Int) -> [RankedCandidateNode] {
+    var lent: [RankedCandidateNode] = []
     swap(&lent, &subtrees[leaf].candidates)
     return lent
   }
 
   /// Puts back the candidate nodes that `takeCandidates` removed from a leaf, and records that tasks have been placed
   /// on that leaf.
-  mutating func restoreCandidates(_ candidates: [RankedPlacementCandidate], toLeaf leaf: Int) {
+  mutating func putBackCandidates(_ candidates: [RankedCandidateNode], toLeaf leaf: Int) {
     subtrees[leaf].candidates = candidates
     subtrees[leaf].isUsed = true
   }
 }
 
-extension [RankedPlacementCandidate] {
+extension [RankedCandidateNode] {
   /// Arranges the array as a heap with the worst node on top.
   fileprivate mutating func arrangeAsWorstFirstHeap() {
     for start in stride(from: count / 2 - 1, through: 0, by: -1) { siftDown(from: start) }

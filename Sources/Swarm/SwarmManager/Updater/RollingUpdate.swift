@@ -45,17 +45,17 @@ struct RollingUpdate: Sendable {
     case over
   }
 
-  private enum WorkerState: Sendable {
+  private enum SlotUpdateStage: Sendable {
     case idle
     case taken(slot: Int)
-    case starting(slot: Int, NewTaskProgress)
+    case starting(slot: Int, ReplacementTaskState)
     case coming(slot: Int)
     case clearing(slot: Int)
     case sleeping
   }
 
   /// The progress of a slot's replacement task, which determines whether the rolling update still waits for that task.
-  private enum NewTaskProgress: Sendable {
+  private enum ReplacementTaskState: Sendable {
     /// The slot already had an up-to-date task, so the rolling update has no new task to wait for.
     case notAwaited
     /// The replacement task has not reached RUNNING yet.
@@ -85,7 +85,7 @@ struct RollingUpdate: Sendable {
   private var isStopped = false
   private var steps = FIFOQueue<UpdateStatusChange>()
 
-  private var workers: [WorkerState]
+  private var workers: [SlotUpdateStage]
   private var nextSlot = 0
   private var idle = FIFOQueue<Int>()
   private var busyCount = 0
@@ -116,7 +116,7 @@ struct RollingUpdate: Sendable {
     workers = Array(repeating: .idle, count: count)
     for worker in workers.indices { idle.append(worker) }
     if service.value.updateStatus == nil { steps.append(.begin) }
-    assignSlotsToWorkers(at: now)
+    assignSlotsToIdleWorkers(at: now)
   }
 
   /// Whether the update has finished and all its writes are done.
@@ -136,7 +136,7 @@ struct RollingUpdate: Sendable {
     let state = task.status.state
     if state > .running && config.failureAction != .continue {
       switch phase {
-      case .handingOut, .monitoring: countFailureIfMonitored(of: task.id, at: now)
+      case .handingOut, .monitoring: recordTaskFailureIfMonitored(of: task.id, at: now)
       case .draining: if !isStopped && createdTasks.contains(task.id) { deferredFailures.append(task.id) }
       case .over: break
       }
@@ -185,7 +185,7 @@ struct RollingUpdate: Sendable {
 
   // MARK: Phases
 
-  private mutating func assignSlotsToWorkers(at now: Instant) {
+  private mutating func assignSlotsToIdleWorkers(at now: Instant) {
     guard phase == .handingOut else { return }
     while nextSlot < slots.count, let worker = idle.popFirst() {
       workers[worker] = .taken(slot: nextSlot)
@@ -193,15 +193,15 @@ struct RollingUpdate: Sendable {
       busyCount += 1
       nextSlot += 1
     }
-    if nextSlot == slots.count { startWaitingForWorkers(at: now) }
+    if nextSlot == slots.count { startWaitingForSlotUpdates(at: now) }
   }
 
-  private mutating func startWaitingForWorkers(at now: Instant) {
+  private mutating func startWaitingForSlotUpdates(at now: Instant) {
     phase = .draining
-    if busyCount == 0 { finishWaitingForWorkers(at: now) }
+    if busyCount == 0 { startMonitoringUnlessStopped(at: now) }
   }
 
-  private mutating func finishWaitingForWorkers(at now: Instant) {
+  private mutating func startMonitoringUnlessStopped(at now: Instant) {
     if isStopped {
       phase = .over
       return
@@ -209,7 +209,7 @@ struct RollingUpdate: Sendable {
     // Otherwise the monitoring would be over before a task that came before the last delay has been watched.
     if config.delay >= monitor { monitor = config.delay + .seconds(1) }
     phase = .monitoring(until: now + (slots.isEmpty ? RollingUpdate.emptyRollbackDuration : monitor))
-    while let task = deferredFailures.popFirst() { countFailureIfMonitored(of: task, at: now) }
+    while let task = deferredFailures.popFirst() { recordTaskFailureIfMonitored(of: task, at: now) }
   }
 
   private mutating func completeUpdate() {
@@ -221,7 +221,7 @@ struct RollingUpdate: Sendable {
 
   /// Counts an ended task as a failure of this update, at most once, if this update is monitoring it. Takes the
   /// configured failure action if the maximum failure ratio is exceeded.
-  private mutating func countFailureIfMonitored(of task: TaskID, at now: Instant) {
+  private mutating func recordTaskFailureIfMonitored(of task: TaskID, at now: Instant) {
     guard phase != .over, let entry = createdTasks[task], !failed.contains(task) else { return }
     if let arrived = entry, now - arrived > monitor { return }
     failed.insert(task)
@@ -237,7 +237,7 @@ struct RollingUpdate: Sendable {
       isStopped = true
       steps.append(.rollBack("update rolled back due to failure or early termination of task \(task)"))
     }
-    if phase == .handingOut { return startWaitingForWorkers(at: now) }
+    if phase == .handingOut { return startWaitingForSlotUpdates(at: now) }
     if isStopped { phase = .over } else { completeUpdate() }
   }
 
@@ -270,8 +270,8 @@ struct RollingUpdate: Sendable {
     switch phase {
     case .handingOut:
       idle.append(worker)
-      assignSlotsToWorkers(at: now)
-    case .draining: if busyCount == 0 { finishWaitingForWorkers(at: now) }
+      assignSlotsToIdleWorkers(at: now)
+    case .draining: if busyCount == 0 { startMonitoringUnlessStopped(at: now) }
     case .monitoring, .over: break
     }
   }

@@ -17,9 +17,9 @@ struct UpdateSupervisor: Sendable {
   private var deadlines = DeadlineHeap<ServiceID>()
   private var writers = SortedWorkQueue<ServiceID>()
 
-  private let behavior: RollingUpdateRealismLevel
+  private let behavior: RollingUpdateFidelity
 
-  init(_ behavior: RollingUpdateRealismLevel) { self.behavior = behavior }
+  init(_ behavior: RollingUpdateFidelity) { self.behavior = behavior }
 
   /// The time at which the next update delay or monitoring period ends.
   var nextDeadline: Instant? { deadlines.first?.instant }
@@ -36,14 +36,14 @@ struct UpdateSupervisor: Sendable {
     if behavior == .lifelike {
       // The service's ID is drawn from the lab's seed.
       var rng = SeededRNG(seed: UInt64(bitPattern: tx.now.nanoseconds), label: "update/\(id)")
-      dirty.shuffleLikeGoMapOrder(rng: &rng)
+      dirty.shuffleLikeGoMapIteration(rng: &rng)
     }
     if dirty.isEmpty, behavior == .plain || state != .rollbackStarted {
       if state == .updating || state == .rollbackStarted { UpdateStatusChange.complete.write(to: id, in: &tx) }
       return
     }
     updates[id] = RollingUpdate(of: service, slots: dirty, at: tx.now)
-    rescheduleOrRemoveUpdate(of: id)
+    rescheduleUpdateOrRemoveIfDone(of: id)
   }
 
   /// Cancels a service's update. Replacement tasks with a delayed start are still started.
@@ -59,14 +59,14 @@ struct UpdateSupervisor: Sendable {
       updates.contains(id)
     else { return }
     updates[existing: id].handleTaskChanged(new.value, at: now)
-    rescheduleOrRemoveUpdate(of: id)
+    rescheduleUpdateOrRemoveIfDone(of: id)
   }
 
   /// Tells a service's rolling update that a replacement task is no longer waiting for its start delay.
   mutating func handleStartDelayEnded(_ replacement: TaskID, of service: ServiceID?, at now: Instant) {
     guard let service, updates.contains(service) else { return }
     updates[existing: service].handleStartDelayEnded(replacement, at: now)
-    rescheduleOrRemoveUpdate(of: service)
+    rescheduleUpdateOrRemoveIfDone(of: service)
   }
 
   /// Wakes the updates whose delay or monitoring period has expired.
@@ -74,7 +74,7 @@ struct UpdateSupervisor: Sendable {
     while let (_, id) = deadlines.popFirst(upTo: now) {
       if !updates.contains(id) { continue }
       updates[existing: id].handleDeadline(at: now)
-      rescheduleOrRemoveUpdate(of: id)
+      rescheduleUpdateOrRemoveIfDone(of: id)
     }
   }
 
@@ -82,13 +82,13 @@ struct UpdateSupervisor: Sendable {
   mutating func writeChanges(_ tx: inout Transaction, restarts: inout RestartSupervisor, rng: inout SeededRNG) {
     while !tx.isFull, let id = writers.popFirst() {
       updates[existing: id].writeChanges(&tx, restarts: &restarts, rng: &rng)
-      rescheduleOrRemoveUpdate(of: id)
+      rescheduleUpdateOrRemoveIfDone(of: id)
     }
   }
 
   /// Removes a service's rolling update if it has finished. Otherwise records the update's next deadline, and queues
   /// the update if it has changes to write.
-  private mutating func rescheduleOrRemoveUpdate(of id: ServiceID) {
+  private mutating func rescheduleUpdateOrRemoveIfDone(of id: ServiceID) {
     guard let (isOver, wantsToWrite, deadline) = updates.update(id, { ($0.isOver, $0.wantsToWrite, $0.nextDeadline) })
     else { return }
     if isOver { return cancelUpdate(of: id) }
@@ -108,7 +108,7 @@ struct UpdateSupervisor: Sendable {
 extension [SlotTasks] {
   /// Reorders the array to imitate the random iteration order of a Go map. Up to eight elements are rotated by a random
   /// offset. More elements are shuffled.
-  fileprivate mutating func shuffleLikeGoMapOrder(rng: inout SeededRNG) {
+  fileprivate mutating func shuffleLikeGoMapIteration(rng: inout SeededRNG) {
     if count > 8 { return rng.shuffle(&self) }
     let start = rng.int(in: 0..<8)
     if start < count { self = Array(self[start...] + self[..<start]) }

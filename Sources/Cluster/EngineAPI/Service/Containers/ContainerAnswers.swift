@@ -29,11 +29,12 @@ extension SimulatedAPIResponse {
   static func listContainers(_ options: ContainerListOptions, on engine: Engine, at now: Instant) throws(APIError)
     -> SimulatedAPIResponse
   {
-    let containers = try ContainerListSelector(options, engine).containers
+    let containers = try ContainerListFilter(options, engine).containers
     return .jsonResponse { writer in
       writer.array(containers) { writer, container in
         let view = ContainerResponseModel(container: container, engine: engine, now: now)
-        writer.writeContainerSummary(view, sizes: options.withSize ? engine.writableAndTotalSizes(of: container) : nil)
+        writer.writeContainerSummary(
+          view, sizes: options.withSize ? engine.layerAndTotalSizeInBytes(of: container) : nil)
       }
     }
   }
@@ -45,7 +46,7 @@ extension SimulatedAPIResponse {
     var view = ContainerResponseModel(container: container, engine: engine, now: now)
     view.hasShortAlias = version < APIVersion("1.45")
     return .jsonResponse {
-      $0.writeContainer(view, sizes: withSize ? engine.writableAndTotalSizes(of: container) : nil)
+      $0.writeContainer(view, sizes: withSize ? engine.layerAndTotalSizeInBytes(of: container) : nil)
     }
   }
 
@@ -66,7 +67,7 @@ extension SimulatedAPIResponse {
       writer.object { writer in
         writer.field("Processes") { writer in
           writer.array(rows) { writer, row in
-            writer.array(columns) { $0.writePSColumnValue($1, of: row, firstPID: container.state.pid) }
+            writer.array(columns) { $0.writePSColumnValue($1, of: row, containerMainPID: container.state.pid) }
           }
         }
         writer.field("Titles", columns.map(\.rawValue))
@@ -107,12 +108,12 @@ extension SimulatedAPIResponse {
     let hasPolicy = !json.field("RestartPolicy").field("Name").isNull && json.field("RestartPolicy").field("Name") != ""
     let liftsProcessLimit = version >= APIVersion("1.40") && json.field("PidsLimit").int.map { $0 <= 0 } ?? false
     let known = try rethrowingAsAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
-    if let conflict = known.host.value.limitConflictMessage(forUpdate: wanted) {
+    if let conflict = known.host.value.resourceLimitConflictMessage(forUpdate: wanted) {
       throw APIError(.conflict, "Cannot update container \(known.id): \(conflict)")
     }
     try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
       try engine.updateHostConfig(.typed(name), at: now, into: &out) { host in
-        host.mergeLimits(of: wanted)
+        host.mergeResourceLimits(of: wanted)
         if liftsProcessLimit { host.pidsLimit = nil }
         if hasPolicy { host.restartPolicy = wanted.restartPolicy }
       }
@@ -124,7 +125,7 @@ extension SimulatedAPIResponse {
     _ filters: FilterArguments, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> SimulatedAPIResponse {
     try filters.validateNames("label", "label!", "until")
-    let until = try filters.parseUntil(at: now)
+    let until = try filters.parseUntilFilter(at: now)
     let admitted = node.engine.containers.filter { container in
       !container.state.isRunning && until.map { container.created < $0 } ?? true
         && filters.matchesLabels(filter: "label", labels: container.labels)
@@ -163,7 +164,7 @@ extension APIError {
 
 extension Engine {
   /// Returns the size in bytes of a container's writable layer, and the total including its image.
-  func writableAndTotalSizes(of container: Container) -> (own: UInt64, all: UInt64) {
+  func layerAndTotalSizeInBytes(of container: Container) -> (own: UInt64, all: UInt64) {
     let own = writableLayerSize(of: container)
     let image = (try? findImage("sha256:\(container.image)"))?.size ?? 0
     return (own, own + image)
@@ -172,7 +173,7 @@ extension Engine {
 
 extension HostConfig {
   /// Copies the non-zero resource limits of `other`.
-  fileprivate mutating func mergeLimits(of other: HostConfig) {
+  fileprivate mutating func mergeResourceLimits(of other: HostConfig) {
     func copyField<Value: Equatable>(_ path: WritableKeyPath<HostConfig, Value>, unlessEqualTo blank: Value) {
       if other[keyPath: path] != blank { self[keyPath: path] = other[keyPath: path] }
     }
@@ -191,7 +192,7 @@ extension HostConfig {
 
 extension FilterArguments {
   /// Parses the `until` filter, which is an age such as `24h` or a time; nil if the filter is not used.
-  func parseUntil(at now: Instant) throws(APIError) -> Instant? {
+  func parseUntilFilter(at now: Instant) throws(APIError) -> Instant? {
     let values = self["until"]
     guard let text = values.first else { return nil }
     if values.count > 1 { throw APIError(.invalidParameter, "more than one until filter specified") }
@@ -261,7 +262,7 @@ enum PSOutputColumn: String {
 extension JSONWriter {
   /// Writes one `ps` column of a process. Values that only a real kernel would know are invented.
   fileprivate mutating func writePSColumnValue(
-    _ column: PSOutputColumn, of row: ContainerProcessInfo, firstPID first: Int
+    _ column: PSOutputColumn, of row: ProcessListRow, containerMainPID first: Int
   ) {
     switch column {
     case .user, .uid: writeString(row.machineUser)

@@ -14,7 +14,7 @@ import Workloads
 ///
 /// Source: moby/moby `daemon/attach.go`, `daemon/server/router/container/container_routes.go` (`postContainersAttach`,
 /// `wsContainersAttach`).
-struct ContainerAttachOperation: EngineOperation {
+struct ContainerAttachOperation: PendingAPIOperation {
   private let name: String
   private let options: AttachOptions
   private let version: APIVersion
@@ -48,7 +48,7 @@ struct ContainerAttachOperation: EngineOperation {
     socket = WebSocket(isBinary: version >= APIVersion("1.28"))
   }
 
-  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     let now = context.now
     do throws(APIError) {
       let known = try rethrowingAsAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
@@ -60,7 +60,7 @@ struct ContainerAttachOperation: EngineOperation {
         if handshake.isEmpty { throw APIError(.invalidParameter, "bad websocket handshake") }
         context.hijackConnection(status: 101, headers: handshake)
       } else {
-        let head = framing.hijackResponseHead(isUpgradeRequested: options.upgrades, for: version)
+        let head = framing.hijackedStatusAndHeaders(isUpgradeRequested: options.upgrades, for: version)
         context.hijackConnection(status: head.status, headers: head.headers)
       }
       if options.logs { replayLog(of: known.id, &context, on: node) }
@@ -78,7 +78,7 @@ struct ContainerAttachOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     guard let container else { return }
     let now = context.now
@@ -107,7 +107,7 @@ struct ContainerAttachOperation: EngineOperation {
     }
   }
 
-  private func sendOutput(_ bytes: [UInt8], stream: OutputStream, _ context: inout EngineOperationContext) {
+  private func sendOutput(_ bytes: [UInt8], stream: OutputStream, _ context: inout APIResponseWriter) {
     if let socket {
       context.sendBody(DatePlaceholderBuffer(socket.encodeDataFrame(bytes)))
     } else {
@@ -115,7 +115,7 @@ struct ContainerAttachOperation: EngineOperation {
     }
   }
 
-  private func closeConnection(_ context: inout EngineOperationContext) {
+  private func closeConnection(_ context: inout APIResponseWriter) {
     if socket != nil { context.sendBody(DatePlaceholderBuffer(WebSocket.close)) }
     context.finishStream()
   }
@@ -137,7 +137,7 @@ struct ContainerAttachOperation: EngineOperation {
   }
 
   private mutating func forwardInput(
-    _ bytes: [UInt8], to container: ContainerID, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ bytes: [UInt8], to container: ContainerID, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     if !options.stdin { return }
     let now = context.now
@@ -161,7 +161,7 @@ struct ContainerAttachOperation: EngineOperation {
     }
   }
 
-  private func replayLog(of id: ContainerID, _ context: inout EngineOperationContext, on node: SwarmNode) {
+  private func replayLog(of id: ContainerID, _ context: inout APIResponseWriter, on node: SwarmNode) {
     var selection = ContainerLogFilter()
     selection.output = options.stdout
     selection.error = options.stderr

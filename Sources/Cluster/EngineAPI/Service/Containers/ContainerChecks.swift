@@ -109,7 +109,7 @@ extension HostConfig {
   /// Returns an error message if the requested limits conflict with the container's current ones.
   ///
   /// Source: moby/moby `container/container_unix.go` (`UpdateContainer`).
-  func limitConflictMessage(forUpdate requested: HostConfig) -> String? {
+  func resourceLimitConflictMessage(forUpdate requested: HostConfig) -> String? {
     if requested.nanoCPUs > 0, cpuPeriod > 0 {
       return "Conflicting options: Nano CPUs cannot be updated as CPU Period has already been set"
     }

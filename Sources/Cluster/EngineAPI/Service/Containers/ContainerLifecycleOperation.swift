@@ -9,7 +9,7 @@ import Workloads
 /// A client disconnect does not cancel the change. A kill waits only for SIGKILL, as other signals can have any effect.
 ///
 /// Source: moby/moby `daemon/start.go`, `stop.go`, `restart.go`, `kill.go`, `delete.go`.
-struct ContainerLifecycleOperation: EngineOperation {
+struct ContainerLifecycleOperation: PendingAPIOperation {
   /// The requested lifecycle change.
   enum LifecycleAction: Sendable {
     case start
@@ -33,7 +33,7 @@ struct ContainerLifecycleOperation: EngineOperation {
     self.name = name
   }
 
-  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     let key = ContainerReference.typed(name)
     let now = context.now
     do throws(APIError) {
@@ -79,7 +79,7 @@ struct ContainerLifecycleOperation: EngineOperation {
   var nextDeadline: Instant? { attaching?.nextDeadline }
 
   mutating func handleEvent(
-    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     if attaching != nil { return resumeAttachingNetworks(after: operationEvent, &context, on: &node) }
     guard case .notice(let notice) = operationEvent, let container else { return }
@@ -116,14 +116,14 @@ extension ContainerLifecycleOperation {
 
   /// Starts the container, after first attaching it to any swarm networks that it needs.
   private mutating func attachNetworksThenStartContainer(
-    _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) throws(APIError) {
     guard let container, let known = node.engine.container(container) else { return }
     let now = context.now
     let isRestart = isRestartingInTwoSteps
     if let next = SwarmNetworkAttacher.firstUnattachedNetwork(of: known, on: node, alreadyAttached: attachedNetworks) {
       attaching = SwarmNetworkAttacher(container, to: next.name, requestedAddress: next.address, at: now)
-      attaching?.requestAttachment(context.id, on: &node, at: now)
+      attaching?.requestAttachment(forRequest: context.id, on: &node, at: now)
       return
     }
     try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
@@ -132,7 +132,7 @@ extension ContainerLifecycleOperation {
   }
 
   private mutating func resumeAttachingNetworks(
-    after event: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    after event: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     switch attaching?.handleEvent(event, context, on: &node) {
     case .pending, nil: return
@@ -150,7 +150,8 @@ extension ContainerLifecycleOperation {
       node.addStandaloneNetworkAttachment(attachment)
       do throws(APIError) {
         try node.mutateEngineThrowingAPIError(at: context.now) { engine, _ throws(EngineError) in
-          try engine.recordSwarmAssignedAddress(address, to: .id(attachment.container), on: attachment.network)
+          try engine.recordSwarmAssignedAddress(
+            address, forContainer: .id(attachment.container), onNetwork: attachment.network)
         }
         try attachNetworksThenStartContainer(&context, on: &node)
       } catch {

@@ -11,7 +11,7 @@ import Workloads
 /// A long log is sent in batches, so that other work can run in between.
 ///
 /// Source: moby/moby `daemon/logs.go`, `daemon/server/httputils/write_log_stream.go`.
-struct ContainerLogsOperation: EngineOperation {
+struct ContainerLogsOperation: PendingAPIOperation {
   private let name: String
   private let options: LogOptions
   private let version: APIVersion
@@ -38,7 +38,7 @@ struct ContainerLogsOperation: EngineOperation {
     return unsentLines.isEmpty ? options.until : Instant.zero
   }
 
-  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     selection.output = options.stdout
     selection.error = options.stderr
     selection.tail = options.lineLimit
@@ -69,7 +69,7 @@ struct ContainerLogsOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     guard let container else { return }
     switch operationEvent {
@@ -98,14 +98,14 @@ struct ContainerLogsOperation: EngineOperation {
     unsentLines = unsentLines.lowerBound..<max(unsentLines.lowerBound, node.engine.nextLogLineNumber(of: container))
   }
 
-  private mutating func sendNextBatchOfLines(_ context: inout EngineOperationContext, on node: SwarmNode) {
+  private mutating func sendNextBatchOfLines(_ context: inout APIResponseWriter, on node: SwarmNode) {
     guard let container else { return }
     let piece = unsentLines.prefix(ContainerLogsOperation.batchSize)
     unsentLines = piece.upperBound..<unsentLines.upperBound
     sendLines(node.engine.logLines(of: container, in: piece).filter { selection.includes($0) }, &context)
   }
 
-  private func sendLines(_ lines: [LogLine], _ context: inout EngineOperationContext) {
+  private func sendLines(_ lines: [LogLine], _ context: inout APIResponseWriter) {
     var bytes = DatePlaceholderBuffer()
     for line in lines { bytes.append(encodeLogFrame(line)) }
     context.sendBody(bytes)

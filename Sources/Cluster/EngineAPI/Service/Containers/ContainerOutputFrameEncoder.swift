@@ -32,7 +32,7 @@ struct ContainerOutputFrameEncoder: Sendable {
 
   /// Returns the HTTP status and headers for a hijacked connection. The status is 101 if the client asked for an
   /// upgrade, and 200 otherwise.
-  func hijackResponseHead(isUpgradeRequested upgrades: Bool, for version: APIVersion) -> (
+  func hijackedStatusAndHeaders(isUpgradeRequested upgrades: Bool, for version: APIVersion) -> (
     status: Int, headers: [HTTPHeader]
   ) {
     if !upgrades { return (200, [HTTPHeader("Content-Type", ContainerOutputFrameEncoder.raw)]) }

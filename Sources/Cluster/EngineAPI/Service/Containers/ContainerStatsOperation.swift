@@ -9,7 +9,7 @@ import SwarmNode
 /// A request with `one-shot` is answered immediately. A container that is not running reports no usage.
 ///
 /// Source: moby/moby `daemon/stats.go`, `daemon/stats/collector.go`.
-struct ContainerStatsOperation: EngineOperation {
+struct ContainerStatsOperation: PendingAPIOperation {
   private let name: String
   private let isStream: Bool
   private let isOneShot: Bool
@@ -23,7 +23,7 @@ struct ContainerStatsOperation: EngineOperation {
     self.isOneShot = isOneShot
   }
 
-  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     do throws(APIError) {
       if isStream && isOneShot {
         throw APIError(.invalidParameter, "cannot have stream=true and one-shot=true")
@@ -45,7 +45,7 @@ struct ContainerStatsOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     guard let container else { return }
     switch operationEvent {
@@ -56,7 +56,7 @@ struct ContainerStatsOperation: EngineOperation {
   }
 
   /// Takes one sample. For a non-streaming request, the first sample serves only as the baseline.
-  private mutating func takeStatsSample(_ context: inout EngineOperationContext, on node: SwarmNode) {
+  private mutating func takeStatsSample(_ context: inout APIResponseWriter, on node: SwarmNode) {
     guard let container, let known = node.engine.container(container) else { return context.finishStream() }
     let isRunning = known.state.isRunning && known.state.status != .restarting
     let sample = isRunning ? try? node.engine.stats(of: .id(container), at: context.now) : nil
@@ -96,7 +96,7 @@ extension JSONWriter {
       writer.writeDateOrZeroTime("preread", view.before?.at)
       writer.object("pids_stats") { $0.writeUnlessZero("current", Int64(view.now?.processes ?? 0)) }
       writer.object("blkio_stats") { writer in
-        for key in StatsJSONKeys.blockDevices {
+        for key in ContainerStatsJSONKeys.blockDevices {
           if view.now == nil { writer.writeNullField(key) } else { writer.field(key, [String]()) }
         }
       }
@@ -130,7 +130,7 @@ extension JSONWriter {
       field("online_cpus", 2)
     }
     object("throttling_data") { writer in
-      for key in StatsJSONKeys.throttling { writer.field(key, 0) }
+      for key in ContainerStatsJSONKeys.throttling { writer.field(key, 0) }
     }
   }
 
@@ -140,7 +140,7 @@ extension JSONWriter {
     object("stats") { writer in
       let cache = stats.memory / 10
       let resident = stats.memory - cache
-      for key in StatsJSONKeys.memory {
+      for key in ContainerStatsJSONKeys.memory {
         switch key.description {
         case "hierarchical_memory_limit", "hierarchical_memsw_limit": writer.field(key, 9_223_372_036_854_771_712)
         case "cache", "total_cache", "active_file", "total_active_file": writer.field(key, cache)
@@ -155,7 +155,7 @@ extension JSONWriter {
     field("limit", stats.memoryLimit)
   }
 
-  private mutating func writeNetworkStats(_ interface: ContainerStats.Interface) {
+  private mutating func writeNetworkStats(_ interface: ContainerStats.InterfaceTraffic) {
     field("rx_bytes", interface.receivedBytes)
     field("rx_packets", interface.receivedPackets)
     field("rx_errors", 0)
@@ -167,7 +167,7 @@ extension JSONWriter {
   }
 }
 
-private enum StatsJSONKeys {
+private enum ContainerStatsJSONKeys {
   static let blockDevices: [StaticString] = [
     "io_service_bytes_recursive", "io_serviced_recursive", "io_queue_recursive", "io_service_time_recursive",
     "io_wait_time_recursive", "io_merged_recursive", "io_time_recursive", "sectors_recursive",

@@ -9,7 +9,7 @@ import SwarmNode
 /// `docker run` sends this request first, and waits for the headers before it starts the container.
 ///
 /// Source: moby/moby `daemon/server/router/container/container_routes.go` (`postContainersWait`).
-struct ContainerWaitOperation: EngineOperation {
+struct ContainerWaitOperation: PendingAPIOperation {
   private let name: String
   private let condition: WaitCondition
   private var container: ContainerID?
@@ -20,7 +20,7 @@ struct ContainerWaitOperation: EngineOperation {
     self.condition = condition
   }
 
-  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     let known: Container
     do throws(APIError) {
       known = try rethrowingAsAPIError { () throws(EngineError) in try node.engine.container(.typed(name)) }
@@ -35,7 +35,7 @@ struct ContainerWaitOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     guard case .notice(let notice) = operationEvent, let container else { return }
     switch notice {
@@ -47,7 +47,7 @@ struct ContainerWaitOperation: EngineOperation {
     }
   }
 
-  private func sendExitCode(_ context: inout EngineOperationContext) {
+  private func sendExitCode(_ context: inout APIResponseWriter) {
     var writer = JSONWriter()
     writer.object { $0.field("StatusCode", Int(exitCode)) }
     context.sendBody(writer.line)

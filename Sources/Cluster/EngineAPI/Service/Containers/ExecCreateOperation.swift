@@ -9,11 +9,11 @@ import SwarmNode
 /// starts. Clients rely on this when they exec into a task's container as soon as the task is STARTING.
 ///
 /// Source: moby/moby `daemon/exec.go` (`getActiveContainer`), `daemon/start.go` (`containerStart`).
-struct ExecCreateOperation: EngineOperation {
+struct ExecCreateOperation: PendingAPIOperation {
   let container: String
   let spec: ExecSpec
 
-  func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+  func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     if node.engine.isContainerStarting(.typed(container)) { return }
     let now = context.now
     do throws(APIError) {
@@ -27,7 +27,7 @@ struct ExecCreateOperation: EngineOperation {
   }
 
   func handleEvent(
-    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     begin(&context, on: &node)
   }

@@ -9,7 +9,7 @@ import Workloads
 /// Errors that occur after the connection is hijacked are written to standard output.
 ///
 /// Source: moby/moby `daemon/server/router/container/exec.go`, `daemon/exec.go`.
-struct ExecStartOperation: EngineOperation {
+struct ExecStartOperation: PendingAPIOperation {
   private let text: String
   private let isDetached: Bool
   private let upgrades: Bool
@@ -28,7 +28,7 @@ struct ExecStartOperation: EngineOperation {
     framing = ContainerOutputFrameEncoder(isRaw: tty)
   }
 
-  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     let text = text
     let now = context.now
     let detach = isDetached
@@ -58,7 +58,7 @@ struct ExecStartOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     guard let exec else { return }
     let text = text
@@ -88,8 +88,8 @@ struct ExecStartOperation: EngineOperation {
 
   /// Turns the HTTP connection into a raw stream. The response has the stream headers and then the headers of an
   /// ordinary API response. `docker attach` sends only the stream headers.
-  private func hijackConnection(_ context: inout EngineOperationContext) {
-    let head = framing.hijackResponseHead(isUpgradeRequested: upgrades, for: version)
+  private func hijackConnection(_ context: inout APIResponseWriter) {
+    let head = framing.hijackedStatusAndHeaders(isUpgradeRequested: upgrades, for: version)
     context.hijackConnection(
       status: head.status, headers: head.headers + SimulatedAPIResponse(status: head.status).headers)
   }

@@ -9,7 +9,7 @@ import Workloads
 /// The lookup takes as long as fetching the manifest in a pull.
 ///
 /// Source: moby/moby `daemon/server/router/distribution/distribution_routes.go`.
-struct DistributionInspectOperation: EngineOperation {
+struct DistributionInspectOperation: PendingAPIOperation {
   private let reference: ImageReference
   private let login: String
   private(set) var nextDeadline: Instant?
@@ -20,13 +20,13 @@ struct DistributionInspectOperation: EngineOperation {
     self.login = login
   }
 
-  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     let config = node.engine.config
     nextDeadline = context.now + config.costs.manifest.lowerBound
   }
 
   mutating func handleEvent(
-    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     switch operationEvent {
     case .due:
@@ -39,7 +39,7 @@ struct DistributionInspectOperation: EngineOperation {
       }
     case .notice(.registryReplied(let id, let reply)) where id == call:
       do throws(EngineError) {
-        let image = try node.engine.imageFromReply(reply, of: reference)
+        let image = try node.engine.imageFromRegistryReply(reply, for: reference)
         context.respond(.jsonResponse { $0.writeDistributionInspectResponse(of: image) })
       } catch {
         context.respond(.errorResponse(DistributionInspectOperation.registryError(error)))

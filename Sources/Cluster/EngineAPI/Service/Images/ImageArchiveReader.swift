@@ -75,7 +75,7 @@ struct ImageArchiveReader {
       persona: persona.name, tag: persona.tag, config: config, layers: layers,
       history: ImageConfigCodec.decodeHistory(document), author: document["author"].string ?? "",
       dockerVersion: document["docker_version"].string ?? "", created: ImageConfigCodec.parseDate(document["created"]))
-    image.setConfigDocument(with: bytes)
+    image.setConfigJSON(bytes)
     return (image, names)
   }
 
@@ -100,7 +100,7 @@ struct ImageArchiveReader {
       if size > InputLimits.archiveBytes {
         throw LoadError(message: "the image unpacks to more than the limit of \(InputLimits.archiveBytes >> 20) MiB")
       }
-      let content = LayerTarContent(plain)
+      let content = LayerTarball(plain)
       if content.digest != digest {
         throw LoadError(
           message: "invalid diffID for layer \(layers.count): expected \"sha256:\(digest)\", got "

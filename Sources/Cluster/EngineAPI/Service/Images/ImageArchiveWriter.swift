@@ -39,7 +39,7 @@ struct ImageArchiveWriter {
           SavedImage(
             image: base, document: base.document?.value ?? ImageConfigCodec.encodeDocument(of: base), names: []))
       }
-      entries[index].names += ImageArchiveWriter.savedReferences(forName: name, image: image, on: engine).filter {
+      entries[index].names += ImageArchiveWriter.referencesToSave(forName: name, image: image, on: engine).filter {
         !entries[index].names.contains($0)
       }
     }
@@ -49,7 +49,7 @@ struct ImageArchiveWriter {
   static func manifestDigest(of image: Image, on engine: Engine) -> String {
     guard let document = image.document?.value else { return "" }
     let entry = SavedImage(image: engine.imageWithLayerContentsLoaded(image), document: document, names: [])
-    return "sha256:" + hexText(SHA256.digest(encodeOCIManifest(config: image.id.description, for: entry)))
+    return "sha256:" + hexText(SHA256.digest(encodeOCIManifest(configDigest: image.id.description, for: entry)))
   }
 
   /// The IDs of the images in the archive.
@@ -65,7 +65,7 @@ struct ImageArchiveWriter {
 
   /// Returns the reference under which `docker save` records an image that was requested as `name`. A name without a
   /// tag gets the default tag. The result is empty if `name` is an image ID or has a digest.
-  private static func savedReferences(forName name: String, image: Image, on engine: Engine) -> [ImageReference] {
+  private static func referencesToSave(forName name: String, image: Image, on engine: Engine) -> [ImageReference] {
     let bare = name.hasPrefix("sha256:") ? String(name.dropFirst(7)) : name
     guard let reference = try? ImageReference(name), reference.digest == nil else { return [] }
     let known = engine.tagsAndDigests(of: image.id).tags
@@ -106,7 +106,8 @@ struct ImageArchiveWriter {
     var manifests: [(digest: String, size: Int, name: ImageReference?)] = []
     for entry in entries {
       for layer in entry.image.layers { if let content = layer.content { blobs[content.digest] = content.bytes } }
-      let manifest = ImageArchiveWriter.encodeOCIManifest(config: addBlobReturningDigest(entry.document), for: entry)
+      let manifest = ImageArchiveWriter.encodeOCIManifest(
+        configDigest: addBlobReturningDigest(entry.document), for: entry)
       let digest = addBlobReturningDigest(manifest)
       for name in entry.names.isEmpty ? [nil] : entry.names.map(Optional.some) {
         manifests.append((digest, manifest.count, name))
@@ -131,7 +132,7 @@ struct ImageArchiveWriter {
     return writer.bytes
   }
 
-  private static func encodeOCIManifest(config: String, for entry: SavedImage) -> [UInt8] {
+  private static func encodeOCIManifest(configDigest config: String, for entry: SavedImage) -> [UInt8] {
     var writer = JSONWriter()
     writer.object { writer in
       writer.field("schemaVersion", 2)
@@ -188,7 +189,7 @@ struct ImageArchiveWriter {
 }
 
 extension JSONWriter {
-  fileprivate mutating func writeOCILayerDescriptor(_ content: LayerTarContent) {
+  fileprivate mutating func writeOCILayerDescriptor(_ content: LayerTarball) {
     field("mediaType", "application/vnd.oci.image.layer.v1.tar")
     field("size", content.bytes.count)
     field("digest", "sha256:\(content.digest)")

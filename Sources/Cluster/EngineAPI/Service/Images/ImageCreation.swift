@@ -69,7 +69,7 @@ public struct ImageCommitRequest: Sendable {
       let parent = (try? engine.findImage(known.image.description)) ?? Image.scratch(at: now)
       let image = engine.imageWithLayerContentsLoaded(parent).makeChildImage(
         layer: layer, config: settings, step: [known.path] + known.arguments, author: author, comment: comment,
-        dockerVersion: EngineBuildInfo.version, at: now
+        dockerVersion: DockerReleaseConstants.version, at: now
       ).withComputedID()
       engine.storeImage(image)
       engine.emitEvent("create", ofImage: image.id, at: now, into: &out)
@@ -131,13 +131,13 @@ public struct ImageImportRequest: Sendable {
     try change.applyDockerfileInstructions(changes)
     let (files, plain): (TarArchive, [UInt8])
     do { (files, plain) = try TarArchive.decompressAndParse(archive) } catch { throw APIError(.system, error.message) }
-    let content = plain.isEmpty ? LayerTarContent(files.bytes) : LayerTarContent(plain)
+    let content = plain.isEmpty ? LayerTarball(files.bytes) : LayerTarball(plain)
     let layer = Image.Layer(content, unpacked: files)
     let persona = node.engine.inferPersona(fromImageNames: reference.map { [$0] } ?? [], files: FileTree([layer]))
     let step = Image.HistoryEntry(created: now, comment: message.isEmpty ? "Imported from \(source)" : message)
     let image = Image(
       persona: persona.name, tag: persona.tag, config: change.config, layers: [layer], history: [step], author: "",
-      dockerVersion: EngineBuildInfo.version, created: now
+      dockerVersion: DockerReleaseConstants.version, created: now
     ).withComputedID()
     try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
       engine.storeImage(image)

@@ -5,10 +5,10 @@ import SwarmNode
 
 /// Handles `docker load`: streams the names of the loaded images, or an error. Clients treat each HTTP chunk of the
 /// response as one line.
-struct ImageLoadOperation: EngineOperation {
+struct ImageLoadOperation: PendingAPIOperation {
   let archive: [UInt8]
 
-  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
     let now = context.now
     do throws(ImageArchiveReader.LoadError) {
@@ -32,6 +32,6 @@ struct ImageLoadOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {}
 }

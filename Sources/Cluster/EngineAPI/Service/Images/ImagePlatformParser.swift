@@ -32,7 +32,7 @@ enum ImagePlatformParser {
 
   /// Throws if the named image is present but does not have the requested platform.
   static func checkLocalImageHasPlatform(_ text: String, imageName name: String, on engine: Engine) throws(APIError) {
-    guard let wanted = try parse(text), !isEnginePlatform(wanted),
+    guard let wanted = try parse(text), !isSupportedPlatform(wanted),
       let reference = try? ImageReference(name).withDefaultTag,
       (try? engine.findImage(name)) != nil
     else { return }
@@ -57,7 +57,7 @@ enum ImagePlatformParser {
   }
 
   /// Returns whether `platform` names `linux/amd64`, the platform of the simulated engines.
-  static func isEnginePlatform(_ platform: String) -> Bool {
+  static func isSupportedPlatform(_ platform: String) -> Bool {
     ["linux/amd64", "linux/x86_64", "linux/x86-64"].contains(platform)
   }
 }

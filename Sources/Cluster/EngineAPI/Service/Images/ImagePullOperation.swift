@@ -11,7 +11,7 @@ import Workloads
 /// **Differs from Docker:** an external repository lists the tags that were pushed to it, or otherwise only `latest`.
 ///
 /// Source: moby/moby `distribution/pull_v2.go`, `daemon/images/image_pull.go`.
-struct ImagePullOperation: EngineOperation {
+struct ImagePullOperation: PendingAPIOperation {
   private let requestedReference: ImageReference
   private let login: String
   /// The pending registry request that lists the repository's tags.
@@ -29,14 +29,14 @@ struct ImagePullOperation: EngineOperation {
     reporter = PullProgressReporter(reference, previousImage: nil)
   }
 
-  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     if requestedReference.tag != nil || requestedReference.digest != nil { return pullNextTag(&context, on: &node) }
     call = node.mutateEngineAndDeliverEvents(at: context.now) { [asked = requestedReference, login] engine, _ in
       engine.queueRegistryRequest(asked, login: login)
     }
   }
 
-  private mutating func pullNextTag(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+  private mutating func pullNextTag(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     if waiting.isEmpty {
       sendProgress(
         [PullProgressReporter.statusLine(for: requestedReference, didDownloadNewImage: hasPulledNewImage)], &context)
@@ -51,7 +51,7 @@ struct ImagePullOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     switch operationEvent {
     case .notice(.registryReplied(let id, let reply)) where id == call:
@@ -62,14 +62,14 @@ struct ImagePullOperation: EngineOperation {
       pullNextTag(&context, on: &node)
     case .notice(.pullProgressed(let id)) where id == pull:
       guard let state = node.engine.activePull(id), state.image != nil else { return }
-      sendProgress(reporter.newProgressLines(state, at: context.now), &context)
+      sendProgress(reporter.takeNewProgressLines(state, at: context.now), &context)
     case .notice(.pulled(let id, let error)) where id == pull:
       pull = nil
       if let error { return finishWithError(APIError(error), &context) }
       guard let image = try? node.engine.findImage(reporter.reference.familiar) else {
         return finishWithError(APIError(.noSuchImage(reporter.reference.familiar)), &context)
       }
-      if reporter.differsFromPreviousImage(image) { hasPulledNewImage = true }
+      if reporter.isNewImage(image) { hasPulledNewImage = true }
       sendProgress(reporter.layerAndDigestLines(of: image), &context)
       pullNextTag(&context, on: &node)
     default: break
@@ -81,13 +81,13 @@ struct ImagePullOperation: EngineOperation {
     node.mutateEngine(at: now) { engine, _ in engine.cancelPull(pull) }
   }
 
-  private mutating func sendProgress(_ lines: [DatePlaceholderBuffer], _ context: inout EngineOperationContext) {
+  private mutating func sendProgress(_ lines: [DatePlaceholderBuffer], _ context: inout APIResponseWriter) {
     if !hasBegun { context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")]) }
     hasBegun = true
     for line in lines { context.sendBody(line) }
   }
 
-  private func finishWithError(_ error: APIError, _ context: inout EngineOperationContext) {
+  private func finishWithError(_ error: APIError, _ context: inout APIResponseWriter) {
     if !hasBegun { return context.respond(.errorResponse(error)) }
     context.sendBody(ImageTransferProgressMessage.encodeError(error.message))
     context.finishStream()

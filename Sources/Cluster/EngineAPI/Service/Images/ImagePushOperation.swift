@@ -8,7 +8,7 @@ import Workloads
 /// repository are pushed in turn.
 ///
 /// Source: moby/moby `distribution/push_v2.go` (`pushRepository`).
-struct ImagePushOperation: EngineOperation {
+struct ImagePushOperation: PendingAPIOperation {
   private let wanted: ImageReference
   private let login: String
   /// The references still to push; the last is pushed next.
@@ -23,7 +23,7 @@ struct ImagePushOperation: EngineOperation {
     self.login = login
   }
 
-  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
     let repository = "\(wanted.domain)/\(wanted.path)"
     context.sendBody(ImageTransferProgressMessage(status: "The push refers to repository [\(repository)]").bytes)
@@ -39,7 +39,7 @@ struct ImagePushOperation: EngineOperation {
     pushNextTag(&context, on: &node)
   }
 
-  private mutating func pushNextTag(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+  private mutating func pushNextTag(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     guard let next = remaining.popLast() else { return context.finishStream() }
     reference = next
     let now = context.now
@@ -58,13 +58,13 @@ struct ImagePushOperation: EngineOperation {
     }
   }
 
-  private func finishWithError(_ message: String, _ context: inout EngineOperationContext) {
+  private func finishWithError(_ message: String, _ context: inout APIResponseWriter) {
     context.sendBody(ImageTransferProgressMessage.encodeError(message))
     context.finishStream()
   }
 
   mutating func handleEvent(
-    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     guard let push, let image, case .notice(.pushed(push, let error)) = operationEvent else { return }
     let known = node.engine.activePush(push)?.known ?? []

@@ -51,14 +51,14 @@ struct ImageTransferProgressMessage {
       }
       if let id { writer.field("id", id) }
     }
-    return ImageTransferProgressMessage.lineEndingInCRLF(writer)
+    return ImageTransferProgressMessage.contentWithTrailingCRLF(of: writer)
   }
 
   /// Encodes a `stream` message, whose text clients print unchanged.
   static func encodeStreamText(_ text: String) -> DatePlaceholderBuffer {
     var writer = JSONWriter(escapingHTML: true)
     writer.object { $0.field("stream", text) }
-    return lineEndingInCRLF(writer)
+    return contentWithTrailingCRLF(of: writer)
   }
 
   /// Encodes an error message within a stream, with the failed command's exit code if there is one.
@@ -71,7 +71,7 @@ struct ImageTransferProgressMessage {
       }
       writer.field("error", message)
     }
-    return lineEndingInCRLF(writer)
+    return contentWithTrailingCRLF(of: writer)
   }
 
   /// Encodes a machine-readable `aux` message. For a push, the message also has an empty `progressDetail` field.
@@ -83,10 +83,10 @@ struct ImageTransferProgressMessage {
       if ofPush { writer.object("progressDetail") { _ in } }
       writer.object("aux", write)
     }
-    return lineEndingInCRLF(writer)
+    return contentWithTrailingCRLF(of: writer)
   }
 
-  private static func lineEndingInCRLF(_ writer: JSONWriter) -> DatePlaceholderBuffer {
+  private static func contentWithTrailingCRLF(of writer: JSONWriter) -> DatePlaceholderBuffer {
     var line = writer.content
     line.append("\r\n".utf8)
     return line

@@ -18,8 +18,8 @@ struct PullProgressReporter: Sendable {
   }
 
   /// Returns the progress lines that describe the pull's advance since the last call.
-  mutating func newProgressLines(_ state: ActiveImagePull, at now: Instant) -> [DatePlaceholderBuffer] {
-    var lines = headerLines()
+  mutating func takeNewProgressLines(_ state: ActiveImagePull, at now: Instant) -> [DatePlaceholderBuffer] {
+    var lines = takeHeaderLinesIfUnsent()
     for (layer, state) in state.progress(at: now) { lines += layerProgressLines(for: layer, state: state) }
     return lines
   }
@@ -27,12 +27,12 @@ struct PullProgressReporter: Sendable {
   /// Returns the last progress lines of a successful pull: the completed layers, the digest and the final status.
   mutating func finalProgressLines(for image: Image) -> [DatePlaceholderBuffer] {
     layerAndDigestLines(of: image) + [
-      PullProgressReporter.statusLine(for: reference, didDownloadNewImage: differsFromPreviousImage(image))
+      PullProgressReporter.statusLine(for: reference, didDownloadNewImage: isNewImage(image))
     ]
   }
 
   /// Returns whether the pull changed which image has this name. This is also true if no image had the name before.
-  func differsFromPreviousImage(_ image: Image) -> Bool { known != image.id }
+  func isNewImage(_ image: Image) -> Bool { known != image.id }
 
   /// Returns the final `Status:` line of a pull, whether the pull was of one tag or of all tags in a repository.
   static func statusLine(for reference: ImageReference, didDownloadNewImage isNew: Bool) -> DatePlaceholderBuffer {
@@ -43,14 +43,14 @@ struct PullProgressReporter: Sendable {
 
   /// Returns the lines that precede the final status: the completed layers and the digest.
   mutating func layerAndDigestLines(of image: Image) -> [DatePlaceholderBuffer] {
-    var lines = headerLines()
+    var lines = takeHeaderLinesIfUnsent()
     // If no layer progress was reported, the image was already present, and Docker lists no layers.
     if !layers.isEmpty { for layer in image.layers { lines += layerProgressLines(for: layer, state: .complete) } }
     lines.append(ImageTransferProgressMessage(status: "Digest: \(image.digest)").bytes)
     return lines
   }
 
-  private mutating func headerLines() -> [DatePlaceholderBuffer] {
+  private mutating func takeHeaderLinesIfUnsent() -> [DatePlaceholderBuffer] {
     if hasBegun { return [] }
     hasBegun = true
     let tag = reference.digest ?? reference.tag ?? ""
@@ -61,7 +61,7 @@ struct PullProgressReporter: Sendable {
     -> [DatePlaceholderBuffer]
   {
     var story = layers[layer.digest] ?? LayerProgressReporter(layer)
-    let lines = story.progressLines(state).map(\.bytes)
+    let lines = story.advanceAndReportProgress(to: state).map(\.bytes)
     layers[layer.digest] = story
     return lines
   }
@@ -85,7 +85,7 @@ private struct LayerProgressReporter: Sendable {
 
   /// Records a layer's new download state and returns the progress lines to print. Each phase that the layer has passed
   /// since the last call gets one line, and so does its current phase.
-  mutating func progressLines(_ state: ActiveImagePull.LayerState) -> [ImageTransferProgressMessage] {
+  mutating func advanceAndReportProgress(to state: ActiveImagePull.LayerState) -> [ImageTransferProgressMessage] {
     let id = String(layer.digest.prefix(12))
     func makeProgressLine(status: String) -> ImageTransferProgressMessage {
       ImageTransferProgressMessage(status: status, layer: id)

@@ -8,7 +8,7 @@ import SwarmNode
 /// A container that is not running gets its attachment when it starts.
 ///
 /// Source: moby/moby `daemon/network.go` (`ConnectContainerToNetwork`).
-struct NetworkConnectOperation: EngineOperation {
+struct NetworkConnectOperation: PendingAPIOperation {
   private let term: String
   private let name: String
   private let sent: JSON
@@ -23,7 +23,7 @@ struct NetworkConnectOperation: EngineOperation {
 
   var nextDeadline: Instant? { attaching?.nextDeadline }
 
-  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     do throws(APIError) {
       let key = ContainerReference.typed(name)
       let term = term
@@ -46,7 +46,7 @@ struct NetworkConnectOperation: EngineOperation {
         }
         attaching = SwarmNetworkAttacher(
           known.id, to: record?.name ?? term, requestedAddress: settings?.address, at: context.now)
-        attaching?.requestAttachment(context.id, on: &node, at: context.now)
+        attaching?.requestAttachment(forRequest: context.id, on: &node, at: context.now)
       } else {
         try connectContainer(key, toNetwork: term, at: context.now, on: &node)
         context.respond(.emptyResponse())
@@ -57,7 +57,7 @@ struct NetworkConnectOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     switch attaching?.handleEvent(operationEvent, context, on: &node) {
     case .pending, nil: return

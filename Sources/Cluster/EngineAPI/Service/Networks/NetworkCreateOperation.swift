@@ -10,20 +10,20 @@ import SwarmNode
 /// **Differs from Docker:** a missing driver is rejected immediately, not after fifteen seconds.
 ///
 /// Source: moby/moby `daemon/server/router/network/network_routes.go` (`postNetworkCreate`), `daemon/network.go`.
-struct NetworkCreateOperation: EngineOperation {
+struct NetworkCreateOperation: PendingAPIOperation {
   private let creation: NetworkCreateRequest
   private var isAwaitingCreation = false
 
   init(_ creation: NetworkCreateRequest) { self.creation = creation }
 
-  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
-    if !node.tryRequestSwarmNetworks(.named(creation.name), for: context.id, at: context.now) {
+  mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
+    if !node.requestSwarmNetworksIfManager(.named(creation.name), for: context.id, at: context.now) {
       createNetwork(&context, on: &node)
     }
   }
 
   mutating func handleEvent(
-    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = operationEvent else { return }
     if isAwaitingCreation {
@@ -36,7 +36,7 @@ struct NetworkCreateOperation: EngineOperation {
   }
 
   private mutating func createNetwork(
-    _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     do throws(APIError) {
       if Engine.predefinedNetworkNames.contains(creation.name) {
@@ -47,7 +47,7 @@ struct NetworkCreateOperation: EngineOperation {
       }
       if node.engine.plugins.contains(.globalNetworks(creation.driver)) {
         let text = "legacy plugin \(creation.driver) of type NetworkDriver is not supported in swarm mode"
-        throw node.swarmStatus.notManagerError ?? APIError(ControlError(.invalidArgument, text))
+        throw node.swarmStatus.notManagerError ?? APIError(SwarmControlAPIError(.invalidArgument, text))
       }
       let spec = EngineNetworkSpec(creation)
       let now = context.now

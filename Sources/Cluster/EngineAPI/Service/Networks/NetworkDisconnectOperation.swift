@@ -6,7 +6,7 @@ import SwarmNode
 /// Handles `docker network disconnect`, which completes immediately.
 ///
 /// Source: moby/moby `daemon/network.go` (`DisconnectContainerFromNetwork`).
-struct NetworkDisconnectOperation: EngineOperation {
+struct NetworkDisconnectOperation: PendingAPIOperation {
   private let term: String
   private let container: String
   private let force: Bool
@@ -17,7 +17,7 @@ struct NetworkDisconnectOperation: EngineOperation {
     self.force = force
   }
 
-  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     let term = term
     let container = container
     let now = context.now
@@ -48,6 +48,6 @@ struct NetworkDisconnectOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {}
 }

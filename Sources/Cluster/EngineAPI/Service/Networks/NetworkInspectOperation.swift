@@ -16,7 +16,7 @@ import SwarmNode
 ///
 /// Source: moby/moby `daemon/server/router/network/network_routes.go` (`getNetwork`), `daemon/libnetwork/agent.go`
 /// (`Services`).
-struct NetworkInspectOperation: EngineOperation {
+struct NetworkInspectOperation: PendingAPIOperation {
   private let term: String
   private let scope: String
   private let isVerbose: Bool
@@ -33,26 +33,28 @@ struct NetworkInspectOperation: EngineOperation {
     self.isVerbose = isVerbose
   }
 
-  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
-    if !node.tryRequestSwarmNetworks(.everything, for: context.id, at: context.now) {
-      resolveNetworkToInspect(swarmNetworks: [], &context, on: &node)
+  mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
+    if !node.requestSwarmNetworksIfManager(.everything, for: context.id, at: context.now) {
+      findNetworkAndRespondOrListNodes(swarmNetworks: [], &context, on: &node)
     }
   }
 
   mutating func handleEvent(
-    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     switch operationEvent {
     case .due: respondWithNetwork(&context, on: node, tasks: [])
     case .completion(let completion):
-      if view == nil { return resolveNetworkToInspect(swarmNetworks: completion.networks, &context, on: &node) }
+      if view == nil {
+        return findNetworkAndRespondOrListNodes(swarmNetworks: completion.networks, &context, on: &node)
+      }
       switch completion.controlResult {
       case .success(.nodes(let reports)):
         nodes = reports
         if !isVerbose { return respondWithNetwork(&context, on: node, tasks: []) }
-        var filter = TaskFilter()
+        var filter = TaskListFilter()
         filter.runtimes = []
-        node.sendControlRequestAsNode(.listTasks(filter), for: context.id, at: context.now)
+        node.sendControlRequestFromAnyRole(.listTasks(filter), for: context.id, at: context.now)
       case .success(.tasks(let tasks)): respondWithNetwork(&context, on: node, tasks: tasks)
       case .success, .failure: respondWithNetwork(&context, on: node, tasks: [])
       }
@@ -60,29 +62,29 @@ struct NetworkInspectOperation: EngineOperation {
     }
   }
 
-  private mutating func resolveNetworkToInspect(
-    swarmNetworks swarm: [Shared<Network>], _ context: inout EngineOperationContext, on node: inout SwarmNode
+  private mutating func findNetworkAndRespondOrListNodes(
+    swarmNetworks swarm: [Shared<Network>], _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     let local = node.networksByAge.map { NetworkResponseModel($0, inUseOn: node) }
     do throws(APIError) {
-      let found = try NetworkLookup(local: local, swarm: swarm).findNetworkToInspect(term, scope: scope)
+      let found = try NetworkNameResolver(local: local, swarm: swarm).findNetworkToInspect(term, scope: scope)
       guard found.scope == "swarm" && found.containers != nil && found.driver == "overlay" else {
         return context.respond(.networkResponse(found))
       }
       view = found
       nextDeadline = context.now + NetworkInspectOperation.timeout
-      node.sendControlRequestAsNode(.listNodes(NodeFilter()), for: context.id, at: context.now)
+      node.sendControlRequestFromAnyRole(.listNodes(NodeListFilter()), for: context.id, at: context.now)
     } catch {
       context.respond(.errorResponse(error))
     }
   }
 
   private mutating func respondWithNetwork(
-    _ context: inout EngineOperationContext, on node: SwarmNode, tasks: [Shared<SwarmTask>]
+    _ context: inout APIResponseWriter, on node: SwarmNode, tasks: [Shared<SwarmTask>]
   ) {
     guard var view else { return }
     view.addPeers(nodes ?? [], on: node)
-    if isVerbose { view.addServices(tasks, nodes: nodes ?? [], on: node) }
+    if isVerbose { view.addServices(fromTasks: tasks, nodes: nodes ?? [], on: node) }
     context.respond(.networkResponse(view))
   }
 }

@@ -7,7 +7,7 @@ import SwarmNode
 /// 1.28 also get the endpoints of local networks.
 ///
 /// Source: moby/moby `daemon/server/router/network/network_routes.go` (`getNetworksList`).
-struct NetworkListOperation: EngineOperation {
+struct NetworkListOperation: PendingAPIOperation {
   private let filter: NetworkListFilter
   private let version: APIVersion
 
@@ -16,7 +16,7 @@ struct NetworkListOperation: EngineOperation {
     self.version = version
   }
 
-  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     if node.swarmStatus == .manager {
       node.sendControlRequest(filter.control, for: context.id, at: context.now)
     } else {
@@ -25,7 +25,7 @@ struct NetworkListOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     if case .completion(let completion) = operationEvent {
       respondWithList(swarmNetworks: completion.networks, &context, on: node)
@@ -33,7 +33,7 @@ struct NetworkListOperation: EngineOperation {
   }
 
   private func respondWithList(
-    swarmNetworks swarm: [Shared<Network>], _ context: inout EngineOperationContext, on node: SwarmNode
+    swarmNetworks swarm: [Shared<Network>], _ context: inout APIResponseWriter, on node: SwarmNode
   ) {
     var views = swarm.map { NetworkResponseModel($0.value) }
     for record in node.networksByAge where !views.contains(where: { $0.id == record.id.description }) {

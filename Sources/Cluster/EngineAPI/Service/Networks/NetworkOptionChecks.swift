@@ -73,7 +73,7 @@ extension NetworkCreateRequest {
   }
 }
 
-extension EngineNetworkState {
+extension EngineNetwork {
   /// The name of the bridge's interface on the host.
   fileprivate var interface: String {
     options["com.docker.network.bridge.name"] ?? "br-" + id.description.prefix(12)

@@ -9,7 +9,7 @@ import SwarmNode
 /// time, and then the local ones.
 ///
 /// Source: moby/moby `daemon/prune.go` (`clusterNetworksPrune`, `localNetworksPrune`).
-struct NetworkPruneOperation: EngineOperation {
+struct NetworkPruneOperation: PendingAPIOperation {
   private let filters: FilterArguments
   private var until: Instant?
   private var isListed = false
@@ -19,20 +19,20 @@ struct NetworkPruneOperation: EngineOperation {
 
   init(_ filters: FilterArguments) { self.filters = filters }
 
-  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     do throws(APIError) {
       try filters.validateNames("label", "label!", "until")
-      until = try filters.parseUntil(at: context.now)
+      until = try filters.parseUntilFilter(at: context.now)
     } catch {
       return context.respond(.errorResponse(error))
     }
-    if !node.tryRequestSwarmNetworks(NetworkFilter(), for: context.id, at: context.now) {
+    if !node.requestSwarmNetworksIfManager(SwarmNetworkListFilter(), for: context.id, at: context.now) {
       pruneLocalNetworksAndRespond(&context, on: &node)
     }
   }
 
   mutating func handleEvent(
-    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = operationEvent else { return }
     if !isListed {
@@ -59,13 +59,13 @@ struct NetworkPruneOperation: EngineOperation {
   }
 
   private mutating func pruneLocalNetworksAndRespond(
-    _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     let now = context.now
     for record in node.networksByAge
     where !record.isSwarm && !record.isPredefined && !record.isConfigOnly
       && matchesUntilFilter(createdAt: record.created)
-      && matchesLabelFilters(record.labels) && node.routingMeshEndpoint(onGatewayBridge: record.id.description) == nil
+      && matchesLabelFilters(record.labels) && node.routingMeshEndpoint(ifGatewayBridgeID: record.id.description) == nil
     {
       let isGone: Void? = try? node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
         try engine.removeNetwork(record.id.description, at: now, into: &out)

@@ -8,20 +8,20 @@ import SwarmNode
 /// Handles `docker network rm`, for a local network or, on a manager, a swarm network.
 ///
 /// Source: moby/moby `daemon/server/router/network/network_routes.go` (`deleteNetwork`).
-struct NetworkRemoveOperation: EngineOperation {
+struct NetworkRemoveOperation: PendingAPIOperation {
   private let term: String
   private var isBeingRemoved = false
 
   init(_ term: String) { self.term = term }
 
-  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
-    if !node.tryRequestSwarmNetworks(.everything, for: context.id, at: context.now) {
+  mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
+    if !node.requestSwarmNetworksIfManager(.everything, for: context.id, at: context.now) {
       findAndRemoveNetwork(swarmNetworks: [], &context, on: &node)
     }
   }
 
   mutating func handleEvent(
-    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = operationEvent else { return }
     if isBeingRemoved {
@@ -32,10 +32,10 @@ struct NetworkRemoveOperation: EngineOperation {
   }
 
   private mutating func findAndRemoveNetwork(
-    swarmNetworks swarm: [Shared<Network>], _ context: inout EngineOperationContext, on node: inout SwarmNode
+    swarmNetworks swarm: [Shared<Network>], _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     do throws(APIError) {
-      let found = try NetworkLookup(local: node.networksByAge.map { NetworkResponseModel($0) }, swarm: swarm)
+      let found = try NetworkNameResolver(local: node.networksByAge.map { NetworkResponseModel($0) }, swarm: swarm)
         .findUniqueNetwork(
           term)
       let now = context.now
@@ -48,7 +48,7 @@ struct NetworkRemoveOperation: EngineOperation {
         node.sendControlRequest(.removeNetwork(found.id), for: context.id, at: now)
         return
       }
-      if let sandbox = node.routingMeshEndpoint(onGatewayBridge: found.id) {
+      if let sandbox = node.routingMeshEndpoint(ifGatewayBridgeID: found.id) {
         let endpoint = "name:\"\(sandbox.name)\" id:\"\(sandbox.id.prefix(12))\""
         throw APIError(.network(.activeEndpoints(found.name, endpoints: [endpoint])))
       }

@@ -7,7 +7,7 @@ import SwarmNode
 
 extension NetworkResponseModel {
   /// Describes one of an engine's networks, without its endpoints.
-  init(_ record: EngineNetworkState) {
+  init(_ record: EngineNetwork) {
     self.init()
     name = record.name
     id = record.id.description
@@ -38,7 +38,7 @@ extension NetworkResponseModel {
 
   /// Creates the API model of a network, including its endpoints on `node`. An endpoint belongs to a container, to the
   /// ingress sandbox or to the load balancer sandbox.
-  init(_ record: EngineNetworkState, inUseOn node: SwarmNode) {
+  init(_ record: EngineNetwork, inUseOn node: SwarmNode) {
     self.init(record)
     let length = record.subnet?.prefixLength ?? 0
     let members = node.engine.networkMembers(of: record.id)
@@ -55,8 +55,8 @@ extension NetworkResponseModel {
   /// Returns the node's own endpoint on a network, if it has one. On the ingress network and the gateway bridge, this
   /// is the routing mesh's endpoint. On an overlay network that local containers use, it is the load balancer's
   /// endpoint.
-  fileprivate static func sandboxEndpoint(
-    on record: EngineNetworkState, hasLocalContainers isUsed: Bool, node: SwarmNode
+  fileprivate static func nodeOwnedEndpoint(
+    on record: EngineNetwork, hasLocalContainers isUsed: Bool, node: SwarmNode
   ) -> Endpoint? {
     if record.lacksSandbox { return nil }
     let id = EndpointID(hashOf: "sandbox \(record.id) \(node.hostname)")
@@ -103,16 +103,16 @@ extension SwarmNode {
   /// Returns the node's own ingress or load balancer endpoint on a network.
   func ingressOrLoadBalancerEndpoint(on id: EngineNetworkID) -> NetworkResponseModel.Endpoint? {
     guard let record = engine.network(id) else { return nil }
-    return NetworkResponseModel.sandboxEndpoint(
+    return NetworkResponseModel.nodeOwnedEndpoint(
       on: record, hasLocalContainers: !engine.networkMembers(of: id).isEmpty, node: self)
   }
 
   /// Returns the routing mesh's endpoint if `network` is the gateway bridge and the mesh is connected to it.
-  func routingMeshEndpoint(onGatewayBridge network: String) -> NetworkResponseModel.Endpoint? {
+  func routingMeshEndpoint(ifGatewayBridgeID network: String) -> NetworkResponseModel.Endpoint? {
     guard let record = engine.networks.first(where: { $0.id.description == network }),
       record.name == Engine.gatewayBridge
     else { return nil }
-    return NetworkResponseModel.sandboxEndpoint(on: record, hasLocalContainers: false, node: self)
+    return NetworkResponseModel.nodeOwnedEndpoint(on: record, hasLocalContainers: false, node: self)
   }
 }
 

@@ -6,7 +6,7 @@ import SwarmNode
 
 /// A service as `docker network inspect --verbose` shows it. All standalone containers are grouped under one service
 /// with an empty name.
-struct NetworkServiceResponseModel: Sendable, Equatable {
+struct NetworkInspectServiceEntry: Sendable, Equatable {
   /// A task of the service.
   struct Task: Sendable, Equatable {
     /// The container's name.
@@ -37,15 +37,15 @@ extension NetworkResponseModel {
   /// **Differs from Docker:** the existing services get their firewall marks in order of age. Docker instead uses a
   /// counter that includes removed services. Also, standalone containers on other nodes are listed under invented
   /// names.
-  mutating func addServices(_ tasks: [Shared<SwarmTask>], nodes: [NodeWithManagerStatus], on node: SwarmNode) {
+  mutating func addServices(fromTasks tasks: [Shared<SwarmTask>], nodes: [NodeWithManagerStatus], on node: SwarmNode) {
     let own = EngineNetworkID(id).map { node.engine.networkMembers(of: $0) } ?? []
-    var found = SortedMap<String, NetworkServiceResponseModel>()
+    var found = SortedMap<String, NetworkInspectServiceEntry>()
     let here = tasks.map(\.value).filter { $0.status.state == .running && networkAddress(of: $0) != nil }
     for task in here.sorted(by: { ($0.meta.createdAt, $0.id) < ($1.meta.createdAt, $1.id) }) {
       guard let address = networkAddress(of: task) else { continue }
       let isPlain = task.serviceID == nil
       let key = isPlain ? "" : task.serviceSpec.value.annotations.name
-      var service = found[key] ?? NetworkServiceResponseModel(name: key, virtualIP: "<nil>")
+      var service = found[key] ?? NetworkInspectServiceEntry(name: key, virtualIP: "<nil>")
       if found[key] == nil, !isPlain {
         service.mark = 256 + found.keys.count { !$0.isEmpty }
         if let virtual = task.endpoint?.virtualIPs.first(where: { $0.network.description == id }) {
@@ -58,7 +58,7 @@ extension NetworkResponseModel {
       let local = own.first { $0.address.description == address }
       let host = nodes.first { $0.node.value.id == task.nodeID }?.node.value.status.addr ?? ""
       service.tasks.append(
-        NetworkServiceResponseModel.Task(
+        NetworkInspectServiceEntry.Task(
           name: isPlain ? local?.name ?? String(task.id.description.prefix(12)) : task.name,
           endpoint: local?.endpoint.description ?? endpointID(of: task)?.description ?? "",
           address: address, host: host))

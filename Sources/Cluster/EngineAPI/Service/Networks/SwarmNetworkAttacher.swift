@@ -59,22 +59,22 @@ struct SwarmNetworkAttacher: Sendable {
     return nil
   }
 
-  mutating func requestAttachment(_ id: RequestID, on node: inout SwarmNode, at now: Instant) {
+  mutating func requestAttachment(forRequest id: RequestID, on node: inout SwarmNode, at now: Instant) {
     guard let own = node.nodeID else { return }
     let request = NetworkAttachRequest(
       container: container.description, network: name, addresses: address.map { [$0.description] } ?? [], node: own)
-    node.sendControlRequestAsNode(.attachNetwork(request), for: id, at: now)
+    node.sendControlRequestFromAnyRole(.attachNetwork(request), for: id, at: now)
   }
 
   mutating func handleEvent(
-    _ event: EngineOperationInput, _ context: EngineOperationContext, on node: inout SwarmNode
+    _ event: APIOperationEvent, _ context: APIResponseWriter, on node: inout SwarmNode
   ) -> AttachmentStatus {
     switch event {
     case .due:
       if context.now >= deadline { return abandonTimedOutAttachment(context, on: &node) }
       nextDeadline = deadline
       if let attachment {
-        node.sendControlRequestAsNode(.getTask(attachment.description), for: context.id, at: context.now)
+        node.sendControlRequestFromAnyRole(.getTask(attachment.description), for: context.id, at: context.now)
       }
     case .completion(let completion):
       switch completion.controlResult {
@@ -103,7 +103,7 @@ struct SwarmNetworkAttacher: Sendable {
     guard let given = task.networks.first, let cidr = given.addresses.first,
       let address = IPv4Address(String(cidr.prefix { $0 != "/" }))
     else { return nil }
-    let record = EngineNetworkState(given.network.value)
+    let record = EngineNetwork(given.network.value)
     do throws(APIError) {
       try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
         try engine.addSwarmNetwork(record, at: now, into: &out)
@@ -118,12 +118,13 @@ struct SwarmNetworkAttacher: Sendable {
   /// Abandons an attachment that has timed out, and returns the `failed` status. If the swarm created an attachment
   /// task but never gave it an address, that task is released.
   private func abandonTimedOutAttachment(
-    _ context: EngineOperationContext, on node: inout SwarmNode
+    _ context: APIResponseWriter, on node: inout SwarmNode
   ) -> AttachmentStatus {
     guard let attachment, let own = node.nodeID else {
       return makeFailureStatus(cause: .system, message: "context deadline exceeded")
     }
-    node.sendControlRequestAsNode(.detachNetwork(attachment: attachment, node: own), for: context.id, at: context.now)
+    node.sendControlRequestFromAnyRole(
+      .detachNetwork(attachment: attachment, node: own), for: context.id, at: context.now)
     return .failed(
       APIError(
         .system,

@@ -11,7 +11,7 @@ import SwarmNode
 /// Most operations send one control API request. Creating a volume sends a second one to fetch the new volume.
 ///
 /// Source: moby/moby `daemon/server/router/volume/volume_routes.go`, `daemon/cluster/volumes.go`.
-struct ClusterVolumeOperation: EngineOperation {
+struct ClusterVolumeOperation: PendingAPIOperation {
   /// The requested cluster volume operation.
   enum VolumeAction: Sendable {
     /// Lists volumes: the given local volumes first, followed by the cluster volumes.
@@ -27,13 +27,13 @@ struct ClusterVolumeOperation: EngineOperation {
 
   init(_ request: VolumeAction) { self.action = request }
 
-  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     if let refusal = node.swarmStatus.notManagerError { return context.respond(.errorResponse(refusal)) }
     node.sendControlRequest(action.request, for: context.id, at: context.now)
   }
 
   mutating func handleEvent(
-    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = operationEvent else { return }
     switch (action, completion.controlResult) {

@@ -7,7 +7,7 @@ import SwarmStore
 /// Handles `docker events`: sends the requested past events, then streams new ones.
 ///
 /// Source: moby/moby `daemon/events/events.go`, `daemon/server/router/system/system_routes.go` (`getEvents`).
-struct EventStreamOperation: EngineOperation {
+struct EventStreamOperation: PendingAPIOperation {
   private let query: EventsQuery
   private var next = 0
   private var isFollowing = false
@@ -16,7 +16,7 @@ struct EventStreamOperation: EngineOperation {
 
   var nextDeadline: Instant? { isFollowing ? query.until : nil }
 
-  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
     if query.since == nil && query.until == nil {
       next = node.engine.eventEnd
@@ -30,7 +30,7 @@ struct EventStreamOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     switch operationEvent {
     case .notice(.eventsAdded): sendNewEvents(&context, from: node)
@@ -48,9 +48,9 @@ struct EventStreamOperation: EngineOperation {
     node.mutateEngine(at: now) { engine, _ in engine.removeEventSubscriber() }
   }
 
-  private mutating func sendNewEvents(_ context: inout EngineOperationContext, from node: SwarmNode) {
+  private mutating func sendNewEvents(_ context: inout APIResponseWriter, from node: SwarmNode) {
     var lines = DatePlaceholderBuffer()
-    for event in node.engine.events(from: next) {
+    for event in node.engine.events(fromSequenceNumber: next) {
       if let until = query.until, event.instant > until { continue }
       let view = EventMessage(event)
       if query.matches(view) { lines.append(view.line) }

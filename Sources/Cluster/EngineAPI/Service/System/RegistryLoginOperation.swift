@@ -8,7 +8,7 @@ import SwarmNode
 /// **Differs from Docker:** an external registry accepts any credentials.
 ///
 /// Source: moby/moby `registry/auth.go` (`loginV2`).
-struct RegistryLoginOperation: EngineOperation {
+struct RegistryLoginOperation: PendingAPIOperation {
   private let login: RegistryLogin?
   private let host: String
   private var call: RegistryRequestID?
@@ -19,7 +19,7 @@ struct RegistryLoginOperation: EngineOperation {
     host = ["", "index.docker.io"].contains(name) ? "registry-1.docker.io" : name
   }
 
-  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     guard !host.hasSuffix(".invalid"), let repository = try? ImageReference(host + "/any") else {
       return context.respond(loginResponse(to: .unknownHost))
     }
@@ -33,7 +33,7 @@ struct RegistryLoginOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     if case .notice(.registryReplied(let id, let reply)) = operationEvent, id == call {
       context.respond(loginResponse(to: reply))

@@ -16,9 +16,9 @@ import Workloads
 /// assumed to exist. `--squash` has no effect.
 ///
 /// Source: moby/moby `daemon/builder/dockerfile` (`builder.go`, `dispatchers.go`, `internals.go`, `evaluator.go`).
-struct ClassicBuildOperation: EngineOperation {
+struct ClassicBuildOperation: PendingAPIOperation {
   /// The image pull or `RUN` command that the build is waiting for.
-  private enum AwaitedPullOrRun: Sendable {
+  private enum AwaitedBuildWork: Sendable {
     /// The build is waiting for the pull of a base image or of a `COPY --from` image.
     case pull(ImagePullID, PullProgressReporter, ClassicBuildPlan.Step)
     /// The build is waiting for the command of a `RUN` step to exit.
@@ -38,7 +38,7 @@ struct ClassicBuildOperation: EngineOperation {
   private var stages: [(name: String?, image: Image?)] = []
   private var change = ImageConfigEditor(ImageConfig())
   private var missesCache = false
-  private var wait: AwaitedPullOrRun?
+  private var wait: AwaitedBuildWork?
   /// The output that a quiet build has suppressed; it is sent if the build fails.
   private var suppressedOutput = DatePlaceholderBuffer()
 
@@ -49,14 +49,14 @@ struct ClassicBuildOperation: EngineOperation {
     arguments = BuildArguments(clientValues: SortedMap(request.arguments.map { ($0.key, $0.value) }))
   }
 
-  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
     for warning in plan.warnings { sendText(ClassicBuildOperation.wrapInRedANSIColor(warning), &context) }
     runRemainingSteps(&context, on: &node)
   }
 
   mutating func handleEvent(
-    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     guard let wait, case .notice(let notice) = operationEvent else { return }
     switch wait {
@@ -84,14 +84,14 @@ struct ClassicBuildOperation: EngineOperation {
   private mutating func handlePullNotice(
     _ notice: EngineClientNotification, of pull: ImagePullID, reporter known: PullProgressReporter,
     step: ClassicBuildPlan.Step,
-    _ context: inout EngineOperationContext,
+    _ context: inout APIResponseWriter,
     on node: inout SwarmNode
   ) {
     var story = known
     switch notice {
     case .pullProgressed(pull):
       guard let state = node.engine.activePull(pull), state.image != nil else { return }
-      for line in story.newProgressLines(state, at: context.now) { sendLineUnlessQuiet(line, &context) }
+      for line in story.takeNewProgressLines(state, at: context.now) { sendLineUnlessQuiet(line, &context) }
       wait = .pull(pull, story, step)
     case .pulled(pull, let error):
       wait = nil
@@ -122,7 +122,7 @@ struct ClassicBuildOperation: EngineOperation {
   // MARK: Steps
 
   private mutating func runRemainingSteps(
-    _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     do throws(ClassicBuildError) {
       while wait == nil {
@@ -148,13 +148,13 @@ struct ClassicBuildOperation: EngineOperation {
     }
   }
 
-  private mutating func endStep(_ context: inout EngineOperationContext, on node: SwarmNode) {
+  private mutating func endStep(_ context: inout APIResponseWriter, on node: SwarmNode) {
     // An `ARG` before the first stage produces no image.
     if stages.isEmpty { return }
     if startedStepCount == plan.steps.count, let image {
       // Docker's builder does not print this line, but clients ignore lines of this form.
       let names = request.tags.compactMap { try? ImageReference($0) }
-      if let behaviour = node.engine.behaviourSourceOfBuiltImage(image, tags: names) {
+      if let behaviour = node.engine.builtImageDescription(of: image, tags: names) {
         sendText(" ---> \(behaviour.message)\n", &context)
       }
     }
@@ -170,7 +170,7 @@ struct ClassicBuildOperation: EngineOperation {
   }
 
   private mutating func executeStep(
-    _ step: ClassicBuildPlan.Step, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ step: ClassicBuildPlan.Step, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) throws(ClassicBuildError) {
     let instruction = step.instruction
     if let flag = instruction.buildKitOnlyFlag { throw ClassicBuildError(modernFlag: flag) }
@@ -187,18 +187,18 @@ struct ClassicBuildOperation: EngineOperation {
       do throws(ImageConfigEditor.InstructionError) {
         said =
           try step.isLiteral
-          ? change.applyLiteralLabelReturningHistory(instruction)
+          ? change.applyUnexpandedLabelInstruction(instruction)
           : change.applyInstructionReturningHistoryText(instruction)
       } catch {
         throw ClassicBuildError(error.message)
       }
       let note = said ?? ""
       if case .workdir = instruction.kind {
-        try commitConfigStep(
+        try commitConfigOnlyStep(
           command: change.shell + ["#(nop) \(note)"], creatingDirectory: change.config.workingDirectory, &context,
           on: &node)
       } else {
-        try commitConfigStep(command: change.shell + ["#(nop) ", note], &context, on: &node)
+        try commitConfigOnlyStep(command: change.shell + ["#(nop) ", note], &context, on: &node)
       }
     }
   }
@@ -209,7 +209,7 @@ struct ClassicBuildOperation: EngineOperation {
 
   private mutating func beginStage(
     baseImage name: String, stageName stage: String?, platform: String?, step: ClassicBuildPlan.Step,
-    _ context: inout EngineOperationContext,
+    _ context: inout APIResponseWriter,
     on node: inout SwarmNode
   ) throws(ClassicBuildError) {
     var globals = ImageConfigEditor(ImageConfig())
@@ -274,7 +274,7 @@ struct ClassicBuildOperation: EngineOperation {
 
   private mutating func declareArguments(
     _ pairs: [DockerfileInstruction.NameValuePair], from instruction: DockerfileInstruction,
-    _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) throws(ClassicBuildError) {
     var noted: [String] = []
     for pair in pairs {
@@ -289,14 +289,14 @@ struct ClassicBuildOperation: EngineOperation {
     }
     if stages.isEmpty { return }
     change.arguments = arguments.locals
-    try commitConfigStep(
+    try commitConfigOnlyStep(
       command: change.shell + ["#(nop) ", "ARG \(noted.joined(separator: " "))"], &context, on: &node)
   }
 
   // MARK: Images
 
-  private mutating func reuseCachedImage(
-    forCommand commandLine: [String], _ context: inout EngineOperationContext, on node: SwarmNode
+  private mutating func tryReuseCachedImage(
+    forCommand commandLine: [String], _ context: inout APIResponseWriter, on node: SwarmNode
   )
     -> Bool
   {
@@ -317,11 +317,11 @@ struct ClassicBuildOperation: EngineOperation {
 
   /// Commits the image for a step that changes only the image config. For `WORKDIR`, the step also creates the
   /// directory.
-  private mutating func commitConfigStep(
-    command commandLine: [String], creatingDirectory directory: String? = nil, _ context: inout EngineOperationContext,
+  private mutating func commitConfigOnlyStep(
+    command commandLine: [String], creatingDirectory directory: String? = nil, _ context: inout APIResponseWriter,
     on node: inout SwarmNode
   ) throws(ClassicBuildError) {
-    if reuseCachedImage(forCommand: commandLine, &context, on: node) { return }
+    if tryReuseCachedImage(forCommand: commandLine, &context, on: node) { return }
     let now = context.now
     var layer: Image.Layer?
     if let directory {
@@ -335,18 +335,19 @@ struct ClassicBuildOperation: EngineOperation {
       layer = Image.Layer(from: before, to: after)
     }
     let container = try createStepContainer(command: commandLine, &context, on: &node)
-    commitImage(adding: layer, command: commandLine, at: now, on: &node)
+    commitIntermediateImage(adding: layer, command: commandLine, at: now, on: &node)
     if request.removes { removeStepContainer(container, &context, on: &node) }
   }
 
-  private mutating func commitImage(
+  private mutating func commitIntermediateImage(
     adding layer: Image.Layer?, command commandLine: [String], at now: Instant, on node: inout SwarmNode
   ) {
     let config = change.config
     let author = change.author
     let base = node.engine.imageWithLayerContentsLoaded(image ?? Image.scratch(at: now))
     let made = base.makeChildImage(
-      layer: layer, config: config, step: commandLine, author: author, dockerVersion: EngineBuildInfo.version, at: now)
+      layer: layer, config: config, step: commandLine, author: author, dockerVersion: DockerReleaseConstants.version,
+      at: now)
     let sealed = made.withComputedID()
     node.mutateEngine(at: now) { engine, out in
       engine.storeImage(sealed)
@@ -358,7 +359,7 @@ struct ClassicBuildOperation: EngineOperation {
   /// Creates the container for a build step. If the stage is `FROM scratch` and has no image yet, no container is
   /// created and a made-up ID is returned.
   private mutating func createStepContainer(
-    command commandLine: [String], environment: [String] = [], _ context: inout EngineOperationContext,
+    command commandLine: [String], environment: [String] = [], _ context: inout APIResponseWriter,
     on node: inout SwarmNode
   ) throws(ClassicBuildError) -> ContainerID {
     let now = context.now
@@ -380,7 +381,7 @@ struct ClassicBuildOperation: EngineOperation {
   }
 
   private mutating func removeStepContainer(
-    _ container: ContainerID, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ container: ContainerID, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     let now = context.now
     node.mutateEngine(at: now) { engine, out in
@@ -392,7 +393,7 @@ struct ClassicBuildOperation: EngineOperation {
   // MARK: Commands
 
   private mutating func startRunStep(
-    _ command: DockerfileInstruction.Command, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ command: DockerfileInstruction.Command, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) throws(ClassicBuildError) {
     var tokens = change.commandArguments(of: command)
     if command.arguments.isEmpty { tokens = change.shell }
@@ -402,7 +403,7 @@ struct ClassicBuildOperation: EngineOperation {
     let counted = arguments.argumentsAffectingBuildCache(given).map { "\($0.name)=\($0.value ?? "")" }
     // A command's build arguments are part of its cache key and history entry.
     let noted = counted.isEmpty ? tokens : ["|\(counted.count)"] + counted + tokens
-    if reuseCachedImage(forCommand: noted, &context, on: node) { return }
+    if tryReuseCachedImage(forCommand: noted, &context, on: node) { return }
     let environment = change.config.env + given.map { "\($0.name)=\($0.value ?? "")" }
     let container = try createStepContainer(command: tokens, environment: environment, &context, on: &node)
     let now = context.now
@@ -421,7 +422,7 @@ struct ClassicBuildOperation: EngineOperation {
 
   private mutating func finishRunStep(
     in container: ContainerID, command: DockerfileInstruction.Command, commandLine: [String], exitCode code: Int32,
-    _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) throws(ClassicBuildError) {
     if code != 0 {
       let line = change.commandArguments(of: command).filter { !$0.isEmpty }.joined(separator: " ")
@@ -432,7 +433,7 @@ struct ClassicBuildOperation: EngineOperation {
     let layer = node.mutateEngineAndDeliverEvents(at: now) { engine, _ in
       try? engine.makeLayerFromChanges(of: .id(container), at: now)
     }
-    commitImage(adding: layer, command: commandLine, at: now, on: &node)
+    commitIntermediateImage(adding: layer, command: commandLine, at: now, on: &node)
     if request.removes { removeStepContainer(container, &context, on: &node) }
     if work.isEmpty { endStep(&context, on: node) }
   }
@@ -440,7 +441,7 @@ struct ClassicBuildOperation: EngineOperation {
   // MARK: Files
 
   private mutating func executeCopyStep(
-    _ copy: ClassicBuildCopyStep, of step: ClassicBuildPlan.Step, _ context: inout EngineOperationContext,
+    _ copy: ClassicBuildCopyStep, of step: ClassicBuildPlan.Step, _ context: inout APIResponseWriter,
     on node: inout SwarmNode
   ) throws(ClassicBuildError) {
     var source = contextFiles
@@ -458,8 +459,9 @@ struct ClassicBuildOperation: EngineOperation {
     let digest = try copy.copyFilesReturningDigest(
       from: source, into: &after, workingDirectory: change.config.workingDirectory, at: context.now)
     let arguments = change.shell + ["#(nop) \(copy.name) \(digest) in \(copy.target) "]
-    if reuseCachedImage(forCommand: arguments, &context, on: node) { return }
-    commitImage(adding: Image.Layer(from: before, to: after), command: arguments, at: context.now, on: &node)
+    if tryReuseCachedImage(forCommand: arguments, &context, on: node) { return }
+    commitIntermediateImage(
+      adding: Image.Layer(from: before, to: after), command: arguments, at: context.now, on: &node)
   }
 
   /// Returns the file tree of the stage or image that `COPY --from` names; nil while the image is being pulled. Source
@@ -476,21 +478,21 @@ struct ClassicBuildOperation: EngineOperation {
       if stages.indices.contains(number) {
         guard let image = stages[number].image else { return FileTree() }
         var files = node.engine.initialFileSystem(of: image)
-        CompiledFilePlaceholders(of: image)?.addPlaceholders(forMissingSources: sources, to: &files, at: now)
+        CompilerOutputStubber(of: image)?.addPlaceholders(forMissingSources: sources, to: &files, at: now)
         return files
       }
       throw ClassicBuildError("invalid from flag value \(name): index out of bounds")
     }
     guard let image = try findOrPullImage(name, for: step, at: now, on: &node) else { return nil }
     var files = node.engine.initialFileSystem(of: image)
-    CompiledFilePlaceholders(of: image)?.addPlaceholders(forMissingSources: sources, to: &files, at: now)
+    CompilerOutputStubber(of: image)?.addPlaceholders(forMissingSources: sources, to: &files, at: now)
     return files
   }
 
   // MARK: Finishing
 
   private mutating func finishBuild(
-    _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) throws(ClassicBuildError) {
     guard let image else { throw ClassicBuildError("No image was generated. Is your Dockerfile empty?") }
     let unused = arguments.unused
@@ -515,7 +517,7 @@ struct ClassicBuildOperation: EngineOperation {
   }
 
   private mutating func failBuild(
-    _ failure: ClassicBuildError, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ failure: ClassicBuildError, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     if let container = failure.container, request.alwaysRemoves { removeStepContainer(container, &context, on: &node) }
     if request.isQuiet { context.sendBody(suppressedOutput) }
@@ -523,11 +525,11 @@ struct ClassicBuildOperation: EngineOperation {
     context.finishStream()
   }
 
-  private mutating func sendText(_ text: String, _ context: inout EngineOperationContext) {
+  private mutating func sendText(_ text: String, _ context: inout APIResponseWriter) {
     sendLineUnlessQuiet(ImageTransferProgressMessage.encodeStreamText(text), &context)
   }
 
-  private mutating func sendLineUnlessQuiet(_ line: DatePlaceholderBuffer, _ context: inout EngineOperationContext) {
+  private mutating func sendLineUnlessQuiet(_ line: DatePlaceholderBuffer, _ context: inout APIResponseWriter) {
     if request.isQuiet { suppressedOutput.append(line) } else { context.sendBody(line) }
   }
 

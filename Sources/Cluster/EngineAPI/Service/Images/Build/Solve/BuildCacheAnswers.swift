@@ -32,14 +32,15 @@ extension SimulatedAPIResponse {
     _ filters: FilterArguments, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> SimulatedAPIResponse {
     let until =
-      try filters.parseUntil(at: now) ?? now - (filters["unused-for"].first.flatMap { Duration(go: $0) } ?? .zero)
+      try filters.parseUntilFilter(at: now) ?? now - (filters["unused-for"].first.flatMap { Duration(go: $0) } ?? .zero)
     let expired = node.engine.buildCache.records.filter { key, record in
       let facts = [
         ("id", BuildCache.recordID(forCacheKey: key)), ("type", record.type), ("description", record.description),
       ]
       return record.lastUsed <= until && facts.allSatisfy { name, value in filters[name].allSatisfy(value.includes) }
     }
-    node.mutateEngine(at: now) { engine, _ in for entry in expired { engine.buildCache.remove(entry.key) } }
+    node.mutateEngine(at: now) { engine, _ in for entry in expired { engine.buildCache.removeEntry(forKey: entry.key) }
+    }
     let ids = expired.map { BuildCache.recordID(forCacheKey: $0.key) }
     return .jsonResponse { writer in
       writer.object { writer in
@@ -56,6 +57,6 @@ extension BuildCache {
   }
 }
 
-extension BuildCache.Record {
+extension BuildCache.Entry {
   fileprivate var type: String { if case .folder = content { "exec.cachemount" } else { "regular" } }
 }

@@ -9,7 +9,7 @@ import Workloads
 extension BuildKitBuildOperation {
   /// Executes an instruction of the current stage, or starts its command.
   mutating func executeInstruction(
-    _ instruction: DockerfileInstruction, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ instruction: DockerfileInstruction, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) throws(BuildKitError) {
     switch instruction.kind {
     case .run(let command): try startRunStep(command, of: instruction, &context, on: &node)
@@ -17,8 +17,9 @@ extension BuildKitBuildOperation {
       let before = stage.files
       var copy = try BuildKitCopyStep(
         instruction, paths, to: target, owner: owner, isAddition: isAddition, stage.configEditor, before)
-      let source = try sources.sourceFiles(
-        of: try graph.resolveSource(from: from, inStage: number), readingPaths: copy.paths, on: node.engine)
+      let source = try sources.fileTree(
+        of: try graph.resolveSource(from: from, inStage: number), stubbingCompilerOutputsAt: copy.paths, on: node.engine
+      )
       try copy.copyFiles(from: source, at: context.now)
       let key = stage.cacheKey(afterStepWithInputs: copy.cacheKeyInputs)
       if tryReuseCachedLayer(cacheKey: key, historyText: copy.history, &context, on: &node) { return }
@@ -51,7 +52,7 @@ extension BuildKitBuildOperation {
   }
 
   private mutating func makeWorkingDirectory(
-    historyText history: String, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    historyText history: String, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) throws(BuildKitError) {
     let config = stage.configEditor.config
     let key = stage.cacheKey(afterStepWithInputs: [history, config.user])
@@ -68,7 +69,7 @@ extension BuildKitBuildOperation {
 
   private mutating func startRunStep(
     _ command: DockerfileInstruction.Command, of instruction: DockerfileInstruction,
-    _ context: inout EngineOperationContext,
+    _ context: inout APIResponseWriter,
     on node: inout SwarmNode
   ) throws(BuildKitError) {
     var run = BuildKitRunStep(command, of: instruction, on: stage, arguments, at: context.now)
@@ -76,8 +77,9 @@ extension BuildKitBuildOperation {
       let mount = try DockerfileRunMount(try stage.configEditor.expandVariablesForBuildKit(in: text, of: instruction))
       var files = FileTree()
       if mount.kind == .bind {
-        files = try sources.sourceFiles(
-          of: try graph.resolveSource(from: mount.from, inStage: number), readingPaths: [mount.source], on: node.engine)
+        files = try sources.fileTree(
+          of: try graph.resolveSource(from: mount.from, inStage: number), stubbingCompilerOutputsAt: [mount.source],
+          on: node.engine)
       } else if mount.kind == .cache, let record = node.engine.buildCache.records[mount.cacheKey],
         case .folder(let cached) = record.content, !ignoresCache || record.created > begunAt
       {
@@ -92,7 +94,7 @@ extension BuildKitBuildOperation {
   }
 
   /// Commits the result of the running command, if it has exited.
-  mutating func finishRunStep(_ context: inout EngineOperationContext, on node: inout SwarmNode) throws(BuildKitError) {
+  mutating func finishRunStep(_ context: inout APIResponseWriter, on node: inout SwarmNode) throws(BuildKitError) {
     guard let run = running, let layer = try run.collectResultLayer(at: context.now, on: &node) else { return }
     run.cleanUp(at: context.now, on: &node)
     running = nil
@@ -108,7 +110,7 @@ extension BuildKitBuildOperation {
   }
 
   private mutating func tryReuseCachedLayer(
-    cacheKey key: String, historyText history: String, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    cacheKey key: String, historyText history: String, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) -> Bool {
     let now = context.now
     guard !ignoresCache,
@@ -122,7 +124,7 @@ extension BuildKitBuildOperation {
   }
 
   private mutating func commitLayer(
-    _ layer: Image.Layer, cacheKey key: String, historyText history: String, _ context: inout EngineOperationContext,
+    _ layer: Image.Layer, cacheKey key: String, historyText history: String, _ context: inout APIResponseWriter,
     on node: inout SwarmNode
   ) {
     let now = context.now

@@ -16,8 +16,8 @@ import Workloads
 ///
 /// Source: moby/buildkit `frontend/dockerfile/dockerfile2llb/convert.go`; moby/moby
 /// `builder/builder-next/exporter/mobyexporter/export.go`.
-struct BuildKitBuildOperation: EngineOperation {
-  private enum WorkItem: Sendable {
+struct BuildKitBuildOperation: PendingAPIOperation {
+  private enum PendingBuildAction: Sendable {
     case tell([BuildKitProgressEvent])
     /// Waits for the registry to return an image's manifest.
     case resolve(ImageReference)
@@ -30,7 +30,7 @@ struct BuildKitBuildOperation: EngineOperation {
     case endStage
     case export
 
-    static func makeTransferProgressItem(title: String, folder: String, byteCount bytes: Int) -> WorkItem {
+    static func makeContextTransferReport(title: String, folder: String, byteCount bytes: Int) -> PendingBuildAction {
       // Even an empty transfer takes a client two bytes.
       .tell([.step(title), .progress("transferring \(folder):", current: bytes + 2), .done()])
     }
@@ -38,7 +38,7 @@ struct BuildKitBuildOperation: EngineOperation {
 
   let order: BuildKitRequest
   let graph: BuildStageGraph
-  var sources: BuildKitFileSources
+  var sources: BuildKitInputResolver
   var arguments: BuildArguments
   /// The state of the stage that is being built.
   var stage = BuildKitStageState(on: .scratch(at: .zero))
@@ -47,7 +47,7 @@ struct BuildKitBuildOperation: EngineOperation {
   var running: BuildKitRunStep?
   private(set) var begunAt = Instant.zero
 
-  private var workQueue: [(chore: WorkItem, lines: [Int])] = []
+  private var workQueue: [(chore: PendingBuildAction, lines: [Int])] = []
   /// The Dockerfile line numbers of the current work item, for error reports.
   private var lines: [Int] = []
   private var count = (begun: 0, total: 0)
@@ -61,22 +61,22 @@ struct BuildKitBuildOperation: EngineOperation {
       throw APIError(.invalidParameter, error.message)
     }
     self.order = order
-    sources = try BuildKitFileSources(order.folders)
+    sources = try BuildKitInputResolver(order.folders)
     arguments = graph.arguments
   }
 
-  mutating func begin(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+  mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     begunAt = context.now
     context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
     for (reference, lines) in graph.images {
-      sources.requestImage(
+      sources.startPullIfNeeded(
         for: reference, alwaysPull: order.options["image-resolve-mode"] == "pull", at: context.now, on: &node)
       workQueue.append((.tell([.step("[internal] load metadata for \(reference.canonical)")]), []))
       workQueue.append((.resolve(reference), lines))
     }
     workQueue.append(
       (
-        .makeTransferProgressItem(
+        .makeContextTransferReport(
           title: "[internal] load .dockerignore", folder: BuildKitRequest.context, byteCount: order.ignoreFileBytes), []
       ))
     workQueue += graph.needed.map { (.beginStage($0), graph.stages[$0].lines) }
@@ -85,10 +85,10 @@ struct BuildKitBuildOperation: EngineOperation {
   }
 
   mutating func handleEvent(
-    _ operationEvent: EngineOperationInput, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     guard case .notice(let notice) = operationEvent else { return }
-    if sources.tryHandlePullNotice(notice) || running?.hasExitedAfterHandling(notice, &context) == true {
+    if sources.handleNoticeIfOwnPull(notice) || running?.handleNoticeReturningHasExited(notice, &context) == true {
       processWorkQueue(&context, on: &node)
     }
   }
@@ -98,25 +98,25 @@ struct BuildKitBuildOperation: EngineOperation {
     running?.cleanUp(at: now, on: &node)
   }
 
-  private mutating func processWorkQueue(_ context: inout EngineOperationContext, on node: inout SwarmNode) {
+  private mutating func processWorkQueue(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     do throws(BuildKitError) {
       try finishRunStep(&context, on: &node)
       while running == nil, !context.isFinished {
         let next = workQueue.removeFirst()
         lines = next.lines
-        if let rest = try executeReturningRetryItem(next.chore, &context, on: &node) { return prependWorkItem(rest) }
+        if let rest = try executeOrDeferWorkItem(next.chore, &context, on: &node) { return prependWorkItem(rest) }
       }
     } catch {
       endBuild(with: .failed(BuildKitError(error.message, lines: lines)), &context, on: &node)
     }
   }
 
-  private mutating func prependWorkItem(_ workItem: WorkItem) { workQueue.insert((workItem, lines), at: 0) }
+  private mutating func prependWorkItem(_ workItem: PendingBuildAction) { workQueue.insert((workItem, lines), at: 0) }
 
   /// Executes a work item. Returns the item to retry if it has to wait.
-  private mutating func executeReturningRetryItem(
-    _ workItem: WorkItem, _ context: inout EngineOperationContext, on node: inout SwarmNode
-  ) throws(BuildKitError) -> WorkItem? {
+  private mutating func executeOrDeferWorkItem(
+    _ workItem: PendingBuildAction, _ context: inout APIResponseWriter, on node: inout SwarmNode
+  ) throws(BuildKitError) -> PendingBuildAction? {
     switch workItem {
     case .tell(let news): for news in news { context.sendBuildEvents(news) }
     case .resolve(let reference):
@@ -125,7 +125,7 @@ struct BuildKitBuildOperation: EngineOperation {
       }
       context.sendBuildEvents(.done())
     case .fetch(let reference, let reportedLayers):
-      return try reportLayersReturningRetryItem(
+      return try reportLayerDownloadProgress(
         of: reference, reportedLayers: reportedLayers, &context, on: node.engine)
     case .beginStage(let number): try beginStage(index: number, &context, on: node.engine)
     case .enterStage: try initializeStageFromBase(&context, on: &node)
@@ -138,7 +138,8 @@ struct BuildKitBuildOperation: EngineOperation {
       if instruction.changesFiles {
         context.sendBuildEvents(
           .step(
-            numberedTitleOfNextStep((isTrigger ? "ONBUILD " : "") + stage.configEditor.progressTitle(of: instruction))))
+            assignNextStepNumber(
+              toTitle: (isTrigger ? "ONBUILD " : "") + stage.configEditor.progressTitle(of: instruction))))
       }
       try executeInstruction(instruction, &context, on: &node)
     case .endStage: sources.stages[number] = stage
@@ -148,7 +149,7 @@ struct BuildKitBuildOperation: EngineOperation {
   }
 
   private mutating func endBuild(
-    with event: BuildKitProgressEvent, _ context: inout EngineOperationContext, on node: inout SwarmNode
+    with event: BuildKitProgressEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     releaseResources(at: context.now, on: &node)
     context.sendBuildEvents(event)
@@ -157,7 +158,7 @@ struct BuildKitBuildOperation: EngineOperation {
 
   // MARK: Stages
 
-  private mutating func beginStage(index number: Int, _ context: inout EngineOperationContext, on engine: Engine)
+  private mutating func beginStage(index number: Int, _ context: inout APIResponseWriter, on engine: Engine)
     throws(BuildKitError)
   {
     let plan = graph.stages[number]
@@ -172,15 +173,17 @@ struct BuildKitBuildOperation: EngineOperation {
     for (name, files) in sources.folders where number == graph.needed.first {
       let title =
         name == BuildKitRequest.context ? "[internal] load build context" : "[context \(name)] load from client"
-      prependWorkItem(.makeTransferProgressItem(title: title, folder: name, byteCount: files.diskUsage()))
+      prependWorkItem(.makeContextTransferReport(title: title, folder: name, byteCount: files.diskUsage()))
     }
     guard case .image = plan.base else { return }
     count.total += 1
-    let title = numberedTitleOfNextStep("FROM")
-    if needsPullProgressStep(plan.base) { beginPullProgressStep(for: plan.base, title: title, &context, on: engine) }
+    let title = assignNextStepNumber(toTitle: "FROM")
+    if needsPullProgressStep(for: plan.base) {
+      beginPullProgressStep(for: plan.base, title: title, &context, on: engine)
+    }
   }
 
-  private mutating func initializeStageFromBase(_ context: inout EngineOperationContext, on node: inout SwarmNode)
+  private mutating func initializeStageFromBase(_ context: inout APIResponseWriter, on node: inout SwarmNode)
     throws(BuildKitError)
   {
     stage = try sources.makeStage(basedOn: graph.stages[number].base, on: node.engine)
@@ -205,7 +208,7 @@ struct BuildKitBuildOperation: EngineOperation {
   }
 
   /// Returns the title of the next step, with its number: `[build  2/12] RUN make`.
-  private mutating func numberedTitleOfNextStep(_ title: String) -> String {
+  private mutating func assignNextStepNumber(toTitle title: String) -> String {
     count.begun += 1
     let blanks = String(repeating: " ", count: "\(count.total)".count - "\(count.begun)".count)
     return "[\(graph.showsNames ? graph.stages[number].name + " " : "")\(blanks)\(count.begun)/\(count.total)] \(title)"
@@ -213,13 +216,13 @@ struct BuildKitBuildOperation: EngineOperation {
 
   // MARK: Images
 
-  private func needsPullProgressStep(_ source: BuildStageGraph.StageInput) -> Bool {
+  private func needsPullProgressStep(for source: BuildStageGraph.StageInput) -> Bool {
     if case .image = source { !announced.contains(source) } else { false }
   }
 
   /// Reports to the client that a build step which pulls an image has begun.
   private mutating func beginPullProgressStep(
-    for source: BuildStageGraph.StageInput, title: String, _ context: inout EngineOperationContext, on engine: Engine
+    for source: BuildStageGraph.StageInput, title: String, _ context: inout APIResponseWriter, on engine: Engine
   ) {
     guard case .image(var reference) = source else { return }
     announced.append(source)
@@ -229,9 +232,9 @@ struct BuildKitBuildOperation: EngineOperation {
     context.sendBuildEvents(.step("\(title) \(reference.canonical)"))
   }
 
-  private func reportLayersReturningRetryItem(
-    of reference: ImageReference, reportedLayers: Int, _ context: inout EngineOperationContext, on engine: Engine
-  ) throws(BuildKitError) -> WorkItem? {
+  private func reportLayerDownloadProgress(
+    of reference: ImageReference, reportedLayers: Int, _ context: inout APIResponseWriter, on engine: Engine
+  ) throws(BuildKitError) -> PendingBuildAction? {
     let isOnItsWay = try sources.isPulling(reference)
     let layers =
       sources.activePull(of: reference, on: engine)?.progress(at: context.now)
@@ -255,7 +258,7 @@ struct BuildKitBuildOperation: EngineOperation {
   }
 
   /// Stores the built image in the engine and returns its ID.
-  private mutating func exportImage(_ context: inout EngineOperationContext, on node: inout SwarmNode)
+  private mutating func exportImage(_ context: inout APIResponseWriter, on node: inout SwarmNode)
     throws(BuildKitError)
     -> String
   {
@@ -289,11 +292,11 @@ struct BuildKitBuildOperation: EngineOperation {
       }
     }
     // BuildKit prints no such lines. They are sent as progress, because a terminal clears a finished step's output.
-    if let platform = order.options["platform"], !ImagePlatformParser.isEnginePlatform(platform) {
+    if let platform = order.options["platform"], !ImagePlatformParser.isSupportedPlatform(platform) {
       context.sendBuildEvents(
         .progress("Runs on \(BuildStageGraph.platform) like all images of a lab, though built for \(platform)"))
     }
-    if let behaviour = node.engine.behaviourSourceOfBuiltImage(image, tags: []) {
+    if let behaviour = node.engine.builtImageDescription(of: image, tags: []) {
       context.sendBuildEvents(.progress(behaviour.message))
     }
     context.sendBuildEvents(.done())
@@ -301,7 +304,7 @@ struct BuildKitBuildOperation: EngineOperation {
   }
 }
 
-extension EngineOperationContext {
+extension APIResponseWriter {
   /// Sends build progress events to the client.
   mutating func sendBuildEvents(_ event: BuildKitProgressEvent...) {
     for event in event { sendBody(DatePlaceholderBuffer(event.json.text + "\n")) }

@@ -49,7 +49,7 @@ struct BuildKitCopyStep {
     }
     for written in instruction.flagValues(of: "chmod") where !written.isEmpty {
       let mode = try change.expandVariablesForBuildKit(in: written, of: instruction)
-      if FileEntry.parseChmodMode(mode, from: 0) == nil {
+      if FileEntry.applyChmodMode(mode, to: 0) == nil {
         throw BuildKitError("invalid chmod parameter: '\(mode)'. it should be octal string and between 0 and 07777")
       }
       copy.mode = mode

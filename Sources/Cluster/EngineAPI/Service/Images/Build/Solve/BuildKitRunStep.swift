@@ -42,7 +42,7 @@ struct BuildKitRunStep: Sendable {
     func environmentEntries(_ pairs: [DockerfileInstruction.NameValuePair]) -> [String] {
       pairs.map { "\($0.name)=\($0.value ?? "")" }
     }
-    let launch = stage.configEditor.runStepCommandLine(command, of: instruction)
+    let launch = stage.configEditor.commandLineAndScript(forRun: command, of: instruction)
     let config = stage.configEditor.config
     let given = stage.configEditor.arguments.filter { pair in !config.env.contains { $0.hasPrefix(pair.name + "=") } }
     let counted = environmentEntries(arguments.argumentsAffectingBuildCache(given))
@@ -119,8 +119,8 @@ struct BuildKitRunStep: Sendable {
   }
 
   /// Forwards the command's output to the client, or records its exit code. Returns whether the command has exited.
-  mutating func hasExitedAfterHandling(
-    _ notice: EngineClientNotification, _ context: inout EngineOperationContext
+  mutating func handleNoticeReturningHasExited(
+    _ notice: EngineClientNotification, _ context: inout APIResponseWriter
   ) -> Bool {
     switch notice {
     case .output(let id, _, let bytes) where id == container && printedBytes < BuildKitRunStep.outputLimitBytes:

@@ -36,9 +36,9 @@ struct BuildKitStageState: Sendable {
 
   /// Returns the stage's file tree. Compilers do not run in the simulation, so a placeholder file is added at each of
   /// `paths` that a compiler would have produced.
-  func fileTreeAddingCompilerOutputs(at paths: [String]) -> FileTree {
+  func filesWithCompilerOutputStubs(at paths: [String]) -> FileTree {
     var files = files
-    CompiledFilePlaceholders(of: layers == base.layers && !base.isLocallyCreated && !hasRun ? base : image)?
+    CompilerOutputStubber(of: layers == base.layers && !base.isLocallyCreated && !hasRun ? base : image)?
       .addPlaceholders(
         forMissingSources: paths, to: &files, at: changedAt)
     return files

@@ -1,0 +1,142 @@
+import DockerCLI
+import EngineTransport
+import EngineTypes
+import OSSupport
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// The `CLIHost` that connects the built-in docker CLI to this process's real terminal, files and environment.
+final class CurrentProcessCLIHost: CLIHost {
+  private static let defaultHost: String = "unix:///var/run/docker.sock"
+
+  private let variables: [String: String?]
+  /// In-memory file contents, keyed by path, that the CLI reads instead of the files on disk.
+  var substitutes: [String: [UInt8]] = [:]
+
+  /// Creates a host with this process's environment, overridden by `variables`. A nil value unsets a variable.
+  init(variables: [String: String?]) { self.variables = variables }
+
+  func write(_ bytes: [UInt8], to stream: CLIStandardStream) {
+    CommandLineIO.write(bytes, toDescriptor: CurrentProcessCLIHost.fileDescriptor(stream))
+  }
+
+  func readInput() -> [UInt8]? {
+    (try? Files.readChunk(fromDescriptor: 0, retryOnInterrupt: false)).flatMap { $0.isEmpty ? nil : $0 }
+  }
+
+  func isTerminal(_ stream: CLIStandardStream) -> Bool { isatty(CurrentProcessCLIHost.fileDescriptor(stream)) == 1 }
+
+  var terminalSize: (columns: Int, rows: Int)? {
+    var size = winsize()
+    for file: Int32 in [1, 2, 0] where ioctl(file, UInt(TIOCGWINSZ), &size) == 0 && size.ws_col > 0 {
+      return (Int(size.ws_col), Int(size.ws_row))
+    }
+    return nil
+  }
+
+  func readFile(_ path: String) throws(HostFileError) -> [UInt8] {
+    do {
+      if let bytes = substitutes[path] { return bytes }
+      return try Files.read(path)
+    } catch {
+      throw HostFileError(reason: CurrentProcessCLIHost.errorMessage(error))
+    }
+  }
+
+  func writeFile(_ path: String, contents bytes: [UInt8]) throws(HostFileError) {
+    do { try Files.makeFolder(Files.parentFolder(of: path), mode: 0o777) } catch {
+      throw HostFileError(reason: CurrentProcessCLIHost.errorMessage(error))
+    }
+    do { try CommandOutputFile(path: path).write(bytes) } catch { throw HostFileError(reason: error.reason) }
+  }
+
+  func replaceFile(_ path: String, contents bytes: [UInt8]) throws(HostFileError) {
+    if CommandOutputFile(path: path).isSpecial { return try writeFile(path, contents: bytes) }
+    try makeFolder(Files.parentFolder(of: path))
+    do { try Files.replaceUserFile(path, with: bytes) } catch {
+      throw HostFileError(reason: CurrentProcessCLIHost.errorMessage(error))
+    }
+  }
+
+  func makeFolder(_ path: String) throws(HostFileError) {
+    do { try Files.makeFolder(path) } catch { throw HostFileError(reason: CurrentProcessCLIHost.errorMessage(error)) }
+  }
+
+  func fileMode(_ path: String) -> UInt16? {
+    var facts = stat()
+    return stat(path, &facts) == 0 ? UInt16(truncatingIfNeeded: facts.st_mode & 0o7777) : nil
+  }
+
+  func setMode(of path: String, to mode: UInt16) throws(HostFileError) {
+    if CommandOutputFile(path: path).isSpecial { return }
+    if chmod(path, mode_t(mode)) != 0 { throw HostFileError(reason: LabError.systemMessage(of: errno)) }
+  }
+
+  func fileExists(_ path: String) -> Bool { Files.exists(path) }
+
+  func isFolder(_ path: String) -> Bool {
+    var facts = stat()
+    return stat(path, &facts) == 0 && facts.st_mode & S_IFMT == S_IFDIR
+  }
+
+  func listDirectory(_ folder: String) -> [String] { Files.allEntryNames(in: folder).sorted() }
+
+  func resolvingSymlinks(_ path: String) -> String { CommandLineIO.resolvingSymlinks(path) }
+
+  func linkTarget(_ path: String) -> String? {
+    var buffer = [CChar](repeating: 0, count: 4_096)
+    let count = readlink(path, &buffer, buffer.count)
+    return count < 0 ? nil : String(decoding: buffer[..<count].map { UInt8(bitPattern: $0) }, as: UTF8.self)
+  }
+
+  func environmentVariable(_ name: String) -> String? {
+    if let value = variables[name] { return value }
+    return CommandLineIO.environmentVariable(name)
+  }
+
+  var workingDirectory: String {
+    guard let path = getcwd(nil, 0) else { return "/" }
+    defer { free(path) }
+    return String(cString: path)
+  }
+
+  func makeEngineClient(for host: String?) throws(EngineUnreachableError) -> any EngineClient {
+    try BlockingEngineClient(
+      host: host ?? Self.defaultHost, observer: host.map(PausedClockWarningPrinter.makePausedClockObserver(ofHost:)))
+  }
+
+  func makeEngineClient(
+    for host: String?, credentials: DockerTLSCredentials, verifyingServerCertificate verifying: Bool
+  ) throws(EngineUnreachableError) -> any EngineClient {
+    try BlockingEngineClient(
+      host: host ?? Self.defaultHost, credentials: credentials, verifying: verifying,
+      observer: host.map(PausedClockWarningPrinter.makePausedClockObserver(ofHost:)))
+  }
+
+  func relayTerminal(with stream: any EngineStream) { TerminalStreamRelay.relay(stream) }
+
+  func remove(_ path: String) throws(HostFileError) {
+    do { try Files.remove(path) } catch { throw HostFileError(reason: CurrentProcessCLIHost.errorMessage(error)) }
+  }
+
+  var isInterrupted: Bool { InterruptHandler.isRaised }
+
+  var hasPrintedNotice: Bool { PausedClockWarningPrinter.isPrinted }
+
+  private static func fileDescriptor(_ stream: CLIStandardStream) -> Int32 {
+    switch stream {
+    case .input: 0
+    case .output: 1
+    case .error: 2
+    }
+  }
+
+  private static func errorMessage(_ error: LabError) -> String {
+    if case .system(_, _, let code) = error { return LabError.systemMessage(of: code) }
+    return "\(error)"
+  }
+}

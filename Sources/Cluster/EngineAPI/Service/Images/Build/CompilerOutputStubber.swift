@@ -1,0 +1,51 @@
+import Engine
+import Shell
+import SimBase
+
+/// Creates placeholder files for the output of compilers in a build stage. Simulated compilers produce no files, but
+/// later stages still need files to copy.
+///
+/// Placeholders also stand in for programs, such as `composer`, that the real image contains but the simulation lacks.
+struct CompilerOutputStubber {
+  /// Whether the compiler's output is a directory, as with npm and dotnet, instead of a single executable.
+  private let isFolder: Bool
+
+  /// Inspects an image's history to decide whether its compiler output is a directory or an executable. Returns nil for
+  /// a locally built image whose build ran no compiler.
+  init?(of image: Image) {
+    if !image.isLocallyCreated {
+      isFolder = false
+      return
+    }
+    let commands = image.history.map(\.createdBy)
+    func historyMentionsAnyTool(in tools: [String]) -> Bool {
+      commands.contains { command in tools.contains(where: command.includes) }
+    }
+    isFolder = historyMentionsAnyTool(in: [
+      "npm run", "npm build", "yarn", "pnpm", "npx ", "dotnet publish", "dotnet build",
+    ])
+    let compilers = [
+      "go build", "go install", "cargo build", "gcc ", "g++ ", "make", "mvn ", "mvnw", "gradle", "javac ", "rustc ",
+    ]
+    if !isFolder, !historyMentionsAnyTool(in: compilers) { return nil }
+  }
+
+  /// Creates a placeholder file, or a directory with one file, for each `COPY` source that does not exist.
+  func addPlaceholders(forMissingSources sources: [String], to files: inout FileTree, at now: Instant) {
+    for source in sources {
+      let wanted = PathPattern(FileTree.normalizedPath("/" + source))
+      let path = FileTree.normalizedPath("/" + source.replacing("*", with: "app"))
+      let folder = String(path.dropLast(path.split(separator: "/").last?.count ?? 0))
+      let isThere =
+        files.exists(path) || ((try? files.listDirectory(folder)) ?? []).contains { wanted.matches(folder + $0) }
+      if isThere { continue }
+      let name = String(path.split(separator: "/").last ?? "")
+      let isOneFile = !isFolder || name.contains(".")
+      let parent = isOneFile ? folder : path
+      try? files.makeDirectory(parent, createsParents: true, at: now)
+      let file = isOneFile ? path : path + "/index.html"
+      try? files.write(
+        file, contents: Array((isOneFile ? "" : "<h1>\(name)</h1>\n").utf8), mode: isOneFile ? 0o755 : 0o644, at: now)
+    }
+  }
+}

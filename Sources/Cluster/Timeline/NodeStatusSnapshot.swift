@@ -1,0 +1,29 @@
+import Engine
+import Raft
+import SimKernel
+import SwarmModel
+import SwarmNode
+import World
+
+/// A cheap summary of a node's state. It is compared after every event to decide whether the node's dashboard row must
+/// be rebuilt.
+struct NodeStatusSnapshot: Sendable, Equatable {
+  let isUp: Bool
+  let isFrozen: Bool
+  let state: LocalNodeState
+  let member: NodeID?
+  let raft: RaftStatus?
+  private let reachableManagers: Int
+  /// The number of events that the node's Docker engine has emitted. It increases whenever a container changes.
+  private let engineEvents: Int
+
+  init(of host: HostID, in world: World) {
+    isUp = world[host].isUp
+    isFrozen = world.isFrozen(host)
+    state = world[host].localState
+    member = world[host].nodeID
+    raft = world[host].raftStatus
+    reachableManagers = raft == nil ? 0 : world[host].raftMembers.count { $0.isReachable }
+    engineEvents = world[host].engine.eventEnd
+  }
+}

@@ -1,0 +1,119 @@
+import Shell
+import SimBase
+
+/// The data from which a container's `/proc` and `/sys` are generated.
+///
+/// **Differs from Docker:** only commonly read files exist, and `/proc/self` is always the container's main process.
+///
+/// Source: Linux `Documentation/filesystems/proc.rst`; measured, a real 28.5.2 engine with control groups of version 1.
+struct ContainerProcfsGenerator: Sendable {
+  let id: ContainerID
+  let hostname: String
+  let config: Shared<ContainerConfig>
+  let host: Shared<HostConfig>
+  let hasInit: Bool
+  let mounts: [Mount]
+  let injectedFiles: [SecretOrConfigFile]
+  let cpus: Int
+  /// The machine's memory, in bytes.
+  let memory: UInt64
+  let isDiskFull: Bool
+  let now: Instant
+
+  /// The generated files of the container's `/proc` and `/sys`.
+  var files: ProcAndSysFiles {
+    ProcAndSysFiles(isWritable: host.value.isPrivileged) {
+      var tree = FileTree()
+      let folders = [
+        ("/proc/", machine), ("/proc/1/", process), ("/proc/self/", process), ("/proc/sys/", settings),
+        ("/sys/fs/cgroup/", controlGroups),
+      ]
+      for (folder, files) in folders {
+        for (name, text) in files {
+          try? tree.makeDirectory(FileTree.parentDirectory(of: folder + name), createsParents: true, at: now)
+          try? tree.write(folder + name, contents: Array(text.utf8) + (text.hasSuffix("\0") ? [] : [10]), at: now)
+        }
+      }
+      return tree
+    }
+  }
+
+  private var machine: SortedMap<String, String> {
+    let (total, seconds) = (memory >> 10, (now - Instant.zero).seconds)
+    let processors = (0..<cpus).map { "processor\t: \($0)\nmodel name\t: Virtual CPU\n" }
+    return [
+      "cpuinfo": processors.joined(separator: "\n"), "loadavg": "0.00 0.00 0.00 1/120 1",
+      "meminfo":
+        "MemTotal:       \(total) kB\nMemFree:        \(total * 7 / 10) kB\nMemAvailable:   \(total * 4 / 5) kB",
+      "mounts": MountTable(self).procText, "uptime": "\(seconds).00 \(seconds * Int64(cpus)).00",
+    ]
+  }
+
+  private var process: SortedMap<String, String> {
+    let commandLine = (hasInit ? ["/sbin/docker-init", "--"] : []) + config.value.commandLine
+    let name = String(commandLine.first?.split(separator: "/").last?.prefix(15) ?? "")
+    let bound = host.value.capabilities
+    let held = ["", "0", "root"].contains(config.value.user.prefix { $0 != ":" }) ? bound : []
+    let sets: [(String, LinuxCapabilities)] = [("Inh", []), ("Prm", held), ("Eff", held), ("Bnd", bound), ("Amb", [])]
+    let powers = sets.map {
+      "\nCap\($0):\t" + String($1.rawValue, radix: 16).rightAligned(toWidth: 16, paddingWith: "0")
+    }
+    return [
+      "cgroup": "3:pids:/docker/\(id)\n2:memory:/docker/\(id)\n1:cpu:/docker/\(id)",
+      "cmdline": commandLine.map { $0 + "\0" }.joined(), "comm": name,
+      "environ": (["HOSTNAME=\(hostname)"] + config.value.env).map { $0 + "\0" }.joined(),
+      "mounts": MountTable(self).procText,
+      "status": "Name:\t\(name)\nState:\tS (sleeping)\nPid:\t1\nPPid:\t0" + powers.joined(),
+    ]
+  }
+
+  private var settings: SortedMap<String, String> {
+    var settings: SortedMap<String, String> = [
+      "fs/file-max": "9223372036854775807", "kernel/hostname": hostname, "kernel/ostype": "Linux",
+      "kernel/pid_max": "4194304", "net/core/somaxconn": "4096", "net/ipv4/ip_forward": "1",
+      "net/ipv4/ip_local_port_range": "32768\t60999", "net/ipv4/ip_nonlocal_bind": "0",
+      "net/ipv4/ip_unprivileged_port_start": "0", "net/ipv4/ping_group_range": "0\t2147483647",
+      "net/ipv4/tcp_keepalive_intvl": "75", "net/ipv4/tcp_keepalive_probes": "9", "net/ipv4/tcp_keepalive_time": "7200",
+      "net/ipv4/tcp_syncookies": "1", "vm/max_map_count": "65530", "vm/overcommit_memory": "0", "vm/swappiness": "60",
+    ]
+    for (name, value) in host.value.sysctls { settings[name.replacing(".", with: "/")] = value }
+    return settings
+  }
+
+  private var controlGroups: SortedMap<String, String> {
+    let host = host.value
+    func formatLimit(_ limit: Int64, default defaultLimit: Int64 = 9_223_372_036_854_771_712) -> String {
+      String(limit > 0 ? limit : defaultLimit)
+    }
+    return [
+      "cpu/cpu.cfs_period_us": formatLimit(host.cpuPeriod, default: 100_000),
+      "cpu/cpu.cfs_quota_us": formatLimit(max(host.cpuQuota, host.nanoCPUs / 10_000), default: -1),
+      "cpu/cpu.shares": formatLimit(host.cpuShares, default: 1_024),
+      "cpuset/cpuset.cpus": host.cpusetCpus.isEmpty ? "0-\(cpus - 1)" : host.cpusetCpus,
+      "memory/memory.limit_in_bytes": formatLimit(host.memory),
+      "memory/memory.memsw.limit_in_bytes": formatLimit(host.memorySwap),
+      "memory/memory.soft_limit_in_bytes": formatLimit(host.memoryReservation),
+      "pids/pids.max": host.pidsLimit.map { String($0) } ?? "max",
+    ]
+  }
+}
+
+extension Engine {
+  /// Returns the data from which a container's `/proc`, `/sys` and mount table are generated.
+  func procfsInfo(of containerNumber: ContainerNumber, at now: Instant) -> ContainerProcfsGenerator {
+    let container = disk.containers[existing: containerNumber]
+    return ContainerProcfsGenerator(
+      id: container.id, hostname: container.hostname, config: container.config, host: container.host,
+      hasInit: usesInitProcess(container), mounts: container.mounts,
+      injectedFiles: memory.injectedFiles[containerNumber] ?? [],
+      cpus: config.cpus, memory: config.memory, isDiskFull: machineFaults(in: container.id).isDiskFull,
+      now: now)
+  }
+}
+
+extension String {
+  /// Returns the string right-aligned in a column of `width` characters.
+  package func rightAligned(toWidth width: Int, paddingWith filler: Character = " ") -> String {
+    String(repeating: filler, count: Swift.max(0, width - count)) + self
+  }
+}

@@ -1,0 +1,64 @@
+import ArgumentParser
+import DockerCLI
+import EngineTransport
+import EngineTypes
+import OSSupport
+
+/// The `swarmlab` command inside the simulated shell of a lab file or dashboard. It acts on that shell's cluster.
+package struct InLabSwarmlabCommand: ParsableCommand {
+  package static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "swarmlab",
+    abstract:
+      "Act on this lab. `experiment` and `chaos storm` work here too. Run the other commands in your own terminal.",
+    discussion: ChaosCommand.faultTable,
+    subcommands: [
+      ChaosCommand.self, ClockCommand.self, ExplainCommand.self, LoadTestCommand.self, VirtualTimeWaitCommand.self,
+    ])
+
+  package init() {}
+
+  /// Returns the subcommands that may follow these arguments, for tab completion.
+  package static func completions(after arguments: [String]) -> [String] {
+    let verb = arguments.isEmpty ? self : verbs.first { [$0._commandName] == arguments }
+    return verb?.verbs.map { $0._commandName } ?? []
+  }
+
+  /// Runs a command line, and returns its exit status. `labNames` are the values that `--name` may have for this lab.
+  package static func runCommandLine(
+    _ arguments: [String], on backend: any ClusterBackend, labNames: [String],
+    for program: any CLIHost & InterruptibleWaiter,
+    isReadOnly: Bool
+  ) -> Int {
+    do {
+      if arguments.first == "experiment" {
+        return try backend.perform(.experiment(Array(arguments.dropFirst())), for: program).exitStatus ?? 2
+      }
+      if arguments.starts(with: ["chaos", "storm"]) {
+        return try backend.perform(.storm(Array(arguments.dropFirst(2))), for: program).exitStatus ?? 2
+      }
+      var parsed = try parseCommandLine(arguments)
+      guard let verb = parsed as? any ClusterControlSubcommand else {
+        try parsed.run()
+        return 0
+      }
+      guard (labNames + [LabNameRules.standard]).contains(verb.lab.name) else {
+        throw LabError.malformed("--name \(verb.lab.name): this prompt reaches only its own lab; leave the option out.")
+      }
+      if isReadOnly, !verb.command.isReadOnly {
+        throw LabError.malformed(
+          "\(arguments.joined(separator: " ")): a check must not change the lab; move this into its solution.")
+      }
+      program.write(
+        Array(try verb.labShellOutputText(of: backend.perform(verb.command, for: program)).utf8), to: .output)
+      return 0
+    } catch let error as LabError {
+      program.write(Array("swarmlab: \(error)\n".utf8), to: .error)
+      return Int(error.exitCode)
+    } catch {
+      let text = fullMessage(for: error, columns: 80)
+      let code = exitCode(for: error)
+      if !text.isEmpty { program.write(Array((text + "\n").utf8), to: code.isSuccess ? .output : .error) }
+      return Int(code.rawValue)
+    }
+  }
+}

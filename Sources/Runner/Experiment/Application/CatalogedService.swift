@@ -1,0 +1,156 @@
+import EngineTypes
+import SimBase
+
+/// A stack's service, together with what is known about its image from its Dockerfile and from the catalogue of common
+/// images.
+struct CatalogedService: Sendable {
+  let service: StackService
+  let builtImage: DockerfileImageSummary?
+  /// The catalogue's entry for the service. An unknown service has an entry with the defaults.
+  let known: ImageCatalog.Entry
+  /// The reason why the image catalogue's entry matches this service; nil if the service is not in the catalogue.
+  let reason: String?
+
+  /// Patterns for the container folders that never hold application state, even if they are on a writable mount.
+  private static let statelessFolders: [String] = [
+    "/etc/*", "/run*", "/var/run*", "/tmp*", "/sys*", "/proc*", "/dev*", "/host*", "/rootfs*", "/var/lib/docker*",
+    "*/log", "*/logs", "*/log/*", "*cache*", "*/tmp", "*/node_modules", "*/vendor", "*/static*", "*/certs", "*/ssl",
+    "*/conf", "*/conf.d", "/docker-entrypoint*", "*.sock",
+  ]
+  /// Words that mark a bind mount as holding data, rather than code or configuration.
+  private static let dataWords: [String] = ["data", "upload", "storage", "media", "files", "db"]
+  /// Words that suggest that a host path is on a network file system.
+  private static let sharedWords: [String] = [
+    "nfs", "gluster", "ceph", "efs", "cifs", "smb", "nas", "juicefs", "shared",
+  ]
+
+  init(_ service: StackService, reading input: ExperimentInputReader) {
+    let catalog = ImageCatalog.builtIn
+    let ownEntry = catalog.entry(forImage: service.image, of: service)
+    let isOfficial = ownEntry != nil && !service.image.contains("/") && service.definition["build"].isNull
+    self.service = service
+    builtImage = isOfficial ? nil : DockerfileImageSummary(of: service, reading: input)
+    let baseEntry = builtImage.flatMap { catalog.entry(forImage: $0.baseImage, of: service) }
+    if let entry = catalog.entry(matchingNameOf: service, overriding: ownEntry ?? baseEntry) {
+      known = entry
+      reason = "its name"
+    } else if let ownEntry {
+      known = ownEntry
+      reason = "its image"
+    } else if let baseEntry, let builtImage {
+      known = baseEntry
+      reason = "\(builtImage.dockerfile) builds on \(builtImage.baseImage)"
+    } else {
+      known = ImageCatalog.Entry()
+      reason = nil
+    }
+  }
+
+  var isTraefik: Bool { known.images.contains("traefik") }
+
+  /// Whether the service works only on a manager, because it reads the swarm through the Docker socket.
+  var needsManager: Bool {
+    service.mountsDockerSocket && (known.needsManager || known.role == .proxy || !service.isGlobal)
+  }
+
+  /// The part of the service's description that does not depend on other services.
+  var ownDescription: ServiceDescription {
+    var description = ServiceDescription(role: known.role)
+    // The real program starts before its health check gives up, so an estimate must not be longer.
+    description.startup = known.startup.map { min($0, service.healthCheckTolerance.map { $0 / 2 } ?? $0) }
+    description.evidence[.role] = reason
+    description.evidence[.startup] = known.startup.map { _ in "an estimate for its image" }
+    inferStatefulness(into: &description)
+    let hasOneTask = service.replicas == 1 && !service.isGlobal
+    let writtenMount = service.mounts.first { $0.isWritable && $0.type != "tmpfs" && !Self.isStateless($0) }
+    if let isSingleWriter = known.isSingleWriter ?? (known.state == .data ? true : nil) {
+      description.isSingleWriter = isSingleWriter
+      description.evidence[.writers] = reason
+    } else if hasOneTask, let mount = stateMounts.first ?? (known.role == .proxy ? writtenMount : nil) {
+      description.isSingleWriter = true
+      description.evidence[.writers] = "it has one replica, and can write to \(mount.target)"
+    }
+    return description
+  }
+
+  private func inferStatefulness(into description: inout ServiceDescription) {
+    let mounts = stateMounts
+    // A program that is no store is taken to be stateless unless the stack gives it somewhere to write.
+    if mounts.isEmpty, known.state == .stateless || known.state == .data && !known.role.isStore { return }
+    description.state = known.state
+    description.evidence[.state] = reason
+    if known.state == .stateless, let mount = mounts.first {
+      description.state = known.role == .app ? .data : .cache
+      description.evidence[.state] = "it can write to \(mount.target)"
+    } else if let setting = service.firstSetting(matching: known.durableSettings) {
+      description.state = .data
+      description.evidence[.state] = "it is started with \(setting.filter { $0 != "*" })"
+    } else if known.role == .cache, !mounts.isEmpty, !service.shortName.lowercased().includes("cache") {
+      description.state = .data
+      description.evidence[.state] = "it is given a place to save its content"
+    }
+    description.paths = mounts.isEmpty ? Array(known.paths.prefix(1)) : mounts.map(\.target)
+    for storage in ServiceDescription.StateStorageScope.allCases {
+      guard let mount = mounts.first(where: { Self.storage(of: $0) == storage }) else { continue }
+      description.storage = storage
+      description.evidence[.storage] = Self.mountDescription(mount)
+      return
+    }
+    description.evidence[.storage] = "nothing is mounted there"
+  }
+
+  /// The mounts that hold the service's state. These are the writable mounts on the data folders that the image
+  /// catalogue lists. If there are none, they are the mounts that look like data.
+  private var stateMounts: [StackService.Mount] {
+    let writable = service.mounts.filter(\.isWritable)
+    let listed = writable.filter { mount in
+      known.paths.contains { $0.isWithin(folder: mount.target) || mount.target.isWithin(folder: $0) }
+        && !Self.isFile(mount)
+    }
+    if !listed.isEmpty { return listed.filter { known.role.isStore || $0.type == "volume" || !isUserCode($0) } }
+    if known.role.isBackground || known.role == .proxy { return [] }
+    return writable.filter { mount in
+      if Self.isStateless(mount) || mount.source.isEmpty || Self.isFile(mount) { return false }
+      return mount.type == "volume" || Self.looksLikeData(mount)
+    }
+  }
+
+  private func isUserCode(_ mount: StackService.Mount) -> Bool {
+    mount.source.isWithin(folder: service.folder) && !Self.looksLikeData(mount)
+  }
+
+  private static func looksLikeData(_ mount: StackService.Mount) -> Bool {
+    let names = [mount.source, mount.target].compactMap { $0.lowercased().split(separator: "/").last }
+    return names.contains { name in dataWords.contains { String(name).includes($0) } }
+  }
+
+  private static func isStateless(_ mount: StackService.Mount) -> Bool {
+    statelessFolders.contains { mount.target.matches(wildcard: $0) }
+  }
+
+  private static func isFile(_ mount: StackService.Mount) -> Bool {
+    mount.type == "bind" && mount.target.firstMatch(of: /\w\.(conf|cnf|cfg|ini|ya?ml|toml|json|xml|sh|php|sql)$/) != nil
+  }
+
+  private static func storage(of mount: StackService.Mount) -> ServiceDescription.StateStorageScope {
+    if mount.type == "tmpfs" || mount.source.isEmpty { return .task }
+    let options = mount.volume["driver_opts"]
+    let hasPlugin = !["", "local"].contains(mount.volume["driver"].string ?? "")
+    let isRemote = !["", "none", "tmpfs", "ext4", "xfs", "btrfs"].contains(options["type"].string ?? "")
+    let path = mount.type == "bind" ? mount.source : options["device"].string ?? ""
+    let words = path.lowercased().split { !$0.isLetter }.map(String.init)
+    let looksShared = words.contains { word in sharedWords.contains { word == $0 || word == $0 + "fs" } }
+    return hasPlugin || isRemote || looksShared ? .shared : .node
+  }
+
+  private static func mountDescription(_ mount: StackService.Mount) -> String {
+    if mount.type == "bind" { return "the bind mount \(mount.source)" }
+    return mount.source.isEmpty ? "a \(mount.type) without a name" : "the volume \(mount.source)"
+  }
+
+  /// The volume or host folder that holds the service's state, worded for a report: `volume s_data` or `folder
+  /// /srv/db`.
+  var stateLocation: String? {
+    stateMounts.first { !$0.source.isEmpty }.map { "\($0.type == "bind" ? "folder" : "volume") \($0.source)" }
+  }
+}

@@ -1,0 +1,183 @@
+import EngineTypes
+import SimBase
+
+/// Infers which services each service calls, and which of those it needs for every request.
+///
+/// An environment variable whose value merely equals a service's name, such as `MYSQL_DATABASE=wordpress`, is ignored.
+/// In public stacks, nearly all such matches are false. A service name in a command's arguments counts as a call, but
+/// rarely as a required one.
+struct ServiceDependencyAnalyzer {
+  private typealias Dependency = ServiceDescription.Dependency
+
+  private let facts: [CatalogedService]
+  private let routes: SortedMap<String, ProxyRoutes>
+  private(set) var descriptions: SortedMap<String, ServiceDescription>
+
+  private static let hostWords: Set<Substring> = [
+    "host", "hosts", "hostname", "server", "servers", "addr", "address", "addresses", "url", "urls", "uri", "endpoint",
+    "endpoints", "dsn", "broker", "brokers", "nodes", "upstream", "backend", "connect", "dbhost", "pghost",
+  ]
+  /// Words in an environment variable's name that show that it holds the address of the service itself or of its
+  /// clients. Such a variable does not name a dependency.
+  private static let ownAddressWords: Set<Substring> = [
+    "virtual", "allowed", "trusted", "cors", "origin", "letsencrypt",
+  ]
+  /// If no service names a database, the apps on its private network are assumed to require it. This assumption is made
+  /// only for up to this many apps.
+  private static let privateNetworkAppLimit: Int = 2
+
+  init(
+    facts: [CatalogedService], routes: SortedMap<String, ProxyRoutes>,
+    descriptions: SortedMap<String, ServiceDescription>
+  ) {
+    self.facts = facts
+    self.routes = routes
+    self.descriptions = descriptions
+    for caller in facts {
+      addProxyBackendDependencies(of: caller)
+      addDependenciesFromEnvironment(of: caller)
+      addDeclaredDependencies(of: caller)
+    }
+    for app in facts where looksLikeProxy(app) { addLikelyProxyBackends(of: app) }
+    for store in facts where role(of: store).isStore { inferCallersOnPrivateNetworks(of: store) }
+    for proxy in facts where role(of: proxy) == .proxy { addLikelyProxyBackends(of: proxy) }
+  }
+
+  private func role(of service: CatalogedService) -> ServiceDescription.ApplicationRole {
+    descriptions[existing: service.service.name].role
+  }
+
+  private func servicesSharingNetwork(with caller: CatalogedService) -> [CatalogedService] {
+    facts.filter { $0.service.name != caller.service.name && $0.service.sharesNetwork(with: caller.service) }
+  }
+
+  /// Returns the service that a host name means to a caller, preferring one in the caller's own stack.
+  private func resolveHostName(_ host: some StringProtocol, from caller: CatalogedService) -> CatalogedService? {
+    let name = host.lowercased()
+    if caller.service.hostNames.contains(name) { return nil }
+    let found = servicesSharingNetwork(with: caller).filter { $0.service.hostNames.contains(name) }
+    return found.first { $0.service.stackName == caller.service.stackName } ?? found.first
+  }
+
+  /// Records that one service calls another, unless the call is already recorded. Stronger evidence is recorded first,
+  /// so it takes precedence.
+  private mutating func addCall(
+    from caller: CatalogedService, to callee: CatalogedService, mayBeNeeded: Bool, evidence: String
+  ) {
+    let own = descriptions[existing: caller.service.name]
+    let name = callee.service.name
+    if own.members.contains(name) || own.dependencies.contains(where: { $0.service == name }) { return }
+    let isNeeded = mayBeNeeded && isNeeded(callee, by: caller)
+    descriptions[existing: caller.service.name].dependencies.append(
+      Dependency(service: name, isNeeded: isNeeded, evidence: evidence))
+  }
+
+  private func isNeeded(_ callee: CatalogedService, by caller: CatalogedService) -> Bool {
+    let callerRole = role(of: caller)
+    if callerRole == .proxy { return !role(of: callee).isBackground }
+    if caller.known.needsNothing || callerRole.isBackground || role(of: callee).isBackground { return false }
+    // A replica names its primary, and goes on serving without it.
+    if callerRole.isStore, role(of: callee) != .database || caller.service.image == callee.service.image {
+      return false
+    }
+    // A proxy that routes to the caller comes before it.
+    if routes[callee.service.name]?.routes.contains(where: { $0.backend == caller.service.name }) == true {
+      return false
+    }
+    return callee.known.isNeededForEveryRequest
+  }
+
+  /// Records that a proxy calls the backend of each of its routes. Only the backend of the default route can be a
+  /// required dependency of the proxy itself.
+  private mutating func addProxyBackendDependencies(of proxy: CatalogedService) {
+    let all = routes[proxy.service.name]?.routes ?? []
+    let rootRoutes = all.filter { $0.path == "/" && $0.port != nil }
+    let hasOneDefault = Set(rootRoutes.map { descriptions[$0.backend]?.members.first ?? $0.backend }).count == 1
+    for route in rootRoutes + all {
+      guard let backend = facts.first(where: { $0.service.name == route.backend }) else { continue }
+      let isDefault = hasOneDefault && route.backend == rootRoutes[0].backend
+      addCall(from: proxy, to: backend, mayBeNeeded: isDefault, evidence: route.evidence)
+    }
+  }
+
+  private func hasRoutes(_ proxy: CatalogedService) -> Bool {
+    proxy.isTraefik || routes[proxy.service.name]?.routes.isEmpty == false
+  }
+
+  private mutating func addDependenciesFromEnvironment(of caller: CatalogedService) {
+    for (key, value) in caller.service.variables {
+      let words = Set(key.lowercased().split { !$0.isLetter })
+      if !words.isDisjoint(with: Self.ownAddressWords) { continue }
+      for host in Self.hostNames(in: value, acceptsBareNames: !words.isDisjoint(with: Self.hostWords)) {
+        guard let callee = resolveHostName(host, from: caller) else { continue }
+        let mayBeNeeded = !words.contains("cache") && !hasRoutes(caller)
+        addCall(from: caller, to: callee, mayBeNeeded: mayBeNeeded, evidence: "\(key) names \(host)")
+      }
+    }
+  }
+
+  private mutating func addDeclaredDependencies(of caller: CatalogedService) {
+    let isOpenProxy = role(of: caller) == .proxy && !hasRoutes(caller)
+    for callee in servicesSharingNetwork(with: caller) where caller.service.dependsOn.contains(callee.service.name) {
+      let isProxyOrder = role(of: callee) == .proxy && callee.service.ports.count > 0
+      let isBackend = isOpenProxy && (!role(of: callee).isStore || caller.service.dependsOn.count == 1)
+      let mayBeNeeded = role(of: caller) == .proxy ? isBackend : !isProxyOrder
+      addCall(from: caller, to: callee, mayBeNeeded: mayBeNeeded, evidence: "depends_on")
+    }
+    for host in caller.known.defaultHosts {
+      guard let callee = resolveHostName(host, from: caller) else { continue }
+      addCall(from: caller, to: callee, mayBeNeeded: true, evidence: "its image calls \(host) by default")
+    }
+    for host in caller.service.arguments.flatMap({ Self.hostNames(in: $0, acceptsBareNames: false) }) {
+      guard let callee = resolveHostName(host, from: caller) else { continue }
+      addCall(from: caller, to: callee, mayBeNeeded: isOpenProxy, evidence: "its command names \(host)")
+    }
+  }
+
+  /// Guesses the clients of a data store that no app refers to. They are the apps that share one of the stack's private
+  /// networks with the store.
+  private mutating func inferCallersOnPrivateNetworks(of store: CatalogedService) {
+    let names = descriptions[existing: store.service.name].members + [store.service.name]
+    let isNamed = descriptions.values.contains { caller in
+      !caller.role.isBackground && caller.role != .tool && caller.dependencies.contains { names.contains($0.service) }
+    }
+    if isNamed { return }
+    let apps = servicesSharingNetwork(with: store).filter { app in
+      role(of: app) == .app && !app.known.needsNothing
+        && app.service.privateNetworks.contains(where: store.service.privateNetworks.contains)
+    }
+    let mayBeNeeded = role(of: store) == .database && apps.count <= Self.privateNetworkAppLimit
+    for app in apps {
+      addCall(from: app, to: store, mayBeNeeded: mayBeNeeded, evidence: "a store on its stack's own network")
+    }
+  }
+
+  /// Guesses whether a service is a reverse proxy. An image that is not in the catalogue and publishes both ports 80
+  /// and 443 usually is one.
+  private func looksLikeProxy(_ app: CatalogedService) -> Bool {
+    let targets = app.service.ports.compactMap { $0["target"].int }
+    return app.reason == nil && role(of: app) == .app && targets.contains(80) && targets.contains(443)
+  }
+
+  /// Guesses the backends of a proxy whose routes are unknown. They are the apps that share a network with the proxy,
+  /// publish no port, and are not required by any other service.
+  private mutating func addLikelyProxyBackends(of proxy: CatalogedService) {
+    if hasRoutes(proxy) || !descriptions[existing: proxy.service.name].needs.isEmpty { return }
+    let called = Set(descriptions.values.flatMap(\.needs))
+    for app in servicesSharingNetwork(with: proxy) where role(of: app) == .app && !called.contains(app.service.name) {
+      if app.service.ports.contains(where: { !$0["published"].isNull }) { continue }
+      addCall(from: proxy, to: app, mayBeNeeded: true, evidence: "an app beside a proxy whose routes are unknown")
+    }
+  }
+
+  /// Returns the host names in a URL, a connection string or a `HOST:PORT`. With `acceptsBareNames`, each element of a
+  /// plain list counts too.
+  static func hostNames(in text: String, acceptsBareNames: Bool) -> [Substring] {
+    let withoutLogin = text.replacing(/:\/\/[^\s\/]*@/, with: "://")
+    let inURLs = withoutLogin.matches(of: /:\/\/([^\s\/?;]+)/).flatMap { $0.1.split(separator: ",") }
+    let inSettings = withoutLogin.matches(of: /(?i)(?:host ?= ?|server ?= ?|source ?= ?|@tcp\()([\w.-]+)/).map(\.1)
+    let withPorts = withoutLogin.matches(of: /([\w.-]+):\d{2,5}(?:$|[^\w@])/).map(\.1)
+    let bare = acceptsBareNames ? text.split { ", ;[]\"'".contains($0) }.filter { !$0.contains(":") } : []
+    return inURLs.map { $0.prefix { $0 != ":" } } + inSettings + withPorts + bare
+  }
+}

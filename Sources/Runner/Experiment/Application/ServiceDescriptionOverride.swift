@@ -1,0 +1,73 @@
+import SimBase
+import YAML
+
+/// The user's changes to one service's description: an entry under `application:` in an experiment file.
+struct ServiceDescriptionOverride: Sendable {
+  /// The service's name as written: in full, or without its stack's prefix.
+  let service: String
+  /// The file and line at which the user wrote this correction.
+  let origin: String
+  private var keys: [ServiceDescription.YAMLKey] = []
+  private var given: ServiceDescription = ServiceDescription()
+
+  init(ofService service: String, _ field: YAMLField) throws(YAMLFileError) {
+    self.service = service
+    origin = field.origin
+    for (name, value) in field.isNull ? [] : try field.pairs() {
+      guard let key = ServiceDescription.YAMLKey(rawValue: name) else {
+        throw value.unknownKeyError(validKeys: ServiceDescription.YAMLKey.allCases.map(\.rawValue))
+      }
+      keys.append(key)
+      try parseValue(forKey: key, from: value)
+    }
+  }
+
+  private mutating func parseValue(forKey key: ServiceDescription.YAMLKey, from value: YAMLField) throws(YAMLFileError)
+  {
+    switch key {
+    case .role: given.role = try value.enumValue()
+    case .needs, .calls:
+      given.dependencies += try value.stringValues().map {
+        .init(service: $0, isNeeded: key == .needs, evidence: origin)
+      }
+    case .state: given.state = try value.enumValue()
+    case .paths: given.paths = try value.stringValues()
+    case .storage: given.storage = try value.enumValue()
+    case .writers: given.isSingleWriter = try value.parseChoice([("one", true), ("many", false)])
+    case .members: given.members = try value.stringValues()
+    case .quorum: given.quorum = try value.intValue(in: 1...1_000)
+    case .startup: given.startup = try ExperimentFileParser.parseDuration(value)
+    case .critical: given.isCritical = try value.boolValue()
+    }
+  }
+
+  func hasValue(forKey key: ServiceDescription.YAMLKey) -> Bool { keys.contains(key) }
+
+  /// Applies the values of the given keys that the user has set. `fullName` resolves a service's name as written.
+  func apply(
+    keys wanted: [ServiceDescription.YAMLKey], to description: inout ServiceDescription,
+    resolvingNamesWith fullName: (String) throws(ExperimentError) -> String
+  ) throws(ExperimentError) {
+    for key in keys where wanted.contains(key) {
+      description.evidence[key] = origin
+      switch key {
+      case .role: description.role = given.role
+      case .needs, .calls:
+        description.dependencies.removeAll { $0.isNeeded == (key == .needs) }
+        for dependency in given.dependencies where dependency.isNeeded == (key == .needs) {
+          let name = try fullName(dependency.service)
+          description.dependencies.removeAll { $0.service == name }
+          description.dependencies.append(.init(service: name, isNeeded: dependency.isNeeded, evidence: origin))
+        }
+      case .state: description.state = given.state
+      case .paths: description.paths = given.paths
+      case .storage: description.storage = given.storage
+      case .writers: description.isSingleWriter = given.isSingleWriter
+      case .members: description.members = try given.members.map(fullName)
+      case .quorum: description.quorum = given.quorum
+      case .startup: description.startup = given.startup
+      case .critical: description.isCritical = given.isCritical
+      }
+    }
+  }
+}

@@ -1,0 +1,177 @@
+import ArgumentParser
+import SimBase
+import World
+
+/// The flags that define an experiment. They override the settings of an experiment file.
+package struct ExperimentDefinitionOptions: ParsableArguments {
+  @Argument(help: ArgumentHelp("A YAML file that describes the experiment, instead of the options.", valueName: "file"))
+  var file: String?
+  @Option(
+    name: [.customShort("c"), .customLong("compose-file")],
+    help: ArgumentHelp("A stack file. Can be repeated.", valueName: "file"))
+  var composeFiles: [String] = []
+  @Option(help: ArgumentHelp("The stack's name. (default: s)", valueName: "name")) var stack: String?
+  @Option(
+    name: .shortAndLong,
+    help: ArgumentHelp("A variable for the stack files. Can be repeated.", valueName: "name=value"))
+  var env: [String] = []
+  @Option(parsing: .unconditional, help: "The number of managers. (default: 3)") var managers: Int?
+  @Option(parsing: .unconditional, help: "The number of workers. (default: 3)") var workers: Int?
+  @Option(
+    help: ArgumentHelp(
+      "A node label, such as 'worker1,manager1:zone=a'. Can be repeated.", valueName: "nodes:key=value"))
+  var label: [String] = []
+  @Option(parsing: .unconditional, help: "The number of CPUs of each node. (default: 2)") var cpus: Int?
+  @Option(help: ArgumentHelp("The memory of each node, such as 512M or 8G. (default: 23.5G)", valueName: "size"))
+  var memory: String?
+  @Option(
+    help: ArgumentHelp(
+      "How long stand-ins, or one image, take to start listening. Can be repeated. (default: 2s)",
+      valueName: "[image=]duration"))
+  var startup: [String] = []
+  @Option(help: ArgumentHelp("A YAML file, or a folder of them, that describes your own images.", valueName: "path"))
+  var personas: String?
+  @Option(help: ArgumentHelp("Leave a service out of the measurements. Can be repeated.", valueName: "service"))
+  var ignore: [String] = []
+  @Option(
+    help: ArgumentHelp(
+      "Run this scenario instead of the standard ones, such as 'cut node-of(s_web.1)' or 'registry-down; drain worker1'. Can be repeated.",
+      valueName: "words"))
+  var fault: [String] = []
+  @Option(
+    help: ArgumentHelp(
+      "The stack file that the rolling update deploys. (default: a forced update of the same stack)", valueName: "file")
+  )
+  var updateTo: [String] = []
+  @Option(
+    name: .customLong("for"),
+    help: ArgumentHelp("How long to watch each run. (default: until the swarm has settled)", valueName: "duration"))
+  var window: String?
+  @Option(parsing: .unconditional, help: "Requests per second to each port. (default: 10)") var rate: Int?
+  @Option(help: ArgumentHelp("Count a request as lost after this long. (default: 1s)", valueName: "duration"))
+  var timeout: String?
+  @Option(
+    help: ArgumentHelp("Fail if a port or service is down for longer than this in any run.", valueName: "duration"))
+  var maxOutage: String?
+  @Option(
+    help: ArgumentHelp("Fail if a port loses more requests than this in any run, such as 50 or 1%.", valueName: "count")
+  )
+  var maxLost: String?
+
+  package init() {}
+
+  /// Whether any flag is set that applies only to a simulated cluster.
+  package var describesSimulation: Bool { cpus != nil || memory != nil || personas != nil || !startup.isEmpty }
+
+  /// The options as command-line arguments, to pass to another process or to show to the user.
+  package var arguments: [String] {
+    let numbers = [("--managers", managers), ("--workers", workers), ("--cpus", cpus), ("--rate", rate)].map {
+      ($0, $1.map { String($0) })
+    }
+    let texts = [
+      ("--stack", stack), ("--memory", memory), ("--personas", personas), ("--for", window), ("--timeout", timeout),
+      ("--max-outage", maxOutage), ("--max-lost", maxLost),
+    ]
+    let lists = [
+      ("-c", composeFiles), ("--env", env), ("--label", label), ("--startup", startup), ("--fault", fault),
+      ("--update-to", updateTo), ("--ignore", ignore),
+    ]
+    let all = lists + (numbers + texts).map { flag, value in (flag, value.map { [$0] } ?? []) }
+    return (file.map { [$0] } ?? []) + all.flatMap { flag, values in values.flatMap { [flag, $0] } }
+  }
+
+  /// Returns a plan for each variant of the experiment.
+  package func makePlans(reading input: ExperimentInputReader, usesRealEngines isReal: Bool = false)
+    throws(ExperimentError)
+    -> [ExperimentPlan]
+  {
+    var plans: [ExperimentPlan] = []
+    for var spec in try file.map({ path throws(ExperimentError) in
+      try ExperimentFileParser.parseSpecs(inFile: path, using: input)
+    }) ?? [
+      ExperimentSpec()
+    ] {
+      try applyClusterOptions(to: &spec)
+      try applyStackOptions(to: &spec)
+      try applyScenarioOptions(to: &spec)
+      plans.append(try ExperimentPlan(spec, input, isReal: isReal))
+    }
+    return plans
+  }
+
+  private func applyClusterOptions(to spec: inout ExperimentSpec) throws(ExperimentError) {
+    spec.managers =
+      try Self.validateRange(of: managers, flag: "--managers", in: ExperimentSpec.managerCounts) ?? spec.managers
+    spec.workers =
+      try Self.validateRange(of: workers, flag: "--workers", in: ExperimentSpec.workerCounts) ?? spec.workers
+    spec.cpus = try Self.validateRange(of: cpus, flag: "--cpus", in: 1...1_024) ?? spec.cpus
+    if let memory {
+      guard let bytes = ExperimentSpec.parseMemorySize(memory) else {
+        throw .badInput("--memory \(memory): write a size such as 512M or 8G.")
+      }
+      spec.memoryBytes = bytes
+    }
+    for text in label {
+      guard let match = text.wholeMatch(of: /([^:=]+)[:=]([^=]+)=(.*)/) else {
+        throw .badInput("--label \(text): write the nodes first, as in 'worker1,worker2:zone=a' or 'worker*:disk=ssd'.")
+      }
+      spec.labels.append(
+        ExperimentSpec.NodeLabel(
+          nodes: String(match.1), key: String(match.2), value: String(match.3), origin: "--label"))
+    }
+  }
+
+  private func applyStackOptions(to spec: inout ExperimentSpec) throws(ExperimentError) {
+    if !composeFiles.isEmpty {
+      spec.stacks = [ExperimentSpec.Stack(name: spec.stacks.first?.name ?? "s", files: composeFiles)]
+    }
+    if let stack, !spec.stacks.isEmpty { spec.stacks[0].name = stack }
+    spec.ignoredServices += ignore
+    spec.personas = personas ?? spec.personas
+    for text in env {
+      guard let match = text.wholeMatch(of: /(?s)([^=]+)=(.*)/) else {
+        throw .badInput("--env \(text): write NAME=VALUE.")
+      }
+      spec.variables[String(match.1)] = String(match.2)
+    }
+    for text in startup {
+      let parts = text.split(separator: "=", maxSplits: 1).map(String.init)
+      spec.startups[parts.count == 2 ? parts[0] : ""] = try Self.parseDuration(
+        parts.last ?? "", flag: "--startup", minimum: .zero)
+    }
+  }
+
+  private func applyScenarioOptions(to spec: inout ExperimentSpec) throws(ExperimentError) {
+    if !updateTo.isEmpty { spec.updateFiles = updateTo }
+    if !fault.isEmpty { spec.scenarios = [] }
+    for line in fault where !spec.scenarios.contains(where: { $0.name == line.trimmed() }) {
+      spec.scenarios.append(try FaultScenario(faults: line))
+    }
+    spec.window = try Self.parseDuration(window, flag: "--for", minimum: .seconds(1)) ?? spec.window
+    spec.timeout = try Self.parseDuration(timeout, flag: "--timeout", minimum: .milliseconds(1)) ?? spec.timeout
+    spec.rate = try Self.validateRange(of: rate, flag: "--rate", in: ExperimentSpec.rates) ?? spec.rate
+    for index in spec.probes.indices {
+      if rate != nil { spec.probes[index].rate = spec.rate }
+      if timeout != nil { spec.probes[index].timeout = spec.timeout }
+    }
+    do {
+      if let maxOutage { try spec.thresholds.setMaxOutage(maxOutage) }
+      if let maxLost { try spec.thresholds.setMaxLost(maxLost) }
+    } catch { throw .badInput("--\(error.reason).") }
+  }
+
+  static func validateRange(of value: Int?, flag: String, in range: ClosedRange<Int>) throws(ExperimentError) -> Int? {
+    guard let value, !range.contains(value) else { return value }
+    throw .badInput("\(flag) \(value): write a number from \(range.lowerBound) to \(range.upperBound).")
+  }
+
+  private static func parseDuration(_ text: String?, flag: String, minimum: Duration) throws(ExperimentError)
+    -> Duration?
+  {
+    guard let text else { return nil }
+    guard let duration = Duration(parsing: text), (minimum...ExperimentSpec.maxDuration).contains(duration) else {
+      throw .badInput("\(flag) \(text): write a duration from \(minimum) to 1h, such as 30s.")
+    }
+    return duration
+  }
+}

@@ -1,0 +1,218 @@
+import Engine
+import EngineTypes
+import LabFiles
+import SimBase
+import SwarmManager
+import World
+
+/// The nodes to create for an experiment, with the host names and labels that the stacks' placement constraints need.
+package struct ExperimentNodePlan: Sendable {
+  struct Node: Sendable {
+    var name: String
+    let isManager: Bool
+    var labels: SortedMap<String, String> = [:]
+    var engineLabels: SortedMap<String, String> = [:]
+    var genericResources: SortedMap<String, Int64> = [:]
+  }
+
+  private(set) var nodes: [Node]
+  package let managers: Int
+  private let sizeFlags: [String]
+  /// The node labels that divide the cluster into zones.
+  private(set) var zoneKeys: [String] = []
+  /// One line for the report about each host name, label or resource that was added to satisfy the stacks.
+  private(set) var assumptions: [String] = []
+
+  /// Plans the experiment's nodes. `managerServices` names the services that work only on a manager. If `supplies` is
+  /// true, nodes may be renamed and given resources to meet the services' requirements.
+  init(_ spec: ExperimentSpec, services stackServices: [StackService], managerServices: [String], supplies: Bool)
+    throws(ExperimentError)
+  {
+    let services = stackServices.map(\.definition)
+    managers = spec.managers
+    nodes =
+      (0..<spec.managers).map { Node(name: "manager\($0 + 1)", isManager: true) }
+      + (0..<spec.workers).map { Node(name: "worker\($0 + 1)", isManager: false) }
+    sizeFlags =
+      (spec.cpus.map { ["--lab-cpus=\($0)"] } ?? []) + (spec.memoryBytes.map { ["--lab-memory=\($0)"] } ?? [])
+    let onManager = [try? PlacementConstraint("node.role == manager")].compactMap { $0 }
+    let rules = stackServices.map { service in
+      let own = Self.constraints(of: service)
+      return managerServices.contains(service.name) && !own.contains { $0.key == "node.role" } ? own + onManager : own
+    }
+    let firstNames = nodes.map(\.name)
+    if supplies { for own in rules { assignRequiredHostname(for: own, allConstraints: rules.flatMap { $0 }) } }
+    for label in spec.labels {
+      let meant = nodes.indices.filter { index in
+        label.nodes.split(separator: ",").contains { pattern in
+          [nodes[index].name, firstNames[index]].contains {
+            FaultParser.matchesGlob(pattern: String(pattern), name: $0)
+          }
+        }
+      }
+      if meant.isEmpty {
+        throw .badInput(
+          "\(label.origin): no node is called '\(label.nodes)'. There are \(nodes.map(\.name).joined(separator: ", "))."
+        )
+      }
+      for index in meant { nodes[index].labels[label.key] = label.value }
+    }
+    let given = spec.labels.map { "node.labels." + $0.key }
+    // Services with one replica first: a label that pins one of them is usually on one node only.
+    // Among those, the ones with more constraints come first, so that a shared label goes where all can use it.
+    for index in services.indices.sorted(by: {
+      (Self.replicaCount(services[$0]), -rules[$0].count, $0) < (Self.replicaCount(services[$1]), -rules[$1].count, $1)
+    }) {
+      addRequiredLabels(
+        for: rules[index], replicas: Self.replicaCount(services[index]), userLabelKeys: given,
+        allConstraints: rules.flatMap { $0 })
+    }
+    for service in services where supplies { addRequiredGenericResources(for: service) }
+    findOrAssignZoneLabels(services: services)
+    recordLabelAssumptions(userLabelKeys: given)
+  }
+
+  /// The nodes with their addresses and engine flags.
+  package var machines: [WorldConfiguration.NodeConfiguration] {
+    zip(nodes, InitialLabNodes.formed(managers: managers, workers: nodes.count - managers).all).map {
+      WorldConfiguration.NodeConfiguration(name: $0.name, ip: $1.address, daemon: daemonFlags(of: $0))
+    }
+  }
+
+  /// Returns the names of the nodes that meet a service's constraints.
+  func eligibleNodeNames(for service: StackService) -> [String] {
+    let rules = Self.constraints(of: service)
+    return nodes.filter { node in rules.allSatisfy { $0.isSatisfied(byPlannedNode: node) } }.map(\.name)
+  }
+
+  func taskCount(of service: StackService) -> Int {
+    service.isGlobal ? eligibleNodeNames(for: service).count : service.replicas
+  }
+
+  private static func constraints(of service: StackService) -> [PlacementConstraint] {
+    (service.definition["deploy"]["placement"]["constraints"].array ?? []).compactMap {
+      try? PlacementConstraint($0.string ?? "")
+    }
+  }
+
+  private func daemonFlags(of node: Node) -> DaemonFlags {
+    let labels = node.engineLabels.map { "--label=\($0)=\($1)" }
+    return
+      (try? DaemonFlags(
+        arguments: sizeFlags + labels + node.genericResources.map { "--node-generic-resource=\($0)=\($1)" }))
+      ?? DaemonFlags()
+  }
+
+  private static func replicaCount(_ service: JSON) -> Int {
+    service["deploy"]["mode"] == "global" ? .max : Int(service["deploy"]["replicas"].int ?? 1)
+  }
+
+  private mutating func assignRequiredHostname(
+    for rules: [PlacementConstraint], allConstraints all: [PlacementConstraint]
+  ) {
+    func isNamedByConstraint(_ node: Node) -> Bool {
+      all.contains { $0.key == "node.hostname" && $0.op == .equal && $0.isSatisfied(byPlannedNode: node) }
+    }
+    guard let rule = rules.first(where: { $0.key == "node.hostname" && $0.op == .equal }),
+      !nodes.contains(where: rule.isSatisfied),
+      let index = nodes.lastIndex(where: { node in
+        !isNamedByConstraint(node) && rules.allSatisfy { $0.key != "node.role" || $0.isSatisfied(byPlannedNode: node) }
+      }), !rule.value.isEmpty,
+      rule.value.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "._-".contains($0)) })
+    else { return }
+    assumptions.append("\(nodes[index].name) has the host name \(rule.value)")
+    nodes[index].name = rule.value
+  }
+
+  /// Adds the node labels that a service's placement constraints require.
+  ///
+  /// For a service with one replica, one node is labelled. For other services, all eligible nodes are labelled. If the
+  /// stacks need different values of the same label, the nodes are divided equally among those values.
+  private mutating func addRequiredLabels(
+    for rules: [PlacementConstraint], replicas: Int, userLabelKeys: [String], allConstraints all: [PlacementConstraint]
+  ) {
+    func requiresGeneratedLabel(_ rule: PlacementConstraint) -> Bool {
+      rule.op == .equal && rule.label != nil && !userLabelKeys.contains(rule.key)
+    }
+    let wanted = rules.filter(requiresGeneratedLabel)
+    let fitting = nodes.indices.filter { index in
+      rules.allSatisfy { requiresGeneratedLabel($0) || $0.isSatisfied(byPlannedNode: nodes[index]) }
+    }
+    let values = wanted.map { rule in Set(all.filter { $0.key == rule.key }.map(\.value)).count }.max()
+    guard let values else { return }
+    let having = fitting.count { index in wanted.allSatisfy { $0.isSatisfied(byPlannedNode: nodes[index]) } }
+    let free = fitting.reversed().filter { index in
+      !wanted.allSatisfy { $0.isSatisfied(byPlannedNode: nodes[index]) }
+        && wanted.allSatisfy { rule in
+          rule.isSatisfied(byPlannedNode: nodes[index])
+            || rule.label.map { !nodes[index][keyPath: $0.table].contains($0.key) } ?? false
+        }
+    }
+    let count = replicas == 1 ? 1 : max(1, fitting.count / values)
+    // Labels that pin different services go to different nodes, as long as there are enough.
+    let leastLabelled = free.enumerated().sorted { (nodes[$0.1].labels.count, $0.0) < (nodes[$1.1].labels.count, $1.0) }
+    for (_, index) in leastLabelled.prefix(max(0, count - having)) {
+      for rule in wanted { if let (table, key) = rule.label { nodes[index][keyPath: table][key] = rule.value } }
+    }
+  }
+
+  private mutating func addRequiredGenericResources(for service: JSON) {
+    for entry in service["deploy"]["resources"]["reservations"]["generic_resources"].array ?? [] {
+      guard let kind = entry["discrete_resource_spec"]["kind"].string, !kind.contains("="),
+        let count = entry["discrete_resource_spec"]["value"].int, count > nodes[0].genericResources[kind] ?? 0
+      else { continue }
+      for index in nodes.indices { nodes[index].genericResources[kind] = count }
+      assumptions.append("every node offers \(count) of the resource \(kind)")
+    }
+  }
+
+  /// Finds the labels that define zones. If a service spreads over a label that no node has, assigns three zones.
+  private mutating func findOrAssignZoneLabels(services: [JSON]) {
+    let spreads = services.flatMap { $0["deploy"]["placement"]["preferences"].array ?? [] }.compactMap {
+      $0["spread"].string
+    }
+    let spreadKeys = spreads.filter { $0.hasPrefix("node.labels.") }.map { String($0.dropFirst(12)) }
+    for key in spreadKeys where !nodes.contains(where: { $0.labels.contains(key) }) {
+      for index in nodes.indices { nodes[index].labels[key] = ["a", "b", "c"][index % 3] }
+    }
+    let usual = ["zone", "az", "rack", "dc", "datacenter", "region", "site"]
+    zoneKeys = Set(nodes.flatMap(\.labels.keys)).sorted().filter { key in
+      // A label with one value divides nothing.
+      if Set(nodes.compactMap { $0.labels[key] }).count < 2 { return false }
+      return spreadKeys.contains(key)
+        || key.lowercased().split { !$0.isLetter }.last.map { usual.contains(String($0)) } ?? false
+    }
+  }
+
+  private mutating func recordLabelAssumptions(userLabelKeys: [String]) {
+    var holders = SortedMap<String, [String]>()
+    for node in nodes {
+      for (key, value) in node.labels where !userLabelKeys.contains("node.labels." + key) {
+        holders["node label \(key)=\(value)", default: []].append(node.name)
+      }
+      for (key, value) in node.engineLabels { holders["engine label \(key)=\(value)", default: []].append(node.name) }
+    }
+    assumptions += holders.map { "\($0.key) is on \($0.value.joined(separator: ", "))" }
+  }
+}
+
+extension PlacementConstraint {
+  /// The label that the constraint tests, and whether it is a node or an engine label. Nil for any other attribute.
+  fileprivate var label: (table: WritableKeyPath<ExperimentNodePlan.Node, SortedMap<String, String>>, key: String)? {
+    if key.hasPrefix("node.labels.") { return (\.labels, String(key.dropFirst("node.labels.".count))) }
+    if key.hasPrefix("engine.labels.") { return (\.engineLabels, String(key.dropFirst("engine.labels.".count))) }
+    return nil
+  }
+
+  /// Returns whether a planned node satisfies the constraint. Returns true for attributes not known yet,
+  /// such as the ID.
+  fileprivate func isSatisfied(byPlannedNode node: ExperimentNodePlan.Node) -> Bool {
+    let actual: String? =
+      switch key {
+      case "node.role": node.isManager ? "manager" : "worker"
+      case "node.hostname": node.name
+      default: label.map { node[keyPath: $0.table][$0.key] ?? "" }
+      }
+    return actual.map(isSatisfied) ?? true
+  }
+}

@@ -1,0 +1,87 @@
+import Engine
+import EngineTypes
+import Personas
+import SimBase
+import SimServers
+import Workloads
+import YAML
+
+/// The simulated images that replace the real images of an experiment's stacks.
+package struct StandInImagePlan: Sendable {
+  struct StandInImage: Sendable {
+    enum Kind: String {
+      case generic = "generic stand-in"
+      case builtIn = "built-in model"
+      case persona = "your persona"
+    }
+
+    let image: String
+    let kind: Kind
+    let startup: Duration
+  }
+
+  /// The time that a container takes to start listening when its image is unknown and a generic simulated image
+  /// replaces it. The delay is long enough to reveal a missing health check.
+  static let genericStartup: Duration = .seconds(2)
+
+  package private(set) var catalog: ImagePersonaCatalog
+  private(set) var standIns: [StandInImage] = []
+  private(set) var assumptions: [String] = []
+
+  init(
+    _ spec: ExperimentSpec, images: [String], application: ApplicationDescription,
+    standIns behaviors: SortedMap<String, StandInBehavior>, outsideServers: [String], _ input: ExperimentInputReader
+  ) throws(ExperimentError) {
+    var files: [ImagePersonaFile] = []
+    if let path = spec.personas {
+      let names = input.listFolder(path)?.filter { $0.hasSuffix(".yml") || $0.hasSuffix(".yaml") }.map {
+        path + "/" + $0
+      }
+      if names?.isEmpty == true {
+        throw .badInput("\(path): there is no .yml or .yaml file in it to read images from.")
+      }
+      for name in names ?? [path] { files.append(ImagePersonaFile(name: name, text: try input.readUnicodeText(name))) }
+    }
+    do { catalog = try ImagePersonaCatalog(files) } catch { throw .badInput(error.description) }
+    let userPersonas = catalog.engine.library.value.userPersonas.map(\.name)
+    for (service, routes) in application.routes where !images.isEmpty {
+      // The user's own persona for the image takes precedence, and makes this one a duplicate.
+      guard let persona = routes.persona, let built = application.facts[service]?.builtImage,
+        let extended = try? ImagePersonaCatalog(catalog.files + [persona])
+      else { continue }
+      catalog = extended
+      assumptions.append("\(service) is \(built.baseImage) with the files that \(built.dockerfile) copies in")
+    }
+    catalog.outsideServers = outsideServers
+    catalog.standIns = behaviors
+    let library = catalog.engine.library.value
+    var unused = Set(spec.startups.keys).subtracting([""])
+    for image in Set(images).sorted() {
+      guard let reference = try? ImageReference(image), let persona = try? library.persona(for: reference) else {
+        continue
+      }
+      let isOwn = userPersonas.contains(persona.name)
+      let builtInKind: StandInImage.Kind = persona.usesGenericServer ? .generic : .builtIn
+      let kind: StandInImage.Kind = isOwn ? .persona : builtInKind
+      let names = [image, reference.familiarName, reference.lastComponent]
+      unused.subtract(names)
+      let startup =
+        names.lazy.compactMap { spec.startups[$0] }.first
+        ?? (kind == .generic ? spec.startups[""] ?? Self.genericStartup : nil)
+      if let startup { catalog.startups[persona.name] = startup }
+      let described = application.facts.first { $0.value.service.image == image }.flatMap {
+        application[$0.key].startup
+      }
+      standIns.append(StandInImage(image: image, kind: kind, startup: described ?? startup ?? persona.startup))
+      let host = String(reference.domain.prefix { $0 != ":" })
+      if !host.contains(".") || IPv4Address(host) != nil {
+        catalog.preloaded.append(image)
+        assumptions.append("image \(image) is on every node, as its registry is not in the lab")
+      }
+    }
+    if let name = unused.min() {
+      throw .badInput(
+        "a start-up time is given for '\(name)', but the images are: \(Set(images).sorted().joined(separator: ", ")).")
+    }
+  }
+}

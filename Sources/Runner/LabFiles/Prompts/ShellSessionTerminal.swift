@@ -1,0 +1,40 @@
+import ClusterControl
+import EngineTypes
+
+/// The terminal of a shell session: it collects the output, and tells programs whether the session is interactive.
+package final class ShellSessionTerminal {
+  /// A callback that receives all output written to the console, as it is written.
+  package var show: ([UInt8]) -> Void = { _ in }
+  /// The terminal's size; nil if the session is not interactive.
+  package var size: (columns: Int, rows: Int)?
+  /// Whether the current command comes from a lab file. If so, its programs get end-of-file when they read from the
+  /// terminal.
+  package var isScripted: Bool = false
+  /// The stream of an interactive program, such as `docker exec -it`, that currently receives the keyboard input.
+  package internal(set) var attachedStream: (any EngineStream)?
+  /// The file that `vi` or `nano` has opened in the dashboard's editor. That program keeps running until this property
+  /// is reset to nil.
+  package var editedFile: (place: CommandLocation, path: String)? { didSet { show([]) } }
+  /// Whether this session runs the commands of an exercise check. Such commands must not inject faults or change the
+  /// clock.
+  var isReadOnly: Bool = false
+  /// Whether a program has written terminal output, which may contain cursor movements.
+  var wasDrawnOn: Bool = false
+
+  private var printed: [UInt8] = []
+  private static let outputLimit: Int = 16 << 20
+
+  func write(_ bytes: [UInt8]) {
+    printed += bytes.prefix(Self.outputLimit - printed.count)
+    show(bytes)
+  }
+
+  /// Removes and returns the output since the last command, with cursor movements applied.
+  func takeOutput() -> [UInt8] {
+    defer {
+      printed = []
+      wasDrawnOn = false
+    }
+    return wasDrawnOn || size != nil ? TerminalEmulator.finalText(of: printed) : printed
+  }
+}

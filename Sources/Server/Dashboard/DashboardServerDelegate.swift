@@ -1,0 +1,20 @@
+import EngineTypes
+import HTTP
+import LabStore
+import NIOCore
+
+/// The interface through which the dashboard uses the lab's server. All calls are made on the server's event loop.
+package protocol DashboardServerDelegate: HTTPService {
+  var loop: any EventLoop { get }
+  var plan: LabConfiguration { get }
+  var world: LabServerSimulation { get }
+  var limiter: ConnectionLimiter { get }
+  /// The clock's speed, in virtual seconds per second of wall time.
+  var speed: Double { get }
+  var isPaused: Bool { get }
+
+  /// Processes the simulation's due events and pending inputs, and sends the resulting responses.
+  func processPendingWork()
+  /// Answers a request of the control API.
+  func handleControlRequest(_ request: EngineRequest, from connection: HTTPConnection)
+}

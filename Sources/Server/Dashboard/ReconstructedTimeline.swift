@@ -1,0 +1,61 @@
+import EngineTypes
+import LabStore
+import OSSupport
+import SimBase
+import Timeline
+import World
+
+/// A lab's timeline, reconstructed by replaying its journal with a recorder attached.
+public struct ReconstructedTimeline {
+  /// The document that docs/reference/feed.md describes, escaped for embedding in HTML.
+  public let json: [UInt8]
+  /// Notices about the parts of the history that are missing or inexact.
+  public let remarks: [String]
+
+  /// Reconstructs the timeline of the lab at `path` by replaying its journal up to `instant`. If `instant` is nil, the
+  /// virtual time in the lab's state file is used.
+  public init(_ path: String, reaching instant: Instant?, report: @escaping (String) -> Void) throws(LabError) {
+    let folder = try LabHistorySinceBoot.findLabFolder(of: path)
+    let plan = try LabConfiguration.read(folder + "/lab.json")
+    StudentLimits.limitProcessResources(for: plan)
+    // Read the instant before the journal, so that a running lab's journal has all inputs up to that instant.
+    let reached = instant ?? ReconstructedTimeline.persistedVirtualTime(in: folder, plan: plan)
+    let past = try LabHistorySinceBoot(folder, plan)
+    var film = TimelineRecording(initialFrame: past.world.fullTimelineFrame())
+    let replay = JournalReplayer(world: past.world, build: past.journal.header.build, report: report) {
+      for frame in past.world.takeCompletedFrames() { film.append(frame) }
+    }
+    let outcome = try replay.replay(
+      past.journal.records, until: past.journal.isDamaged || past.journal.isFull ? .zero : reached,
+      onDivergence: .accepted
+    )
+    for frame in past.world.takeAllFrames() { film.append(frame) }
+
+    let shortfalls: [(holds: Bool, words: String)] = [
+      (past.number > 0, "The history begins with the lab's last start."),
+      (film.hasLostBeginning, "The history is too long to keep whole, so its beginning is left out."),
+      (past.journal.isDamaged, "The journal is damaged, and the history ends there."),
+      (past.journal.isFull, LabHistorySinceBoot.journalFullNotice),
+      (outcome.divergedAt != nil, "The journal does not replay exactly, so details may differ from what happened."),
+    ]
+    let remarks = shortfalls.filter(\.holds).map(\.words)
+    var writer = JSONWriter(escapingHTML: true)
+    writer.object {
+      $0.field("name", plan.name)
+      $0.field("seed", String(plan.seed))
+      $0.field("until", JSON.of(past.world.now()))
+      $0.field("remarks", remarks)
+      $0.field("frames") { $0.array(film.all) { $0.writeValue($1.json) } }
+    }
+    json = writer.bytes
+    self.remarks = remarks
+  }
+
+  /// Returns the virtual time recorded in the lab's state file. Returns zero if that file is unreadable, which makes
+  /// the replay end at the last journaled input.
+  private static func persistedVirtualTime(in folder: String, plan: LabConfiguration) -> Instant {
+    let path = folder + "/disks"
+    return (try? StateFile.read(path, bodies: BlobStore(folder + "/blobs")).decodeWorld(plan: plan, path: path).now)
+      ?? .zero
+  }
+}

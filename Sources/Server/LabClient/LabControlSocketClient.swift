@@ -1,0 +1,112 @@
+import EngineTransport
+import EngineTypes
+import HTTP
+import LabStore
+import OSSupport
+import SimBase
+
+/// A client for a running lab's control socket.
+public struct LabControlSocketClient {
+  private let folder: LabFolder
+  private let client: any EngineClient
+
+  /// Creates a control client that sends its requests through `client`.
+  package init(_ folder: LabFolder, by client: any EngineClient) { (self.folder, self.client) = (folder, client) }
+
+  /// Creates a client for this lab. Throws if the lab is not running.
+  package init(_ folder: LabFolder, observer: WaitObserver? = nil) throws(LabError) {
+    self.folder = folder
+    try folder.checkRunning()
+    do {
+      client = try BlockingEngineClient(host: "unix://" + folder.sockets.control, observer: observer)
+    } catch {
+      throw .refused(error.reason)
+    }
+  }
+
+  /// Sends a GET request and returns the JSON response.
+  public func get(_ path: String) throws(LabError) -> JSON {
+    try sendJSONRequest(method: "GET", path: path, body: .null)
+  }
+
+  /// Sends a POST request and waits for the JSON response.
+  public func post(_ path: String, _ body: JSON = [:]) throws(LabError) -> JSON {
+    try sendJSONRequest(method: "POST", path: path, body: body)
+  }
+
+  /// Exports the lab's state at `instant`, or its current state if that is nil. Returns the bytes of the saved-lab file
+  /// and the instant that was saved.
+  package func exportSavedLab(asOf instant: Instant?) throws(LabError) -> (file: [UInt8], instant: String) {
+    let answer = try send(
+      Self.makeRequest(
+        method: "POST", path: "/save", body: ["at": instant.map { .string("\($0.nanoseconds)ns") } ?? .null]))
+    return (answer.body, answer.header("Swarmlab-At") ?? "?")
+  }
+
+  /// Sends a POST request and calls `onLine` for every line of the streamed JSON response.
+  package func postStreaming(_ path: String, body: JSON, onLine: (JSON) -> Void) throws(LabError) {
+    let request = Self.makeRequest(method: "POST", path: path, body: body)
+    let stream = try withConnectionErrorsAsLabErrors { () throws(EngineUnreachableError) in try client.open(request) }
+    var rest: [UInt8] = []
+    while let more = stream.read() {
+      rest += more
+      guard stream.head.status < 300, let end = rest.lastIndex(of: 0x0A) else { continue }
+      JSON.parseStream(Array(rest[...end])).forEach(onLine)
+      rest.removeSubrange(...end)
+    }
+    try Self.throwIfErrorStatus(EngineResponse(status: stream.head.status, body: rest))
+  }
+
+  package func send(_ request: EngineRequest) throws(LabError) -> EngineResponse {
+    let answer = try withConnectionErrorsAsLabErrors { () throws(EngineUnreachableError) in try client.send(request) }
+    try Self.throwIfErrorStatus(answer)
+    return answer
+  }
+
+  private func sendJSONRequest(method: String, path: String, body: JSON) throws(LabError) -> JSON {
+    let answer = try send(Self.makeRequest(method: method, path: path, body: body))
+    return (try? JSON.parse(answer.body)) ?? .null
+  }
+
+  private static func makeRequest(method: String, path: String, body: JSON) -> EngineRequest {
+    EngineRequest(method, path, body: method == "POST" ? Array(body.text.utf8) : [])
+  }
+
+  private func withConnectionErrorsAsLabErrors<Result>(_ call: () throws(EngineUnreachableError) -> Result)
+    throws(LabError)
+    -> Result
+  {
+    do { return try call() } catch {
+      // The server may have exited since the check that it is running.
+      throw folder.isRunning
+        ? .refused("lab \(folder.name) does not answer: \(error.reason).") : .notRunning(folder.name)
+    }
+  }
+
+  private static func throwIfErrorStatus(_ response: EngineResponse) throws(LabError) {
+    if response.status < 400 { return }
+    let message = (try? JSON.parse(response.body))?["message"].string ?? "status \(response.status)"
+    throw response.status == 400 ? .malformed(message) : .refused(message)
+  }
+}
+
+extension LabFolderLocator {
+  /// Returns whether a `DOCKER_HOST` value points to a node of one of these labs.
+  public func isLabHost(_ host: String) -> Bool {
+    host.hasPrefix("unix://" + runtime + "/") || labOwningDockerHost(host) != nil
+  }
+
+  /// Returns the lab whose node a `DOCKER_HOST` value points to.
+  package func labOwningDockerHost(_ host: String) -> LabFolder? {
+    // A stopped lab may have had the same addresses.
+    let running = labs.filter(\.isRunning)
+    return (running + labs).first { lab in
+      if host.hasPrefix("tcp://\(LoopbackAddresses.localhost):") {
+        let nodes = (try? LabControlSocketClient(lab).get("/status"))?["nodes"].array ?? []
+        return nodes.contains { [$0["tcp"].string, $0["tls"].string].contains(String(host.dropFirst(6))) }
+      }
+      return host.hasPrefix("unix://" + lab.sockets.folder + "/")
+        || (try? lab.readConfiguration().block).map { host.hasPrefix("tcp://127.\($0).") } ?? false
+    }
+  }
+}

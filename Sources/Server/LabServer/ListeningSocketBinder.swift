@@ -1,0 +1,244 @@
+import EngineTypes
+import HTTP
+import LabStore
+import NIOCore
+import NIOPosix
+import OSSupport
+import SimBase
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// The Unix socket path and TCP addresses on which a node serves the Engine API.
+public struct NodeAPIAddresses: Sendable, Equatable {
+  /// The unix socket's path.
+  public var socket: String
+  /// The loopback address and port.
+  public var tcp: String
+  /// The loopback address and port for TLS, or an empty string if TLS has not been requested.
+  public var tls = ""
+}
+
+/// Binds a lab's listening sockets. All are on the loopback interface or in an owner-only folder.
+package struct ListeningSocketBinder: Sendable {
+  package let loop: any EventLoop
+  package let server: NIOLoopBound<LabServer>
+  package var allowsOtherUsers: Bool = false
+
+  package init(loop: any EventLoop, server: NIOLoopBound<LabServer>, allowsOtherUsers: Bool = false) {
+    self.loop = loop
+    self.server = server
+    self.allowsOtherUsers = allowsOtherUsers
+  }
+
+  /// The sockets that `bindAllSockets` has bound.
+  struct BoundSockets: Sendable {
+    /// The access policies that all listeners share.
+    var policies: SharedListenerSettings
+    /// The lab's state folder.
+    var folder: LabFolder
+    var sockets: LabSocketFolder
+    /// The Engine API addresses of each node, by node index.
+    var endpoints: [NodeAPIAddresses] = []
+    /// The listening sockets of each node.
+    var channels: [[any Channel]] = []
+  }
+
+  /// Binds the control socket and each node's Unix and TCP listeners. It blocks, so do not call it on the event loop.
+  func bindAllSockets(in folder: LabFolder, configuration plan: LabConfiguration) throws(LabError) -> BoundSockets {
+    let policies = SharedListenerSettings(
+      pages: CrossSiteRequestFilter(nodes: plan.nodes.map(\.name)), folder: folder.path,
+      allowsOtherUsers: allowsOtherUsers)
+    let (sockets, control) = try folder.createSocketFolder(for: plan) { sockets throws(LabError) in
+      try bindUnixSocket(at: sockets.control, policy: policies.control)
+    }
+    var bound = BoundSockets(policies: policies, folder: folder, sockets: sockets)
+    let machines = plan.machines
+    do {
+      for (index, machine) in machines.enumerated() {
+        // The laptop's Docker gets no TCP port: it can read the user's files, and any local user can reach a port.
+        let hasPort = !machine.isLaptop && !plan.isConfined
+        let endpoint =
+          hasPort
+          ? try bindTCP(address: plan.loopbackAddress(of: index), policy: policies.tcpPortPolicy(forNode: index)) : nil
+        bound.channels.append(endpoint.map { [$0.0] } ?? [])
+        bound.endpoints.append(
+          NodeAPIAddresses(socket: sockets.nodeSocketPath(forNode: machine.name), tcp: endpoint?.1 ?? ""))
+      }
+      for index in machines.indices {
+        bound.channels[index].append(
+          try bindUnixSocket(at: bound.endpoints[index].socket, policy: policies.unixSocketPolicy(forNode: index)))
+      }
+      return bound
+    } catch {
+      for channel in bound.channels.joined() + [control] { try? channel.close().wait() }
+      throw error
+    }
+  }
+
+  private func bindUnixSocket(at path: String, policy: ListenerAccessPolicy) throws(LabError) -> any Channel {
+    do {
+      return try makeServerBootstrap(policy: policy).bind(unixDomainSocketPath: path).wait()
+    } catch {
+      throw .cannotListen(path, reason: ListeningSocketBinder.errorMessage(error))
+    }
+  }
+
+  /// Binds port 2375 on the node's own loopback address, or a free port on systems that have only 127.0.0.1.
+  private func bindTCP(address: String, policy: ListenerAccessPolicy) throws(LabError) -> (any Channel, String) {
+    let host = address
+    let port = LoopbackAddresses.portToBind(wellKnownPort: 2_375)
+    do {
+      let channel = try makeServerBootstrap(policy: policy).bind(host: host, port: port).wait()
+      return (channel, "\(host):\(channel.localAddress?.port ?? port)")
+    } catch {
+      if (error as? IOError)?.errnoCode == EADDRINUSE { throw .addressInUse("\(host):\(port)") }
+      throw .cannotListen("\(host):\(port)", reason: ListeningSocketBinder.errorMessage(error))
+    }
+  }
+
+  package func makeServerBootstrap(policy: ListenerAccessPolicy) -> ServerBootstrap {
+    let server = server
+    return ServerBootstrap(group: loop)
+      // A thousand clients may connect while the loop is busy. Many systems allow no larger backlog.
+      .serverChannelOption(.backlog, value: 4_096)
+      .serverChannelOption(.maxMessagesPerRead, value: 16)
+      .serverChannelInitializer { channel in
+        channel.eventLoop.makeCompletedFuture {
+          try channel.pipeline.syncOperations.addHandler(
+            AcceptedConnectionCounter(server.value.limiter, staysOpen: policy.node == nil))
+        }
+      }
+      .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
+      .childChannelOption(.allowRemoteHalfClosure, value: true)
+      // Output for a slow reader is buffered in memory up to this limit, and beyond it on disk (`ConnectionOutputQueue`).
+      .childChannelOption(.writeBufferWaterMark, value: .init(low: 256 << 10, high: 1 << 20))
+      .childChannelInitializer { channel in
+        channel.eventLoop.makeCompletedFuture {
+          try HTTPConnection.addHandlers(to: channel, accessPolicy: policy, service: server.value)
+        }
+      }
+  }
+
+  package static func errorMessage(_ error: any Error) -> String {
+    if let error = error as? IOError { return errnoMessage(error.errnoCode) }
+    return "\(error)"
+  }
+}
+
+/// The listeners of a lab's nodes, opened and closed on the loop's thread.
+///
+/// A node that is down does not listen, so clients get "Cannot connect to the Docker daemon", as with a real node.
+package final class NodeListeningSockets {
+  /// The Engine API addresses of each node, including nodes that are down.
+  private(set) var nodeEndpoints: [NodeAPIAddresses]
+  private let listeners: ListeningSocketBinder
+  private let policies: SharedListenerSettings
+  private let folder: LabFolder
+  private let sockets: LabSocketFolder
+  /// Each node's listening sockets. The list is empty while the node is down or its sockets are being rebound.
+  private var channels: [[any Channel]]
+  private var isOpen: [Bool]
+  /// The TLS listener of each node that has one.
+  private var tlsListeners: [Int: TLSListener] = [:]
+  /// Whether the TLS keys are derived from the lab's seed. The seed is not secret, so anyone could then forge a client
+  /// certificate.
+  private var hasGuessableKeys: Bool = false
+
+  init(_ bound: ListeningSocketBinder.BoundSockets, _ listeners: ListeningSocketBinder) {
+    nodeEndpoints = bound.endpoints
+    policies = bound.policies
+    folder = bound.folder
+    sockets = bound.sockets
+    channels = bound.channels
+    isOpen = bound.channels.map { _ in true }
+    self.listeners = listeners
+  }
+
+  /// Registers the listeners of a newly added machine. They open at the next `openOrCloseListeners`.
+  package func addMachine(named name: String, number: Int, plan: LabConfiguration) {
+    try? sockets.registerMachineSocket(name, for: folder)
+    let tcp =
+      plan.isConfined ? "" : "\(plan.loopbackAddress(of: number)):\(LoopbackAddresses.portToBind(wellKnownPort: 2_375))"
+    let endpoints = NodeAPIAddresses(socket: sockets.nodeSocketPath(forNode: name), tcp: tcp)
+    tlsListeners[number] = nil
+    // A rewind can cause a node index to be reused.
+    if number < nodeEndpoints.count { return nodeEndpoints[number] = endpoints }
+    nodeEndpoints.append(endpoints)
+    channels.append([])
+    isOpen.append(false)
+  }
+
+  /// Opens a node's TLS port 2376, which requires a client certificate from the lab's CA.
+  func openTLSPort(ofNode node: Int, machine: SimulatedLabMachine, plan: LabConfiguration) -> EventLoopFuture<
+    any Channel
+  >? {
+    let loopback = plan.loopbackAddress(of: node)
+    if tlsListeners[node] != nil || machine.isLaptop || plan.isConfined { return nil }
+    let addresses = [machine.address, loopback].compactMap { IPv4Address($0) }
+    let source = plan.authority
+    hasGuessableKeys = plan.tlsSecret == nil
+    tlsListeners[node] = TLSListener(on: listeners.loop) {
+      DockerCertificateAuthority(source).serverCredentials(names: [machine.name], addresses: addresses)
+    }
+    nodeEndpoints[node].tls = "\(loopback):\(LoopbackAddresses.portToBind(wellKnownPort: 2_376))"
+    return isOpen[node] ? bindTLS(ofNode: node) : nil
+  }
+
+  private func bindTLS(ofNode node: Int) -> EventLoopFuture<any Channel>? {
+    // No origin check is needed: clients must present a certificate, which a web page cannot do.
+    var endpoint = policies.unixSocketPolicy(forNode: node)
+    endpoint.isOwnerOnly = hasGuessableKeys && !policies.allowsOtherUsers
+    return tlsListeners[node].map {
+      bindPort(
+        using: $0.addingTLS(
+          to: listeners.makeServerBootstrap(policy: endpoint), policy: endpoint, service: listeners.server),
+        addressField: \.tls,
+        ofNode: node)
+    }
+  }
+
+  /// Binds the port that the node used before, or any free port if that one is taken. Stores the resulting address for
+  /// the node.
+  private func bindPort(
+    using bootstrap: ServerBootstrap, addressField field: WritableKeyPath<NodeAPIAddresses, String>, ofNode node: Int
+  ) -> EventLoopFuture<any Channel> {
+    let parts = nodeEndpoints[node][keyPath: field].split(separator: ":")
+    let host = String(parts[0])
+    let binding = bootstrap.bind(host: host, port: Int(parts[1]) ?? 0).assumeIsolated()
+      .flatMapError { _ in bootstrap.bind(host: host, port: 0) }
+    binding.whenSuccess { [self] in nodeEndpoints[node][keyPath: field] = "\(host):\($0.localAddress?.port ?? 0)" }
+    return trackListenerOnceBound(binding.nonisolated(), ofNode: node)
+  }
+
+  private func trackListenerOnceBound(_ binding: EventLoopFuture<any Channel>, ofNode node: Int) -> EventLoopFuture<
+    any Channel
+  > {
+    binding.assumeIsolated().whenSuccess { [self] channel in
+      // The node may have gone down again meanwhile.
+      if isOpen[node] { channels[node].append(channel) } else { channel.close(promise: nil) }
+    }
+    return binding
+  }
+
+  /// Closes or reopens a node's listeners. The returned futures complete when the listeners are open.
+  package func openOrCloseListeners(ofNode node: Int, shouldBeOpen: Bool) -> [EventLoopFuture<any Channel>] {
+    if isOpen[node] == shouldBeOpen { return [] }
+    isOpen[node] = shouldBeOpen
+    for channel in channels[node] { channel.close(promise: nil) }
+    channels[node] = []
+    if !shouldBeOpen { return [] }
+    let socket = listeners.makeServerBootstrap(policy: policies.unixSocketPolicy(forNode: node))
+      .bind(unixDomainSocketPath: nodeEndpoints[node].socket, cleanupExistingSocketFile: true)
+    let port =
+      nodeEndpoints[node].tcp.isEmpty
+      ? nil
+      : bindPort(
+        using: listeners.makeServerBootstrap(policy: policies.tcpPortPolicy(forNode: node)), addressField: \.tcp,
+        ofNode: node)
+    return [trackListenerOnceBound(socket, ofNode: node), port, bindTLS(ofNode: node)].compactMap { $0 }
+  }
+}

@@ -1,0 +1,56 @@
+import EngineTypes
+import SimBase
+import Simulation
+import World
+
+/// A lab's state at one point in time. Unchanged data is shared with the running simulation (copy-on-write).
+package struct LabSnapshot {
+  var simulation: Simulation
+  /// The journal's length when the snapshot was taken.
+  var journalEnd: Int
+  /// The requests that were in progress.
+  package var openRequests: [RequestID]
+  /// The estimated size of the snapshot in bytes. Memory that is shared through copy-on-write is counted in full.
+  var size: Int = 0
+
+  package var now: Instant { simulation.now }
+  var events: UInt64 { simulation.world.handledEvents }
+}
+
+/// The snapshots of a lab's state. A rewind restores one of them and replays the journal from there. Some older
+/// snapshots are discarded over time, but the first is always kept.
+struct RewindSnapshotStore {
+  /// The snapshots, oldest first. The list is never empty.
+  private(set) var all: [LabSnapshot]
+
+  static let countLimit: Int = 24
+  static let byteLimit: Int = 256 << 20
+
+  init(first: LabSnapshot) { all = [first] }
+
+  /// Returns whether the next snapshot is due. The interval grows with the node count, as a snapshot's cost does.
+  func isSnapshotDue(in world: World) -> Bool {
+    world.handledEvents - all[all.count - 1].events >= max(5_000, 150 * world.plan.nodes.count)
+  }
+
+  mutating func add(_ snapshot: LabSnapshot) {
+    all.append(snapshot)
+    while all.count > 2, all.count > Self.countLimit || all.reduce(0, { $0 + $1.size }) > Self.byteLimit {
+      // Remove the snapshot that leaves the smallest gap relative to its age.
+      func relativeGap(aroundSnapshotAt index: Int) -> Double {
+        Double(all[index + 1].events - all[index - 1].events) / Double(snapshot.events - all[index - 1].events + 1)
+      }
+      all.remove(
+        at: (1..<all.count - 1).min { relativeGap(aroundSnapshotAt: $0) < relativeGap(aroundSnapshotAt: $1) } ?? 1)
+    }
+  }
+
+  /// Returns the index of the last snapshot taken at or before the given virtual time and journal offset.
+  func lastSnapshotIndex(atOrBefore instant: Instant, journalEnd: Int) -> Int {
+    all.lastIndex { $0.now <= instant && $0.journalEnd <= journalEnd } ?? 0
+  }
+
+  mutating func removeAll(after instant: Instant, journalEnd: Int) {
+    all.removeSubrange((lastSnapshotIndex(atOrBefore: instant, journalEnd: journalEnd) + 1)...)
+  }
+}

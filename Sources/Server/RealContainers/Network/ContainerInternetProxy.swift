@@ -1,0 +1,97 @@
+import Engine
+import NIOCore
+import NIOPosix
+import SimBase
+import SimSockets
+import World
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// Gives one real container access to the real internet: the lab's process resolves external names and makes TCP
+/// connections for it. Private addresses are never treated as external.
+@RealContainerActor final class ContainerInternetProxy {
+  weak var router: PacketRouter?
+  private let container: RealContainer
+  /// The external connections by socket. The value is nil while a connection is being established.
+  private var connections: [SocketID: DuplexStream?] = [:]
+
+  init(of container: RealContainer) { self.container = container }
+
+  private func isExternal(_ address: IPv4Address) -> Bool {
+    !address.isPrivate && !container.plan.interfaces.contains { $0.subnet.contains(address) }
+      && !container.runtime.nodes.contains { $0.address == address }
+  }
+
+  /// Performs a container's network action if it is external. Returns false if the simulation should handle it.
+  func tryPerformIfInternetBound(_ action: NetworkProgramAction) -> Bool {
+    switch action {
+    case .dial(let socket, let target, .tcp) where isExternal(target.ip):
+      connections[socket] = .some(nil)
+      Task { await relayConnection(socket, to: target) }
+    case .send(let socket, let bytes) where connections[socket] != nil: connections[socket]??.write(bytes)
+    case .finish(let socket) where connections[socket] != nil: connections[socket]??.closeWriting()
+    case .close(let socket), .reset(let socket):
+      guard let connection = connections.removeValue(forKey: socket) else { return false }
+      connection?.close()
+    case .echo(_, let address, _, _): return isExternal(address)
+    default: return false
+    }
+    return true
+  }
+
+  /// Intercepts the simulated DNS answer for a name outside the lab, and resolves the name with real DNS instead.
+  /// Returns false if the event is not such an answer.
+  func tryResolveWithRealDNS(_ event: NetworkProgramEvent) -> Bool {
+    guard case .resolved(let question, .addresses(let found)) = event, found.contains(where: isExternal) else {
+      return false
+    }
+    Task {
+      let answer = try? await runOnNewThread { ContainerInternetProxy.resolveHostname(question.name) }
+      router?.handleNetworkEvent(.resolved(question, answer ?? .failure))
+    }
+    return true
+  }
+
+  func close() { for socket in connections.keys { _ = tryPerformIfInternetBound(.close(socket)) } }
+
+  private func relayConnection(_ socket: SocketID, to target: SimSockets.SocketAddress) async {
+    guard container.plan.hasExternalConnectivity, !container.node.isCut,
+      let address = try? NIOCore.SocketAddress(ipAddress: target.ip.description, port: Int(target.port)),
+      let connection = try? await DuplexStream(on: container.runtime.loop, { $0.connect(to: address) })
+    else {
+      connections[socket] = nil
+      router?.handleNetworkEvent(.failed(socket, container.node.isCut ? .noRoute : .refused))
+      return
+    }
+    if connections[socket] == nil { return connection.close() }
+    connections[socket] = connection
+    router?.handleNetworkEvent(.connected(socket))
+    while let bytes = await connection.read() {
+      while connections[socket] != nil,
+        container.node.isCut || router?.unacknowledgedByteCount(of: socket) ?? 0 > 1 << 20
+      {
+        await sleepFor(milliseconds: 10)
+      }
+      router?.handleNetworkEvent(.received(socket, bytes))
+    }
+    router?.handleNetworkEvent(.finished(socket))
+  }
+
+  private nonisolated static func resolveHostname(_ name: String) -> DNSLookupResult {
+    var hints = addrinfo()
+    hints.ai_family = AF_INET
+    hints.ai_protocol = Int32(IPPROTO_TCP)
+    var list: UnsafeMutablePointer<addrinfo>?
+    let outcome = getaddrinfo(name, nil, &hints, &list)
+    guard outcome == 0, let list else { return outcome == EAI_NONAME ? .unknown : .failure }
+    defer { freeaddrinfo(list) }
+    return .addresses(
+      sequence(first: list) { $0.pointee.ai_next }.map { entry in
+        IPv4Address(raw: UnsafeRawPointer(entry.pointee.ai_addr).load(fromByteOffset: 4, as: UInt32.self).bigEndian)
+      })
+  }
+}
